@@ -1,5 +1,8 @@
 package lab
 
+// This file explains a server that does not go on. It finds deadlocks, describes the server at the end of a
+// run without progress, and tells where the solution's goroutines wait.
+
 import (
 	"fmt"
 	"runtime"
@@ -19,9 +22,11 @@ const deadlockAcrossCallsAfter = longestSilence + deadlockAfter
 
 // The calls of the solution that have not returned.
 type blocked struct {
+	// The oldest comes first.
 	calls []*openCall
-	// When a guard was last released.
-	released               time.Duration
+	// When the solution last released a lock of its Raft.
+	released time.Duration
+	// Whether a deadlock has been reported, and whether the state at the end of the run has been told.
 	isReported, isLateTold bool
 }
 
@@ -30,7 +35,7 @@ type openCall struct {
 	since time.Duration
 }
 
-// Calls a function of the solution.
+// Calls a function of the solution, and lists it under this name as an open call until it returns.
 func (n *node) within(name string, call func()) {
 	open := &openCall{name, n.now}
 	n.blocked.calls = append(n.blocked.calls, open)
@@ -38,26 +43,36 @@ func (n *node) within(name string, call func()) {
 	n.blocked.calls = slices.DeleteFunc(n.blocked.calls, func(other *openCall) bool { return other == open })
 }
 
+// Reports a deadlock, once, if the oldest open call has waited too long and nothing can still wake it.
 func (n *node) checkForDeadlock() {
-	blocked := &n.blocked
-	if blocked.isReported {
+	if n.blocked.isReported {
 		return
 	}
+	if !n.isDeadlocked() {
+		n.judge(noDeadlock, "")
+		return
+	}
+
+	n.blocked.isReported = true
+	oldest := n.blocked.calls[0]
+	n.judge(noDeadlock, fmt.Sprintf("is blocked: %s was called at %.3fs, and has not returned",
+		oldest.name, oldest.since.Seconds()))
+	n.tellGoroutines()
+}
+
+func (n *node) isDeadlocked() bool {
+	// An RPC whose handler is not blocked will return, and its caller may then release a lock.
+	mayGetReply := n.network.open > n.network.blocked
+	if len(n.blocked.calls) == 0 || mayGetReply {
+		return false
+	}
+
 	patience := deadlockAfter
 	if n.network.blocked > 0 {
 		patience = deadlockAcrossCallsAfter
 	}
-	mayGetReply := n.network.open > n.network.blocked
-	if len(blocked.calls) == 0 || n.now-max(blocked.calls[0].since, blocked.released) < patience ||
-		mayGetReply {
-		n.judge(noDeadlock, "")
-		return
-	}
-	blocked.isReported = true
-	n.judge(noDeadlock,
-		fmt.Sprintf("is blocked: %s was called at %.3fs, and has not returned",
-			blocked.calls[0].name, blocked.calls[0].since.Seconds()))
-	n.tellGoroutines()
+	lastProgress := max(n.blocked.calls[0].since, n.blocked.released)
+	return n.now-lastProgress >= patience
 }
 
 // The last two calls to a server, and the last from another place: heartbeats would hide the call that fails.
@@ -66,6 +81,7 @@ type recentCalls struct {
 	otherAt               time.Duration
 }
 
+// Notes a call that has just returned.
 func (recent *recentCalls) add(told *exchange, now time.Duration) {
 	if recent.last != nil && recent.last.place != told.place {
 		recent.other, recent.otherAt = recent.last, now
@@ -73,8 +89,8 @@ func (recent *recentCalls) add(told *exchange, now time.Duration) {
 	recent.previous, recent.last = recent.last, told
 }
 
-// Returns the last call, after the one from another place if that is recent, or else after the previous one
-// if it differs.
+// Returns the last call, and before it at most one more that adds something: a recent call from another
+// place, or else the previous call if it differs.
 func (recent *recentCalls) worthTelling(now time.Duration) []*exchange {
 	switch {
 	case recent.last == nil:
@@ -87,14 +103,22 @@ func (recent *recentCalls) worthTelling(now time.Duration) []*exchange {
 	return []*exchange{recent.last}
 }
 
-// Describes the server shortly before a run ends in which the cluster has not recovered.
+// Describes the server, once, at its last poll before the deadline by which the cluster has to recover.
 func (n *node) reportIfLate() {
 	if n.blocked.isLateTold || n.now+pollEvery < n.deadline {
 		return
 	}
-
 	n.blocked.isLateTold = true
 
+	// No RPC has caused these events.
+	n.story.cause = nil
+	n.tellState()
+	n.tellRecentCalls()
+	n.tellGoroutines()
+}
+
+// Tells the server's term and role, and as many of its indexes as are known.
+func (n *node) tellState() {
 	text := fmt.Sprintf("is in term %d", max(n.term, n.memory.term))
 	if n.leads {
 		text = fmt.Sprintf("leads term %d", n.term)
@@ -109,14 +133,15 @@ func (n *node) reportIfLate() {
 		text += fmt.Sprintf("; it has applied up to index %d", n.service.index)
 	}
 
-	n.story.cause = nil
-
-	// Its indexes are the last one that it has applied, and its commit index.
+	// In this kind of event, first is the last applied index, and last is the commit index.
 	n.story.add(event{kind: stateEvent, text: text, first: n.service.index, last: max(0, n.memory.commit)})
 	for _, line := range n.describeIndexes(n.leads) {
 		n.story.note(line)
 	}
+}
 
+// Tells the last calls to each server, with the code that sent and handled them.
+func (n *node) tellRecentCalls() {
 	for peer, recent := range n.network.recent {
 		for _, told := range recent.worthTelling(n.now) {
 			outcome := "handled in "
@@ -124,36 +149,42 @@ func (n *node) reportIfLate() {
 				outcome = "refused in "
 			}
 
-			// The first index holds the number of the peer's node.
+			// In this kind of event, first names the peer.
 			n.story.add(event{
 				kind:  callEvent,
-				first: peer + 1,
+				first: int(squallID(peer)),
 				text:  "has earlier called " + server(peer),
 				notes: append(told.lines(), "sent in "+told.place, outcome+told.handler),
 			})
 		}
 	}
-	n.tellGoroutines()
 }
 
 // Tells where each goroutine of the solution waits.
 func (n *node) tellGoroutines() {
+	const mostStackBytes = 1 << 20
+
 	n.story.cause = nil
 	n.story.add(event{kind: goroutinesEvent, text: "has these goroutines:"})
-	stacks := make([]byte, 1<<20)
-	for _, line := range waitingGoroutines(string(stacks[:runtime.Stack(stacks, true)])) {
+
+	stacks := make([]byte, mostStackBytes)
+	length := runtime.Stack(stacks, true)
+	for _, line := range waitingGoroutines(string(stacks[:length])) {
 		n.story.note(line)
 	}
+
 	if shim.Guards.Holders > 0 {
 		n.story.note("the lock is held since " + shim.Guards.Taken.String())
 	}
 }
 
-// Go's names for the states of goroutines, by their beginnings.
-var waits = [][2]string{
-	{"sync.Mutex", "waiting for a lock"},
-	{"sync.RWMutex", "waiting for a lock"},
-	{"semacquire", "waiting for a lock"},
+const waitingForLock = "waiting for a lock"
+
+// How Go's name for the state of a goroutine begins, and what a report says for it.
+var waits = []struct{ prefix, words string }{
+	{"sync.Mutex", waitingForLock},
+	{"sync.RWMutex", waitingForLock},
+	{"semacquire", waitingForLock},
 	{"sync.Cond", "waiting for a condition"},
 	{"sync.WaitGroup", "waiting for a WaitGroup"},
 	{"chan send", "sending on a channel"},
@@ -162,48 +193,72 @@ var waits = [][2]string{
 	{"sleep", "sleeping"},
 }
 
-// Returns a line for each group of goroutines that wait at the same place in the solution. Those that wait
-// for a lock come last.
+// Turns the output of runtime.Stack into a line for each group of goroutines that wait at the same place in
+// the solution, such as "2 sleeping in ticker (raft.go:12)".
 func waitingGoroutines(stacks string) (lines []string) {
+	const mostCalls = 3
+
 	counts := map[string]int{}
 	for stack := range strings.SplitSeq(stacks, "\n\n") {
 		rows := strings.Split(stack, "\n")
-		_, doing, _ := strings.Cut(rows[0], "[")
-		isDoing := func(wait [2]string) bool { return strings.HasPrefix(doing, wait[0]) }
-		if at := slices.IndexFunc(waits, isDoing); at >= 0 {
-			doing = waits[at][1]
-		} else {
-			doing = "running"
+		calls := callsIn(rows[1:])
+		if len(calls) == 0 {
+			// The goroutine runs no code of the solution.
+			continue
 		}
-		if strings.Contains(stack, "lab.(*node).await") {
-			doing = "waiting for a reply"
-		} else if strings.Contains(stack, "shim.Round") {
-			doing = "spinning in a loop"
+
+		innermost := calls[:min(len(calls), mostCalls)]
+		line := describeWait(stack) + " in " + strings.Join(innermost, ", from ")
+		if counts[line] == 0 {
+			lines = append(lines, line)
 		}
-		if calls := callsIn(rows[1:]); len(calls) > 0 {
-			line := doing + " in " + strings.Join(calls[:min(len(calls), 3)], ", from ")
-			if counts[line]++; counts[line] == 1 {
-				lines = append(lines, line)
-			}
-		}
+		counts[line]++
 	}
 
-	slices.SortStableFunc(lines,
-		func(a, b string) int { return strings.Count(a, waits[0][1]) - strings.Count(b, waits[0][1]) })
+	// Goroutines that wait for a lock come last, since they mostly wait for one of the others.
+	slices.SortStableFunc(lines, func(a, b string) int {
+		return strings.Count(a, waitingForLock) - strings.Count(b, waitingForLock)
+	})
 	for at, line := range lines {
 		lines[at] = fmt.Sprint(counts[line], " ", line)
 	}
 	return lines
 }
 
-// Returns the solution's calls in the stack of one goroutine. Each function has a row, and its place the
-// next.
+// Says what a goroutine waits for. Its stack begins with a row such as "goroutine 7 [chan send]:".
+func describeWait(stack string) string {
+	// Go calls these two a select and a sleep, but the solution has written neither.
+	switch {
+	case strings.Contains(stack, "lab.(*node).await"):
+		return "waiting for a reply"
+	case strings.Contains(stack, "shim.Round"):
+		return "spinning in a loop"
+	}
+
+	header, _, _ := strings.Cut(stack, "\n")
+	_, status, _ := strings.Cut(header, "[")
+	for _, wait := range waits {
+		if strings.HasPrefix(status, wait.prefix) {
+			return wait.words
+		}
+	}
+	return "running"
+}
+
+// Returns the solution's calls in the stack of one goroutine, the innermost first. Each call has two rows:
+//
+//	solution/0.(*Raft).ticker(0x1400)
+//		solution/0/raft.go:12 +0x1c
 func callsIn(rows []string) (calls []string) {
 	for ; len(rows) >= 2 && !strings.HasPrefix(rows[0], "created by"); rows = rows[2:] {
+		beforeArguments := max(0, strings.LastIndex(rows[0], "("))
+		function := rows[0][:beforeArguments]
+
 		place, _, _ := strings.Cut(strings.TrimSpace(rows[1]), " +0x")
-		file, line, _ := strings.Cut(place, ":")
-		number, _ := strconv.Atoi(line)
-		if call := shim.Call(rows[0][:max(0, strings.LastIndex(rows[0], "("))], file, number); call != "" {
+		file, digits, _ := strings.Cut(place, ":")
+		line, _ := strconv.Atoi(digits)
+
+		if call := shim.Call(function, file, line); call != "" {
 			calls = append(calls, call)
 		}
 	}

@@ -39,14 +39,17 @@ func elementOf(list reflect.Value, peer int) reflect.Value {
 
 func isInteger(value reflect.Value) bool { return value.CanInt() || value.CanUint() }
 
+// A number in the solution's Raft that reports show, with its last change.
 type watchedIndex struct {
 	// As the user would write it, such as nextIndex[2].
 	name string
 	// An assignment to any field on this path may change it.
-	path      path
-	read      func() (number int, exists bool)
+	path path
+	read func() (number int, exists bool)
+	// Whether it is a leader's number for another server.
 	isForPeer bool
 
+	// What read has last returned.
 	value  int
 	exists bool
 	// When and where it got that value.
@@ -66,6 +69,7 @@ const (
 
 // Begins to watch the indexes, once Make has returned.
 func (n *node) watchIndexes() {
+	// Of a list only the length is shown.
 	for _, log := range n.layout.Lists {
 		length := func() (int, bool) {
 			if slice := log.in(n.value); slice.Kind() == reflect.Slice {
@@ -77,6 +81,7 @@ func (n *node) watchIndexes() {
 			&watchedIndex{name: "len(" + log.String() + ")", path: log, read: length})
 	}
 
+	// The base is among the plain indexes, unless the log's first entry holds it.
 	if base := n.layout.Base; base.IsInEntry && n.layout.showsLog() {
 		n.indexes = append(n.indexes, n.elementIndex(peerField{n.layout.Log.Slice, base.Path}, 0))
 	}
@@ -99,6 +104,7 @@ func (n *node) watchIndexes() {
 	shim.OnAssignment = n.noticeAssignment
 }
 
+// Returns the index that watches one element of a list, such as nextIndex[2] or log[0].Index.
 func (n *node) elementIndex(field peerField, at int) *watchedIndex {
 	return &watchedIndex{
 		name: strings.TrimSuffix(fmt.Sprintf("%s[%d].%s", field.List, at, field.Number), "."),
@@ -122,7 +128,9 @@ func (n *node) noticeAssignment(field string) {
 	isAssigned := func(step pathStep) bool { return step.Name == field }
 	for _, index := range n.indexes {
 		if slices.ContainsFunc(index.path, isAssigned) && index.update(n.now) {
-			index.origin, index.site = byAssignment, shim.Here(2)
+			// This function and shim.Assigned stand above the statement.
+			const harnessFrames = 2
+			index.origin, index.site = byAssignment, shim.Here(harnessFrames)
 		}
 	}
 	n.printStateBeforePanic()
@@ -138,35 +146,44 @@ func (n *node) noticeIndexes(origin origin, site *shim.Site) {
 	n.printStateBeforePanic()
 }
 
-// Returns a line for each index. Those that were set together share one.
+// Returns lines such as "a = 3, b = 4 since 1.200s, set in f (raft.go:12)". Indexes that were set together
+// share a line. withPeers adds those that a leader has for other servers.
 func (n *node) describeIndexes(withPeers bool) (lines []string) {
+	// Each line has its history at the same position.
 	var histories []string
 	for _, index := range n.indexes {
 		value, exists := index.read()
-		if !exists || index.isForPeer && !withPeers {
+		if !exists || (index.isForPeer && !withPeers) {
 			continue
 		}
 
-		history := ""
-		if value == index.value && index.exists {
-			history = fmt.Sprintf(" since %.3fs, %s%s",
-				index.since.Truncate(time.Millisecond).Seconds(), index.origin, &index.site)
-		}
 		told := fmt.Sprintf("%s = %d", index.name, value)
+		history := index.historyOf(value)
 		if at := slices.Index(histories, history); at >= 0 {
 			lines[at] += ", " + told
 		} else {
-			lines, histories = append(lines, told), append(histories, history)
+			lines = append(lines, told)
+			histories = append(histories, history)
 		}
 	}
-
 	for at := range lines {
 		lines[at] += histories[at]
 	}
-	if withPeers && len(n.layout.PeerIndexes) == 0 && max(len(n.memory.log), n.service.index) > 0 {
+
+	hasEntries := len(n.memory.log) > 0 || n.service.index > 0
+	if withPeers && hasEntries && len(n.layout.PeerIndexes) == 0 {
 		lines = append(lines, "nextIndex and matchIndex are not found; name them so to see them here")
 	}
 	return lines
+}
+
+// Says when and where the index got this value; empty if the harness has not seen that change.
+func (index *watchedIndex) historyOf(value int) string {
+	if !index.exists || value != index.value {
+		return ""
+	}
+	return fmt.Sprintf(" since %.3fs, %s%s",
+		index.since.Truncate(time.Millisecond).Seconds(), index.origin, &index.site)
 }
 
 // Stands before and after a state among the solution's prints. crates/guests/src/lab/prints.rs reads it.
@@ -186,7 +203,8 @@ func (n *node) printStateBeforePanic() {
 		state.notes = n.describeIndexes(leads || n.elections.ledIn > 0)
 
 		term := max(n.term, n.layout.Term.number(n.value))
-		if state.text = fmt.Sprint("is in term ", term); leads {
+		state.text = fmt.Sprint("is in term ", term)
+		if leads {
 			state.text = fmt.Sprint("leads term ", term)
 		}
 		state.text += fmt.Sprint("; it has applied up to index ", n.service.index)

@@ -1,5 +1,12 @@
 package lab
 
+// This file reads term, vote, log and commit index from the solution's own fields, at the paths that the
+// survey has found. The harness looks whenever the solution releases its lock, saves, calls or applies.
+// Each change is written to Squall's disk, told in the server's story, and judged.
+//
+// That is the hot path of a run. So a quick look compares only an [outline] of the log, and reads the
+// entries only if the outline has changed.
+
 import (
 	"fmt"
 	"reflect"
@@ -29,7 +36,8 @@ type memory struct {
 	snapshot []entry
 	// The last index of the last snapshot that the service has taken over. The log may learn of it later.
 	installed int
-	outline   outline
+	// The outline of the log when it was last read.
+	outline outline
 	// Whether the solution has started, so that its memory can be read.
 	isReadable bool
 	// Whether the last change of the log is not yet mirrored and told.
@@ -38,11 +46,25 @@ type memory struct {
 
 // Enough of a log to notice nearly every change, without reading all of it.
 type outline struct {
-	address                 uintptr
-	length, base, installed int
-	last                    entry
+	// The address, length and last element of the solution's slice.
+	address uintptr
+	length  int
+	last    entry
+	// The last compacted index, and the last index of the snapshot that the service has taken over.
+	base, installed int
 }
 
+// How closely the harness looks at the log.
+type scrutiny bool
+
+const (
+	// Read the entries only if the outline has changed.
+	quickly scrutiny = false
+	// Read all entries. Only this notices an entry that was replaced in the middle of the log.
+	thoroughly scrutiny = true
+)
+
+// Starts from the log that Squall's disk has mirrored before a restart. All other state is not yet known.
 func (seen *memory) begin(entries []squall.Entry) {
 	seen.state = state{term: -1, vote: -1, commit: -1}
 	for _, stored := range entries {
@@ -54,6 +76,7 @@ func (seen *memory) begin(entries []squall.Entry) {
 	}
 }
 
+// Keeps a snapshot if it is the longest yet. Its entries stand in for those that the solution has compacted.
 func (seen *memory) learn(snapshot []entry) {
 	if len(snapshot) >= len(seen.snapshot) {
 		seen.snapshot = snapshot
@@ -75,6 +98,7 @@ func (s *state) lastTerm() int { return s.termAt(len(s.log)) }
 
 func (s *state) describeLog() string { return describeEnd(len(s.log), s.lastTerm()) }
 
+// Says where a log ends, in words that follow "its log".
 func describeEnd(index, term int) string {
 	if index == 0 {
 		return "is empty"
@@ -82,11 +106,13 @@ func describeEnd(index, term int) string {
 	return fmt.Sprintf("ends at index %d of term %d", index, term)
 }
 
-// Reads the solution's memory, and judges what has changed. site is the code that has just run, if that is
-// known. Only a thorough look notices an entry that was replaced in the middle of the log.
-func (n *node) look(site *shim.Site, isThorough bool) {
+// Reads the solution's memory, and judges what has changed since the last judgement. site is the code that
+// has just run; nil if that is not known.
+func (n *node) look(site *shim.Site, how scrutiny) {
+	n.glance(site, how)
+
 	memory := &n.memory
-	if n.glance(site, isThorough); memory.isReadable && !memory.judged.equals(&memory.state) {
+	if memory.isReadable && !memory.judged.equals(&memory.state) {
 		before := memory.judged
 		memory.judged = memory.state
 		n.judgeChanges(&before, &memory.state, site)
@@ -94,61 +120,82 @@ func (n *node) look(site *shim.Site, isThorough bool) {
 }
 
 // Reads the solution's memory, and mirrors and tells what has changed. It judges nothing, since the state may
-// be half changed.
-// Returns the state as it is in memory.
-func (n *node) glance(site *shim.Site, isThorough bool) state {
+// be half changed. Returns the state as it is in memory, even if its log is held back.
+func (n *node) glance(site *shim.Site, how scrutiny) state {
 	memory, stored := &n.memory, &n.storage
 	if !memory.isReadable {
 		return memory.state
 	}
 
-	before, outline := memory.state, memory.outline
-	now := n.read(isThorough)
+	before, earlierOutline := memory.state, memory.outline
+	now := n.read(how)
 	if before.equals(&now) {
 		return now
 	}
+	memory.state = now
+
+	// Once the last acknowledged entry is gone from memory, a restart need not bring it back. The next save
+	// records that.
 	if stored.Index > 0 && now.termAt(stored.Index) != stored.IndexTerm {
-		// The next save has this too.
 		stored.Index, stored.IndexTerm = 0, 0
 	}
 
 	// Between the two steps of a compaction all entries seem to have other indexes. Nobody can see that while
 	// the lock is held, so the checkers get the log only afterwards.
-	memory.state = now
 	wasHeldBack := memory.isHeldBack
-	memory.isHeldBack = !isThorough && shim.Guards.Holders > 0 && memory.mayBeHalfCompacted(&before, outline)
+	memory.isHeldBack = how == quickly && shim.Guards.Holders > 0 &&
+		memory.mayBeHalfCompacted(&before, earlierOutline)
 	if memory.isHeldBack {
-		memory.log, memory.base, memory.outline = before.log, before.base, outline
+		memory.log = before.log
+		memory.base = before.base
+		memory.outline = earlierOutline
 	}
 
-	n.isStale = n.isStale || before.term != memory.term || before.leads != memory.leads
-	n.tellChanges(&before, &memory.state, n.mirror(before.log, memory.log), site)
-	if n.crashes && wasHeldBack && memory.base == stored.atSave.base &&
-		slices.Equal(memory.log, stored.atSave.log) {
+	// GetState would give another answer now.
+	if before.term != memory.term || before.leads != memory.leads {
+		n.isStale = true
+	}
+
+	shared := n.mirror(before.log, memory.log)
+	n.tellChanges(&before, &memory.state, shared, site)
+
+	// A save of a log that was held back is told together with that log.
+	if n.crashes && wasHeldBack && memory.hasSameLogAs(&stored.atSave) {
 		n.story.addToLast("saves")
 	}
 	return now
 }
 
-// Whether only one of the two steps of a compaction shows: the base has moved, or the first entry has gone.
-func (seen *memory) mayBeHalfCompacted(before *state, earlier outline) bool {
-	switch base := before.base; {
-	case seen.outline.installed != earlier.installed || len(before.log) <= base:
-		return false
-	case seen.base != base:
-		return seen.outline.address == earlier.address && seen.outline.length == earlier.length
-	default:
-		return len(seen.log) <= base || seen.log[base] != before.log[base]
-	}
+func (s *state) hasSameLogAs(other *state) bool {
+	return s.base == other.base && slices.Equal(s.log, other.log)
 }
 
+// Whether only one of the two steps of a compaction shows: the base has moved, or the first entry has gone.
+func (seen *memory) mayBeHalfCompacted(before *state, earlier outline) bool {
+	// A snapshot that the service has taken over explains the change, and an empty log has nothing to cut.
+	oldBase := before.base
+	if seen.outline.installed != earlier.installed || len(before.log) <= oldBase {
+		return false
+	}
+
+	// The base has moved. Is the slice still uncut?
+	if seen.base != oldBase {
+		return seen.outline.address == earlier.address && seen.outline.length == earlier.length
+	}
+
+	// The base has stayed. Has the entry after it gone?
+	return len(seen.log) <= oldBase || seen.log[oldBase] != before.log[oldBase]
+}
+
+// Whether two states are the same. A log is never changed in place, so its address and length identify it.
 func (s *state) equals(other *state) bool {
 	isSameLog := len(s.log) == len(other.log) && (len(s.log) == 0 || &s.log[0] == &other.log[0])
 	return isSameLog && s.term == other.term && s.vote == other.vote && s.commit == other.commit &&
 		s.leads == other.leads && s.base == other.base
 }
 
-func (n *node) read(isThorough bool) state {
+// Returns the state that the solution's fields have now. An unchanged log keeps its slice.
+func (n *node) read(how scrutiny) state {
 	layout, memory := n.layout, &n.memory
 	now := state{
 		term:   layout.Term.number(n.value),
@@ -158,42 +205,64 @@ func (n *node) read(isThorough bool) state {
 		log:    memory.log,
 		base:   memory.base,
 	}
-	if vote, ok := leaf(layout.Vote.in(n.value)); ok && now.term != 0 && vote >= layout.FirstVote &&
-		vote < layout.FirstVote+n.servers {
-		now.vote = vote - layout.FirstVote
+
+	// Any number that is no server's means no vote. In term 0 the field may just have its zero value.
+	vote, hasVote := leaf(layout.Vote.in(n.value))
+	candidate := vote - layout.FirstVote
+	if hasVote && now.term != 0 && 0 <= candidate && candidate < n.servers {
+		now.vote = candidate
 	}
-	if !layout.showsLog() {
-		return now
+
+	if layout.showsLog() {
+		n.readLog(&now, how)
 	}
+	return now
+}
+
+// Brings the log and the base of a state up to date, and notes the log's outline.
+func (n *node) readLog(now *state, how scrutiny) {
+	layout, memory := n.layout, &n.memory
 	slice, base, position := layout.locateLog(n.value)
 	if base < 0 {
+		// The log does not tell where it begins, so the snapshot in the persister has to.
 		base = max(memory.base, len(n.storedSnapshot()))
 	}
+
 	seen := outline{base: base, installed: memory.installed}
 	if slice.Kind() == reflect.Slice && slice.Len() > 0 {
-		var last [1]entry
-		seen.address, seen.length = slice.Pointer(), slice.Len()
-		seen.last = layout.Log.read(last[:0], slice, slice.Len()-1)[0]
+		var buffer [1]entry
+		seen.address = slice.Pointer()
+		seen.length = slice.Len()
+		seen.last = layout.Log.read(buffer[:0], slice, slice.Len()-1)[0]
 	}
-	if seen == memory.outline && !isThorough {
-		return now
+	if seen == memory.outline && how == quickly {
+		return
 	}
+
+	// The entries up to the base come from a snapshot, or else from the log as it was before.
 	compacted := memory.snapshot
 	if base > len(compacted) {
 		compacted = memory.log
 	}
 	if base > len(compacted) {
-		// Its snapshot has yet to show.
-		return now
+		// The snapshot has yet to show.
+		return
 	}
-	log := layout.Log.read(append(make([]entry, 0, base+seen.length), compacted[:base]...), slice, position)
-	if last := memory.installed; last > base && (last > len(log) || log[last-1] != memory.snapshot[last-1]) {
-		log = memory.snapshot[:last:last]
+	log := append(make([]entry, 0, base+seen.length), compacted[:base]...)
+	log = layout.Log.read(log, slice, position)
+
+	// The service may take over a snapshot before the log does. That snapshot replaces a log that lacks its
+	// last entry.
+	installed := memory.installed
+	if installed > base && (installed > len(log) || log[installed-1] != memory.snapshot[installed-1]) {
+		log = memory.snapshot[:installed:installed]
 	}
-	if memory.outline, now.base = seen, base; !slices.Equal(log, memory.log) {
+
+	memory.outline = seen
+	now.base = base
+	if !slices.Equal(log, memory.log) {
 		now.log = log
 	}
-	return now
 }
 
 // Writes the difference between two logs to Squall's disk. Returns the number of entries that they share.
@@ -201,6 +270,7 @@ func (n *node) mirror(old, log []entry) (shared int) {
 	for shared < min(len(old), len(log)) && old[shared] == log[shared] {
 		shared++
 	}
+
 	if shared < len(old) {
 		n.out.TruncateFrom(uint64(shared + 1))
 	}

@@ -1,5 +1,12 @@
 package lab
 
+// This file carries the solution's RPCs over Squall's network. [node.call] is the caller's side: it sends a
+// request, and blocks the solution's goroutine until a reply comes or the call fails. [node.handle] is the
+// other side: it runs the solution's handler, has the outcome judged, and sends the reply.
+//
+// The bytes of a message are a line that describes it for the report, a newline, an encoded [envelope], and
+// four bytes that ask Squall to delay the message by that number of milliseconds.
+
 import (
 	"bytes"
 	"encoding/binary"
@@ -21,6 +28,9 @@ const (
 	shortestSilence = 120 * time.Millisecond
 )
 
+// The number of bytes at the end of a message that hold its delay.
+const delayLength = 4
+
 // A call does not return while its handler is blocked. The caller can't see that, so it gets notices: the
 // first soon after the request has arrived, and then at this interval.
 const (
@@ -41,11 +51,13 @@ var waitNotice = squall.Kind{
 // Calls over Squall's network, which loses and delays messages. As in the course, a call without a reply
 // returns false after a while, and replies may come seconds late.
 type network struct {
+	// The number of the latest call.
 	lastCall uint64
 	// The calls that wait for their replies.
 	waiting map[uint64]chan *letter
 	// The number of calls that have not returned, and of those whose handlers are blocked.
-	open, blocked  int
+	open, blocked int
+	// Whether replies to this server may be delayed by seconds.
 	hasLateReplies bool
 	// The last calls to each server that have returned.
 	recent []recentCalls
@@ -53,12 +65,14 @@ type network struct {
 	steps int
 }
 
-// A message after its description.
+// A request, a reply or a notice, with what the sender's harness tells the receiver's.
 type envelope struct {
+	// The number of the call, which the reply repeats.
 	Call uint64
 	// Empty in a reply.
 	Method string
-	Body   []byte
+	// The solution's encoded arguments or reply.
+	Body []byte
 	// In a request: by how many milliseconds the network is to delay the reply.
 	Lateness int
 	// Whether this is no reply, but a notice that the handler has not returned.
@@ -90,9 +104,10 @@ type exchange struct {
 	isRefused bool
 }
 
+// Sets up the network of a server that has just started. One server in three gets late replies.
 func (net *network) begin(chance *rand.Rand, servers int) {
-	// A reply may arrive after a restart.
 	*net = network{
+		// A reply may arrive after a restart, so each life numbers its calls from another random start.
 		lastCall:       chance.Uint64() >> 16,
 		waiting:        map[uint64]chan *letter{},
 		hasLateReplies: chance.IntN(3) == 0,
@@ -100,6 +115,7 @@ func (net *network) begin(chance *rand.Rand, servers int) {
 	}
 }
 
+// Returns where a method's request and reply have their fields. For an unknown method no field is known.
 func (n *node) layoutOf(method string) *callLayout {
 	if known, ok := n.calls[method]; ok {
 		return known
@@ -111,69 +127,80 @@ func (n *node) layoutOf(method string) *callLayout {
 func (n *node) send(to int, message squall.Message, content *letter, lateness int) {
 	message.Data = encode(append([]byte(content.description), '\n'), reflect.ValueOf(&content.envelope))
 	message.Data = binary.LittleEndian.AppendUint32(message.Data, uint32(lateness))
-	if n.hasTalked = true; to == n.me {
-		time.AfterFunc(time.Millisecond,
-			func() { n.deliver(squall.Receive{From: squall.ID(to + 1), Data: message.Data}) })
+	n.hasTalked = true
+
+	// A call of a server to itself does not go over Squall's network, and is never lost.
+	if to == n.me {
+		time.AfterFunc(time.Millisecond, func() {
+			n.deliver(squall.Receive{From: squallID(to), Data: message.Data})
+		})
 		return
 	}
-	message.To, message.After = squall.ID(to+1), n.out.Written()
+
+	// The message waits until everything that the server has written is durable.
+	message.To = squallID(to)
+	message.After = n.out.Written()
 	n.out.Send(message)
 }
 
+// Hands a request to its handler, and a reply or a notice to the call that waits for it.
 func (n *node) deliver(message squall.Receive) {
-	description, rest, _ := bytes.Cut(message.Data[:len(message.Data)-4], []byte{'\n'})
+	withoutDelay := message.Data[:len(message.Data)-delayLength]
+	description, encoded, _ := bytes.Cut(withoutDelay, []byte{'\n'})
 	content := &letter{description: string(description)}
-	decode(rest, reflect.ValueOf(&content.envelope))
-	if content.Method == "" {
-		select {
-		case n.network.waiting[content.Call] <- content:
-		default:
+	decode(encoded, reflect.ValueOf(&content.envelope))
+
+	if isRequest := content.Method != ""; isRequest {
+		if n.isUp() {
+			go n.handle(labNumber(message.From), content)
 		}
-	} else if n.isUp() {
-		go n.handle(int(message.From)-1, content)
+		return
+	}
+
+	// A call that has already failed has no channel, and the letter is dropped.
+	select {
+	case n.network.waiting[content.Call] <- content:
+	default:
 	}
 }
 
-// Carries out labrpc's Call.
+// Carries out labrpc's Call on the solution's goroutine. Returns whether a reply came.
 func (n *node) call(to int, method string, args, reply any) bool {
-	site, network, layout := shim.Here(3), &n.network, n.layoutOf(method)
+	// This function, the closure in instance.make and ClientEnd.Call stand above the solution's code.
+	const harnessFrames = 3
+	site := shim.Here(harnessFrames)
+	network, layout := &n.network, n.layoutOf(method)
+
+	// What the server has changed before the call belongs before the request in its story.
 	if shim.Guards.Holders == 0 {
 		shim.Preempt(false)
 	}
-	n.look(nil, false)
-	value := reflect.ValueOf(args)
-	described, sent := describe(method, value), layout.read(value)
-	network.lastCall++
-	request := &letter{description: string(described.text)}
-	request.envelope = envelope{
-		Call:     network.lastCall,
-		Method:   method,
-		Body:     encode(nil, value),
-		Snapshot: described.snapshot,
-	}
-	request.Lateness = n.drawLateness()
+	n.look(nil, quickly)
+
+	arguments := reflect.ValueOf(args)
+	sent := layout.read(arguments)
+	request := n.newRequest(method, arguments)
 	if n.isDrill {
 		// The course limits the number of requests, and the commands in them.
 		n.story.count("sent", bytes.Count(request.Body, []byte(labgob.IntInInterface)), site.String())
 	}
 	if layout.Function == squall.RequestVote {
-		if sent.term > n.elections.campaignedIn && n.memory.vote != n.me {
-			n.story.add(event{
-				kind:  voteEvent,
-				term:  sent.term,
-				text:  fmt.Sprint("asks for votes in term ", sent.term),
-				place: site.String(),
-			})
-		}
-		n.elections.campaignedIn = max(n.elections.campaignedIn, sent.term)
+		n.noteCampaign(sent.term, &site)
+
+		// The voter's harness checks that the candidate's log is up to date.
 		request.HasLast = n.layout.showsLog() && sent.term == n.memory.term
-		request.LastIndex, request.LastTerm = len(n.memory.log), n.memory.lastTerm()
+		request.LastIndex = len(n.memory.log)
+		request.LastTerm = n.memory.lastTerm()
 	}
 	n.send(to, squall.Message{Kind: layout.kind, Term: uint64(max(0, sent.term))}, request, 0)
+
 	lateness := time.Duration(request.Lateness) * time.Millisecond
 	network.open++
 	answer := n.await(request.Call, lateness)
 	network.open--
+	n.hasTalked = true
+
+	// A report on a stuck cluster shows the last calls, also those that failed.
 	told := &exchange{
 		request: request.description,
 		reply:   "no reply",
@@ -182,12 +209,17 @@ func (n *node) call(to int, method string, args, reply any) bool {
 		handler: layout.handler,
 	}
 	network.recent[to].add(told, n.now)
-	if n.hasTalked = true; answer == nil {
+	if answer == nil {
 		return false
 	}
+
+	// The reply is the cause of whatever the caller does next.
 	decode(answer.Body, reflect.ValueOf(reply))
-	told.reply, told.lateness, n.story.cause = answer.description, lateness, told
-	// The target may hold values of an earlier call.
+	told.reply = answer.description
+	told.lateness = lateness
+	n.story.cause = told
+
+	// The caller's reply may still hold values of an earlier call, so the harness reads a copy of its own.
 	fresh := reflect.New(reflect.TypeOf(reply))
 	decode(answer.Body, fresh)
 	agrees := layout.Agrees.holds(fresh)
@@ -196,17 +228,51 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	return true
 }
 
-// Returns by how many milliseconds the next reply is late, as in the course's test of figure 8.
+// Returns the letter for a new call, and draws how late its reply will be.
+func (n *node) newRequest(method string, args reflect.Value) *letter {
+	described := describe(method, args)
+	n.network.lastCall++
+
+	request := &letter{description: string(described.text)}
+	request.envelope = envelope{
+		Call:     n.network.lastCall,
+		Method:   method,
+		Body:     encode(nil, args),
+		Snapshot: described.snapshot,
+	}
+	request.Lateness = n.drawLateness()
+	return request
+}
+
+// Notes that the server asks for votes in a term.
+func (n *node) noteCampaign(term int, site *shim.Site) {
+	// If its memory shows a vote for itself, the story already tells of this election.
+	if term > n.elections.campaignedIn && n.memory.vote != n.me {
+		n.story.add(event{
+			kind:  voteEvent,
+			term:  term,
+			text:  fmt.Sprint("asks for votes in term ", term),
+			place: site.String(),
+		})
+	}
+	n.elections.campaignedIn = max(n.elections.campaignedIn, term)
+}
+
+// Returns by how many milliseconds the next reply is late. As in the course's test of figure 8, two replies
+// in three are late, and short delays are likelier than long ones.
 func (n *node) drawLateness() int {
+	const leastMillis, spreadMillis = 200, 2000
+
 	if !n.network.hasLateReplies || n.now >= n.calm || n.chance.IntN(3) == 0 {
 		return 0
 	}
-	return 200 + n.chance.IntN(1+n.chance.IntN(2000))
+	return leastMillis + n.chance.IntN(1+n.chance.IntN(spreadMillis))
 }
 
 // Returns after how long a call without a reply fails. In labrpc that takes long if the server is cut off,
 // and no time if a message is lost. A caller can't tell these apart, but in a drill nothing is lost.
 func (n *node) drawSilence() time.Duration {
+	// Outside of drills, four calls in five fail soon, as if their message was lost.
 	longest := longestSilence
 	if !n.isDrill && n.chance.IntN(5) > 0 {
 		longest = 2 * shortestSilence
@@ -214,9 +280,10 @@ func (n *node) drawSilence() time.Duration {
 	return shortestSilence + time.Duration(n.chance.Int64N(int64(longest-shortestSilence)))
 }
 
-// Waits for the reply to a call; nil if none comes.
+// Waits for the reply to a call; nil if none comes. Each notice that the handler is still running extends
+// the wait. [describeWait] knows this function by its name.
 func (n *node) await(call uint64, lateness time.Duration) *letter {
-	// The reply may come in the same step as a notice.
+	// The channel has room for two, since the reply may come in the same step as a notice.
 	letters := make(chan *letter, 2)
 	n.network.waiting[call] = letters
 	defer delete(n.network.waiting, call)
@@ -224,7 +291,8 @@ func (n *node) await(call uint64, lateness time.Duration) *letter {
 	timer := time.NewTimer(n.drawSilence() + lateness)
 	defer timer.Stop()
 
-	for isBlocked := false; ; isBlocked = true {
+	isBlocked := false
+	for {
 		select {
 		case <-timer.C:
 			return nil
@@ -234,8 +302,10 @@ func (n *node) await(call uint64, lateness time.Duration) *letter {
 			}
 		}
 
+		// From the first notice until it returns, the call counts as blocked.
 		timer.Reset(noticesMissed + lateness)
 		if !isBlocked {
+			isBlocked = true
 			n.network.blocked++
 			defer func() { n.network.blocked-- }()
 		}
@@ -256,13 +326,22 @@ func (n *node) noticeWhileHandling(caller int, request *letter) (stop func()) {
 
 // The fields of figure 2 in a request; -1 for those that are not known.
 type request struct {
+	// The paper's term, prevLogIndex and prevLogTerm.
 	term, previous, previousTerm int
 	entries                      []entry
 }
 
+// Returns the index of the request's last entry, or the previous index if it has no entries.
+func (sent *request) lastIndex() int { return sent.previous + len(sent.entries) }
+
+// Reads the fields of figure 2 from the solution's arguments.
 func (layout *callLayout) read(args reflect.Value) request {
-	return request{layout.Term.number(args), layout.Previous.number(args), layout.PreviousTerm.number(args),
-		layout.Entries.read(nil, layout.Entries.Slice.in(args), 0)}
+	return request{
+		term:         layout.Term.number(args),
+		previous:     layout.Previous.number(args),
+		previousTerm: layout.PreviousTerm.number(args),
+		entries:      layout.Entries.read(nil, layout.Entries.Slice.in(args), 0),
+	}
 }
 
 // A request that was handled.
@@ -273,11 +352,16 @@ type handled struct {
 	// What the sender's harness has added.
 	envelope *envelope
 	reply    reflect.Value
-	agrees   bool
-	// The receiver before and after; nil if other code has run in between.
+	// Whether the reply grants the vote or accepts the entries.
+	agrees bool
+	// The receiver before and after; both nil if other code may have run in between.
 	before, after *state
 }
 
+// Whether the receiver's state before and after is known, and only the handler has changed it.
+func (rpc *handled) ranAlone() bool { return rpc.after != nil }
+
+// Runs the solution's handler for a request, judges what it has done, and sends its reply.
 func (n *node) handle(from int, content *letter) {
 	layout := n.layoutOf(content.Method)
 	handler, args, reply := n.prepare(content.Method, content.Body)
@@ -290,26 +374,37 @@ func (n *node) handle(from int, content *letter) {
 		envelope: &content.envelope,
 		reply:    reply,
 	}
-	before, step, isFree := n.memory.state, n.network.steps, shim.Guards.Holders == 0
-	n.story.cause, n.grace = told, beforeFirstLock
+
+	before := n.memory.state
+	firstStep := n.network.steps
+	wasUnlocked := shim.Guards.Holders == 0
+
+	// The handler is not preempted at its first lock, so that it mostly runs in one piece.
+	n.story.cause = told
+	n.grace = beforeFirstLock
 	stopNotices := n.noticeWhileHandling(from, content)
 	n.within(content.Method, func() { handler.Call([]reflect.Value{args, reply}) })
 	stopNotices()
-	n.story.cause, n.grace = told, noGrace
-	n.look(nil, len(rpc.entries) > 0)
-	told.reply, rpc.agrees = string(describe("reply", reply).text), layout.Agrees.holds(reply)
-	if after := n.memory.state; isFree && step == n.network.steps && n.layout.Term != nil {
+	n.grace = noGrace
+
+	// If the handler has waited, other goroutines have set their own causes meanwhile. New entries may have
+	// replaced old ones anywhere in the log, which only a thorough look finds.
+	n.story.cause = told
+	if len(rpc.entries) > 0 {
+		n.look(nil, thoroughly)
+	} else {
+		n.look(nil, quickly)
+	}
+	told.reply = string(describe("reply", reply).text)
+	rpc.agrees = layout.Agrees.holds(reply)
+
+	// A change can be blamed on the handler only if it has waited neither for a lock nor for a later step.
+	after := n.memory.state
+	if wasUnlocked && firstStep == n.network.steps && n.layout.Term != nil {
 		rpc.before, rpc.after = &before, &after
 	}
-	message := squall.Message{Kind: layout.kind + 1, Term: uint64(max(n.term, n.memory.term))}
-	switch layout.Function {
-	case squall.RequestVote:
-		if message.GrantsVote = n.judgeVote(&rpc); message.GrantsVote {
-			message.Term = uint64(rpc.term)
-		}
-	case squall.AppendEntries, squall.Heartbeat, squall.InstallSnapshot:
-		n.judgeEntries(&rpc)
-	}
+	message := n.judgeAnswer(&rpc)
+
 	answer := envelope{
 		Call:      content.Call,
 		Body:      encode(nil, reply),
@@ -318,4 +413,21 @@ func (n *node) handle(from int, content *letter) {
 		LastTerm:  n.memory.lastTerm(),
 	}
 	n.send(from, message, &letter{answer, told.reply}, content.Lateness)
+}
+
+// Judges a handler's answer. Returns the message for it, with what Squall's checkers have to know.
+func (n *node) judgeAnswer(rpc *handled) squall.Message {
+	replyKind := rpc.layout.kind + 1
+	message := squall.Message{Kind: replyKind, Term: uint64(max(n.term, n.memory.term))}
+
+	switch rpc.layout.Function {
+	case squall.RequestVote:
+		if n.judgeVote(rpc) {
+			message.GrantsVote = true
+			message.Term = uint64(rpc.term)
+		}
+	case squall.AppendEntries, squall.Heartbeat, squall.InstallSnapshot:
+		n.judgeEntries(rpc)
+	}
+	return message
 }

@@ -1,5 +1,8 @@
 package lab
 
+// This file plays the service above the solution's Raft. It checks each message on applyCh against the log
+// and against the messages before it, takes snapshots, and hands the applied entries to Squall.
+
 import (
 	"bytes"
 	"fmt"
@@ -22,19 +25,26 @@ type service struct {
 	requests map[int]squall.Request
 	// What Start has returned for each command of a drill.
 	promises map[int]position
-	// It takes a snapshot at each multiple of this index; 0 for never.
+	// The number of indexes from one snapshot to the next; 0 if it takes none.
 	interval int
 	// Whether this life began after a crash, and whether a command has come in it.
 	isRestarted, hasCommands bool
 }
 
+// Sets up the service. Squall asks for a snapshot after a number of bytes, and the service counts entries.
 func (s *service) begin(snapshotEvery uint32) {
-	s.requests, s.promises = map[int]squall.Request{}, map[int]position{}
-	if size := (&squall.Entry{Data: make([]byte, putLength)}).Size(); snapshotEvery > 0 {
-		s.interval = max(3, int(snapshotEvery)/size)
+	const shortestInterval = 3
+
+	s.requests = map[int]squall.Request{}
+	s.promises = map[int]position{}
+
+	entrySize := (&squall.Entry{Data: make([]byte, putLength)}).Size()
+	if snapshotEvery > 0 {
+		s.interval = max(shortestInterval, int(snapshotEvery)/entrySize)
 	}
 }
 
+// Reads applyCh for as long as the server lives.
 func (n *node) serve() {
 	for {
 		shim.Preempt(false)
@@ -48,50 +58,37 @@ func (n *node) serve() {
 	}
 }
 
+// Checks a command that came on applyCh, and applies it if it is in order.
 func (n *node) applyCommand(message applyMessage) {
 	service, index := &n.service, message.index
-	n.look(nil, false)
-	if index <= service.index && (n.allowsRepeats || service.interval == 0) {
-		if index > 0 && service.applied[index-1].command != message.command {
-			n.judge(appliedEntries,
-				fmt.Sprintf("sent %s on applyCh for index %d, and before that %s",
-					describeCommand(message.command), index,
-					describeCommand(service.applied[index-1].command)))
-		}
-		n.depart(appliedAgain, nil, "sends index %d on applyCh after index %d", index, service.index)
+	n.look(nil, quickly)
+
+	// The course's tester lets an index come again, except in its tests of snapshots from 2022 on.
+	mayRepeat := n.allowsRepeats || service.interval == 0
+	if index <= service.index && mayRepeat {
+		n.judgeRepeat(message)
 		return
 	}
 
-	// Entries that the solution has added by itself need not reach the service.
-	isOwnEntry := func(at int) bool { return at < len(n.memory.log) && n.memory.log[at].command == 0 }
-	for ; index > service.index+1 && isOwnEntry(service.index); service.index++ {
-		if service.index == len(service.applied) {
-			service.applied = append(service.applied, n.memory.log[service.index])
-		}
-	}
-	if index != service.index+1 {
-		wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d",
-			index, service.index+1)
-		if service.isRestarted && !service.hasCommands {
-			wrong += ": it has lost its state in the crash, and lastApplied is volatile"
-		}
-		n.judge(applyOrder, wrong)
+	n.skipOwnEntries(index)
+	if !n.isNextIndex(index) {
 		return
 	}
-
-	n.judge(applyOrder, "")
 	service.hasCommands = true
-	// Without the log the term is unknown.
-	applied := entry{1, message.command}
+
+	// The message has no term. Without the log, every entry counts as one of term 1.
+	applied := entry{term: 1, command: message.command}
 	if n.layout.showsLog() && n.memory.isReadable {
 		if !n.isInLog(index, message.command) {
 			return
 		}
 		applied = n.memory.log[index-1]
 	}
-
 	n.judgeStart(index, applied)
-	if service.index = index; index > len(service.applied) {
+
+	// After an old snapshot the service passes indexes that it has had before.
+	service.index = index
+	if index > len(service.applied) {
 		service.applied = append(service.applied, applied)
 		n.story.add(event{
 			kind:  applyEvent,
@@ -102,23 +99,81 @@ func (n *node) applyCommand(message applyMessage) {
 		})
 	}
 	n.printStateBeforePanic()
-	if service.interval > 0 && (index+1)%service.interval == 0 && n.hasSnapshot() {
-		n.tellSizeOfState()
-		snapshot := slices.Clone(service.applied[:index])
-		n.memory.learn(snapshot)
-		n.story.cause = &exchange{request: fmt.Sprintf("the service calls Snapshot(%d, ..)", index), peer: -1}
-		n.within("Snapshot", func() { n.callSnapshot(index, encodeSnapshot(snapshot)) })
-		n.look(nil, true)
+
+	isSnapshotDue := service.interval > 0 && (index+1)%service.interval == 0
+	if isSnapshotDue && n.hasSnapshot() {
+		n.takeSnapshot(index)
 	}
+}
+
+// Judges a command for an index that the service has passed. That is a departure, and a failure if the
+// command differs from the first one.
+func (n *node) judgeRepeat(message applyMessage) {
+	service, index := &n.service, message.index
+	if index > 0 {
+		if earlier := service.applied[index-1].command; earlier != message.command {
+			n.judge(appliedEntries, fmt.Sprintf("sent %s on applyCh for index %d, and before that %s",
+				describeCommand(message.command), index, describeCommand(earlier)))
+		}
+	}
+	n.depart(appliedAgain, nil, "sends index %d on applyCh after index %d", index, service.index)
+}
+
+// Moves the service towards this index, over the entries that the solution has added by itself. Those have
+// no command, and need not come on applyCh.
+func (n *node) skipOwnEntries(index int) {
+	service, log := &n.service, n.memory.log
+	for service.index+1 < index && service.index < len(log) {
+		next := log[service.index]
+		if next.command != 0 {
+			return
+		}
+
+		if service.index == len(service.applied) {
+			service.applied = append(service.applied, next)
+		}
+		service.index++
+	}
+}
+
+// Checks that a command on applyCh has the index that the service expects, and returns whether it has.
+func (n *node) isNextIndex(index int) bool {
+	expected := n.service.index + 1
+	if index == expected {
+		n.judge(applyOrder, "")
+		return true
+	}
+
+	wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, expected)
+	if n.service.isRestarted && !n.service.hasCommands {
+		wrong += ": it has lost its state in the crash, and lastApplied is volatile"
+	}
+	n.judge(applyOrder, wrong)
+	return false
+}
+
+// Calls the solution's Snapshot with the applied entries up to this index.
+func (n *node) takeSnapshot(index int) {
+	n.tellSizeOfState()
+
+	// The harness needs these entries once the solution has dropped them.
+	snapshot := slices.Clone(n.service.applied[:index])
+	n.memory.learn(snapshot)
+
+	n.story.cause = &exchange{request: fmt.Sprintf("the service calls Snapshot(%d, ..)", index), peer: -1}
+	n.within("Snapshot", func() { n.callSnapshot(index, encodeSnapshot(snapshot)) })
+	n.look(nil, thoroughly)
 }
 
 // Checks that a command was applied at the index and in the term that Start has returned for it.
 func (n *node) judgeStart(index int, applied entry) {
-	promised, isOwn := n.service.promises[applied.command]
+	promised, wasStartedHere := n.service.promises[applied.command]
+	if !wasStartedHere {
+		return
+	}
+
 	wrong := ""
 	switch {
-	case !isOwn:
-		return
 	case promised.index != index:
 		wrong = fmt.Sprintf("index %d, but it came on applyCh with index %d", promised.index, index)
 	case n.layout.showsLog() && promised.term != applied.term:
@@ -137,79 +192,90 @@ func (n *node) tellSizeOfState() {
 	if !n.isDrill {
 		return
 	}
+
 	size := len(n.storage.State)
 	if n.allowsRepeats && bytes.Contains(n.storage.State, n.storage.Snapshot) {
-		// In that year the course's snapshots were tiny, so a copy in the state did not count.
+		// Up to 2021 the course's snapshots were tiny, so a copy in the state did not count.
 		size -= len(n.storage.Snapshot)
 	}
 	n.story.count("saved", size, n.storage.Place)
 }
 
-// Checks that the log has a command that came on applyCh.
+// Checks that the log has a command that came on applyCh, and returns whether it has.
 func (n *node) isInLog(index, command int) bool {
+	// A quick look may have missed a change, so look again before accusing the solution.
 	if index > len(n.memory.log) || n.memory.log[index-1].command != command {
-		n.look(nil, true)
+		n.look(nil, thoroughly)
 	}
-	wrong := ""
-	if log := n.memory.log; index > len(log) {
-		wrong = "its log " + n.memory.describeLog()
-	} else if log[index-1].command != command {
-		wrong = "its log has " + describeCommand(log[index-1].command) + " there"
+
+	var instead string
+	switch log := n.memory.log; {
+	case index > len(log):
+		instead = "its log " + n.memory.describeLog()
+	case log[index-1].command != command:
+		instead = "its log has " + describeCommand(log[index-1].command) + " there"
+	default:
+		n.judge(appliedEntries, "")
+		return true
 	}
-	if wrong != "" {
-		wrong = fmt.Sprintf("sent %s on applyCh for index %d, but %s", describeCommand(command), index, wrong)
-	}
-	n.judge(appliedEntries, wrong)
-	return wrong == ""
+
+	n.judge(appliedEntries,
+		fmt.Sprintf("sent %s on applyCh for index %d, but %s", describeCommand(command), index, instead))
+	return false
 }
 
+// Checks a snapshot that came on applyCh, and lets the service take it over if it is sound.
 func (n *node) applySnapshot(message applyMessage) {
 	snapshot := decodeSnapshot(message.snapshot)
 	n.memory.learn(snapshot)
+
+	// A solution with CondInstallSnapshot may still turn the snapshot down.
 	mayInstall := true
 	if n.isUp() {
 		n.within("CondInstallSnapshot", func() { mayInstall = n.mayInstall(message) })
 	}
+	if !mayInstall {
+		return
+	}
 
 	switch {
-	case !mayInstall:
 	case snapshot == nil && message.index == 0 && n.allowsRepeats:
+		// Up to 2021 an empty snapshot passes, as a repeated index does.
 	case snapshot == nil:
-		n.judge(appliedEntries,
-			fmt.Sprintf("sent a snapshot on applyCh for index %d whose %d bytes are no snapshot of the "+
-				"service",
-				message.index, len(message.snapshot)))
+		n.judge(appliedEntries, fmt.Sprintf(
+			"sent a snapshot on applyCh for index %d whose %d bytes are no snapshot of the service",
+			message.index, len(message.snapshot)))
 	case len(snapshot) != message.index:
-		n.judge(appliedEntries,
-			fmt.Sprintf("sent a snapshot on applyCh with SnapshotIndex %d, but its bytes end at index %d",
-				message.index,
-				len(snapshot)))
+		n.judge(appliedEntries, fmt.Sprintf(
+			"sent a snapshot on applyCh with SnapshotIndex %d, but its bytes end at index %d",
+			message.index, len(snapshot)))
 	default:
 		n.judge(appliedEntries, "")
-		n.restoreService(snapshot, &event{
+		n.story.add(event{
 			kind:  installEvent,
 			term:  n.memory.term,
 			first: message.index,
 			last:  message.index,
 			text:  fmt.Sprintf("sends a snapshot up to index %d on applyCh", message.index),
 		})
+		n.restoreService(snapshot)
 	}
 }
 
 // Puts a snapshot in the place of the service's state.
-func (n *node) restoreService(snapshot []entry, told *event) {
+func (n *node) restoreService(snapshot []entry) {
 	service := &n.service
-	if told != nil {
-		n.story.add(*told)
-	}
 	if len(snapshot) < service.index {
 		n.depart(serviceGoesBack, nil, "sends a snapshot up to index %d on applyCh after index %d",
 			len(snapshot), service.index)
 	}
-	if service.index = len(snapshot); service.index > len(service.applied) {
+	service.index = len(snapshot)
+
+	// Entries that are new to the service count as applied, and as part of the server's log.
+	if len(snapshot) > len(service.applied) {
 		service.applied = append(service.applied, snapshot[len(service.applied):]...)
-		n.memory.installed = service.index
-		n.look(nil, false)
+		n.memory.installed = len(snapshot)
+		n.look(nil, quickly)
 	}
 }
 
@@ -220,13 +286,18 @@ func (n *node) publishApplied() {
 	if service.published == len(service.applied) || !n.memory.isReadable {
 		return
 	}
-	for at, applied := range service.applied[service.published:] {
-		if request, ok := service.requests[applied.command]; ok {
+
+	// Squall learns only here at which index a waiting client's command stands.
+	firstIndex := service.published + 1
+	unpublished := service.applied[service.published:]
+	for at, applied := range unpublished {
+		if request, isWaiting := service.requests[applied.command]; isWaiting {
 			delete(service.requests, applied.command)
-			n.out.Accepted(request, uint64(service.published+at+1), uint64(applied.term))
+			n.out.Accepted(request, uint64(firstIndex+at), uint64(applied.term))
 		}
 	}
-	n.out.Apply(uint64(service.published+1), forSquall(service.applied[service.published:]))
+
+	n.out.Apply(uint64(firstIndex), forSquall(unpublished))
 	service.published = len(service.applied)
 }
 

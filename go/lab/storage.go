@@ -1,12 +1,15 @@
 package lab
 
+// This file keeps what outlives a crash. Whenever the solution uses its persister, the harness copies the new
+// bytes to Squall's disk. With them it saves its own notes of the votes and entries that the server has
+// promised to others. After a restart it checks the solution's restored state against those notes.
+
 import (
 	"bytes"
 	"fmt"
 	"reflect"
 	"strings"
 
-	"example.org/squall/go"
 	"example.org/squall/go/lab/shim"
 )
 
@@ -27,19 +30,23 @@ type saved struct {
 	HadTerm, HadVote, HadIndex, HadLastTerm int
 }
 
+// What is saved, and what the harness knows of the last save in this life.
 type storage struct {
 	saved
-	// Its state in memory when it last saved.
+	// The solution's state in memory when it last saved.
 	atSave state
-	buffer []byte
 	// The persister's slice at that time. Each save brings a new one, also if it has the same bytes.
 	persisted []byte
+	// The last encoding of saved, whose memory the next one reuses.
+	buffer []byte
 }
 
+// Whether two slices are the same memory, which is more than having equal bytes.
 func isSameSlice(one, other []byte) bool {
 	return len(one) == len(other) && (len(one) == 0 || &one[0] == &other[0])
 }
 
+// Takes over what an earlier life has saved. data is empty at the first start.
 func (store *storage) load(data []byte) {
 	if len(data) > 0 {
 		decode(data, reflect.ValueOf(&store.saved))
@@ -63,7 +70,10 @@ func (store *storage) describeSavedLog() string {
 	return "the log that it last saved " + store.atSave.describeLog()
 }
 
-// The lab's saves take no time. It comes to the same if no later message leaves before the save is durable.
+// Writes the persister's bytes and the harness's notes to Squall's disk, if this run has crashes.
+//
+// The lab's saves take no time, but Squall's do. That comes to the same, since no later message leaves before
+// the save is durable.
 func (n *node) save() {
 	if n.crashes {
 		n.storage.buffer = encode(n.storage.buffer[:0], reflect.ValueOf(&n.storage.saved))
@@ -83,36 +93,45 @@ func (n *node) storedSnapshot() []entry {
 	return findSnapshot(n.storage.Snapshot)
 }
 
-// Called at the end of each method of the persister.
+// Notices whether the solution has saved, and if so saves the same in Squall. It is called at the end of each
+// method of the persister, also of those that only read.
 func (n *node) noticeSave() {
 	store := &n.storage
 	isNewSnapshot := !bytes.Equal(store.Snapshot, *n.savedSnapshot)
-	if !isNewSnapshot && isSameSlice(store.persisted, *n.savedState) &&
-		bytes.Equal(store.State, *n.savedState) {
+	isSameState := isSameSlice(store.persisted, *n.savedState) && bytes.Equal(store.State, *n.savedState)
+	if isSameState && !isNewSnapshot {
 		return
 	}
 
 	store.persisted = *n.savedState
-	if store.State = bytes.Clone(*n.savedState); isNewSnapshot {
+	store.State = bytes.Clone(*n.savedState)
+	if isNewSnapshot {
 		store.Snapshot = bytes.Clone(*n.savedSnapshot)
 		n.memory.learn(n.storedSnapshot())
 	}
 
-	site := shim.Here(4)
-	if store.Place = site.String(); isNewSnapshot {
+	// This function, Lock.Released, Mutex.Unlock and the persister's method stand above the code that saves.
+	const harnessFrames = 4
+	site := shim.Here(harnessFrames)
+	store.Place = site.String()
+	if isNewSnapshot {
 		store.SnapshotPlace = store.Place
 	}
+
+	// The harness can't decode the solution's bytes, so it takes the state in memory for what was saved.
+	// Changes of that state belong to the code that took the lock.
 	if shim.Guards.Holders > 0 {
 		site = shim.Guards.Taken
 	}
+	store.atSave = n.glance(&site, quickly)
+	store.HadTerm = store.atSave.term
+	store.HadVote = store.atSave.vote
+	store.HadIndex = len(store.atSave.log)
+	store.HadLastTerm = store.atSave.lastTerm()
 
-	store.atSave = n.glance(&site, false)
-	store.HadTerm, store.HadVote = store.atSave.term, store.atSave.vote
-	store.HadIndex, store.HadLastTerm = len(store.atSave.log), store.atSave.lastTerm()
 	if n.crashes && !n.memory.isHeldBack {
 		n.story.addToLast("saves")
 	}
-
 	n.save()
 }
 
@@ -122,13 +141,18 @@ func (n *node) noteErasedVote(term int) {
 	n.save()
 }
 
-// Notes a vote that others rely on.
+// Notes a vote that others rely on, unless that vote or one of a later term is noted already.
 func (n *node) promiseVote(term, vote int) {
-	if store := &n.storage; term > store.VoteTerm || term == store.VoteTerm && vote != store.Vote {
-		store.VoteTerm, store.Vote = term, vote
-		n.save()
-		n.out.HardState(uint64(term), squall.ID(vote+1))
+	store := &n.storage
+	isNew := term > store.VoteTerm || (term == store.VoteTerm && vote != store.Vote)
+	if !isNew {
+		return
 	}
+
+	store.VoteTerm = term
+	store.Vote = vote
+	n.save()
+	n.out.HardState(uint64(term), squallID(vote))
 }
 
 // Notes that a leader may count on the log up to this index.
@@ -139,40 +163,52 @@ func (n *node) promiseEntries(index int) {
 	}
 }
 
-// Takes the first look at a solution that has started, and checks that it has kept its promises. stored is
-// from before its Make.
+// Takes the first look at a solution whose Make has returned. After a restart it checks that the server has
+// kept its promises. stored is what was saved before Make.
 func (n *node) recover(isRestart bool, stored *saved) {
-	store, mirrored := &n.storage, n.memory.log
+	// The first state is no change, so it is mirrored but not judged.
+	mirrored := n.memory.log
 	n.memory.isReadable = true
-	n.memory.state = n.read(true)
-	now := &n.memory.state
-	n.memory.judged = *now
-	n.mirror(mirrored, now.log)
-	if store.atSave = *now; !isRestart {
+	n.memory.state = n.read(thoroughly)
+	n.memory.judged = n.memory.state
+	n.storage.atSave = n.memory.state
+	n.mirror(mirrored, n.memory.log)
+
+	if !isRestart {
 		return
 	}
+	n.tellRestart(stored)
+
+	// The leader of the last acknowledged entry's term may still count on that entry.
+	n.elections.confirmed = stored.Index
+	n.elections.confirmedIn = stored.IndexTerm
+
+	snapshotEnd := len(n.service.applied)
+	if n.layout.showsLog() && snapshotEnd > n.memory.base {
+		n.depart(snapshotAhead, nil,
+			"restarts with a snapshot up to index %d, but its log is compacted only up to index %d",
+			snapshotEnd, n.memory.base)
+		n.story.note("the snapshot was saved in " + n.storage.SnapshotPlace)
+	}
+	n.judge(persistentState, n.forgotten())
+}
+
+// Adds a restart to the story, with notes on the saves that may explain a loss of state.
+func (n *node) tellRestart(stored *saved) {
+	store, now := &n.storage, &n.memory.state
 	n.story.add(event{
 		kind: restartEvent,
 		term: now.term,
 		text: "restarts" + n.describeState(now.term, now.vote, len(now.log), now.lastTerm()),
 	})
+
 	if store.SnapshotPlace != "" && len(store.Snapshot) == 0 {
 		n.story.note("its snapshot was replaced by an empty one in " + store.SnapshotPlace)
 	}
 	n.tellLastSave(stored)
-
-	// The leader of that entry's term may still count on it.
-	n.elections.confirmed, n.elections.confirmedIn = stored.Index, stored.IndexTerm
 	if !bytes.Equal(store.State, stored.State) {
 		n.story.note("while it started, it saved something else in " + store.Place)
 	}
-	if end := len(n.service.applied); n.layout.showsLog() && end > now.base {
-		n.depart(snapshotAhead, nil,
-			"restarts with a snapshot up to index %d, but its log is compacted only up to index %d",
-			end, now.base)
-		n.story.note("the snapshot was saved in " + store.SnapshotPlace)
-	}
-	n.judge(persistentState, n.forgotten())
 }
 
 // Adds to the event of a restart what the server had when it last saved, and whether it has less now.
@@ -209,31 +245,54 @@ func (n *node) describeState(term, vote, lastIndex, lastTerm int) string {
 	return " (" + strings.Join(parts, ", ") + ")"
 }
 
-// Says what a restarted server has forgotten; empty if nothing.
+// Says which promise a restarted server has forgotten; empty if none.
 func (n *node) forgotten() string {
+	if lost := n.forgottenVote(); lost != "" {
+		return lost
+	}
+	return n.forgottenEntries()
+}
+
+// Says how a restarted server has lost the term or the vote that it had promised; empty if it has both.
+func (n *node) forgottenVote() string {
 	store, now := &n.storage, &n.memory.state
-	gave := fmt.Sprintf("it had voted for %s in term %d", server(store.Vote), store.VoteTerm)
+	promise := fmt.Sprintf("it had voted for %s in term %d", server(store.Vote), store.VoteTerm)
 	if store.Vote == n.me {
-		gave = fmt.Sprintf("it had been leader of term %d", store.VoteTerm)
+		promise = fmt.Sprintf("it had been leader of term %d", store.VoteTerm)
 	}
 
-	switch {
-	case n.layout.Term != nil && now.term < store.VoteTerm:
-		return fmt.Sprintf("restarted in term %d, although %s", now.term, gave)
-	case n.layout.Term != nil && n.layout.Vote != nil && store.VoteTerm > store.ErasedIn &&
-		now.term == store.VoteTerm && now.vote < 0:
-		return "restarted with no vote, although " + gave
-	case !n.layout.showsLog():
+	if n.layout.Term == nil {
 		return ""
 	}
-	if _, base, _ := n.layout.locateLog(n.value); base > len(n.service.applied) {
-		return fmt.Sprintf("restarted with a log that begins after index %d, but %s",
-			base, describeSnapshot(len(n.service.applied)))
+	if now.term < store.VoteTerm {
+		return fmt.Sprintf("restarted in term %d, although %s", now.term, promise)
 	}
+
+	// A vote that the server had erased before the crash is no fault of its saves.
+	lacksVote := n.layout.Vote != nil && now.term == store.VoteTerm && now.vote < 0
+	if lacksVote && store.VoteTerm > store.ErasedIn {
+		return "restarted with no vote, although " + promise
+	}
+	return ""
+}
+
+// Says which entries a restarted server has lost, be it in a gap between its snapshot and its log, or at the
+// end of its log; empty if none.
+func (n *node) forgottenEntries() string {
+	if !n.layout.showsLog() {
+		return ""
+	}
+
+	snapshotEnd := len(n.service.applied)
+	if _, base, _ := n.layout.locateLog(n.value); base > snapshotEnd {
+		return fmt.Sprintf("restarted with a log that begins after index %d, but %s",
+			base, describeSnapshot(snapshotEnd))
+	}
+
+	store, now := &n.storage, &n.memory.state
 	if store.Index > now.base && now.termAt(store.Index) != store.IndexTerm {
 		return fmt.Sprintf("restarted without entry %d of term %d, which it had acknowledged; its log %s",
-			store.Index, store.IndexTerm,
-			now.describeLog())
+			store.Index, store.IndexTerm, now.describeLog())
 	}
 	return ""
 }

@@ -1,5 +1,8 @@
 package lab
 
+// This file collects what a server does in one step, in the words of a report. At the end of the step each
+// event goes to Squall as a remark. crates/guests/src/lab/event.rs reads these remarks.
+
 import (
 	"cmp"
 	"fmt"
@@ -39,20 +42,28 @@ const (
 	goroutinesEvent eventKind = "goroutines"
 )
 
+// One thing that a server has done.
 type event struct {
 	kind eventKind
 	term int
 	// The indexes that it is about; 0 for none.
 	first, last int
-	// The rule of the paper that it departs from.
-	rule, text, place string
-	notes             []string
-	cause             *exchange
+	// The rule of the paper that it departs from; empty if it is no departure.
+	rule string
+	// What the server did, and where in the solution.
+	text, place string
+	// Further lines of detail.
+	notes []string
+	// The request or reply that led to it; nil if there is none.
+	cause *exchange
 }
+
+func (told *event) isDeparture() bool { return told.rule != "" }
 
 func (told *event) isOnApplyCh() bool { return told.kind == applyEvent || told.kind == installEvent }
 
-// Adds an event. What one request or reply causes is one event, but for departures and what comes on applyCh.
+// Adds an event. All that one request or reply causes becomes a single event. Only departures and messages on
+// applyCh stay events of their own.
 func (s *story) add(next event) {
 	if s.isOver {
 		return
@@ -60,23 +71,42 @@ func (s *story) add(next event) {
 	if !next.isOnApplyCh() {
 		next.cause = s.cause
 	}
-	if count := len(s.events); count > 0 && next.cause != nil && next.rule == "" {
-		if last := &s.events[count-1]; last.cause == next.cause && last.rule == "" {
-			last.text, last.term = last.text+"; "+next.text, next.term
-			if next.kind == voteEvent || next.kind == leaderEvent || last.kind == termEvent {
-				last.kind = next.kind
-			}
-			if last.first == 0 || next.first > 0 && next.first < last.first {
-				last.first = next.first
-			}
-			if last.last = max(last.last, next.last); next.place != "" {
-				last.place = next.place
-			}
-			return
-		}
+
+	last := s.lastEvent()
+	hasSameCause := last != nil && next.cause != nil && last.cause == next.cause
+	if hasSameCause && !last.isDeparture() && !next.isDeparture() {
+		last.absorb(&next)
+		return
+	}
+	s.events = append(s.events, next)
+}
+
+// Returns the last event of this step; nil if there is none.
+func (s *story) lastEvent() *event {
+	if len(s.events) == 0 {
+		return nil
+	}
+	return &s.events[len(s.events)-1]
+}
+
+// Extends an event by the next one with the same cause.
+func (told *event) absorb(next *event) {
+	told.text += "; " + next.text
+	told.term = next.term
+	if next.place != "" {
+		told.place = next.place
 	}
 
-	s.events = append(s.events, next)
+	// The more telling kind wins. A vote or a leadership matters most, and a mere change of term least.
+	if next.kind == voteEvent || next.kind == leaderEvent || told.kind == termEvent {
+		told.kind = next.kind
+	}
+
+	// The range of indexes grows to cover both events.
+	if told.first == 0 || (next.first > 0 && next.first < told.first) {
+		told.first = next.first
+	}
+	told.last = max(told.last, next.last)
 }
 
 // Adds a number that Squall compares with a limit of the course. It is no part of a story.
@@ -84,37 +114,48 @@ func (s *story) count(what string, number int, place string) {
 	s.counts = append(s.counts, event{kind: eventKind("count " + what), first: number, place: place})
 }
 
-// Adds something that is worth telling only together with a change in the same step.
+// Appends words to the last event, unless it already ends with them. They are worth telling only together
+// with a change of state, so they are dropped if the last event is none.
 func (s *story) addToLast(text string) {
-	if count := len(s.events); count > 0 && s.events[count-1].rule == "" &&
-		!s.events[count-1].isOnApplyCh() &&
-		!strings.HasSuffix(s.events[count-1].text, text) {
-		s.events[count-1].text += "; " + text
+	last := s.lastEvent()
+	if last == nil || last.isDeparture() || last.isOnApplyCh() {
+		return
+	}
+
+	if !strings.HasSuffix(last.text, text) {
+		last.text += "; " + text
 	}
 }
 
-// Adds a line to the details of the last event.
+// Adds a line to the details of the event that was just added.
 func (s *story) note(text string) {
 	if !s.isOver {
-		last := &s.events[len(s.events)-1]
+		last := s.lastEvent()
 		last.notes = append(last.notes, text)
 	}
 }
 
+// Hands the events and counts of this step to Squall, and begins the next step with none.
 func (s *story) publish(out *squall.Effects) {
 	for _, told := range append(s.events, s.counts...) {
 		out.Remark(told.remark())
 	}
-	s.events, s.counts, s.cause = s.events[:0], s.counts[:0], nil
+
+	s.events = s.events[:0]
+	s.counts = s.counts[:0]
+	s.cause = nil
 }
 
+// Returns the event in the form that [story] describes. Its details are its RPC, its place and its notes.
 func (told *event) remark() string {
 	lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s",
 		told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
 
+	// An event without a place of its own gets that of its RPC.
 	place := told.place
 	if cause := told.cause; cause != nil {
-		lines, place = append(lines, cause.lines()...), cmp.Or(place, cause.place)
+		lines = append(lines, cause.lines()...)
+		place = cmp.Or(place, cause.place)
 	}
 	if place != "" {
 		lines = append(lines, "in "+place)
@@ -122,24 +163,29 @@ func (told *event) remark() string {
 	return strings.Join(append(lines, told.notes...), "\n")
 }
 
+// Returns a line for the request and, if there is one yet, a line for the reply.
 func (rpc *exchange) lines() []string {
+	to := func(text string) string { return "to " + server(rpc.peer) + ": " + text }
+	from := func(text string) string { return "from " + server(rpc.peer) + ": " + text }
+
 	switch {
 	case rpc.peer < 0:
+		// The service has called, and no server.
 		return []string{rpc.request}
-	case !rpc.isIncoming && rpc.lateness > 0:
+	case rpc.isIncoming && rpc.reply == "":
+		return []string{from(rpc.request)}
+	case rpc.isIncoming:
+		return []string{from(rpc.request), to(rpc.reply)}
+	case rpc.lateness > 0:
 		late := fmt.Sprintf("from %s, %.3fs late: ", server(rpc.peer), rpc.lateness.Seconds())
-		return []string{"to " + server(rpc.peer) + ": " + rpc.request, late + rpc.reply}
-	case !rpc.isIncoming:
-		return []string{"to " + server(rpc.peer) + ": " + rpc.request,
-			"from " + server(rpc.peer) + ": " + rpc.reply}
-	case rpc.reply == "":
-		return []string{"from " + server(rpc.peer) + ": " + rpc.request}
+		return []string{to(rpc.request), late + rpc.reply}
+	default:
+		return []string{to(rpc.request), from(rpc.reply)}
 	}
-	return []string{"from " + server(rpc.peer) + ": " + rpc.request,
-		"to " + server(rpc.peer) + ": " + rpc.reply}
 }
 
-// Tells the changes of a state whose logs share their first entries.
+// Adds an event for each change of term, log and commit index between two states. shared is the number of
+// entries at the beginning that both logs have in common.
 func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 	tell := func(kind eventKind, first, last int, format string, args ...any) {
 		n.story.add(event{
@@ -152,22 +198,25 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 		})
 	}
 
-	// A vote for itself may be left from an earlier term.
-	if cause := n.story.cause; now.term != before.term && now.vote == n.me &&
-		(cause == nil || !cause.isIncoming) {
-		tell(voteEvent, 0, 0, "starts an election in term %d", now.term)
-	} else if now.term != before.term {
-		tell(termEvent, 0, 0, "moves to term %d", now.term)
+	if now.term != before.term {
+		// In a handler, a vote for itself is left over from an earlier term.
+		isInHandler := n.story.cause != nil && n.story.cause.isIncoming
+		if now.vote == n.me && !isInHandler {
+			tell(voteEvent, 0, 0, "starts an election in term %d", now.term)
+		} else {
+			tell(termEvent, 0, 0, "moves to term %d", now.term)
+		}
 	}
+
+	// A snapshot may also change entries that were compacted before.
 	if now.base > before.base {
 		tell(logEvent, min(before.base, shared)+1, now.base, "compacts its log up to index %d", now.base)
 	}
 
-	// The entries after a snapshot may stay although those that it covers have changed.
-	first := max(shared, now.base) + 1
-	for first <= min(len(before.log), len(now.log)) && before.log[first-1] == now.log[first-1] {
-		first++
-	}
+	// From their first difference on, the old entries are deleted and the new ones appended. The entries
+	// after a snapshot may stay although those that it covers have changed, so the search begins after the
+	// base.
+	first := firstDifference(before.log, now.log, max(shared, now.base)+1)
 	if first <= len(before.log) {
 		tell(logEvent, first, len(before.log), "deletes %s", describeRange(first, len(before.log)))
 	}
@@ -178,9 +227,18 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 		tell(logEvent, first, len(now.log), "appends %s, the last of term %d",
 			describeRange(first, len(now.log)), now.lastTerm())
 	}
+
 	if now.commit > before.commit {
 		tell(commitEvent, before.commit+1, now.commit, "commits up to index %d", now.commit)
 	}
+}
+
+// Returns the first index, from this one on, at which two logs differ or one of them has ended.
+func firstDifference(one, other []entry, index int) int {
+	for index <= min(len(one), len(other)) && one[index-1] == other[index-1] {
+		index++
+	}
+	return index
 }
 
 // The name of a server, by its number in the lab.
