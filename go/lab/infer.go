@@ -6,6 +6,9 @@ package lab
 // known. So a misfit is read in one of two ways. If the solution has done all that the survey asked for, the
 // misfit is another design, and Squall would accuse correct code by reading the field. If the solution has
 // misbehaved, the misfit is taken for its bug, and the best fit wins.
+//
+// A field is known by its path, such as "state.term"; the empty path means none. Each sample is labelled with
+// truths, such as the term that GetState has returned. A sample is a hit for a field that equals the truth.
 
 import (
 	"slices"
@@ -43,10 +46,18 @@ func withName(paths, names []string) []string {
 // The end of the path to the value of an atomic.
 const atomicValue = ".v"
 
-func first(paths []string) string { return append(paths, "")[0] }
+// Returns the first path; empty if there is none.
+func first(paths []string) string {
+	if len(paths) == 0 {
+		return ""
+	}
+	return paths[0]
+}
 
+// The search for the fields, after the survey's script has ended.
 type inference struct {
 	*cluster
+	// The samples of whole servers.
 	servers sampleList
 	// What the user has named with --field.
 	given settings
@@ -56,7 +67,7 @@ type inference struct {
 // Finds the fields of the Raft and of its RPCs. For each of term, vote, log, base and commit the findings
 // have the field, or else the reason.
 func (c *cluster) infer(given settings, found *findings) {
-	in := &inference{c, c.samples.servers, given, found}
+	in := &inference{cluster: c, servers: c.samples.servers, given: given, found: found}
 	if len(in.servers) == 0 {
 		return
 	}
@@ -65,14 +76,16 @@ func (c *cluster) infer(given settings, found *findings) {
 		c.samples.fresh = in.servers[0]
 	}
 
+	// The log needs the term. It comes before the rest, since it may show that the solution is faulty.
 	in.inferTerm()
-	// The log comes early, since its content may show that the solution is faulty.
 	in.inferLog()
 	in.inferVote()
 	in.inferCommit()
 	in.inferIndexes()
-	path, value := in.servers.flagFor(isLeading, false)
+
+	path, value := in.servers.flagFor(isLeading, anyNumber)
 	found.Layout.Leads = flag{parsePath(path), value}
+
 	for name, calls := range c.calls {
 		found.Calls[name] = in.inferCall(calls)
 	}
@@ -84,7 +97,8 @@ func (in *inference) miss(what stateField, why string) {
 	in.missUnless(what, why, "")
 }
 
-// The same, where naming a field would not help. The condition says what would.
+// Notes why a field is not found, where naming one with --field would not help. The condition says what
+// would help. The first reason counts.
 func (in *inference) missUnless(what stateField, why, condition string) {
 	if _, isNoted := in.found.absences[what]; !isNoted {
 		in.found.absences[what] = absence{why, condition}
@@ -95,8 +109,11 @@ func (in *inference) missUnless(what stateField, why, condition string) {
 // choice is left to the inference.
 func (in *inference) named(what stateField) (paths []string, isNamed bool) {
 	wanted := in.given.field(what)
-	if wanted == "" || wanted == "none" {
-		return nil, wanted != ""
+	switch wanted {
+	case "":
+		return nil, false
+	case "none":
+		return nil, true
 	}
 
 	for _, path := range in.servers.paths() {
@@ -104,16 +121,21 @@ func (in *inference) named(what stateField) (paths []string, isNamed bool) {
 			paths = append(paths, path)
 		}
 	}
+
+	// If no field has that name at all, the report lists the names that exist.
 	if len(paths) == 0 && in.servers.typeOf(wanted) == nil {
-		in.found.misnamed, in.found.existingFields = what, in.servers.paths()
+		in.found.misnamed = what
+		in.found.existingFields = in.servers.paths()
 	}
 	return paths, true
 }
 
-// Returns the number that the user has named; empty if that field is no number.
+// Returns the path of the number that the user has named. If that field is not exactly one number, the path
+// is empty and the reason is noted. isNamed is false if the choice is left to the inference.
 func (in *inference) namedNumber(what stateField) (path string, isNamed bool) {
 	paths, isNamed := in.named(what)
 	paths = slices.DeleteFunc(paths, func(path string) bool { return !in.servers.hasNumber(path) })
+
 	switch {
 	case len(paths) == 1:
 		return paths[0], true
@@ -134,29 +156,35 @@ func (in *inference) describeType(what stateField) string {
 }
 
 // Returns the field that equals a truth in this share of the samples; empty if there is none. A field with
-// one of these names needs to fit only once, unless a sound solution has a better one.
-func (in *inference) bestFit(all sampleList, truth truth, share float64, names []string) string {
+// one of the usual names is preferred.
+func (in *inference) bestFit(all sampleList, truth truth, share float64, usualNames []string) string {
 	fitting := all.equalTo(truth, 0, share)
-	for _, path := range all.byHits(truth, 0) {
+
+	// With a usual name one hit is enough, unless the solution is sound and only other fields really fit.
+	for _, path := range withName(all.byHits(truth, 0), usualNames) {
 		isPlausible := all.hits(path, truth, 0) > 0 || len(all.with(truth)) == 0
 		isOutdone := !in.isFaulty && len(fitting) > 0 && !slices.Contains(fitting, path)
-		if hasName(path, names) && isPlausible && !isOutdone {
+		if isPlausible && !isOutdone {
 			return path
 		}
 	}
 
+	// A bug may spoil some samples of the right field.
 	if len(fitting) == 0 && in.isFaulty {
 		fitting = all.equalTo(truth, 0, mostly)
 	}
 	return first(fitting)
 }
 
+// Finds the field that equals the term that GetState returns.
 func (in *inference) inferTerm() {
 	term, isNamed := in.namedNumber(termField)
 	if !isNamed {
 		term = in.bestFit(in.servers, trueTerm, always, currentTermNames)
 	}
-	if in.found.Layout.Term = parsePath(term); term == "" {
+
+	in.found.Layout.Term = parsePath(term)
+	if term == "" {
 		in.miss(termField, "no field rose with the term that GetState returns")
 	}
 }
@@ -170,81 +198,117 @@ func (in *inference) inferVote() {
 		paths = []string{wanted}
 	}
 
-	voters, candidates := in.samples.voters, in.samples.candidates
-	all := slices.Concat(voters, candidates)
-	best := -1
 	// Some solutions count servers from 1, so that 0 is no vote.
+	bestScore := -1
 	for _, offset := range []int{0, 1} {
-		fitting := slices.Concat(voters.equalTo(trueVote, offset, usually),
-			candidates.equalTo(trueVote, offset, usually))
+		fitting := slices.Concat(
+			in.samples.voters.equalTo(trueVote, offset, usually),
+			in.samples.candidates.equalTo(trueVote, offset, usually))
+
 		for _, path := range paths {
-			score := all.hits(path, trueVote, offset)
-			isByName := hasName(path, voteNames) && score > 0 && slices.Concat(in.servers, all).varies(path)
+			score, hasVoteName := in.scoreVote(path, offset)
+
+			// In a candidate the server's own number equals the vote, too.
 			isOwnNumber := in.servers.hits(path, ownNumber, offset) == len(in.servers)
-			if !isNamed && (isOwnNumber || !isByName && !slices.Contains(fitting, path)) {
-				continue
-			}
-			if isByName {
-				// The leader's number may fit better than a vote that gets lost.
-				score += len(all)
-			}
-			if score > best {
-				best = score
-				in.found.Layout.Vote, in.found.Layout.FirstVote = parsePath(path), offset
+			mayBeVote := !isOwnNumber && (hasVoteName || slices.Contains(fitting, path))
+			if (isNamed || mayBeVote) && score > bestScore {
+				bestScore = score
+				in.found.Layout.Vote = parsePath(path)
+				in.found.Layout.FirstVote = offset
 			}
 		}
 	}
+
 	if in.found.Layout.Vote == nil {
 		in.miss(voteField, "no field held the candidate's number after a vote")
 	}
 }
 
+// Returns how well a field serves as the vote, if it holds the candidate's number plus this offset.
+// hasVoteName says that it is named like the vote, has held one, and is no constant.
+func (in *inference) scoreVote(path string, offset int) (score int, hasVoteName bool) {
+	votes := slices.Concat(in.samples.voters, in.samples.candidates)
+	hits := votes.hits(path, trueVote, offset)
+	if !hasName(path, voteNames) || hits == 0 || !slices.Concat(in.servers, votes).varies(path) {
+		return hits, false
+	}
+
+	// The leader's number may fit better than a vote that gets lost, so the name outweighs all hits.
+	return hits + len(votes), true
+}
+
+// Finds the commit index, and whether the solution counts it from 0.
 func (in *inference) inferCommit() {
 	commit, isNamed := in.namedNumber(commitField)
 	if !isNamed {
-		commit = first(slices.Concat(in.aheadOfTheService(0), in.aheadOfTheService(-1)))
+		commit = in.likelyCommit()
 	}
-	if !isNamed && in.isFaulty {
-		commit = first(slices.Concat(in.commitsByName(), strings.Fields(commit), in.commitsOfLeaders()))
-	}
-	if in.found.Layout.Commit = parsePath(commit); commit == "" {
-		if in.samples.stalled == nil {
-			in.miss(commitField, "the trial run committed or applied too little to tell it")
-		}
+
+	in.found.Layout.Commit = parsePath(commit)
+	if commit == "" && in.samples.stalled == nil {
+		in.miss(commitField, "the trial run committed or applied too little to tell it")
+	} else if commit == "" {
 		in.miss(commitField, "no single field counted the committed entries")
 	}
 
+	// In a solution that counts its entries from 0, the field begins at -1 and stays one below the index.
+	beginsBelowZero := in.samples.fresh.numbers[commit] == -1
 	isOneLess := in.servers.hits(commit, appliedIndex, -1) > in.servers.hits(commit, appliedIndex, 0)
-	if in.samples.fresh.numbers[commit] == -1 && isOneLess {
+	if beginsBelowZero && isOneLess {
 		in.found.Layout.Commit = parseIndexFromZero(commit)
 	}
 }
 
-// Returns the field that is the last applied index at rest, and runs ahead of all others like it while the
-// service is stalled. The offset is -1 for a solution that counts its entries from 0.
+// Returns the field that is most likely the commit index; empty if there is none.
+func (in *inference) likelyCommit() string {
+	byBehaviour := slices.Concat(in.aheadOfTheService(0), in.aheadOfTheService(-1))
+	if !in.isFaulty {
+		return first(byBehaviour)
+	}
+
+	// A faulty solution may commit wrongly or never, so the name counts more than the behaviour.
+	return first(slices.Concat(in.commitsByName(), byBehaviour, in.commitsOfLeaders()))
+}
+
+// Returns the fields that behave like the commit index. Such a field equals the last applied index at rest,
+// and runs ahead of all others like it while the service does not read applyCh. The offset is -1 for a
+// solution that counts its entries from 0, and else 0.
 func (in *inference) aheadOfTheService(offset int) []string {
-	paths := slices.DeleteFunc(in.servers.equalTo(appliedIndex, offset, nearlyAlways),
-		func(path string) bool {
-			return offset != 0 && in.samples.fresh.numbers[path] != offset || in.isLastIndex(path, offset)
-		})
-	if in.samples.stalled == nil || len(paths) == 0 {
+	// At rest, the commit index, lastApplied and the last index of the log are all the same.
+	var atRest []string
+	for _, path := range in.servers.equalTo(appliedIndex, offset, nearlyAlways) {
+		beginsRight := offset == 0 || in.samples.fresh.numbers[path] == offset
+		if beginsRight && !in.isLastIndex(path, offset) {
+			atRest = append(atRest, path)
+		}
+	}
+
+	stalled := in.samples.stalled
+	if stalled == nil || len(atRest) == 0 {
 		return nil
 	}
 
-	stalled := in.samples.stalled.numbers
-	slices.SortStableFunc(paths, func(a, b string) int { return stalled[b] - stalled[a] })
-	isBehind := func(path string) bool { return stalled[path] < stalled[paths[0]] }
-	best := slices.DeleteFunc(slices.Clone(paths), isBehind)
-	if len(best) == 1 &&
-		(len(paths) > 1 || stalled[best[0]] >= in.samples.stalled.truths[lastLogIndex]+offset) {
-		return best
+	// One field has to be ahead of the others. A field without rivals has to reach the end of the log.
+	furthest := stalled.largestOf(atRest)
+	reachesEnd := stalled.numbers[furthest[0]] >= stalled.truths[lastLogIndex]+offset
+	if len(furthest) == 1 && (len(atRest) > 1 || reachesEnd) {
+		return furthest
 	}
 
 	// Behaviour does not tell these apart: the solution waits for its service, or counts entries as applied
-	// before it sends them.
-	return slices.DeleteFunc(best, func(path string) bool {
-		return !strings.Contains(strings.ToLower(path), "commit")
-	})
+	// before it sends them. So the name decides.
+	return slices.DeleteFunc(furthest, func(path string) bool { return !mentionsCommit(path) })
+}
+
+func mentionsCommit(path string) bool { return strings.Contains(strings.ToLower(path), "commit") }
+
+// Returns those of the paths that share the largest number in this sample. paths must not be empty.
+func (s *sample) largestOf(paths []string) []string {
+	largest := s.numbers[paths[0]]
+	for _, path := range paths {
+		largest = max(largest, s.numbers[path])
+	}
+	return slices.DeleteFunc(slices.Clone(paths), func(path string) bool { return s.numbers[path] < largest })
 }
 
 // Whether a field has a command's index as soon as Start returns. The commit index has it only later,

@@ -1,8 +1,11 @@
 package lab
 
+// This file finds what each RPC of the solution is for, and where it has the fields of figure 2. It goes by
+// the requests and replies that the survey has sampled. Each is labelled with truths, such as the term of its
+// sender, and the field that equals a truth is the one to find. An empty path means that there is none.
+
 import (
 	"slices"
-	"strings"
 
 	"example.org/squall/go"
 )
@@ -18,22 +21,11 @@ const somePreVotes = 0.3
 
 // Finds what an RPC is for, and where its request and its reply have the fields of figure 2.
 func (in *inference) inferCall(calls *callSamples) *callLayout {
-	function, found := calls.function(), in.found
-	layout := &callLayout{Function: function}
+	function := calls.function()
+	term := in.termOfRequests(calls, function)
+	layout := &callLayout{Function: function, Term: parsePath(term)}
 
-	term := first(calls.requests.equalTo(trueTerm, 0, nearlyAlways))
-	if term == "" && function == squall.RequestVote {
-		// Requests for a pre-vote name the next term.
-		if term = first(calls.requests.equalTo(trueTerm, 1, somePreVotes)); term != "" {
-			found.HasPreVotes = true
-		}
-	}
-	if term == "" || in.isFaulty && !found.HasPreVotes {
-		term = in.bestFit(calls.requests, trueTerm, nearlyAlways, termNames)
-	}
-
-	layout.Term = parsePath(term)
-
+	// The term in a reply may differ between refusals and agreements, but it is not the answer.
 	if path, value := calls.agreement(function); path != "" && path != term {
 		layout.Agrees = flag{parsePath(path), value}
 	}
@@ -43,16 +35,38 @@ func (in *inference) inferCall(calls *callSamples) *callLayout {
 	return layout
 }
 
-// Returns what the method is for.
+// Returns the field of a request that holds the term, and notes if the method serves for pre-votes.
+func (in *inference) termOfRequests(calls *callSamples, function squall.Function) string {
+	term := first(calls.requests.equalTo(trueTerm, 0, nearlyAlways))
+
+	// Requests for a pre-vote name the term after their sender's.
+	if term == "" && function == squall.RequestVote {
+		term = first(calls.requests.equalTo(trueTerm, 1, somePreVotes))
+		if term != "" {
+			in.found.HasPreVotes = true
+		}
+	}
+
+	// Where the values prove nothing, or may be spoilt by a bug, the name counts too.
+	if term == "" || (in.isFaulty && !in.found.HasPreVotes) {
+		term = in.bestFit(calls.requests, trueTerm, nearlyAlways, termNames)
+	}
+	return term
+}
+
+// Returns what the method is for, going by what its requests carry and who sends them.
 func (calls *callSamples) function() squall.Function {
+	isFromCandidates := calls.byOthers > calls.byLeaders
+	hasGrantedVotes := len(calls.replies.where(isAgreeing, 1)) > 0
+
 	switch {
 	case calls.hasCommand:
 		return squall.AppendEntries
 	case calls.hasSnapshot:
 		return squall.InstallSnapshot
-	case calls.byOthers > calls.byLeaders && len(calls.replies.where(isAgreeing, 1)) > 0:
+	case isFromCandidates && hasGrantedVotes:
 		return squall.RequestVote
-	case calls.byOthers > calls.byLeaders:
+	case isFromCandidates:
 		return squall.PreVote
 	}
 	return squall.Heartbeat
@@ -60,12 +74,12 @@ func (calls *callSamples) function() squall.Function {
 
 // Returns the field of a reply that grants the vote or accepts the entries, and its value if it does.
 func (calls *callSamples) agreement(function squall.Function) (path string, value int) {
-	if path, value = calls.replies.flagFor(isAgreeing, true); path != "" {
+	// The best proof is a bool that tells all agreements from all refusals of stale requests.
+	if path, value = calls.replies.flagFor(isAgreeing, onlyBools); path != "" {
 		return path, value
 	}
 
-	// A faulty handler may agree to a stale request, or refuse a good one.
-	all := slices.Concat(calls.replies, calls.mismatches)
+	// A faulty handler may agree to a stale request, or refuse a good one. Then a bool's name has to do.
 	if function == squall.RequestVote || function == squall.AppendEntries {
 		for _, path := range withName(calls.emptyReply.paths, agreesNames) {
 			if calls.emptyReply.isBool(path) {
@@ -74,9 +88,10 @@ func (calls *callSamples) agreement(function squall.Function) (path string, valu
 		}
 	}
 
-	// A number needs more proof: a hint for the leader may be set only in some refusals.
+	// A number needs more proof, since a hint for the leader may be set only in some refusals. So it also
+	// has to fit the refusals of entries that did not match.
 	if function == squall.RequestVote || len(calls.mismatches) > 0 {
-		return all.flagFor(isAgreeing, false)
+		return slices.Concat(calls.replies, calls.mismatches).flagFor(isAgreeing, anyNumber)
 	}
 	return "", 0
 }
@@ -90,22 +105,27 @@ func (in *inference) inferEntries(layout *callLayout, requests sampleList) {
 		}
 		layout.Entries = list.layout()
 
-		// The leader's commit index is often the previous index, and its term the previous term.
+		// The leader's commit index often equals the previous index, and its term the previous term. So these
+		// two fields are left out of the search.
 		others := requests.without(func(path string) bool {
-			return path == layout.Term.String() || strings.Contains(strings.ToLower(path), "commit")
+			return path == layout.Term.String() || mentionsCommit(path)
 		})
+
+		// The commands in a request tell which entry comes before them.
 		for _, request := range others {
 			if index, isKnown := in.firstIndexOf(request, list); isKnown {
 				request.truths[previousIndex] = index - 1
 			}
 		}
 		in.markPreviousTerms(others)
+
 		layout.PreviousTerm = parsePath(in.bestFit(others, previousEntryTerm, always, previousTermNames))
 		layout.Previous = in.inferPrevious(others)
 		return
 	}
 }
 
+// Returns the field that is the paper's prevLogIndex; nil if there is none. It may relabel the requests.
 func (in *inference) inferPrevious(requests sampleList) path {
 	if path := in.bestFit(requests, previousIndex, always, previousNames); path != "" {
 		return parsePath(path)
@@ -126,15 +146,18 @@ func (in *inference) inferPrevious(requests sampleList) path {
 func (in *inference) markPreviousTerms(requests sampleList) {
 	applied := in.members[0].entries
 	for _, request := range requests.with(previousIndex) {
-		var terms []int
 		index := request.truths[previousIndex]
+
+		// These are the terms of all commands for which Start has returned that index.
+		var terms []int
 		for _, known := range in.commands {
 			if known.index == index {
 				terms = append(terms, known.term)
 			}
 		}
 
-		// An entry that the solution has added by itself may have replaced the command.
+		// An entry that the solution has added by itself may have replaced the command, so the command has
+		// to be applied. That is not asked of a faulty solution, which may apply nothing.
 		isCommitted := index > 0 && index <= len(applied) && applied[index-1].command > firstCommand
 		isUnapplied := in.isFaulty && index > len(applied)
 		if len(terms) == 1 && (isCommitted || isUnapplied) {

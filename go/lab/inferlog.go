@@ -1,5 +1,13 @@
 package lab
 
+// This file finds the log among the samples of a survey, and the field that tells where the log begins after
+// a snapshot (the base).
+//
+// The survey's commands are numbers that occur nowhere else, and it knows the index and the term that Start
+// has returned for each. So the log is the slice of structs that holds these commands with their terms, and
+// each command in it tells the index of the slice's first element. A dummy is an element before the first
+// real entry, which many solutions keep for index 0 or for the last entry of the snapshot.
+
 import (
 	"fmt"
 	"reflect"
@@ -7,6 +15,7 @@ import (
 	"strings"
 )
 
+// The usual names, as [hasName] compares them.
 var (
 	logNames  = []string{"log", "logs", "entries", "logentries"}
 	termNames = []string{"term"}
@@ -31,6 +40,7 @@ func (in *inference) inferLog() {
 	dummies := in.dummiesOf(log)
 
 	switch {
+	// No list is the log.
 	case !isFound && isNamed && !slices.ContainsFunc(paths, in.servers.hasList):
 		in.missUnless(logField, in.describeType(logField), "it is a slice of structs")
 	case !isFound && isNamed:
@@ -40,6 +50,8 @@ func (in *inference) inferLog() {
 		in.miss(logField, "no command was sent or applied in the trial run")
 	case !isFound:
 		in.miss(logField, "no slice of structs held the commands with their terms")
+
+	// The log is found, but Squall's checkers would misread it.
 	case in.found.Layout.Term == nil:
 		in.missUnless(logField, "the term is not known", "the term is read, too")
 	case in.usesTermZero:
@@ -50,6 +62,7 @@ func (in *inference) inferLog() {
 	case in.hasUncountedEntries(log, dummies):
 		in.missUnless(logField, log.path+" has entries that the indexes of Start do not count",
 			"these indexes count every entry that is added after Make")
+
 	default:
 		in.found.Layout.Log = log.layout()
 		in.found.Layout.FirstIndex = 1 - dummies
@@ -64,78 +77,107 @@ func (in *inference) inferLog() {
 // Returns the number of elements before the first entry of a log that is not compacted.
 func (in *inference) dummiesOf(log entryList) int { return len(in.samples.fresh.lists[log.path]) }
 
-// Returns the list that has the most commands, among those that keep their commands after applying them.
+// Returns the log among these paths. isNamed says that the user has chosen them.
 func (in *inference) chooseLog(paths []string, isNamed bool) (log entryList, isFound bool) {
+	// The log is the list with the most commands. A queue of entries to apply has commands too, but drops
+	// them. A faulty log may also drop them, and is accepted if the user has named it.
+	mayDropCommands := isNamed && in.isFaulty
 	most := 0
-	whole := in.servers.where(compactedIndex, 0)
 	for _, path := range paths {
 		list, holdsEntries := in.entriesIn(in.servers, path)
 		if !holdsEntries {
 			continue
 		}
 
-		total, complete, incomplete := 0, 0, 0
-		for _, server := range whole {
-			count := len(in.positionsIn(server, list))
-			if total += count; count < server.truths[appliedCommands] {
-				incomplete++
-			} else if server.truths[appliedCommands] > 0 {
-				complete++
-			}
-		}
-		if total > most && (complete >= incomplete || isNamed && in.isFaulty) {
+		total, keepsApplied := in.countCommands(list)
+		if total > most && (keepsApplied || mayDropCommands) {
 			log, most = list, total
 		}
 	}
 	if most > 0 {
 		return log, true
 	}
-
-	// If no command got as far as to be applied, an empty list may still be the log.
 	if in.hasApplied {
-		return log, false
+		return entryList{}, false
 	}
 
+	// No command got as far as to be applied, so an empty list may still be the log. Only its type can tell.
 	for _, path := range paths {
-		if in.servers.hasList(path) && (isNamed || in.isFaulty && hasName(path, logNames)) {
-			if list, holdsEntries := entriesByType(path, in.servers.typeOf(path)); holdsEntries {
-				return list, true
-			}
+		hasLogName := isNamed || (in.isFaulty && hasName(path, logNames))
+		if !hasLogName || !in.servers.hasList(path) {
+			continue
+		}
+		if list, holdsEntries := entriesByType(path, in.servers.typeOf(path)); holdsEntries {
+			return list, true
 		}
 	}
-	return log, false
+	return entryList{}, false
 }
 
-// Finds command and term in the elements of a list by their values.
+// Counts the survey's commands in a list, over all samples before a snapshot. keepsApplied says that in at
+// least half of those that matter, the list has as many commands as the server has applied.
+func (in *inference) countCommands(list entryList) (total int, keepsApplied bool) {
+	var complete, incomplete int
+	for _, server := range in.servers.where(compactedIndex, 0) {
+		held := len(in.positionsIn(server, list))
+		applied := server.truths[appliedCommands]
+
+		total += held
+		if held < applied {
+			incomplete++
+		} else if applied > 0 {
+			complete++
+		}
+	}
+	return total, complete >= incomplete
+}
+
+// Finds command and term in the elements of a list by their values. The holders are samples of servers or of
+// requests, which have the list at this path.
 func (in *inference) entriesIn(holders sampleList, path string) (list entryList, holdsEntries bool) {
 	list.path = path
-	var elements sampleList
+
+	// The first field that holds a command of the survey is the command. Each element with one is labelled
+	// with the term in which that command was started.
+	var entries sampleList
 	for _, holder := range holders {
 		for _, element := range holder.lists[path] {
 			for _, field := range element.paths {
-				known, isCommand := in.commands[element.numbers[field]]
-				if isCommand && known.term > 0 && (list.command == "" || list.command == field) {
+				started, isCommand := in.commands[element.numbers[field]]
+				if isCommand && started.term > 0 && (list.command == "" || list.command == field) {
 					list.command = field
-					elements.add(element, trueTerm, known.term)
+					entries.add(element, trueTerm, started.term)
 				}
 			}
 		}
 	}
 
-	// No design changes the term of an entry, but a bug may do so unnoticed.
-	if list.term = in.bestFit(elements, trueTerm, mostly, termNames); list.term == "" {
-		// The solution never sets it, or never gets beyond its first terms.
-		list.term = first(withName(elements.paths(), termNames))
-		best := first(elements.byHits(trueTerm, 0))
-		if list.term == "" && elements.hits(best, trueTerm, 0) == len(elements) {
-			list.term = best
-		}
-	}
+	list.term = in.termOfEntries(entries)
 	return list, list.term != ""
 }
 
-// Finds them by the type of a slice: the command is an interface, and the term is named so or is the only
-// number.
+// Returns the field that holds the term in these entries; empty if there is none.
+func (in *inference) termOfEntries(entries sampleList) string {
+	// No design changes the term of an entry, but a bug may do so unnoticed. So half of the entries suffice.
+	if term := in.bestFit(entries, trueTerm, mostly, termNames); term != "" {
+		return term
+	}
+
+	// The solution may never set the term.
+	if term := first(withName(entries.paths(), termNames)); term != "" {
+		return term
+	}
+
+	// It may never get beyond its first terms, which a constant would fit too. Then every entry has to fit.
+	best := first(entries.byHits(trueTerm, 0))
+	if entries.hits(best, trueTerm, 0) == len(entries) {
+		return best
+	}
+	return ""
+}
+
+// Finds command and term in the elements of a list by the type of its slice. The command is the only
+// interface, and the term is the only integer or the one named so.
 func entriesByType(path string, slice reflect.Type) (list entryList, holdsEntries bool) {
 	element := slice.Elem()
 	for element.Kind() == reflect.Pointer {
@@ -144,16 +186,19 @@ func entriesByType(path string, slice reflect.Type) (list entryList, holdsEntrie
 
 	var commands, numbers []string
 	for index := range element.NumField() {
-		if field := element.Field(index); field.Type.Kind() == reflect.Interface {
+		field := element.Field(index)
+		if field.Type.Kind() == reflect.Interface {
 			commands = append(commands, field.Name)
-		} else if zero := reflect.Zero(field.Type); zero.CanInt() || zero.CanUint() {
+		} else if isInteger(reflect.Zero(field.Type)) {
 			numbers = append(numbers, field.Name)
 		}
 	}
 	if len(numbers) > 1 {
 		numbers = withName(numbers, termNames)
 	}
-	return entryList{path, first(numbers), first(commands)}, len(numbers) == 1 && len(commands) == 1
+
+	list = entryList{path: path, term: first(numbers), command: first(commands)}
+	return list, len(numbers) == 1 && len(commands) == 1
 }
 
 // Returns where each command of the survey first is in a list.
@@ -182,15 +227,23 @@ func (in *inference) firstIndexOf(holder *sample, list entryList) (index int, is
 // That is a design, and no fault. Positions in such a log are not the indexes of applyCh.
 func (in *inference) hasUncountedEntries(log entryList, dummies int) bool {
 	for _, leader := range in.servers.where(compactedIndex, 0).where(isLeading, 1) {
+		// The entries without a command so far. The dummies have none either, but are no entries.
 		ownEntries := -dummies
 		for at, element := range leader.lists[log.path] {
-			known, isCommand := in.commands[element.numbers[log.command]]
+			started, isCommand := in.commands[element.numbers[log.command]]
 			if !isCommand {
 				ownEntries++
 			}
-			uncounted := at + 1 - dummies - known.index
-			hasStartedIt := known.index > 0 && known.term == leader.truths[trueTerm]
-			if hasStartedIt && 0 < uncounted && uncounted <= ownEntries {
+
+			isFromThisLeader := started.index > 0 && started.term == leader.truths[trueTerm]
+			if !isFromThisLeader {
+				continue
+			}
+
+			// The command stands later than Start has said, and the leader's own entries explain the gap.
+			indexInLog := at + 1 - dummies
+			gap := indexInLog - started.index
+			if 0 < gap && gap <= ownEntries {
 				return true
 			}
 		}
@@ -202,8 +255,9 @@ func (in *inference) hasUncountedEntries(log entryList, dummies int) bool {
 func (in *inference) hasMisplacedEntries(log entryList, dummies int) bool {
 	for _, server := range in.servers.where(compactedIndex, 0) {
 		for at, element := range server.lists[log.path] {
-			known := in.commands[element.numbers[log.command]]
-			if known.index > 0 && known.index != at+1-dummies {
+			started := in.commands[element.numbers[log.command]]
+			indexInLog := at + 1 - dummies
+			if started.index > 0 && started.index != indexInLog {
 				return true
 			}
 		}
@@ -218,142 +272,184 @@ type baseCandidate struct {
 	inFirstOf string
 }
 
-func (field baseCandidate) in(server *sample) (value int, isThere bool) {
-	if field.inFirstOf != "" {
-		if len(server.lists[field.inFirstOf]) == 0 {
-			return -1, false
+// Returns the field's value in the sample of a server; -1 if it is not there.
+func (field baseCandidate) in(server *sample) int {
+	holder := server
+	if field.isInEntry() {
+		log := server.lists[field.inFirstOf]
+		if len(log) == 0 {
+			return -1
 		}
-		server = server.lists[field.inFirstOf][0]
+		holder = log[0]
 	}
-	if value, isThere = server.numbers[field.path]; !isThere {
-		return -1, false
+
+	if value, isThere := holder.numbers[field.path]; isThere {
+		return value
 	}
-	return value, true
+	return -1
 }
 
-// How a field tells where a compacted log begins; see [baseLayout].
+func (field baseCandidate) isInEntry() bool { return field.inFirstOf != "" }
+
+// How a field tells where a compacted log begins.
 type baseFit struct {
 	baseCandidate
-	offset, dummies int
+	// The index of the log's first element minus the field's value.
+	offset int
+	// The number of elements in the log that the snapshot covers.
+	dummies int
+}
+
+// Returns the offset and the dummies that would explain the field in one sample of a compacted log.
+func (field baseCandidate) fitIn(server *sample) baseFit {
+	firstIndex := server.truths[firstLogIndex]
+	return baseFit{
+		baseCandidate: field,
+		offset:        firstIndex - field.in(server),
+		dummies:       server.truths[compactedIndex] - firstIndex + 1,
+	}
 }
 
 // Finds the field that tells the index of a compacted log's first element.
 func (in *inference) inferBase(log entryList) {
-	// Samples with commands, before and after a compaction.
-	var whole, compacted sampleList
-	for _, server := range in.servers.with(appliedIndex) {
-		if index, isKnown := in.firstIndexOf(server, log); isKnown && server.truths[compactedIndex] > 0 {
-			compacted.add(server, firstLogIndex, index)
-		} else if isKnown {
-			whole = append(whole, server)
-		}
-	}
-
-	initial := append(whole, in.samples.fresh)[0]
+	whole, compacted := in.splitByCompaction(log)
+	hasSnapshots := len(in.samples.compactions) > 0
 
 	fields, isNamed := in.baseCandidates(log)
 	fit, isFound := exactBase(fields, whole, compacted)
+
 	// Without a snapshot the layout is a guess. A wrong one would accuse the solution, so only the user may
 	// ask for it.
-	if !isFound && (isNamed || in.isFaulty && len(in.samples.compactions) > 0) {
+	mayGuess := isNamed || (in.isFaulty && hasSnapshots)
+	if !isFound && mayGuess {
 		fit, isFound = in.likelyBase(fields, isNamed, log)
 	}
+
 	if !isFound {
-		if len(in.samples.compactions) == 0 {
-			in.miss(baseField, "the trial run did not get as far as a snapshot")
+		why := "no field followed the beginning of the log through all snapshots"
+		if !hasSnapshots {
+			why = "the trial run did not get as far as a snapshot"
 		}
-		in.miss(baseField, "no field followed the beginning of the log through all snapshots")
+		in.miss(baseField, why)
 		return
 	}
 
-	value, _ := fit.in(initial)
+	beforeSnapshots := in.samples.fresh
+	if len(whole) > 0 {
+		beforeSnapshots = whole[0]
+	}
 	in.found.Layout.Base = baseLayout{
 		Path:      parsePath(fit.path),
-		IsInEntry: fit.inFirstOf != "",
-		Initial:   value,
+		IsInEntry: fit.isInEntry(),
+		Initial:   fit.in(beforeSnapshots),
 		Offset:    fit.offset,
 		Dummies:   fit.dummies,
 	}
 }
 
-// Returns the fields to choose the base from. An index in the entries can't be out of step with them, so
-// those come first.
-func (in *inference) baseCandidates(log entryList) (fields []baseCandidate, isNamed bool) {
-	var firstEntries, afterSnapshots sampleList
-	for _, server := range in.servers {
-		if entries := server.lists[log.path]; len(entries) > 0 {
-			if firstEntries = append(firstEntries, entries[0]); server.truths[compactedIndex] > 0 {
-				afterSnapshots = append(afterSnapshots, entries[0])
-			}
+// Returns the samples of servers at rest that have commands in their logs, before and after a snapshot. The
+// latter are labelled with the index of their log's first element.
+func (in *inference) splitByCompaction(log entryList) (whole, compacted sampleList) {
+	for _, server := range in.servers.with(appliedIndex) {
+		firstIndex, hasCommands := in.firstIndexOf(server, log)
+		if !hasCommands {
+			continue
+		}
+
+		if server.truths[compactedIndex] > 0 {
+			compacted.add(server, firstLogIndex, firstIndex)
+		} else {
+			whole = append(whole, server)
 		}
 	}
+	return whole, compacted
+}
 
+// Returns the fields to choose the base from: the one that the user has named, or else all that may be it.
+func (in *inference) baseCandidates(log entryList) (fields []baseCandidate, isNamed bool) {
+	firstEntries, afterSnapshots := in.firstEntriesOf(log)
+
+	// The user may name a field of the first entry, as in log[0].Index, or a field of the Raft.
 	wanted, isInEntry := strings.CutPrefix(in.given.field(baseField), log.path+"[0].")
 	if isInEntry && firstEntries.hasNumber(wanted) {
-		return []baseCandidate{{wanted, log.path}}, true
+		return []baseCandidate{{path: wanted, inFirstOf: log.path}}, true
 	}
-	if path, isNamed := in.namedNumber(baseField); path != "" {
-		return []baseCandidate{{path: path}}, true
-	} else if isNamed {
+	named, isNamed := in.namedNumber(baseField)
+	if named != "" {
+		return []baseCandidate{{path: named}}, true
+	}
+	if isNamed {
 		return nil, true
 	}
 
+	// An index in the entries can't be out of step with them, so those fields come first.
 	for _, path := range firstEntries.paths() {
 		// A dummy may keep the index in place of its command, but a command of the survey is no index.
 		isCommand := func(entry *sample) bool { return entry.numbers[path] > firstCommand }
 		if !slices.ContainsFunc(afterSnapshots, isCommand) {
-			fields = append(fields, baseCandidate{path, log.path})
+			fields = append(fields, baseCandidate{path: path, inFirstOf: log.path})
 		}
 	}
-
 	for _, path := range in.servers.paths() {
 		fields = append(fields, baseCandidate{path: path})
 	}
 	return fields, false
 }
 
-// Returns the first field that keeps its value until a compaction, and then moves with the log in every
-// sample.
+// Returns the first element of each sampled log, and separately those of compacted logs.
+func (in *inference) firstEntriesOf(log entryList) (all, afterSnapshots sampleList) {
+	for _, server := range in.servers {
+		entries := server.lists[log.path]
+		if len(entries) == 0 {
+			continue
+		}
+
+		all = append(all, entries[0])
+		if server.truths[compactedIndex] > 0 {
+			afterSnapshots = append(afterSnapshots, entries[0])
+		}
+	}
+	return all, afterSnapshots
+}
+
+// Returns the first field that keeps its value in all samples of whole logs, and moves with the beginning of
+// the log in all samples of compacted ones.
 func exactBase(fields []baseCandidate, whole, compacted sampleList) (fit baseFit, isFound bool) {
 	if len(whole) == 0 || len(compacted) == 0 {
-		return fit, false
-	}
-	if len(compacted.where(firstLogIndex, compacted[0].truths[firstLogIndex])) == len(compacted) {
-		// Any constant would fit.
-		return fit, false
+		return baseFit{}, false
 	}
 
-	fitIn := func(field baseCandidate, server *sample) baseFit {
-		value, _ := field.in(server)
-		firstIndex := server.truths[firstLogIndex]
-		return baseFit{field, firstIndex - value, server.truths[compactedIndex] - firstIndex + 1}
+	// If all compacted logs begin at the same index, any constant would fit.
+	someBeginning := compacted[0].truths[firstLogIndex]
+	if len(compacted.where(firstLogIndex, someBeginning)) == len(compacted) {
+		return baseFit{}, false
 	}
 
 	for _, field := range fields {
-		fit = fitIn(field, compacted[0])
-		initial, _ := field.in(whole[0])
-		misfits := func(server *sample) bool { return fitIn(field, server) != fit }
-		hasChanged := func(server *sample) bool {
-			value, _ := field.in(server)
-			return value != initial
+		fit := field.fitIn(compacted[0])
+		if fit.dummies != 0 && fit.dummies != 1 {
+			continue
 		}
-		if (fit.dummies == 0 || fit.dummies == 1) && !slices.ContainsFunc(compacted, misfits) &&
-			!slices.ContainsFunc(whole, hasChanged) {
+
+		misfits := func(server *sample) bool { return field.fitIn(server) != fit }
+		hasChanged := func(server *sample) bool { return field.in(server) != field.in(whole[0]) }
+		if !slices.ContainsFunc(compacted, misfits) && !slices.ContainsFunc(whole, hasChanged) {
 			return fit, true
 		}
 	}
-	return fit, false
+	return baseFit{}, false
 }
 
-// Returns the field that a call of Snapshot has set to its index, whatever became of it later. If there is
-// none, the name decides.
+// Guesses the base where no field fits all samples. It returns the field that calls of Snapshot have most
+// often set to their index, whatever became of it later. If there is none, the name decides.
 func (in *inference) likelyBase(fields []baseCandidate, isNamed bool, log entryList) (baseFit, bool) {
-	dummies := in.dummiesOf(log)
-	kept := in.keptOfSnapshot(log)
-	isOffByOne := in.isFaulty && (kept == -1 || kept == 2)
-	if kept == 0 || kept == 1 {
-		dummies = kept
-	} else if !isOffByOne {
+	// A sound Snapshot leaves no dummy or one. A faulty one may cut one entry too many or too few, and then
+	// the log is taken to have as many dummies as at its start.
+	dummies := in.keptOfSnapshot(log)
+	isOffByOne := in.isFaulty && (dummies == -1 || dummies == 2)
+	if isOffByOne {
+		dummies = in.dummiesOf(log)
+	} else if dummies != 0 && dummies != 1 {
 		in.missUnless(baseField, "Snapshot did not cut the log at its index",
 			"Snapshot drops the entries that it covers")
 		return baseFit{}, false
@@ -361,25 +457,33 @@ func (in *inference) likelyBase(fields []baseCandidate, isNamed bool, log entryL
 
 	// In a sound solution only a lack of snapshots excuses a field that they did not move.
 	trustsNames := in.isFaulty || len(in.samples.compactions) == 0
-	best, most := baseFit{}, 0
+
+	var best baseFit
+	bestScore := 0
 	for _, field := range fields {
-		hasTheName := isNamed || field.inFirstOf == "" && hasName(field.path, baseNames)
-		// The field may hold the last index of the snapshot, or a neighbour.
+		// An index in a wrong entry would hide that the entry is wrong.
+		if field.isInEntry() && isOffByOne {
+			continue
+		}
+		hasBaseName := isNamed || (!field.isInEntry() && hasName(field.path, baseNames))
+
+		// The field may hold the last index of the snapshot, or a neighbour. A name counts half a snapshot.
 		for _, distance := range []int{0, 1, -1} {
 			score := 2 * in.timesSetBySnapshot(field, distance)
-			if distance == 0 && hasTheName && trustsNames {
+			if distance == 0 && hasBaseName && trustsNames {
 				score++
 			}
-			// An index in a wrong entry would hide that the entry is wrong.
-			if score > most && (field.inFirstOf == "" || !isOffByOne) {
-				best, most = baseFit{field, 1 - dummies - distance, dummies}, score
+			if score > bestScore {
+				best = baseFit{baseCandidate: field, offset: 1 - dummies - distance, dummies: dummies}
+				bestScore = score
 			}
 		}
 	}
-	if most == 0 && isNamed {
+
+	if bestScore == 0 && isNamed {
 		in.missUnless(baseField, "Snapshot did not set it to its index", "it tells where the log begins")
 	}
-	return best, most > 0
+	return best, bestScore > 0
 }
 
 // Returns how many elements the first snapshot has left in the log before the entries that it does not
@@ -397,8 +501,8 @@ func (in *inference) keptOfSnapshot(log entryList) int {
 // Returns how many calls of Snapshot have changed a field to their index plus this distance.
 func (in *inference) timesSetBySnapshot(field baseCandidate, distance int) (count int) {
 	for _, compaction := range in.samples.compactions {
-		before, _ := field.in(compaction.before)
-		if after, _ := field.in(compaction.after); after != before && after == compaction.index+distance {
+		after := field.in(compaction.after)
+		if after != field.in(compaction.before) && after == compaction.index+distance {
 			count++
 		}
 	}

@@ -1,5 +1,12 @@
 package lab
 
+// A sample holds the values of all fields of a Raft, a request or a reply, by their paths such as
+// "state.term". The survey labels each sample with truths: what it knows from outside, such as the term that
+// GetState has returned. A sample is a hit for a field if that field equals a truth in it. The inference
+// looks for the fields with the most hits.
+//
+// The first half of this file queries lists of samples, and the second half takes them during the survey.
+
 import (
 	"reflect"
 	"slices"
@@ -51,6 +58,7 @@ const (
 	isAgreeing
 )
 
+// Samples the numbers and the lists of structs in a value. Bools and texts count as numbers.
 func newSample(root reflect.Value) *sample {
 	taken := &sample{
 		numbers: map[string]int{},
@@ -58,24 +66,45 @@ func newSample(root reflect.Value) *sample {
 		types:   map[string]reflect.Type{},
 		truths:  map[truth]int{},
 	}
+
 	walk(root, func(path string, value reflect.Value) {
 		taken.types[path] = value.Type()
 		if number, ok := leaf(value); ok {
-			taken.paths, taken.numbers[path] = append(taken.paths, path), number
+			taken.addNumber(path, number)
 		} else if value.Kind() == reflect.Slice && holdsStructs(value.Type().Elem()) {
-			taken.paths, taken.lists[path] = append(taken.paths, path), nil
-			for at := range value.Len() {
-				taken.lists[path] = append(taken.lists[path], newEntrySample(value.Index(at)))
-			}
+			taken.addList(path, value)
 		}
 	})
 	return taken
+}
+
+func (s *sample) addNumber(path string, number int) {
+	s.paths = append(s.paths, path)
+	s.numbers[path] = number
+}
+
+func (s *sample) addList(path string, slice reflect.Value) {
+	s.paths = append(s.paths, path)
+
+	// An empty list gets its key, too.
+	s.lists[path] = nil
+	for at := range slice.Len() {
+		s.lists[path] = append(s.lists[path], newEntrySample(slice.Index(at)))
+	}
+}
+
+// Whether a field is a truth plus this offset. It is not if the sample lacks the field or the truth.
+func (s *sample) isHit(path string, truth truth, offset int) bool {
+	number, isNumber := s.numbers[path]
+	value, isKnown := s.truths[truth]
+	return isNumber && isKnown && number == value+offset
 }
 
 func (s *sample) isBool(path string) bool {
 	return s.types[path] != nil && s.types[path].Kind() == reflect.Bool
 }
 
+// Whether elements of this type are structs of the solution, or pointers to such structs.
 func holdsStructs(kind reflect.Type) bool {
 	for kind.Kind() == reflect.Pointer {
 		kind = kind.Elem()
@@ -83,12 +112,13 @@ func holdsStructs(kind reflect.Type) bool {
 	return kind.Kind() == reflect.Struct && isOpen(kind)
 }
 
-// An entry has no lists that matter, and an element of another list may point back to the Raft.
+// Samples only the numbers in an element of a list. An entry has no lists that matter, and an element of
+// another list may point back to the Raft.
 func newEntrySample(root reflect.Value) *sample {
 	taken := &sample{numbers: map[string]int{}, truths: map[truth]int{}}
 	walk(root, func(path string, value reflect.Value) {
 		if number, ok := leaf(value); ok {
-			taken.paths, taken.numbers[path] = append(taken.paths, path), number
+			taken.addNumber(path, number)
 		}
 	})
 	return taken
@@ -96,12 +126,13 @@ func newEntrySample(root reflect.Value) *sample {
 
 type sampleList []*sample
 
+// Labels a sample with the value of a truth, and appends it.
 func (all *sampleList) add(taken *sample, truth truth, value int) {
 	taken.truths[truth] = value
 	*all = append(*all, taken)
 }
 
-// Returns those that have this truth.
+// Returns the samples in which this truth is known.
 func (all sampleList) with(truth truth) sampleList {
 	return slices.DeleteFunc(slices.Clone(all), func(taken *sample) bool {
 		_, isKnown := taken.truths[truth]
@@ -109,13 +140,13 @@ func (all sampleList) with(truth truth) sampleList {
 	})
 }
 
-// Returns those in which this truth has this value.
+// Returns the samples in which this truth has this value.
 func (all sampleList) where(truth truth, value int) sampleList {
 	differs := func(taken *sample) bool { return taken.truths[truth] != value }
 	return slices.DeleteFunc(all.with(truth), differs)
 }
 
-// Returns copies that lack some fields.
+// Returns copies of the samples that do not list some paths. Each copy shares its truths with the original.
 func (all sampleList) without(isLeftOut func(path string) bool) (copies sampleList) {
 	for _, taken := range all {
 		reduced := *taken
@@ -170,8 +201,7 @@ func (all sampleList) paths() (paths []string) {
 // Returns the number of samples in which a field is the truth plus this offset.
 func (all sampleList) hits(path string, truth truth, offset int) (count int) {
 	for _, taken := range all {
-		number, isNumber := taken.numbers[path]
-		if value, isKnown := taken.truths[truth]; isNumber && isKnown && number == value+offset {
+		if taken.isHit(path, truth, offset) {
 			count++
 		}
 	}
@@ -180,54 +210,83 @@ func (all sampleList) hits(path string, truth truth, offset int) (count int) {
 
 // Returns all paths, those with the most hits first.
 func (all sampleList) byHits(truth truth, offset int) []string {
-	paths, hits := all.paths(), map[string]int{}
+	paths := all.paths()
+	hits := map[string]int{}
 	for _, path := range paths {
 		hits[path] = all.hits(path, truth, offset)
 	}
+
 	slices.SortStableFunc(paths, func(a, b string) int { return hits[b] - hits[a] })
 	return paths
 }
 
-// Returns the paths whose number is the truth plus this offset in at least this share of the samples, the
-// best first. Those samples have to have several truths or an unusual one, or any constant might fit.
-func (all sampleList) equalTo(truth truth, offset int, share float64) []string {
+// Returns the paths whose number is the truth plus this offset in at least this share of the samples that
+// know the truth. The path with the most hits comes first.
+func (all sampleList) equalTo(truth truth, offset int, share float64) (fitting []string) {
+	// Many fields are always 0, 1 or 2, so hits with only one such value prove nothing.
 	const largestUsual = 2
 
 	all = all.with(truth)
-	return slices.DeleteFunc(all.byHits(truth, offset), func(path string) bool {
-		var truths []int
+	for _, path := range all.byHits(truth, offset) {
+		var matched []int
 		for _, taken := range all {
-			if number, isNumber := taken.numbers[path]; isNumber && number == taken.truths[truth]+offset {
-				truths = append(truths, taken.truths[truth])
+			if taken.isHit(path, truth, offset) {
+				matched = append(matched, taken.truths[truth])
 			}
 		}
-		if float64(len(truths)) < share*float64(len(all)) {
-			return true
+		if float64(len(matched)) < share*float64(len(all)) {
+			continue
 		}
-		return slices.Min(truths) == slices.Max(truths) && truths[0] <= largestUsual
-	})
+
+		mayBeChance := slices.Min(matched) == slices.Max(matched) && matched[0] <= largestUsual
+		if !mayBeChance {
+			fitting = append(fitting, path)
+		}
+	}
+	return fitting
 }
 
-// Returns the first path that has one value wherever the truth is 1, and never that value where it is 0.
-func (all sampleList) flagFor(truth truth, onlyBools bool) (path string, value int) {
-	all = all.with(truth)
-	at := slices.IndexFunc(all, func(taken *sample) bool { return taken.truths[truth] == 1 })
-	if at < 0 || !slices.ContainsFunc(all, func(taken *sample) bool { return taken.truths[truth] == 0 }) {
+// The types of fields that may serve as a flag.
+type flagTypes int
+
+const (
+	anyNumber flagTypes = iota
+	onlyBools
+)
+
+// Returns the first path that has one value wherever the truth is 1, and never that value where it is 0. The
+// path is empty if there is none.
+func (all sampleList) flagFor(truth truth, allowed flagTypes) (path string, value int) {
+	// It takes samples of both kinds to tell a flag from a constant.
+	set, unset := all.where(truth, 1), all.where(truth, 0)
+	if len(set) == 0 || len(unset) == 0 {
 		return "", 0
 	}
-	for _, path := range all[at].paths {
-		value, isNumber := all[at].numbers[path]
-		misfits := func(taken *sample) bool {
-			number, ok := taken.numbers[path]
-			return (ok && number == value) != (taken.truths[truth] == 1)
+
+	example := set[0]
+	for _, path := range example.paths {
+		value, isNumber := example.numbers[path]
+		if !isNumber || (allowed == onlyBools && !example.isBool(path)) {
+			continue
 		}
-		if isNumber && (all[at].isBool(path) || !onlyBools) && !slices.ContainsFunc(all, misfits) {
+		if set.countWith(path, value) == len(set) && unset.countWith(path, value) == 0 {
 			return path, value
 		}
 	}
 	return "", 0
 }
 
+// Returns the number of samples in which a field has this value.
+func (all sampleList) countWith(path string, value int) (count int) {
+	for _, taken := range all {
+		if number, isNumber := taken.numbers[path]; isNumber && number == value {
+			count++
+		}
+	}
+	return count
+}
+
+// All that the survey has sampled of its servers.
 type samples struct {
 	servers sampleList
 	// Servers that have just given a vote, and those that have just asked for votes.
@@ -242,6 +301,8 @@ type samples struct {
 	ballots []ballot
 }
 
+// A request of a server that did not lead, with the receiver and its reply just after the handler. Whether
+// that was a vote shows only when the election is over.
 type ballot struct {
 	calls           *callSamples
 	candidate, term int
@@ -264,11 +325,13 @@ type callSamples struct {
 	// A reply before any handler has filled it.
 	emptyReply *sample
 	// The numbers of requests from leaders and from others.
-	byLeaders, byOthers     int
+	byLeaders, byOthers int
+	// Whether any request has carried a command of the survey, and whether any has carried a snapshot.
 	hasCommand, hasSnapshot bool
 }
 
-// Samples a server, unless it does not answer. The result can take more truths in either case.
+// Samples a server with its term, number and role. The sample is kept only if GetState answers, but the
+// caller may add truths to it in either case.
 func (c *cluster) sampleServer(self *member) *sample {
 	term, leads := self.state()
 	taken := newSample(self.value)
@@ -295,25 +358,30 @@ func (c *cluster) sampleAll() {
 	c.step()
 }
 
-// Samples all servers after they had the time to apply the leader's commands up to this index.
+// Samples all servers after they had the time to apply the leader's commands up to this index. The leader is
+// nil and the index 0 if no commands were started.
 func (c *cluster) sampleSettled(leader *member, index int) {
 	for _, self := range c.members {
 		taken := c.sampleServer(self)
 		taken.truths[appliedIndex] = self.applied
 		for command := range c.commands {
-			hasCommand := func(applied entry) bool { return applied.command == command }
-			if slices.ContainsFunc(self.entries, hasCommand) {
+			if self.hasApplied(command) {
 				taken.truths[appliedCommands]++
 			}
 		}
-		if self == leader && index > 0 {
-			taken.truths[committedIndex] = index
-		}
+
 		if self == leader {
+			if index > 0 {
+				taken.truths[committedIndex] = index
+			}
 			c.samplePeerFields(leader, index)
 		}
 	}
 	c.step()
+}
+
+func (m *member) hasApplied(command int) bool {
+	return slices.ContainsFunc(m.entries, func(applied entry) bool { return applied.command == command })
 }
 
 // Marks the samples of the ballots that are known to be votes, and forgets the others.
@@ -341,51 +409,79 @@ func (c *cluster) lastCommandOf(request *sample) (last position, hasCommand bool
 	return last, hasCommand
 }
 
+// Samples a request. term and leads are what GetState says of its sender; the term is -1 without an answer.
 func (c *cluster) sampleRequest(calls *callSamples, request *sample, from *member, term int, leads bool) {
 	if leads {
 		calls.byLeaders++
 	} else if term >= 0 {
 		calls.byOthers++
 	}
+
+	// A server that sends in a new term without leading is a candidate, and has voted for itself.
 	if !leads && term > from.campaignedIn {
 		from.campaignedIn = term
 		c.samples.candidates.add(newSample(from.value), trueVote, from.me)
 	}
 
 	_, hasCommand := c.lastCommandOf(request)
-	calls.hasCommand, c.hasCommands = calls.hasCommand || hasCommand, c.hasCommands || hasCommand
-	isNew := len(calls.requests) == 0 || calls.requests[len(calls.requests)-1].truths[trueTerm] != term
-	if term >= 0 && (isNew || hasCommand) && (leads || calls.byOthers > calls.byLeaders) {
+	if hasCommand {
+		calls.hasCommand = true
+		c.hasCommands = true
+	}
+
+	// Of the requests without commands, one in each term is enough. If a leaders' method comes from a server
+	// that has just stepped down, the request may have an older term than its sender, and is left out.
+	isNewTerm := len(calls.requests) == 0 || calls.requests[len(calls.requests)-1].truths[trueTerm] != term
+	isUsualSender := leads || calls.byOthers > calls.byLeaders
+	if term >= 0 && isUsualSender && (isNewTerm || hasCommand) {
 		calls.requests.add(request, trueTerm, term)
 	}
 }
 
+// Samples a reply just after its handler, if the survey can tell whether it should agree. term and leads are
+// what GetState has said of the request's sender.
 func (c *cluster) sampleReply(calls *callSamples, request *sample, reply reflect.Value,
 	from, receiver *member, term int, leads bool) {
-	last, _ := c.lastCommandOf(request)
-	if leads && last.index == 0 {
+	// A leader's request without commands leaves no trace that would show its acceptance.
+	lastSent, _ := c.lastCommandOf(request)
+	if leads && lastSent.index == 0 {
 		return
 	}
-	voter := newSample(receiver.value)
-	if own, _ := receiver.state(); own < 0 || own > term || from == receiver {
+
+	afterHandler := newSample(receiver.value)
+	receiverTerm, _ := receiver.state()
+	if receiverTerm < 0 || receiverTerm > term || from == receiver {
 		return
 	}
+
+	// The reply to a candidate is put aside until the election is over.
 	if !leads {
-		isFirst := term > max(receiver.askedIn, receiver.campaignedIn)
+		c.samples.ballots = append(c.samples.ballots, ballot{
+			calls:     calls,
+			candidate: from.me,
+			term:      term,
+			voter:     afterHandler,
+			reply:     newSample(reply),
+			isFirst:   term > max(receiver.askedIn, receiver.campaignedIn),
+		})
 		receiver.askedIn = max(receiver.askedIn, term)
-		answer := ballot{calls, from.me, term, voter, newSample(reply), isFirst}
-		c.samples.ballots = append(c.samples.ballots, answer)
 		return
 	}
-	// Only entries that are new to the receiver tell: it may answer old ones in any way.
-	if latest := c.lastCommandIn(voter); last.index > receiver.applied && latest == last {
+
+	// The receiver has accepted the entries if it holds their last command. Only entries that are new to it
+	// tell, since it may answer old ones in any way.
+	lastHeld := c.lastCommandIn(afterHandler)
+	switch {
+	case lastSent.index <= receiver.applied:
+	case lastHeld == lastSent:
 		calls.replies.add(newSample(reply), isAgreeing, 1)
-	} else if last.index > receiver.applied && (latest.term < last.term || latest.index < last.index) {
+	case lastHeld.term < lastSent.term || lastHeld.index < lastSent.index:
 		calls.mismatches.add(newSample(reply), isAgreeing, 0)
 	}
 }
 
-// Returns the position of the latest command of the survey in any list.
+// Returns the position of the latest command of the survey in any list of a server; zero if it has none.
+// Later commands are larger numbers.
 func (c *cluster) lastCommandIn(server *sample) position {
 	latest := 0
 	for _, list := range server.lists {

@@ -1,5 +1,13 @@
 package lab
 
+// The survey is a trial run before the test. It leads three servers through the four parts of the lab:
+// [cluster.elect], [cluster.replicate], a check for saves, and [cluster.compact]. On the way it takes samples
+// of their fields (samples.go), from which the inference learns where the state is (infer.go).
+//
+// The solution may be unfinished or faulty, so the script calls it only with a time limit. A part returns
+// false if the solution does nothing of it. A solution that tries and fails is marked as faulty, and the test
+// finds the fault later.
+
 import (
 	"reflect"
 	"runtime"
@@ -33,13 +41,16 @@ type cluster struct {
 	stepsLeft int
 }
 
+// The place of an entry in a log.
 type position struct{ index, term int }
 
+// The encoded arguments of a request, and the term of its sender.
 type sentRequest struct {
 	term int
 	body []byte
 }
 
+// One server of the survey, with its service.
 type member struct {
 	*instance
 	me          int
@@ -48,10 +59,20 @@ type member struct {
 	isStalled bool
 	// The index that the service stands at, and that of its last snapshot.
 	applied, compacted int
-	entries            []entry
+	// The entries that the service has got.
+	entries []entry
 	// The last term in which it has asked for votes, and in which it was asked for one.
 	campaignedIn, askedIn int
 }
+
+// Stands for the number of the isolated server when all are connected.
+const nobody = -1
+
+// How long the script waits for GetState, and for Start or a handler. A sound solution needs no time at all.
+const (
+	getStateLimit = 20 * time.Millisecond
+	callLimit     = 100 * time.Millisecond
+)
 
 // Returns which parts are written and where the state is. The setting `survey` is the number of parts to try.
 //
@@ -76,6 +97,8 @@ func survey(solution Solution, given settings) *findings {
 		stepsLeft: given.number("steps"),
 		isFaulty:  given.has("steps"),
 	}
+
+	// The script has a goroutine of its own, which [cluster.step] can end at any depth.
 	if given["steps"] != "0" {
 		ended := make(chan struct{})
 		go func() {
@@ -102,8 +125,11 @@ func (c *cluster) runScript(given settings, found *findings) {
 
 	parts := []func() bool{c.elect, c.replicate, persists, c.compact}
 	for at, part := range parts[:given.number("survey")] {
-		if wasFaulty := c.isFaulty; !part() {
-			found.written, c.isFaulty = at, wasFaulty
+		wasFaulty := c.isFaulty
+		if isWritten := part(); !isWritten {
+			// To fail at a part that is not written is no fault.
+			found.written = at
+			c.isFaulty = wasFaulty
 			return
 		}
 	}
@@ -111,19 +137,24 @@ func (c *cluster) runScript(given settings, found *findings) {
 
 // Ends a step of the script, and the script if that was its last. Each step adds samples.
 func (c *cluster) step() {
-	if c.stepsLeft--; c.stepsLeft == 0 {
+	// Without a limit the count begins at 0, and so never comes down to it.
+	c.stepsLeft--
+	if c.stepsLeft == 0 {
 		runtime.Goexit()
 	}
 }
 
-// Calls a function, and returns whether it has returned in time.
+// Calls a function, and returns whether it has returned in time. If not, it goes on in the background.
 func inTime(limit time.Duration, call func()) bool {
-	done, timer := make(chan struct{}), time.NewTimer(limit)
+	done := make(chan struct{})
+	timer := time.NewTimer(limit)
 	defer timer.Stop()
+
 	go func() {
 		call()
 		close(done)
 	}()
+
 	select {
 	case <-done:
 		return true
@@ -134,81 +165,121 @@ func inTime(limit time.Duration, call func()) bool {
 
 // Waits up to ten seconds, and returns whether the condition has come to hold.
 func eventually(holds func() bool) bool {
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+	end := time.Now().Add(10 * time.Second)
+	for time.Now().Before(end) {
 		if holds() {
 			return true
 		}
+		time.Sleep(50 * time.Millisecond)
 	}
 	return false
 }
 
 // Returns the answer of GetState; the term is -1 if there is none.
 func (m *member) state() (int, bool) {
+	// These are no named results, since a late GetState still writes to them.
 	var term int
 	var leads bool
-	if m.raft == nil || !inTime(20*time.Millisecond, func() { term, leads = m.raft.GetState() }) {
+	if m.raft == nil || !inTime(getStateLimit, func() { term, leads = m.raft.GetState() }) {
 		return -1, false
 	}
 	return term, leads
 }
 
+// Starts server me with these bytes in its persister.
 func (c *cluster) start(me int, state, snapshot []byte) {
+	// Some solutions draw their timeouts from the clock, so the servers start an uneven time apart.
+	const betweenStarts = 1237 * time.Microsecond
+
 	self := &member{instance: newInstance(c.solution, state, snapshot, func() {}), me: me}
-	self.entries = findSnapshot(snapshot)
-	self.applied, self.compacted = len(self.entries), len(self.entries)
+	self.restore(findSnapshot(snapshot))
 	c.members[me] = self
 	go c.serve(self)
+
 	inTime(time.Second, func() {
 		self.make(me, len(c.members), func(to int, method string, args, reply any) bool {
 			return c.call(self, to, method, args, reply)
 		})
 	})
+
+	// The first server shows the initial values. If its term begins below 0, its first election is in term 0.
 	if c.samples.fresh == nil && self.raft != nil {
 		c.samples.fresh = newSample(self.value)
-		inTime(20*time.Millisecond, func() {
+		inTime(getStateLimit, func() {
 			term, _ := self.raft.GetState()
 			c.usesTermZero = term < 0
 		})
 	}
-	time.Sleep(1237 * time.Microsecond)
+	time.Sleep(betweenStarts)
 }
 
+// Puts a snapshot in the place of the service's state.
+func (m *member) restore(snapshot []entry) {
+	m.entries = snapshot
+	m.applied = len(snapshot)
+	m.compacted = len(snapshot)
+}
+
+// Plays the service of a server. It takes from applyCh whatever makes sense, and ignores the rest.
 func (c *cluster) serve(self *member) {
+	// A solution may skip a few indexes, for entries of its own. An index further ahead is garbage.
+	const farAhead = 10
+
 	for {
 		message := self.receive()
 		for self.isStalled {
 			time.Sleep(10 * time.Millisecond)
 		}
+
 		snapshot := decodeSnapshot(message.snapshot)
-		if snapshot != nil && self.raft != nil && self.mayInstall(message) {
-			self.entries, self.applied, self.compacted = snapshot, len(snapshot), len(snapshot)
-		} else if message.isCommand && message.index > self.applied && message.index < self.applied+10 {
-			self.entries = append(self.entries, make([]entry, message.index-self.applied-1)...)
-			known, isCommand := c.commands[message.command]
-			self.entries = append(self.entries, entry{known.term, message.command})
-			self.applied = message.index
-			if isCommand {
-				c.hasCommands, c.hasApplied = true, true
-				// The index is 0 until Start has returned.
-				c.isFaulty = c.isFaulty || known.index > 0 && known.index != message.index
-			}
+		switch {
+		case snapshot != nil && self.raft != nil && self.mayInstall(message):
+			self.restore(snapshot)
+		case message.isCommand && self.applied < message.index && message.index < self.applied+farAhead:
+			c.apply(self, message)
 		}
 	}
 }
 
+// Gives a server's service a command, with empty entries for the indexes that were skipped.
+func (c *cluster) apply(self *member, message applyMessage) {
+	skipped := message.index - self.applied - 1
+	started, isFromSurvey := c.commands[message.command]
+	self.entries = append(self.entries, make([]entry, skipped)...)
+	self.entries = append(self.entries, entry{term: started.term, command: message.command})
+	self.applied = message.index
+	if !isFromSurvey {
+		return
+	}
+
+	c.hasCommands = true
+	c.hasApplied = true
+
+	// The index is 0 until Start has returned.
+	if started.index > 0 && started.index != message.index {
+		c.isFaulty = true
+	}
+}
+
+// Carries out labrpc's Call, and samples its request and its reply. Each way takes a millisecond.
 func (c *cluster) call(from *member, to int, method string, args, reply any) bool {
+	// The arguments are read at once, since the solution may change them while this goroutine sleeps.
 	c.hasRequests = true
-	body, request := encode(nil, reflect.ValueOf(args)), newSample(reflect.ValueOf(args))
+	body := encode(nil, reflect.ValueOf(args))
+	request := newSample(reflect.ValueOf(args))
 	hasSnapshot := describe("", reflect.ValueOf(args)).snapshot != nil
 	time.Sleep(time.Millisecond)
+
+	// The sender's term and role tell what the method is for, and which field holds the term.
 	term, leads := from.state()
-	c.usesTermZero = c.usesTermZero || term == 0 && leads
+	if term == 0 && leads {
+		c.usesTermZero = true
+	}
 	calls := c.calls[method]
 	if calls == nil {
 		calls = &callSamples{emptyReply: newSample(reflect.ValueOf(reply))}
 		c.calls[method] = calls
 	}
-
 	calls.hasSnapshot = calls.hasSnapshot || hasSnapshot
 	c.sampleRequest(calls, request, from, term, leads)
 	if _, isKnown := c.oldest[method]; !isKnown && term > 0 {
@@ -216,7 +287,8 @@ func (c *cluster) call(from *member, to int, method string, args, reply any) boo
 	}
 
 	receiver := c.members[to]
-	if !from.isConnected || receiver == nil || !receiver.isConnected || receiver.raft == nil {
+	isReachable := receiver != nil && receiver.isConnected && receiver.raft != nil
+	if !from.isConnected || !isReachable {
 		time.Sleep(50 * time.Millisecond)
 		return false
 	}
@@ -224,97 +296,122 @@ func (c *cluster) call(from *member, to int, method string, args, reply any) boo
 	handler, decoded, answer := receiver.prepare(method, body)
 	handler.Call([]reflect.Value{decoded, answer})
 	c.sampleReply(calls, request, answer, from, receiver, term, leads)
-	body = encode(nil, answer)
+
+	replyBody := encode(nil, answer)
 	time.Sleep(time.Millisecond)
-	decode(body, reflect.ValueOf(reply))
+	decode(replyBody, reflect.ValueOf(reply))
 	return true
 }
 
-// Connects all servers but one, or all for -1, and waits for a leader whose term the others know.
+// Connects all servers but the isolated one, and waits for a leader whose term the others know. Returns nil
+// if none comes.
 func (c *cluster) leaderWithout(isolated int) *member { return c.leaderFrom(0, isolated) }
 
-// The same, for a leader of this term or a later one.
-func (c *cluster) leaderFrom(least, isolated int) (leader *member) {
+// Does the same as [cluster.leaderWithout], but waits for a leader of at least this term.
+func (c *cluster) leaderFrom(leastTerm, isolated int) (leader *member) {
 	for me, self := range c.members {
 		self.isConnected = me != isolated
 	}
-	found := eventually(func() bool {
-		var terms []int
-		leader = nil
-		for _, self := range c.members {
-			if self.isConnected {
-				term, leads := self.state()
-				if terms = append(terms, term); leads {
-					leader = self
-				}
-			}
-		}
-		return leader != nil && slices.Min(terms) == slices.Max(terms) && terms[0] >= least
+
+	isElected := eventually(func() bool {
+		leader = c.acceptedLeader(leastTerm)
+		return leader != nil
 	})
-	if !found {
+	if !isElected {
 		c.isFaulty = true
+	}
+	return leader
+}
+
+// Returns a leader among the connected servers if all of them have the same term, and at least this one.
+// Otherwise it returns nil.
+func (c *cluster) acceptedLeader(leastTerm int) (leader *member) {
+	var terms []int
+	for _, self := range c.members {
+		if !self.isConnected {
+			continue
+		}
+
+		term, leads := self.state()
+		terms = append(terms, term)
+		if leads {
+			leader = self
+		}
+	}
+
+	if leader == nil || slices.Min(terms) != slices.Max(terms) || terms[0] < leastTerm {
 		return nil
 	}
 	return leader
 }
 
-// Each of the four parts returns false if the solution does nothing of it. One that does something and fails
-// is left to the hunt.
-
-// Holds elections among two servers, so that each has one voter.
+// Starts the servers, and holds several elections. Only two servers are connected in each, so the one that
+// loses must have voted for the other. Returns whether the solution has tried to elect anybody.
 func (c *cluster) elect() bool {
+	const rounds = 4
+
 	for me := range c.members {
 		c.start(me, nil, nil)
 	}
 
 	// If only one server ever leads, these samples tell its role from its number.
 	c.sampleAll()
-	isolated, last := 2, -1
-	for range 4 {
+
+	isolated := len(c.members) - 1
+	term := -1
+	for range rounds {
 		// A faulty solution may have several leaders in one term, but only values that change can be told
-		// apart.
-		leader := c.leaderFrom(last+1, isolated)
+		// apart. So each round waits for a later term.
+		leader := c.leaderFrom(term+1, isolated)
 		if leader == nil {
 			break
 		}
-		isolated = leader.me
-		last, _ = leader.state()
-		c.sampleVotes(func(vote ballot) bool { return vote.candidate == leader.me && vote.term == last })
+
+		term, _ = leader.state()
+		c.sampleVotes(func(vote ballot) bool { return vote.candidate == leader.me && vote.term == term })
 		c.sampleAll()
+		isolated = leader.me
 	}
+
 	if len(c.samples.voters) == 0 {
 		// No leader has proved a vote. But logs are empty, so the first candidate of a term is owed one.
 		c.sampleVotes(func(vote ballot) bool { return vote.isFirst })
 		c.sampleAll()
 	}
 
-	// A server that never answers is left to the hunt, too.
-	term, _ := c.members[0].state()
-	return c.hasRequests || term != 0
+	// A server that does not answer has term -1. That is a fault, and no unwritten part.
+	finalTerm, _ := c.members[0].state()
+	return c.hasRequests || finalTerm != 0
 }
 
-// Starts commands on a server, and returns the index of the last; 0 if it refuses.
+// Starts this number of commands on a server, and returns the index of the last; 0 if it refuses all.
 func (c *cluster) propose(leader *member, count int) (last int) {
 	for range count {
-		// A faulty Start may return a wrong term, or none.
+		// The command is noted before Start, which may already send or apply it. A faulty Start may return a
+		// wrong term, or none, so GetState is asked too.
 		term, _ := leader.state()
 		command := firstCommand + len(c.commands) + 1
 		c.commands[command] = position{term: term}
-		inTime(100*time.Millisecond, func() {
-			if index, returned, leads := leader.callStart(command); leads && index > 0 {
-				c.commands[command], last = position{index, max(term, returned)}, index
+
+		inTime(callLimit, func() {
+			index, returnedTerm, leads := leader.callStart(command)
+			if leads && index > 0 {
+				c.commands[command] = position{index: index, term: max(term, returnedTerm)}
+				last = index
 			}
 		})
 	}
 
-	if taken := c.sampleServer(leader); last > 0 {
+	taken := c.sampleServer(leader)
+	if last > 0 {
 		taken.truths[startedIndex] = last
 	}
 	c.step()
 	return last
 }
 
-// Waits until all connected servers have applied this index.
+// Waits until all connected servers have applied this index, and returns whether they have. Index 0 means
+// that Start has refused.
 func (c *cluster) agree(index int) bool {
 	if index == 0 {
 		// A faulty Start may take a command without saying so.
@@ -326,42 +423,56 @@ func (c *cluster) agree(index int) bool {
 	return eventually(func() bool { return !slices.ContainsFunc(c.members[:], isBehind) })
 }
 
-// Commits commands among all servers but one. Returns their leader; nil if that fails.
+// Commits this number of commands among all servers but one. Returns their leader; nil if that fails.
 func (c *cluster) commitWithout(isolated, count int) *member {
-	// The server that has just been connected may start another election.
-	for range 3 {
+	// The server that has just been connected may start another election, so one failure is no fault.
+	const attempts = 3
+
+	for range attempts {
 		leader := c.leaderWithout(isolated)
 		if leader == nil {
 			return nil
 		}
+
 		index := c.propose(leader, count)
 		hasAgreed := c.agree(index)
-		if c.sampleSettled(leader, index); hasAgreed {
+		c.sampleSettled(leader, index)
+		if hasAgreed {
 			return leader
 		}
 		if !c.hasCommands {
+			// The solution does not even send commands, so another attempt would not help.
 			break
 		}
 	}
+
 	c.isFaulty = true
 	return nil
 }
 
-// Commits commands under three leaders. The second keeps an entry that is never committed.
+// Commits commands under three leaders. Returns false if the solution has a leader, but neither sends nor
+// applies any command.
 func (c *cluster) replicate() bool {
-	leader := c.leaderWithout(-1)
-	if leader == nil {
+	if c.leaderWithout(nobody) == nil {
 		return true
 	}
-	leader = c.commitWithout(-1, 9)
-	for round := 0; round < 2 && leader != nil; round++ {
-		if leader.isConnected = false; round > 0 {
-			c.propose(leader, 1)
-		}
+
+	// With this many commands, indexes differ from terms and from the numbers of servers.
+	leader := c.commitWithout(nobody, 9)
+	if leader != nil {
+		leader.isConnected = false
 		leader = c.commitWithout(leader.me, 3)
 	}
+
+	// The second leader keeps an entry that is never committed, so its last index is not its commit index.
 	if leader != nil {
-		c.stall(c.commitWithout(-1, 1))
+		leader.isConnected = false
+		c.propose(leader, 1)
+		leader = c.commitWithout(leader.me, 3)
+	}
+
+	if leader != nil {
+		c.stall(c.commitWithout(nobody, 1))
 	}
 	return c.hasCommands
 }
@@ -369,19 +480,24 @@ func (c *cluster) replicate() bool {
 // Commits commands while the leader's service reads nothing. That tells the commit index from the last
 // applied one.
 func (c *cluster) stall(leader *member) {
+	const commands = 3
+	const timeToCommit = 300 * time.Millisecond
+
 	if leader == nil {
 		return
 	}
+
 	leader.isStalled = true
-	last := leader.applied + 3
-	for range 3 {
+	last := leader.applied + commands
+	for range commands {
 		c.propose(leader, 1)
-		time.Sleep(300 * time.Millisecond)
+		time.Sleep(timeToCommit)
 	}
 	c.samples.stalled = newSample(leader.value)
 	c.samples.stalled.truths[lastLogIndex] = last
+
 	leader.isStalled = false
-	c.commitWithout(-1, 1)
+	c.commitWithout(nobody, 1)
 }
 
 // Replaces a server by a new one with the same persister. The old one goes on, cut off.
@@ -391,13 +507,15 @@ func (c *cluster) restart(me int) {
 	c.start(me, *old.savedState, *old.savedSnapshot)
 }
 
+// Whether any server has state in its persister.
 func (c *cluster) hasSaved() bool {
 	return slices.ContainsFunc(c.members[:], func(self *member) bool { return len(*self.savedState) > 0 })
 }
 
-// Takes snapshots on two servers while the third is cut off, lets it catch up, and restarts it.
+// Takes snapshots on two servers while the third is cut off, lets it catch up, and restarts it. Returns false
+// if the solution lacks the lab's method Snapshot, or if that method does nothing.
 func (c *cluster) compact() bool {
-	leader := c.commitWithout(-1, 1)
+	leader := c.commitWithout(nobody, 1)
 	if leader == nil {
 		return true
 	}
@@ -405,15 +523,17 @@ func (c *cluster) compact() bool {
 		return false
 	}
 
+	// The two snapshots end at different distances before the applied index, so that no other index moves
+	// in step with the beginning of the log.
 	lagging := (leader.me + 1) % len(c.members)
 	hasEffect := false
-	for behind := 2; behind <= 3; behind++ {
+	for _, behind := range []int{2, 3} {
 		if c.commitWithout(lagging, 7) == nil {
 			return true
 		}
 		for _, self := range c.members {
-			if self.isConnected {
-				hasEffect = c.takeSnapshot(self, max(0, self.applied-behind)) || hasEffect
+			if self.isConnected && c.takeSnapshot(self, max(0, self.applied-behind)) {
+				hasEffect = true
 			}
 		}
 		if !hasEffect {
@@ -422,27 +542,33 @@ func (c *cluster) compact() bool {
 		}
 		c.sampleSettled(nil, 0)
 	}
-	if c.commitWithout(-1, 1) != nil {
+
+	// The lagging server needs the leader's snapshot, and then has to read it back.
+	if c.commitWithout(nobody, 1) != nil {
 		c.restart(lagging)
-		c.commitWithout(-1, 1)
+		c.commitWithout(nobody, 1)
 	}
 	return true
 }
 
 // Calls Snapshot, and samples the server around the call. Returns whether the call had any effect.
 func (c *cluster) takeSnapshot(self *member, index int) bool {
-	before, size := newSample(self.value), self.size()
+	before := newSample(self.value)
+	sizeBefore := self.size()
+
 	snapshot := encodeSnapshot(self.entries[:index])
 	hasReturned := inTime(time.Second, func() { self.callSnapshot(index, snapshot) })
 	self.compacted = index
 
-	// The solution may panic at its next heartbeat, or it may compact in another goroutine.
+	// The solution may panic at its next heartbeat, so it is sampled at once. It may also compact in another
+	// goroutine, so a later sample replaces that one.
 	c.samples.compactions = append(c.samples.compactions, compaction{index, before, newSample(self.value)})
 	c.step()
 	time.Sleep(200 * time.Millisecond)
 	c.samples.compactions[len(c.samples.compactions)-1].after = newSample(self.value)
 
-	return !hasReturned || len(*self.savedSnapshot) > 0 || self.size() < size
+	// A call that blocks is faulty, but it is written.
+	return !hasReturned || len(*self.savedSnapshot) > 0 || self.size() < sizeBefore
 }
 
 // Returns a measure of the server's log: its saved bytes, and the elements of its lists.
@@ -454,19 +580,28 @@ func (m *member) size() int {
 	return size
 }
 
-// Sends the first request of each method again, to a server in a later term. Its reply is a refusal.
+// Sends the first request of each method again, to each server in a later term. That gives samples of replies
+// that are known to be refusals.
 func (c *cluster) repeatStaleRequests() {
 	for _, method := range c.solution.Methods {
 		old, isKnown := c.oldest[method.Name]
+		if !isKnown {
+			continue
+		}
+
 		for _, receiver := range c.members {
-			if !isKnown || receiver == nil {
+			if receiver == nil {
 				continue
 			}
-			if term, _ := receiver.state(); term > old.term+1 {
-				handler, args, reply := receiver.prepare(method.Name, old.body)
-				if inTime(100*time.Millisecond, func() { handler.Call([]reflect.Value{args, reply}) }) {
-					c.calls[method.Name].replies.add(newSample(reply), isAgreeing, 0)
-				}
+
+			// A request for a pre-vote names the term after its sender's, so one term ahead is not enough.
+			if term, _ := receiver.state(); term <= old.term+1 {
+				continue
+			}
+
+			handler, args, reply := receiver.prepare(method.Name, old.body)
+			if inTime(callLimit, func() { handler.Call([]reflect.Value{args, reply}) }) {
+				c.calls[method.Name].replies.add(newSample(reply), isAgreeing, 0)
 			}
 		}
 	}
