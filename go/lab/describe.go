@@ -12,6 +12,7 @@ type describer struct {
 	snapshot []byte
 }
 
+// Describes a value after a name, as in `RequestVote{Term:2 CandidateId:1}`.
 func describe(name string, value reflect.Value) describer {
 	d := describer{text: append(make([]byte, 0, 256), name...)}
 	d.add(value, 0)
@@ -22,9 +23,10 @@ func (d *describer) write(text string) { d.text = append(d.text, text...) }
 
 func (d *describer) number(number int) { d.text = strconv.AppendInt(d.text, int64(number), 10) }
 
-// The names of the exported fields of structs; empty for the others.
+// The results of [exportedNames], since reflection is slow to give names.
 var fieldNames = map[reflect.Type][]string{}
 
+// Returns the name of each field of a struct. It is empty for a private field, which an RPC does not carry.
 func exportedNames(kind reflect.Type) []string {
 	names, ok := fieldNames[kind]
 	if !ok {
@@ -39,8 +41,12 @@ func exportedNames(kind reflect.Type) []string {
 	return names
 }
 
+// Appends a value. Structs and lists that are nested too deeply, and all other kinds, are shown as "..".
 func (d *describer) add(value reflect.Value, depth int) {
-	switch value = follow(value); {
+	const longestText = 24
+
+	value = follow(value)
+	switch {
 	case !value.IsValid():
 		d.write("nil")
 	case value.CanInt(), value.CanUint():
@@ -50,30 +56,39 @@ func (d *describer) add(value reflect.Value, depth int) {
 		d.text = strconv.AppendBool(d.text, value.Bool())
 	case value.Kind() == reflect.String:
 		text := value.String()
-		d.text = strconv.AppendQuote(d.text, text[:min(len(text), 24)])
+		d.text = strconv.AppendQuote(d.text, text[:min(len(text), longestText)])
 	case value.Kind() == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8:
 		d.addBytes(value.Bytes())
 	case value.Kind() == reflect.Slice && depth < deepest:
 		d.addList(value, depth)
 	case value.Kind() == reflect.Struct && depth < deepest:
-		d.write("{")
-		begin := len(d.text)
-		for index, name := range exportedNames(value.Type()) {
-			if name != "" {
-				if len(d.text) > begin {
-					d.write(" ")
-				}
-				d.write(name)
-				d.write(":")
-				d.add(value.Field(index), depth+1)
-			}
-		}
-		d.write("}")
+		d.addStruct(value, depth)
 	default:
 		d.write("..")
 	}
 }
 
+// Appends the exported fields of a struct with their names.
+func (d *describer) addStruct(value reflect.Value, depth int) {
+	d.write("{")
+	isFirst := true
+	for index, name := range exportedNames(value.Type()) {
+		if name == "" {
+			continue
+		}
+		if !isFirst {
+			d.write(" ")
+		}
+		isFirst = false
+
+		d.write(name)
+		d.write(":")
+		d.add(value.Field(index), depth+1)
+	}
+	d.write("}")
+}
+
+// Appends the number of bytes. If they are a snapshot, it appends its last index, and keeps the snapshot.
 func (d *describer) addBytes(data []byte) {
 	if entries := decodeSnapshot(data); entries != nil {
 		d.snapshot = data
@@ -82,12 +97,13 @@ func (d *describer) addBytes(data []byte) {
 		d.write(">")
 		return
 	}
+
 	d.write("<")
 	d.number(len(data))
 	d.write(" bytes>")
 }
 
-// A long list shows its first and its last element.
+// Appends the first and the last element of a list, and the number of those between them.
 func (d *describer) addList(list reflect.Value, depth int) {
 	d.write("[")
 	if length := list.Len(); length > 0 {

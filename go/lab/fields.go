@@ -1,5 +1,9 @@
 package lab
 
+// This file reaches into the solution's structs by reflection, since the harness knows none of their types.
+// [walk] visits all fields, for the survey. A [path] leads to one field, and is fast enough for every step of
+// a run.
+
 import (
 	"hash/fnv"
 	"reflect"
@@ -20,9 +24,11 @@ func follow(value reflect.Value) reflect.Value {
 	return value
 }
 
-// Returns a number, a bool or a text as a number.
+// Returns an integer, a bool or a text as a number: true is 1, and a text is its hash. Some solutions keep
+// their role as a text. The second result is false for all other values.
 func leaf(value reflect.Value) (int, bool) {
-	switch value = follow(value); {
+	value = follow(value)
+	switch {
 	case value.CanInt():
 		return int(value.Int()), true
 	case value.CanUint():
@@ -40,24 +46,29 @@ func leaf(value reflect.Value) (int, bool) {
 	return 0, false
 }
 
-// Whether the fields of a struct may hold state of the solution.
+// Whether the fields of a struct may hold state of the solution. That is so for unnamed structs, for atomics,
+// and for the solution's own types other than the persister.
 func isOpen(kind reflect.Type) bool {
 	from := kind.PkgPath()
-	return from == "" || from == "sync/atomic" ||
-		strings.HasPrefix(from+"/", shim.Module+"/") && kind.Name() != "Persister"
+	if from == "" || from == "sync/atomic" {
+		return true
+	}
+	return strings.HasPrefix(from+"/", shim.Module+"/") && kind.Name() != "Persister"
 }
 
-// Calls visit for each field in or behind a struct that is no open struct itself, with its path, in the order
-// of declaration.
+// Calls visit for each field of a struct, in the order of declaration, with a path such as "state.term". It
+// follows pointers, and descends into the structs that may hold state in place of visiting them.
 func walk(root reflect.Value, visit func(path string, value reflect.Value)) {
+	// A struct has the same address as its first field, so the type is part of its identity.
 	type place struct {
 		address uintptr
 		kind    reflect.Type
 	}
-
 	seen := map[place]bool{}
-	var descend func(value reflect.Value, path string, depth int)
-	descend = func(value reflect.Value, path string, depth int) {
+
+	var descend func(value reflect.Value, prefix string, depth int)
+	descend = func(value reflect.Value, prefix string, depth int) {
+		// Pointers may lead back to a struct that was visited.
 		if value.CanAddr() {
 			here := place{value.UnsafeAddr(), value.Type()}
 			if seen[here] {
@@ -65,15 +76,18 @@ func walk(root reflect.Value, visit func(path string, value reflect.Value)) {
 			}
 			seen[here] = true
 		}
+
 		for index := range value.NumField() {
-			field, name := follow(value.Field(index)), path+value.Type().Field(index).Name
+			field := follow(value.Field(index))
+			path := prefix + value.Type().Field(index).Name
 			if field.Kind() == reflect.Struct && isOpen(field.Type()) && depth < deepest {
-				descend(field, name+".", depth+1)
+				descend(field, path+".", depth+1)
 			} else if field.IsValid() {
-				visit(name, field)
+				visit(path, field)
 			}
 		}
 	}
+
 	if root = follow(root); root.Kind() == reflect.Struct {
 		descend(root, "", 0)
 	}
@@ -83,8 +97,10 @@ func walk(root reflect.Value, visit func(path string, value reflect.Value)) {
 // may be held during a call.
 func eachLock(root reflect.Value, visit func(*shim.Lock)) {
 	walk(root, func(_ string, value reflect.Value) {
-		if kind := value.Type(); value.CanAddr() &&
-			(kind == reflect.TypeFor[sync.Mutex]() || kind == reflect.TypeFor[sync.RWMutex]()) {
+		kind := value.Type()
+		isLock := kind == reflect.TypeFor[sync.Mutex]() || kind == reflect.TypeFor[sync.RWMutex]()
+		if isLock && value.CanAddr() {
+			// Both types have a shim.Lock as their first field. It is private, so only a pointer reaches it.
 			visit((*shim.Lock)(value.Field(0).Addr().UnsafePointer()))
 		}
 	})
@@ -93,6 +109,7 @@ func eachLock(root reflect.Value, visit func(*shim.Lock)) {
 // The way to a field. It is nil if the field is unknown.
 type path []pathStep
 
+// The name of one field on a path.
 type pathStep struct {
 	Name string
 	// The struct that was met here last, and the place of the field in it.
@@ -102,6 +119,7 @@ type pathStep struct {
 	Shift int
 }
 
+// Returns the path for a text such as "state.term"; nil for an empty text.
 func parsePath(text string) (steps path) {
 	if text != "" {
 		for name := range strings.SplitSeq(text, ".") {
@@ -132,14 +150,19 @@ func (steps path) in(value reflect.Value) reflect.Value {
 	if steps == nil {
 		return reflect.Value{}
 	}
+
 	for at := range steps {
 		step := &steps[at]
-		if value = follow(value); value.Kind() != reflect.Struct {
+		value = follow(value)
+		if value.Kind() != reflect.Struct {
 			return reflect.Value{}
 		}
+
+		// A search by name is slow, so the step remembers its result until it meets another type.
 		if value.Type() != step.kind {
-			field, ok := value.Type().FieldByName(step.Name)
-			if !ok || len(field.Index) > 1 {
+			field, exists := value.Type().FieldByName(step.Name)
+			isPromoted := len(field.Index) > 1
+			if !exists || isPromoted {
 				return reflect.Value{}
 			}
 			step.kind, step.index = value.Type(), field.Index[0]

@@ -1,5 +1,9 @@
 package lab
 
+// This file calls the lab's API: Make, Start, Snapshot, the RPC handlers and applyCh. Their types belong to
+// the solution and differ between the years of the course, so most calls go through reflection. Both the
+// survey and the servers of a test use it.
+
 import (
 	"bytes"
 	"encoding/binary"
@@ -15,6 +19,7 @@ import (
 // What every year's Raft has, besides Start.
 type raft interface{ GetState() (int, bool) }
 
+// A Raft whose service asks before it takes over a snapshot. The arguments are its term, index and bytes.
 type conditionalInstaller interface {
 	CondInstallSnapshot(int, int, []byte) bool
 }
@@ -27,8 +32,10 @@ type instance struct {
 	// The persister's two fields.
 	savedState, savedSnapshot *[]byte
 	// Nil until Make has returned.
-	raft     raft
-	value    reflect.Value
+	raft raft
+	// The same Raft, for reflection.
+	value reflect.Value
+	// The RPC handlers that have been looked up, by their names.
 	handlers map[string]reflect.Value
 }
 
@@ -46,6 +53,7 @@ func (solution *Solution) flaw() string {
 	return ""
 }
 
+// Whether a function takes peers, me, persister and applyCh, and has one result.
 func hasParametersOfMake(maker reflect.Type) bool {
 	if maker.NumIn() != 4 || maker.NumOut() != 1 {
 		return false
@@ -57,10 +65,16 @@ func hasParametersOfMake(maker reflect.Type) bool {
 		applyCh.Kind() == reflect.Chan
 }
 
+// Whether a type has a method Start that takes a command of any type, and has three results.
 func hasStart(kind reflect.Type) bool {
-	start, ok := kind.MethodByName("Start")
-	return ok && start.Type.NumIn() > 0 && start.Type.NumOut() == 3 &&
-		start.Type.In(start.Type.NumIn()-1).Kind() == reflect.Interface
+	start, exists := kind.MethodByName("Start")
+	if !exists || start.Type.NumIn() == 0 || start.Type.NumOut() != 3 {
+		return false
+	}
+
+	// The method of a concrete type has its receiver as first parameter, but that of an interface has not.
+	command := start.Type.In(start.Type.NumIn() - 1)
+	return command.Kind() == reflect.Interface
 }
 
 // Calls Start. Its parameter may have an interface type with a name of its own.
@@ -75,8 +89,13 @@ func (server *instance) hasSnapshot() bool {
 		return false
 	}
 	method := server.value.MethodByName("Snapshot")
-	return method.IsValid() && method.Type().NumIn() == 2 && method.Type().In(0) == reflect.TypeFor[int]() &&
-		reflect.TypeFor[[]byte]().AssignableTo(method.Type().In(1))
+	if !method.IsValid() {
+		return false
+	}
+
+	signature := method.Type()
+	return signature.NumIn() == 2 && signature.In(0) == reflect.TypeFor[int]() &&
+		reflect.TypeFor[[]byte]().AssignableTo(signature.In(1))
 }
 
 // Whether the Raft has one of the lab's methods for snapshots with other parameters. Its author has then
@@ -98,6 +117,8 @@ func (server *instance) callSnapshot(index int, snapshot []byte) {
 	server.value.MethodByName("Snapshot").Call(arguments)
 }
 
+// Returns pointers to the persister's private fields of type []byte. The course's has two: the state, and
+// then the snapshot.
 func byteFields(persister reflect.Value) (fields []*[]byte) {
 	for index := range persister.Elem().NumField() {
 		if field := persister.Elem().Field(index); field.Type() == reflect.TypeFor[[]byte]() {
@@ -110,16 +131,22 @@ func byteFields(persister reflect.Value) (fields []*[]byte) {
 // Returns an instance whose persister holds these bytes. onUse is called at the end of each method of the
 // persister.
 func newInstance(solution *Solution, state, snapshot []byte, onUse func()) *instance {
+	// The types of the persister and of the messages are known only from the parameters of Make.
 	maker := reflect.TypeOf(solution.Make)
+	persisterType, messageType := maker.In(2).Elem(), maker.In(3).Elem()
 	server := &instance{
 		solution:  solution,
-		persister: reflect.New(maker.In(2).Elem()),
+		persister: reflect.New(persisterType),
 		handlers:  map[string]reflect.Value{},
 	}
-	server.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, maker.In(3).Elem()), 0)
+	server.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, messageType), 0)
+
 	fields := byteFields(server.persister)
 	server.savedState, server.savedSnapshot = fields[0], fields[1]
-	*server.savedState, *server.savedSnapshot = slices.Clone(state), slices.Clone(snapshot)
+	*server.savedState = slices.Clone(state)
+	*server.savedSnapshot = slices.Clone(snapshot)
+
+	// Each method of the persister ends by releasing its lock.
 	eachLock(server.persister, func(lock *shim.Lock) { lock.OnRelease = onUse })
 	return server
 }
@@ -129,20 +156,24 @@ func (server *instance) make(me, servers int, call func(to int, method string, a
 	peers := make([]*labrpc.ClientEnd, servers)
 	for to := range peers {
 		peers[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
+			// The solution names a method as in "Raft.RequestVote".
 			dot := strings.LastIndex(method, ".")
 			server.checkService(method[:max(0, dot)], method)
 			return call(to, method[dot+1:], args, reply)
 		})
 	}
-	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), server.persister,
-		server.applyCh}
-	server.raft = reflect.ValueOf(server.solution.Make).Call(arguments)[0].Interface().(raft)
+
+	results := reflect.ValueOf(server.solution.Make).Call([]reflect.Value{
+		reflect.ValueOf(peers), reflect.ValueOf(me), server.persister, server.applyCh,
+	})
+	server.raft = results[0].Interface().(raft)
 	server.value = reflect.ValueOf(server.raft)
 }
 
 // Ends the program, as labrpc does, if a call names another service than the type of the Raft.
 func (server *instance) checkService(service, method string) {
 	if !server.value.IsValid() {
+		// Make has not returned, so the type is not known.
 		return
 	}
 	if name := reflect.Indirect(server.value).Type().Name(); service != name {
@@ -152,21 +183,33 @@ func (server *instance) checkService(service, method string) {
 
 // Decodes the arguments of a request, and returns them with its handler and an empty reply.
 func (server *instance) prepare(method string, encoded []byte) (handler, args, reply reflect.Value) {
-	handler, ok := server.handlers[method]
-	if !ok {
-		isNamed := func(known Method) bool { return known.Name == method }
-		if at := slices.IndexFunc(server.solution.Methods, isNamed); at >= 0 {
-			handler = server.solution.Methods[at].Of(server.value)
-		}
-		if !handler.IsValid() || handler.Type().NumIn() != 2 ||
-			handler.Type().In(1).Kind() != reflect.Pointer {
-			panic("Call names the method " + method + ", but Raft has no RPC handler of that name")
-		}
+	handler, isKnown := server.handlers[method]
+	if !isKnown {
+		handler = server.findHandler(method)
 		server.handlers[method] = handler
 	}
+
 	args = reflect.New(handler.Type().In(0))
 	decode(encoded, args)
-	return handler, args.Elem(), reflect.New(handler.Type().In(1).Elem())
+	reply = reflect.New(handler.Type().In(1).Elem())
+	return handler, args.Elem(), reply
+}
+
+// Returns the Raft's method of this name, if it takes arguments and a pointer to a reply. Otherwise it ends
+// the program, as labrpc does.
+func (server *instance) findHandler(name string) reflect.Value {
+	var handler reflect.Value
+	for _, method := range server.solution.Methods {
+		if method.Name == name {
+			handler = method.Of(server.value)
+			break
+		}
+	}
+
+	if !handler.IsValid() || handler.Type().NumIn() != 2 || handler.Type().In(1).Kind() != reflect.Pointer {
+		panic("Call names the method " + name + ", but Raft has no RPC handler of that name")
+	}
+	return handler
 }
 
 // Encodes as labrpc does, which ends the program if that fails.
@@ -195,28 +238,29 @@ type applyMessage struct {
 	snapshot []byte
 }
 
-// Waits for the next message on applyCh.
-func (server *instance) receive() (message applyMessage) {
+// Waits for the next message on applyCh, and for ever if the solution has closed the channel.
+func (server *instance) receive() applyMessage {
 	value, isOpen := server.applyCh.Recv()
 	if !isOpen {
 		select {}
 	}
 
+	// A bool counts as 0 or 1, and a field that this year's ApplyMsg lacks as 0.
+	fields := reflect.Indirect(value)
 	number := func(name string) int {
-		number, _ := leaf(reflect.Indirect(value).FieldByName(name))
+		number, _ := leaf(fields.FieldByName(name))
 		return number
 	}
 
-	command := commandIn(reflect.Indirect(value).FieldByName("Command"))
-	if !reflect.Indirect(value).FieldByName("CommandValid").IsValid() {
-		// The fields of 2017, which some courses still use.
+	command := commandIn(fields.FieldByName("Command"))
+	switch {
+	case !fields.FieldByName("CommandValid").IsValid():
+		// These are the fields of 2017, which some courses still use.
 		return applyMessage{isCommand: number("UseSnapshot") == 0, index: number("Index"), command: command}
-	}
-	if number("CommandValid") == 1 {
+	case number("CommandValid") == 1:
 		return applyMessage{isCommand: true, index: number("CommandIndex"), command: command}
-	}
-	if number("SnapshotValid") == 1 {
-		data := reflect.Indirect(value).FieldByName("Snapshot").Bytes()
+	case number("SnapshotValid") == 1:
+		data := fields.FieldByName("Snapshot").Bytes()
 		return applyMessage{
 			isSnapshot: true,
 			index:      number("SnapshotIndex"),
@@ -224,7 +268,7 @@ func (server *instance) receive() (message applyMessage) {
 			snapshot:   data,
 		}
 	}
-	return message
+	return applyMessage{}
 }
 
 // Whether the service may take over a snapshot that came on applyCh.
@@ -237,6 +281,7 @@ func (server *instance) mayInstall(message applyMessage) bool {
 // itself.
 type entry struct{ term, command int }
 
+// Returns the command in a field of the solution; 0 if the field holds no positive int.
 func commandIn(value reflect.Value) int {
 	if value = follow(value); value.Kind() == reflect.Int {
 		return max(0, int(value.Int()))
@@ -244,12 +289,14 @@ func commandIn(value reflect.Value) int {
 	return 0
 }
 
-// A snapshot is its last index and then all entries up to there, like that of the course's tester.
+// Returns the bytes of a snapshot. Like that of the course's tester it has its last index, and then all
+// entries up to there. Each entry is two numbers: its term and its command.
 func encodeSnapshot(entries []entry) []byte {
 	numbers := make([]int, 0, 2*len(entries))
 	for _, applied := range entries {
 		numbers = append(numbers, applied.term, applied.command)
 	}
+
 	var buffer bytes.Buffer
 	encoder := labgob.NewEncoder(&buffer)
 	if encoder.Encode(len(entries)) != nil || encoder.Encode(numbers) != nil {
@@ -258,18 +305,22 @@ func encodeSnapshot(entries []entry) []byte {
 	return buffer.Bytes()
 }
 
-// Returns nil if the bytes are no snapshot.
+// Returns the entries of a snapshot that [encodeSnapshot] has written; nil if the bytes are no snapshot.
 func decodeSnapshot(data []byte) []entry {
+	if len(data) == 0 {
+		return nil
+	}
+
 	var index int
 	var numbers []int
 	decoder := labgob.NewDecoder(bytes.NewReader(data))
-	if len(data) == 0 || decoder.Decode(&index) != nil || decoder.Decode(&numbers) != nil ||
-		len(numbers) != 2*index {
+	if decoder.Decode(&index) != nil || decoder.Decode(&numbers) != nil || len(numbers) != 2*index {
 		return nil
 	}
+
 	entries := make([]entry, index)
 	for at := range entries {
-		entries[at] = entry{numbers[2*at], numbers[2*at+1]}
+		entries[at] = entry{term: numbers[2*at], command: numbers[2*at+1]}
 	}
 	return entries
 }
@@ -277,14 +328,18 @@ func decodeSnapshot(data []byte) []entry {
 // Returns the snapshot in these bytes, which may have the solution's own data around it; nil if there is
 // none.
 func findSnapshot(data []byte) []entry {
-	// A snapshot begins with the length of an encoded number, in four bytes.
+	// A snapshot begins with the length of an encoded number, in four bytes. That is a tag and a varint.
+	const lengthBytes = 4
 	const longestNumber = 1 + binary.MaxVarintLen64
 
-	for ; len(data) > 4; data = data[1:] {
-		if length := binary.LittleEndian.Uint32(data); length > 0 && length <= longestNumber {
-			if snapshot := decodeSnapshot(data); snapshot != nil {
-				return snapshot
-			}
+	// Try each position, but decode only where such a length stands.
+	for ; len(data) > lengthBytes; data = data[1:] {
+		length := binary.LittleEndian.Uint32(data)
+		if length == 0 || length > longestNumber {
+			continue
+		}
+		if snapshot := decodeSnapshot(data); snapshot != nil {
+			return snapshot
 		}
 	}
 	return nil

@@ -7,6 +7,24 @@
 //
 // A failure is harm that was done: it breaks a rule of Squall or one of [rules]. A departure from the paper
 // is only a remark, which explains a failure or becomes a warning.
+//
+// # The survey
+//
+// survey.go has the script, and samples.go records the fields that it sees. The files infer*.go find the
+// fields that behaved like those of the paper. The result is the findings (findings.go), with the paths of
+// these fields (layout.go, fields.go).
+//
+// # A server
+//
+// node.go is the life of a server. The harness stands in for everything around the solution: the network
+// (network.go), the disk (storage.go) and the service (service.go). It reads the solution's state whenever
+// that is whole (memory.go), judges it (rules.go), and tells what has happened (story.go). blocked.go and
+// indexes.go explain a server that is stuck or panics.
+//
+// The copy of the solution imports the packages labrpc, labgob, sync and deadlock from the folders here. Its
+// locks, loops and assignments call the package shim, whose hooks lead back to the server.
+//
+// A module has one thread, and switches goroutines only where they block. So the harness needs no locks.
 package lab
 
 import (
@@ -41,6 +59,7 @@ type Method struct {
 // The settings of the module, without their prefix.
 type settings map[string]string
 
+// Returns the environment variables that begin with SQUALL_.
 func environment() settings {
 	all := settings{}
 	for _, variable := range os.Environ() {
@@ -52,6 +71,7 @@ func environment() settings {
 	return all
 }
 
+// Returns a setting as a number; 0 if it is missing.
 func (all settings) number(name string) int {
 	number, _ := strconv.Atoi(all[name])
 	return number
@@ -86,6 +106,8 @@ type setup struct {
 // Serve makes the survey or serves the solution, as the environment says. Call it in an init function.
 func Serve(solution Solution) {
 	all := environment()
+
+	// The survey serves nothing. It hands its findings to Squall as remarks.
 	if all.has("survey") {
 		findings := survey(solution, all)
 		squall.Serve(squall.About{}, nil)
@@ -97,6 +119,8 @@ func Serve(solution Solution) {
 	for _, loop := range found.SpinningLoops {
 		shim.Spins(loop)
 	}
+
+	// Squall asks for a black box where the log can't be read in the part that it tests.
 	if all.has("blind") {
 		found.Layout.Log = entriesLayout{}
 	}

@@ -1,5 +1,8 @@
 package lab
 
+// A layout says where a solution keeps its state, and where its RPCs have their fields. The survey finds the
+// layouts, and the servers read the solution's values through them.
+
 import (
 	"cmp"
 	"reflect"
@@ -47,6 +50,7 @@ type baseLayout struct {
 	Dummies int
 }
 
+// Whether the flag is known, and is set in this value.
 func (f flag) holds(value reflect.Value) bool {
 	return f.Path != nil && f.Path.number(value) == f.Value
 }
@@ -67,34 +71,48 @@ func (l *layout) names() map[stateField]string {
 	}
 }
 
+// Whether the harness can read the log. If not, the log is a black box.
 func (l *layout) showsLog() bool { return l.Log.Slice != nil }
 
-// Appends the elements of a slice, from this position on.
+// Appends the elements of the solution's slice as entries, from this position on.
 func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry {
-	for at := from; slice.Kind() == reflect.Slice && at < slice.Len(); at++ {
+	if slice.Kind() != reflect.Slice {
+		return to
+	}
+
+	for at := from; at < slice.Len(); at++ {
 		element := slice.Index(at)
-		to = append(to, entry{max(0, l.Term.number(element)), commandIn(l.Command.in(element))})
+		term := max(0, l.Term.number(element))
+		to = append(to, entry{term: term, command: commandIn(l.Command.in(element))})
 	}
 	return to
 }
 
-// Returns the log's slice, the index of the last entry that is compacted, and the position of the entry after
-// it. The index is negative if the log does not tell it.
+// Returns the log's slice, the index of the last compacted entry (the base), and the position in the slice of
+// the entry after the base. The base is -1 if the log does not tell it.
 func (l *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, position int) {
-	if slice = l.Log.Slice.in(raft); slice.Kind() != reflect.Slice {
+	slice = l.Log.Slice.in(raft)
+	if slice.Kind() != reflect.Slice {
 		return slice, -1, 0
 	}
-	value := l.Base.Initial
+
+	// Read the field that tells where the log begins.
+	var value int
 	switch {
 	case l.Base.Path == nil:
+		value = l.Base.Initial
 	case !l.Base.IsInEntry:
 		value = l.Base.Path.number(raft)
-	case slice.Len() == 0:
-		return slice, -1, 0
-	default:
+	case slice.Len() > 0:
 		value = l.Base.Path.number(slice.Index(0))
+	default:
+		return slice, -1, 0
 	}
-	if base = value + l.Base.Offset + l.Base.Dummies - 1; value == l.Base.Initial || base <= 0 {
+
+	// Until its first compaction a log may have another number of dummies than afterwards.
+	firstIndex := value + l.Base.Offset
+	base = firstIndex + l.Base.Dummies - 1
+	if value == l.Base.Initial || base <= 0 {
 		return slice, 0, 1 - l.FirstIndex
 	}
 	return slice, base, l.Base.Dummies
@@ -107,11 +125,13 @@ type callLayout struct {
 	Function squall.Function
 	// Its handler with file and line.
 	handler string
-	Term    path
+	// In the request: the sender's term.
+	Term path
 	// In the reply: the vote is granted, or the entries are accepted.
 	Agrees flag
 	// Whether some of its requests ask for a pre-vote.
-	hasPreVotes            bool
+	hasPreVotes bool
+	// In a leader's request: the paper's entries, prevLogIndex and prevLogTerm.
 	Entries                entriesLayout
 	Previous, PreviousTerm path
 }
@@ -126,6 +146,7 @@ var functions = []squall.Function{
 	squall.InstallSnapshot, squall.InstallSnapshotReply,
 }
 
+// Returns a kind of message for each of [functions], numbered by its place there.
 func kinds() (all []squall.Kind) {
 	for number, function := range functions {
 		all = append(all, squall.Kind{
