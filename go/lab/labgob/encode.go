@@ -1,5 +1,14 @@
 package labgob
 
+// Each value is written as a tag, and then its content:
+//
+//	bool, number      a varint
+//	text, bytes       a run: the number of bytes, and the bytes
+//	list, map         the number of items, and each value, or each key and its value
+//	struct            for each field the hash of its name and its value; then 0
+//	interface         a run with the name of the type, and the value; an empty run for nil
+//	marshaled value   a run with the bytes that the value has made of itself
+
 import (
 	"encoding"
 	"encoding/binary"
@@ -17,6 +26,7 @@ func Append(bytes []byte, value reflect.Value) (_ []byte, err error) {
 	return encode(bytes, planOf(value.Type()), value), nil
 }
 
+// Follows pointers. The result is invalid if one is nil.
 func follow(value reflect.Value) reflect.Value {
 	for value.Kind() == reflect.Pointer {
 		value = value.Elem()
@@ -28,6 +38,7 @@ func appendRun[Run string | []byte](bytes []byte, run Run) []byte {
 	return append(binary.AppendUvarint(bytes, uint64(len(run))), run...)
 }
 
+// Appends a value by the plan for its type. It panics with a [failure] if the value can't be written.
 func encode(bytes []byte, plan *plan, value reflect.Value) []byte {
 	if value = follow(value); !value.IsValid() {
 		panic(failure("encodeReflectValue: nil element"))
@@ -59,7 +70,8 @@ func encode(bytes []byte, plan *plan, value reflect.Value) []byte {
 	case tagMap:
 		bytes = binary.AppendUvarint(bytes, uint64(value.Len()))
 		for pair := value.MapRange(); pair.Next(); {
-			bytes = encode(encode(bytes, plan.key, pair.Key()), plan.element, pair.Value())
+			bytes = encode(bytes, plan.key, pair.Key())
+			bytes = encode(bytes, plan.element, pair.Value())
 		}
 		return bytes
 	case tagStruct:
@@ -77,14 +89,19 @@ func encodeStruct(bytes []byte, plan *plan, value reflect.Value) []byte {
 	if plan.isPrivate {
 		panic(failure("type " + value.Type().String() + " has no exported fields"))
 	}
+
 	for _, field := range plan.fields {
-		if member := follow(value.Field(field.index)); !isLeftOut(member, field.plan) {
-			bytes = encode(binary.AppendUvarint(bytes, field.name), field.plan, member)
+		member := follow(value.Field(field.index))
+		if !isLeftOut(member, field.plan) {
+			bytes = binary.AppendUvarint(bytes, field.name)
+			bytes = encode(bytes, field.plan, member)
 		}
 	}
 	return append(bytes, 0)
 }
 
+// Whether gob would leave this field out, so that decoding keeps what the target has there. That holds for
+// nil pointers, empty slices and zero values, but a plain struct or array is always written.
 func isLeftOut(member reflect.Value, plan *plan) bool {
 	switch member.Kind() {
 	case reflect.Invalid:
@@ -102,6 +119,7 @@ const IntInInterface = "\x03int\x02"
 
 var intType = reflect.TypeFor[int]()
 
+// Appends the value that an interface holds, after the name under which its type is registered.
 func encodeInterface(bytes []byte, held reflect.Value) []byte {
 	switch {
 	case !held.IsValid():
@@ -110,6 +128,7 @@ func encodeInterface(bytes []byte, held reflect.Value) []byte {
 		// Nearly all are commands.
 		return binary.AppendVarint(append(bytes, IntInInterface...), held.Int())
 	}
+
 	name, ok := names[pointee(held.Type())]
 	if !ok {
 		panic(failure("type not registered for interface: " + held.Type().String()))
@@ -117,9 +136,13 @@ func encodeInterface(bytes []byte, held reflect.Value) []byte {
 	return encode(appendRun(bytes, name), planOf(held.Type()), held)
 }
 
+// Returns the bytes that a value makes of itself, with GobEncode or else with MarshalBinary.
 func marshaled(value reflect.Value) (bytes []byte) {
+	// The method may have a pointer as receiver, so it is called on a copy that has an address.
 	pointer := reflect.New(value.Type())
 	pointer.Elem().Set(value)
+
+	// GobEncode comes first, as in gob.
 	var err error
 	if own, ok := pointer.Interface().(gobEncoder); ok {
 		bytes, err = own.GobEncode()

@@ -30,35 +30,45 @@ func (encoder *LabEncoder) Encode(value any) error {
 	return encoder.EncodeValue(reflect.ValueOf(value))
 }
 
+// The number of bytes before each value that hold its length.
+const headLength = 4
+
 // The buffer of the last value. One goroutine runs at a time, and none is switched while it encodes.
 var scratch []byte
 
-// EncodeValue writes a value.
+// EncodeValue writes a value, after its length.
 func (encoder *LabEncoder) EncodeValue(value reflect.Value) error {
+	// The length is known only afterwards, so zeros keep its place.
 	bytes, err := Append(append(scratch[:0], 0, 0, 0, 0), value)
 	if err != nil {
 		return err
 	}
-	binary.LittleEndian.PutUint32(bytes, uint32(len(bytes)-4))
+	binary.LittleEndian.PutUint32(bytes, uint32(len(bytes)-headLength))
+
+	// The writer may block or encode, so nobody else may have the buffer until it returns.
 	scratch = nil
 	_, err = encoder.to.Write(bytes)
 	scratch = bytes
 	return err
 }
 
-// Decode reads the next value into what target points to.
+// Decode reads the next value into what target points to. With a nil target it skips the value.
 func (decoder *LabDecoder) Decode(target any) error {
-	var head [4]byte
+	var head [headLength]byte
 	if _, err := io.ReadFull(decoder.from, head[:]); err != nil {
 		return err
 	}
+
+	// The length may be garbage, so memory is taken only for the bytes that really come.
 	length := int64(binary.LittleEndian.Uint32(head[:]))
 	bytes, err := io.ReadAll(io.LimitReader(decoder.from, length))
-	if err == nil && int64(len(bytes)) < length {
-		err = io.ErrUnexpectedEOF
-	}
-	if err != nil || target == nil {
+	switch {
+	case err != nil:
 		return err
+	case int64(len(bytes)) < length:
+		return io.ErrUnexpectedEOF
+	case target == nil:
+		return nil
 	}
 	return Read(bytes, reflect.ValueOf(target))
 }
@@ -89,6 +99,7 @@ func RegisterName(name string, value any) {
 	types[name], names[pointee(kind)] = kind, name
 }
 
+// Returns the type behind any number of pointers.
 func pointee(kind reflect.Type) reflect.Type {
 	for kind.Kind() == reflect.Pointer {
 		kind = kind.Elem()
@@ -99,6 +110,7 @@ func pointee(kind reflect.Type) reflect.Type {
 // A failure deep in a value, which Append and Read turn into an error.
 type failure string
 
+// Turns a panic with a [failure] into an error, and lets all other panics go on. Call it with defer.
 func catch(err *error) {
 	if caught := recover(); caught != nil {
 		why, ok := caught.(failure)

@@ -39,7 +39,7 @@ type Lock struct {
 	OnRelease func()
 }
 
-// Guard makes the lock a guard.
+// Guard marks the lock as one that guards the Raft's state. Those who already hold it are counted too.
 func (lock *Lock) Guard() {
 	if !lock.isGuard {
 		lock.isGuard = true
@@ -54,15 +54,19 @@ func (lock *Lock) BeforeLock() {
 	}
 }
 
-// Taken is called when a goroutine has asked for the lock. It returns isTaken.
+// Taken is called when a goroutine has tried to take the lock. It returns isTaken, for TryLock.
 func (lock *Lock) Taken(isTaken bool) bool {
 	if !isTaken {
 		return false
 	}
+
 	lock.holders++
 	if lock.isGuard {
-		if Guards.Holders++; Guards.Holders == 1 {
-			Guards.Taken = Here(2)
+		Guards.Holders++
+		if Guards.Holders == 1 {
+			// This function and the lock's own method stand above the solution's code.
+			const harnessFrames = 2
+			Guards.Taken = Here(harnessFrames)
 		}
 	}
 	return true
@@ -75,8 +79,11 @@ func (lock *Lock) Released() {
 		lock.OnRelease()
 		return
 	}
+
+	// With the last guard released, the solution's state is whole, and the harness may read it.
 	if lock.isGuard {
-		if Guards.Holders--; Guards.Holders == 0 {
+		Guards.Holders--
+		if Guards.Holders == 0 {
 			Unguarded(&Guards.Taken)
 		}
 	}
@@ -91,12 +98,15 @@ const Module = "solution"
 // Site is the innermost calls of a goroutine.
 type Site [3]uintptr
 
-// Here returns the site of its caller, without this number of calls.
+// Here returns the site of its caller, without the innermost skip calls.
 func Here(skip int) (site Site) {
-	runtime.Callers(2+skip, site[:])
+	// The stack begins with runtime.Callers and this function.
+	const ownFrames = 2
+	runtime.Callers(ownFrames+skip, site[:])
 	return site
 }
 
+// The results of [Site.String], since it is slow to find the names of functions.
 var places = map[Site]string{}
 
 // String names the solution's functions in the site, with file and line; empty if it has none.
@@ -105,38 +115,51 @@ func (site *Site) String() string {
 		return ""
 	}
 
-	text, ok := places[*site]
-	if !ok {
-		var calls []string
-		length := len(site)
-		for length > 0 && site[length-1] == 0 {
-			length--
-		}
-		frames := runtime.CallersFrames(site[:length])
-		for more := length > 0; more && len(calls) < len(site); {
-			var frame runtime.Frame
-			frame, more = frames.Next()
-			if call := Call(frame.Function, frame.File, frame.Line); call != "" {
-				calls = append(calls, call)
-			}
-		}
-		text = strings.Join(calls, ", from ")
+	text, isKnown := places[*site]
+	if !isKnown {
+		text = strings.Join(site.calls(), ", from ")
 		places[*site] = text
 	}
 	return text
 }
 
+// Returns the solution's calls in the site, the innermost first.
+func (site *Site) calls() (calls []string) {
+	// A shallow stack leaves zeros at the end.
+	length := len(site)
+	for length > 0 && site[length-1] == 0 {
+		length--
+	}
+
+	frames := runtime.CallersFrames(site[:length])
+	hasMore := length > 0
+	for hasMore && len(calls) < len(site) {
+		var frame runtime.Frame
+		frame, hasMore = frames.Next()
+		if call := Call(frame.Function, frame.File, frame.Line); call != "" {
+			calls = append(calls, call)
+		}
+	}
+	return calls
+}
+
 // Call names a function of the solution with its place, as in `ticker (raft.go:12)`. It is empty for other
 // functions, and for those that the compiler made.
 func Call(function, file string, line int) string {
-	if !strings.HasPrefix(file, Module+"/") ||
-		strings.Contains(function, "wrap") && strings.ContainsAny(function[len(function)-1:], "0123456789") {
+	if !strings.HasPrefix(file, Module+"/") || isWrapper(function) {
 		return ""
 	}
+
+	// Of "solution/0.(*Raft).ticker.func1", drop the package, the receiver and the number of the closure.
 	_, name, _ := strings.Cut(path.Base(function), ".")
-	if _, method, ok := strings.Cut(name, ")."); ok {
+	if _, method, hasReceiver := strings.Cut(name, ")."); hasReceiver {
 		name = method
 	}
 	name, _, _ = strings.Cut(name, ".func")
 	return fmt.Sprintf("%s (%s:%d)", name, path.Base(file), line)
+}
+
+// Whether the compiler has made this function for a go or defer statement, as in "Make.gowrap1".
+func isWrapper(function string) bool {
+	return strings.Contains(function, "wrap") && strings.ContainsAny(function[len(function)-1:], "0123456789")
 }

@@ -12,14 +12,18 @@ const (
 	nap       = 5 * time.Millisecond
 )
 
+// What is known of one loop of the solution.
 type loop struct {
+	// The rounds since the clock was last checked, and what it showed then.
 	rounds  int
 	checked time.Time
-	spins   bool
+	// Whether the loop has ever spun.
+	spins bool
 }
 
 var loops []loop
 
+// Returns the loop with this number, and makes room for it if it is new.
 func loopAt(number int) *loop {
 	for len(loops) <= number {
 		loops = append(loops, loop{})
@@ -30,14 +34,21 @@ func loopAt(number int) *loop {
 // Round is called at the top of each loop that has no more than a condition. The loops of a solution are
 // numbered from 0.
 func Round(number int) {
+	// Reading the clock is slow, so most rounds are only counted.
 	loop := loopAt(number)
-	if loop.rounds++; loop.rounds < fewRounds || loop.rounds < manyRounds && !loop.spins {
+	loop.rounds++
+	if loop.rounds < fewRounds || (loop.rounds < manyRounds && !loop.spins) {
 		return
 	}
+
 	now := time.Now()
 	isSameInstant := now.Equal(loop.checked)
-	loop.rounds, loop.checked, loop.spins = 0, now, loop.spins || isSameInstant
+	loop.rounds = 0
+	loop.checked = now
+
+	// No time has passed in all these rounds, so the loop waits for something without sleeping.
 	if isSameInstant {
+		loop.spins = true
 		time.Sleep(nap)
 	}
 }
