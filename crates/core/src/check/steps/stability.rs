@@ -39,6 +39,8 @@ struct Follower {
     heard: Option<Contact>,
     /// The request that got its last vote.
     voted: Option<Contact>,
+    /// The last term in which it may have voted. A vote up to this term may be a repetition.
+    voted_up_to: Term,
     /// Whether it has granted a lease, which a restart does not end.
     grants_leases: bool,
     /// The last request for a vote from each candidate.
@@ -95,7 +97,8 @@ impl Stability {
     pub(super) fn boots(&mut self, node: &Node) {
         let follower = &mut self.nodes[node.id.slot()];
         let heard = follower.heard.filter(|_| follower.grants_leases);
-        *follower = Follower { heard, grants_leases: follower.grants_leases, ..Follower::default() };
+        let grants_leases = follower.grants_leases;
+        *follower = Follower { heard, grants_leases, voted_up_to: node.term, ..Follower::default() };
     }
 
     pub(super) fn noted(&mut self, node: &Node, note: &Note<'_>) {
@@ -164,8 +167,10 @@ impl Stability {
             && let Some(request) =
                 follower.requests.get(&candidate).filter(|asked| asked.term == message.term)
         {
-            // A repeated request may get the same vote again without restarting the timer.
-            if follower.voted.is_none_or(|voted| voted.term != message.term) {
+            // A repeated request may get the same vote again without restarting the timer. A transport may
+            // even repeat the votes of several terms in turn.
+            if message.term > follower.voted_up_to {
+                follower.voted_up_to = message.term;
                 follower.voted = Some(Contact { from: candidate, term: message.term, at: request.at });
                 request.judge_grant(is_sticky, format_args!("{id} voted for {candidate}"))?;
             }

@@ -341,6 +341,23 @@ fn an_order_to_campaign_that_names_no_term_may_be_obeyed() {
 }
 
 #[test]
+fn only_a_new_vote_restarts_the_election_timer() {
+    objects("election timeout: n2 stood for election", |is_new| {
+        let mut story = Story::with(usual);
+        story.gets_vote(1, 2, 1, (0, 0)).gets_vote(1, 2, 2, (0, 0)).script.ms(200);
+        if is_new {
+            story.gets_vote(1, 2, 3, (0, 0));
+        } else {
+            for term in [1, 2] {
+                story.tells(1, 2, candidacy(Function::RequestVote, term, (0, 0))).tells(2, 1, vote(term));
+            }
+        }
+        story.script.ms(210).campaigns(2, if is_new { 4 } else { 3 });
+        story
+    });
+}
+
+#[test]
 fn a_sticky_follower_gives_no_vote_while_it_hears_its_leader() {
     objects("stickiness: n2 voted for n3 only 10ms after it had heard from its leader n1", |is_sticky| {
         let mut story = Story::led(|options| options.sticky = is_sticky);
