@@ -13,7 +13,7 @@ pub(super) const UNIQUE: u64 = 1 << 16;
 /// Only this many visits count for one run, so that a long run does not make its situations common alone.
 const MOST_VISITS_PER_RUN: u32 = 32;
 
-/// How often the runs so far have visited each situation.
+/// How often the earlier runs have visited each situation.
 pub(super) struct Visits {
     by_id: Vec<u32>,
 }

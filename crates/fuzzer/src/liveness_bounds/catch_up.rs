@@ -48,7 +48,7 @@ fn with_pause_between_batches(plan: &Plan, timing: &Timing, load: &Load, pause: 
     let sent_per_second = f64::from(entries_per_batch(plan, entry_bytes)) / time_per_batch;
     let gained_per_second = sent_per_second - BURST_FACTOR * load.commands_per_second;
 
-    // Besides the commands so far, the backlog has the first entry of each term, and the commands that arrive
+    // Besides earlier commands, the backlog has the first entry of each term, and the commands that arrive
     // while a snapshot is sent.
     let snapshot = time_for_snapshot(plan, timing, entry_bytes);
     let most_terms = seconds_before_settling(plan) / timing.timeout.least;

@@ -29,7 +29,7 @@ pub(super) struct DisarrayFinder {
     /// The terms of each node, by its slot.
     nodes: Vec<Terms>,
     members: PossibleMembers,
-    /// The first moment with the highest degree so far.
+    /// The first of the observed moments that have the highest degree.
     greatest: Option<Disarray>,
 }
 

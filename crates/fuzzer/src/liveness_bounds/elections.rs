@@ -11,7 +11,7 @@
 //!
 //! The *spread* is the longest election timeout minus the shortest. Each rival's timer ends in the window
 //! with a probability of at most `window / spread`. So with `n` nodes a round succeeds with a probability of
-//! at least `(1 - window / spread)^(n - 1)` (Raft paper, section 9.3). A bound allows so many rounds that all
+//! at least `(1 - window / spread)^(n - 1)` (Raft paper, section 9.3). A bound allows enough rounds that all
 //! of them fail in fewer than one run in a million.
 //!
 //! A *stable* leader is one that stays long enough to commit. It needs a wider window, and heartbeats that

@@ -111,7 +111,7 @@ impl Survey {
             ));
         }
 
-        // Or it exists, but does not behave like the state that it is said to hold.
+        // Or it exists, but does not behave like the state for which the user has named it.
         for (what, path) in &self.named {
             if let Some(Absence::NotFound { why, unless }) = self.absence(what) {
                 let remedy =

@@ -109,7 +109,7 @@ impl Trials {
     }
 }
 
-/// Runs a plan. If it fails, its repetitions are told to last at least up to that failure.
+/// Runs a plan. If it fails, each repetition lasts at least up to that failure.
 fn attempt(plan: Plan, judging: Judging) -> Result<Tried, String> {
     let run = run(&plan, judging, false)?;
     let lasts_until = run.failure.as_ref().map_or(Time::ZERO, Failure::time);

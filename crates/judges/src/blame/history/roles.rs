@@ -102,7 +102,7 @@ impl<'a> History<'a> {
         &by_end[by_end.partition_point(|(began, _)| *began < period.from)..]
     }
 
-    /// Who refused this node in this period, and whom it refused.
+    /// The refusals that this node got and gave in this period.
     pub(crate) fn refusals(&self, node: NodeId, period: Period) -> Refusals {
         let mut refusals = Refusals { refused_by: NodeSet::EMPTY, has_refused: NodeSet::EMPTY };
         for refusal in self.first_refusals(period) {

@@ -41,7 +41,7 @@ impl History<'_> {
 
     /// What the fault or setting of a share did.
     ///
-    /// A fault that began before the time `old_before` is told as a state and not as an event: "n1 was down"
+    /// A fault that began before the time `old_before` is worded as a state, not as an event: "n1 was down"
     /// instead of "n1 crashed".
     pub(super) fn clause(&self, share: &Share, old_before: Time) -> String {
         let described = described_evidence(share);
