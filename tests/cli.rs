@@ -323,7 +323,7 @@ fn reports_go_where_they_are_asked_to_and_replace_what_was_there() {
 #[test]
 #[ignore = "slow"]
 fn the_committed_sample_reports_are_what_the_program_prints() {
-    let readme = fs::read_to_string(path("reports/README.md")).expect("a README");
+    let readme = fs::read_to_string(path("reports/samples/README.md")).expect("a README");
     let (_, command) = readme.split_once("```sh\n").expect("a command");
     let (command, _) = command.split_once("```").expect("its end");
     assert_eq!(command.lines().count(), 1, "one command makes all");
@@ -334,7 +334,7 @@ fn the_committed_sample_reports_are_what_the_program_prints() {
         .env("SQUALL", env!("CARGO_BIN_EXE_squall"))
         .env(
             "REPORTS",
-            if std::env::var_os("UPDATE").is_some() { path("reports") } else { folder.path().into() },
+            if std::env::var_os("UPDATE").is_some() { path("reports/samples") } else { folder.path().into() },
         )
         .stdin(Stdio::null())
         .output()
@@ -350,21 +350,18 @@ fn the_committed_sample_reports_are_what_the_program_prints() {
         let has_all = cfg!(all(feature = "raft-rs", feature = "omnipaxos"));
         names.retain(|name| {
             name != "make.sh"
-                && name != "rafts"
-                && name != "real"
-                && name != "results"
                 && name != "README.md"
                 && (has_all || !name.to_string_lossy().starts_with("implementations."))
         });
         names.sort();
         names
     };
-    let committed = path("reports");
-    assert_eq!(names(folder.path()), names(&committed), "make them anew as reports/README.md says");
+    let committed = path("reports/samples");
+    assert_eq!(names(folder.path()), names(&committed), "make them anew as reports/samples/README.md says");
     for name in names(&committed) {
         let read = |folder: &Path| fs::read_to_string(folder.join(&name)).expect("a sample");
         let is_same = read(folder.path()) == read(&committed);
-        assert!(is_same, "{}: make it anew as reports/README.md says", name.display());
+        assert!(is_same, "{}: make it anew as reports/samples/README.md says", name.display());
     }
 }
 

@@ -23,7 +23,7 @@ fn pages(folders: &[&str]) -> Vec<PathBuf> {
 }
 
 fn all_pages() -> Vec<PathBuf> {
-    let reports = ["reports", "reports/rafts", "reports/real", "reports/results"];
+    let reports = ["reports", "reports/rafts", "reports/real", "reports/results", "reports/samples"];
     [pages(&["", "benches", "docs", "docs/reference", "scenarios"]), pages(&reports)].concat()
 }
 

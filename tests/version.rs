@@ -14,7 +14,7 @@ const SEALED: &str = "tests/sealed.txt";
 const LISTS: [&str; 3] = ["tests/digests.txt", "tests/draws.txt", "tests/quirks.txt"];
 
 /// Folders whose files of one type have digests somewhere in their text.
-const FOLDERS: [(&str, &str); 2] = [("scenarios/regressions", "ron"), ("reports", "json")];
+const FOLDERS: [(&str, &str); 2] = [("scenarios/regressions", "ron"), ("reports/samples", "json")];
 
 /// A generated page with a digest.
 const PAGE: &str = "docs/bring-your-own.md";

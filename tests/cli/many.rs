@@ -267,7 +267,7 @@ fn reports_of_many_runs_are_summaries_and_of_single_ones_whole() {
     exits(&squall(["run", "scenarios/cold-start.ron", "scenarios/leader-crash.ron", "--report", name]), 0);
     assert_eq!(
         read("leader-crash.txt"),
-        fs::read_to_string(path("reports/leader-crash.txt")).expect("a sample")
+        fs::read_to_string(path("reports/samples/leader-crash.txt")).expect("a sample")
     );
     assert_eq!(
         fs::read_dir(folder.path()).expect("a folder").count(),

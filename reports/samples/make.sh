@@ -1,9 +1,9 @@
 #!/bin/sh
-# Makes the samples in this folder anew: `sh reports/make.sh` in the root of the repository. SQUALL may name the program to
+# Makes the samples in this folder anew: `sh reports/samples/make.sh` in the root of the repository. SQUALL may name the program to
 # make them with, and REPORTS another folder to make them in.
 set -eu
 squall=${SQUALL:-squall}
-reports=${REPORTS:-reports}
+reports=${REPORTS:-reports/samples}
 mkdir -p "$reports"
 # Some commands stand elsewhere.
 case $squall in
@@ -60,5 +60,5 @@ if has RaftRs && has OmniPaxos; then
         cp "$work/comparison/comparison.$form" "$reports/implementations.$form"
     done
 else
-    echo "reports/implementations.* are not made: build with --features raft-rs,omnipaxos" >&2
+    echo "reports/samples/implementations.* are not made: build with --features raft-rs,omnipaxos" >&2
 fi
