@@ -1,7 +1,7 @@
 //! Prints how far failures of random runs shrink, and at what cost: the table in
 //! reports/results/planted-bugs.md. Takes minutes.
 
-#[path = "../tests/hunt/mod.rs"]
+#[path = "../tests/common/hunt.rs"]
 mod hunt;
 
 use hunt::{found, planted};

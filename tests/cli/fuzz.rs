@@ -94,7 +94,7 @@ fn profiles_are_files_or_come_with_squall() {
     let output = squall(["fuzz", "scenarios"]);
     exits(&output, 2);
     assert!(stderr(&output).contains("scenarios: is a folder"), "{}", stderr(&output));
-    let output = squall(["check", "tests/profile_errors/storm-that-never-comes.ron"]);
+    let output = squall(["check", "tests/scenarios/language/profile_errors/storm-that-never-comes.ron"]);
     exits(&output, 0);
     assert!(
         stderr(&output).starts_with("warning: "),

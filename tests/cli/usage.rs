@@ -145,7 +145,7 @@ fn bad_scenarios_are_annotated_with_their_places() {
     assert_eq!(lines.len(), 1, "{lines:?}");
     assert!(lines[0].starts_with(&format!("::error file={name},line=2,col=13::")), "{}", lines[0]);
     assert!(lines[0].contains("%0Ahelp: ") && lines[0].contains("voters"), "{}", lines[0]);
-    let warned = path("tests/scenario_errors/warnings.ron");
+    let warned = path("tests/scenarios/language/scenario_errors/warnings.ron");
     let lines = annotations(&in_actions(&["check", warned.to_str().expect("plain")]));
     assert!(!lines.is_empty() && lines.iter().all(|line| line.starts_with("::warning file=")), "{lines:?}");
     let lines = annotations(&in_actions(&["check", "no/such.ron"]));

@@ -3,7 +3,7 @@
 //! record depends on them.
 //!
 //! The methods are those that were right most often for figures of real runs, which are skewed, with ties,
-//! and mostly zero. `tests/statistics.rs` shows how often they hold.
+//! and mostly zero. `tests/judges/statistics.rs` shows how often they hold.
 //!
 //! - **Means** have Student's t interval with Hall's correction for skewness. For real figures it holds as
 //!   often as the bootstrap-t, and more often than the plain t, BCa and the percentile bootstrap. With fewer

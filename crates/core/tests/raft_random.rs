@@ -5,7 +5,7 @@
 
 extern crate squall_core as squall;
 
-#[path = "../../../tests/cluster/mod.rs"]
+#[path = "../../../tests/raft/cluster.rs"]
 mod cluster;
 #[path = "../../../tests/common/seeds.rs"]
 mod seeds;

@@ -16,13 +16,13 @@ fn read(file: &str) -> String {
 
 #[test]
 fn it_makes_the_runs_of_a_release() {
-    let released = read("tests/digests.txt");
+    let released = read("tests/determinism/digests.txt");
 
     for name in SCENARIOS {
         let file = format!("scenarios/{name}.ron");
         let (plan, _) = squall::scenario::read(&read(&file)).expect("a scenario");
         let line = format!("{}  {file}", squall::runner::report(&plan).digest);
-        assert!(released.lines().any(|released| released == line), "not in tests/digests.txt: {line}");
+        assert!(released.lines().any(|released| released == line), "not a golden digest: {line}");
     }
 }
 

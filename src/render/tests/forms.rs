@@ -2,15 +2,18 @@
 
 use super::*;
 
-/// Compares with a file in `tests/report/`, or writes it with `UPDATE` in the environment.
+/// Compares with a file in `src/render/tests/expected/`, or writes it with `UPDATE` in the environment.
 #[track_caller]
 fn is_as_in(file: &str, text: &str) {
-    let path = format!("{}/tests/report/{file}", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/src/render/tests/expected/{file}", env!("CARGO_MANIFEST_DIR"));
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(&path, text).unwrap();
     }
     let is_same = std::fs::read_to_string(&path).unwrap() == text;
-    assert!(is_same, "not as in tests/report/{file}; `UPDATE=1 cargo test` writes it anew\n{text}");
+    assert!(
+        is_same,
+        "not as in src/render/tests/expected/{file}; `UPDATE=1 cargo test` writes it anew\n{text}"
+    );
 }
 
 #[test]

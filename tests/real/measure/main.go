@@ -3,7 +3,7 @@
 //
 //	go run . [flags] TRIAL..
 //
-// Each figure goes to a file of its own in -out, one sample a line. tests/real.rs holds Squall against these files.
+// Each figure goes to a file of its own in -out, one sample a line. tests/real/mod.rs holds Squall against these files.
 package main
 
 import (

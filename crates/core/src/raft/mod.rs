@@ -3,8 +3,8 @@
 //! Raft keeps a log of commands the same on several servers, so that a service survives the failure of a
 //! minority of them. This page explains the protocol step by step, and names the code behind each step.
 //! Numbers such as 5.2 are sections of the paper: Ongaro and Ousterhout, "In search of an understandable
-//! consensus algorithm", extended version. "Thesis" is Ongaro's dissertation. `tests/raft` has a script for
-//! each rule that shows it at work, message by message; its README lists them.
+//! consensus algorithm", extended version. "Thesis" is Ongaro's dissertation. `tests/raft/scripts` has a
+//! script for each rule that shows it at work, message by message; its README lists them.
 //!
 //! Two kinds of lines are not Raft, and can be skipped. `planted!(..)` is a bug that a scenario can switch
 //! on, to see which safety rule breaks without that step (`bugs.rs`). `quirk!(..)` imitates another

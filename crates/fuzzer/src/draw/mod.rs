@@ -7,7 +7,8 @@
 //!
 //! Each field of a plan takes its words from a random stream of its own, which is named after the field. So a
 //! new field in a profile, or one fault less, leaves all other draws as they are. The names of the streams,
-//! and the order of the words in each, decide which run a seed stands for. tests/draws.txt holds them fixed.
+//! and the order of the words in each, decide which run a seed stands for. tests/fuzzer/hunts/draws.txt holds
+//! them fixed.
 //!
 //! A profile may be a *mixture*, which draws shares of its runs from other profiles. The default profile is
 //! one. Some bugs show only where few others would, such as with equal timers, in clusters of two, or with

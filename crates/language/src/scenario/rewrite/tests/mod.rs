@@ -84,8 +84,8 @@ fn apply_each(text: &str, language: Language) -> usize {
 fn the_replacements_for_all_broken_files_work() {
     let mut applied = 0;
     for language in [Language::Scenario, Language::Profile, Language::Study] {
-        let folder =
-            Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../../tests/{}_errors", language.name()));
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join(format!("../../tests/scenarios/language/{}_errors", language.name()));
         for file in fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path()) {
             if file.extension().is_some_and(|extension| extension == "ron") {
                 applied += apply_each(&fs::read_to_string(file).expect("UTF-8"), language);

@@ -1,0 +1,7 @@
+//! Random runs: how they are drawn, what they owe, which bugs they find, and how their failures shrink.
+
+mod hunts;
+mod recovery;
+mod settled_core;
+mod shrink;
+mod shrink_expectations;

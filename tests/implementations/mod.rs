@@ -1,0 +1,7 @@
+//! Implementations other than Squall's Raft: those with an adapter, and those that users bring.
+//!
+//! `own_program.rs` is a test program of its own.
+
+mod adapters;
+mod own_software;
+mod unshielded;

@@ -1,0 +1,17 @@
+//! Verdicts and explanations: what a report measures, which expectations hold, and which fault is blamed.
+
+mod blame;
+mod causes;
+mod decisive;
+mod duties;
+mod expectations;
+mod explain;
+mod figures;
+mod gallery;
+mod leaders;
+mod lost_writes;
+mod nothing_shown;
+mod outages;
+mod statistics;
+mod twin;
+mod waits;

@@ -1,0 +1,442 @@
+//! A naive twin of the report: it has all records at hand, and judges and measures as simply as the sentences
+//! of `docs/expectations.md` and `docs/reference/verdicts.md` read. It shares no code with the report, so
+//! where both differ one of them is wrong, or the sentence is.
+#![allow(unreachable_pub, reason = "the modules of a test are its own")]
+
+mod clients;
+mod events;
+mod leaders;
+mod measures;
+mod settled;
+
+use crate::common;
+use clients::{Asked, Command, Requests};
+use leaders::{Moment as Led, Span as Vacancy, Turn};
+use squall::check::Verdict;
+use squall::fuzz::draw;
+use squall::ids::{Address, Index, NodeId, Term};
+use squall::plan::{Arrival, Event, Expectation, Goodput, Moment, Plan, Property, Span};
+use squall::report::{Judgement, Judges, Outcome, Report};
+use squall::rng::{Rate, Stream, below};
+use squall::time::{Duration, Time};
+use squall::trace::{Body, FaultSource, Observer, Record};
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// A run with all that it takes to judge it.
+pub struct Twin<'a> {
+    plan: &'a Plan,
+    records: &'a [Record],
+    /// The records without the routine of messages and entries, which would make searches slow.
+    notable: Vec<Record>,
+    /// The highest index that any node knew to be committed, from when on.
+    commits: Vec<(Time, Index)>,
+    /// What each node's state machine had applied, from when on.
+    applied: BTreeMap<Address, Vec<(Time, Index)>>,
+    end: Time,
+    /// The minimum election timeout. A healthy cluster answers within it.
+    patience: Duration,
+    moments: Vec<Led>,
+    turns: Vec<Turn>,
+    operations: Vec<Asked>,
+    requests: Requests,
+    commands: Vec<Command>,
+}
+
+impl<'a> Twin<'a> {
+    fn new(plan: &'a Plan, records: &'a [Record], end: Time) -> Self {
+        let (moments, turns) = leaders::follow(plan, records);
+        let operations = clients::operations(plan, records);
+        let requests = clients::requests(records, &operations);
+        let (patience, commands) = (plan.cluster.raft.election_timeout.0, clients::commands(records));
+        let notable = records.iter().filter(|record| !is_routine(&record.body)).copied().collect();
+        let (commits, applied) = settled::progress(records);
+        Self {
+            plan,
+            records,
+            notable,
+            commits,
+            applied,
+            end,
+            patience,
+            moments,
+            turns,
+            operations,
+            requests,
+            commands,
+        }
+    }
+
+    fn leader_at(&self, at: Time) -> Option<(NodeId, Term)> {
+        self.moments.iter().rfind(|moment| moment.at <= at)?.leader
+    }
+
+    /// The leaders between two times, both included.
+    fn leaders_between(&self, from: Time, to: Time) -> Vec<(NodeId, Term)> {
+        let later = self.moments.iter().filter(|moment| from < moment.at && moment.at <= to);
+        self.leader_at(from).into_iter().chain(later.filter_map(|moment| moment.leader)).collect()
+    }
+
+    fn leader_between(&self, from: Time, to: Time) -> bool {
+        !self.leaders_between(from, to).is_empty()
+    }
+
+    /// When another leader followed, or the same in a later term.
+    fn leader_changes(&self) -> Vec<Time> {
+        let led: Vec<_> =
+            self.moments.iter().filter_map(|it| it.leader.map(|leader| (it.at, leader))).collect();
+        led.windows(2).filter(|pair| pair[0].1 != pair[1].1).map(|pair| pair[1].0).collect()
+    }
+
+    fn moment(&self, moment: Moment) -> Option<Time> {
+        let first = |is: &dyn Fn(&Body) -> bool| {
+            self.notable.iter().find(|record| is(&record.body)).map(|record| record.time)
+        };
+        let time = match moment {
+            Moment::Start => Some(Time::ZERO),
+            Moment::At(time) => Some(time),
+            Moment::Settle => self.plan.settle.map(|settle| settle.from),
+            Moment::Fault(place) => first(
+                &|body| matches!(body, Body::FaultStarted { source, .. } if *source == FaultSource::Fault(place)),
+            ),
+            Moment::End(place) => first(
+                &|body| matches!(body, Body::FaultEnded { source, last: true, .. } if *source == FaultSource::Fault(place)),
+            ),
+        };
+        time.filter(|time| *time <= self.end)
+    }
+
+    /// The start and end of a period. The end is excluded, unless it is the end of the run.
+    fn span(&self, span: Span) -> Option<(Time, Time)> {
+        let later = self.end + Duration::from_nanos(1);
+        let (from, to) = match span {
+            Span::Run => (Moment::Start, None),
+            Span::Between(from, to) => (Moment::At(from), Some(to)),
+            Span::Settle => (Moment::Settle, None),
+            Span::Fault(place) => (Moment::Fault(place), self.moment(Moment::End(place))),
+        };
+        Some((self.moment(from)?, to.unwrap_or(later)))
+    }
+
+    /// The operations that count among those that began at such a time.
+    fn counted(&self, is_meant: impl Fn(&Time) -> bool) -> Vec<Asked> {
+        clients::counted(&self.operations, |asked| is_meant(&asked.began), self.patience, self.end)
+    }
+
+    fn judge(&self, expectation: Expectation, report: &Report) -> Judgement {
+        self.judged(expectation, report).unwrap_or(Judgement::Vacuous)
+    }
+
+    /// None if nothing happened that could have shown it.
+    #[expect(clippy::too_many_lines, reason = "one flat match over all expectations")]
+    fn judged(&self, expectation: Expectation, report: &Report) -> Option<Judgement> {
+        let is = |held| Some(if held { Judgement::Held } else { Judgement::Failed });
+        let inside = |(from, to): (Time, Time)| move |time: &Time| from <= *time && *time < to;
+        let count_done = |all: &[Asked]| all.iter().filter(|asked| asked.is_done()).count() as f64;
+        match expectation {
+            Expectation::LeaderWithin { bound, after } => {
+                let from = self.moment(after)?;
+                let led = self.leader_between(from, from + bound);
+                if !led && from + bound > self.end { None } else { is(led) }
+            }
+            Expectation::Progress { during } | Expectation::NoProgress { during } => {
+                let wanted = matches!(expectation, Expectation::Progress { .. });
+                let span = self.span(during)?;
+                if self.commands.iter().any(|command| inside(span)(&command.committed)) {
+                    return is(wanted);
+                }
+                let asked = self.requests.asked.iter().find(|at| inside(span)(at))?;
+                let next = self.commands.iter().map(|command| command.committed).find(|at| at > asked);
+                let is_too_late = next.unwrap_or(self.end).since(*asked) <= self.patience;
+                if wanted && is_too_late { None } else { is(!wanted) }
+            }
+            Expectation::Returns { within, after, to: None } => {
+                let due = self.moment(after)? + within;
+                let later = self.counted(|began| *began > due);
+                if later.is_empty() { None } else { is(later.iter().all(Asked::is_done)) }
+            }
+            Expectation::Returns { within, after, to: Some(Goodput { share, before }) } => {
+                let (due, before) = (self.moment(after)? + within, self.moment(before)?);
+                let (then, later) =
+                    (self.counted(|began| *began < before), self.counted(|began| *began > due));
+                if later.is_empty() || count_done(&then) == 0.0 {
+                    return None;
+                }
+                let rate = |all: &[Asked], span: Duration| count_done(all) / span.nanos() as f64;
+                let (rate_then, rate_later) =
+                    (rate(&then, before.since(Time::ZERO)), rate(&later, self.end.since(due)));
+                let arrival = self.plan.clients.as_ref().map(|clients| &clients.arrival);
+                let is_paced = matches!(arrival, Some(Arrival::OpenLoop { .. }));
+                let asked_for_no_more = is_paced && later.iter().all(Asked::is_done);
+                is(asked_for_no_more || rate_later >= share.as_f64() * rate_then)
+            }
+            Expectation::Availability { at_least, at_most, during } => {
+                let all = self.counted(inside(self.span(during)?));
+                let share = count_done(&all) / all.len() as f64;
+                let is_enough = at_least.is_none_or(|least| share >= least.as_f64());
+                is(is_enough && at_most.is_none_or(|most| share <= most.as_f64())).filter(|_| !all.is_empty())
+            }
+            Expectation::LeaderChanges { at_least, at_most, during } => {
+                let span = self.span(during)?;
+                let count = self.leader_changes().iter().filter(|at| inside(span)(at)).count() as u64;
+                let fits = at_least.is_none_or(|it| count >= it) && at_most.is_none_or(|it| count <= it);
+                let had_led = self.moments.iter().any(|moment| moment.leader.is_some() && moment.at < span.1);
+                if fits && !had_led { None } else { is(fits) }
+            }
+            Expectation::Settled { within } => settled::judge(self, within),
+            Expectation::NoLaggards { within } => is(settled::nobody_lags(self, within)?),
+            Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. } => {
+                unreachable!("tests/judges/duties.rs has these")
+            }
+            Expectation::TermAtMost(bound) => {
+                let terms = self.notable.iter().filter_map(|record| match record.body {
+                    Body::Booted { term, .. } | Body::RoleChanged { term, .. } => Some(term),
+                    _ => None,
+                });
+                terms.max().filter(|term| *term > Term::ZERO).and_then(|term| is(term.0 <= bound))
+            }
+            Expectation::Sometimes(event) => is(events::happened(event, &self.notable, &self.turns)),
+            Expectation::Never(event) => is(!events::happened(event, &self.notable, &self.turns)),
+            Expectation::Linearizable => is(!is_violated(Property::Linearizability, report)?),
+            Expectation::ExactlyOnce => is(!is_violated(Property::ExactlyOnce, report)?),
+            Expectation::Violates(Property::SoundImplementation) => {
+                is(self.notable.iter().any(|it| matches!(it.body, squall::trace::Body::Panicked { .. })))
+            }
+            Expectation::Violates(property) => is(is_violated(property, report)?),
+            _ => is(measures::holds(self, expectation)?),
+        }
+    }
+
+    /// Where the figures of the report differ from those of the twin.
+    fn compare_figures(&self, report: &Report, differ: &mut Differences) {
+        let vacancies = leaders::spans(self.records, &self.moments, &self.turns, self.end);
+        let told: Vec<Vacancy> = report.elections.iter().map(told).collect();
+        differ.note("number of spans without a leader", &told.len(), &vacancies.len());
+        for (told, own) in told.iter().zip(&vacancies) {
+            differ.note("span without a leader", told, own);
+        }
+        let without: u64 = vacancies.iter().map(|vacancy| vacancy.vacant.nanos()).sum();
+        let permille = |share: f64| (share * 1000.0).round();
+        let availability = 1.0 - without as f64 / self.end.nanos() as f64;
+        let told = report.leader_availability().expect("a run takes time");
+        differ.note("availability of the leader", &permille(told), &permille(availability));
+        let (counters, count) = (&report.counters, |event| events::count(event, &self.turns));
+        differ.note("elections", &counters.elections, &count(Event::LeaderElected));
+        differ.note("candidacies", &counters.candidacies, &count(Event::Candidacy));
+        differ.note("leader changes", &counters.leader_changes, &(self.leader_changes().len() as u64));
+        let service = &report.service;
+        let count =
+            |is: &dyn Fn(&Asked) -> bool| self.operations.iter().filter(|asked| is(asked)).count() as u64;
+        let (done, open) = (count(&Asked::is_done), count(&|asked| asked.ended.is_none()));
+        differ.note("operations begun", &service.invoked, &count(&|_| true));
+        differ.note("operations done", &service.done, &done);
+        differ.note("operations open", &service.open, &open);
+        differ.note(
+            "operations not done",
+            &(service.refused + service.unknown),
+            &(count(&|_| true) - done - open),
+        );
+        let windows: Vec<(Time, Time)> = service.windows.iter().map(|it| (it.from, it.to)).collect();
+        let own = clients::windows(&self.operations, self.patience, self.end);
+        differ.note("windows without service", &windows, &own);
+    }
+}
+
+/// Whether a record is of a frequent kind that shows no event, fault, role or membership.
+const fn is_routine(body: &Body) -> bool {
+    matches!(
+        body,
+        Body::Woke
+            | Body::Sent { .. }
+            | Body::Held { .. }
+            | Body::Delivered { .. }
+            | Body::Waited { .. }
+            | Body::Invoked { .. }
+            | Body::Accepted { .. }
+            | Body::Appended { .. }
+            | Body::Flushed { .. }
+            | Body::Committed { .. }
+            | Body::Applied { .. }
+            | Body::Acknowledged { .. }
+    )
+}
+
+/// Where a report and its twin differ.
+#[derive(Debug, Default)]
+pub struct Differences {
+    run: String,
+    all: Vec<String>,
+}
+
+impl Differences {
+    fn note<T: PartialEq + Debug>(&mut self, what: &str, told: &T, own: &T) {
+        if told != own {
+            self.all.push(format!("{}: {what}\n  report: {told:?}\n  twin:   {own:?}", self.run));
+        }
+    }
+}
+
+/// A span as the report tells it.
+fn told(election: &squall::report::Election) -> Vacancy {
+    Vacancy {
+        from: election.from,
+        vacant: election.vacant,
+        detect: election.detect,
+        elect: election.elect,
+        announce: election.announce,
+        recover: election.recover,
+        terms: election.terms,
+        split_votes: election.split_votes,
+        candidates: election.candidates.iter().copied().collect(),
+        leader: election.leader,
+    }
+}
+
+/// Whether a property was violated, by its checker; none if that was never examined or could not be decided.
+fn is_violated(property: Property, report: &Report) -> Option<bool> {
+    match report.checks.iter().find(|check| check.name == property.name())?.verdict {
+        Verdict::Violated(_) => Some(true),
+        Verdict::Held(_) => Some(false),
+        Verdict::Undecided(_) | Verdict::Vacuous => None,
+    }
+}
+
+/// How often each expectation came out in which way.
+pub type Verdicts = BTreeMap<(String, String), u64>;
+
+/// Where the report on a run of a plan differs from the twin's.
+pub fn compare(plan: &Plan, verdicts: &mut Verdicts) -> Vec<String> {
+    let mut records = Vec::new();
+    let ended = common::run(plan, plan.seed, &mut records);
+    if records.iter().any(|record| matches!(record.body, Body::Believed { .. })) {
+        // A node that accepts a forged message may commit anything in any order, so nothing is required.
+        return Vec::new();
+    }
+    let mut judges = Judges::new(plan);
+    records.iter().for_each(|record| judges.observe(record));
+    let outcome =
+        Outcome { digest: ended.digest, end: ended.time, events: ended.events, ..Outcome::default() };
+    let report = Report::new(plan, &judges, outcome);
+    let twin = Twin::new(plan, &records, ended.time);
+    let mut differ = Differences { run: format!("{}, seed {}", plan.name, plan.seed), all: Vec::new() };
+    twin.compare_figures(&report, &mut differ);
+    for expected in &report.expectations {
+        let own = twin.judge(expected.expectation, &report);
+        differ.note(&format!("{}: {}", expected.text, expected.why), &expected.verdict, &own);
+        let name = expected.text.split('(').next().unwrap_or_default().to_owned();
+        *verdicts.entry((name, format!("{own:?}"))).or_default() += 1;
+    }
+    differ.all
+}
+
+/// Expectations of all kinds, about moments and spans that the seed draws.
+fn expectations(plan: &Plan) -> Vec<Expectation> {
+    let mut stream = Stream::new(plan.seed, "twin", 0, 0);
+    let mut draw = |bound: u64| below(stream.word(), bound);
+    let millis = plan.duration.nanos() / 1_000_000;
+    let (mut moments, mut spans) = (vec![Moment::Start], vec![Span::Run]);
+    if plan.settle.is_some() {
+        moments.push(Moment::Settle);
+        spans.push(Span::Settle);
+    }
+    for _ in 0..4 {
+        let (from, length) = (draw(millis), 1 + draw(2000));
+        let at = |millis| Time::ZERO + Duration::from_millis(millis);
+        moments.push(Moment::At(at(from)));
+        spans.push(Span::Between(at(from), at((from + length).min(millis))));
+        if !plan.faults.is_empty() {
+            let place = draw(plan.faults.len() as u64) as u32;
+            moments.extend([Moment::Fault(place), Moment::End(place)]);
+            spans.push(Span::Fault(place));
+        }
+    }
+    let mut all = plan.expectations.clone();
+    for after in &moments {
+        let (after, bound) = (*after, Duration::from_millis(draw(1000)));
+        let share = Rate::new((1 + draw(100)) as f64 / 100.0).expect("a share");
+        let before = moments[draw(moments.len() as u64) as usize];
+        let to = Some(Goodput { share, before });
+        all.extend([
+            Expectation::LeaderWithin { bound, after },
+            Expectation::Returns { within: bound, after, to: None },
+            Expectation::Returns { within: bound, after, to: to.filter(|_| before != Moment::Start) },
+        ]);
+    }
+    for during in spans {
+        let share = Rate::new(draw(101) as f64 / 100.0);
+        let count = Some(draw(3));
+        all.extend([
+            Expectation::Progress { during },
+            Expectation::NoProgress { during },
+            Expectation::Availability { at_least: share, at_most: None, during },
+            Expectation::Availability { at_least: None, at_most: share, during },
+            Expectation::LeaderChanges { at_least: count, at_most: None, during },
+            Expectation::LeaderChanges { at_least: None, at_most: count, during },
+        ]);
+    }
+    for bound in [100, 1000, 5000] {
+        all.push(Expectation::Settled { within: Duration::from_millis(1 + draw(bound)) });
+        all.push(Expectation::NoLaggards { within: Duration::from_millis(1 + draw(bound)) });
+    }
+    all.extend([3, 10, 30].map(Expectation::TermAtMost));
+    all.extend(Event::ALL.iter().map(|event| Expectation::Sometimes(*event)));
+    all.extend(Property::ALL.map(Expectation::Violates));
+    all.extend([Expectation::Linearizable, Expectation::ExactlyOnce]);
+    // The twin knows nothing of the duties of leaders: `duties.rs` tests them.
+    all.retain(|it| {
+        !matches!(it, Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. })
+    });
+    all
+}
+
+/// How many runs of each profile are compared, unless `SQUALL_TWIN_RUNS` says otherwise.
+const RUNS: u64 = 12;
+
+#[test]
+#[ignore = "slow"]
+fn the_report_judges_and_measures_random_runs_as_its_twin_does() {
+    let runs = std::env::var_os("SQUALL_TWIN_RUNS")
+        .map_or(RUNS, |runs| runs.to_string_lossy().parse().expect("a number of runs"));
+    let folder = std::fs::read_dir(common::path("scenarios/profiles")).expect("the profiles");
+    let mut names: Vec<String> = folder
+        .map(|entry| {
+            entry.expect("an entry").path().file_stem().expect("a name").to_string_lossy().into_owned()
+        })
+        .collect();
+    names.sort();
+    let profiles: Vec<_> = names.iter().map(|name| crate::hunt::shipped(name)).collect();
+    let (next, verdicts) = (AtomicU64::new(0), Mutex::new((Verdicts::new(), Vec::new())));
+    let work = || {
+        let (mut own, mut differences) = (Verdicts::new(), Vec::new());
+        loop {
+            let number = next.fetch_add(1, Ordering::Relaxed);
+            let (seed, place) = (number / profiles.len() as u64, number as usize % profiles.len());
+            if seed >= runs {
+                break;
+            }
+            let mut plan = draw(&profiles[place], seed);
+            plan.expectations = expectations(&plan);
+            differences.extend(compare(&plan, &mut own));
+        }
+        let mut all = verdicts.lock().expect("no thread panicked");
+        own.into_iter().for_each(|(verdict, count)| *all.0.entry(verdict).or_default() += count);
+        all.1.extend(differences);
+    };
+    std::thread::scope(|scope| {
+        let threads = std::thread::available_parallelism().map_or(1, usize::from);
+        let all: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
+        all.into_iter().for_each(|thread| thread.join().expect("no run panics"));
+    });
+    let (verdicts, differences) = verdicts.into_inner().expect("no thread panicked");
+    assert!(differences.is_empty(), "{} differ:\n{}", differences.len(), differences.join("\n"));
+    // Each both held and failed at times, so the comparison with the twin is meaningful.
+    for name in
+        ["LeaderWithin", "Progress", "NoProgress", "Returns", "Availability", "LeaderChanges", "Settled"]
+    {
+        for verdict in ["Held", "Failed", "Vacuous"] {
+            assert!(verdicts.contains_key(&(name.into(), verdict.into())), "{name}: {verdicts:?}");
+        }
+    }
+}

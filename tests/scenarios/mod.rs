@@ -1,0 +1,8 @@
+//! The scenario language, and the scenarios and studies that come with Squall.
+
+mod catalogue;
+mod language;
+mod regressions;
+mod shipped;
+mod sites;
+mod studies;

@@ -1,0 +1,4 @@
+//! Rules for the source code that the compiler does not check: the layers, and the width of comments.
+
+mod comments;
+mod layers;
