@@ -1,69 +1,38 @@
 //! The whole program as a user calls it.
 
-#[path = "cli/advise.rs"]
 mod advise;
 mod advise_systems;
-#[path = "cli/ci.rs"]
 mod ci;
-#[path = "cli/closer.rs"]
 mod closer;
-#[path = "cli/compare.rs"]
 mod compare;
-#[path = "cli/diagnose.rs"]
 mod diagnose;
-#[path = "cli/diagnose_runs.rs"]
 mod diagnose_runs;
-#[path = "cli/diagnose_troubles.rs"]
 mod diagnose_troubles;
-#[path = "cli/diff.rs"]
 mod diff;
-#[path = "cli/explain.rs"]
 mod explain;
-#[path = "cli/explain_answer.rs"]
 mod explain_answer;
-#[path = "cli/explain_scene.rs"]
 mod explain_scene;
-#[path = "cli/files.rs"]
 mod files;
-#[path = "cli/from.rs"]
 mod from;
-#[path = "cli/fuzz.rs"]
 mod fuzz;
-#[path = "cli/gallery.rs"]
 mod gallery;
-#[path = "cli/hand_over.rs"]
 mod hand_over;
-#[path = "cli/history.rs"]
 mod history;
-#[path = "cli/incidents.rs"]
 mod incidents;
-#[path = "cli/inputs.rs"]
 mod inputs;
-#[path = "cli/learning.rs"]
 mod learning;
-#[path = "cli/list.rs"]
 mod list;
-#[path = "cli/many.rs"]
 mod many;
 #[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
-#[path = "cli/others.rs"]
 mod others;
-#[path = "cli/play.rs"]
 mod play;
-#[path = "cli/released.rs"]
 mod released;
-#[path = "cli/remedies.rs"]
 mod remedies;
 mod score;
-#[path = "cli/shards.rs"]
 mod shards;
-#[path = "cli/shrink.rs"]
 mod shrink;
-#[path = "cli/study.rs"]
 mod study;
-#[path = "cli/usage.rs"]
 mod usage;
-#[path = "cli/worst.rs"]
 mod worst;
 
 use crate::common;
