@@ -17,9 +17,15 @@ pub const fn and_earlier(call: CallId) -> CallId {
 }
 
 /// The open calls to one peer, ordered by id.
+///
+/// A call that is answered out of order is only marked, and leaves once it is the oldest. Removing it from the
+/// middle would make a flood of calls take quadratic time.
 #[derive(Clone, Debug, Default)]
 pub struct Calls {
+    /// The first of these is never marked as answered.
     open: VecDeque<Open>,
+    /// Number of calls that are marked as answered.
+    marked: usize,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -28,13 +34,14 @@ struct Open {
     kind: u8,
     deadline: Time,
     sent: RecordId,
+    is_answered: bool,
 }
 
 impl Calls {
     /// Adds a call. `sent` is the record of its request.
     #[inline]
     pub fn open(&mut self, call: CallId, kind: u8, deadline: Time, sent: RecordId) {
-        let open = Open { call, kind, deadline, sent };
+        let open = Open { call, kind, deadline, sent, is_answered: false };
         match self.open.back() {
             // A request that waited for the disk may be sent after a later one.
             Some(last) if last.call > call => {
@@ -47,7 +54,7 @@ impl Calls {
 
     /// Number of open calls.
     pub fn len(&self) -> usize {
-        self.open.len()
+        self.open.len() - self.marked
     }
 
     /// Whether there are none.
@@ -61,15 +68,31 @@ impl Calls {
     }
 
     fn place(&self, call: CallId) -> Option<usize> {
-        self.open.binary_search_by_key(&call, |open| open.call).ok()
+        let at = self.open.binary_search_by_key(&call, |open| open.call).ok()?;
+        (!self.open[at].is_answered).then_some(at)
     }
 
     /// Removes an answered call. Returns whether it was open.
     #[inline]
     pub fn answer(&mut self, call: CallId) -> bool {
         // Most answers arrive in order.
-        self.open.pop_front_if(|oldest| oldest.call == call).is_some()
-            || self.place(call).and_then(|at| self.open.remove(at)).is_some()
+        if self.open.pop_front_if(|oldest| oldest.call == call).is_some() {
+            self.drop_marked_oldest();
+            return true;
+        }
+
+        let Some(at) = self.place(call) else { return false };
+        self.open[at].is_answered = true;
+        self.marked += 1;
+        true
+    }
+
+    /// Removes the marked calls that no open one precedes.
+    #[inline]
+    fn drop_marked_oldest(&mut self) {
+        while self.marked > 0 && self.open.pop_front_if(|oldest| oldest.is_answered).is_some() {
+            self.marked -= 1;
+        }
     }
 
     /// Removes and returns the open calls that an answer to several stands for, in order.
@@ -80,10 +103,11 @@ impl Calls {
         let kind = self.open[at].kind;
         let mut those = Vec::new();
         self.open.retain(|open| {
-            let is_answered = open.call <= last && open.kind == kind;
-            those.extend(is_answered.then_some(open.call));
-            !is_answered
+            let is_among_those = !open.is_answered && open.call <= last && open.kind == kind;
+            those.extend(is_among_those.then_some(open.call));
+            !is_among_those
         });
+        self.drop_marked_oldest();
         those
     }
 
@@ -97,6 +121,7 @@ impl Calls {
     /// request.
     pub fn expired(&mut self, now: Time) -> Option<(CallId, u8, RecordId)> {
         let oldest = self.open.pop_front_if(|oldest| oldest.deadline < now)?;
+        self.drop_marked_oldest();
         Some((oldest.call, oldest.kind, oldest.sent))
     }
 }
@@ -134,6 +159,18 @@ mod tests {
         assert_eq!(calls.answer_several(and_earlier(CallId(3))), [], "a duplicated answer");
         assert_eq!(calls.answer_several(CallId(9)), [], "a late answer");
         assert!(calls.answer(CallId(2)) && calls.answer(CallId(4)));
+    }
+
+    #[test]
+    fn a_call_that_is_answered_out_of_order_counts_for_nothing() {
+        let mut calls = Calls::default();
+        for call in 1..=4 {
+            calls.open(CallId(call), 7, Time::from_nanos(10), RecordId(NonZeroU64::MIN));
+        }
+        assert!(calls.answer(CallId(2)) && calls.answer(CallId(4)));
+        assert_eq!((calls.len(), calls.deadline(CallId(2))), (2, None));
+        assert_eq!(calls.answer_several(and_earlier(CallId(3))), [CallId(1), CallId(3)]);
+        assert!(calls.is_empty() && !calls.is_any_late(Time::from_nanos(99)));
     }
 
     #[test]
