@@ -1,6 +1,6 @@
 //! A hunt fails a Raft that does nothing of what is asked for, and names what it has not tested.
 
-use super::negligent::Negligent;
+use super::negligent::{CALM_BEGINNING, Negligent};
 use crate::common::some_of;
 use crate::hunt::{profile, shipped};
 use squall::fuzz::{Failure, Strategy};
@@ -112,4 +112,18 @@ fn a_flood_of_messages_is_a_livelock_that_replays() {
         first_failure("handovers", &Negligent::Floods, 1).expect("a finding");
     assert!(matches!(report.livelock, Some(Livelock::Events(_))), "{:?}", report.reason());
     assert_eq!(replayed(&plan, &Negligent::Floods).digest, report.digest);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_calm_beginning_does_not_put_off_the_finding_of_a_flood() {
+    let profile = profile(
+        r#"(format: 1, name: "calm", duration: "60s", settle: "40s",
+            cluster: (voters: [(3, 1)], heartbeat: ("50ms", "50ms"), election_timeout: (3, 3),
+                timeout_spread: (2, 2), max_batch_bytes: (1000, 1000)),
+            network: (latency: ("1ms", "2ms")))"#,
+    );
+    let report = hunt(&profile, &Negligent::FloodsLater).hunter().run(0).report;
+    assert!(report.simulated > CALM_BEGINNING);
+    assert_eq!(report.livelock, Some(Livelock::Events(1_000_000)));
 }

@@ -3,8 +3,10 @@
 use squall::ids::NodeId;
 use squall::raft::RaftSoftware;
 use squall::replica::*;
-use squall::time::LocalTime;
+use squall::time::{Duration, LocalTime};
 use std::sync::atomic::{AtomicU64, Ordering};
+
+pub(crate) const CALM_BEGINNING: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Negligent {
@@ -23,6 +25,8 @@ pub(crate) enum Negligent {
     ClaimsNothing,
     /// It sends each message back twice.
     Floods,
+    /// The same, but only after a calm beginning.
+    FloodsLater,
     /// A leader never returns from a command.
     Hangs,
     /// Each message takes a fifth of a second.
@@ -84,7 +88,10 @@ impl Replica for Node {
             (Negligent::RefusesChanges, Input::ChangeMembership(_))
             | (Negligent::RefusesTransfers, Input::Transfer { .. }) => input.refuse(None, out),
             (Negligent::DropsChanges, Input::ChangeMembership(_)) => {}
-            (Negligent::Floods, Input::Receive { from, kind, payload }) => {
+            (Negligent::FloodsLater, _) if now.nanos() < CALM_BEGINNING.nanos() => {
+                self.raft.step(now, input, out)
+            }
+            (Negligent::Floods | Negligent::FloodsLater, Input::Receive { from, kind, payload }) => {
                 let payload = out.bytes(payload);
                 out.push(Effect::Send { to: from, kind, payload, after: None });
                 out.push(Effect::Send { to: from, kind, payload, after: None });

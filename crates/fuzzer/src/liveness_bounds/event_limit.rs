@@ -3,9 +3,9 @@
 //! Software that answers each message with more messages would keep one run busy for hours. The limit is far
 //! above what the timers and the load of a plan explain, and it depends on no clock.
 //!
-//! Such a flood of messages also fills the memory. So a run first gets a lower limit, which few reach. One
-//! that reaches it far sooner than its timers and load explain is a livelock at once. The others are made
-//! again with the full limit.
+//! Such a flood also fills the memory. So a run first gets a lower limit, which few reach. If it was taking
+//! events faster than its timers and load explain when it got there, it is a livelock at once. The others are
+//! made again with the full limit.
 
 use super::estimates::seconds;
 use super::floods::Floods;
@@ -18,6 +18,9 @@ const LEAST_LIMIT: f64 = 3e6;
 
 /// The limit of the first attempt at a run.
 pub(crate) const FIRST_LIMIT: NonZeroU64 = NonZeroU64::new(1_000_000).expect("above 0");
+
+/// The events after which the pace of a first attempt is measured.
+pub(crate) const HALF_OF_FIRST_LIMIT: NonZeroU64 = NonZeroU64::new(FIRST_LIMIT.get() / 2).expect("above 0");
 
 /// The events that a node may cause for each operation, and for each heartbeat to each other node. A handful
 /// is usual; retries and the repair of logs add more.
@@ -32,10 +35,9 @@ pub(crate) fn event_limit(plan: &Plan) -> Option<NonZeroU64> {
     NonZeroU64::new(limit as u64)
 }
 
-/// Whether a run that has reached [`FIRST_LIMIT`] after this simulated time is a flood of messages: its
-/// timers and its load explain less than half of these events.
-pub(crate) fn is_flood(plan: &Plan, after: Duration) -> bool {
-    explained_events(plan, after) < FIRST_LIMIT.get() as f64 / 2.0
+/// Whether a run is a flood if it has taken [`HALF_OF_FIRST_LIMIT`] events within this simulated time.
+pub(crate) fn is_flood(plan: &Plan, within: Duration) -> bool {
+    explained_events(plan, within) < HALF_OF_FIRST_LIMIT.get() as f64
 }
 
 /// The most events that the timers and the load of a plan explain in this time.

@@ -11,7 +11,7 @@ use crate::draw::plan::{SAMPLE, draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
 use crate::learn::learner::{Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
-use crate::liveness_bounds::event_limit::{FIRST_LIMIT, event_limit, is_flood};
+use crate::liveness_bounds::event_limit::{FIRST_LIMIT, HALF_OF_FIRST_LIMIT, event_limit, is_flood};
 use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
@@ -233,7 +233,16 @@ impl<'a> Hunt<'a> {
     /// Whether a first attempt has reached its limit of events, although it may be a busy run and no flood.
     fn needs_more_events(&self, plan: &Plan, report: &Report) -> bool {
         let has_reached_limit = self.events.is_none() && matches!(report.livelock, Some(Livelock::Events(_)));
-        has_reached_limit && !is_flood(plan, report.simulated)
+        if !has_reached_limit || is_flood(plan, report.simulated) {
+            return false;
+        }
+
+        // A long calm beginning would explain the events of a late flood. So the later half is judged alone.
+        let first_half = Plan { events: Some(HALF_OF_FIRST_LIMIT), ..plan.clone() };
+        match watch(&first_half, plan.seed, &mut (), &Options::over(self.software)) {
+            Ok(halfway) => !is_flood(plan, (Time::ZERO + report.simulated).since(halfway.time)),
+            Err(_) => true,
+        }
     }
 
     fn coverage(&self, plan: &Plan) -> Option<Coverage> {
