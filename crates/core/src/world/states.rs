@@ -163,7 +163,11 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn update_states(&mut self) {
         let Some(mut states) = self.states.take() else { return };
         let States { holders, stays, facts } = &mut *states;
-        self.hosts.iter().for_each(|host| facts.update(host));
+
+        // Clients that discover members need no fact but the members.
+        if !holders.is_empty() {
+            self.hosts.iter().for_each(|host| facts.update(host));
+        }
         if let Some(leader) = self.highest_leader() {
             facts.compacted = Index(
                 facts.nodes[leader.slot()].last.0.saturating_sub(self.hosts[leader.slot()].log_length()),
