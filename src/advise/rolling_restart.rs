@@ -1,8 +1,8 @@
 //! Rehearses one rolling restart that gives all members of a real system's cluster new settings.
 //!
 //! While it lasts, some members have the old settings and some the new. A [`Script`] restarts the members in
-//! one order and up to one point of the way, and then upsets the leader. Each script runs three times: with
-//! the change of settings, with only the old settings, and with only the new. The last two are the *ends*.
+//! one order and up to one point of the way, and then upsets the leader. Each script runs with the change of
+//! settings, and is compared with the two *ends*: the same script with only the old settings, or only the new.
 //!
 //! **The restart holds unless the mixture breaks a rule of safety, or fares worse than both ends.** It also
 //! fails, without any run, if a leader's lease could outlast the election timeout of another member.
@@ -81,12 +81,13 @@ struct Script {
     upset: Option<Action>,
 }
 
-/// The results of the same scripts with the change of settings, and at both ends.
-#[derive(Default)]
-struct Results {
-    mixed: Runs,
-    only_old: Runs,
-    only_new: Runs,
+/// A way in which the mixture of settings can be worse than an end.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Harm {
+    BrokenRule,
+    MoreElections,
+    LongerOutages,
+    MoreFailedOperations,
 }
 
 /// Whether a leader of this system transfers its leadership when it is stopped.
@@ -115,13 +116,19 @@ impl RollingRestart<'_> {
         ];
 
         let mut served_clients = true;
-        for (plan, upset) in situations {
-            let results = self.run_scripts(plan, upset, seeds, laboratory)?;
-            if let Some(objection) = results.objection() {
-                return Some(Verdict::Fails { objection: objection.into() });
+        for (old, upset) in situations {
+            let new = &self.after.put(old);
+            let mixed = self.run_scripts(old, Some(new), upset, seeds, laboratory)?;
+
+            // The mixture is seldom worse than the end with the longer timers, so that end is tried first.
+            let ends = if Setting::of(new) > Setting::of(old) { [new, old] } else { [old, new] };
+            let run_end = |end| self.run_scripts(end, None, upset, seeds, laboratory);
+            if let Some(harm) = harms_beyond(&mixed, ends.into_iter().map(run_end))?.first() {
+                return Some(Verdict::Fails { objection: harm.objection().into() });
             }
-            if plan.clients.is_some() {
-                served_clients &= results.mixed.served().is_some_and(|share| share > 0.0);
+
+            if old.clients.is_some() {
+                served_clients &= mixed.served().is_some_and(|share| share > 0.0);
             }
         }
         Some(Verdict::Holds { served_clients })
@@ -146,28 +153,24 @@ impl RollingRestart<'_> {
         lease.nanos().saturating_sub(timeouts.min().unwrap_or(lease).nanos())
     }
 
-    /// Runs all scripts with one kind of upset, on the plan with the `old` settings.
+    /// Runs all scripts with one kind of upset on a plan. Members come back with the settings of the plan
+    /// `new`, or with their old ones if that is `None`.
     fn run_scripts(
         &self,
-        old: &Plan,
+        plan: &Plan,
+        new: Option<&Plan>,
         upset: Option<Upset>,
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
-    ) -> Option<Results> {
-        let new = &self.after.put(old);
-        let mut results = Results::default();
-        for script in scripts(old.cluster.voters, upset) {
-            let mixed = self.scripted(old, Some(new), &script);
-            let only_old = self.scripted(old, None, &script);
-            let only_new = self.scripted(new, None, &script);
+    ) -> Option<Runs> {
+        let scripts = scripts(plan.cluster.voters, upset);
+        let plans: Vec<Plan> = scripts.iter().map(|script| self.scripted(plan, new, script)).collect();
 
-            let runs = laboratory.runs(&[&mixed, &only_old, &only_new], seeds.clone())?;
-            let [mixed, only_old, only_new]: [Runs; 3] = runs.try_into().expect("three variants were run");
-            results.mixed.extend(mixed);
-            results.only_old.extend(only_old);
-            results.only_new.extend(only_new);
+        let mut all = Runs::default();
+        for of_script in laboratory.runs(&Vec::from_iter(&plans), seeds.clone())? {
+            all.extend(of_script);
         }
-        Some(results)
+        Some(all)
     }
 
     /// The shortest election timeout that any member has, before or after the restart.
@@ -255,34 +258,55 @@ impl RollingRestart<'_> {
     }
 }
 
-impl Results {
-    /// What went wrong with the mixture of settings but not at the ends; `None` if nothing did.
-    fn objection(&self) -> Option<&'static str> {
-        if self.mixed.is_unsafe && !self.only_old.is_unsafe && !self.only_new.is_unsafe {
-            return Some("a rule of safety was broken on the way");
-        }
+/// The ways in which the `mixed` runs are worse than those of all `ends`, the gravest first. `ends` makes
+/// the runs of an end only when it is asked for them, and gives `None` if they were interrupted.
+fn harms_beyond(mixed: &Runs, ends: impl Iterator<Item = Option<Runs>>) -> Option<Vec<Harm>> {
+    let mut harms =
+        vec![Harm::BrokenRule, Harm::MoreElections, Harm::LongerOutages, Harm::MoreFailedOperations];
+    for end in ends {
+        let end = end?;
+        harms.retain(|harm| harm.shows(mixed, &end));
 
-        if self.exceeds_both_ends(|runs| runs.elections.clone(), 0.0) {
-            return Some("there are more elections on the way than with the old or the new settings");
+        // The other end can't add a harm, so its runs are spared.
+        if harms.is_empty() {
+            break;
         }
+    }
+    Some(harms)
+}
 
-        let has_longer_outages = self.exceeds_both_ends(|runs| runs.unserved.clone(), MARGIN);
-        if has_longer_outages || self.exceeds_both_ends(Runs::failed_operations, MARGIN) {
-            return Some("clients are served worse on the way than with the old or the new settings");
+impl Harm {
+    /// Whether the `mixed` runs have this harm, compared with the runs of one `end`.
+    fn shows(self, mixed: &Runs, end: &Runs) -> bool {
+        match self {
+            Self::BrokenRule => mixed.is_unsafe && !end.is_unsafe,
+            Self::MoreElections => exceeds(&mixed.elections, &end.elections, 0.0),
+            Self::LongerOutages => exceeds(&mixed.unserved, &end.unserved, MARGIN),
+            Self::MoreFailedOperations => {
+                exceeds(&mixed.failed_operations(), &end.failed_operations(), MARGIN)
+            }
         }
-        None
     }
 
-    /// Whether a figure of each run is beyond doubt higher with the mixture than at either end, by more than
-    /// the share `margin` of that end's mean.
-    fn exceeds_both_ends(&self, figure: fn(&Runs) -> Vec<u64>, margin: f64) -> bool {
-        let mixed = figure(&self.mixed);
-        [&self.only_old, &self.only_new].into_iter().all(|end| {
-            let at_end = figure(end);
-            let allowed_rise = mean(&at_end).unwrap_or(0.0) * margin;
-            Pairs::new(&at_end, &mixed).rose(allowed_rise, EARLY_ERROR)
-        })
+    /// The harm in words.
+    const fn objection(self) -> &'static str {
+        match self {
+            Self::BrokenRule => "a rule of safety was broken on the way",
+            Self::MoreElections => {
+                "there are more elections on the way than with the old or the new settings"
+            }
+            Self::LongerOutages | Self::MoreFailedOperations => {
+                "clients are served worse on the way than with the old or the new settings"
+            }
+        }
     }
+}
+
+/// Whether a figure of each run is beyond doubt higher with the mixture than at an end, by more than the
+/// share `margin` of that end's mean.
+fn exceeds(mixed: &[u64], at_end: &[u64], margin: f64) -> bool {
+    let allowed_rise = mean(at_end).unwrap_or(0.0) * margin;
+    Pairs::new(at_end, mixed).rose(allowed_rise, EARLY_ERROR)
 }
 
 /// The scripts with one kind of upset, or without any. The leader is restarted first in half of them, and
@@ -348,11 +372,9 @@ mod tests {
     #[test]
     fn a_mixture_has_to_be_worse_than_both_ends_to_fail() {
         let runs = |elections| Runs { elections: vec![elections; 16], ..Runs::default() };
-        let objection = |old, mixed, new| {
-            Results { only_old: runs(old), mixed: runs(mixed), only_new: runs(new) }.objection()
-        };
-        assert_eq!(objection(2, 3, 3), None);
-        assert_eq!(objection(3, 3, 2), None);
-        assert!(objection(2, 3, 2).is_some_and(|text| text.contains("more elections")));
+        let harms = |old, mixed, new| harms_beyond(&runs(mixed), [old, new].into_iter().map(runs).map(Some));
+        assert_eq!(harms(2, 3, 3), Some(vec![]));
+        assert_eq!(harms(3, 3, 2), Some(vec![]));
+        assert_eq!(harms(2, 3, 2), Some(vec![Harm::MoreElections]));
     }
 }
