@@ -5,14 +5,16 @@
 //! 1. If pre-vote is off and clearly helps in the scenario, it is turned on for all that follows.
 //! 2. Each of the system's usual timers near the present ones becomes a [`Choice`]. Trials show its time to
 //!    fail over, and the needless elections a day that the [`Stalls`] of real machines cause with it.
-//! 3. The scenario's own faults can rule shorter timers out, and can call for longer ones.
+//! 3. The scenario's own faults can rule shorter timers out, and can call for longer ones
+//!    (`deployment_runs`).
 //! 4. **The advice is the fastest choice with at most one needless election a day**; `deployment_choice` has
 //!    the exceptions. A [`Rollout`] is the way to the advised settings.
 //!
 //! A [`Laboratory`] makes the runs. Functions that take one return `None` if its runs were interrupted.
 
 use super::deployable::{self, Stage, has_pre_vote, with_pre_vote, with_timers};
-use super::deployment_choice::{Choice, add_scenario_results, best};
+use super::deployment_choice::{Choice, best};
+use super::deployment_runs::add_scenario_results;
 use super::rollout::Rollout;
 use super::stalls::{Stalls, TOLERATED};
 use super::{Laboratory, SEARCH_SEEDS, Setting};
@@ -69,13 +71,15 @@ pub(crate) struct Deployment {
 }
 
 impl Deployment {
-    /// Searches the settings for a plan that imitates this system.
+    /// Searches the settings for a plan that imitates this system. `first_answer` gets the timers that are
+    /// best in calm trials, before the slow runs of the whole scenario confirm or replace them.
     pub(crate) fn search(
         original: &Plan,
         system: System,
         conditions: Conditions<'_>,
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
+        first_answer: impl FnOnce(Setting),
     ) -> Option<Self> {
         let Conditions { stalls, is_calm } = conditions;
         let has_faults = !is_calm && original.actions().next().is_some();
@@ -91,8 +95,10 @@ impl Deployment {
             choices.push(Choice::measure(variant, &plan, system, stalls, seeds, laboratory)?);
         }
         if has_faults {
-            let variants: Vec<&Plan> = variants.iter().collect();
-            add_scenario_results(&mut choices, &laboratory.runs(&variants, scenario_seeds(seeds))?);
+            if let Some(best) = best(&choices) {
+                first_answer(choices[best].setting);
+            }
+            add_scenario_results(&mut choices, &variants, scenario_seeds(seeds), laboratory)?;
         }
 
         // If no timers suit, the present ones stay, and the advice is at most to turn pre-vote on.
@@ -192,4 +198,49 @@ fn with_other_timers(plan: &Plan, system: System, stalls: Stalls<'_>) -> Vec<Pla
     variants.push(plan.clone());
     variants.sort_shared_by_key(Setting::of);
     variants
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::advise::Threads;
+    use crate::advise::hindsight::shortest_that_keeps_leader;
+
+    /// Asserts that the advice is the same as with every trial and every seed, and so are its figures.
+    fn agrees_with_all_runs(system: System, network: &str, fault: &str) {
+        let text = format!(
+            r#"(format: 1, name: "cluster", duration: "30s", network: ({network}), faults: [(at: "12s", {fault})],
+                cluster: (like: {system:?}, voters: 3, raft: (heartbeat: "200ms", election_timeout: ("2s", "4s"))),
+                clients: (count: 2, arrival: OpenLoop(rate: 5), timeout: "2s"))"#
+        );
+        let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
+        let search = |threads: Threads<'_>| {
+            let conditions = Conditions { stalls: Stalls::Assumed(1.0), is_calm: false };
+            Deployment::search(&plan, system, conditions, &(0..100), &threads, |_| {}).expect("advice")
+        };
+        let quick = search(Threads::new(&plan, 1, false));
+        let whole = search(Threads::new(&plan, 1, false).without_hurry());
+
+        assert_eq!(quick.settings, whole.settings);
+        assert_eq!(shortest_that_keeps_leader(&quick.choices), shortest_that_keeps_leader(&whole.choices));
+        let outages = |deployment: &Deployment| deployment.advised().expect("timers suit").outages_ns;
+        assert_eq!(outages(&quick), outages(&whole), "the advised timers have had all seeds");
+
+        // Other seeds change this figure by about a tenth.
+        for (quick, whole) in quick.choices.iter().zip(&whole.choices) {
+            let ratio = quick.needless_per_day / whole.needless_per_day;
+            assert!((0.95..1.05).contains(&ratio), "{quick:?} instead of {whole:?}");
+        }
+    }
+
+    #[test]
+    fn advice_against_a_pause_agrees_with_all_runs() {
+        agrees_with_all_runs(System::Consul, "", r#"for: "2s", do: Pause(Leader)"#);
+    }
+
+    #[test]
+    #[ignore = "slow"]
+    fn advice_for_a_crash_on_lossy_links_agrees_with_all_runs() {
+        agrees_with_all_runs(System::Etcd, "loss: 0.05", "do: Crash(Leader)");
+    }
 }

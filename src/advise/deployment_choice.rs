@@ -8,10 +8,9 @@
 use super::calm_trials::{crash, failover_time, horizon};
 use super::deployable::{Stage, timers_differ};
 use super::fragility::Fragility;
-use super::runs::clearly_rose;
 use super::stalls::{Stalls, TOLERATED};
 use super::validity::new_warning;
-use super::{Laboratory, Runs, Setting};
+use super::{Laboratory, Setting};
 use serde::Serialize;
 use squall_core::plan::{Arrival, Plan, System};
 use squall_core::statistics::Interval;
@@ -23,10 +22,10 @@ use std::ops::Range;
 const WORTH_A_CHANGE: f64 = 0.75;
 
 /// The most operations in one minimum election timeout of a trial. More would only take time.
-const MOST_OPERATIONS: u64 = 50;
+pub(super) const MOST_OPERATIONS: u64 = 50;
 
 /// A choice of timers with its results.
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 pub(super) struct Choice {
     #[serde(flatten)]
     pub(super) setting: Setting,
@@ -151,36 +150,6 @@ fn lightly_loaded(plan: &Plan) -> Plan {
         clients.arrival = Arrival::ClosedLoop { think: own_pause.max(shortest_pause) };
     }
     plan
-}
-
-/// Notes in each choice how it does in the whole scenario. `runs` has the results of each choice, in order.
-pub(super) fn add_scenario_results(choices: &mut [Choice], runs: &[Runs]) {
-    assert_eq!(choices.len(), runs.len(), "each choice was run");
-    let Some(present) = choices.iter().position(|choice| choice.is_present) else { return };
-    let present_timeout = choices[present].setting.least;
-    let present_runs = &runs[present];
-    let tried = choices.len();
-
-    for (choice, runs) in choices.iter_mut().zip(runs) {
-        let fails_more = runs.fail_more_than(present_runs);
-
-        // Only shorter timers can be ruled out here: a scenario may be too brief for longer ones.
-        if choice.setting.least < present_timeout && choice.ruled_out.is_none() {
-            if fails_more {
-                choice.ruled_out = Some("more runs of the scenario fail".into());
-            } else if clearly_rose(&present_runs.elections, &runs.elections) {
-                choice.ruled_out = Some("the scenario has more elections".into());
-            }
-        }
-
-        // The first leader has stayed if its election was the only one.
-        let runs_with_one_leader = runs.elections.iter().filter(|elections| **elections == 1).count();
-        choice.keeps_leader = Some(runs_with_one_leader as f64 / runs.elections.len() as f64);
-
-        let outages_ns = runs.mean_unserved().nanos();
-        choice.outages_ns = Some(outages_ns);
-        choice.shorter_outages_ns = (!fails_more && runs.helps(present_runs, tried)).then_some(outages_ns);
-    }
 }
 
 /// The index of the choice to advise; `None` if no choice suits. `choices` has the shortest timers first.

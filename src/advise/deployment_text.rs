@@ -4,7 +4,7 @@
 //! were tried. Each row of the table is a [`Choice`].
 
 use super::deployment::Deployment;
-use super::deployment_choice::Choice;
+use super::deployment_choice::{Choice, MOST_OPERATIONS};
 use super::fragility::STALL_TRIALS_PER_SEED;
 use super::rollout_text::add_settings;
 use super::text::{rate, timeout};
@@ -180,7 +180,7 @@ impl Deployment {
     /// Adds the section with the table of all choices, and the notes that explain it.
     fn add_choices(&self, page: &mut Page<'_>) {
         let trials = counted(TRIALS_PER_SEED * self.seeds, "trial");
-        page.heading("The trade", &format!("from {trials} for each row, five for each seed"));
+        page.heading("The trade", &format!("from up to {trials} for each row"));
 
         let mut grid = Grid::with_head(COLUMNS).numbers(NUMBER_COLUMNS);
         for choice in &self.choices {
@@ -204,7 +204,8 @@ impl Deployment {
             }
         }
         page.paragraph(&self.origin_of_stalls(), Style::new());
-        page.paragraph(LEGEND, FAINT);
+        let load = format!("In these trials clients make at most {MOST_OPERATIONS} operations in a timeout.");
+        page.paragraph(&format!("{LEGEND} {load}"), FAINT);
     }
 
     /// The words in the last column of a choice's row.

@@ -4,11 +4,12 @@
 //! of each length deposes it. That likelihood is then weighted with the number of such [`Stalls`] in a day.
 //!
 //! The lengths are divided into *bands*, from a quarter of the minimum election timeout to four times that
-//! timeout. Each band begins a constant factor later than the one before.
+//! timeout. Each band begins a constant factor later than the one before. Most bands are far from the
+//! length at which stalls begin to depose the leader, and `threshold` spares most of their trials.
 
 use super::calm_trials::{crash, had_election};
 use super::stalls::{Stalls, from_seconds, poisson_interval, scale_to_day};
-use super::{Laboratory, Setting};
+use super::{Laboratory, Setting, threshold};
 use squall_core::plan::{Action, Arrival, Cell, Clients, End, MeasuredFlushes, Plan, Target};
 use squall_core::rng::Histogram;
 use squall_core::statistics::Interval;
@@ -18,11 +19,14 @@ use std::ops::Range;
 /// The bands reach from the minimum election timeout divided by this, to that timeout multiplied by it.
 const RANGE: f64 = 4.0;
 
-/// Number of trials that are made for each seed that the user gives.
+/// The most trials that are made for each seed that the user gives.
 pub(super) const STALL_TRIALS_PER_SEED: u64 = 4;
 
 /// Number of trials in each band. With assumed stalls one pauses the process, and one holds up the disk.
 const TRIALS_PER_BAND: u64 = 2;
+
+/// Number of bands that are tried first, to see at which lengths the outcome is in doubt.
+const SAMPLED_BANDS: usize = 16;
 
 /// One band has too few trials to be read alone. So it is averaged with one in this many of all bands to
 /// either side.
@@ -61,23 +65,31 @@ impl Fragility {
             Stalls::Assumed(_) => plan.clone(),
         };
 
-        // Each trial stalls the leader for the length in the middle of its band, and has a seed of its own.
-        let trials = laboratory.trials(count, &|number| {
-            let band = number / TRIALS_PER_BAND;
-            let length = from_seconds(fragility.seconds_at(band as f64 + 0.5));
-            let cell = match stalls {
-                Stalls::Measured(_) => slow_flush_trial(&plan, length),
-                Stalls::Assumed(_) if number.is_multiple_of(2) => {
-                    stall_trial(&plan, length, Action::Pause(Target::Leader))
-                }
-                Stalls::Assumed(_) => stall_trial(&plan, length, Action::DiskStall(Target::Leader)),
+        // A pause may depose a leader far sooner than a slow disk does. So the first trials of all bands are
+        // one row with its own threshold, and the second trials are another.
+        let stride = if laboratory.hurries() { bands.div_ceil(SAMPLED_BANDS) } else { 1 };
+        for row in 0..TRIALS_PER_BAND {
+            // Each trial stalls the leader for the length in the middle of its band, with a seed of its own.
+            let trial_of = |band: usize| {
+                let length = from_seconds(fragility.seconds_at(band as f64 + 0.5));
+                let cell = match stalls {
+                    Stalls::Measured(_) => slow_flush_trial(&plan, length),
+                    Stalls::Assumed(_) if row == 0 => {
+                        stall_trial(&plan, length, Action::Pause(Target::Leader))
+                    }
+                    Stalls::Assumed(_) => stall_trial(&plan, length, Action::DiskStall(Target::Leader)),
+                };
+                (cell, seeds.start.wrapping_add(band as u64 * TRIALS_PER_BAND + row))
             };
-            (cell, seeds.start.wrapping_add(number))
-        })?;
+            let elections = threshold::outcomes(bands, stride, |wanted| {
+                let trials =
+                    laboratory.trials(wanted.len() as u64, &|number| trial_of(wanted[number as usize]))?;
+                Some(trials.iter().map(had_election).collect())
+            })?;
 
-        for (share, of_band) in fragility.shares.iter_mut().zip(trials.chunks(TRIALS_PER_BAND as usize)) {
-            let elections = of_band.iter().filter(|trial| had_election(trial)).count();
-            *share = elections as f64 / TRIALS_PER_BAND as f64;
+            for (share, has_election) in fragility.shares.iter_mut().zip(elections) {
+                *share += f64::from(has_election) / TRIALS_PER_BAND as f64;
+            }
         }
         Some(fragility)
     }

@@ -54,7 +54,8 @@ impl Hindsight {
         let mut timers = Vec::new();
 
         // A leader that only stalls comes back, so longer timers can ride the stall out.
-        let sturdy = if are_stalls { shortest_that_keeps_leader(deployment) } else { None };
+        let sturdy = if are_stalls { shortest_that_keeps_leader(&deployment.choices) } else { None };
+        let sturdy = sturdy.map(|index| &deployment.choices[index]);
         if let Some(choice) = sturdy {
             let effect = format!(
                 "These timers keep the leader in office, although clients wait while it stalls. {}",
@@ -109,12 +110,12 @@ impl Hindsight {
     }
 }
 
-/// Of the timers that are longer than the present ones, the shortest with which the leader mostly stays.
-fn shortest_that_keeps_leader(deployment: &Deployment) -> Option<&Choice> {
-    let present_timeout = deployment.present().setting.least;
+/// Of the timers that are longer than the present ones, the index of the shortest with which the leader mostly
+/// stays. `choices` has the shortest timers first.
+pub(super) fn shortest_that_keeps_leader(choices: &[Choice]) -> Option<usize> {
+    let present_timeout = choices.iter().find(|choice| choice.is_present)?.setting.least;
 
-    // The choices are in order, the shortest first.
-    deployment.choices.iter().find(|choice| {
+    choices.iter().position(|choice| {
         let keeps_leader = choice.keeps_leader.is_some_and(|share| share >= MOSTLY);
         choice.setting.least > present_timeout && choice.ruled_out.is_none() && keeps_leader
     })

@@ -30,6 +30,9 @@ pub(crate) trait Laboratory {
         figure: impl Fn(&Report, O) -> T + Sync,
     ) -> Option<Vec<T>>;
 
+    /// Whether trials and seeds that can hardly change the advice are left out.
+    fn hurries(&self) -> bool;
+
     /// Runs one trial with each of these seeds.
     fn repeat(&self, cell: &Cell, seeds: &Range<u64>) -> Option<Vec<Trial>> {
         self.trials(seeds.end - seeds.start, &|number| (cell.clone(), seeds.start + number))
@@ -42,13 +45,20 @@ pub(crate) struct Threads<'a> {
     plan: &'a Plan,
     threads: usize,
     shows_progress: bool,
+    hurries: bool,
     /// The error of the first trial that panicked.
     panic: OnceCell<anyhow::Error>,
 }
 
 impl<'a> Threads<'a> {
     pub(crate) const fn new(plan: &'a Plan, threads: usize, shows_progress: bool) -> Self {
-        Self { plan, threads, shows_progress, panic: OnceCell::new() }
+        Self { plan, threads, shows_progress, hurries: true, panic: OnceCell::new() }
+    }
+
+    /// Makes all trials with all seeds, to show that hurrying changes no advice.
+    #[cfg(test)]
+    pub(super) fn without_hurry(self) -> Self {
+        Self { hurries: false, ..self }
     }
 
     /// Why the runs gave no result: the panic of a trial if there was one, and otherwise `interrupted`.
@@ -76,6 +86,10 @@ impl<'a> Threads<'a> {
 }
 
 impl Laboratory for Threads<'_> {
+    fn hurries(&self) -> bool {
+        self.hurries
+    }
+
     fn trials(&self, count: u64, trial: &(dyn Fn(u64) -> (Cell, u64) + Sync)) -> Option<Vec<Trial>> {
         self.run_all(count, |number| {
             let (cell, seed) = trial(number);

@@ -187,11 +187,13 @@ impl<'a> Search<'a> {
         with_all_seeds.saturating_add(variants as u64 * SEARCH_SEEDS / 2)
     }
 
-    /// Makes all runs of the search, and returns its advice.
-    pub(crate) fn run(mut self) -> Result<Advice, NoAdvice> {
+    /// Makes all runs of the search, and returns its advice. `first_answer` gets the timers that are best in
+    /// calm trials, before the slow runs of the whole scenario confirm or replace them.
+    pub(crate) fn run(mut self, first_answer: impl FnOnce(Setting)) -> Result<Advice, NoAdvice> {
         // Find the best timers without the scenario's faults, which also hold in the whole scenario.
         self.try_all()?;
         self.try_promising()?;
+        first_answer(self.best_remaining().unwrap_or(Setting::of(self.plan)));
         let advised = self.rehearse_until_one_holds()?;
 
         let mut advice = Advice::new(self.plan, self.request.seeds.start, &self.tried, self.left_out.clone());
@@ -321,15 +323,18 @@ impl<'a> Search<'a> {
         batches
     }
 
-    /// Rehearses the best candidate, then the next best, until one holds in the whole scenario, and returns
-    /// its setting. Returns `None` once the best that is left does not beat the present setting, or would not
+    /// The best setting that is not ruled out; `None` if it does not beat the present setting, or would not
     /// stand the stalls of real machines.
-    fn rehearse_until_one_holds(&mut self) -> Result<Option<Setting>, NoAdvice> {
+    fn best_remaining(&self) -> Option<Setting> {
         let stalls_per_day = if self.request.is_calm { 0.0 } else { self.request.stalls_per_day };
+        let best = better(self.plan, &self.tried, &self.ruled_out)?;
+        stands_stalls(self.plan, best, stalls_per_day).then_some(best)
+    }
 
-        while let Some(setting) = better(self.plan, &self.tried, &self.ruled_out)
-            && stands_stalls(self.plan, setting, stalls_per_day)
-        {
+    /// Rehearses the best candidate, then the next best, until one holds in the whole scenario, and returns
+    /// its setting. Returns `None` if none holds.
+    fn rehearse_until_one_holds(&mut self) -> Result<Option<Setting>, NoAdvice> {
+        while let Some(setting) = self.best_remaining() {
             if self.as_it_stands.is_none() {
                 self.as_it_stands = Some(self.rehearse(Setting::of(self.plan), None)?);
             }

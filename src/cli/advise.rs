@@ -8,7 +8,7 @@ use super::options::{Form, Jobs, Printed};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::advise::{
-    Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Search, Stalls, Threads, USUAL_STALLS,
+    Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Search, Setting, Stalls, Threads, USUAL_STALLS,
     run_trial,
 };
 use crate::files;
@@ -126,7 +126,8 @@ fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Ou
     if !arguments.quiet {
         output.diagnose(&estimate(&search, &arguments.seeds)?);
     }
-    let advice = search.run().map_err(|reason| failure(reason, &file))?;
+    let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
+    let advice = search.run(first_answer).map_err(|reason| failure(reason, &file))?;
     let host = Host { wall_ns: watch.nanos() };
 
     let subject = subject(scenario);
@@ -152,7 +153,9 @@ fn advise_for_system(
 
     files::report_when_interrupted();
     let watch = Stopwatch::start();
-    let Some(deployment) = Deployment::search(plan, system, conditions, &arguments.seeds, &threads) else {
+    let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
+    let found = Deployment::search(plan, system, conditions, &arguments.seeds, &threads, first_answer);
+    let Some(deployment) = found else {
         return Err(threads.failure(INTERRUPTED));
     };
 
@@ -173,6 +176,20 @@ fn advise_for_system(
         Form::Html => deployment.html(&subject),
         Form::Json => versioned(&document) + "\n",
     })
+}
+
+/// Names the timers that are best without the scenario's faults, while the search goes on.
+fn print_first_answer(timers: Setting, scenario: &Scenario, arguments: &Arguments, output: &Output) {
+    if arguments.quiet {
+        return;
+    }
+
+    let answer = if timers == Setting::of(&scenario.plan) {
+        "keep your timers".into()
+    } else {
+        format!("heartbeat {}, timeout {}-{}", timers.heartbeat, timers.least, timers.most)
+    };
+    output.diagnose(&format!("first answer, without your faults: {answer}"));
 }
 
 /// Prints the advice in the form that the user asked for, and with `--out` writes it in all forms.

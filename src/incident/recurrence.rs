@@ -105,7 +105,7 @@ impl Recurrence {
         let (mut deployment, mut hindsight) = (None, None);
         if comes_back {
             let conditions = Conditions { stalls: Stalls::of(plan, None), is_calm: false };
-            let found = Deployment::search(plan, incident.system, conditions, seeds, laboratory)?;
+            let found = Deployment::search(plan, incident.system, conditions, seeds, laboratory, |_| {})?;
             let is_known_stall = |fault: &Fault<'_>| fault.kind.is_stall() && fault.has_length;
             let are_stalls = real.outages > 0 && incident.faults.list.iter().all(is_known_stall);
             hindsight = Some(Hindsight::new(plan, &found, are_stalls, laboratory)?);

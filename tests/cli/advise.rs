@@ -26,6 +26,7 @@ fn the_front_is_one_and_the_present_setting_is_marked() {
             told.starts_with("about ") && told.contains(" of processor time; fewer --seeds take less"),
             "{told}"
         );
+        assert!(told.contains("\nfirst answer, without your faults: "), "{told}");
         stdout(&output)
     };
     let quiet = squall(["advise", &file, "--calm", "--seeds", "0..10", "--quiet"]);

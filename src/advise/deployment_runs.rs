@@ -1,0 +1,107 @@
+//! Runs the whole scenario with each [`Choice`] of timers for a real system.
+//!
+//! These runs take far longer than calm trials. So every choice gets a few seeds, and the other seeds go only
+//! to the *contenders*: the choices that `squall advise` or `squall diagnose` may still propose. **No timers
+//! are proposed on the first seeds alone.**
+//!
+//! Choices are named by their index. They are in order, the shortest timers first.
+
+use super::deployment_choice::{Choice, best};
+use super::hindsight::shortest_that_keeps_leader;
+use super::runs::clearly_rose;
+use super::{Laboratory, Runs};
+use squall_core::plan::Plan;
+use squall_core::statistics::FEWEST_PAIRS;
+use std::ops::Range;
+
+/// Number of seeds that every choice gets. They are the fewest that give a confidence interval.
+const FIRST_SEEDS: u64 = FEWEST_PAIRS as u64;
+
+/// Timers that keep the leader in this share of the first runs may turn out to keep it nearly always.
+const MAY_KEEP_LEADER: f64 = 0.6;
+
+/// Notes in each choice how it does in the whole scenario. `variants` has the scenario with the timers of
+/// each choice. Returns `None` if the runs were interrupted.
+pub(super) fn add_scenario_results(
+    choices: &mut [Choice],
+    variants: &[Plan],
+    seeds: Range<u64>,
+    laboratory: &impl Laboratory,
+) -> Option<()> {
+    assert_eq!(choices.len(), variants.len(), "each choice has its plan");
+    let present = choices.iter().position(|choice| choice.is_present).expect("the present timers are tried");
+    let after_calm_trials = choices.to_vec();
+    let judged = |index: usize, runs: &[Runs]| with_results(&after_calm_trials, runs, index, present);
+
+    // All choices get the first seeds.
+    let first_count = if laboratory.hurries() { FIRST_SEEDS } else { u64::MAX };
+    let later_seeds = seeds.start.saturating_add(first_count).min(seeds.end)..seeds.end;
+    let all: Vec<&Plan> = variants.iter().collect();
+    let mut runs = laboratory.runs(&all, seeds.start..later_seeds.start)?;
+    for (index, choice) in choices.iter_mut().enumerate() {
+        *choice = judged(index, &runs);
+    }
+
+    // Shorter timers that suit fail over faster, and only all seeds can tell whether they do harm. Longer
+    // ones have to shorten the outages. The present timers are what all others are compared with.
+    let mut contenders = vec![present];
+    for (index, choice) in after_calm_trials.iter().enumerate() {
+        if choice.suits() && (index < present || runs[index].may_help(&runs[present])) {
+            contenders.push(index);
+        }
+    }
+
+    // The further seeds may show that a contender is no good, and so put another choice in its place.
+    let mut unfinished: Vec<usize> = (0..choices.len()).collect();
+    loop {
+        contenders.extend(best(choices));
+        contenders.extend(that_may_keep_leader(choices, present));
+        let next: Vec<usize> = unfinished.extract_if(.., |index| contenders.contains(index)).collect();
+        if next.is_empty() || later_seeds.is_empty() {
+            return Some(());
+        }
+
+        let plans: Vec<&Plan> = next.iter().map(|&index| &variants[index]).collect();
+        for (&index, later_runs) in next.iter().zip(laboratory.runs(&plans, later_seeds.clone())?) {
+            runs[index].extend(later_runs);
+        }
+        for index in next {
+            choices[index] = judged(index, &runs);
+        }
+    }
+}
+
+/// The longer timers that may be the shortest with which the leader rides out the scenario's faults.
+fn that_may_keep_leader(choices: &[Choice], present: usize) -> Vec<usize> {
+    let longest = shortest_that_keeps_leader(choices).unwrap_or(choices.len() - 1);
+    let may_keep = |choice: &Choice| choice.keeps_leader.is_some_and(|share| share >= MAY_KEEP_LEADER);
+    (present + 1..=longest).filter(|&index| may_keep(&choices[index])).collect()
+}
+
+/// The choice at `index`, with what its runs show against those of the `present` choice.
+fn with_results(choices: &[Choice], all_runs: &[Runs], index: usize, present: usize) -> Choice {
+    let mut choice = choices[index].clone();
+    let runs = &all_runs[index];
+    let present_runs = &all_runs[present];
+    assert_eq!(runs.elections.len(), present_runs.elections.len(), "both have had the same seeds");
+    let fails_more = runs.fail_more_than(present_runs);
+
+    // Only shorter timers can be ruled out here: a scenario may be too brief for longer ones.
+    if choice.setting.least < choices[present].setting.least && choice.ruled_out.is_none() {
+        if fails_more {
+            choice.ruled_out = Some("more runs of the scenario fail".into());
+        } else if clearly_rose(&present_runs.elections, &runs.elections) {
+            choice.ruled_out = Some("the scenario has more elections".into());
+        }
+    }
+
+    // The first leader has stayed if its election was the only one.
+    let runs_with_one_leader = runs.elections.iter().filter(|elections| **elections == 1).count();
+    choice.keeps_leader = Some(runs_with_one_leader as f64 / runs.elections.len() as f64);
+
+    let outages_ns = runs.mean_unserved().nanos();
+    let helps = !fails_more && runs.helps(present_runs, choices.len());
+    choice.outages_ns = Some(outages_ns);
+    choice.shorter_outages_ns = helps.then_some(outages_ns);
+    choice
+}
