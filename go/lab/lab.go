@@ -10,16 +10,20 @@
 //
 // # The survey
 //
-// survey.go has the script, and samples.go records the fields that it sees. The files infer*.go find the
-// fields that behaved like those of the paper. The result is the findings (findings.go), with the paths of
-// these fields (layout.go, fields.go).
+// survey.go has the script, cluster.go has the three servers that it leads, and samples.go records their
+// fields. The files infer*.go find the fields that behaved like those of the paper. The result is the
+// findings (findings.go), with the paths of these fields (layout.go, fields.go).
 //
 // # A server
 //
 // node.go is the life of a server. The harness stands in for everything around the solution: the network
 // (network.go), the disk (storage.go) and the service (service.go). It reads the solution's state whenever
-// that is whole (memory.go), judges it (rules.go), and tells what has happened (story.go). blocked.go and
-// indexes.go explain a server that is stuck or panics.
+// that is whole (memory.go), judges it, and tells what has happened (story.go). blocked.go and indexes.go
+// explain a server that is stuck or panics.
+//
+// rules.go lists the rules and the departures. The harness looks for departures in each change of the state
+// (judgechanges.go), in the steps of a leader (judgeleader.go), and in the answers to candidates
+// (judgevote.go) and to leaders (judgeentries.go). elections.go counts votes and acknowledgements for that.
 //
 // The copy of the solution imports the packages labrpc, labgob, sync and deadlock from the folders here. Its
 // locks, loops and assignments call the package shim, whose hooks lead back to the server.

@@ -5,7 +5,7 @@ package lab
 // the module away, and [setup.boot] begins the next life.
 //
 // The methods of [node] are spread by subject: network.go has its RPCs, memory.go reads the solution's
-// state, storage.go keeps its saves, service.go reads applyCh, and rules.go judges.
+// state, storage.go keeps its saves, service.go reads applyCh, and the files judge*.go judge.
 
 import (
 	"encoding/binary"

@@ -23,14 +23,15 @@ macro_rules! files {
 
 /// Squall's Go package and the harness.
 const SOURCES: &[(&str, &str)] = files! {
-    "effects.go" "exports_wasip1.go" "files_wasip1.go" "go.mod" "journal.go" "lab/blocked.go"
-    "lab/deadlock/deadlock.go" "lab/describe.go" "lab/fields.go" "lab/infer.go" "lab/instance.go"
-    "lab/lab.go" "lab/labgob/decode.go" "lab/labgob/encode.go" "lab/labgob/labgob.go" "lab/labgob/plan.go"
-    "lab/labrpc/labrpc.go" "lab/layout.go" "lab/memory.go" "lab/network.go" "lab/node.go" "lab/rules.go"
-    "lab/samples.go" "lab/service.go" "lab/shim/library.go" "lab/shim/locks.go" "lab/shim/loops.go"
-    "lab/storage.go" "lab/story.go" "lab/survey.go" "lab/sync/sync.go" "serve.go" "squall.go" "traits.go"
-    "choices.go" "wire.go"
-    "lab/findings.go" "lab/infercalls.go" "lab/inferlog.go" "lab/indexes.go" "lab/inferindexes.go"
+    "choices.go" "effects.go" "exports_wasip1.go" "files_wasip1.go" "go.mod" "journal.go" "serve.go"
+    "squall.go" "traits.go" "wire.go"
+    "lab/blocked.go" "lab/cluster.go" "lab/deadlock/deadlock.go" "lab/describe.go" "lab/elections.go"
+    "lab/fields.go" "lab/findings.go" "lab/indexes.go" "lab/infer.go" "lab/inferbase.go" "lab/infercalls.go"
+    "lab/inferindexes.go" "lab/inferlog.go" "lab/instance.go" "lab/judgechanges.go" "lab/judgeentries.go"
+    "lab/judgeleader.go" "lab/judgevote.go" "lab/lab.go" "lab/labgob/decode.go" "lab/labgob/encode.go"
+    "lab/labgob/labgob.go" "lab/labgob/plan.go" "lab/labrpc/labrpc.go" "lab/layout.go" "lab/memory.go"
+    "lab/network.go" "lab/node.go" "lab/rules.go" "lab/samples.go" "lab/service.go" "lab/shim/library.go"
+    "lab/shim/locks.go" "lab/shim/loops.go" "lab/storage.go" "lab/story.go" "lab/survey.go" "lab/sync/sync.go"
 };
 
 /// The user's installation of Go.
