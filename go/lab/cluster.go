@@ -184,6 +184,7 @@ func (c *cluster) call(from *member, to int, method string, args, reply any) boo
 	if term == 0 && leads {
 		c.usesTermZero = true
 	}
+
 	calls := c.calls[method]
 	if calls == nil {
 		calls = &callSamples{emptyReply: newSample(reflect.ValueOf(reply))}
@@ -191,6 +192,8 @@ func (c *cluster) call(from *member, to int, method string, args, reply any) boo
 	}
 	calls.hasSnapshot = calls.hasSnapshot || hasSnapshot
 	c.sampleRequest(calls, request, from, term, leads)
+
+	// The survey sends the first request again at its end, to see a refusal.
 	if _, isKnown := c.oldest[method]; !isKnown && term > 0 {
 		c.oldest[method] = sentRequest{term, body}
 	}

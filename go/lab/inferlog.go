@@ -99,6 +99,11 @@ func (in *inference) chooseLog(paths []string, isNamed bool) (log entryList, isF
 	}
 
 	// No command got as far as to be applied, so an empty list may still be the log. Only its type can tell.
+	return in.chooseLogByType(paths, isNamed)
+}
+
+// Returns the first list among these paths that has the name and the type of a log.
+func (in *inference) chooseLogByType(paths []string, isNamed bool) (log entryList, isFound bool) {
 	for _, path := range paths {
 		hasLogName := isNamed || (in.isFaulty && hasName(path, logNames))
 		if !hasLogName || !in.servers.hasList(path) {
@@ -141,7 +146,8 @@ func (in *inference) entriesIn(holders sampleList, path string) (list entryList,
 		for _, element := range holder.lists[path] {
 			for _, field := range element.paths {
 				started, isCommand := in.commands[element.numbers[field]]
-				if isCommand && started.term > 0 && (list.command == "" || list.command == field) {
+				mayHoldCommand := list.command == "" || list.command == field
+				if isCommand && started.term > 0 && mayHoldCommand {
 					list.command = field
 					entries.add(element, trueTerm, started.term)
 				}

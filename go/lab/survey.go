@@ -307,11 +307,14 @@ func (c *cluster) compact() bool {
 		if c.commitWithout(lagging, 7) == nil {
 			return true
 		}
+
 		for _, self := range c.members {
 			if self.isConnected && c.takeSnapshot(self, max(0, self.applied-behind)) {
 				hasEffect = true
 			}
 		}
+
+		// Samples around a Snapshot that does nothing would mislead the search for the base.
 		if !hasEffect {
 			c.samples.compactions = nil
 			return false
