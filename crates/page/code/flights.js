@@ -2,6 +2,12 @@
 
 import { CLIENTS, Kind, YES } from './records.js';
 
+/** A message that is lost at once flies on for this part of the usual time, so that one sees it. */
+export const SHORT_FLIGHT = 0.6;
+
+/** The usual time of a message in a run in which none arrives, in nanoseconds. */
+const ASSUMED_TIME = 1e6;
+
 /**
  * The messages between servers, or else those from and to clients.
  * @param {Run} run
@@ -9,26 +15,85 @@ import { CLIENTS, Kind, YES } from './records.js';
  * @returns {Flights}
  */
 export function collectFlights(run, whose) {
-  /** @type {Flight[]} */
-  const all = [];
-  /** By the record that sent it: the flight that is still on its way, by its place and one more. */
-  const open = new Uint32Array(run.count + 1);
-  /** The flights of messages that are on their way more than once. @type {Map<number, Flight[]>} */
-  const copies = new Map();
-  const begin = (/** @type {number} */ at, /** @type {number} */ sent) => {
+  const tracker = new FlightTracker(run, whose);
+  for (let at = 0; at < run.count; at++) tracker.see(at);
+  const { all } = tracker;
+
+  const usual = medianTime(all);
+  for (const flight of all) {
+    const isLostAtOnce = flight.isLost && flight.end === flight.start;
+    if (isLostAtOnce) flight.end = Math.min(flight.start + usual * SHORT_FLIGHT, run.head.end);
+  }
+
+  // The latest end up to each flight tells `flightsBetween` where it can stop.
+  const latest = new Float64Array(all.length);
+  let latestEnd = 0;
+  for (let place = 0; place < all.length; place++) {
+    latestEnd = Math.max(latestEnd, all[place].end);
+    latest[place] = latestEnd;
+  }
+  return { all, latest, usual };
+}
+
+/** Pairs the record that sends a message with the record that delivers or loses it. */
+class FlightTracker {
+  /**
+   * @param {Run} run
+   * @param {'servers' | 'clients'} whose
+   */
+  constructor(run, whose) {
+    this.run = run;
+    this.whose = whose;
+    /** In the order of their starts. @type {Flight[]} */
+    this.all = [];
+    /** By the record that sent a message: the number of its unfinished flight in `all`, from 1; else 0. */
+    this.open = new Uint32Array(run.count + 1);
+    /** The further flights of messages that are on their way more than once. @type {Map<number, Flight[]>} */
+    this.copies = new Map();
+  }
+
+  /** @param {number} at the place of the next record */
+  see(at) {
+    const cause = this.run.cause[at];
+    switch (this.run.kind[at]) {
+      case Kind.sent:
+        this.begin(at, at + 1);
+        break;
+      case Kind.again:
+        if (cause) this.begin(at, cause);
+        break;
+      case Kind.delivered:
+      case Kind.lost:
+        this.end(at, cause);
+        break;
+      case Kind.altered: {
+        const flight = this.openFlight(cause);
+        if (flight) flight.isAltered = true;
+      }
+    }
+  }
+
+  /** @param {number} sent the record that sent the message */
+  openFlight(sent) {
+    return this.open[sent] > 0 ? this.all[this.open[sent] - 1] : undefined;
+  }
+
+  /**
+   * @param {number} at the place of the record that puts the message on its way
+   * @param {number} sent the record that first sent it
+   */
+  begin(at, sent) {
+    const { run, all, open, copies } = this;
     const origin = sent - 1;
     const from = run.node[origin];
     const to = run.sent.to[origin];
-    if (
-      from === 0 ||
-      from === CLIENTS ||
-      to === CLIENTS ||
-      Math.max(from, to) > CLIENTS !== (whose === 'clients')
-    )
-      return;
+
+    const isOfWorldOrFlood = from === 0 || from === CLIENTS || to === CLIENTS;
+    const whose = Math.max(from, to) > CLIENTS ? 'clients' : 'servers';
+    if (isOfWorldOrFlood || whose !== this.whose) return;
+
     const kind = run.sent.kind[origin];
-    const isHeartbeat =
-      run.messages[kind].family === 'entries' && run.sent.bytes[origin] <= run.messages[kind].least;
+    const { family, least } = run.messages[kind];
     /** @type {Flight} */
     const flight = {
       sent,
@@ -38,50 +103,49 @@ export function collectFlights(run, whose) {
       end: run.head.end,
       kind,
       grants: run.sent.grantsVote[origin] === YES,
-      isHeartbeat,
+      isHeartbeat: family === 'entries' && run.sent.bytes[origin] <= least,
       done: 0,
       isLost: false,
       isAltered: false,
     };
+
     all.push(flight);
     if (open[sent] === 0) open[sent] = all.length;
     else copies.set(sent, [...(copies.get(sent) ?? []), flight]);
-  };
-  const end = (/** @type {number} */ at, /** @type {boolean} */ isLost) => {
-    const sent = run.cause[at];
-    const flight = open[sent] > 0 ? all[open[sent] - 1] : undefined;
+  }
+
+  /**
+   * @param {number} at the place of the record that delivers or loses the message
+   * @param {number} sent the record that sent it
+   */
+  end(at, sent) {
+    const { run, all, open, copies } = this;
+    const flight = this.openFlight(sent);
     if (!flight) return;
-    const copy = copies.size > 0 ? copies.get(sent)?.shift() : undefined;
-    open[sent] = copy ? all.indexOf(copy, open[sent]) + 1 : 0;
+
     flight.end = run.time[at];
     flight.done = at + 1;
-    flight.isLost = isLost;
-    if (!isLost) flight.to = run.node[at];
-  };
-  for (let at = 0; at < run.count; at++) {
-    const kind = run.kind[at];
-    if (kind === Kind.sent) begin(at, at + 1);
-    else if (kind === Kind.again && run.cause[at]) begin(at, run.cause[at]);
-    else if (kind === Kind.delivered) end(at, false);
-    else if (kind === Kind.lost) end(at, true);
-    else if (kind === Kind.altered && open[run.cause[at]] > 0) all[open[run.cause[at]] - 1].isAltered = true;
+    flight.isLost = run.kind[at] === Kind.lost;
+    if (!flight.isLost) flight.to = run.node[at];
+
+    // The next arrival of this message belongs to its oldest copy.
+    const copy = copies.size > 0 ? copies.get(sent)?.shift() : undefined;
+    open[sent] = copy ? all.indexOf(copy, open[sent]) + 1 : 0;
   }
-  const arrived = all.filter((flight) => flight.done && !flight.isLost && flight.end > flight.start);
+}
+
+/**
+ * How long the messages that arrive usually take.
+ * @param {Flight[]} flights
+ */
+function medianTime(flights) {
+  const arrived = flights.filter((flight) => flight.done && !flight.isLost && flight.end > flight.start);
+
   // A thousand or two tell the median well enough.
   const step = Math.max(1, Math.floor(arrived.length / 1000));
-  const sorted = Float64Array.from(
-    arrived.filter((_, place) => place % step === 0),
-    (flight) => flight.end - flight.start,
-  ).sort();
-  const usual = sorted[sorted.length >> 1] ?? 1e6;
-  // What is lost at once flies on for a while, so that one sees it.
-  for (const flight of all)
-    if (flight.isLost && flight.end === flight.start)
-      flight.end = Math.min(flight.start + usual * 0.6, run.head.end);
-  const latest = new Float64Array(all.length);
-  let most = 0;
-  all.forEach((flight, place) => (latest[place] = most = Math.max(most, flight.end)));
-  return { all, latest, usual };
+  const sample = arrived.filter((_, place) => place % step === 0);
+  const times = Float64Array.from(sample, (flight) => flight.end - flight.start).sort();
+  return times[Math.floor(times.length / 2)] ?? ASSUMED_TIME;
 }
 
 /**
@@ -92,12 +156,15 @@ export function collectFlights(run, whose) {
  * @param {number} most
  */
 export function flightsBetween(flights, from, to, most) {
+  // Bisect for the first flight that starts after the period.
   let [low, high] = [0, flights.all.length];
   while (low < high) {
     const middle = (low + high) >> 1;
     if (flights.all[middle].start <= to) low = middle + 1;
     else high = middle;
   }
+
+  // Go back from there, until all earlier flights have ended before the period.
   const found = [];
   for (let place = low - 1; place >= 0 && flights.latest[place] >= from && found.length < most; place--) {
     const flight = flights.all[place];

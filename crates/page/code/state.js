@@ -1,4 +1,6 @@
 // What each server is at a moment, worked out from the records up to there.
+//
+// A record is known by its number, from 1, and 0 means none. Its place in the columns, `at`, is one less.
 
 import { lab } from './lab.js';
 import { FORM_NAMES, Kind, Role, YES } from './records.js';
@@ -6,11 +8,17 @@ import { FORM_NAMES, Kind, Role, YES } from './records.js';
 /** After how many records a state is kept, from which later ones are worked out. */
 const STRIDE = 4096;
 
+/** The search for the operation behind a record gives up after this many causes. */
+const MOST_CAUSES = 200;
+
+/** What a blocked link does with its messages, as the column `holds` says it. */
+export const Block = { loses: 0, holds: 1 };
+
 /**
- * The key of a link that loses its messages, or with `holds` = 1 holds them back.
+ * The key of a blocked link in a state.
  * @param {number} from
  * @param {number} to
- * @param {number} holds
+ * @param {number} holds a `Block`
  */
 export function linkKey(from, to, holds) {
   return (from * 2 ** 24 + to) * 2 + holds;
@@ -23,7 +31,9 @@ export function linkKey(from, to, holds) {
  * @param {number} to
  */
 export function blockedBy(state, from, to) {
-  return state.cut.get(linkKey(from, to, 0))?.[0] ?? state.cut.get(linkKey(from, to, 1))?.[0] ?? 0;
+  const losing = state.cut.get(linkKey(from, to, Block.loses));
+  const holding = state.cut.get(linkKey(from, to, Block.holds));
+  return losing?.[0] ?? holding?.[0] ?? 0;
 }
 
 /**
@@ -145,6 +155,7 @@ export function termAt(server, index) {
 }
 
 /**
+ * Ends a server's log with this entry. A log is kept as stretches, each a first index and a term.
  * @param {Server} server
  * @param {number} index
  * @param {number} term
@@ -198,43 +209,24 @@ function apply(run, state, at) {
   const node = run.node[at];
   if (kind === Kind.cut || kind === Kind.cutAgain || kind === Kind.healed || kind === Kind.faultEnded)
     changeLinks(run, state.cut, at);
+
   const server = state.servers[node - 1];
   if (!server) return;
   switch (kind) {
     case Kind.became:
-      // A leader has no election timer, so one begins when it steps down.
-      if (server.role === Role.leader) restartTimer(run, server, at);
-      if (run.became.term[at] > server.term) server.vote = 0;
-      [server.role, server.term, server.leader] = [
-        run.became.role[at],
-        run.became.term[at],
-        run.became.role[at] === Role.leader ? node : run.became.leader[at],
-      ];
-      if (run.became.role[at] === Role.candidate) [server.votes, server.ballots] = [[node], []];
-      if (run.became.role[at] !== Role.follower || run.became.leader[at]) restartTimer(run, server, at);
+      changeRole(run, server, at);
       break;
     case Kind.voted:
-      [server.term, server.vote] = [run.voted.term[at], run.voted.vote[at]];
+      server.term = run.voted.term[at];
+      server.vote = run.voted.vote[at];
       break;
     case Kind.sent:
       if (run.sent.grantsVote[at] === YES) restartTimer(run, server, at);
       break;
-    case Kind.delivered: {
-      if (isRejected(run, at)) break;
-      const sent = run.cause[at] - 1;
-      if (run.delivered.from[at] === server.leader && isFromLeader(run, at)) restartTimer(run, server, at);
-      if (
-        server.role === Role.candidate &&
-        sent >= 0 &&
-        run.kind[sent] === Kind.sent &&
-        run.sent.grantsVote[sent] === YES &&
-        run.sent.term[sent] === server.term
-      ) {
-        server.votes = [...new Set([...server.votes, run.delivered.from[at]])];
-        server.ballots = [...server.ballots, at + 1];
-      }
+    case Kind.delivered:
+      if (!isRejected(run, at)) receive(run, server, at);
       break;
-    }
+
     case Kind.preloaded:
       append(server, run.preloaded.index[at], run.preloaded.term[at]);
       server.durable = server.last;
@@ -273,7 +265,52 @@ function apply(run, state, at) {
       server.durable = Math.max(server.durable, run.restored.index[at]);
       break;
     default:
-      live(run, server, at);
+      changeProcess(run, server, at);
+  }
+}
+
+/**
+ * A server takes another role or term, or learns who leads.
+ * @param {Run} run
+ * @param {Server} server
+ * @param {number} at
+ */
+function changeRole(run, server, at) {
+  const role = run.became.role[at];
+  const term = run.became.term[at];
+  const leader = run.became.leader[at];
+
+  // A later term alone does not restart the timer. But a leader has none, so one begins when it steps down.
+  const followsNobody = role === Role.follower && !leader;
+  if (!followsNobody || server.role === Role.leader) restartTimer(run, server, at);
+
+  if (term > server.term) server.vote = 0;
+  server.role = role;
+  server.term = term;
+  server.leader = role === Role.leader ? run.node[at] : leader;
+
+  if (role === Role.candidate) {
+    server.votes = [run.node[at]];
+    server.ballots = [];
+  }
+}
+
+/**
+ * A server gets a message, which may restart its timer or bring a vote.
+ * @param {Run} run
+ * @param {Server} server
+ * @param {number} at
+ */
+function receive(run, server, at) {
+  const sender = run.delivered.from[at];
+  if (sender === server.leader && isFromLeader(run, at)) restartTimer(run, server, at);
+  if (server.role !== Role.candidate) return;
+
+  const sent = run.cause[at] - 1;
+  const isVote = sent >= 0 && run.kind[sent] === Kind.sent && run.sent.grantsVote[sent] === YES;
+  if (isVote && run.sent.term[sent] === server.term) {
+    server.votes = [...new Set([...server.votes, sender])];
+    server.ballots = [...server.ballots, at + 1];
   }
 }
 
@@ -293,10 +330,11 @@ function changeLinks(run, links, at) {
       links.delete(key(run.healed.holds[at]));
       break;
     case Kind.cutAgain:
-      for (const link of [key(0), key(1)])
+      for (const link of [key(Block.loses), key(Block.holds)])
         if (links.has(link)) links.set(link, [...(links.get(link) ?? []), at + 1]);
       break;
     default:
+      // A fault has ended. A link that other faults still block is put down to them alone.
       for (const [link, records] of links) {
         const others = records.filter(
           (record) => run.faultStarted.fault[run.cause[record - 1] - 1] !== run.faultEnded.fault[at],
@@ -312,27 +350,24 @@ function changeLinks(run, links, at) {
  * @param {Server} server
  * @param {number} at
  */
-function live(run, server, at) {
+function changeProcess(run, server, at) {
   switch (run.kind[at]) {
     case Kind.booted: {
       const last = run.booted.last[at];
-      const stretches = server.stretches.filter(([first]) => first <= last);
       const base = Math.min(server.base, last);
-      const isUp = { state: /** @type {const} */ ('up'), why: '', role: Role.follower, leader: 0 };
-      Object.assign(server, isUp, {
-        term: run.booted.term[at],
-        vote: run.booted.vote[at],
-        last,
-        durable: last,
-        stretches,
-        base,
-        writes: [],
-      });
-      Object.assign(server, { committed: base, applied: base, heard: run.time[at], heardBy: at + 1 });
+      Object.assign(server, { state: 'up', why: '', role: Role.follower, leader: 0, writes: [] });
+      restartTimer(run, server, at);
+
+      // The server has what its disk has kept, and knows only its snapshot to be committed.
+      server.term = run.booted.term[at];
+      server.vote = run.booted.vote[at];
+      server.stretches = server.stretches.filter(([first]) => first <= last);
+      Object.assign(server, { last, durable: last, base, committed: base, applied: base });
       break;
     }
     case Kind.voters:
-      [server.voters, server.isVoter] = [run.voters.count[at], run.voters.isVoter[at] === YES];
+      server.voters = run.voters.count[at];
+      server.isVoter = run.voters.isVoter[at] === YES;
       break;
     case Kind.crashed:
       Object.assign(server, { state: 'down', role: Role.follower, leader: 0, writes: [] });
@@ -364,23 +399,34 @@ function live(run, server, at) {
  * @returns {Map<number, {next: number, match: number}>}
  */
 export function progressOf(run, leader, count) {
+  // The index is prevLogIndex in a request, and matchIndex in an acknowledgement.
   const [form, index] = run.fields;
   /** @type {Map<number, {next: number, match: number}>} */
   const progress = new Map();
-  let first = count - 1;
-  while (first > 0 && !(run.kind[first] === Kind.became && run.node[first] === leader)) first--;
-  for (let at = first + 1; at < count; at++) {
+
+  let elected = count - 1;
+  while (elected > 0 && !(run.kind[elected] === Kind.became && run.node[elected] === leader)) elected--;
+
+  /** @type {(sent: number, name: string) => boolean} */
+  const isOfThisTerm = (sent, name) =>
+    sent >= 0 && FORM_NAMES[form[sent]] === name && run.sent.term[sent] === run.became.term[elected];
+
+  for (let at = elected + 1; at < count; at++) {
     if (run.node[at] !== leader) continue;
-    const sent = run.kind[at] === Kind.delivered ? run.cause[at] - 1 : run.kind[at] === Kind.sent ? at : -1;
-    if (sent < 0 || run.sent.term[sent] !== run.became.term[first]) continue;
-    const peer = sent === at ? run.sent.to[at] : run.delivered.from[at];
-    const match = progress.get(peer)?.match ?? 0;
-    const name = FORM_NAMES[form[sent]];
-    if (sent !== at && name === 'acknowledgement' && index[sent] > match)
-      progress.set(peer, { next: index[sent] + 1, match: index[sent] });
+
+    const cause = run.cause[at] - 1;
+    if (run.kind[at] === Kind.delivered && isOfThisTerm(cause, 'acknowledgement')) {
+      const peer = run.delivered.from[at];
+      const match = index[cause];
+      if (match > (progress.get(peer)?.match ?? 0)) progress.set(peer, { next: match + 1, match });
+    }
+
     // Before the first acknowledgement, the lowest place that the leader has tried counts.
-    else if (sent === at && name === 'entries' && match === 0)
-      progress.set(peer, { next: Math.min(index[at] + 1, progress.get(peer)?.next ?? Infinity), match });
+    if (run.kind[at] === Kind.sent && isOfThisTerm(at, 'entries')) {
+      const peer = run.sent.to[at];
+      const { next, match } = progress.get(peer) ?? { next: Infinity, match: 0 };
+      if (match === 0) progress.set(peer, { next: Math.min(index[at] + 1, next), match });
+    }
   }
   return progress;
 }
@@ -391,7 +437,7 @@ export function progressOf(run, leader, count) {
  * @param {number} at
  */
 export function invocationOf(run, at) {
-  for (let steps = 0; at >= 0 && steps < 200; steps++) {
+  for (let steps = 0; at >= 0 && steps < MOST_CAUSES; steps++) {
     if (run.kind[at] === Kind.invoked) return at;
     at = run.cause[at] - 1;
   }
@@ -414,20 +460,23 @@ export class StateHistory {
       servers: Array.from({ length: run.head.nodes }, (_, place) => newServer(place + 1, run.head.voters)),
       cut: new Map(),
     };
-    const became = Kind.became;
+
     for (let at = 0; at < run.count; at++) {
       if (at % STRIDE === 0) this.kept.push(copyState(state));
+
       const node = run.node[at];
-      if (
-        run.kind[at] === became &&
-        (run.became.role[at] === Role.preCandidate || run.became.role[at] === Role.candidate)
-      ) {
+      const role = run.became.role[at];
+      const campaigns =
+        run.kind[at] === Kind.became && (role === Role.preCandidate || role === Role.candidate);
+      if (campaigns)
         this.campaigns[node - 1].push({ heard: state.servers[node - 1].heard, at: run.time[at] });
-      }
+
       for (const watch of watchers) watch(at, state);
       apply(run, state, at);
     }
     if (this.kept.length === 0) this.kept.push(state);
+
+    /** The state that was last asked for, and the number of records that it has taken in. */
     this.current = copyState(this.kept[0]);
     this.taken = 0;
   }
@@ -437,11 +486,13 @@ export class StateHistory {
    * @param {number} count
    */
   after(count) {
+    // Go on from the current state, unless that is too late or a kept one is closer.
     const nearest = Math.min(Math.floor(count / STRIDE), this.kept.length - 1);
     if (count < this.taken || nearest * STRIDE > this.taken) {
       this.current = copyState(this.kept[nearest]);
       this.taken = nearest * STRIDE;
     }
+
     for (; this.taken < count; this.taken++) apply(this.run, this.current, this.taken);
     return this.current;
   }

@@ -2,7 +2,7 @@
 
 import { Kind, nameColumns } from './records.js';
 
-/** A stream of numbers, seven bits a byte. */
+/** A stream of numbers, seven bits a byte and the lowest first. A byte below 128 ends its number. */
 class Numbers {
   /** @param {Uint8Array} bytes */
   constructor(bytes) {
@@ -30,7 +30,7 @@ class Numbers {
     }
   }
 
-  /** A number that may be below zero. */
+  /** A number that may be below zero. 0, 1, 2, 3 stand for 0, -1, 1, -2, and so on. */
   difference() {
     const byte = this.bytes[this.at];
     if (byte < 128) {
@@ -108,12 +108,14 @@ export function streamOf(bytes) {
 }
 
 /**
+ * Inflates a packed run, and splits it into its streams. Each has its length before it.
  * @param {string} text
  * @returns {Promise<Uint8Array[]>}
  */
 async function streams(text) {
   const inflated = streamOf(bytesOf(text)).pipeThrough(new DecompressionStream('deflate'));
   const whole = new Uint8Array(await new Response(inflated).arrayBuffer());
+
   const parts = [];
   const lengths = new Numbers(whole);
   while (!lengths.isOver) {
@@ -129,18 +131,19 @@ async function streams(text) {
  * @returns {Promise<Run>}
  */
 export async function unpack(text) {
-  const [head, ...parts] = await streams(text);
-  const at = (/** @type {number} */ place) => new Numbers(parts[place] ?? new Uint8Array());
-  const count = at(STREAM.kind).bytes.length;
+  const [json, ...parts] = await streams(text);
+  const open = (/** @type {number} */ place) => new Numbers(parts[place] ?? new Uint8Array());
+  const count = open(STREAM.kind).bytes.length;
+
   /** @type {Head} */
-  const told = JSON.parse(new TextDecoder().decode(head));
-  if (told.record_kinds.join() !== Object.keys(Kind).join())
+  const head = JSON.parse(new TextDecoder().decode(json));
+  if (head.record_kinds.join() !== Object.keys(Kind).join())
     throw new Error('the page and its engine differ in their kinds of record');
 
   const columns = Array.from({ length: NUMBERS }, () => new Float64Array(count));
   /** @type {Run} */
   const run = {
-    head: told,
+    head,
     count,
     kind: new Uint8Array(count),
     node: new Uint32Array(count),
@@ -149,19 +152,22 @@ export async function unpack(text) {
     ...nameColumns(columns, new Uint8Array(count)),
     fields: Array.from({ length: FIELDS }, () => new Float64Array(count)),
     upon: new Map(),
-    messages: told.message_kinds.map(messageKind),
+    messages: head.message_kinds.map(messageKind),
   };
-  readRecords(run, columns, at);
-  const [later, earlier] = [at(STREAM.later), at(STREAM.earlier)];
-  let link = 0;
+  readRecords(run, columns, open);
+
+  // Each link is two distances: on from the last link's record, and back to the record that it builds upon.
+  const later = open(STREAM.later);
+  const earlier = open(STREAM.earlier);
+  let record = 0;
   while (!later.isOver) {
-    link += later.next();
-    const number = link - earlier.next();
-    run.upon.set(link, number);
+    record += later.next();
+    run.upon.set(record, record - earlier.next());
   }
-  weigh(run);
+
+  findShortestMessages(run);
   // A solution's messages vary in length with their numbers, so the shortest need not be heartbeats.
-  if (told.lab) for (const kind of run.messages) kind.least = 0;
+  if (head.lab) for (const kind of run.messages) kind.least = 0;
   return run;
 }
 
@@ -169,43 +175,53 @@ export async function unpack(text) {
  * Fills the columns of a run.
  * @param {Run} run
  * @param {Float64Array[]} columns
- * @param {(place: number) => Numbers} at opens a stream
+ * @param {(place: number) => Numbers} open opens a stream
  */
-function readRecords(run, columns, at) {
-  const [kinds, nodes, times, causes] = [at(STREAM.kind), at(STREAM.node), at(STREAM.time), at(STREAM.cause)];
+function readRecords(run, columns, open) {
+  const kinds = open(STREAM.kind);
+  const nodes = open(STREAM.node);
+  const times = open(STREAM.time);
+  const causes = open(STREAM.cause);
   const { count } = run;
-  const streams = Array.from({ length: FIRST_NUMBER + run.head.record_kinds.length * NUMBERS }, (_, place) =>
-    at(place),
-  );
+  const streamCount = FIRST_NUMBER + run.head.record_kinds.length * NUMBERS;
+  const streams = Array.from({ length: streamCount }, (_, place) => open(place));
+
   /** The last number of each node in each stream. @type {Map<number, Float64Array>} */
   const last = new Map();
   /** @type {Float64Array} */
   let before = new Float64Array(0);
   let time = 0;
-  for (let record = 0; record < count; record++) {
+  for (let at = 0; at < count; at++) {
+    // A time counts from the record before, and a cause back from this record.
     const kind = kinds.next();
     const node = nodes.next();
     time += times.next();
     const back = causes.next();
-    run.kind[record] = kind;
-    run.node[record] = node;
-    run.time[record] = time;
-    run.cause[record] = back === 0 ? 0 : record + 1 - back;
-    if (record === 0 || node !== run.node[record - 1]) {
+    run.kind[at] = kind;
+    run.node[at] = node;
+    run.time[at] = time;
+    run.cause[at] = back === 0 ? 0 : at + 1 - back;
+
+    // Each other number is the difference from the last one that this node had in the same stream.
+    if (at === 0 || node !== run.node[at - 1]) {
       if (!last.has(node)) last.set(node, new Float64Array(streams.length));
       before = /** @type {Float64Array} */ (last.get(node));
     }
     const first = FIRST_NUMBER + kind * NUMBERS;
     for (let place = 0; place < NUMBERS; place++) {
-      columns[place][record] = before[first + place] += streams[first + place].difference();
+      const stream = first + place;
+      before[stream] += streams[stream].difference();
+      columns[place][at] = before[stream];
     }
     if (kind !== Kind.sent) continue;
 
     // The lowest bit of a message's kind says whether it grants a vote.
-    run.sent.grantsVote[record] = run.sent.kind[record] & 1;
-    run.sent.kind[record] >>= 1;
+    run.sent.grantsVote[at] = run.sent.kind[at] & 1;
+    run.sent.kind[at] >>= 1;
     for (let place = 0; place < FIELDS; place++) {
-      run.fields[place][record] = before[FIRST_FIELD + place] += streams[FIRST_FIELD + place].difference();
+      const stream = FIRST_FIELD + place;
+      before[stream] += streams[stream].difference();
+      run.fields[place][at] = before[stream];
     }
   }
 }
@@ -214,10 +230,10 @@ function readRecords(run, columns, at) {
  * Finds the shortest message of each kind.
  * @param {Run} run
  */
-function weigh(run) {
-  for (let record = 0; record < run.count; record++) {
-    if (run.kind[record] !== Kind.sent) continue;
-    const kind = run.messages[run.sent.kind[record]];
-    kind.least = Math.min(kind.least, run.sent.bytes[record]);
+function findShortestMessages(run) {
+  for (let at = 0; at < run.count; at++) {
+    if (run.kind[at] !== Kind.sent) continue;
+    const kind = run.messages[run.sent.kind[at]];
+    kind.least = Math.min(kind.least, run.sent.bytes[at]);
   }
 }

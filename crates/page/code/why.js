@@ -1,12 +1,21 @@
 // What led to a record, and what it led to.
+//
+// A record is known by its number, from 1, and 0 means none. Its place in the columns, `at`, is one less.
 
 import { isHidden, lab, lateness } from './lab.js';
 import { Kind, Obstacle, Role } from './records.js';
 import { blockedBy, countUpTo } from './state.js';
-import { capital, lasting, nameOf, say } from './words.js';
+import { MICROSECOND, capital, lasting, nameOf, say } from './words.js';
 
 /** More steps than anybody reads. */
 export const LONGEST_CHAIN = 400;
+
+/** The effects of a record are sought among this many records after it. */
+const REACH_OF_EFFECTS = 20_000;
+
+/** The kinds of record that are one part of a server's step, and those that are faults. */
+const STEPS = [Kind.became, Kind.appended, Kind.committed, Kind.truncated];
+const FAULTS = [Kind.faultStarted, Kind.crashed, Kind.stopped, Kind.paused, Kind.cut];
 
 /**
  * Whether a timer that ran out made its server ask for votes.
@@ -15,10 +24,9 @@ export const LONGEST_CHAIN = 400;
  */
 function isCampaign(run, woke) {
   for (let at = woke; at < run.count && run.time[at] === run.time[woke - 1]; at++) {
-    if (run.cause[at] === woke && run.kind[at] === Kind.became && run.became.role[at] !== Role.follower)
-      return true;
-    if (run.cause[at] === woke && run.kind[at] === Kind.sent && run.messages[run.sent.kind[at]].isPreVote)
-      return true;
+    if (run.cause[at] !== woke) continue;
+    if (run.kind[at] === Kind.became && run.became.role[at] !== Role.follower) return true;
+    if (run.kind[at] === Kind.sent && run.messages[run.sent.kind[at]].isPreVote) return true;
   }
   return false;
 }
@@ -61,30 +69,60 @@ function causeOfSilence({ run, history }, woke) {
   const node = run.node[woke - 1];
   const state = history.after(woke - 1);
   const { leader, heardBy } = state.servers[node - 1];
+
+  // A server that has heard nothing since its start may be cut off.
   if (!leader) {
-    const blocked =
-      run.kind[heardBy - 1] === Kind.booted &&
-      state.servers.map((_, place) => blockedBy(state, place + 1, node)).find(Boolean);
-    return blocked || heardBy;
+    if (run.kind[heardBy - 1] !== Kind.booted) return heardBy;
+    const cuts = state.servers.map((_, place) => blockedBy(state, place + 1, node));
+    return cuts.find(Boolean) ?? heardBy;
   }
-  // Its last message may have arrived after the leader was gone.
+
+  // The leader may have gone away. Its last message may have arrived after that, so the sending counts.
   let sent = heardBy;
   while (sent && run.node[sent - 1] === node) sent = run.cause[sent - 1];
-  const away = Math.max(
-    ...[Kind.crashed, Kind.stopped, Kind.paused].map((kind) => lastOf(run, woke, kind, leader)),
-  );
+  const away = Math.max(lastDown(run, woke, leader), lastOf(run, woke, Kind.paused, leader));
   if (state.servers[leader - 1]?.state !== 'up' || away > (sent || heardBy)) return away;
-  const since = [
+
+  const cut = blockedBy(state, leader, node);
+  if (cut) return cut;
+
+  // Otherwise the cause is the first of these that has happened since the server last heard the leader.
+  const altered = lastOf(run, woke, Kind.altered, leader);
+  const wasForThisNode = altered > 0 && run.sent.to[run.cause[altered - 1] - 1] === node;
+  const suspects = [
     lastOf(run, woke, Kind.paused, node),
     lastOf(run, woke, Kind.lost, leader, (at) => run.lost.to[at] === node),
-    lastOf(run, woke, Kind.altered, leader),
+    wasForThisNode ? altered : 0,
     lastOf(run, woke, Kind.became, leader),
   ];
-  const concerns = (/** @type {number} */ record) =>
-    run.kind[record - 1] !== Kind.altered || run.sent.to[run.cause[record - 1] - 1] === node;
-  return (
-    blockedBy(state, leader, node) || (since.find((record) => record > heardBy && concerns(record)) ?? 0)
-  );
+  return suspects.find((record) => record > heardBy) ?? 0;
+}
+
+/**
+ * The last crash or stop of a server before a record; 0 if there is none.
+ * @param {Run} run
+ * @param {number} before
+ * @param {number} node
+ */
+function lastDown(run, before, node) {
+  return Math.max(lastOf(run, before, Kind.crashed, node), lastOf(run, before, Kind.stopped, node));
+}
+
+/**
+ * The record that cut a lost message's link or took its receiver down; 0 if it was lost in another way.
+ * @param {Film} film
+ * @param {number} lost
+ */
+function causeOfLoss({ run, history }, lost) {
+  const at = lost - 1;
+  switch (run.lost.obstacle[at]) {
+    case Obstacle.cutLink:
+      return blockedBy(history.after(at), run.node[at], run.lost.to[at]);
+    case Obstacle.receiverDown:
+      return lastDown(run, lost, run.lost.to[at]);
+    default:
+      return 0;
+  }
 }
 
 /**
@@ -96,7 +134,9 @@ function causeOfSilence({ run, history }, woke) {
 function causesOf(film, record) {
   const { run, history } = film;
   const at = record - 1;
-  const [node, cause, upon] = [run.node[at], run.cause[at], run.upon.get(record) ?? 0];
+  const node = run.node[at];
+  const cause = run.cause[at];
+  const upon = run.upon.get(record) ?? 0;
   switch (run.kind[at]) {
     case Kind.woke:
       return !lab && isCampaign(run, record) ? [causeOfSilence(film, record)] : [];
@@ -113,18 +153,8 @@ function causesOf(film, record) {
       return [upon || cause];
     case Kind.delivered:
       return [cause, run.kind[upon - 1] === Kind.booted ? 0 : upon];
-    case Kind.lost: {
-      const [isCut, isDown] = [
-        run.lost.obstacle[at] === Obstacle.cutLink,
-        run.lost.obstacle[at] === Obstacle.receiverDown,
-      ];
-      const down = () =>
-        Math.max(
-          lastOf(run, record, Kind.crashed, run.lost.to[at]),
-          lastOf(run, record, Kind.stopped, run.lost.to[at]),
-        );
-      return [(isCut ? blockedBy(history.after(at), node, run.lost.to[at]) : isDown ? down() : 0) || cause];
-    }
+    case Kind.lost:
+      return [causeOfLoss(film, record) || cause];
     default:
       return [cause];
   }
@@ -139,14 +169,21 @@ export function chainTo(film, record) {
   const { run } = film;
   const broken = run.head.broken.find((rule) => rule.record === record && rule.chain.length > 0);
   const chain = new Set(broken?.chain ?? [record]);
+
   // The proof of a broken rule is the shortest one. Of an election, readers want every vote.
   if (broken && run.kind[record - 1] === Kind.became) {
     for (const ballot of causesOf(film, record))
       if (run.kind[ballot - 1] === Kind.delivered) chain.add(ballot).add(run.cause[ballot - 1]);
   }
-  for (const later of broken ? [] : chain) {
-    if (later && chain.size < LONGEST_CHAIN) for (const cause of causesOf(film, later)) chain.add(cause);
+
+  // Without a proof, follow the causes. The loop also visits the records that it adds.
+  if (!broken) {
+    for (const later of chain) {
+      if (!later || chain.size >= LONGEST_CHAIN) continue;
+      for (const cause of causesOf(film, later)) chain.add(cause);
+    }
   }
+
   chain.delete(0);
   return [...chain].sort((one, other) => one - other);
 }
@@ -161,12 +198,16 @@ export function chainTo(film, record) {
  */
 export function effectsOf(film, record, most, horizon) {
   const { run, story } = film;
-  const isStep = [Kind.became, Kind.appended, Kind.committed, Kind.truncated].includes(run.kind[record - 1]);
-  const found = new Set([record, (isStep && run.cause[record - 1]) || record]);
-  const end = Math.min(countUpTo(run, horizon), record + 20_000);
+  const kind = run.kind[record - 1];
+  const cause = run.cause[record - 1];
+
+  const found = new Set([record]);
+  if (STEPS.includes(kind) && cause) found.add(cause);
+  const end = Math.min(countUpTo(run, horizon), record + REACH_OF_EFFECTS);
   for (let at = record; at < end && found.size <= most; at++) {
     if (found.has(run.cause[at]) && run.kind[at] !== Kind.faultEnded) found.add(at + 1);
   }
+
   const elected = story.find(
     (caption) =>
       caption.record > record &&
@@ -174,10 +215,10 @@ export function effectsOf(film, record, most, horizon) {
       run.became.role[caption.record - 1] === Role.leader,
   );
   const chain = elected && elected.at <= horizon ? chainTo(film, elected.record) : [];
-  const isFault = [Kind.faultStarted, Kind.crashed, Kind.stopped, Kind.paused, Kind.cut].includes(
-    run.kind[record - 1],
-  );
-  return (isFault && chain.includes(record) ? chain : [...found]).filter((effect) => effect > record);
+  const ledToElection = FAULTS.includes(kind) && chain.includes(record);
+
+  const effects = ledToElection ? chain : [...found];
+  return effects.filter((effect) => effect > record);
 }
 
 /**
@@ -216,7 +257,7 @@ function sayStep(film, record) {
 
   const server = history.after(at).servers[run.node[at] - 1];
   const passed = run.time[at] - server.heard;
-  if (passed < 1e3) return `${nameOf(run.node[at])}'s timer runs out at once`;
+  if (passed < MICROSECOND) return `${nameOf(run.node[at])}'s timer runs out at once`;
   const silence = lasting(passed);
   const whom = server.leader && server.role === Role.follower ? nameOf(server.leader) : 'any leader';
   return `${nameOf(run.node[at])} has heard nothing from ${whom} for ${silence}: its timer runs out`;

@@ -3,7 +3,10 @@
 import { FIRST_COMMAND, lab, sayInLab } from './lab.js';
 import { CLIENTS, FORMS, FORM_NAMES, Kind, Operation, Outcome, Role, YES } from './records.js';
 
+/** In nanoseconds, as all times are. */
 export const SECOND = 1e9;
+export const MILLISECOND = 1e6;
+export const MICROSECOND = 1e3;
 
 /**
  * Who has this address.
@@ -30,6 +33,7 @@ export function names(nodes) {
 }
 
 /**
+ * A number with its noun, such as “1 vote” or “2 votes”.
  * @param {number} count
  * @param {string} one
  * @param {string} [many]
@@ -38,7 +42,10 @@ export function counted(count, one, many = `${one}s`) {
   return `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
 }
 
-/** @param {number} number */
+/**
+ * A number as a word if it is below ten.
+ * @param {number} number
+ */
 export function small(number) {
   return (
     ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'][number] ?? String(number)
@@ -60,11 +67,12 @@ export function capital(text) {
 export function lasting(nanos) {
   if (nanos >= 120 * SECOND)
     return `${Math.floor(nanos / 60 / SECOND)} min ${Math.round((nanos / SECOND) % 60)} s`;
+
   /** @type {[number, string][]} */
   const units = [
     [SECOND, 's'],
-    [1e6, 'ms'],
-    [1e3, 'µs'],
+    [MILLISECOND, 'ms'],
+    [MICROSECOND, 'µs'],
     [1, 'ns'],
   ];
   const [unit, name] = units.find(([unit]) => nanos >= unit) ?? [1, 'ns'];
@@ -103,9 +111,9 @@ export function parseMoment(text) {
   /** @type {Record<string, number>} */
   const units = {
     ns: 1,
-    us: 1e3,
-    µs: 1e3,
-    ms: 1e6,
+    us: MICROSECOND,
+    µs: MICROSECOND,
+    ms: MILLISECOND,
     s: SECOND,
     m: 60 * SECOND,
     min: 60 * SECOND,
@@ -123,22 +131,25 @@ export const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
  * @returns {string[][]}
  */
 export function fieldsOf(run, sent) {
-  const [number, ...values] = run.fields.map((column) => column[sent - 1]);
+  const at = sent - 1;
+  const kind = run.messages[run.sent.kind[at]];
+  const [number, ...values] = run.fields.map((column) => column[at]);
   const form = FORM_NAMES[number];
-  const fields = FORMS[form].map((name, place) => [
-    name,
-    form === 'vote' ? String(values[0] === 1) : String(values[place]),
-  ]);
-  if (form === 'entries')
-    fields[2][1] = values[2] === 0 ? 'none: a heartbeat' : entries(values[0] + 1, values[0] + values[2]);
-  if (form === 'acknowledgement' || form === 'refusal')
-    fields.unshift(['success', String(form === 'acknowledgement')]);
-  const kind = run.messages[run.sent.kind[sent - 1]];
-  return [
-    ['message', kind.name],
-    ...(kind.family === 'client' ? [] : [['term', String(run.sent.term[sent - 1])]]),
-    ...fields,
-  ];
+
+  /** @type {Record<string, string>} */
+  const fields = { message: kind.name };
+  if (kind.family !== 'client') fields.term = String(run.sent.term[at]);
+  if (form === 'acknowledgement') fields.success = 'true';
+  if (form === 'refusal') fields.success = 'false';
+  for (const [place, name] of FORMS[form].entries()) fields[name] = String(values[place]);
+
+  // Two fields are packed as numbers, but shown in words.
+  if (form === 'vote') fields.voteGranted = String(values[0] === YES);
+  if (form === 'entries') {
+    const [previous, , count] = values;
+    fields.entries = count === 0 ? 'none: a heartbeat' : entries(previous + 1, previous + count);
+  }
+  return Object.entries(fields);
 }
 
 /**
@@ -166,13 +177,15 @@ export function keyName(key) {
  */
 export function operationName(run, at) {
   if (lab) return `Start(${FIRST_COMMAND + run.invoked.operation[at]})`;
+
   const key = keyName(run.invoked.key[at]);
-  return [
-    `read ${key}`,
-    `set ${key} = ${run.invoked.operation[at]}`,
-    `compare and set ${key}`,
-    `delete ${key}`,
-  ][run.invoked.kind[at]];
+  const texts = {
+    [Operation.get]: `read ${key}`,
+    [Operation.put]: `set ${key} = ${run.invoked.operation[at]}`,
+    [Operation.compareAndSet]: `compare and set ${key}`,
+    [Operation.delete]: `delete ${key}`,
+  };
+  return texts[run.invoked.kind[at]];
 }
 
 /**
@@ -194,9 +207,9 @@ export function outcomeName(run, invoked, returned) {
   if (run.returned.outcome[returned] !== Outcome.done)
     return run.returned.outcome[returned] === Outcome.refused ? 'refused' : 'no answer';
   if (run.invoked.kind[invoked] !== Operation.get) return 'done';
-  return run.returned.found[returned]
-    ? `${keyName(run.invoked.key[invoked])} is ${run.returned.found[returned]}`
-    : `${keyName(run.invoked.key[invoked])} is not set`;
+
+  const key = keyName(run.invoked.key[invoked]);
+  return `${key} is ${run.returned.found[returned] || 'not set'}`;
 }
 
 /**
@@ -210,8 +223,10 @@ export function sayMessage(run, sent) {
   const grants = run.sent.grantsVote[at] === YES;
   const to = nameOf(run.sent.to[at]);
   const from = nameOf(run.node[at]);
+
   const content = run.head.contents?.[sent];
   if (content) return `${from} sends ${to} ${content}`;
+
   if (kind.family === 'vote') {
     if (kind.isReply) {
       if (kind.isPreVote) return `${from} answers whether ${to} could win`;
@@ -221,12 +236,14 @@ export function sayMessage(run, sent) {
       ? `${from} asks ${to} whether it would vote for it`
       : `${from} asks ${to} for its vote`;
   }
+
   if (kind.family === 'entries') {
     if (kind.isReply) return `${from} answers ${to}`;
     return run.sent.bytes[at] <= kind.least
       ? `${from} sends ${to} a heartbeat`
       : `${from} sends ${to} log entries`;
   }
+
   if (kind.family === 'snapshot')
     return kind.isReply ? `${from} answers ${to}` : `${from} sends ${to} a snapshot`;
   if (kind.family === 'client') return kind.isReply ? `${from} answers ${to}` : `${from} asks ${to}`;

@@ -4,6 +4,7 @@ import { sendingOf } from '../flights.js';
 import { FIRST_COMMAND, LAB_DELAYS, lab } from '../lab.js';
 import { CLIENTS, Kind, Role } from '../records.js';
 import {
+  Block,
   activeFaults,
   blockedBy,
   copyState,
@@ -76,6 +77,7 @@ export class Offers {
     const mayLead = isUp && server.role !== Role.leader && server.isVoter;
     const wasRemoved = removalOf(run, node, time) !== undefined;
 
+    // While a fault is active, the offer to end it takes the place and the key of the offer to begin it.
     const all = this.possible([
       ending('restart', 'C', `Restart ${who}`, active(TAKES_DOWN)) ??
         (server.state !== 'down' && offer('crash', 'C', `Crash ${who}`)),
@@ -204,7 +206,7 @@ function ending(name, key, text, faults) {
  * @param {number} other
  */
 function faultsOfLink(run, state, one, other) {
-  const records = [0, 1]
+  const records = [Block.loses, Block.holds]
     .flatMap((holds) => [linkKey(one, other, holds), linkKey(other, one, holds)])
     .flatMap((key) => state.cut.get(key) ?? []);
   const starts = records
