@@ -1,12 +1,12 @@
 // Who said what to whom: a line down for each server, time downwards, messages across.
 
-import { fit, style } from './elements.js';
+import { ROLE_COLOURS, fit, style } from './elements.js';
 import { flightsBetween } from './flights.js';
 import { isHidden } from './lab.js';
 import { CLIENTS, Kind, Role } from './records.js';
 import { SHAPES } from './stage.js';
 import { countUpTo } from './state.js';
-import { roundStep } from './timeline.js';
+import { digitsForStep, roundStep } from './timeline.js';
 import { SECOND, lasting, nameOf } from './words.js';
 
 /** Where the moment stands, from the top. */
@@ -15,6 +15,37 @@ const NOW = 0.6;
 const FOLD = 24;
 /** A chain with more episodes shows its first and its last ones. */
 const MOST_EPISODES = 6;
+/** At most this many messages are drawn in each period on show. */
+const MOST_FLIGHTS = 700;
+/** The pixels beside the servers. The times stand at the left. */
+const MARGIN = { left: 56, right: 20 };
+
+/** The colour of each family of messages, by its name in the style sheet. */
+const FAMILY_COLOURS = {
+  vote: 'candidate',
+  entries: 'entries',
+  snapshot: 'fault',
+  client: 'faint',
+  other: 'fault',
+};
+
+/** The kinds of record that always get a mark. */
+const NOTABLE = new Set([
+  Kind.became,
+  Kind.crashed,
+  Kind.stopped,
+  Kind.booted,
+  Kind.paused,
+  Kind.resumed,
+  Kind.truncated,
+  Kind.notable,
+  Kind.newLearner,
+  Kind.promotion,
+  Kind.handover,
+]);
+
+/** The kinds of record that get no mark for being lit up. */
+const ROUTINE = new Set([Kind.sent, Kind.delivered, Kind.held, Kind.flushed, Kind.lost, Kind.voted]);
 
 export class Diagram {
   /**
@@ -60,8 +91,12 @@ export class Diagram {
     const { run, flights } = this.film;
     this.lit = new Set([...chain, ...more]);
     this.episodes = [];
+
+    // A short chain fits into the usual view.
     const times = chain.map((record) => run.time[record - 1]);
     if (times.length === 0 || times[times.length - 1] - times[0] < this.span * (1 - NOW)) return;
+
+    // Events that follow each other closely share an episode.
     const margin = flights.usual * 1.5;
     for (const time of times) {
       const last = this.episodes.at(-1);
@@ -82,6 +117,7 @@ export class Diagram {
       : [[this.time - this.span * NOW, this.time + this.span * (1 - NOW)]];
     this.scale =
       (this.bottom - FOLD * periods.length) / periods.reduce((sum, [from, to]) => sum + to - from, 0);
+
     let bottom = 0;
     this.parts = periods.map(([from, to]) => {
       const top = bottom + FOLD;
@@ -92,19 +128,23 @@ export class Diagram {
 
   /** @param {number} node */
   x(node) {
-    const wide = this.width - 76;
+    const room = this.width - MARGIN.left - MARGIN.right;
     const { nodes } = this.film.run.head;
-    return 56 + (wide * (node - 0.5)) / nodes;
+    return MARGIN.left + (room * (node - 0.5)) / nodes;
   }
 
-  /** @param {number} time */
+  /**
+   * Where a moment is drawn, in pixels from the top.
+   * @param {number} time
+   */
   y(time) {
-    const place = Math.max(
-      0,
-      this.parts.findLastIndex((part) => part.from <= time),
-    );
-    const [part, next] = [this.parts[place], this.parts[place + 1]];
-    if (next && time > part.to) return next.top - (FOLD * (next.from - time)) / (next.from - part.to);
+    const lastBegun = this.parts.findLastIndex((part) => part.from <= time);
+    const place = Math.max(0, lastBegun);
+    const part = this.parts[place];
+    const next = this.parts[place + 1];
+
+    const isFoldedAway = next && time > part.to;
+    if (isFoldedAway) return next.top - (FOLD * (next.from - time)) / (next.from - part.to);
     return part.top + (time - part.from) * this.scale;
   }
 
@@ -116,7 +156,9 @@ export class Diagram {
     this.time = time;
     const { context, width, height } = fit(this.canvas);
     if (width < 100) return;
-    [this.width, this.bottom] = [width, height];
+
+    this.width = width;
+    this.bottom = height;
     this.layOut();
     this.labels = [];
     this.shapes = [];
@@ -134,31 +176,45 @@ export class Diagram {
     context.restore();
 
     this.drawFolds(context);
+
+    // A line across all servers marks the moment.
     context.strokeStyle = style('ink');
     context.lineWidth = 1.5;
     context.beginPath();
     context.moveTo(0, this.y(time));
     context.lineTo(width, this.y(time));
     context.stroke();
+
+    // Marks come first, so that the labels of messages give way to them.
     for (const { from, to } of this.parts) this.drawMarks(context, { from, to: Math.min(to, horizon) });
     for (const flight of flights.toReversed()) this.labelFlight(context, flight);
-    context.clearRect(0, 0, width, FOLD);
+    this.drawHeading(context);
+  }
+
+  /**
+   * Writes the names of the servers, or of as many as fit.
+   * @param {CanvasRenderingContext2D} context
+   */
+  drawHeading(context) {
+    context.clearRect(0, 0, this.width, FOLD);
     context.fillStyle = style('ink');
     context.textAlign = 'center';
     context.font = '600 13px system-ui, sans-serif';
     const { nodes } = this.film.run.head;
-    const every = Math.ceil((nodes * 34) / (width - 76));
+    const nameWidth = 34;
+    const every = Math.ceil((nodes * nameWidth) / (this.width - MARGIN.left - MARGIN.right));
     for (let node = 1; node <= nodes; node += every) context.fillText(nameOf(node), this.x(node), 12);
   }
 
   /**
+   * Draws the grid of a period, with the seconds at each line.
    * @param {CanvasRenderingContext2D} context
    * @param {{from: number, to: number}} part
    */
   drawTime(context, { from, to }) {
     const { width } = this;
     const step = roundStep(this.bottom / this.scale, 10);
-    const digits = Math.max(0, Math.ceil(9 - Math.log10(step) - 1e-9));
+    const digits = digitsForStep(step);
     context.textAlign = 'left';
     context.lineWidth = 1;
     for (let tick = Math.max(0, Math.ceil(from / step) * step); tick <= to; tick += step) {
@@ -173,7 +229,10 @@ export class Diagram {
     }
   }
 
-  /** @param {CanvasRenderingContext2D} context */
+  /**
+   * Draws a band between each two periods, which says how much time is left out.
+   * @param {CanvasRenderingContext2D} context
+   */
   drawFolds(context) {
     this.parts.slice(1).forEach((part, before) => {
       const box = {
@@ -204,7 +263,9 @@ export class Diagram {
   flightsUpTo(horizon) {
     const { flights } = this.film;
     const inView = new Set(
-      this.parts.flatMap(({ from, to }) => flightsBetween(flights, from, Math.min(to, horizon), 700)),
+      this.parts.flatMap(({ from, to }) =>
+        flightsBetween(flights, from, Math.min(to, horizon), MOST_FLIGHTS),
+      ),
     );
     return [...inView].map((flight) => {
       if (flight.end <= horizon) return flight;
@@ -218,15 +279,19 @@ export class Diagram {
   }
 
   /**
+   * Draws the line of each server, in the colour and the width of its role.
    * @param {CanvasRenderingContext2D} context
    * @param {number} horizon
    */
   drawLanes(context, horizon) {
-    const [from, to] = [this.parts[0].from, this.parts[this.parts.length - 1].to];
+    const from = this.parts[0].from;
+    const to = this.parts[this.parts.length - 1].to;
     this.lanes.forEach((lane, place) => {
       for (const stretch of lane) {
         if (stretch.to < from || stretch.from > Math.min(to, horizon)) continue;
-        const [top, bottom] = [Math.max(20, this.y(stretch.from)), Math.min(this.bottom, this.y(stretch.to))];
+        const top = Math.max(20, this.y(stretch.from));
+        const bottom = Math.min(this.bottom, this.y(stretch.to));
+
         const isAway = stretch.what === 'down' || stretch.what === 'paused';
         context.strokeStyle = style(isAway ? 'grid' : stretch.what);
         context.lineWidth = isAway ? 2 : 2 + 5 * stretch.height;
@@ -245,32 +310,21 @@ export class Diagram {
    * @param {Flight} flight
    */
   drawFlight(context, flight) {
-    const { run } = this.film;
-    const kind = run.messages[flight.kind];
-    const isLit = this.isLit(flight);
-    const colour =
-      flight.isLost || flight.isAltered
-        ? 'vacant'
-        : flight.grants
-          ? 'good'
-          : flight.isHeartbeat
-            ? 'follower'
-            : { vote: 'candidate', entries: 'entries', snapshot: 'fault', client: 'faint', other: 'fault' }[
-                kind.family
-              ];
-    const [x1, y1, x2, y2] = [
-      this.x(flight.from),
-      this.y(flight.start),
-      this.x(flight.to),
-      this.y(flight.end),
-    ];
-    // The mark of a lost one lies just before the line of its receiver.
-    const part = flight.isLost ? 1 - 0.3 / Math.max(1, Math.abs(flight.to - flight.from)) : 1;
-    const [x, y] = [x1 + (x2 - x1) * part, flight.isLost ? y1 + (y2 - y1) * part : y2];
-    context.globalAlpha = this.lit.size > 0 && !isLit ? 0.25 : flight.start > this.time && !isLit ? 0.4 : 1;
-    context.strokeStyle = context.fillStyle = style(colour);
-    context.lineWidth = isLit ? 3.5 : kind.family === 'vote' ? 2 : 1.3;
+    const kind = this.film.run.messages[flight.kind];
+    const { x1, y1, x2, y2 } = this.lineOf(flight);
+
+    // The mark of a lost message lies just before the line of its receiver.
+    const lanesCrossed = Math.max(1, Math.abs(flight.to - flight.from));
+    const part = flight.isLost ? 1 - 0.3 / lanesCrossed : 1;
+    const x = x1 + (x2 - x1) * part;
+    const y = flight.isLost ? y1 + (y2 - y1) * part : y2;
+
+    const usualWidth = kind.family === 'vote' ? 2 : 1.3;
+    context.globalAlpha = this.opacityOf(flight);
+    context.strokeStyle = context.fillStyle = style(flightColour(flight, kind));
+    context.lineWidth = this.isLit(flight) ? 3.5 : usualWidth;
     context.setLineDash(kind.isReply && !flight.grants ? [5, 3] : []);
+
     context.beginPath();
     context.moveTo(x1, y1);
     context.lineTo(x, y);
@@ -278,7 +332,26 @@ export class Diagram {
     context.setLineDash([]);
     this.drawEnd(context, flight, Math.atan2(y - y1, x - x1), x, y);
     context.globalAlpha = 1;
+
     this.shapes.push({ x1, y1, x2: x, y2: y, record: flight.done || flight.sent });
+  }
+
+  /**
+   * The line from a message's sender to its receiver.
+   * @param {Flight} flight
+   */
+  lineOf({ from, to, start, end }) {
+    return { x1: this.x(from), y1: this.y(start), x2: this.x(to), y2: this.y(end) };
+  }
+
+  /**
+   * A message is faint if others are lit up, or if it is still to be sent.
+   * @param {Flight} flight
+   */
+  opacityOf(flight) {
+    if (this.isLit(flight)) return 1;
+    if (this.lit.size > 0) return 0.25;
+    return flight.start > this.time ? 0.4 : 1;
   }
 
   /**
@@ -314,27 +387,17 @@ export class Diagram {
   }
 
   /**
+   * Labels a message of an election. While a chain is lit up, only its messages get labels.
    * @param {CanvasRenderingContext2D} context
    * @param {Flight} flight
    */
   labelFlight(context, flight) {
     const kind = this.film.run.messages[flight.kind];
     if (kind.family !== 'vote' || (this.lit.size > 0 && !this.isLit(flight))) return;
-    const text = flight.grants
-      ? 'yes'
-      : kind.isReply
-        ? kind.isPreVote
-          ? 'answer'
-          : 'no'
-        : kind.isPreVote
-          ? 'PreVote'
-          : 'RequestVote';
-    const [x1, y1, x2, y2] = [
-      this.x(flight.from),
-      this.y(flight.start),
-      this.x(flight.to),
-      this.y(flight.end),
-    ];
+
+    const text = voteLabel(flight, kind);
+    const { x1, y1, x2, y2 } = this.lineOf(flight);
+
     // The requests of one campaign share a label, beside their sender.
     const aside = (context.measureText(text).width / 2 + 12) * (x1 < this.width / 3 ? 1 : -1);
     const places = kind.isReply
@@ -352,22 +415,15 @@ export class Diagram {
    * @param {number[][]} places
    */
   label(context, text, colour, places) {
-    const [width, height] = [context.measureText(text).width + 4, 14];
-    const isFree = (/** @type {Box} */ { x, y }) =>
-      x >= 0 &&
-      x + width <= this.width &&
-      y >= FOLD &&
-      this.labels.every(
-        (other) =>
-          x > other.x + other.width ||
-          other.x > x + width ||
-          y > other.y + other.height ||
-          other.y > y + height,
-      );
-    const box = places
-      .map(([x, y]) => ({ x: x - width / 2, y: y - height / 2, width, height, text }))
-      .find(isFree);
+    const width = context.measureText(text).width + 4;
+    const height = 14;
+    const isInside = (/** @type {Box} */ { x, y }) => x >= 0 && x + width <= this.width && y >= FOLD;
+    const isFree = (/** @type {Box} */ box) => this.labels.every((other) => areApart(box, other));
+
+    const options = places.map(([x, y]) => ({ x: x - width / 2, y: y - height / 2, width, height, text }));
+    const box = options.find((option) => isInside(option) && isFree(option));
     if (!box) return;
+
     this.labels.push(box);
     context.fillStyle = style('panel');
     context.fillRect(box.x, box.y, width, height);
@@ -383,61 +439,46 @@ export class Diagram {
    */
   drawMarks(context, { from, to }) {
     const { run } = this.film;
-    const [first, last] = [countUpTo(run, from - 1), countUpTo(run, to)];
-    const notable = new Set([
-      Kind.became,
-      Kind.crashed,
-      Kind.stopped,
-      Kind.booted,
-      Kind.paused,
-      Kind.resumed,
-      Kind.truncated,
-      Kind.notable,
-      Kind.newLearner,
-      Kind.promotion,
-      Kind.handover,
-    ]);
-    const plumbing = new Set([Kind.sent, Kind.delivered, Kind.held, Kind.flushed, Kind.lost, Kind.voted]);
+    const first = countUpTo(run, from - 1);
+    const last = countUpTo(run, to);
+
     const named = [];
     for (let at = first; at < last; at++) {
-      const isLit = this.lit.has(at + 1);
       const node = run.node[at];
+      const isServer = node >= 1 && node < CLIENTS;
+      if (!isServer || isHidden(run, at)) continue;
+
+      const isLit = this.lit.has(at + 1);
       const isBroken = run.head.broken.some((rule) => rule.record === at + 1);
-      if (isHidden(run, at)) continue;
-      if (
-        node < 1 ||
-        node >= CLIENTS ||
-        !(isBroken || (isLit && !plumbing.has(run.kind[at])) || notable.has(run.kind[at]))
-      )
-        continue;
-      const [x, y] = [this.x(node), this.y(run.time[at])];
-      const isFault =
-        run.kind[at] === Kind.crashed || run.kind[at] === Kind.stopped || run.kind[at] === Kind.paused;
-      const before = this.shapes.at(-1);
+      const isNotable = isBroken || NOTABLE.has(run.kind[at]);
+      const isStepOfChain = isLit && !ROUTINE.has(run.kind[at]);
+      if (!isNotable && !isStepOfChain) continue;
+
       // One step of a server is one mark, which stands for its most telling record.
-      if (before?.x1 === x && before.x2 === x && before.y1 === y && !isBroken && !notable.has(run.kind[at]))
-        continue;
-      const colour = isFault
-        ? 'fault'
-        : isBroken
-          ? 'vacant'
-          : run.kind[at] === Kind.became
-            ? ['follower', 'pre', 'candidate', 'leader'][run.became.role[at]]
-            : 'ink';
+      const x = this.x(node);
+      const y = this.y(run.time[at]);
+      const before = this.shapes.at(-1);
+      const hasMark = before?.x1 === x && before.x2 === x && before.y1 === y;
+      if (hasMark && !isNotable) continue;
+
+      const colour = markColour(run, at, isBroken);
       context.globalAlpha = this.lit.size > 0 && !isLit ? 0.35 : 1;
       context.fillStyle = style(colour);
       context.strokeStyle = style('panel');
       context.lineWidth = 2;
       context.beginPath();
-      context.arc(x, y, isBroken ? 9 : 6, 0, 7);
+      context.arc(x, y, isBroken ? 9 : 6, 0, 2 * Math.PI);
       context.fill();
       context.stroke();
       context.globalAlpha = 1;
+
+      // An empty label keeps texts off the mark.
       this.shapes.push({ x1: x, y1: y, x2: x, y2: y, record: at + 1 });
       this.labels.push({ x: x - 5, y: y - 5, width: 10, height: 10, text: '' });
       if (isLit || this.lit.size === 0)
         named.push({ x, y, colour, text: isBroken ? 'rule broken' : markName(run, at) });
     }
+
     for (const { x, y, colour, text } of named.filter((mark) => mark.text)) {
       const aside = context.measureText(text).width / 2 + 12;
       this.label(context, text, colour, [
@@ -453,18 +494,78 @@ export class Diagram {
    * @param {number} y
    */
   pick(x, y) {
-    let [best, record] = [14, 0];
+    // In pixels. A mark counts as closer than it is, so that it wins over the lines that meet in it.
+    const reach = 14;
+    const bonusOfMark = 6;
+
+    let closest = { distance: reach, record: 0 };
     for (const shape of this.shapes) {
-      const [dx, dy] = [shape.x2 - shape.x1, shape.y2 - shape.y1];
-      const long = dx * dx + dy * dy;
-      const part =
-        long === 0 ? 0 : Math.max(0, Math.min(1, ((x - shape.x1) * dx + (y - shape.y1) * dy) / long));
-      // What is a point comes before the lines that meet in it.
-      const distance = Math.hypot(shape.x1 + part * dx - x, shape.y1 + part * dy - y) - (long === 0 ? 6 : 0);
-      if (distance < best) [best, record] = [distance, shape.record];
+      const isMark = shape.x1 === shape.x2 && shape.y1 === shape.y2;
+      const distance = distanceToLine(x, y, shape) - (isMark ? bonusOfMark : 0);
+      if (distance < closest.distance) closest = { distance, record: shape.record };
     }
-    return record;
+    return closest.record;
   }
+}
+
+/**
+ * The distance from a point to the nearest point between the ends of a line.
+ * @param {number} x
+ * @param {number} y
+ * @param {{x1: number, y1: number, x2: number, y2: number}} line
+ */
+function distanceToLine(x, y, { x1, y1, x2, y2 }) {
+  const dx = x2 - x1;
+  const dy = y2 - y1;
+  const squaredLength = dx * dx + dy * dy;
+
+  // The nearest point lies at this part of the line, from 0 to 1.
+  const projected = squaredLength === 0 ? 0 : ((x - x1) * dx + (y - y1) * dy) / squaredLength;
+  const part = Math.max(0, Math.min(1, projected));
+  return Math.hypot(x1 + part * dx - x, y1 + part * dy - y);
+}
+
+/**
+ * @param {Box} one
+ * @param {Box} other
+ */
+function areApart(one, other) {
+  const isBeside = one.x > other.x + other.width || other.x > one.x + one.width;
+  const isAboveOrBelow = one.y > other.y + other.height || other.y > one.y + one.height;
+  return isBeside || isAboveOrBelow;
+}
+
+/**
+ * @param {Flight} flight
+ * @param {MessageKind} kind
+ */
+function flightColour(flight, kind) {
+  if (flight.isLost || flight.isAltered) return 'vacant';
+  if (flight.grants) return 'good';
+  if (flight.isHeartbeat) return 'follower';
+  return FAMILY_COLOURS[kind.family];
+}
+
+/**
+ * @param {Flight} flight
+ * @param {MessageKind} kind
+ */
+function voteLabel(flight, kind) {
+  if (flight.grants) return 'yes';
+  if (kind.isReply) return kind.isPreVote ? 'answer' : 'no';
+  return kind.isPreVote ? 'PreVote' : 'RequestVote';
+}
+
+/**
+ * @param {Run} run
+ * @param {number} at
+ * @param {boolean} isBroken whether the record breaks a rule
+ */
+function markColour(run, at, isBroken) {
+  const kind = run.kind[at];
+  if (kind === Kind.crashed || kind === Kind.stopped || kind === Kind.paused) return 'fault';
+  if (isBroken) return 'vacant';
+  return kind === Kind.became ? ROLE_COLOURS[run.became.role[at]] : 'ink';
 }
 
 /**

@@ -46,6 +46,7 @@ export function labelled(element, role, label) {
 }
 
 /**
+ * An element of SVG, which is added to its parent if it has one.
  * @param {string} name
  * @param {Record<string, string | number>} [attributes]
  * @param {Element} [parent]
@@ -56,6 +57,9 @@ export function draw(name, attributes = {}, parent) {
   parent?.append(element);
   return element;
 }
+
+/** The name of each `Role`'s colour in the style sheet. */
+export const ROLE_COLOURS = ['follower', 'pre', 'candidate', 'leader'];
 
 /** The values that `style` has looked up. Cleared when the colours change. @type {Map<string, string>} */
 export const styles = new Map();

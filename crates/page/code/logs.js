@@ -7,6 +7,9 @@ import { invocationOf, termAt } from './state.js';
 import { lastOf } from './why.js';
 import { nameOf, operationName } from './words.js';
 
+/** The style sheet has this many colours for terms, from `t0` on. */
+const TERM_COLOURS = 6;
+
 /** Room for a column, and for a leader's indexes, in pixels. */
 const COLUMN = 36;
 const INDEXES = 100;
@@ -27,6 +30,7 @@ export function highestLeader(state) {
 }
 
 /**
+ * The table of the logs, with a row for each server.
  * @param {Film} film
  * @param {State} state
  * @param {{count: number, leader: number, progress: Map<number, {next: number, match: number}>}} now the
@@ -34,67 +38,103 @@ export function highestLeader(state) {
  * @param {number} width
  * @param {(choice: Choice) => void} pick
  */
-export function logs({ run, commands }, state, { count, leader, progress }, width, pick) {
+export function logs(film, state, { count, leader, progress }, width, pick) {
   if (lab && !lab.shows_log) return appliedEntries(state);
 
-  const last = Math.max(0, ...state.servers.map((server) => server.last));
-  const more = Math.max(0, (commands?.longest ?? 0) - LETTERS.free) * LETTERS.rem;
-  const besides = ROOM.node + more + (progress.size > 0 ? ROOM.indexes : 0);
-  const fitting = commands
-    ? Math.floor((width / rem() - besides) / (ROOM.entry + more))
-    : Math.floor((width - COLUMN - INDEXES) / Math.max(COLUMN, 9 * String(last).length + 8));
-  const first = Math.max(1, last - Math.max(fitting, 2) + 1);
-  const columns = Array.from({ length: Math.max(1, last - first + 1) }, (_, place) => first + place);
-  const heading = (/** @type {string} */ scope, /** @type {string} */ text) =>
-    Object.assign(make('th', '', text), { scope });
-  const describe = (/** @type {number} */ node, /** @type {number} */ index, /** @type {string} */ text) => {
-    const record = index > state.servers[node - 1].base ? appendedBy(run, count, node, index) : 0;
-    const command = commandAt(run, index, termAt(state.servers[node - 1], index));
-    pick({ title: `Entry ${index} of ${nameOf(node)}'s log`, text: text + command, record });
-  };
+  const hasProgress = progress.size > 0;
+  const indexes = indexesThatFit(film, state, width, hasProgress);
+  // Only the live page knows the commands, and those of the lab set no x.
+  const commands = lab ? undefined : film.commands;
+
+  const head = make('tr', '', make('td'));
+  if (commands) head.append(make('td', 'behind', 'log entry'));
+  for (const index of indexes) head.append(heading('col', String(index)));
+  if (hasProgress) head.append(progressHeading('next', leader), progressHeading('match', leader));
+
   const rows = state.servers.map((server, place) => {
     const node = place + 1;
     const row = make('tr', node === leader ? 'leads' : server.state, heading('row', nameOf(node)));
-    if (commands && !lab)
-      row.append(
-        make('td', 'value', server.state === 'down' ? 'down' : `x = ${commands.valueOf(node, count)}`),
-      );
-    if (server.last < first) {
-      const text = server.last > 0 ? `ends at entry ${server.last.toLocaleString('en')}` : 'empty';
-      row.append(Object.assign(make('td', 'behind', text), { colSpan: columns.length }));
-    } else
-      row.append(
-        ...columns.map((index) =>
-          entryCell(server, index, lab ? undefined : commands?.labelOf(node, index, count), (text) =>
-            describe(node, index, text),
-          ),
-        ),
-      );
+    if (commands) {
+      const value = server.state === 'down' ? 'down' : `x = ${commands.valueOf(node, count)}`;
+      row.append(make('td', 'value', value));
+    }
 
-    // One snapshot stands for all entries that it has replaced.
-    const [snapshot, ...rest] = row.querySelectorAll('.replaced');
-    snapshot?.setAttribute('colspan', String(rest.length + 1));
-    for (const cell of rest) cell.remove();
+    if (server.last < indexes[0]) {
+      const text = server.last > 0 ? `ends at entry ${server.last.toLocaleString('en')}` : 'empty';
+      row.append(Object.assign(make('td', 'behind', text), { colSpan: indexes.length }));
+    } else {
+      for (const index of indexes) {
+        const describe = (/** @type {string} */ text) => {
+          const record = index > server.base ? appendedBy(film.run, count, node, index) : 0;
+          const command = commandAt(film.run, index, termAt(server, index));
+          pick({ title: `Entry ${index} of ${nameOf(node)}'s log`, text: text + command, record });
+        };
+        row.append(entryCell(server, index, commands?.labelOf(node, index, count), describe));
+      }
+      joinReplacedEntries(row);
+    }
 
     const known = progress.get(node);
     if (known)
       row.append(make('td', 'index next', String(known.next)), make('td', 'index', String(known.match)));
-    else if (node === leader && progress.size > 0)
+    else if (node === leader && hasProgress)
       row.append(Object.assign(make('td', 'index next', 'leader'), { colSpan: 2 }));
     return row;
   });
-  const head = make('tr', '', make('td'), ...columns.map((index) => heading('col', String(index))));
-  if (commands && !lab) head.firstChild?.after(make('td', 'behind', 'log entry'));
-  for (const name of progress.size > 0 ? ['next', 'match'] : []) {
-    const title = `The ${name}Index of ${nameOf(leader)} for each node`;
-    head.append(Object.assign(heading('col', name), { className: name, title }));
+
+  const className = state.servers.length > 7 ? 'many' : '';
+  return make('table', className, make('thead', '', head), make('tbody', '', ...rows));
+}
+
+/**
+ * The indexes of the newest entries for which the table has room. Empty logs get index 1.
+ * @param {Film} film
+ * @param {State} state
+ * @param {number} width in pixels
+ * @param {boolean} hasProgress whether the table also shows nextIndex and matchIndex
+ */
+function indexesThatFit({ commands }, state, width, hasProgress) {
+  const last = Math.max(0, ...state.servers.map((server) => server.last));
+
+  let fitting;
+  if (commands) {
+    const forLongWrites = Math.max(0, commands.longest - LETTERS.free) * LETTERS.rem;
+    const otherColumns = ROOM.node + forLongWrites + (hasProgress ? ROOM.indexes : 0);
+    fitting = Math.floor((width / rem() - otherColumns) / (ROOM.entry + forLongWrites));
+  } else {
+    const widestHeading = 9 * String(last).length + 8;
+    fitting = Math.floor((width - COLUMN - INDEXES) / Math.max(COLUMN, widestHeading));
   }
-  return make(
-    'table',
-    state.servers.length > 7 ? 'many' : '',
-    make('thead', '', head),
-    make('tbody', '', ...rows),
-  );
+
+  const first = Math.max(1, last - Math.max(fitting, 2) + 1);
+  return Array.from({ length: Math.max(1, last - first + 1) }, (_, place) => first + place);
+}
+
+/**
+ * @param {'row' | 'col'} scope
+ * @param {string} text
+ */
+function heading(scope, text) {
+  return Object.assign(make('th', '', text), { scope });
+}
+
+/**
+ * @param {'next' | 'match'} name
+ * @param {number} leader
+ */
+function progressHeading(name, leader) {
+  const title = `The ${name}Index of ${nameOf(leader)} for each node`;
+  return Object.assign(heading('col', name), { className: name, title });
+}
+
+/**
+ * Makes one cell of all entries that a snapshot has replaced.
+ * @param {HTMLElement} row
+ */
+function joinReplacedEntries(row) {
+  const [snapshot, ...rest] = row.querySelectorAll('.replaced');
+  snapshot?.setAttribute('colspan', String(rest.length + 1));
+  for (const cell of rest) cell.remove();
 }
 
 /**
@@ -119,10 +159,13 @@ export function aboutLogs(isLive) {
 function commandAt(run, index, term) {
   // The lab learns the index of a command when that is applied, which may be the effect of another command.
   if (lab) return '';
+
   const accepted = run.kind.findIndex(
     (kind, at) =>
       kind === Kind.accepted && run.accepted.index[at] === index && run.accepted.term[at] === term,
   );
+
+  // If the record names no operation, its causes may lead to one.
   const operation = run.accepted.operation[accepted];
   const invoked = operation
     ? run.kind.findIndex((kind, at) => kind === Kind.invoked && run.invoked.operation[at] === operation)
@@ -149,12 +192,13 @@ function entryCell(server, index, label, describe) {
   const applied = isDown ? 0 : server.applied;
   const reached = Object.entries({ durable, committed, applied }).filter(([, last]) => index <= last);
   const marks = reached.map(([mark]) => mark);
+
   const progress = lab ? '' : `${not(durable)}on disk, ${not(committed)}known to be committed, `;
   const isReplaced = index <= server.base;
   const facts = `Term ${term}: ${progress}${not(applied)}applied.`;
   const text = isReplaced ? 'A snapshot has replaced it.' : facts;
 
-  const cell = make('td', `has t${term % 6} ${marks.join(' ')}`, isReplaced ? '■' : String(term));
+  const cell = make('td', `has t${term % TERM_COLOURS} ${marks.join(' ')}`, isReplaced ? '■' : String(term));
   if (label) {
     const { look, text: command } = isReplaced ? { look: 'replaced', text: 'snapshot' } : label;
     cell.classList.add(look);

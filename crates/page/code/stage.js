@@ -1,7 +1,7 @@
 // The servers at a moment, in a ring, and the messages on their way between them.
 
-import { draw, pressable, setText } from './elements.js';
-import { flightsAt } from './flights.js';
+import { ROLE_COLOURS, draw, pressable, setText } from './elements.js';
+import { SHORT_FLIGHT, flightsAt } from './flights.js';
 import { lab } from './lab.js';
 import { CLIENTS, Kind, Role } from './records.js';
 import {
@@ -30,19 +30,25 @@ export const SHAPES = {
 function outline(family, isHeartbeat) {
   if (family === 'vote') return 'M0-8L8 0L0 8L-8 0Z';
   if (family === 'snapshot') return 'M-8-8H8V8H-8Z';
-  const r = isHeartbeat ? 4 : 6;
-  return `M${-r} 0A${r} ${r} 0 1 1 ${r} 0A${r} ${r} 0 1 1 ${-r} 0Z`;
+
+  // A circle is two arcs.
+  const radius = isHeartbeat ? 4 : 6;
+  const arcTo = `A${radius} ${radius} 0 1 1`;
+  return `M${-radius} 0${arcTo} ${radius} 0${arcTo} ${-radius} 0Z`;
 }
 
 /**
+ * The class and the outline of a message on its way.
  * @param {Film} film
  * @param {Flight} flight
  */
-function classOf(film, flight) {
-  const kind = film.run.messages[flight.kind];
-  if (flight.isAltered) return 'altered';
-  const look = flight.grants ? 'grant' : flight.isHeartbeat ? 'heartbeat' : kind.family;
-  return `${look}${kind.isReply && !flight.grants ? ' reply' : ''}`;
+function lookOf(film, flight) {
+  if (flight.isAltered) return { look: 'altered', shape: SHAPES.altered };
+  if (flight.grants) return { look: 'grant', shape: SHAPES.grant };
+
+  const { family, isReply } = film.run.messages[flight.kind];
+  const look = flight.isHeartbeat ? 'heartbeat' : family;
+  return { look: isReply ? `${look} reply` : look, shape: outline(family, flight.isHeartbeat) };
 }
 
 /** Half the width and height of a server's label. */
@@ -72,6 +78,31 @@ function termLabel(term) {
   return term < 100 * HUGE_TERM ? `t. ${term}` : `t. ${term.toExponential(0).replace('+', '')}`;
 }
 
+/**
+ * The scale of a server and the radii of the ring, unless the servers are drawn large.
+ * @param {number} nodes
+ */
+function ringOf(nodes) {
+  if (nodes === 1) return { size: 1, radius: { x: 0, y: 0 } };
+  if (nodes <= MOST_LABELLED) return { size: nodes <= 6 ? 1 : 0.85, radius: { x: 130, y: 110 } };
+
+  // The ring takes the room of the labels, and the servers shrink until they fit on it.
+  return { size: Math.min(0.85, 14.5 / nodes), radius: { x: 190, y: 152 } };
+}
+
+/**
+ * The class of a server, and the word for its role or state.
+ * @param {Server} server
+ * @param {boolean} leads whether a majority can follow it
+ */
+function roleOf(server, leads) {
+  if (server.state === 'paused') return { look: 'paused', name: 'frozen' };
+  if (server.state === 'down') return { look: 'down', name: 'down' };
+
+  const isPretender = server.role === Role.leader && !leads;
+  return { look: isPretender ? 'pretender' : ROLE_COLOURS[server.role], name: ROLES[server.role] };
+}
+
 export class Stage {
   /**
    * @param {Element} parent
@@ -82,11 +113,12 @@ export class Stage {
     this.film = film;
     this.pick = pick;
     const { nodes, clients } = film.run.head;
-    this.size = nodes <= 6 ? 1 : nodes <= MOST_LABELLED ? 0.85 : Math.min(0.85, 14.5 / nodes);
-    this.radius =
-      nodes === 1 ? { x: 0, y: 0 } : nodes <= MOST_LABELLED ? { x: 130, y: 110 } : { x: 190, y: 152 };
+    const { size, radius } = ringOf(nodes);
+    this.size = size;
+    this.radius = radius;
+
     // A small ring with an odd number of servers has none at its bottom.
-    const height = nodes === 3 ? 305 : nodes === 5 ? 345 : 360;
+    const height = { 3: 305, 5: 345 }[nodes] ?? 360;
     let viewBox = `-260 -180 520 ${height}`;
     this.client = { x: -222, y: -158 };
 
@@ -109,10 +141,11 @@ export class Stage {
     );
     this.wires = draw('g', {}, this.svg);
     this.dots = draw('g', {}, this.svg);
-    this.servers = Array.from({ length: nodes }, (_, place) => this.server(place + 1));
+    this.servers = Array.from({ length: nodes }, (_, place) => this.drawServer(place + 1));
     if (clients > 0) this.drawClient(clients);
 
-    this.cut = '';
+    /** What the links were drawn from. They are drawn again only when that changes. */
+    this.shownWires = '';
   }
 
   /**
@@ -160,17 +193,22 @@ export class Stage {
     );
   }
 
-  /** @param {number} node */
-  server(node) {
+  /**
+   * Draws a server, and returns the parts that change with time.
+   * @param {number} node
+   */
+  drawServer(node) {
     const { x, y } = this.place(node);
     const group = draw('g', { class: 'server', transform: `translate(${x} ${y})` }, this.svg);
     const body = draw('g', { transform: `scale(${this.size})` }, group);
+
     // The label stands outside the ring, where no link runs.
     const away = this.direction(node);
     const edge = 38 * this.size;
     const reach = Math.min((edge + LABEL.x) / Math.abs(away.x), (edge + LABEL.y) / Math.abs(away.y));
     const beside = { x: (away.x < -0.1 ? -1 : 1) * (edge + 52), y: away.y * 12 };
     const label = this.isLarge ? beside : { x: away.x * reach, y: away.y * reach };
+
     const isLabelled = this.film.run.head.nodes <= MOST_LABELLED;
     const parts = {
       group,
@@ -184,6 +222,7 @@ export class Stage {
       role: draw('text', { class: 'role', x: label.x, y: label.y - 2 }, group),
       more: draw('text', { class: 'more', x: label.x, y: label.y + (this.isLarge ? 16 : 13) }, group),
     };
+
     parts.name.textContent = isLabelled ? nameOf(node) : nameOf(node).slice(1);
     // Where they would be too small to read, the colour has to do; a click tells the rest.
     if (!isLabelled) for (const part of [parts.term, parts.role, parts.more]) part.remove();
@@ -212,15 +251,14 @@ export class Stage {
     const leads = this.film.run.head.reigns.some(
       (reign) => reign.leader === node && reign.from <= time && time < reign.to,
     );
-    const role = isUp
-      ? ['follower', 'pre', 'candidate', leads ? 'leader' : 'pretender'][server.role]
-      : server.state;
-    const name = isUp ? ROLES[server.role] : server.state === 'paused' ? 'frozen' : 'down';
+
+    // The label has all of the server's texts, so they need no change while it stays the same.
+    const { look, name } = roleOf(server, leads);
     const more = this.remark(server, node, time, leads);
     const label = `${nameOf(node)}, ${name}, term ${server.term}${more ? `, ${more}` : ''}`;
     if (parts.group.getAttribute('aria-label') !== label) {
       parts.group.setAttribute('aria-label', label);
-      parts.group.setAttribute('class', `server is-${role}`);
+      parts.group.setAttribute('class', `server is-${look}`);
       parts.term.textContent = termLabel(server.term);
       parts.role.textContent = name;
       parts.more.textContent = more;
@@ -333,13 +371,16 @@ export class Stage {
   showWires(state, time) {
     const corruptions = activeFaults(this.film.run, time).filter((fault) => fault.action === 'corrupt');
     const key = JSON.stringify([...state.cut.values(), corruptions]);
-    if (key === this.cut && this.wires.childElementCount > 0) return;
-    this.cut = key;
+    if (key === this.shownWires && this.wires.childElementCount > 0) return;
+    this.shownWires = key;
     const { nodes } = this.film.run.head;
+
+    // A link is drawn in the direction in which it is blocked. A large cluster shows only blocked links.
     const lines = [];
     for (let one = 1; one <= nodes; one++) {
       for (let other = one + 1; other <= nodes; other++) {
-        const [there, back] = [blockedBy(state, one, other), blockedBy(state, other, one)];
+        const there = blockedBy(state, one, other);
+        const back = blockedBy(state, other, one);
         if (back && !there) lines.push(this.wire(state, time, other, one));
         else if (there || nodes <= MOST_LABELLED) lines.push(this.wire(state, time, one, other));
       }
@@ -355,60 +396,71 @@ export class Stage {
    * @param {number} receiver
    */
   wire(state, time, sender, receiver) {
-    const [from, to] = [this.place(sender), this.place(receiver)];
+    const from = this.place(sender);
+    const to = this.place(receiver);
     const note = linkNote(this.film.run, state, sender, receiver);
     const group = draw('g', { class: 'link', 'aria-label': note.title });
     draw('title', {}, group).textContent = note.title;
+
     const weight = this.film.run.head.nodes > MOST_LABELLED ? ' thin' : '';
     group.classList.toggle('corrupts', corruptionsOf(this.film.run, time, sender, receiver).length > 0);
     for (const look of ['reach', note.record ? `wire cut${weight}` : 'wire'])
       draw('line', { class: look, x1: from.x, y1: from.y, x2: to.x, y2: to.y }, group);
+
     const angle = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
     const transform = `translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2}) rotate(${angle})`;
     if (note.record && !blockedBy(state, receiver, sender))
       draw('path', { class: 'gone', d: 'M-5-5L2 0L-5 5M5-6V6', transform }, group);
+
     pressable(group, () => this.pick(note));
     // In the live page the keyboard reaches a link through its nodes.
     if (this.film.commands) group.tabIndex = -1;
     return group;
   }
 
-  /** @param {number} time */
+  /**
+   * Draws the messages on their way. It reuses the elements of the last frame.
+   * @param {number} time
+   */
   showDots(time) {
-    const { flights } = this.film;
-    const dots = flightsAt(this.film, time);
-    while (this.dots.childElementCount > dots.length) this.dots.lastElementChild?.remove();
-    dots.forEach((flight, place) => {
+    const flights = flightsAt(this.film, time);
+    const scale = Math.max(this.size, 0.5);
+    while (this.dots.childElementCount > flights.length) this.dots.lastElementChild?.remove();
+
+    for (const [place, flight] of flights.entries()) {
+      // A lost message turns into a cross just before its end.
+      const isGone = flight.isLost && flight.end - time < this.film.flights.usual * 0.12;
+      const { look, shape } = isGone ? { look: 'gone', shape: SHAPES.gone } : lookOf(this.film, flight);
+      const { x, y } = this.positionOf(flight, this.progress(flight, flights, time));
+
       const dot = this.dots.children[place] ?? this.dot();
-      const [from, to] = [this.place(flight.from), this.place(flight.to)];
-      const isShort = flight.isLost && flight.end - flight.start <= flights.usual * 0.6;
-      const part = this.progress(flight, dots, time) * (isShort ? 0.5 : 1);
-      const distance = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-      // From edge to edge, and a little aside, so that a question and its answer do not meet.
-      const along = { x: (to.x - from.x) / distance, y: (to.y - from.y) / distance };
-      const start = this.clearance(flight.from, along.y);
-      const way = start + part * (distance - start - this.clearance(flight.to, -along.y));
-      const x = from.x + along.x * way - along.y * 6;
-      const y = from.y + along.y * way + along.x * 6;
-      const isGone = flight.isLost && flight.end - time < flights.usual * 0.12;
-      const { family } = this.film.run.messages[flight.kind];
-      dot.setAttribute(
-        'transform',
-        `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${Math.max(this.size, 0.5)})`,
-      );
-      dot.setAttribute('class', isGone ? 'dot gone' : `dot ${classOf(this.film, flight)}`);
-      dot.lastElementChild?.setAttribute(
-        'd',
-        isGone
-          ? SHAPES.gone
-          : flight.isAltered
-            ? SHAPES.altered
-            : flight.grants
-              ? SHAPES.grant
-              : outline(family, flight.isHeartbeat),
-      );
+      dot.setAttribute('transform', `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${scale})`);
+      dot.setAttribute('class', `dot ${look}`);
+      dot.lastElementChild?.setAttribute('d', shape);
       dot.setAttribute('data-record', String(flight.done || flight.sent));
-    });
+    }
+  }
+
+  /**
+   * Where a message is drawn.
+   * @param {Flight} flight
+   * @param {number} progress from 0 to 1
+   */
+  positionOf(flight, progress) {
+    const from = this.place(flight.from);
+    const to = this.place(flight.to);
+    const distance = Math.hypot(to.x - from.x, to.y - from.y) || 1;
+    const along = { x: (to.x - from.x) / distance, y: (to.y - from.y) / distance };
+
+    // It flies from edge to edge, or only half of the way if it is lost early.
+    const isLostEarly = flight.isLost && flight.end - flight.start <= this.film.flights.usual * SHORT_FLIGHT;
+    const part = isLostEarly ? progress / 2 : progress;
+    const start = this.clearance(flight.from, along.y);
+    const way = start + part * (distance - start - this.clearance(flight.to, -along.y));
+
+    // It keeps to one side of the link, so that a request and its reply do not meet.
+    const aside = 6;
+    return { x: from.x + along.x * way - along.y * aside, y: from.y + along.y * way + along.x * aside };
   }
 
   /**
@@ -471,6 +523,7 @@ export function legend(isBrief) {
     ['altered', SHAPES.altered, 'corrupted'],
     ['wire cut', 'M-10 0H11', 'cut link'],
   ];
+
   const absent = lab ? ['heartbeat', 'client', 'altered'] : [];
   if (isBrief) absent.push('snapshot', 'altered', 'wire cut');
   for (const [look, path, text] of all.filter(([look]) => !absent.includes(look))) {

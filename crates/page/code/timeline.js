@@ -1,15 +1,27 @@
 // The whole run from left to right: who led, what went wrong, what clients got.
 
-import { fit, style } from './elements.js';
+import { ROLE_COLOURS, fit, style } from './elements.js';
 import { headUpTo } from './film.js';
 import { Kind, Outcome, Role } from './records.js';
 import { capital, counted, faultName, lasting, moment, nameOf, say } from './words.js';
 
+/** The pixels left of the run, for the names of the rows, and those right of it. */
 const GUTTER = 66;
-const LANES = /** @type {const} */ ({ axis: 20, row: 19, gap: 6, curve: 44 });
+const RIGHT_MARGIN = 8;
+
+/** The heights of the parts of the timeline, in pixels. */
+const HEIGHT = /** @type {const} */ ({ axis: 20, row: 19, gap: 6, answers: 38, curve: 44 });
+
+/** The heights of a server's lane. A tall lane has room for all texts, and a medium one for the main ones. */
+const LANE = /** @type {const} */ ({ tall: 21, medium: 16 });
+
+const MOST_FAULT_ROWS = 3;
+
+/** Zooming in ends at this many nanoseconds. */
+const SHORTEST_SPAN = 1000;
 
 /** How much of its lane a role fills, so that it shows without colour. */
-const HEIGHTS = [0.22, 0.45, 0.75, 1];
+const ROLE_SHARES = [0.22, 0.45, 0.75, 1];
 
 /**
  * A round step of which at most `most` fit into a span.
@@ -32,6 +44,59 @@ function blamed(names) {
   return names.length === 0 ? '' : ` (${names.length === 1 ? 'fault' : 'faults'}: ${names.join(', ')})`;
 }
 
+/**
+ * The number of decimal places that seconds need to tell ticks apart.
+ * @param {number} step the nanoseconds between two ticks
+ */
+export function digitsForStep(step) {
+  const roundingError = 1e-9;
+  return Math.max(0, Math.ceil(9 - Math.log10(step) - roundingError));
+}
+
+/**
+ * Updates what a lane shows of its server. Returns false if the record is about something else.
+ * @param {Run} run
+ * @param {number} at
+ * @param {{role: number, term: number, isDown: boolean, isPaused: boolean}} server
+ */
+function updateServer(run, at, server) {
+  switch (run.kind[at]) {
+    case Kind.became:
+      server.role = run.became.role[at];
+      server.term = run.became.term[at];
+      return true;
+    case Kind.booted:
+      server.role = Role.follower;
+      server.term = run.booted.term[at];
+      server.isDown = false;
+      server.isPaused = false;
+      return true;
+    case Kind.crashed:
+    case Kind.stopped:
+      server.isDown = true;
+      return true;
+    case Kind.paused:
+      server.isPaused = true;
+      return true;
+    case Kind.resumed:
+      server.isPaused = false;
+      return true;
+    default:
+      return false;
+  }
+}
+
+/**
+ * The record that began a fault; 0 if the page lacks it.
+ * @param {Run} run
+ * @param {number} fault its place in `head.faults`
+ */
+function startOfFault(run, fault) {
+  return (
+    run.kind.findIndex((kind, at) => kind === Kind.faultStarted && run.faultStarted.fault[at] === fault) + 1
+  );
+}
+
 export class Timeline {
   /**
    * @param {HTMLCanvasElement} canvas
@@ -44,6 +109,7 @@ export class Timeline {
     this.width = 0;
     this.from = 0;
     this.to = Math.max(film.run.head.end, 1);
+
     this.head = headUpTo(film.run.head, horizon);
     this.allLanes = this.collectLanes();
     /** The lanes up to the horizon. */
@@ -54,6 +120,7 @@ export class Timeline {
       this.reigns.set(reign.term, [...(this.reigns.get(reign.term) ?? []), reign]);
     this.answers = this.collectAnswers();
     this.faultRows = this.placeFaults();
+
     /** What can be clicked. @type {(Box & {choose: () => Choice})[]} */
     this.targets = [];
     /** The texts in the lanes. @type {(Box & {text: string})[]} */
@@ -81,36 +148,28 @@ export class Timeline {
     const { run } = this.film;
     /** @type {Stretch[][]} */
     const lanes = Array.from({ length: run.head.nodes }, () => []);
-    /** @type {({role: number, term: number, isDown: boolean, isPaused: boolean})[]} */
-    const now = lanes.map(() => ({ role: Role.follower, term: 0, isDown: false, isPaused: false }));
-    const roles = ['follower', 'pre', 'candidate', 'leader'];
+    const servers = lanes.map(() => ({ role: Role.follower, term: 0, isDown: false, isPaused: false }));
+
     for (let at = 0; at < run.count; at++) {
-      const kind = run.kind[at];
-      const state = now[run.node[at] - 1];
-      if (!state) continue;
-      if (kind === Kind.became) [state.role, state.term] = [run.became.role[at], run.became.term[at]];
-      else if (kind === Kind.booted)
-        Object.assign(state, {
-          role: Role.follower,
-          term: run.booted.term[at],
-          isDown: false,
-          isPaused: false,
-        });
-      else if (kind === Kind.crashed || kind === Kind.stopped) state.isDown = true;
-      else if (kind === Kind.paused) state.isPaused = true;
-      else if (kind === Kind.resumed) state.isPaused = false;
-      else continue;
+      const server = servers[run.node[at] - 1];
+      if (!server || !updateServer(run, at, server)) continue;
+
+      let what = ROLE_COLOURS[server.role];
+      if (server.isDown) what = 'down';
+      else if (server.isPaused) what = 'paused';
+
       const lane = lanes[run.node[at] - 1];
-      const what = state.isDown ? 'down' : state.isPaused ? 'paused' : roles[state.role];
       const last = lane.at(-1);
-      if (last?.what === what && last.term === state.term) continue;
+      if (last?.what === what && last.term === server.term) continue;
+
+      // A stretch lasts to the end of the run, unless the next one cuts it short.
       if (last) last.to = run.time[at];
       lane.push({
         from: run.time[at],
         to: run.head.end,
         what,
-        height: state.isDown || state.isPaused ? 1 : HEIGHTS[state.role],
-        term: state.term,
+        height: server.isDown || server.isPaused ? 1 : ROLE_SHARES[server.role],
+        term: server.term,
         record: at + 1,
       });
     }
@@ -120,41 +179,64 @@ export class Timeline {
   /** When clients had answers, and when they had none. */
   collectAnswers() {
     const { run } = this.film;
-    const returned = Kind.returned;
     const answers = [...run.head.tallies];
     for (let at = 0; at < run.count; at++) {
-      if (run.kind[at] === returned)
-        answers.push({
-          from: run.time[at],
-          to: run.time[at],
-          done: Number(run.returned.outcome[at] === Outcome.done),
-          failed: Number(run.returned.outcome[at] !== Outcome.done),
-        });
+      if (run.kind[at] !== Kind.returned) continue;
+
+      const isDone = run.returned.outcome[at] === Outcome.done;
+      answers.push({ from: run.time[at], to: run.time[at], done: Number(isDone), failed: Number(!isDone) });
     }
     return answers;
   }
 
-  /** In which row each fault stands, so that they do not cover each other: three rows at most. */
+  /** The row of each fault: the first one that is free. If all are taken, faults overlap in the last row. */
   placeFaults() {
     const { faults, end } = this.film.run.head;
-    /** @type {number[]} */
-    const free = [];
+    const roomForMoment = end / 50;
+    /** For each row. @type {number[]} */
+    const takenUntil = [];
+
     return faults.map((fault) => {
-      const row = free.findIndex((until) => until <= fault.from);
-      const place = row >= 0 ? row : Math.min(free.length, 2);
-      free[place] = Math.max(free[place] ?? 0, fault.is_moment ? fault.from + end / 50 : (fault.to ?? end));
-      return place;
+      const freeRow = takenUntil.findIndex((until) => until <= fault.from);
+      const row = freeRow >= 0 ? freeRow : Math.min(takenUntil.length, MOST_FAULT_ROWS - 1);
+      const until = fault.is_moment ? fault.from + roomForMoment : (fault.to ?? end);
+      takenUntil[row] = Math.max(takenUntil[row] ?? 0, until);
+      return row;
     });
   }
 
-  /** @param {number} time */
+  /**
+   * Whether any part of a period is on show.
+   * @param {number} from
+   * @param {number} to
+   */
+  isInView(from, to) {
+    return to >= this.from && from <= this.to;
+  }
+
+  /**
+   * The left end and the width of the bar for a period. Ends that are out of view lie just beyond the edge.
+   * @param {number} from
+   * @param {number} to
+   * @param {number} [leastWidth] keeps a short period visible
+   */
+  barOf(from, to, leastWidth = 2) {
+    const left = Math.max(this.x(from), GUTTER - 2);
+    const right = Math.min(this.x(to), this.width + 2);
+    return { x: left, width: Math.max(leastWidth, right - left) };
+  }
+
+  /**
+   * Where a moment is drawn, in pixels from the left.
+   * @param {number} time
+   */
   x(time) {
-    return GUTTER + ((time - this.from) / (this.to - this.from)) * (this.width - GUTTER - 8);
+    return GUTTER + ((time - this.from) / (this.to - this.from)) * (this.width - GUTTER - RIGHT_MARGIN);
   }
 
   /** @param {number} x */
   timeAt(x) {
-    const time = this.from + ((x - GUTTER) / (this.width - GUTTER - 8)) * (this.to - this.from);
+    const time = this.from + ((x - GUTTER) / (this.width - GUTTER - RIGHT_MARGIN)) * (this.to - this.from);
     return Math.max(0, Math.min(this.film.run.head.end, time));
   }
 
@@ -165,7 +247,7 @@ export class Timeline {
    */
   show(from, to) {
     const { end } = this.film.run.head;
-    const span = Math.max(Math.min(to - from, end), Math.min(1000, end));
+    const span = Math.max(Math.min(to - from, end), Math.min(SHORTEST_SPAN, end));
     this.from = Math.max(0, Math.min(from, end - span));
     this.to = this.from + span;
     this.draw();
@@ -210,6 +292,7 @@ export class Timeline {
       Math.abs(other.y - box.y) < box.height && other.x < box.x + box.width && box.x < other.x + other.width;
     if (this.labels.some(meets)) return;
     this.labels.push(box);
+
     const ink = context.fillStyle;
     if (ground) {
       context.fillStyle = style(ground);
@@ -220,59 +303,113 @@ export class Timeline {
     context.fillText(text, x, y);
   }
 
+  /** The height of each server's lane. The lanes of a large cluster share about 400 pixels. */
+  laneHeight() {
+    const { nodes } = this.head;
+    const isLive = this.film.commands !== undefined;
+    if (nodes <= 7 && !isLive) return LANE.tall;
+    if (nodes <= 15) return LANE.medium;
+    return Math.max(3, Math.min(12, Math.floor(400 / nodes)));
+  }
+
+  /** Whether the page has all records only for some periods of the run. */
+  get isExcerpt() {
+    const { periods, end } = this.head;
+    if (periods.length !== 1) return true;
+
+    const [from, to] = periods[0];
+    return from > 0 || to < end;
+  }
+
+  /** Stacks the parts that this run has. Returns the top of each, and the whole height. */
+  layOut() {
+    const { head } = this;
+    const usedRows = this.faultRows.slice(0, head.faults.length);
+    const faultRows = usedRows.length > 0 ? Math.max(...usedRows) + 1 : 0;
+
+    const outages = HEIGHT.axis;
+    const faults = outages + HEIGHT.row;
+    const lanes = faults + faultRows * HEIGHT.row + HEIGHT.gap;
+    const answers = lanes + head.nodes * this.laneHeight() + HEIGHT.gap;
+    const curve = answers + (head.clients > 0 ? HEIGHT.answers : 0);
+    const periods = curve + (head.likelihood ? HEIGHT.curve : 0);
+    const height = periods + (this.isExcerpt ? HEIGHT.row : 0);
+    return { tops: { outages, faults, lanes, answers, curve, periods }, height };
+  }
+
   draw() {
-    [this.targets, this.labels] = [[], []];
-    const { nodes, clients, faults, periods, end, likelihood } = this.head;
-    const lane =
-      nodes <= 7 && !this.film.commands
-        ? 21
-        : nodes <= 15
-          ? 16
-          : Math.max(3, Math.min(12, Math.floor(400 / nodes)));
-    const rows = faults.length > 0 ? Math.max(...this.faultRows.slice(0, faults.length)) + 1 : 0;
-    const tops = { vacant: LANES.axis, faults: LANES.axis + LANES.row, lanes: 0, clients: 0 };
-    tops.lanes = tops.faults + rows * LANES.row + LANES.gap;
-    tops.clients = tops.lanes + nodes * lane + LANES.gap;
-    const isExcerpt = periods.length !== 1 || periods[0][0] > 0 || periods[0][1] < end;
-    const curve = tops.clients + (clients > 0 ? 38 : 0);
-    const height = curve + (likelihood ? LANES.curve : 0) + (isExcerpt ? LANES.row : 0);
+    const { clients, likelihood } = this.head;
+    const { tops, height } = this.layOut();
+    const lane = this.laneHeight();
+    const bottomOfLanes = tops.answers - HEIGHT.gap;
+
+    this.targets = [];
+    this.labels = [];
     this.canvas.style.height = `${height}px`;
     const { context, width } = fit(this.canvas);
     this.width = width;
     if (width < 2 * GUTTER) return;
+
     context.font = '12px system-ui, sans-serif';
     context.textBaseline = 'middle';
     this.drawAxis(context, height);
+
+    // Bars that begin before the view must not reach into the gutter.
     context.save();
     context.beginPath();
     context.rect(GUTTER, 0, width - GUTTER, height);
     context.clip();
-    this.drawOutages(context, tops, tops.clients - LANES.gap);
+
+    this.drawOutages(context, tops, bottomOfLanes);
     this.drawFaults(context, tops, lane);
-    this.lanes.forEach((_, place) => this.drawLane(context, place, tops.lanes + place * lane, lane));
+    for (const place of this.lanes.keys()) this.drawLane(context, place, tops.lanes + place * lane, lane);
     this.drawLags(context, tops.lanes, lane);
-    if (clients > 0) this.drawAnswers(context, tops.clients);
-    if (likelihood) this.drawLikelihood(context, likelihood, curve);
-    this.drawBroken(context, tops.lanes, tops.clients - LANES.gap);
-    context.fillStyle = style('faint');
-    if (isExcerpt)
-      for (const [from, to] of periods)
-        context.fillRect(this.x(from), height - 13, Math.max(2, this.x(to) - this.x(from)), 8);
+    if (clients > 0) this.drawAnswers(context, tops.answers);
+    if (likelihood) this.drawLikelihood(context, likelihood, tops.curve);
+    this.drawBroken(context, tops.lanes, bottomOfLanes);
+    if (this.isExcerpt) this.drawPeriods(context, tops.periods);
     context.restore();
+
+    this.drawGutter(context, tops, lane);
+  }
+
+  /**
+   * Marks the periods of which the page has all records.
+   * @param {CanvasRenderingContext2D} context
+   * @param {number} top
+   */
+  drawPeriods(context, top) {
+    context.fillStyle = style('faint');
+    for (const [from, to] of this.head.periods)
+      context.fillRect(this.x(from), top + 6, Math.max(2, this.x(to) - this.x(from)), 8);
+  }
+
+  /**
+   * Writes the name of each row at its left.
+   * @param {CanvasRenderingContext2D} context
+   * @param {ReturnType<Timeline['layOut']>['tops']} tops
+   * @param {number} lane the height of a lane
+   */
+  drawGutter(context, tops, lane) {
+    const { nodes, clients, faults, likelihood } = this.head;
+    const right = GUTTER - 8;
+
     context.fillStyle = style('faint');
     context.textAlign = 'right';
-    const label = (/** @type {string} */ text, /** @type {number} */ y) =>
-      context.fillText(text, GUTTER - 8, y);
-    label('outages', tops.vacant + LANES.row / 2);
-    if (rows > 0) label('faults', tops.faults + LANES.row / 2);
-    if (clients > 0) ['served', 'failed'].forEach((text, row) => label(text, tops.clients + 12 + 17 * row));
-    if (likelihood) label('risk', curve + LANES.curve / 2);
-    if (isExcerpt) label('in full', height - 9);
+    context.fillText('outages', right, tops.outages + HEIGHT.row / 2);
+    if (faults.length > 0) context.fillText('faults', right, tops.faults + HEIGHT.row / 2);
+    if (clients > 0) {
+      context.fillText('served', right, tops.answers + 12);
+      context.fillText('failed', right, tops.answers + 29);
+    }
+    if (likelihood) context.fillText('risk', right, tops.curve + HEIGHT.curve / 2);
+    if (this.isExcerpt) context.fillText('in full', right, tops.periods + 10);
+
+    // If the lanes are lower than a line of text, only some get a name.
+    const lanesPerName = Math.ceil(12 / lane);
     context.fillStyle = style('ink');
-    this.lanes.forEach(
-      (_, place) =>
-        place % Math.ceil(12 / lane) === 0 && label(nameOf(place + 1), tops.lanes + place * lane + lane / 2),
-    );
+    for (let place = 0; place < nodes; place += lanesPerName)
+      context.fillText(nameOf(place + 1), right, tops.lanes + place * lane + lane / 2);
   }
 
   /**
@@ -282,21 +419,25 @@ export class Timeline {
    * @param {number} top
    */
   drawLikelihood(context, curve, top) {
-    const bottom = top + LANES.curve - 4;
+    const bottom = top + HEIGHT.curve - 4;
     const points = curve.map(([time, failed, runs]) => [
       this.x(time),
-      bottom - (failed / runs) * (LANES.curve - 12),
+      bottom - (failed / runs) * (HEIGHT.curve - 12),
     ]);
     context.fillStyle = context.strokeStyle = style('vacant');
     context.lineWidth = 1.5;
     context.beginPath();
     points.forEach(([x, y]) => context.lineTo(x, y));
     context.stroke();
+
+    // Shade the area below the curve.
     context.lineTo(points[points.length - 1][0], bottom);
     context.lineTo(points[0][0], bottom);
     context.globalAlpha = 0.15;
     context.fill();
     context.globalAlpha = context.lineWidth = 1;
+
+    // A click between two points tells of the earlier one.
     curve.slice(0, -1).forEach(([time, failed, runs], place) => {
       const [x, y] = points[place];
       context.fillRect(x - 2, y - 2, 4, 4);
@@ -304,7 +445,7 @@ export class Timeline {
         x,
         y: top,
         width: Math.max(1, points[place + 1][0] - x),
-        height: LANES.curve,
+        height: HEIGHT.curve,
         choose: () => ({
           title: `Risk at ${moment(time)}`,
           text:
@@ -322,8 +463,10 @@ export class Timeline {
    */
   drawAxis(context, height) {
     const span = this.to - this.from;
-    const step = roundStep(span, Math.max(2, (this.width - GUTTER) / 95));
-    const digits = Math.max(0, Math.ceil(9 - Math.log10(step) - 1e-9));
+    const pixelsPerTick = 95;
+    const step = roundStep(span, Math.max(2, (this.width - GUTTER) / pixelsPerTick));
+    const digits = digitsForStep(step);
+
     context.textAlign = 'center';
     for (let tick = Math.ceil(this.from / step) * step; tick <= this.to; tick += step) {
       const x = Math.round(this.x(tick)) + 0.5;
@@ -339,43 +482,48 @@ export class Timeline {
   }
 
   /**
+   * Draws the row of outages, and labels each where there is room before the next.
    * @param {CanvasRenderingContext2D} context
-   * @param {{vacant: number, lanes: number}} tops
+   * @param {{outages: number, lanes: number}} tops
    * @param {number} bottom
    */
   drawOutages(context, tops, bottom) {
-    const outages = this.head.outages.filter((outage) => outage.to >= this.from && outage.from <= this.to);
+    const outages = this.head.outages.filter((outage) => this.isInView(outage.from, outage.to));
     context.fillStyle = context.strokeStyle = style('vacant');
     context.textAlign = 'left';
     context.lineWidth = 1;
     this.drawSlowPeriods(context, tops);
+
     /** The labels of outages that touch each other stand together, behind the last. @type {string[]} */
     let labels = [];
     outages.forEach((outage, place) => {
-      const x = Math.max(this.x(outage.from), GUTTER - 2);
-      const width = Math.max(2, Math.min(this.x(outage.to), this.width + 2) - x);
-      if (outage.leader === null) {
+      // A time without a leader is filled, and shades the lanes. Any other outage is only framed.
+      const { x, width } = this.barOf(outage.from, outage.to);
+      const isLeaderless = outage.leader === null;
+      if (isLeaderless) {
         context.globalAlpha = 0.12;
         context.fillRect(x, tops.lanes, width, bottom - tops.lanes);
         context.globalAlpha = 1;
-        context.fillRect(x, tops.vacant + 3, width, LANES.row - 7);
-      } else context.strokeRect(x, tops.vacant + 3.5, width, LANES.row - 8);
-      const title =
-        `${outage.leader === null ? 'no leader' : 'nobody served'} for ` +
-        `${lasting(outage.to - outage.from)}`;
+        context.fillRect(x, tops.outages + 3, width, HEIGHT.row - 7);
+      } else context.strokeRect(x, tops.outages + 3.5, width, HEIGHT.row - 8);
+
+      const title = `${isLeaderless ? 'no leader' : 'nobody served'} for ${lasting(outage.to - outage.from)}`;
       const why = outage.why === null ? '' : `: ${outage.why}${blamed(outage.faults)}`;
       const text = `From ${moment(outage.from)} to ${moment(outage.to)}${why}.`;
       const choose = () => ({ title: capital(title), text, record: 0 });
-      this.targets.push({ x, y: tops.vacant, width, height: LANES.row, choose });
+      this.targets.push({ x, y: tops.outages, width, height: HEIGHT.row, choose });
+
+      // Only the first label of a group names the reason.
       labels.push(labels.length > 0 || outage.why === null ? title : `${outage.why}: ${title}`);
-      const room = (outages[place + 1] ? this.x(outages[place + 1].from) : this.width) - x - width - 10;
-      if (room < -6) return;
-      const texts = labels.length > 1 ? [labels.join(', then '), `${labels[0]}, …`] : [labels[0], title];
-      context.fillText(
-        texts.find((text) => context.measureText(text).width < room) ?? '',
-        x + width + 5,
-        tops.vacant + LANES.row / 2,
-      );
+      const next = outages[place + 1];
+      const gap = (next ? this.x(next.from) : this.width) - x - width;
+      const touchesNext = gap < 4;
+      if (touchesNext) return;
+
+      const long = labels.join(', then ');
+      const short = labels.length > 1 ? `${labels[0]}, …` : title;
+      const fitting = [long, short].find((label) => context.measureText(label).width < gap - 10);
+      context.fillText(fitting ?? '', x + width + 5, tops.outages + HEIGHT.row / 2);
       labels = [];
     });
   }
@@ -383,17 +531,17 @@ export class Timeline {
   /**
    * Draws a line below the outages wherever operations kept failing.
    * @param {CanvasRenderingContext2D} context
-   * @param {{ vacant: number }} tops
+   * @param {{ outages: number }} tops
    */
   drawSlowPeriods(context, tops) {
     for (const { from, to, failed, why, faults } of this.head.slow_periods) {
-      if (to < this.from || from > this.to) continue;
-      const x = Math.max(this.x(from), GUTTER - 2);
-      const width = Math.max(2, Math.min(this.x(to), this.width + 2) - x);
-      context.fillRect(x, tops.vacant + LANES.row - 6, width, 2);
+      if (!this.isInView(from, to)) continue;
+      const { x, width } = this.barOf(from, to);
+      context.fillRect(x, tops.outages + HEIGHT.row - 6, width, 2);
+
       const text = `From ${moment(from)} to ${moment(to)}: ${why}${blamed(faults)}.`;
       const choose = () => ({ title: `${failed} operations failed`, text, record: 0 });
-      this.targets.push({ x, y: tops.vacant, width, height: LANES.row, choose });
+      this.targets.push({ x, y: tops.outages, width, height: HEIGHT.row, choose });
     }
   }
 
@@ -406,49 +554,48 @@ export class Timeline {
     const { faults, end, nodes } = this.head;
     faults.forEach((fault, place) => {
       const to = fault.is_moment ? fault.from : (fault.to ?? end);
-      if (to < this.from || fault.from > this.to) return;
+      if (!this.isInView(fault.from, to)) return;
       const x = Math.max(this.x(fault.from), GUTTER - 2);
       const width = Math.max(3, Math.min(this.x(to), this.width) - x);
-      const y = tops.faults + this.faultRows[place] * LANES.row;
+      const y = tops.faults + this.faultRows[place] * HEIGHT.row;
+
+      // Shade the lanes of the nodes that the fault hits, or all lanes if it names no node.
       context.fillStyle = style('fault');
       context.globalAlpha = 0.08;
       const hit = fault.nodes.length > 0 ? fault.nodes : Array.from({ length: nodes }, (_, node) => node + 1);
       for (const node of hit) context.fillRect(x, tops.lanes + (node - 1) * lane, width, lane);
+
+      // The bar has a solid edge where the fault begins.
       context.globalAlpha = 0.22;
-      context.fillRect(x, y + 1, width, LANES.row - 3);
+      context.fillRect(x, y + 1, width, HEIGHT.row - 3);
       context.globalAlpha = 1;
-      context.fillRect(x, y + 1, 2.5, LANES.row - 3);
+      context.fillRect(x, y + 1, 2.5, HEIGHT.row - 3);
+
       const text = fault.name ? `${faultName(fault)}: ${fault.name}` : faultName(fault);
-      this.targets.push({
-        x,
-        y,
-        width,
-        height: LANES.row,
-        choose: () => {
-          const { run } = this.film;
-          const record =
-            run.kind.findIndex(
-              (kind, at) => kind === Kind.faultStarted && run.faultStarted.fault[at] === place,
-            ) + 1;
-          const when = fault.is_moment ? `At ${moment(to)}` : `From ${moment(fault.from)} to ${moment(to)}`;
-          return {
-            title: capital(text),
-            text: `${when}${fault.strength ? `: ${fault.strength}` : ''}.`,
-            record,
-          };
-        },
-      });
+      const choose = () => {
+        const when = fault.is_moment ? `At ${moment(to)}` : `From ${moment(fault.from)} to ${moment(to)}`;
+        const strength = fault.strength ? `: ${fault.strength}` : '';
+        return {
+          title: capital(text),
+          text: `${when}${strength}.`,
+          record: startOfFault(this.film.run, place),
+        };
+      };
+      this.targets.push({ x, y, width, height: HEIGHT.row, choose });
+
+      // The name stands in the bar, or else between the bar and the next one of its row.
       context.textAlign = 'left';
       context.fillStyle = style('ink');
       const isInside = context.measureText(text).width + 12 < width;
       const next = faults[this.faultRows.indexOf(this.faultRows[place], place + 1)];
       const room = (next ? this.x(next.from) : this.width) - x - width - 10;
       if (isInside || context.measureText(text).width < room)
-        context.fillText(text, isInside ? x + 7 : x + width + 5, y + LANES.row / 2);
+        context.fillText(text, isInside ? x + 7 : x + width + 5, y + HEIGHT.row / 2);
     });
   }
 
   /**
+   * Draws a bar for each role and term that a server has had.
    * @param {CanvasRenderingContext2D} context
    * @param {number} place
    * @param {number} top
@@ -457,31 +604,36 @@ export class Timeline {
   drawLane(context, place, top, height) {
     const room = Math.max(3, height - 4);
     for (const stretch of this.lanes[place]) {
-      if (stretch.to < this.from || stretch.from > this.to) continue;
-      const x = Math.max(this.x(stretch.from), GUTTER - 2);
-      const width = Math.max(1.5, Math.min(this.x(stretch.to), this.width + 2) - x);
-      const tall = room * stretch.height;
+      if (!this.isInView(stretch.from, stretch.to)) continue;
+      const { x, width } = this.barOf(stretch.from, stretch.to, 1.5);
+      const barHeight = room * stretch.height;
+      const y = top + 2 + room - barHeight;
+
       const choose = () => ({
         title: say(this.film.run, stretch.record),
         text: `From ${moment(stretch.from)} to ${moment(stretch.to)}.`,
         record: stretch.record,
       });
-      this.targets.push({ x, y: top + 2 + room - tall, width, height: tall, choose });
+      this.targets.push({ x, y, width, height: barHeight, choose });
+
       if (stretch.what === 'down' || stretch.what === 'paused') {
-        this.hatch(context, x, top + 2, width, room, stretch.what === 'down' ? 'down' : 'paused');
+        this.hatch(context, x, top + 2, width, room, stretch.what);
         continue;
       }
+
       context.fillStyle = style(stretch.what);
-      if (stretch.what === 'leader') this.drawReign(context, place + 1, stretch, top, height);
-      else context.fillRect(x, top + 2 + room - tall, width, tall);
-      if (stretch.what === 'leader' || height < 21 || width < 70) continue;
-      context.fillStyle = style(stretch.what === 'candidate' ? 'on' : 'faint');
-      this.label(
-        context,
-        `term ${stretch.term}`,
-        x + 7,
-        top + (stretch.what === 'candidate' ? 13 : 13 - tall),
-      );
+      if (stretch.what === 'leader') {
+        this.drawReign(context, place + 1, stretch, top, height);
+        continue;
+      }
+      context.fillRect(x, y, width, barHeight);
+
+      // A candidate's bar is high enough to hold its term. Lower bars have the term above them.
+      const hasRoomForTerm = height >= LANE.tall && width >= 70;
+      if (!hasRoomForTerm) continue;
+      const isInside = stretch.what === 'candidate';
+      context.fillStyle = style(isInside ? 'on' : 'faint');
+      this.label(context, `term ${stretch.term}`, x + 7, top + (isInside ? 13 : 13 - barHeight));
     }
   }
 
@@ -496,11 +648,14 @@ export class Timeline {
     context.fillStyle = style('ink');
     for (const lag of lags) {
       const to = lag.to_ns ?? end;
-      if (to < this.from || lag.from_ns > this.to) continue;
-      const [x, y] = [Math.max(this.x(lag.from_ns), GUTTER), top + (lag.node - 1) * lane];
+      if (!this.isInView(lag.from_ns, to)) continue;
+
+      const x = Math.max(this.x(lag.from_ns), GUTTER);
+      const y = top + (lag.node - 1) * lane;
       const width = Math.min(this.x(to), this.width) - x;
       for (let dot = 0; dot < width; dot += 5) context.fillRect(x + dot, y, 2, 2);
-      if (width > 120 && lane >= 16) this.label(context, 'lags', x + width - 32, y + 9, 'panel');
+      if (width > 120 && lane >= LANE.medium) this.label(context, 'lags', x + width - 32, y + 9, 'panel');
+
       const snapshots = lag.snapshots > 0 ? ` Snapshots installed: ${lag.snapshots}.` : '';
       const text =
         `From ${moment(lag.from_ns)} to ${moment(to)} it lacks committed entries, up to ` +
@@ -516,7 +671,7 @@ export class Timeline {
   }
 
   /**
-   * A server that takes itself for the leader: only where a majority can follow it, it is one.
+   * Frames the time in which a server takes itself for the leader, and fills it where a majority can follow.
    * @param {CanvasRenderingContext2D} context
    * @param {number} node
    * @param {Stretch} stretch
@@ -525,38 +680,42 @@ export class Timeline {
    */
   drawReign(context, node, stretch, top, height) {
     const right = this.width + 2;
-    const write = (
-      /** @type {number} */ from,
-      /** @type {number} */ to,
-      /** @type {string} */ colour,
-      /** @type {string[]} */ texts,
-    ) => {
+
+    // Labels a period with the first of the texts that fits.
+    /** @type {(from: number, to: number, colour: string, texts: string[]) => void} */
+    const write = (from, to, colour, texts) => {
       if (this.x(to) - this.x(from) < 30) return;
       context.fillStyle = style(colour);
       const x = Math.max(this.x(from), GUTTER);
       const text = texts.find(
         (option) => context.measureText(option).width + 14 < Math.min(this.x(to), right) - x,
       );
-      if (text && height >= 16) this.label(context, text, x + 7, top + height / 2 + 0.5);
+      if (text && height >= LANE.medium) this.label(context, text, x + 7, top + height / 2 + 0.5);
     };
-    const [x, room] = [this.x(stretch.from), Math.max(3, height - 4)];
+
+    const x = this.x(stretch.from);
+    const room = Math.max(3, height - 4);
     context.strokeStyle = style('leader');
     context.lineWidth = 1.5;
     context.strokeRect(x + 0.75, top + 2.75, Math.max(1, this.x(stretch.to) - x - 1.5), room - 1.5);
+
     const own = (this.reigns.get(stretch.term) ?? []).filter(
       (reign) => reign.leader === node && reign.from < stretch.to && reign.to > stretch.from,
     );
     for (const reign of own) {
-      const [from, to] = [Math.max(reign.from, stretch.from), Math.min(reign.to, stretch.to)];
+      const from = Math.max(reign.from, stretch.from);
+      const to = Math.min(reign.to, stretch.to);
       context.fillStyle = style('leader');
       context.fillRect(this.x(from), top + 2, Math.max(1.5, this.x(to) - this.x(from)), room);
       write(from, to, 'on', [`leads term ${stretch.term}`, `term ${stretch.term}`]);
     }
+
     const last = own.at(-1)?.to ?? stretch.from;
     if (last < stretch.to) write(last, stretch.to, 'leader', ['thinks that it leads', 'thinks so']);
   }
 
   /**
+   * Fills a box with diagonal lines, and labels it if there is room.
    * @param {CanvasRenderingContext2D} context
    * @param {number} x
    * @param {number} y
@@ -569,6 +728,7 @@ export class Timeline {
     context.beginPath();
     context.rect(x, y, width, height);
     context.clip();
+
     context.strokeStyle = style('follower');
     context.lineWidth = 1;
     context.beginPath();
@@ -577,8 +737,9 @@ export class Timeline {
       context.lineTo(line + height, y);
     }
     context.stroke();
-    const wide = context.measureText(text).width;
-    if (height >= 14 && wide + 20 < width) {
+
+    const textFits = height >= 14 && context.measureText(text).width + 20 < width;
+    if (textFits) {
       context.fillStyle = style('faint');
       this.label(context, text, x + 8, y + height / 2 + 0.5, 'panel');
     }
@@ -605,43 +766,51 @@ export class Timeline {
       context.fillStyle = style('vacant');
       context.fillRect(x - 1, top - 2, 2, bottom - top + 4);
       context.beginPath();
-      context.arc(x, bottom, 5, 0, 7);
+      context.arc(x, bottom, 5, 0, 2 * Math.PI);
       context.fill();
     }
   }
 
   /**
+   * Draws a bar chart of the clients' operations: those that were done point up, and failed ones down.
    * @param {CanvasRenderingContext2D} context
    * @param {number} top
    */
   drawAnswers(context, top) {
-    const wide = 4;
-    const columns = Math.ceil((this.width - GUTTER) / wide);
-    const [done, failed] = [new Float64Array(columns), new Float64Array(columns)];
-    const each = ((this.to - this.from) * wide) / (this.width - GUTTER - 8);
+    const columnWidth = 4;
+    const tallestBar = 18;
+    const columns = Math.ceil((this.width - GUTTER) / columnWidth);
+    const timePerColumn = ((this.to - this.from) * columnWidth) / (this.width - GUTTER - RIGHT_MARGIN);
+
+    // The answers that were counted over a period are spread evenly over its columns.
+    const done = new Float64Array(columns);
+    const failed = new Float64Array(columns);
     for (const answer of this.answers) {
       if (answer.from > this.head.end) continue;
-      const [first, last] = [answer.from, answer.to].map((time) => Math.floor((time - this.from) / each));
+      const first = Math.floor((answer.from - this.from) / timePerColumn);
+      const last = Math.floor((answer.to - this.from) / timePerColumn);
       for (let column = Math.max(0, first); column <= Math.min(last, columns - 1); column++) {
         done[column] += answer.done / (last - first + 1);
         failed[column] += answer.failed / (last - first + 1);
       }
     }
+
     const most = Math.max(1, ...done, ...failed);
     for (let column = 0; column < columns; column++) {
-      const x = GUTTER + column * wide;
-      const [good, bad] = [Math.ceil((done[column] / most) * 18), Math.ceil((failed[column] / most) * 18)];
+      const x = GUTTER + column * columnWidth;
+      const good = Math.ceil((done[column] / most) * tallestBar);
+      const bad = Math.ceil((failed[column] / most) * tallestBar);
       context.fillStyle = style('entries');
-      context.fillRect(x, top + 19 - good, wide - 1, good);
+      context.fillRect(x, top + 19 - good, columnWidth - 1, good);
       context.fillStyle = style('vacant');
-      context.fillRect(x, top + 20, wide - 1, bad);
+      context.fillRect(x, top + 20, columnWidth - 1, bad);
       this.targets.push({
         x,
         y: top,
-        width: wide,
-        height: 38,
+        width: columnWidth,
+        height: HEIGHT.answers,
         choose: () => ({
-          title: `Clients, in ${lasting(each)} from ${moment(this.from + column * each)}`,
+          title: `Clients, in ${lasting(timePerColumn)} from ${moment(this.from + column * timePerColumn)}`,
           text:
             `${counted(Math.round(done[column]), 'operation')} done; ${Math.round(failed[column])} ` +
             'refused or not answered in time.',

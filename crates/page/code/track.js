@@ -40,11 +40,13 @@ export class Track {
     const goTo = (/** @type {number} */ time) => player.jump(Math.min(time, player.horizon));
     const seek = (/** @type {PointerEvent} */ event) =>
       goTo(timeline.timeAt(event.clientX - slider.getBoundingClientRect().left));
+
+    // Pressing and dragging move the playhead. A click without a drag also chooses what is there.
     let pressedAt = 0;
     slider.addEventListener('click', (event) => {
       const place = slider.getBoundingClientRect();
-      if (Math.abs(event.clientX - pressedAt) < 4)
-        player.choose(timeline.pick(event.clientX - place.left, event.clientY - place.top));
+      const isDrag = Math.abs(event.clientX - pressedAt) >= 4;
+      if (!isDrag) player.choose(timeline.pick(event.clientX - place.left, event.clientY - place.top));
     });
     slider.addEventListener('pointerdown', (event) => {
       pressedAt = event.clientX;
@@ -57,9 +59,11 @@ export class Track {
     slider.addEventListener(
       'wheel',
       (event) => {
+        // The wheel zooms with Ctrl, and pans sideways. Scrolling up and down is left to the page.
         const isZoom = event.ctrlKey || event.metaKey;
         if (!isZoom && Math.abs(event.deltaX) <= Math.abs(event.deltaY)) return;
         event.preventDefault();
+
         const around = timeline.timeAt(event.clientX - slider.getBoundingClientRect().left);
         const shift = ((timeline.to - timeline.from) * event.deltaX) / 800;
         if (isZoom) timeline.zoom(Math.exp(event.deltaY / 200), around);
