@@ -2,10 +2,10 @@
 
 import { sendingOf } from './flights.js';
 import { isHidden } from './lab.js';
-import { Kind, YES } from './records.js';
+import { Kind, Role, YES } from './records.js';
 import { termAt } from './state.js';
 import { Storyteller } from './story.js';
-import { ROLES, counted, entries, lasting, nameOf, names, small } from './words.js';
+import { counted, entries, lasting, nameOf, names, small } from './words.js';
 
 export class LabStoryteller extends Storyteller {
   /**
@@ -50,10 +50,12 @@ export class LabStoryteller extends Storyteller {
    */
   role(at, server) {
     const { run } = this;
-    const [role, term, who] = [ROLES[run.became.role[at]], run.became.term[at], nameOf(run.node[at])];
-    if (role === 'candidate') this.candidate(at, server);
-    else if (role === 'leader') this.elected(at);
-    else if (ROLES[server.role] === 'leader') {
+    const role = run.became.role[at];
+    const term = run.became.term[at];
+    const who = nameOf(run.node[at]);
+    if (role === Role.candidate) this.candidate(at, server);
+    else if (role === Role.leader) this.elected(at);
+    else if (server.role === Role.leader) {
       const later = term > server.term ? `, and is in term ${term} now` : '';
       this.add(at, 'election', `${who} steps down`, `It was the leader of term ${server.term}${later}.`);
     }
@@ -66,8 +68,8 @@ export class LabStoryteller extends Storyteller {
   candidate(at, server) {
     const { run } = this;
     let before = '';
-    if (ROLES[server.role] === 'candidate') before = this.votes(at, server.term);
-    else if (ROLES[server.role] === 'leader') before = `It was the leader of term ${server.term}.`;
+    if (server.role === Role.candidate) before = this.votes(at, server.term);
+    else if (server.role === Role.leader) before = `It was the leader of term ${server.term}.`;
     else if (server.leader) before = `It followed ${nameOf(server.leader)} in term ${server.term}.`;
 
     const title = `${nameOf(run.node[at])} is a candidate for term ${run.became.term[at]}`;
@@ -76,7 +78,8 @@ export class LabStoryteller extends Storyteller {
 
   /** @param {number} at */
   elected(at) {
-    const [who, term] = [nameOf(this.run.node[at]), this.run.became.term[at]];
+    const who = nameOf(this.run.node[at]);
+    const term = this.run.became.term[at];
     this.add(at, 'election', `${who} leads term ${term}`, this.votes(at, term));
   }
 
@@ -110,8 +113,9 @@ export class LabStoryteller extends Storyteller {
     const key = `${run.node[at]} ${run.sent.term[sent]}`;
     this.voters.set(key, (this.voters.get(key) ?? new Set()).add(run.node[sent]));
 
-    if (ROLES[server.role] !== 'candidate' || run.sent.term[sent] >= server.term) return;
-    const [who, voter] = [nameOf(run.node[at]), nameOf(run.node[sent])];
+    if (server.role !== Role.candidate || run.sent.term[sent] >= server.term) return;
+    const who = nameOf(run.node[at]);
+    const voter = nameOf(run.node[sent]);
     const given =
       `${voter} gave it for term ${run.sent.term[sent]}, ` + `${lasting(run.time[at] - run.time[sent])} ago.`;
     this.add(at, 'election', `${who} gets an old vote`, `${given} ${who} is in term ${server.term} by now.`);
@@ -129,7 +133,7 @@ export class LabStoryteller extends Storyteller {
     this.highestCommitted = index;
     this.safe.set(index, at);
 
-    if (ROLES[server.role] === 'leader' && this.isFirst(`committed ${server.term}`)) {
+    if (server.role === Role.leader && this.isFirst(`committed ${server.term}`)) {
       const text = `It is the first new entry that the leader of term ${server.term} applies.`;
       this.add(at, 'log', `${nameOf(run.node[at])} applies entry ${index}`, text);
     }
@@ -159,7 +163,7 @@ export class LabStoryteller extends Storyteller {
     const fault = this.run.head.faults[this.run.faultStarted.fault[at]];
     if (fault?.action !== 'crash') return super.fault(at, state);
 
-    const leaders = fault.nodes.filter((node) => ROLES[state.servers[node - 1].role] === 'leader');
+    const leaders = fault.nodes.filter((node) => state.servers[node - 1].role === Role.leader);
     const led = leaders.length > 0 ? `${names(leaders)} led. ` : '';
     const title = `${names(fault.nodes)} ${fault.nodes.length === 1 ? 'crashes' : 'crash'}`;
     this.add(at, 'fault', title, `${led}A crash ends all goroutines, and only the persister is kept.`);

@@ -1,10 +1,14 @@
 // Captions: what happens at which moment, in words for somebody who has never seen Raft.
+//
+// The storyteller sees each record in turn, and has a method for each kind that may get a caption. There,
+// `at` is the record's place in the columns, and `server` and `state` are as they were before the record.
 
 import { appendedBy, highestLeader } from './logs.js';
-import { CLIENTS, Kind, Role } from './records.js';
+import { CLIENTS, Kind, Outcome, Role } from './records.js';
 import { blockedBy, invocationOf, isDetailed, termAt } from './state.js';
 import { lastOf } from './why.js';
 import {
+  MICROSECOND,
   brokenText,
   capital,
   entries,
@@ -37,6 +41,29 @@ const PROTECTIONS = {
   [Kind.breakerClosed]: ['closes its circuit breaker', 'The node answers again, so it gets entries again.'],
 };
 
+/**
+ * The numbers of the servers that meet a condition.
+ * @param {State} state
+ * @param {(server: Server) => boolean} fits
+ */
+function nodesWhere(state, fits) {
+  return state.servers.flatMap((server, place) => (fits(server) ? [place + 1] : []));
+}
+
+/**
+ * Whether a server commits a further entry in the same step.
+ * @param {Run} run
+ * @param {number} at
+ */
+function commitsMore(run, at) {
+  for (let next = at + 1; next < run.count; next++) {
+    const isSameStep = run.time[next] === run.time[at] && run.cause[next] === run.cause[at];
+    if (!isSameStep) break;
+    if (run.kind[next] === Kind.committed && run.node[next] === run.node[at]) return true;
+  }
+  return false;
+}
+
 export class Storyteller {
   /** @param {Run} run */
   constructor(run) {
@@ -45,7 +72,8 @@ export class Storyteller {
     this.captions = [];
     /** What was told once and needs no second time. @type {Set<string>} */
     this.told = new Set();
-    this.highest = 0;
+    /** The highest term that has had a leader. */
+    this.highestTerm = 0;
     /** The place of the record that began the latest fault. */
     this.lastFault = 0;
     /** The record with which each entry was taken for committed first. @type {Map<number, number>} */
@@ -70,7 +98,10 @@ export class Storyteller {
     this.captions.push({ at: this.run.time[at], record: at + 1, kind, title, text });
   }
 
-  /** @param {string} what */
+  /**
+   * Whether something has not been told yet. After this call it counts as told.
+   * @param {string} what
+   */
   isFirst(what) {
     if (this.told.has(what)) return false;
     this.told.add(what);
@@ -89,6 +120,7 @@ export class Storyteller {
     if (run.kind[at] === Kind.faultEnded) this.faultOver(at);
     if (run.kind[at] === Kind.invoked) this.invoked(at);
     if (run.kind[at] === Kind.returned) this.returned(at);
+
     if (!server) return;
     switch (run.kind[at]) {
       case Kind.became:
@@ -104,27 +136,11 @@ export class Storyteller {
       case Kind.truncated:
         return this.truncated(at, server);
       case Kind.restored:
-        if (!run.restored.isAtStart[at])
-          this.add(
-            at,
-            'log',
-            `${nameOf(run.node[at])} takes over a snapshot`,
-            'It was too far behind to get each entry. So the leader sends its state after entry ' +
-              `${run.restored.index[at].toLocaleString('en')}.`,
-          );
-        return;
+        return this.restored(at);
       case Kind.compacted:
-        if (this.isFirst('compacted'))
-          this.add(
-            at,
-            'log',
-            `${nameOf(run.node[at])} shortens its log`,
-            'It has saved its state as a snapshot, so it can drop the entries up to ' +
-              `${run.compacted.index[at].toLocaleString('en')}. Each node does this on its own.`,
-          );
-        return;
+        return this.compacted(at);
       case Kind.voteRefused:
-        if (this.isFirst(`refusal ${run.worded.text[at]} ${this.highest}`))
+        if (this.isFirst(`refusal ${run.worded.text[at]} ${this.highestTerm}`))
           this.add(at, 'election', `${nameOf(run.node[at])} says no to a candidate`, `It ${fill(run, at)}.`);
         return;
       case Kind.readRound:
@@ -145,6 +161,31 @@ export class Storyteller {
       default:
         return this.protection(at);
     }
+  }
+
+  /**
+   * Tells of a snapshot from the leader, but not of one that a server reads from its own disk.
+   * @param {number} at
+   */
+  restored(at) {
+    const { run } = this;
+    if (run.restored.isAtStart[at]) return;
+
+    const text =
+      'It was too far behind to get each entry. So the leader sends its state after entry ' +
+      `${run.restored.index[at].toLocaleString('en')}.`;
+    this.add(at, 'log', `${nameOf(run.node[at])} takes over a snapshot`, text);
+  }
+
+  /** @param {number} at */
+  compacted(at) {
+    const { run } = this;
+    if (!this.isFirst('compacted')) return;
+
+    const text =
+      'It has saved its state as a snapshot, so it can drop the entries up to ' +
+      `${run.compacted.index[at].toLocaleString('en')}. Each node does this on its own.`;
+    this.add(at, 'log', `${nameOf(run.node[at])} shortens its log`, text);
   }
 
   /**
@@ -170,7 +211,9 @@ export class Storyteller {
       (other, place) =>
         other.isVoter && !blockedBy(state, node, place + 1) && !blockedBy(state, place + 1, node),
     );
-    if (2 * reached.length <= server.voters && this.isFirst(`cut off ${server.term}`)) {
+
+    const reachesMajority = 2 * reached.length > server.voters;
+    if (!reachesMajority && this.isFirst(`cut off ${server.term}`)) {
       this.add(
         at,
         'log',
@@ -209,28 +252,41 @@ export class Storyteller {
    * @param {State} state
    */
   role(at, server, state) {
-    const { run } = this;
-    const [role, term, who] = [run.became.role[at], run.became.term[at], nameOf(run.node[at])];
+    const role = this.run.became.role[at];
     if (role === Role.candidate) this.candidate(at, server, state);
-    else if (role === Role.preCandidate && server.role !== Role.preCandidate) {
-      const heard = this.silence(at, server);
-      this.add(
-        at,
-        'election',
-        `${who} asks whether it could win`,
-        `${heard} Before it starts an election, it asks the others whether they would vote for it. ` +
-          'This “pre-vote” disturbs nobody.',
-      );
-    } else if (role === Role.leader) this.elected(at, server);
-    else if (role === Role.follower && server.role === Role.leader) {
-      const newer =
-        term > server.term
-          ? `It hears of term ${term}. Its own was ${server.term}, so somebody else may lead by now.`
-          : this.run.kind[run.cause[at] - 1] === Kind.woke
-            ? 'It has heard from no majority for too long.'
-            : 'It gives up its leadership.';
-      this.add(at, 'election', `${who} steps down`, `${newer} From now on it follows.`);
-    }
+    else if (role === Role.preCandidate && server.role !== Role.preCandidate) this.preCandidate(at, server);
+    else if (role === Role.leader) this.elected(at, server);
+    else if (role === Role.follower && server.role === Role.leader) this.steppedDown(at, server);
+  }
+
+  /**
+   * @param {number} at
+   * @param {Server} server
+   */
+  preCandidate(at, server) {
+    const text =
+      `${this.silence(at, server)} Before it starts an election, it asks the others whether they would ` +
+      'vote for it. This “pre-vote” disturbs nobody.';
+    this.add(at, 'election', `${nameOf(this.run.node[at])} asks whether it could win`, text);
+  }
+
+  /**
+   * @param {number} at
+   * @param {Server} server
+   */
+  steppedDown(at, server) {
+    const term = this.run.became.term[at];
+    let reason = 'It gives up its leadership.';
+    if (term > server.term)
+      reason = `It hears of term ${term}. Its own was ${server.term}, so somebody else may lead by now.`;
+    else if (this.kindOfCause(at) === Kind.woke) reason = 'It has heard from no majority for too long.';
+
+    this.add(at, 'election', `${nameOf(this.run.node[at])} steps down`, `${reason} From now on it follows.`);
+  }
+
+  /** @param {number} at */
+  kindOfCause(at) {
+    return this.run.kind[this.run.cause[at] - 1];
   }
 
   /**
@@ -241,13 +297,13 @@ export class Storyteller {
   silence(at, server) {
     const passed = this.run.time[at] - server.heard;
     const since = lasting(passed);
-    if (this.run.kind[this.run.cause[at] - 1] === Kind.faultStarted) return 'Its timer is made to run out.';
+    if (this.kindOfCause(at) === Kind.faultStarted) return 'Its timer is made to run out.';
     if (server.role === Role.preCandidate)
       return 'A majority would vote for it, so it starts a real election.';
-    if (this.run.kind[this.run.cause[at] - 1] === Kind.delivered)
-      return 'A message tells it not to wait for its timer.';
+    if (this.kindOfCause(at) === Kind.delivered) return 'A message tells it not to wait for its timer.';
+
     if (server.role !== Role.follower) return `After ${since} it has no majority yet.`;
-    if (passed < 1e3) return 'Its timer runs out at once.';
+    if (passed < MICROSECOND) return 'Its timer runs out at once.';
     return server.leader
       ? `It has heard nothing from ${nameOf(server.leader)} for ${since}, so its timer has run out.`
       : `It has heard from no leader for ${since}, so its timer has run out.`;
@@ -259,53 +315,71 @@ export class Storyteller {
    * @param {State} state
    */
   candidate(at, server, state) {
+    const isForced = this.kindOfCause(at) === Kind.faultStarted;
+    if (server.role === Role.candidate && !isForced) return this.candidateAgain(at, server, state);
+
+    const title = `${nameOf(this.run.node[at])} is a candidate for term ${this.run.became.term[at]}`;
+    const meaning = this.isFirst('candidate')
+      ? 'It votes for itself, and asks the others. A term is a turn at leading, with one vote for each node.'
+      : 'As a candidate it asks the others for their votes.';
+    this.add(at, 'election', title, `${this.silence(at, server)} ${meaning}`);
+  }
+
+  /**
+   * Tells why the last election of a candidate has failed.
+   * @param {number} at
+   * @param {Server} server
+   * @param {State} state
+   */
+  candidateAgain(at, server, state) {
     const { run } = this;
-    const [node, term] = [run.node[at], run.became.term[at]];
+    const node = run.node[at];
+    const term = run.became.term[at];
     const who = nameOf(node);
-    if (server.role === Role.candidate && run.kind[run.cause[at] - 1] !== Kind.faultStarted) {
-      const winner = run.head.reigns.find(
-        (reign) => reign.term === server.term && reign.from <= run.time[at],
-      );
-      if (winner) {
-        this.add(
-          at,
-          'election',
-          `${who} tries again`,
-          `It has not heard that ${nameOf(winner.leader)} won term ${server.term}. ` +
-            `It now asks for votes in term ${term}.`,
-        );
-        return;
-      }
-      if (!this.isFirst(`split ${server.term}`)) {
-        this.add(at, 'election', `${who} tries again, too`, `It now asks for votes in term ${term}.`);
-        return;
-      }
-      const rivals = state.servers.flatMap((other, place) =>
-        other.role === Role.candidate && other.term === server.term && place + 1 !== node ? [place + 1] : [],
-      );
-      const counts = [node, ...rivals].map(
-        (one) => `${nameOf(one)} had ${small(state.servers[one - 1].votes.length)}`,
-      );
-      const split =
-        rivals.length > 0
-          ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed. ` +
-            'Timers are random, so that soon one node is alone in asking.'
-          : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
+
+    const winner = run.head.reigns.find((reign) => reign.term === server.term && reign.from <= run.time[at]);
+    if (winner) {
       this.add(
         at,
         'election',
-        `Nobody won; ${who} tries again`,
-        `${split} ${who} now asks for votes in term ${term}.`,
+        `${who} tries again`,
+        `It has not heard that ${nameOf(winner.leader)} won term ${server.term}. ` +
+          `It now asks for votes in term ${term}.`,
       );
       return;
     }
-    const first = this.isFirst('candidate')
-      ? ' It votes for itself, and asks the others. A term is a turn at leading, with one vote for each node.'
-      : ' As a candidate it asks the others for their votes.';
-    this.add(at, 'election', `${who} is a candidate for term ${term}`, `${this.silence(at, server)}${first}`);
+
+    // Only the first candidate that gives a term up gets the count of the votes.
+    if (!this.isFirst(`split ${server.term}`)) {
+      this.add(at, 'election', `${who} tries again, too`, `It now asks for votes in term ${term}.`);
+      return;
+    }
+
+    const candidates = nodesWhere(
+      state,
+      (other) => other.role === Role.candidate && other.term === server.term,
+    );
+    const rivals = candidates.filter((other) => other !== node);
+    const counts = [node, ...rivals].map(
+      (one) => `${nameOf(one)} had ${small(state.servers[one - 1].votes.length)}`,
+    );
+    const split =
+      rivals.length > 0
+        ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed. ` +
+          'Timers are random, so that soon one node is alone in asking.'
+        : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
+    this.add(
+      at,
+      'election',
+      `Nobody won; ${who} tries again`,
+      `${split} ${who} now asks for votes in term ${term}.`,
+    );
   }
 
-  /** @param {Server} server */
+  /**
+   * The number of votes that make a majority, as a word.
+   * @param {Server} server
+   */
   needed(server) {
     return small(Math.floor(server.voters / 2) + 1);
   }
@@ -316,7 +390,10 @@ export class Storyteller {
    */
   elected(at, server) {
     const { run } = this;
-    const [node, term, who] = [run.node[at], run.became.term[at], nameOf(run.node[at])];
+    const node = run.node[at];
+    const term = run.became.term[at];
+    const who = nameOf(run.node[at]);
+
     const voters = server.votes.filter((voter) => voter !== node).toSorted((one, other) => one - other);
     const votes =
       voters.length > 0
@@ -324,17 +401,23 @@ export class Storyteller {
           `${small(voters.length + 1)} of ${small(server.voters)}: ` +
           `${2 * (voters.length + 1) > server.voters ? 'a' : 'no'} majority.`
         : 'It has a majority.';
-    const old = term < this.highest ? ` But term ${this.highest} has begun already.` : '';
+
+    const old = term < this.highestTerm ? ` But term ${this.highestTerm} has begun already.` : '';
     const first = this.isFirst('elected')
       ? ' It tells the others at once, and again and again: ' +
         'these heartbeats keep their timers from running out.'
       : '';
     this.add(at, 'election', `${who} leads term ${term}`, votes + old + first);
-    this.highest = Math.max(this.highest, term);
+    this.highestTerm = Math.max(this.highestTerm, term);
+
+    // The first commit of each leader gets a caption.
     this.told.delete('committed');
   }
 
-  /** @param {number} at */
+  /**
+   * Tells of the first command that a leader takes, and of each one that the scenario lists.
+   * @param {number} at
+   */
   accepted(at) {
     const { run } = this;
     const isRequested =
@@ -355,20 +438,18 @@ export class Storyteller {
   /** @param {number} at */
   acknowledged(at) {
     const { run } = this;
-    if (
-      !this.isFirst('acknowledged') &&
-      !this.requested.has(`${run.node[at]} ${run.acknowledged.index[at]} ${run.acknowledged.term[at]}`)
-    )
-      return;
-    this.add(
-      at,
-      'log',
-      `${nameOf(run.node[at])} answers the client`,
-      `It has applied entry ${run.acknowledged.index[at]}, which holds the client's command.`,
-    );
+    const index = run.acknowledged.index[at];
+    const isRequested = this.requested.has(`${run.node[at]} ${index} ${run.acknowledged.term[at]}`);
+    if (!this.isFirst('acknowledged') && !isRequested) return;
+
+    const text = `It has applied entry ${index}, which holds the client's command.`;
+    this.add(at, 'log', `${nameOf(run.node[at])} answers the client`, text);
   }
 
-  /** @param {number} at */
+  /**
+   * Tells of an operation that the scenario lists. The first client makes all of these.
+   * @param {number} at
+   */
   invoked(at) {
     const { run } = this;
     if (run.node[at] !== CLIENTS + 1 || !run.head.requests.includes(run.time[at])) return;
@@ -381,11 +462,12 @@ export class Storyteller {
     const { run } = this;
     const invoked = this.requests.get(run.returned.operation[at]);
     if (invoked === undefined) return;
-    const texts = [
-      'The client has its answer.',
-      `No ${nodeWord()} took it, so it has no effect.`,
-      'The client gives up, and does not know whether it has taken effect.',
-    ];
+
+    const texts = {
+      [Outcome.done]: 'The client has its answer.',
+      [Outcome.refused]: `No ${nodeWord()} took it, so it has no effect.`,
+      [Outcome.unknown]: 'The client gives up, and does not know whether it has taken effect.',
+    };
     this.add(
       at,
       'log',
@@ -402,19 +484,20 @@ export class Storyteller {
    */
   appended(at, server, state) {
     const { run } = this;
-    const [index, term] = [run.appended.index[at], run.appended.term[at]];
-    if (
-      term >= server.term ||
-      index <= this.highestCommitted ||
-      !server.isVoter ||
-      !isDetailed(run, run.time[at])
-    )
-      return;
-    if (run.kind[at + 1] === Kind.appended && run.cause[at + 1] === run.cause[at]) return;
-    const holders = state.servers.flatMap((other, place) =>
-      other === server || (other.isVoter && termAt(other, index) === term) ? [place + 1] : [],
+    const index = run.appended.index[at];
+    const term = run.appended.term[at];
+    const isOldAndUncommitted = term < server.term && index > this.highestCommitted;
+    if (!isOldAndUncommitted || !server.isVoter || !isDetailed(run, run.time[at])) return;
+
+    const messageHasMore = run.kind[at + 1] === Kind.appended && run.cause[at + 1] === run.cause[at];
+    if (messageHasMore) return;
+
+    const holders = nodesWhere(
+      state,
+      (other) => other === server || (other.isVoter && termAt(other, index) === term),
     );
     if (2 * holders.length <= server.voters || !this.isFirst(`spread ${server.term}`)) return;
+
     const why =
       `${names(holders)} have it. But it is of term ${term}, and the leader of term ${server.term} ` +
       'may count only copies of its own entries.';
@@ -422,24 +505,26 @@ export class Storyteller {
   }
 
   /**
+   * Tells of a leader's first commit, and of a commit that figure 8 of the Raft paper forbids.
    * @param {number} at
    * @param {Server} server
    */
   committed(at, server) {
     const { run } = this;
-    if (!this.safe.has(run.committed.index[at])) this.safe.set(run.committed.index[at], at);
-    this.highestCommitted = Math.max(this.highestCommitted, run.committed.index[at]);
+    const node = run.node[at];
+    const index = run.committed.index[at];
+    const term = run.committed.term[at];
+    if (!this.safe.has(index)) this.safe.set(index, at);
+    this.highestCommitted = Math.max(this.highestCommitted, index);
     if (server.role !== Role.leader) return;
+
+    // If the page lacks the details of the first commit, no later commit is told in its place.
     if (!isDetailed(run, run.time[at])) {
       this.told.add('committed');
       return;
     }
-    const [node, index, term] = [run.node[at], run.committed.index[at], run.committed.term[at]];
-    let next = at + 1;
-    while (next < run.count && run.time[next] === run.time[at] && run.cause[next] === run.cause[at]) {
-      if (run.kind[next] === Kind.committed && run.node[next] === node) return;
-      next++;
-    }
+    if (commitsMore(run, at)) return;
+
     const who = nameOf(node);
     if (term > 0 && term < server.term) {
       if (!this.isFirst(`old ${node} ${server.term}`)) return;
@@ -456,10 +541,10 @@ export class Storyteller {
       const safe = this.isFirst('safe') ? ' Raft promises that every later leader has it, too.' : '';
       const elected = lastOf(run, at + 1, Kind.became, node);
       const appended = appendedBy(run, at, node, index);
-      const empty =
-        appended > elected && run.cause[appended - 1] === run.cause[elected - 1]
-          ? ' It is the no-op, an entry without a command, that a new leader adds.'
-          : '';
+      const cameWithElection = appended > elected && run.cause[appended - 1] === run.cause[elected - 1];
+      const empty = cameWithElection
+        ? ' It is the no-op, an entry without a command, that a new leader adds.'
+        : '';
       this.add(
         at,
         'log',
@@ -475,15 +560,17 @@ export class Storyteller {
    */
   truncated(at, server) {
     const { run } = this;
-    const [from, who] = [run.truncated.from[at], nameOf(run.node[at])];
+    const from = run.truncated.from[at];
+    const who = nameOf(run.node[at]);
     if (from > server.last) return;
+
     const lost = entries(from, server.last);
     const safe = this.safe.get(from);
     const isSafe = safe !== undefined && run.committed.term[safe] === termAt(server, from);
-    const harmless =
-      run.time[at] <= run.head.periods[0][1]
-        ? 'Nobody had committed that, so no client had an answer for it.'
-        : '';
+
+    // After the first period the page may lack a commit, so it can't say that there was none.
+    const knowsAllCommits = run.time[at] <= run.head.periods[0][1];
+    const harmless = knowsAllCommits ? 'Nobody had committed that, so no client had an answer for it.' : '';
     const fate = isSafe ? `But ${nameOf(run.node[safe])} had committed it!` : harmless;
     this.add(
       at,
@@ -500,21 +587,26 @@ export class Storyteller {
   fault(at, state) {
     const fault = this.run.head.faults[this.run.faultStarted.fault[at]];
     this.lastFault = at;
+    if (!fault) return;
+
     // What an operator asks of the leader is told by what the leader does.
-    if (!fault || (fault.is_moment && fault.nodes.length > 0 && !/rot|step/.test(fault.action))) return;
+    const isRequest = fault.is_moment && fault.nodes.length > 0 && !/rot|step/.test(fault.action);
+    if (isRequest) return;
+
     const leaders = fault.nodes.filter((node) => state.servers[node - 1]?.role === Role.leader);
     const led = leaders.length > 0 ? ` ${capital(names(leaders))} was the leader.` : '';
     const whom = names(fault.nodes);
-    const are = fault.nodes.length === 1 ? '' : 's';
+    const verbEnding = fault.nodes.length === 1 ? 's' : '';
+
     /** @type {Record<string, [string, string]>} */
     const texts = {
-      crash: [`${capital(whom)} lose${are ? '' : 's'} power`, `${led} ${this.afterCrash(fault, state)}`],
+      crash: [`${capital(whom)} lose${verbEnding} power`, `${led} ${this.afterCrash(fault, state)}`],
       'disk-stall': [
         `The disk of ${whom} stalls`,
         `${led} Nothing gets written, so every reply that promises a write has to wait.`,
       ],
       pause: [
-        `${capital(whom)} freeze${are ? '' : 's'}`,
+        `${capital(whom)} freeze${verbEnding}`,
         `${led} The process stands still, as for a long garbage collection, and does not know it.`,
       ],
       configure: [`The settings of ${whom} change`, fault.strength ? `This concerns ${fault.strength}.` : ''],
@@ -532,6 +624,7 @@ export class Storyteller {
           : 'Some links let nothing through.',
       ],
     };
+
     const other = `${faultName(fault)}${fault.strength ? `, ${fault.strength}` : ''}`;
     const [title, text] = texts[fault.action] ?? [`Fault: ${other}`, led.trim()];
     const name = fault.name ? ` In the scenario this is “${fault.name}”.` : '';
@@ -550,6 +643,7 @@ export class Storyteller {
     ).length;
     const { voters } = state.servers[(leader || fault.nodes[0] || 1) - 1];
     const count = `${capital(small(left))} of ${small(voters)} voters ${left === 1 ? 'is' : 'are'} left`;
+
     if (2 * left <= voters) return `${count}: no majority. No new entry can get one, and no candidate.`;
     if (fault.nodes.includes(leader))
       return "The others can't see that. They only stop hearing from it, and wait until a timer runs out.";
@@ -619,6 +713,7 @@ export class Storyteller {
     const all = kinds
       .map(([count, name]) => `${small(count)} ${kinds.length > 1 ? name : 'node'}${count === 1 ? '' : 's'}`)
       .join(' and ');
+
     const start =
       `${capital(all)} ${head.nodes === 1 ? 'starts' : 'start'}, and nobody leads. Each ` +
       `${kinds.length > 1 ? 'voter ' : ''}waits for a random time. ` +
@@ -632,6 +727,7 @@ export class Storyteller {
     const { head } = this.run;
     const [title, text] = this.beginning();
     this.captions.unshift({ at: 0, record: 0, kind: 'start', title, text });
+
     for (const rule of head.broken.filter(({ record }) => record)) {
       const text = `${brokenText(rule).sentence} The rule: ${rule.about}.`;
       this.captions.push({
