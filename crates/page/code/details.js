@@ -10,6 +10,9 @@ import { ROLES, brokenText, capital, fieldsOf, moment, nameOf, say, upTo } from 
 /** The facts that a node has only in its memory, and so loses in a crash. */
 const VOLATILE = ['leader it knows', 'log', 'committed', 'applied'];
 
+/** The list of what a record led to ends after this many steps. */
+const LISTED_EFFECTS = 16;
+
 export class Details {
   /**
    * @param {Film} film
@@ -43,51 +46,75 @@ export class Details {
   }
 
   /**
+   * Shows a record or a note, with the records that led to it and those that it led to.
    * @param {{record: number} | Note} choice
    * @param {number[]} chain
    * @param {number[]} effects
    * @param {number} horizon
    */
   show(choice, chain, effects, horizon) {
-    const { run, story } = this.film;
+    const { run } = this.film;
     const { record } = choice;
     const broken = run.head.broken.filter((rule) => rule.record === record);
+
     if ('title' in choice) this.fill(choice.title, '', make('p', '', choice.text));
-    else if (broken.length === 0) this.fill(capital(say(run, record)), '');
-    else {
-      const rules = broken.flatMap((rule) => {
-        const { sentence, drawing } = brokenText(rule);
-        return [
-          make('p', '', sentence),
-          ...(drawing ? [make('pre', '', drawing)] : []),
-          make('p', 'faint', `The rule: ${rule.about}.`),
-        ];
-      });
-      const suspects = story.filter(
-        (caption) => caption.kind === 'rule' && caption.record < record && chain.includes(caption.record),
-      );
-      const hints = suspects.map((caption) =>
-        make('p', 'hint', make('b', '', `Earlier, ${caption.title}. `), caption.text),
-      );
-      this.fill(`A rule is broken: ${broken.map((rule) => rule.rule).join(', ')}`, 'bad', ...rules, ...hints);
-    }
+    else if (broken.length > 0) this.showBroken(broken, record, chain);
+    else this.fill(capital(say(run, record)), '');
     this.element.scrollTop = 0;
     if (!record) return;
+
     const sent = 'title' in choice ? 0 : sendingOf(run, record);
     if (sent)
       this.body.append(definitions(lab ? timesOfMessage(this.film, record, horizon) : fieldsOf(run, sent)));
-    const causes = stepsOf(this.film, chain);
-    if (causes.length > 1) this.list('What led to it', 'causes', causes);
-    const isWhole =
-      chain.length < LONGEST_CHAIN - 1 &&
-      (broken.length > 0 || chain.every((cause) => isDetailed(run, run.time[cause - 1])));
-    const causeless = lab
-      ? 'Squall has seen no message and no fault that led directly to it.'
-      : 'No other event led to it: it comes from the scenario, a client or a timer.';
-    if (!isWhole) this.body.append(make('p', 'faint', 'It may have more causes than this page shows.'));
-    else if (causes.length < 2) this.body.append(make('p', 'faint', causeless));
-    const later = stepsOf(this.film, effects).slice(0, 16);
+
+    this.listCauses(chain, broken.length > 0);
+    const later = stepsOf(this.film, effects).slice(0, LISTED_EFFECTS);
     if (later.length > 0) this.list('What it led to', 'effects', later);
+  }
+
+  /**
+   * Shows the rules that a record breaks, and the earlier mistakes among its causes.
+   * @param {Broken[]} broken
+   * @param {number} record
+   * @param {number[]} chain
+   */
+  showBroken(broken, record, chain) {
+    this.fill(`A rule is broken: ${broken.map((rule) => rule.rule).join(', ')}`, 'bad');
+    for (const rule of broken) {
+      const { sentence, drawing } = brokenText(rule);
+      this.body.append(make('p', '', sentence));
+      if (drawing) this.body.append(make('pre', '', drawing));
+      this.body.append(make('p', 'faint', `The rule: ${rule.about}.`));
+    }
+
+    const mistakes = this.film.story.filter(
+      (caption) => caption.kind === 'rule' && caption.record < record && chain.includes(caption.record),
+    );
+    for (const { title, text } of mistakes)
+      this.body.append(make('p', 'hint', make('b', '', `Earlier, ${title}. `), text));
+  }
+
+  /**
+   * Lists what led to a record, and says so if some causes may be missing or there are none.
+   * @param {number[]} chain it ends with the record itself
+   * @param {boolean} isProof whether it proves a broken rule, in which case the page has all its records
+   */
+  listCauses(chain, isProof) {
+    const { run } = this.film;
+    const steps = stepsOf(this.film, chain);
+    const hasCauses = steps.length > 1;
+    if (hasCauses) this.list('What led to it', 'causes', steps);
+
+    const isCutShort = chain.length >= LONGEST_CHAIN - 1;
+    const hasAllRecords = isProof || chain.every((cause) => isDetailed(run, run.time[cause - 1]));
+    if (isCutShort || !hasAllRecords) {
+      this.body.append(make('p', 'faint', 'It may have more causes than this page shows.'));
+    } else if (!hasCauses) {
+      const text = lab
+        ? 'Squall has seen no message and no fault that led directly to it.'
+        : 'No other event led to it: it comes from the scenario, a client or a timer.';
+      this.body.append(make('p', 'faint', text));
+    }
   }
 
   /**
@@ -123,6 +150,7 @@ export class Details {
       [lab ? 'vote it gave in that term' : 'vote in that term', server.vote ? nameOf(server.vote) : 'none'],
       ['leader it knows', server.leader ? nameOf(server.leader) : 'none'],
     ];
+
     const hasLogs = isDetailed(this.film.run, time);
     if (hasLogs && lab) {
       if (lab.shows_log) facts.push(['log', upTo(server.last)]);

@@ -14,6 +14,8 @@ import { countUpTo, isDetailed, progressOf, termAt } from './state.js';
 import { Track } from './track.js';
 import { chainTo, effectsOf } from './why.js';
 import {
+  MICROSECOND,
+  MILLISECOND,
   capital,
   moment,
   momentInAddress,
@@ -29,6 +31,12 @@ const SECONDS_PER_MESSAGE = 1.5;
 
 /** The live page takes at least this many seconds for an election timeout, so that one can step in. */
 const SECONDS_PER_TIMEOUT = 3;
+
+/** A frame counts as at most this many milliseconds, so that the run does not leap after a stall. */
+const LONGEST_FRAME = 100;
+
+/** The search for the effects of a chosen record ends after this many. */
+const MOST_EFFECTS = 60;
 
 /** What the page shows of one run. */
 export class Player {
@@ -102,7 +110,7 @@ export class Player {
 
   /** The moment on show, as a text. */
   get clock() {
-    const needsMicroseconds = this.film.flights.usual < 1e5;
+    const needsMicroseconds = this.film.flights.usual < 100 * MICROSECOND;
     return moment(this.time, needsMicroseconds ? 6 : this.isLive ? 3 : 4);
   }
 
@@ -118,7 +126,10 @@ export class Player {
     return this.film.run.head;
   }
 
-  /** @param {HTMLCanvasElement} chart */
+  /**
+   * Makes the panel around the diagram of the messages.
+   * @param {HTMLCanvasElement} chart
+   */
   messages(chart) {
     chart.addEventListener('click', (event) => {
       const record = this.diagram.pick(event.offsetX, event.offsetY);
@@ -129,7 +140,7 @@ export class Player {
     new ResizeObserver(() => isResized() && this.diagram.show(this.time, this.horizon)).observe(chart);
 
     const zoom = (/** @type {number} */ factor) => () => {
-      this.diagram.span = Math.max(1000, Math.min(this.head.end, this.diagram.span * factor));
+      this.diagram.span = Math.max(MICROSECOND, Math.min(this.head.end, this.diagram.span * factor));
       this.diagram.episodes = [];
       this.show();
     };
@@ -164,6 +175,8 @@ export class Player {
     this.diagram.span = old.diagram.span;
     this.time = Math.min(time, this.head.end);
     this.timeline.show(old.timeline.from, old.timeline.to);
+
+    // A chosen link or node stays chosen. The number of a record may mean something else in the new run.
     const { chosen } = old;
     const link = chosen && 'link' in chosen ? chosen.link : undefined;
     const exists = (/** @type {number} */ node) => node <= this.head.nodes;
@@ -192,7 +205,7 @@ export class Player {
   /** @param {number} now */
   frame(now) {
     if (!this.isPlaying || !this.stagePanel.isConnected) return;
-    const passed = this.lastFrame ? Math.min(now - this.lastFrame, 100) / 1000 : 0;
+    const passed = this.lastFrame ? Math.min(now - this.lastFrame, LONGEST_FRAME) / 1000 : 0;
     this.lastFrame = now;
 
     const { limit } = this;
@@ -213,6 +226,8 @@ export class Player {
   slowly() {
     const { story, flights } = this.film;
     const slow = flights.usual / SECONDS_PER_MESSAGE;
+
+    // The times to the next caption and since the last one, which gets a round trip to play out.
     const next = story.findIndex((caption) => caption.at > this.time);
     const ahead = next < 0 ? this.head.end - this.time : story[next].at - this.time;
     const last = story[next < 0 ? story.length - 1 : next - 1];
@@ -230,6 +245,7 @@ export class Player {
     this.time = Math.max(0, Math.min(this.limit, time));
     if (this.time === this.halt) this.isPlaying = false;
     this.stepped = record;
+
     const isBroken = record > 0 && this.head.broken.some((rule) => rule.record === record);
     if (isBroken && !this.isLive) this.choose({ record });
     else this.show();
@@ -268,6 +284,8 @@ export class Player {
     const { run } = this.film;
     let at = direction > 0 ? countUpTo(run, this.time) : countUpTo(run, this.time - 1) - 1;
     if (this.stepped) at = this.stepped - 1 + direction;
+
+    // Pass over the records of the world and of clients.
     const isPassed = () => run.node[at] === 0 || run.node[at] >= CLIENTS || isHidden(run, at);
     while (at >= 0 && at < run.count && isPassed()) at += direction;
     if (at >= 0 && at < run.count) this.jump(run.time[at], at + 1);
@@ -285,6 +303,7 @@ export class Player {
     // Whether it will arrive is not known yet.
     const isAhead = isFlying && this.film.run.time[chosen.record - 1] > this.horizon;
     this.choose(isAhead ? { record: sendingOf(this.film.run, chosen.record) } : chosen, isFlying);
+
     this.details.element.focus({ preventScroll: true });
     this.details.title.scrollIntoView({ block: 'nearest' });
   }
@@ -296,12 +315,11 @@ export class Player {
   isOnItsWay(record) {
     const { run } = this.film;
     const sent = sendingOf(run, record);
-    return (
-      sent > 0 &&
-      run.time[sent - 1] <= this.time &&
-      (this.time <= run.time[record - 1] ||
-        (this.isLive && flightsAt(this.film, this.time).some((flight) => flight.sent === sent)))
-    );
+    if (!sent || this.time < run.time[sent - 1]) return false;
+    if (this.time <= run.time[record - 1]) return true;
+
+    // The record is past, but it may be the sending of a message that still flies.
+    return this.isLive && flightsAt(this.film, this.time).some((flight) => flight.sent === sent);
   }
 
   close() {
@@ -318,16 +336,22 @@ export class Player {
     const { film } = this;
     this.chosen = chosen;
     this.details.element.hidden = !chosen;
+
     const record = chosen && 'record' in chosen ? chosen.record : 0;
     const chain = record ? chainTo(film, record) : [];
-    const effects = record ? effectsOf(film, record, 60, this.horizon) : [];
-    this.diagram.light(
-      film.run.kind[record - 1] === Kind.faultStarted ? [record, ...effects] : chain,
-      effects,
-    );
+    const effects = record ? effectsOf(film, record, MOST_EFFECTS, this.horizon) : [];
+
+    // A fault has no causes, so the diagram keeps its effects in view.
+    const isFault = film.run.kind[record - 1] === Kind.faultStarted;
+    this.diagram.light(isFault ? [record, ...effects] : chain, effects);
     if (chosen && 'record' in chosen) this.details.show(chosen, chain, effects, this.horizon);
-    if (this.event && !stays && Math.abs(film.run.time[record - 1] - this.time) > film.flights.usual * 1.5)
-      this.time = film.run.time[record - 1];
+
+    if (this.event && !stays) {
+      const time = film.run.time[record - 1];
+      const isFarAway = Math.abs(time - this.time) > film.flights.usual * 1.5;
+      if (isFarAway) this.time = time;
+    }
+
     if (!this.isPlaying) this.remember();
     this.show();
   }
@@ -369,12 +393,15 @@ export class Player {
     const { run } = this.film;
     const isThere = isDetailed(run, this.time);
     const width = this.logsBox.clientWidth;
-    const until = `--until ${Math.ceil(this.time / 1e6) + 10}ms --page part.html`;
+    const until = `--until ${Math.ceil(this.time / MILLISECOND) + 10}ms --page part.html`;
+
     const chosen = this.chosenNode;
     const leader = state.servers[chosen - 1]?.role === Role.leader ? chosen : highestLeader(state);
     // The live page shows the indexes of a leader only while that is chosen.
     const showsProgress = leader && isThere && !lab && (!this.isLive || chosen === leader);
     const progress = showsProgress ? progressOf(run, leader, count) : new Map();
+
+    // The table is made anew only when something in it changes.
     const extents = state.servers.map((server) => [
       server.state,
       server.base,
@@ -392,9 +419,10 @@ export class Player {
         ? logs(this.film, state, { count, leader, progress }, width, (choice) => this.pick(choice))
         : 'Not in this page at this moment.',
     );
+
     this.gapNote.hidden = isThere;
     const note =
-      'This run is long, so the page has messages and logs only where the timeline says ' + '“in full”.';
+      'This run is long, so the page has messages and logs only where the timeline says “in full”.';
     const command = make('code', '', `${this.head.replay ?? 'squall run FILE'} ${until}`);
     const parts = lab ? [note] : [`${note} For this moment, run: `, command];
     if (!isThere) this.gapNote.replaceChildren(...parts);
@@ -406,24 +434,23 @@ export class Player {
    */
   showClient(count) {
     const { run } = this.film;
-    const invoked =
-      count > 0 && isDetailed(run, this.time) ? run.kind.lastIndexOf(Kind.invoked, count - 1) : -1;
-    let returned = invoked + 1;
-    while (
-      invoked >= 0 &&
-      returned < count &&
-      !(
-        run.kind[returned] === Kind.returned &&
-        run.returned.operation[returned] === run.invoked.operation[invoked]
-      )
-    )
-      returned++;
-    const outcome = invoked >= 0 && returned < count ? outcomeName(run, invoked, returned) : 'waiting';
-    this.clientLine.textContent =
-      invoked < 0
-        ? ''
-        : `${this.head.clients === 1 ? 'Client' : capital(nameOf(run.node[invoked]))}: ` +
-          `${operationName(run, invoked)} → ${outcome}`;
+    const hasRecords = count > 0 && isDetailed(run, this.time);
+    const invoked = hasRecords ? run.kind.lastIndexOf(Kind.invoked, count - 1) : -1;
+    if (invoked < 0) {
+      this.clientLine.textContent = '';
+      return;
+    }
+
+    let outcome = 'waiting';
+    for (let at = invoked + 1; at < count; at++) {
+      if (run.kind[at] === Kind.returned && run.returned.operation[at] === run.invoked.operation[invoked]) {
+        outcome = outcomeName(run, invoked, at);
+        break;
+      }
+    }
+
+    const client = this.head.clients === 1 ? 'Client' : capital(nameOf(run.node[invoked]));
+    this.clientLine.textContent = `${client}: ${operationName(run, invoked)} → ${outcome}`;
   }
 
   /** Puts the moment into the address, so that a link shows it. */
@@ -437,22 +464,31 @@ export class Player {
 
   /** Goes where the address says, or else to the first broken rule. A lesson starts at its beginning. */
   follow() {
+    const { run } = this.film;
     const address = readAddress();
     const time = parseMoment(address.get('t') ?? '');
     const event = Number(address.get('event'));
-    const broken = this.head.broken
-      .filter((rule) => rule.record)
-      .sort((one, other) => one.record - other.record)[0];
-    const isRecord = Number.isInteger(event) && event > 0 && event <= this.film.run.count;
-    const chosen = isRecord ? event : time === null && !this.head.lesson && !this.isLive ? broken?.record : 0;
-    this.horizon = Math.max(this.horizon, Math.min(time ?? 0, this.head.end));
+    const isRecord = Number.isInteger(event) && event > 0 && event <= run.count;
+    let record = isRecord ? event : 0;
+
+    if (time === null) {
+      if (!record && !this.head.lesson && !this.isLive) record = this.firstBrokenRecord();
+      this.choose(record ? { record } : null);
+      this.jump(record ? run.time[record - 1] : 0);
+      return;
+    }
+
     // A link may name the arrival of a message that is still on its way.
-    const record =
-      time !== null && this.film.run.time[chosen - 1] > this.horizon
-        ? sendingOf(this.film.run, chosen)
-        : chosen;
-    this.choose(record ? { record } : null, time !== null);
-    this.jump(time ?? (chosen ? this.film.run.time[chosen - 1] : 0));
+    this.horizon = Math.max(this.horizon, Math.min(time, this.head.end));
+    if (record && run.time[record - 1] > this.horizon) record = sendingOf(run, record);
+    this.choose(record ? { record } : null, true);
+    this.jump(time);
+  }
+
+  /** The first record that breaks a rule; 0 if the page has none. */
+  firstBrokenRecord() {
+    const records = this.head.broken.map((rule) => rule.record).filter(Boolean);
+    return records.length > 0 ? Math.min(...records) : 0;
   }
 
   /** @param {KeyboardEvent} event */
@@ -461,6 +497,7 @@ export class Player {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key !== ' ' && target.closest('select, dialog')) return;
     if (event.key === 'Enter' && target !== this.track.slider && target !== document.body) return;
+
     const record = this.stepped || this.captions.current.record;
     // In the live page most events change nothing that is on show, so there the large step is the usual one.
     const big = event.shiftKey !== this.isLive;
@@ -476,6 +513,7 @@ export class Player {
       Enter: () => record && this.pick({ record }),
       Escape: () => this.close(),
     };
+
     const act = keys[event.key];
     if (!act) return;
     event.preventDefault();

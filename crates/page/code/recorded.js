@@ -39,13 +39,13 @@ let shownRecording = -1;
 let shownPlayer = null;
 
 start(async (page) => {
-  const wanted = Math.max(
-    0,
-    Math.min(recordings.length - 1, (parseInt(readAddress().get('run') ?? '') || 1) - 1),
-  );
+  const number = parseInt(readAddress().get('run') ?? '') || 1;
+  const wanted = Math.max(0, Math.min(recordings.length - 1, number - 1));
   if (wanted !== shownRecording) {
     shownRecording = wanted;
     if (shownPlayer) shownPlayer.isPlaying = false;
+
+    // The user may go on to another run while this one loads.
     const film = await load(recordings[wanted].textContent ?? '');
     if (wanted !== shownRecording) return;
 
@@ -107,13 +107,12 @@ function controlsOf(player) {
 /** @param {Head} head */
 function headerOf(head) {
   const expected = head.mood === 'good' && head.broken.length > 0 ? ', as expected' : '';
-  const verdict = make(
-    'span',
-    `verdict ${head.mood}`,
-    `${head.broken.length > 0 ? `${counted(head.broken.length, 'broken rule')}${expected}` : head.verdict}`,
-  );
+  const result =
+    head.broken.length > 0 ? counted(head.broken.length, 'broken rule') + expected : head.verdict;
+  const verdict = make('span', `verdict ${head.mood}`, result);
   const size = `${counted(head.nodes, nodeWord())}, ${lasting(head.duration)}`;
   const facts = `${size}, seed ${head.seed}${head.implementation}`;
+
   const about = make('details', '', make('summary', '', 'About this run, and keys'));
   if (!lab) about.append(make('p', '', head.about));
   if (head.reason) about.append(make('p', '', `Verdict: ${head.verdict} (${head.reason})`));
@@ -126,6 +125,7 @@ function headerOf(head) {
         'on the timeline shows the causes; + and − zoom; Escape closes.',
     ),
   );
+
   const header = make(
     'header',
     '',
@@ -133,6 +133,7 @@ function headerOf(head) {
     verdict,
     make('span', 'faint', facts),
   );
+
   // The lab has rules of its own, such as deadlines. Only this text tells of one that was broken.
   if (lab && head.about) header.append(make('p', '', head.about));
   if (head.lost_writes) header.append(make('p', 'bad', make('strong', '', head.lost_writes)));
@@ -154,15 +155,14 @@ function reignsOf(player) {
   const list = make('ol', 'reigns');
   list.setAttribute('aria-label', 'Who led, and why it changed');
   const { reigns, outages } = player.head;
-  const item = (
-    /** @type {string} */ className,
-    /** @type {number} */ time,
-    /** @type {(string | Node)[]} */ ...text
-  ) => {
+
+  /** @type {(className: string, time: number, ...text: (string | Node)[]) => void} */
+  const item = (className, time, ...text) => {
     const element = button('', () => player.jump(time), 'plain-text');
     element.append(...text);
     list.append(make('li', className, element));
   };
+
   const most = 9;
   const digits = player.head.end < 5 * SECOND ? 3 : 1;
   const gaps = outages.filter((outage) => outage.leader === null);
@@ -170,6 +170,7 @@ function reignsOf(player) {
     ...reigns.map((reign) => ({ at: reign.from, reign, outage: null })),
     ...gaps.map((outage) => ({ at: outage.from, reign: null, outage })),
   ].sort((one, other) => one.at - other.at);
+
   for (const { reign, outage } of all.slice(0, most)) {
     const { from, to } = reign ?? outage;
     const length = ` for ${lasting(to - from)}`;

@@ -85,12 +85,12 @@ export async function fromLink(letters) {
       .pipeThrough(new DecompressionStream('deflate'))
       .pipeThrough(new TextDecoderStream())
       .getReader();
-    for (
-      let part = await reader.read();
-      !part.done && scenario.length <= LONGEST_SCENARIO;
-      part = await reader.read()
-    )
+
+    let part = await reader.read();
+    while (!part.done && scenario.length <= LONGEST_SCENARIO) {
       scenario += part.value;
+      part = await reader.read();
+    }
   } catch (cause) {
     throw new Error('the scenario in this link is damaged\nhelp: copy the whole address', { cause });
   }

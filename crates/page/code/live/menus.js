@@ -53,6 +53,8 @@ function showDialog(title, ...content) {
     // The focus has returned to the opener, where Enter would open the dialog again.
     /** @type {HTMLElement | null} */ (document.querySelector('.card'))?.focus({ preventScroll: true });
   });
+
+  // The arrow keys go round the buttons and summaries that are on show.
   dialog.addEventListener('keydown', (event) => {
     const direction = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (!direction) return;

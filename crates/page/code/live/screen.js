@@ -159,16 +159,18 @@ export class LiveScreen {
     setText(this.verdict, counted(broken.length, 'broken rule'));
     if (session.isSolved) keep(`solved ${session.lesson}`, 'yes');
 
-    const continuesAt = guide?.step ? (guide.action ? guide.start : guide.end) : Infinity;
+    let continuesAt = Infinity;
+    if (guide?.step) continuesAt = guide.action ? guide.start : guide.end;
+    const hasPlayedOn = player.time > continuesAt;
     setText(
       this.detour,
-      player.time > continuesAt
-        ? `You have played on. The lesson continues from ${moment(continuesAt)}.`
-        : '',
+      hasPlayedOn ? `You have played on. The lesson continues from ${moment(continuesAt)}.` : '',
     );
 
+    // Mark the node of the pending action, or else the chosen node, or else that of the lesson's next action.
     const due = guide?.phase(player.horizon) === 'action' ? guide.action?.[1] : 0;
     player.stage.mark(pending?.node ?? (player.chosenNode || due || 0), pending ? 'pending' : 'chosen');
+
     const end = player.time >= player.head.end ? 'The run ends here. Play shows it again.' : '';
     setText(this.notice, pending ? `${pending.text} …` : end);
     fillSlot(slots.caption, pending || end ? this.notice : player.captions.panel);
@@ -189,6 +191,7 @@ export class LiveScreen {
       }
     }
 
+    // The player keeps its own panels up to date. The others are built anew, and shown if they have changed.
     const ofPlayer = player.chosen
       ? player.details.element
       : { Events: player.captions.listPanel, Messages: player.messagesPanel }[view];
