@@ -5,7 +5,7 @@ use anyhow::{Context, anyhow};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
-use squall_fuzzer::runner::{self, Checkpoints, Difference, Options, Window};
+use squall_fuzzer::runner::{self, Checkpoints, Difference, Options, Run, Window};
 use squall_judges::report::Judges;
 use squall_language::scenario;
 use std::io::Write;
@@ -76,8 +76,8 @@ impl Again<'_> {
     fn here(&self, observer: &mut dyn Observer) {
         let options = self.options();
         if self.fail_fast {
-            let mut judges = Judges::new(self.plan).stopping_at_violation(true);
-            runner::judge(self.plan, &mut judges, &mut [observer], &options);
+            let judges = Judges::new(self.plan).stopping_at_violation(true);
+            Run::new(self.plan).with_options(&options).observed_by(observer).judge_with(judges);
         } else {
             let _ = runner::watch(self.plan, self.plan.seed, observer, &options);
         }

@@ -3,8 +3,7 @@
 use crate::render::run_page::sheet;
 use anyhow::anyhow;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::{self, Options};
-use squall_judges::report::{Judges, Report};
+use squall_fuzzer::runner::{Options, Run};
 use squall_language::scenario::{self, shipped};
 use squall_page::{Lesson, Recorder};
 
@@ -110,14 +109,10 @@ pub(crate) fn page() -> anyhow::Result<String> {
         let (plan, _) = scenario::read(text).map_err(|errors| anyhow!("{name}: {errors}"))?;
 
         let options = Options { until: Some(Time::ZERO + length.min(plan.duration)), ..Options::default() };
-        let mut judges = Judges::new(&plan);
         let mut recorder = Recorder::default();
-        let mut outcome = runner::judge(&plan, &mut judges, &mut [&mut recorder], &options);
-        outcome.file = Some(name.into());
-
-        let report =
-            runner::extend(Report::without_periods(&plan, &judges, outcome), &plan, &judges, &options);
-        sheets.push(sheet(&plan, &report, recorder, Some(lesson)));
+        let mut run = Run::new(&plan).with_options(&options).observed_by(&mut recorder).judge();
+        run.outcome.file = Some(name.into());
+        sheets.push(sheet(&plan, &run.extended_report(), recorder, Some(lesson)));
     }
     Ok(squall_page::render("Learn Raft", &sheets))
 }

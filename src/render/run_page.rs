@@ -2,7 +2,7 @@
 
 use super::text;
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::{self, Likelihood};
+use squall_fuzzer::runner::{Likelihood, Run};
 use squall_judges::report::{ExtendedReport, with_other};
 use squall_page::{Additions, Lesson, Recorder, Sheet};
 
@@ -31,13 +31,13 @@ pub(crate) fn with_likelihood(
 /// Runs a plan once, for both its report and its page.
 pub(crate) fn recorded(plan: &Plan) -> (ExtendedReport, Recorder) {
     let mut recorder = Recorder::default();
-    (runner::extended_report_with(plan, &mut [&mut recorder]), recorder)
+    (Run::new(plan).observed_by(&mut recorder).judge().with_evidence().extended_report(), recorder)
 }
 
 /// Runs a plan with a solution of the Raft lab, and returns its page.
 pub(crate) fn of_lab(plan: &Plan) -> String {
     let mut recorder = Recorder::for_lab();
-    let report = runner::extended_report_with(plan, &mut [&mut recorder]);
+    let report = Run::new(plan).observed_by(&mut recorder).judge().with_evidence().extended_report();
     of_run(plan, &report, recorder)
 }
 

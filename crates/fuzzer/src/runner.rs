@@ -13,10 +13,12 @@ pub use crate::explain::without_obstacle::{Tried, remedy, without_cause};
 pub use crate::run::determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
 pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
 pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
+#[doc(hidden)]
+pub use crate::run::judged::{JudgedRun, Run};
+pub use crate::run::judged::{extended_report, report};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
 pub use crate::run::one::{
-    Look, Options, evidence, excerpt, extend, extended_report, extended_report_with, judge,
-    judge_without_digest, look, report, simulate, trial, watch,
+    Look, Options, evidence, excerpt, extend, judge, judge_without_digest, look, simulate, trial, watch,
 };
 pub use crate::run::panics::Panicked;
 pub use crate::run::pool::in_order;

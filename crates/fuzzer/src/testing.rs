@@ -24,7 +24,8 @@ use crate::draw::features::Drawn;
 use crate::learn::learner::Strategy;
 use crate::run::findings::Finding;
 use crate::run::hunter::{Hunt, Hunter, RandomRun};
-use crate::run::one::{Options, lost_writes, report_with};
+use crate::run::judged::Run;
+use crate::run::one::{Options, lost_writes};
 use crate::run::{findings, message_kinds, repeat, shrink_attempts, shrunk, text_files};
 use crate::shrink::search::{Shrink, Shrunk};
 use crate::shrink::signature::{Failure, slug_of};
@@ -335,7 +336,7 @@ impl Storm {
     }
 
     fn report(&self, plan: &Plan, is_repeated: bool) -> Report {
-        let report = report_with(plan, &mut [], &self.options());
+        let report = Run::new(plan).with_options(&self.options()).judge().with_evidence().report();
         repeat::repeat(report, plan, (is_repeated, false), &|| self.options())
     }
 

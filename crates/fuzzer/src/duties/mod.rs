@@ -23,7 +23,8 @@ mod service;
 use crate::draw::plan::choose;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
-use crate::run::one::{Options, judge, report_with};
+use crate::run::judged::Run;
+use crate::run::one::Options;
 use crate::shrink::signature::Failure;
 use conditions::Conditions;
 use script::{Demand, Script};
@@ -107,7 +108,7 @@ pub(crate) fn missed(
     };
 
     fails(&plan, &options).then(|| {
-        let report = report_with(&plan, &mut [], &options);
+        let report = Run::new(&plan).with_options(&options).judge().with_evidence().report();
         (plan, report)
     })
 }
@@ -135,7 +136,6 @@ fn choose_duty(
 }
 
 fn fails(plan: &Plan, options: &Options) -> bool {
-    let mut judges = Judges::new(plan).without_causes();
-    let outcome = judge(plan, &mut judges, &mut [], options);
-    Failure::of(&Report::without_periods(plan, &judges, outcome)).is_some()
+    let run = Run::new(plan).with_options(options).judge_with(Judges::new(plan).without_causes());
+    Failure::of(&run.bare_report()).is_some()
 }

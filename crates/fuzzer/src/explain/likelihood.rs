@@ -6,7 +6,8 @@
 //! one event is left in it.
 
 use crate::run::beginning::Beginning;
-use crate::run::one::{self, Options, outcome, watch};
+use crate::run::judged::{self, JudgedRun};
+use crate::run::one::{Options, watch};
 use crate::shrink::signature::Failure;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
@@ -60,7 +61,7 @@ impl Likelihood {
         if plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_))) {
             // A violation that the scenario expects was decided at some time too.
             let plan = Plan { expectations: Vec::new(), ..plan.clone() };
-            return Self::of(&plan, &one::report(&plan), runs);
+            return Self::of(&plan, &judged::report(&plan), runs);
         }
         let failure =
             Failure::of(report).filter(|_| report.panicked.is_none() && report.livelock.is_none())?;
@@ -133,7 +134,7 @@ fn fails(
     });
     let options = Options { until: Some(until), ..Options::default() };
     ended.is_ok()
-        && Failure::of(&Report::new(plan, &judges, outcome(plan, ended, &options)))
+        && Failure::of(&JudgedRun::new(plan, judges, ended, &options).report())
             .is_some_and(|other| other.signature == failure.signature)
 }
 

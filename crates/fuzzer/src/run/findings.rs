@@ -1,11 +1,11 @@
 //! Runs for finding failures: each is judged and written down as a script.
 
-use super::one::{Options, judge, report_with};
+use super::judged::Run;
+use super::one::Options;
 use crate::shrink::resolve::Resolver;
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Failure;
 use squall_core::plan::Plan;
-use squall_core::trace::Observer;
 use squall_judges::report::{Judges, Report};
 use squall_language::scenario;
 
@@ -28,7 +28,8 @@ pub fn find(plan: &Plan) -> Finding {
 /// [`find`] with options.
 pub fn find_with(plan: &Plan, options: &Options) -> Finding {
     let mut resolver = Resolver::default();
-    let report = report_with(plan, &mut [&mut resolver], options);
+    let run = Run::new(plan).with_options(options).observed_by(&mut resolver).judge();
+    let report = run.with_evidence().report();
     Finding { failure: Failure::of(&report), report, script: resolver.script(plan, plan.seed) }
 }
 
@@ -46,18 +47,18 @@ pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
 
 /// [`attempt_with`], with the report and the judges of the run.
 pub(crate) fn judged_attempt(plan: &Plan, options: &Options) -> (Trial, Report, Judges) {
-    let mut judges = Judges::new(plan).stopping_at_violation(true);
     // A run with expectations is long, and likely to fail again: a second run would cost more than observing
     // the first.
     let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
-    let mut others = resolver.as_mut().map(|resolver| resolver as &mut dyn Observer);
-    let outcome = judge(plan, &mut judges, others.as_mut_slice(), options);
-    let report = Report::new(plan, &judges, outcome);
+    let judges = Judges::new(plan).stopping_at_violation(true);
+    let run = Run::new(plan).with_options(options).maybe_observed_by(resolver.as_mut()).judge_with(judges);
+    let report = run.report();
+
     let failed = Failure::of(&report).filter(|_| is_scenario(plan));
     let failed = failed.map(|failure| {
         (failure, resolver.map_or_else(|| script(plan, options), |it| it.script(plan, plan.seed)))
     });
-    (Trial { failed, events: report.events }, report, judges)
+    (Trial { failed, events: report.events }, report, run.judges)
 }
 
 /// The failure of a plan with its seed, up to the first violation. `None` if it does not fail, or is no valid
@@ -68,8 +69,9 @@ pub fn fails(plan: &Plan) -> Option<Failure> {
 
 /// The run of a plan up to its first violation as a script.
 fn script(plan: &Plan, options: &Options) -> Plan {
-    let (mut judges, mut resolver) = (Judges::new(plan).stopping_at_violation(true), Resolver::default());
-    judge(plan, &mut judges, &mut [&mut resolver], options);
+    let mut resolver = Resolver::default();
+    let judges = Judges::new(plan).stopping_at_violation(true);
+    Run::new(plan).with_options(options).observed_by(&mut resolver).judge_with(judges);
     resolver.script(plan, plan.seed)
 }
 

@@ -4,7 +4,8 @@
 //! [`Hunt::series`], and a run builds on those before it in its series. Series are independent, so threads
 //! and shards take whole series, and any run can be made again from the beginning of its series.
 
-use super::one::{Options, judge, outcome, watch};
+use super::judged::{JudgedRun, Run};
+use super::one::{Options, watch};
 use super::pool::{in_order, in_turns};
 use super::{quiet_probe, timeout_probe};
 use crate::draw::plan::{SAMPLE, draw, fit, left_out};
@@ -22,7 +23,7 @@ use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, ActionKind, Body, Observer, Record};
 use squall_judges::report::format::short;
-use squall_judges::report::{Coverage, Feature, Judges, Livelock, Outcome, Point, Report, RunVerdict};
+use squall_judges::report::{Coverage, Feature, Judges, Livelock, Point, Report, RunVerdict};
 use squall_language::adapters::{SharedSoftware, Unexpressed};
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
@@ -254,9 +255,8 @@ impl<'a> Hunt<'a> {
         if self.has_blame { judges } else { judges.without_causes() }
     }
 
-    fn report(&self, plan: &Plan, judges: &Judges, outcome: Outcome) -> Report {
-        let make = if self.has_blame { Report::new } else { Report::without_periods };
-        make(plan, judges, outcome)
+    fn report(&self, run: &JudgedRun<'_>) -> Report {
+        if self.has_blame { run.report() } else { run.bare_report() }
     }
 
     /// Runs a plan to its end.
@@ -266,12 +266,15 @@ impl<'a> Hunt<'a> {
 
     /// Runs a plan with its own limit of events, and with an observer for probes if one is given.
     fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
-        let (mut judges, mut coverage) = (self.judges(&plan), self.coverage(&plan));
-        let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
-        let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
-        let outcome = judge(&plan, &mut judges, &mut others, &Options::over(self.software));
-        let report = self.report(&plan, &judges, outcome);
-        RandomRun { effects: Feature::points_of(&judges, &report), report, plan, left_out, coverage }
+        let mut coverage = self.coverage(&plan);
+        let run = Run::new(&plan)
+            .with_options(&Options::over(self.software))
+            .maybe_observed_by(coverage.as_mut())
+            .maybe_observed_by(probes)
+            .judge_with(self.judges(&plan));
+
+        let report = self.report(&run);
+        RandomRun { effects: Feature::points_of(&run.judges, &report), report, plan, left_out, coverage }
     }
 
     /// Makes the blind run of a seed.
@@ -334,17 +337,19 @@ impl<'a> Hunt<'a> {
         let mut scout = Scout::new(&plan, self.judges(&plan), self.coverage(&plan));
         let options = Options::over(self.software);
         let ended = watch(&plan, plan.seed, &mut scout, &options);
+        let mut judged = JudgedRun::new(&plan, scout.judges, ended, &options);
+
         // Expectations about the end of the run can't be judged early. The scout has seen that the others
         // hold.
-        let cut = scout.has_recovered
+        judged.outcome.cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
-        let report = self.report(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
+        let report = self.report(&judged);
         learner.learn(choice, scout.situations, scout.probes.faults.clone(), &report);
-        if scout.judges.accuse() {
+        if judged.judges.accuse() {
             return self.run_broken(plan, report.simulated, left_out);
         }
         // A broken promise does not end the run.
-        let is_safety = report.verdict == RunVerdict::Safety && scout.judges.first_violation().is_some();
+        let is_safety = report.verdict == RunVerdict::Safety && judged.judges.first_violation().is_some();
         if let Some(failure) = Failure::of(&report).filter(|_| is_safety) {
             return self.run_broken(plan, failure.at.since(Time::ZERO), left_out);
         }
@@ -354,7 +359,7 @@ impl<'a> Hunt<'a> {
         if fails_early || self.needs_more_events(&plan, &report) {
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
-        let effects = Feature::points_of(&scout.judges, &report);
+        let effects = Feature::points_of(&judged.judges, &report);
         let run = RandomRun { plan, report, left_out, coverage: scout.coverage, effects };
         self.probed(self.until_recovered(run, &recovery), Some(&scout.probes), turn)
     }

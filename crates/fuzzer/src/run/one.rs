@@ -1,4 +1,4 @@
-//! Makes one run.
+//! Makes one run for an observer. The module `judged` puts these steps together to make a report.
 
 use super::determinism::Checkpoints;
 use super::panics::{Panicked, contain};
@@ -106,27 +106,27 @@ pub fn judge(
     others: &mut [&mut dyn Observer],
     options: &Options,
 ) -> Outcome {
-    let ended = match others {
-        [] => judge_alone(plan, true, judges, options),
-        _ => watch(plan, plan.seed, &mut Both(&mut *judges, others), options),
-    };
-    outcome(plan, ended, options)
+    outcome(plan, run_with_judges(plan, true, judges, others, options), options)
 }
 
 /// Runs a plan and judges it, for its figures alone: the digest of the outcome means nothing.
 #[doc(hidden)]
 pub fn judge_without_digest(plan: &Plan, judges: &mut Judges) -> Outcome {
     let options = Options::default();
-    outcome(plan, judge_alone(plan, false, judges, &options), &options)
+    outcome(plan, run_with_judges(plan, false, judges, &mut [], &options), &options)
 }
 
-fn judge_alone(
+/// Runs a plan for the judges and `others`. Judges that are alone have their own, faster copy of the world.
+pub(super) fn run_with_judges(
     plan: &Plan,
     has_digest: bool,
     judges: &mut Judges,
+    others: &mut [&mut dyn Observer],
     options: &Options,
 ) -> Result<End, Panicked> {
-    if cfg!(debug_assertions) {
+    if !others.is_empty() {
+        run(plan, (plan.seed, has_digest), &mut Both(judges, others) as &mut dyn Observer, options)
+    } else if cfg!(debug_assertions) {
         // Such a build makes no records in place, so a second copy of the world would only take time to
         // compile.
         run(plan, (plan.seed, has_digest), judges as &mut dyn Observer, options)
@@ -157,35 +157,6 @@ pub(crate) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Optio
             }
         }
     }
-}
-
-/// Runs a plan and returns its report.
-pub fn report(plan: &Plan) -> Report {
-    report_with(plan, &mut [], &Options::default())
-}
-
-/// [`report`] with other observers and options.
-pub(crate) fn report_with(plan: &Plan, others: &mut [&mut dyn Observer], options: &Options) -> Report {
-    let mut judges = Judges::new(plan);
-    let outcome = judge(plan, &mut judges, others, options);
-    Report { evidence: evidence(plan, &judges, options), ..Report::new(plan, &judges, outcome) }
-}
-
-/// Runs a plan and returns its report with lost writes and groups of clients.
-pub fn extended_report(plan: &Plan) -> ExtendedReport {
-    extended_report_with(plan, &mut [])
-}
-
-/// [`extended_report`], while `others` observe the run too.
-#[doc(hidden)]
-pub fn extended_report_with(plan: &Plan, others: &mut [&mut dyn Observer]) -> ExtendedReport {
-    let (mut judges, options) = (Judges::new(plan), Options::default());
-    let outcome = judge(plan, &mut judges, others, &options);
-    let report = Report {
-        evidence: evidence(plan, &judges, &options),
-        ..Report::without_periods(plan, &judges, outcome)
-    };
-    extend(report, plan, &judges, &options)
 }
 
 /// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these

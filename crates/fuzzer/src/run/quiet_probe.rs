@@ -1,7 +1,8 @@
 //! Runs a probe (`liveness_bounds/probes`) until what it expects has happened.
 
 use super::beginning::Beginning;
-use super::one::{Options, outcome, watch};
+use super::judged::JudgedRun;
+use super::one::{Options, watch};
 use crate::shrink::signature::Failure;
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::{Expectation, Plan};
@@ -22,10 +23,12 @@ pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<
     if watched.is_done() {
         return None;
     }
-    let report = Report::new(probe, &watched.judges, outcome(probe, ended, &options));
+
+    let leader_has_goal = watched.leader.is_some_and(|leader| watched.has_goal(leader));
+    let report = JudgedRun::new(probe, watched.judges, ended, &options).report();
     let is_owed = report.verdict != RunVerdict::Expectation
         || !matches!(watched.expected, Expectation::NoLaggards { .. })
-        || watched.leader.is_some_and(|it| watched.has_goal(it));
+        || leader_has_goal;
     (is_owed && Failure::of(&report).is_some()).then_some(report)
 }
 

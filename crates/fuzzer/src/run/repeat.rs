@@ -1,7 +1,8 @@
 //! Makes runs twice, to check that the software under test is deterministic.
 
 use super::determinism::{ADVICE, Difference};
-use super::one::{Options, judge, watch};
+use super::judged::Run;
+use super::one::{Options, watch};
 use crate::shrink::signature::Failure;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Observer, Record};
@@ -36,8 +37,10 @@ pub fn repeat(
     if !has_failed && (!is_chosen || is_deterministic(plan, &options())) {
         return report;
     }
-    let judges = || Judges::new(plan).stopping_at_violation(fail_fast);
-    let is_same = || judge(plan, &mut judges(), &mut [], &options()).digest == report.digest;
+    let is_same = || {
+        let judges = Judges::new(plan).stopping_at_violation(fail_fast);
+        Run::new(plan).with_options(&options()).judge_with(judges).outcome.digest == report.digest
+    };
     let difference = if has_failed || report.events <= MOST_EVENTS {
         (!is_same()).then(|| first_difference(plan, u64::MAX, options))
     } else {

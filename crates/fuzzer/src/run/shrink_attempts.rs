@@ -7,7 +7,8 @@
 //! - **Without faults.** If that meets the expectation, the faults are to blame, and have to remain so.
 
 use super::findings::{attempt_with, judged_attempt};
-use super::one::{Options, judge, watch};
+use super::judged::Run;
+use super::one::{Options, watch};
 use crate::shrink::likeness::{Causes, Likeness, Probe};
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Signature;
@@ -143,9 +144,8 @@ impl Runs<'_> {
     /// The verdict on the expectation in a control run.
     fn verdict(&mut self, plan: Plan, options: &Options) -> Option<Judgement> {
         let plan = Plan { expectations: vec![self.expectation], ..plan };
-        let mut judges = Judges::new(&plan);
-        let outcome = judge(&plan, &mut judges, &mut [], options);
-        self.events += outcome.events;
-        Report::new(&plan, &judges, outcome).expectations.first().map(|expected| expected.verdict)
+        let report = Run::new(&plan).with_options(options).judge().bare_report();
+        self.events += report.events;
+        report.expectations.first().map(|expected| expected.verdict)
     }
 }

@@ -127,7 +127,7 @@ pub fn cuts(from: &Plan, to: &Plan) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::{message_kinds, one};
+    use crate::run::{judged, message_kinds};
     use squall_core::property::Property;
     use squall_core::time::Duration;
     use squall_language::scenario;
@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn every_line_of_a_head_is_a_comment() {
         let (plan, _) = scenario::read(squall_scenarios::script("local-read")).expect("a scenario");
-        let report = one::report(&plan);
+        let report = judged::report(&plan);
         let signature = Signature::Safety(Property::Linearizability);
         let head =
             head("x.ron", &plan, &signature, &report, &|kind| message_kinds::kind_name(kind).to_owned());

@@ -19,8 +19,8 @@ use serde::{Deserialize, Serialize};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Implementation, Integrity, Lanes, Plan, Start, Target};
 use squall_core::replica::Bug;
-use squall_fuzzer::runner::{self, Options};
-use squall_judges::report::{Judges, Report};
+use squall_fuzzer::runner::Run;
+use squall_judges::report::Report;
 use squall_language::{adapters, scenario};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
@@ -250,14 +250,14 @@ fn without_module(plan: &Plan) -> String {
 fn record(plan: &Plan, mut recorder: Recorder, examiner: &mut Examiner) -> Result<(Report, Sheet), String> {
     let most = plan.events.map_or(limits::EVENTS, |own| own.get().min(limits::EVENTS));
     let plan = &Plan { events: NonZeroU64::new(most), ..plan.clone() };
-    let (mut judges, options) = (Judges::new(plan), Options::default());
-    let outcome = runner::judge(plan, &mut judges, &mut [&mut recorder, examiner], &options);
-    if outcome.events >= limits::EVENTS || recorder.has_overflowed() {
+    let run = Run::new(plan).observed_by(&mut recorder).observed_by(examiner).judge();
+    if run.outcome.events >= limits::EVENTS || recorder.has_overflowed() {
         return Err(limits::too_many_events());
     }
-    let report = runner::extend(Report::without_periods(plan, &judges, outcome), plan, &judges, &options);
+
+    let report = run.extended_report();
     let sheet = Sheet::with_effort(plan, &report, recorder, Additions::default(), Effort::Quick);
-    Ok((Report::clone(&report), sheet))
+    Ok((report.report, sheet))
 }
 
 fn pre_vote(plan: &Plan) -> Vec<(u64, bool)> {

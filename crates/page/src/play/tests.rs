@@ -2,6 +2,7 @@ use super::*;
 use serde_json::{Value, json};
 use squall_core::rng::{Stream, below};
 use squall_core::trace::Record;
+use squall_fuzzer::runner::{self, Options};
 
 const MILLISECOND: u64 = 1_000_000;
 

@@ -1,0 +1,147 @@
+//! The way from a plan to its report.
+//!
+//! A [`Run`] says how a plan is to be run, and [`Run::judge`] runs it. The caller then asks the [`JudgedRun`]
+//! for as much of a report as it needs, because each step costs time:
+//!
+//! | Method | Adds | Cost |
+//! |---|---|---|
+//! | [`JudgedRun::bare_report`] | the verdict and the figures | |
+//! | [`JudgedRun::report`] | outages and lags | the search for blame |
+//! | [`JudgedRun::extended_report`] | all blame, slow periods, lost writes | a run, if writes may be lost |
+//! | [`JudgedRun::with_evidence`] | the records before a broken rule | a run, if a rule was broken |
+
+use super::one::{Options, evidence, extend, outcome, run_with_judges};
+use super::panics::Panicked;
+use squall_core::plan::Plan;
+use squall_core::trace::Observer;
+use squall_core::world::End;
+use squall_judges::report::{Evidence, ExtendedReport, Judges, Outcome, Report};
+
+/// Runs a plan and returns its report.
+pub fn report(plan: &Plan) -> Report {
+    Run::new(plan).judge().with_evidence().report()
+}
+
+/// Runs a plan and returns its report with lost writes and groups of clients.
+pub fn extended_report(plan: &Plan) -> ExtendedReport {
+    Run::new(plan).judge().with_evidence().extended_report()
+}
+
+/// A run that is yet to be made. It borrows its options and observers only until it is judged.
+#[doc(hidden)]
+#[must_use]
+pub struct Run<'plan, 'run> {
+    plan: &'plan Plan,
+    options: Option<&'run Options>,
+    observers: Vec<&'run mut dyn Observer>,
+    has_digest: bool,
+}
+
+impl<'plan, 'run> Run<'plan, 'run> {
+    /// The run of a plan with its own seed and the default options.
+    pub fn new(plan: &'plan Plan) -> Self {
+        Self { plan, options: None, observers: Vec::new(), has_digest: true }
+    }
+
+    /// Sets the options of the run, and of the repetitions that its report needs.
+    pub fn with_options(self, options: &'run Options) -> Self {
+        Self { options: Some(options), ..self }
+    }
+
+    /// Adds an observer beside the judges. It can't end the run, and sees none of the repetitions.
+    pub fn observed_by(mut self, observer: &'run mut dyn Observer) -> Self {
+        self.observers.push(observer);
+        self
+    }
+
+    /// Adds an observer, if there is one.
+    pub fn maybe_observed_by(self, observer: Option<&'run mut impl Observer>) -> Self {
+        match observer {
+            Some(observer) => self.observed_by(observer),
+            None => self,
+        }
+    }
+
+    /// Saves the time for the digest. The digest in the report then means nothing.
+    pub fn without_digest(self) -> Self {
+        Self { has_digest: false, ..self }
+    }
+
+    /// Makes the run with the usual judges of its plan.
+    pub fn judge(self) -> JudgedRun<'plan> {
+        let judges = Judges::new(self.plan);
+        self.judge_with(judges)
+    }
+
+    /// Makes the run with these judges, which were made for its plan and have seen no records.
+    pub fn judge_with(mut self, mut judges: Judges) -> JudgedRun<'plan> {
+        let default = Options::default();
+        let options = self.options.unwrap_or(&default);
+        let ended = run_with_judges(self.plan, self.has_digest, &mut judges, &mut self.observers, options);
+        JudgedRun::new(self.plan, judges, ended, options)
+    }
+}
+
+/// A run that is over, from which reports are made.
+#[doc(hidden)]
+pub struct JudgedRun<'plan> {
+    /// The judges, which have seen the whole run.
+    pub judges: Judges,
+    /// How the run ended. The caller may add what only it knows, such as the scenario's file.
+    pub outcome: Outcome,
+    plan: &'plan Plan,
+    /// The options with which the run is repeated.
+    options: Options,
+    evidence: Option<Evidence>,
+}
+
+impl<'plan> JudgedRun<'plan> {
+    /// A run that these judges have seen. Callers that end a run early or branch it make the run themselves,
+    /// and go on from here.
+    pub(crate) fn new(
+        plan: &'plan Plan,
+        judges: Judges,
+        ended: Result<End, Panicked>,
+        options: &Options,
+    ) -> Self {
+        Self {
+            judges,
+            outcome: outcome(plan, ended, options),
+            plan,
+            options: options.again(),
+            evidence: None,
+        }
+    }
+
+    /// Adds the last records before the first violation to all reports. If there was a violation, the run is
+    /// repeated up to there.
+    #[must_use]
+    pub fn with_evidence(mut self) -> Self {
+        self.evidence = evidence(self.plan, &self.judges, &self.options);
+        self
+    }
+
+    /// The report without outages and lags. No verdict depends on these.
+    pub fn bare_report(&self) -> Report {
+        let mut report = Report::without_periods(self.plan, &self.judges, self.outcome.clone());
+        report.evidence.clone_from(&self.evidence);
+        report
+    }
+
+    /// The report with outages and lags, each of which names its cause.
+    pub fn report(&self) -> Report {
+        let mut report = Report::new(self.plan, &self.judges, self.outcome.clone());
+        report.evidence.clone_from(&self.evidence);
+        report
+    }
+
+    /// The report with all further facts. If writes may have been lost, the run is repeated to count them.
+    pub fn extended_report(&self) -> ExtendedReport {
+        self.extend(self.bare_report())
+    }
+
+    /// [`Self::extended_report`] from a bare report of this run, which the caller has added to.
+    pub fn extend(&self, report: Report) -> ExtendedReport {
+        extend(report, self.plan, &self.judges, &self.options)
+    }
+}
