@@ -7,7 +7,7 @@ use crate::files::{go_on_unless, was_interrupted};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{Progress, in_order, judge_without_digest};
+use squall_fuzzer::runner::{Progress, Run, in_order};
 use squall_judges::report::{ExtendedReport, Judges, Report};
 use std::cell::LazyCell;
 
@@ -115,7 +115,7 @@ fn with_seed<'a>(
 fn run(original: &Plan, variant: &Plan, threshold: Duration) -> (Trial, Report, Judges) {
     let mut judges = Judges::new(variant).with_outage_threshold(threshold);
     judges.counted_service = Some(Box::new(counted_service(original, variant)));
-    let outcome = judge_without_digest(variant, &mut judges);
-    let report = Report::new(variant, &judges, outcome);
-    (Trial::counted(&report, judges.counted_service.as_ref().expect("set above")), report, judges)
+    let run = Run::new(variant).without_digest().judge_with(judges);
+    let report = run.report();
+    (Trial::counted(&report, run.judges.counted_service.as_ref().expect("set above")), report, run.judges)
 }

@@ -8,9 +8,9 @@ use super::Runs;
 use crate::{files, paired_runs};
 use squall_core::plan::{Cell, Plan};
 use squall_core::trace::Observer;
-use squall_fuzzer::runner::{self, Options, Progress};
+use squall_fuzzer::runner::{self, Progress, Run};
 use squall_fuzzer::study::Trial;
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::Report;
 use std::cell::OnceCell;
 use std::ops::Range;
 
@@ -110,10 +110,9 @@ impl Laboratory for Threads<'_> {
         let original = self.plan;
         self.run_all(seeds.end - seeds.start, |number| {
             let plan = Plan { seed: seeds.start + number, ..original.clone() };
-            let mut judges = Judges::new(&plan);
             let mut observer = O::default();
-            let outcome = runner::judge(&plan, &mut judges, &mut [&mut observer], &Options::default());
-            Ok(figure(&Report::new(&plan, &judges, outcome), observer))
+            let report = Run::new(&plan).observed_by(&mut observer).judge().report();
+            Ok(figure(&report, observer))
         })
     }
 }

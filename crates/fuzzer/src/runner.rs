@@ -17,9 +17,7 @@ pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
 pub use crate::run::judged::{JudgedRun, Run};
 pub use crate::run::judged::{extended_report, report};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
-pub use crate::run::one::{
-    Look, Options, evidence, excerpt, extend, judge, judge_without_digest, look, simulate, trial, watch,
-};
+pub use crate::run::one::{Look, Options, evidence, excerpt, extend, judge, look, simulate, trial, watch};
 pub use crate::run::panics::Panicked;
 pub use crate::run::pool::in_order;
 pub use crate::run::progress::Progress;

@@ -109,13 +109,6 @@ pub fn judge(
     outcome(plan, run_with_judges(plan, true, judges, others, options), options)
 }
 
-/// Runs a plan and judges it, for its figures alone: the digest of the outcome means nothing.
-#[doc(hidden)]
-pub fn judge_without_digest(plan: &Plan, judges: &mut Judges) -> Outcome {
-    let options = Options::default();
-    outcome(plan, run_with_judges(plan, false, judges, &mut [], &options), &options)
-}
-
 /// Runs a plan for the judges and `others`. Judges that are alone have their own, faster copy of the world.
 pub(super) fn run_with_judges(
     plan: &Plan,
