@@ -61,13 +61,13 @@ impl Situation {
         // Every run begins without a leader. That counts only if a fault is active then.
         let is_about_start = report.faults.iter().any(|it| it.from_ns == Some(0));
         let outages =
-            report.outages.iter().enumerate().filter(|(_, it)| is_about_start || it.from > Time::ZERO);
-        let longest = outages.max_by_key(|(_, outage)| outage.length);
-        let is_right = longest.is_some_and(|(place, _)| {
-            let blamed = report.outage_faults(place);
+            report.outages_with_blame().filter(|outage| is_about_start || outage.period.from > Time::ZERO);
+        let longest = outages.max_by_key(|outage| outage.period.length);
+        let is_right = longest.as_ref().is_some_and(|outage| {
+            let blamed = outage.faults();
             blamed.len() == self.faults.len() && self.faults.iter().all(|fault| blamed.contains(fault))
         });
-        let outage = longest.map(|(_, outage)| outage.clone());
+        let outage = longest.map(|outage| outage.period.clone());
         Told { outage, is_right }
     }
 }

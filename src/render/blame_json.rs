@@ -57,13 +57,11 @@ enum ChannelKeys {
 }
 
 pub(crate) fn outages(report: &ExtendedReport) -> Vec<Blamed<'_, &Outage>> {
-    let all = report.outages.iter().enumerate();
-    all.map(|(place, it)| blamed(it, report.outage_faults(place), report.blames.get(place))).collect()
+    report.outages_with_blame().map(|outage| blamed(outage.period, outage.faults(), outage.blame)).collect()
 }
 
 pub(crate) fn lags(report: &ExtendedReport) -> Vec<Blamed<'_, &Lag>> {
-    let all = report.lags.iter().enumerate();
-    all.map(|(place, it)| blamed(it, report.lag_faults(place), report.lag_blames.get(place))).collect()
+    report.lags_with_blame().map(|lag| blamed(lag.period, lag.faults(), lag.blame)).collect()
 }
 
 pub(crate) fn slow_periods(report: &ExtendedReport) -> Vec<Blamed<'_, Slow<'_>>> {

@@ -48,11 +48,10 @@ pub(super) fn lagging(report: &ExtendedReport) -> Vec<String> {
         let time = lags().fold(Duration::ZERO, |sum, lag| sum + lag.to.unwrap_or(end).since(lag.from));
         let extent = lag_extent(&lags().collect::<Vec<_>>());
         // A fault that caused an outage is explained there.
-        let own = report.lags.iter().enumerate().filter(|(_, lag)| lag.node == node);
-        let longest = own.max_by_key(|(_, lag)| lag.to.unwrap_or(end).since(lag.from));
-        let is_known =
-            |name: &&str| (0..report.outages.len()).any(|it| report.outage_faults(it).contains(name));
-        let cause = match longest.map(|(place, lag)| (&lag.why, report.lag_faults(place))) {
+        let own = report.lags_with_blame().filter(|lag| lag.period.node == node);
+        let longest = own.max_by_key(|lag| lag.period.to.unwrap_or(end).since(lag.period.from));
+        let is_known = |name: &&str| report.outages_with_blame().any(|outage| outage.faults().contains(name));
+        let cause = match longest.map(|lag| (&lag.period.why, lag.faults())) {
             Some((Some(why), faults)) if faults.is_empty() || !faults.iter().all(is_known) => {
                 format!("; it fell behind when {why}{}", blamed_faults(&faults))
             }

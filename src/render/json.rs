@@ -7,6 +7,7 @@ use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};
 use super::over_time_json::OverTime;
 use super::text::share_done;
+use super::without_further_facts;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 use squall_core::check::{Check, Verdict};
@@ -41,7 +42,7 @@ pub fn opening() -> String {
 
 /// One run of the document.
 pub fn element(report: &Report) -> String {
-    extended_element(&report.clone().into())
+    extended_element(&without_further_facts(report))
 }
 
 /// [`element`] with lost writes and groups of clients.

@@ -3,6 +3,7 @@
 use super::batch::{Batch, NotRun};
 use super::links::{Links, PAGE_LINK};
 use super::page::{BAD, Block, Grid, ODD};
+use super::without_further_facts;
 use super::{over_time, text};
 use squall_core::plan::Implementation;
 use squall_judges::report::format::short;
@@ -10,7 +11,7 @@ use squall_judges::report::{ExtendedReport, Report, with_other};
 
 /// The report as Markdown, verdict first. `kind` names kinds of message.
 pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(&report.clone().into(), kind, &Links::default())
+    render_linked(&without_further_facts(report), kind, &Links::default())
 }
 
 /// The same with its picture, and a link to the page of the run.

@@ -21,3 +21,11 @@ mod terminal;
 pub(crate) mod tests;
 pub mod text;
 pub(crate) mod times;
+
+use squall_judges::report::{ExtendedReport, Report};
+
+/// A copy of a plain report in the shape that all forms are made from. It has no blame, lost writes or groups
+/// of clients. Only the public functions that take a [`Report`] need it; the program has extended reports.
+fn without_further_facts(report: &Report) -> ExtendedReport {
+    ExtendedReport::from(report.clone())
+}

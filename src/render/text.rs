@@ -13,6 +13,7 @@ mod outages;
 use super::figures;
 pub use super::page::Form;
 use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, WIDE, blocks};
+use super::without_further_facts;
 use crate::render::times::{longest, short_ns};
 use anstyle::Style;
 pub use brief::brief;
@@ -36,7 +37,7 @@ const SPANS: usize = 20;
 /// The report with all tables. Its last lines are the command that repeats a failed run, the verdict and the
 /// digest.
 pub fn render(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
-    full(&report.clone().into(), host, form)
+    full(&without_further_facts(report), host, form)
 }
 
 /// [`render`] with lost writes and groups of clients.
@@ -67,7 +68,7 @@ pub(crate) fn quiet(report: &ExtendedReport, form: &Form<'_>) -> String {
 
 /// The report of one run among others. Its last lines differ from those of the whole output.
 pub fn render_among_others(report: &Report, form: &Form<'_>) -> String {
-    full_among_others(&report.clone().into(), form)
+    full_among_others(&without_further_facts(report), form)
 }
 
 /// [`render_among_others`] with lost writes and groups of clients.

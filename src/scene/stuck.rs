@@ -69,11 +69,11 @@ fn stuck_since(plan: &Plan, report: &ExtendedReport) -> Option<Time> {
     }
 
     let end = Time::ZERO + report.simulated;
-    if let Some((outage, blame)) = report.outages.last().zip(report.blames.last())
-        && blame.has_waited
-        && outage.from + outage.length >= end
+    if let Some(last) = report.outages_with_blame().next_back()
+        && last.blame.is_some_and(|blame| blame.has_waited)
+        && last.period.from + last.period.length >= end
     {
-        return Some(outage.from);
+        return Some(last.period.from);
     }
 
     // Once a run has settled, no fault excuses a failure that lasts.

@@ -304,19 +304,14 @@ fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
     let mut rivals: Vec<_> = report.rivals.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
     rivals.sort_shared();
     let mut spans = Vec::new();
-    for (place, outage) in report.outages.iter().enumerate() {
+    for blamed in report.outages_with_blame() {
+        let outage = blamed.period;
         let (mut from, end) = (outage.from.nanos(), (outage.from + outage.length).nanos());
         let leader = outage.leader.map(|leader| leader.0);
         for (led_from, led_to) in rivals.iter().copied().filter(|_| leader.is_none()).chain([(end, end)]) {
             let to = led_from.min(end);
             if from < to {
-                spans.push(Span {
-                    from,
-                    to,
-                    leader,
-                    why: Some(&outage.why),
-                    faults: report.outage_faults(place),
-                });
+                spans.push(Span { from, to, leader, why: Some(&outage.why), faults: blamed.faults() });
             }
             from = from.max(led_to);
         }

@@ -14,6 +14,7 @@ use super::batch::NotRun;
 use super::links::{Links, PAGE_LINK};
 use super::page::Block;
 use super::text;
+use crate::render::without_further_facts;
 pub use batch::{picture as picture_batch, render as render_batch};
 pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
@@ -30,7 +31,7 @@ const PICTURE_STYLE: &str = include_str!("picture.css");
 
 /// The report as a self-contained page. `kind` names kinds of message.
 pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(&report.clone().into(), kind, &Links::default())
+    render_linked(&without_further_facts(report), kind, &Links::default())
 }
 
 /// The same with links to the files beside it.

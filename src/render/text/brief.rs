@@ -6,6 +6,7 @@ use super::outages::{blamed_faults, failed_operations};
 use crate::render::figures::lagging;
 use crate::render::page::{FAINT, Form, Grid, Page};
 use crate::render::times::{longest, short_ns};
+use crate::render::without_further_facts;
 use squall_core::check::Verdict;
 use squall_core::collections::SharedSort;
 use squall_core::ids::NodeSet;
@@ -33,7 +34,7 @@ const NAME: usize = 16;
 /// The report in at most 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the
 /// full one.
 pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
-    brief(&report.clone().into(), form)
+    brief(&without_further_facts(report), form)
 }
 
 /// [`render_brief`] with lost writes and the worst group of clients.
@@ -113,13 +114,19 @@ impl Page<'_> {
         if all == 0 {
             return;
         }
-        let shown = longest(report.outages.iter().enumerate(), OUTAGES, |it| it.1.length, |it| it.0);
+        let shown = longest(
+            report.outages_with_blame(),
+            OUTAGES,
+            |outage| outage.period.length,
+            |outage| outage.place,
+        );
         let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
         let longest = if all > OUTAGES { format!(", the {OUTAGES} longest") } else { String::new() };
         self.heading("Outages", &format!("{} in {}{longest}", short(total), counted(all as u64, "period")));
         let mut grid = Grid { right: vec![0, 1], ..Grid::default() };
-        for (place, outage) in shown {
-            let why = format!("{}{}", outage.why, blamed_faults(&report.outage_faults(place)));
+        for blamed in shown {
+            let outage = blamed.period;
+            let why = format!("{}{}", outage.why, blamed_faults(&blamed.faults()));
             grid.rows.push(vec![moment(outage.from), short(outage.length), wrap(&why, self.room() - 20)]);
         }
         self.grid(grid);

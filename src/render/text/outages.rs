@@ -13,10 +13,12 @@ impl Page<'_> {
         }
         let all = counted(report.outages.len() as u64, "period");
         self.heading("Outages", &format!("{all} in which no write was served, and why"));
-        let shown = longest(report.outages.iter().enumerate(), SPANS, |it| it.1.length, |it| it.0);
-        let rows = shown.iter().map(|(place, outage)| {
+        let shown =
+            longest(report.outages_with_blame(), SPANS, |outage| outage.period.length, |outage| outage.place);
+        let rows = shown.iter().map(|blamed| {
+            let outage = blamed.period;
             let leader = outage.leader.map_or("none".into(), |leader| leader.to_string());
-            ([moment(outage.from), short(outage.length), leader], report.outage_faults(*place), &*outage.why)
+            ([moment(outage.from), short(outage.length), leader], blamed.faults(), &*outage.why)
         });
         self.blamed_periods("leader", rows.collect(), report.outages.len());
     }

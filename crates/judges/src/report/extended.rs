@@ -3,10 +3,12 @@
 use super::judges::Judges;
 use super::lost_writes::LostWrites;
 use super::run_report::Report;
+use crate::blame::outage::Outage;
 use crate::blame::slow_period::SlowPeriod;
 use crate::blame::{Blame, Blamed};
 use crate::expect::expectations::{Measured, Shortfall};
 use crate::measure::client_groups::GroupService;
+use crate::measure::lags::Lag;
 use crate::measure::orders::Order;
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
@@ -89,6 +91,26 @@ impl ExtendedReport {
         self.measured.get(place)?.greatest_lag
     }
 
+    /// Each outage beside its blame, in the order of the report.
+    #[doc(hidden)]
+    pub fn outages_with_blame(&self) -> impl DoubleEndedIterator<Item = WithBlame<'_, Outage>> {
+        self.outages.iter().enumerate().map(|(place, outage)| WithBlame {
+            period: outage,
+            place,
+            blame: self.blames.get(place),
+        })
+    }
+
+    /// Each lag beside its blame, in the order of the report.
+    #[doc(hidden)]
+    pub fn lags_with_blame(&self) -> impl DoubleEndedIterator<Item = WithBlame<'_, Lag>> {
+        self.lags.iter().enumerate().map(|(place, lag)| WithBlame {
+            period: lag,
+            place,
+            blame: self.lag_blames.get(place),
+        })
+    }
+
     /// The names of the faults that are blamed for the outage at this place, the one with the greatest share
     /// first.
     pub fn outage_faults(&self, place: usize) -> Vec<&str> {
@@ -110,6 +132,43 @@ impl ExtendedReport {
     /// The group with the lowest share of operations done.
     pub fn least_served_group(&self) -> Option<&GroupService> {
         self.groups.iter().filter(|group| group.invoked > 0).min_by(|a, b| by_share(a, b))
+    }
+}
+
+/// An outage or a lag beside its blame.
+#[doc(hidden)]
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct WithBlame<'a, T> {
+    /// The outage or the lag.
+    pub period: &'a T,
+    /// Its place among the report's outages or lags, from 0.
+    pub place: usize,
+    /// Its blame; none if the report was converted from a plain [`Report`], which keeps no blame.
+    pub blame: Option<&'a Blame>,
+}
+
+impl<'a, T> WithBlame<'a, T> {
+    /// The blame, for callers whose result would be wrong without it.
+    ///
+    /// # Panics
+    /// If the report was converted from a plain [`Report`].
+    pub fn expect_blame(&self) -> &'a Blame {
+        self.blame.expect("a report that was extended with its judges has the blame for each period")
+    }
+}
+
+impl<'a> WithBlame<'a, Outage> {
+    /// The names of the blamed faults, the one with the greatest share first.
+    pub fn faults(&self) -> Vec<&'a str> {
+        names(self.blame, self.period.fault.as_deref())
+    }
+}
+
+impl<'a> WithBlame<'a, Lag> {
+    /// The names of the blamed faults, the one with the greatest share first.
+    pub fn faults(&self) -> Vec<&'a str> {
+        names(self.blame, self.period.fault.as_deref())
     }
 }
 

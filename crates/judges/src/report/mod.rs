@@ -55,6 +55,8 @@ pub use coverage::{Coverage, Group, Point, Reached};
 pub use evidence::{Evidence, LastRecords};
 pub use extended::ExtendedReport;
 #[doc(hidden)]
+pub use extended::WithBlame;
+#[doc(hidden)]
 pub use features::Feature;
 pub use interruption::Interruption;
 pub use judges::Judges;
