@@ -151,9 +151,10 @@ fn awaits_repair(report: &ExtendedReport, fault: &FaultSpan, at: Time) -> bool {
     }
 
     // A node that runs is out of service if it has lagged for long enough to be noticed.
-    report.lags.iter().zip(&report.lag_blames).any(|(lag, blame)| {
-        let is_noticed = lag.from + REACTION <= at && lag.to.is_none_or(|to| to > at);
-        is_noticed && blame.faults().any(|blamed| blamed.source == fault.source)
+    report.lags_with_blame().any(|lag| {
+        let is_noticed = lag.period.from + REACTION <= at && lag.period.to.is_none_or(|to| to > at);
+        is_noticed
+            && lag.blame.is_some_and(|blame| blame.faults().any(|blamed| blamed.source == fault.source))
     })
 }
 

@@ -79,10 +79,10 @@ impl<'a> Suspects<'a> {
     /// The suspects of a run. The `usual` faults are those that are blamed with most other seeds.
     pub(super) fn new(plan: &Plan, report: &'a ExtendedReport, usual: &[FaultSource]) -> Self {
         let mut suspects = Self::default();
-        for (outage, blame) in report.outages.iter().zip(&report.blames) {
-            let period = outage.from..outage.from + outage.length;
+        for outage in report.outages_with_blame() {
+            let period = outage.period.from..outage.period.from + outage.period.length;
             if !is_usual_first_election(plan, &period) {
-                suspects.add_blame(report, &period, blame);
+                suspects.add_blame(report, &period, outage.expect_blame());
             }
         }
         for slow in &report.slow_periods {
@@ -90,8 +90,9 @@ impl<'a> Suspects<'a> {
             suspects.clients.extend(&slow.clients);
         }
         let end_of_run = Time::ZERO + report.simulated;
-        for (lag, blame) in report.lags.iter().zip(&report.lag_blames) {
-            suspects.add_blame(report, &(lag.from..lag.to.unwrap_or(end_of_run)), blame);
+        for lag in report.lags_with_blame() {
+            let period = lag.period.from..lag.period.to.unwrap_or(end_of_run);
+            suspects.add_blame(report, &period, lag.expect_blame());
         }
         suspects.nodes.sort_shared_by_key(|suspect| Reverse(suspect.harm));
 

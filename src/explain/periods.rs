@@ -52,16 +52,15 @@ impl Period<'_> {
 pub(super) fn all(report: &ExtendedReport) -> Vec<Period<'_>> {
     // The report has an election for each outage without a leader, in the same order.
     let mut elections = report.elections.iter();
-    let outages =
-        report.outages.iter().zip(&report.blames).enumerate().map(|(place, (outage, blame))| Period {
-            kind: Kind::Outage,
-            place,
-            from: outage.from,
-            to: outage.from + outage.length,
-            why: Some(&outage.why),
-            blame,
-            election: if outage.leader.is_none() { elections.next() } else { None },
-        });
+    let outages = report.outages_with_blame().map(|outage| Period {
+        kind: Kind::Outage,
+        place: outage.place,
+        from: outage.period.from,
+        to: outage.period.from + outage.period.length,
+        why: Some(&outage.period.why),
+        blame: outage.expect_blame(),
+        election: if outage.period.leader.is_none() { elections.next() } else { None },
+    });
 
     let slow = report.slow_periods.iter().enumerate().map(|(place, slow)| Period {
         kind: Kind::Slow,
@@ -73,13 +72,13 @@ pub(super) fn all(report: &ExtendedReport) -> Vec<Period<'_>> {
         election: None,
     });
 
-    let lags = report.lags.iter().zip(&report.lag_blames).enumerate().map(|(place, (lag, blame))| Period {
-        kind: Kind::Lag(lag.node),
-        place,
-        from: lag.from,
-        to: lag.to.unwrap_or(Time::ZERO + report.simulated),
-        why: lag.why.as_deref(),
-        blame,
+    let lags = report.lags_with_blame().map(|lag| Period {
+        kind: Kind::Lag(lag.period.node),
+        place: lag.place,
+        from: lag.period.from,
+        to: lag.period.to.unwrap_or(Time::ZERO + report.simulated),
+        why: lag.period.why.as_deref(),
+        blame: lag.expect_blame(),
         election: None,
     });
 
