@@ -107,6 +107,8 @@ mod scripts;
 #[cfg(feature = "program")]
 mod second_process;
 #[cfg(feature = "program")]
+mod stopwatch;
+#[cfg(feature = "program")]
 mod study_results;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};

@@ -2,17 +2,15 @@
 
 use super::annotations::Annotations;
 use super::junit;
-use crate::campaign::{Campaign, Empty, Sample};
+use crate::campaign::{Campaign, Empty, Times};
 use crate::files;
 use crate::files::{create_folder, write_file};
 use crate::render::batch::{Figures, NotRun};
 use crate::render::markdown::{cell, code, prose};
 use serde::Serialize;
 use squall_core::plan::Implementation;
-use squall_fuzzer::fuzz::Signature;
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::{Interruption, RunVerdict, with_other};
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
@@ -73,29 +71,6 @@ pub(crate) struct Invalid {
     pub(crate) headline: String,
 }
 
-/// Wall time spent on the runs of a campaign.
-#[derive(Debug, Default)]
-pub(crate) struct Times {
-    /// The time of each regression scenario.
-    pub(crate) regressions: Vec<Duration>,
-    /// The time of the random runs that failed, by signature.
-    failed: BTreeMap<Signature, Duration>,
-    /// The time of those that showed too little for a verdict.
-    vague: Duration,
-    passed: Duration,
-}
-
-impl Times {
-    /// The total that this run's time belongs to.
-    pub(crate) fn total_for(&mut self, sample: &Sample) -> &mut Duration {
-        match &sample.failure {
-            Some(failure) => self.failed.entry(failure.signature.clone()).or_default(),
-            None if sample.failed() => &mut self.vague,
-            None => &mut self.passed,
-        }
-    }
-}
-
 /// The test cases of one command.
 #[derive(Debug, Default)]
 pub(crate) struct Cases(Vec<Case>);
@@ -144,6 +119,15 @@ impl Cases {
     /// Adds runs that were not made because of an interrupt.
     pub(crate) fn add_not_made(&mut self, name: String, file: &str, interruption: &Interruption) {
         self.push(name, file, 0, Duration::ZERO, Some(Broken::new("interrupted", interruption.to_string())));
+    }
+
+    /// Adds the seeds of a profile that an interrupted hunt did not reach.
+    pub(crate) fn add_seeds_not_run(&mut self, profile: &str, interruption: &Interruption) {
+        let name = match interruption.planned {
+            Some(planned) => counted(planned - interruption.runs, "more seed"),
+            None => "more seeds".into(),
+        };
+        self.add_not_made(name, profile, interruption);
     }
 
     /// The cases of a campaign: one for each way of failing, one for each regression scenario, and one for

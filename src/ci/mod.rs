@@ -8,4 +8,4 @@ mod cases;
 mod junit;
 
 pub(crate) use annotations::Annotations;
-pub(crate) use cases::{Cases, Invalid, Times};
+pub(crate) use cases::{Cases, Invalid};

@@ -5,7 +5,6 @@
 use super::inputs::Scenario;
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::advise::{
     Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Search, Setting, Stalls, Threads, USUAL_STALLS,
@@ -16,6 +15,7 @@ use crate::files::create_folder;
 use crate::files::uses::refuse_unwritable;
 use crate::render::json::versioned;
 use crate::render::text;
+use crate::stopwatch::{Stopwatch, timed};
 use serde::Serialize;
 use squall_core::plan::System;
 use squall_judges::report::format::{count, counted};

@@ -4,14 +4,13 @@ use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, seeds, whole};
 use super::options::Jobs;
-use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status, junit};
 use crate::campaign::scheduler::{self, Share};
 use crate::campaign::{
-    Campaign, Covered, Findings, Header, NewRun, NoRun, Plans, Regression, Runs, Sample, Seeds, Shard,
+    Campaign, Covered, Findings, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
     first_seed_of_commit, long_series,
 };
-use crate::ci::{Cases, Invalid, Times};
+use crate::ci::{Cases, Invalid};
 use crate::files;
 use crate::files::create_folder;
 use crate::files::results::ResultsFile;
@@ -19,12 +18,12 @@ use crate::files::uses::refuse_unwritable;
 use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{SERIES, Strategy};
-use squall_fuzzer::runner::{self, Progress};
+use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted, wrap};
-use squall_judges::report::{Host, Interruption, with_other};
+use squall_judges::report::{Host, with_other};
 use std::io;
 use std::num::NonZeroU64;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `squall fuzz`.
@@ -134,6 +133,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     arguments.whose.run_profile(&mut profile).map_err(refuse)?;
     let seeds = arguments.chosen_seeds()?;
     let jobs = arguments.jobs.threads();
+
     // Shards leave regressions out: running them on one machine is enough.
     let Inputs { scenarios: regressions, invalid, .. } = if arguments.is_shard() {
         Inputs::default()
@@ -143,53 +143,43 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     refuse_unwritable("--out", &arguments.out)?;
     junit::refuse_unwritable(junit)?;
     arguments.junit.iter().try_for_each(|file| output.files.writes("--junit", file))?;
-    let looks = arguments.coverage || arguments.until_covered;
-    let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
-    header.implementation = (profile.implementation != own).then(|| profile.implementation.name().to_owned());
-    header.version = profile.implementation.version();
-    (header.learning, header.recover_within) = (arguments.learn, arguments.recover_within);
-    header.series = arguments.series(&seeds.range);
+
+    let header = arguments.header(&profile, own, &text, &seeds);
     let (results, held) = arguments.results(&header, &seeds, output)?;
     files::report_when_interrupted();
     output.diagnose(&arguments.beginning(&profile, &seeds, held.len()));
     if seeds.count() == 0 {
         output.diagnose(&arguments.empty_shard(&seeds));
     }
+
     let mut campaign = Campaign::of_header(&header, &profile, seeds.range.start, seeds.shard);
     campaign.until_covered = arguments.until_covered;
     // A run that hangs keeps its profile until the program ends.
-    let mut runs = campaign.hunt(Box::leak(Box::new(profile.clone())));
-    (runs.has_coverage, runs.has_blame) = (looks, false);
-    runs.note_on_timers().iter().for_each(|note| output.diagnose(&note_on_timers(note, &campaign)));
+    let mut hunt = campaign.hunt(Box::leak(Box::new(profile.clone())));
+    hunt.has_coverage = header.coverage;
+    hunt.has_blame = false;
+    hunt.note_on_timers().iter().for_each(|note| output.diagnose(&note_on_timers(note, &campaign)));
+
     let done = held.len() as u64;
-    let mut hunt = Tally {
-        campaign,
-        watch: Stopwatch::start(),
-        held: done,
-        asked: seeds.count(),
-        arguments,
-        output,
-        results,
-        plans: Plans::new(),
-        times: Times::default(),
-        is_enough: false,
-        trouble: None,
-        progress: (!arguments.quiet)
-            .then(|| Progress::of_seeds(arguments.has_end().then_some(seeds.count() - done))),
-    };
+    let planned = arguments.has_end().then(|| seeds.count());
+    let limits = Limits { seeds: planned, time: arguments.time, failures: arguments.max_failures };
+    let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned.map(|planned| planned - done)));
+    let mut search = Search::begin(campaign, limits, results, progress);
+
     // Regressions come before new seeds.
-    let again = |number: u64| {
-        let Scenario { path, plan, .. } = &regressions[number as usize];
-        let (mut report, wall_ns) = timed(|| runner::report(plan));
-        report.file = Some(path.display().to_string());
-        (Regression::of(path.display().to_string(), plan, &report), wall_ns)
-    };
-    runner::in_order(jobs, regressions.len() as u64, again, |_, regression| hunt.take_again(regression));
-    let enough = held.into_iter().any(|sample| hunt.take(sample).is_break());
-    if !enough {
-        hunt.take_all(Runs::begin(runs, seeds, done, jobs));
+    let regressions: Vec<_> = regressions.iter().map(|scenario| (scenario.name(), &scenario.plan)).collect();
+    search.run_regressions(&regressions, jobs);
+    if search.resume(held).is_continue() {
+        search.take_all(Runs::begin(hunt, seeds, done, jobs));
     }
-    hunt.end(&profile, &invalid)
+    let mut searched = search.end(&profile);
+
+    let mut troubles = Vec::from_iter(searched.trouble.take());
+    let findings = Findings::new(&searched.campaign, &profile, std::mem::take(&mut searched.plans));
+    troubles.extend(tell_findings(findings, &Host { wall_ns: searched.wall_ns }, arguments, output));
+    troubles.extend(tell_ci(&searched, &invalid, arguments, output));
+    print_last_notes(&searched, planned, arguments, output);
+    Ok(output.settle(status(&searched, &invalid), &troubles))
 }
 
 impl Arguments {
@@ -228,6 +218,19 @@ impl Arguments {
         let seeds = self.has_end().then(|| range.end - range.start);
         let long = long_series(range.start, seeds, self.time).filter(|_| self.learn && !self.is_shard());
         self.series.or(long).filter(|length| length.get() != SERIES)
+    }
+
+    /// All that the runs depend on. `text` is the profile's text, which names the implementation `own`.
+    fn header(&self, profile: &Profile, own: Implementation, text: &str, seeds: &Seeds) -> Header {
+        let has_coverage = self.coverage || self.until_covered;
+        let mut header = Header::new(&profile.name, &self.profile, text, seeds, has_coverage, self.events);
+        header.implementation =
+            (profile.implementation != own).then(|| profile.implementation.name().to_owned());
+        header.version = profile.implementation.version();
+        header.learning = self.learn;
+        header.recover_within = self.recover_within;
+        header.series = self.series(&seeds.range);
+        header
     }
 
     /// The results file of a shard, and the runs already in it.
@@ -329,180 +332,107 @@ fn regressions(
     Ok(inputs)
 }
 
-/// The results of a hunt under way.
-struct Tally<'a> {
-    campaign: Campaign,
-    watch: Stopwatch,
-    /// Number of runs taken from an earlier results file.
-    held: u64,
-    /// Number of runs to make.
-    asked: u64,
-    arguments: &'a Arguments,
-    output: &'a Output,
-    results: Option<ResultsFile>,
-    plans: Plans,
-    times: Times,
-    /// Whether enough runs failed or everything is covered, so that the remaining seeds are not needed.
-    is_enough: bool,
-    /// The error that stopped the hunt: results can't be written.
-    trouble: Option<anyhow::Error>,
-    progress: Option<Progress>,
+/// Writes the findings to the folder of `--out`, and prints them. Returns errors.
+fn tell_findings(
+    mut findings: Findings<'_>,
+    host: &Host,
+    arguments: &Arguments,
+    output: &Output,
+) -> Vec<anyhow::Error> {
+    let mut troubles = Vec::new();
+    match findings.write(&arguments.out, &output.files, arguments.out_limit << 20) {
+        Ok(0) => {}
+        Ok(left_out) => output.diagnose(&format_args!(
+            "{} left out by --out-limit, beside scenarios that were written",
+            counted(left_out, "report")
+        )),
+        Err(trouble) => troubles.push(trouble),
+    }
+
+    troubles.extend(print_findings(&findings, arguments.json, arguments.quiet, host, output).err());
+    troubles
 }
 
-impl Tally<'_> {
-    /// Takes the run of a regression scenario.
-    fn take_again(&mut self, (regression, wall_ns): (Regression, u64)) -> ControlFlow<()> {
-        self.campaign.regressions.push(regression);
-        self.times.regressions.push(std::time::Duration::from_nanos(wall_ns));
-        files::go_on_unless(false)
+/// Reports the hunt to CI. Returns errors.
+fn tell_ci(
+    searched: &Searched,
+    invalid: &[Invalid],
+    arguments: &Arguments,
+    output: &Output,
+) -> Vec<anyhow::Error> {
+    let campaign = &searched.campaign;
+    let mut cases = Cases::new(campaign, &arguments.profile, &searched.times);
+    cases.annotate(&output.annotations);
+
+    invalid.iter().for_each(|input| cases.add_invalid(input));
+    if let Some(interruption) = &campaign.interrupted {
+        cases.add_seeds_not_run(&arguments.profile, interruption);
     }
 
-    /// Takes new runs until there are enough, or the time is over.
-    fn take_all(&mut self, mut runs: Runs) {
-        loop {
-            let is_over = self.arguments.time.is_some().then_some(|| self.is_late());
-            let run = match runs.next(is_over) {
-                Ok(run) => run,
-                Err(NoRun::AllMade) => return,
-                Err(NoRun::TooSlow) => return self.campaign.ran_out_of_time = true,
-                Err(NoRun::Outlasts(seed)) => return self.campaign.outlasting = Some(seed),
-                Err(NoRun::Hangs(seed)) => return self.campaign.add_hanging(seed),
-            };
-            if self.take_new(run).is_break() {
-                return;
-            }
-        }
+    let title = format!("squall fuzz {}{}", campaign.profile, campaign.with());
+    cases.end(&title, &campaign.statement_with_origin(), arguments.junit.as_deref(), &output.annotations)
+}
+
+/// Prints how fast the hunt was, and what it has left undone. `planned` is its number of seeds.
+fn print_last_notes(searched: &Searched, planned: Option<u64>, arguments: &Arguments, output: &Output) {
+    if !arguments.quiet {
+        let runs = searched.new_runs;
+        let seconds = searched.wall_ns as f64 / 1e9;
+        let rate = runs as f64 / seconds.max(1e-9);
+        let runs = if runs == 1 { "1 run".into() } else { format!("{runs} runs") };
+        output.diagnose(&format_args!("{runs} in {seconds:.1} s, {rate:.1} a second"));
     }
 
-    /// Whether the time of `--for` is over.
-    fn is_late(&self) -> bool {
-        self.arguments.time.is_some_and(|time| self.watch.nanos() >= time.nanos())
+    if let Some(covered) = searched.campaign.uncovered() {
+        let help = help_to_cover(searched.campaign.implementation, covered);
+        output.diagnose(&format_args!("not covered. {}{help}", covered.statement()));
     }
 
-    /// Takes the next run, and keeps its results.
-    fn take_new(&mut self, NewRun { sample, plan, took }: NewRun) -> ControlFlow<()> {
-        *self.times.total_for(&sample) += took;
-        if let Some(results) = &mut self.results
-            && let Err(error) = results.add(&sample)
-        {
-            // Runs whose results are lost would have to be repeated.
-            self.trouble = Some(error.into());
-            return ControlFlow::Break(());
-        }
-        self.progress.iter().for_each(Progress::step);
-        self.plans.extend(plan.map(|plan| (sample.seed, *plan)));
-        let next = self.take(sample);
-        self.plans.retain(|seed, _| self.campaign.groups.values().any(|group| group.seed == *seed));
-        next
+    if let Some(note) = note_on_early_end(searched, planned) {
+        output.diagnose(&note);
+    }
+}
+
+/// A remedy if something in `sometimes` may never happen.
+fn help_to_cover(implementation: Implementation, covered: &Covered) -> String {
+    let help = "remove what can't happen from `sometimes` in a copy of the profile";
+    match implementation.other() {
+        _ if covered.missing().is_empty() => String::new(),
+        Some(name) => format!("\nhelp: {name} may never do some of this; {help}"),
+        None if covered.is_hopeless() => format!("\nhelp: {help}"),
+        None => String::new(),
+    }
+}
+
+/// How many runs were made, if the hunt was interrupted or is an unfinished shard.
+fn note_on_early_end(searched: &Searched, planned: Option<u64>) -> Option<String> {
+    let total = &searched.campaign.total;
+    let made = match planned {
+        Some(planned) => format!("{} of {}", count(total.runs), counted(planned, "seed")),
+        None => counted(total.runs, "seed"),
+    };
+    let interrupted = searched.campaign.interrupted.is_some().then(|| format!("interrupted after {made}"));
+    if !searched.is_unfinished_shard {
+        return interrupted;
     }
 
-    /// Takes the next run. Breaks if enough have failed, the time is over, or the user interrupts.
-    fn take(&mut self, sample: Sample) -> ControlFlow<()> {
-        let failed = sample.failed();
-        self.campaign.add(sample);
-        if failed && let Some(progress) = &self.progress {
-            progress.failed(self.campaign.total.failed);
-        }
-        let enough = self.arguments.max_failures.is_some_and(|most| self.campaign.total.failed >= most.get());
-        let is_over = |covered: &Covered| covered.is_complete() || covered.is_hopeless();
-        let over = self.arguments.until_covered && self.campaign.covered.as_ref().is_some_and(is_over);
-        self.is_enough |= enough || over;
-        files::go_on_unless(self.is_enough || self.is_late())
-    }
+    let how_far = interrupted.unwrap_or_else(|| format!("{made} done"));
+    let failed = match total.failed {
+        0 => String::new(),
+        failed => format!(", {} failed", count(failed)),
+    };
+    Some(format!("{how_far}{failed}; repeat the command to make the others"))
+}
 
-    /// Prints the result and writes the findings.
-    fn end(mut self, profile: &Profile, invalid: &[Invalid]) -> Result<Status, Failure> {
-        self.progress = None;
-        self.campaign.interrupted = self.interruption();
-        let wall_ns = self.watch.nanos();
-        self.campaign.conclude(profile);
-        let mut troubles = Vec::from_iter(self.trouble.take());
-        let Arguments { out, out_limit, json, quiet, .. } = self.arguments;
-        let mut findings = Findings::new(&self.campaign, profile, std::mem::take(&mut self.plans));
-        match findings.write(out, &self.output.files, out_limit << 20) {
-            Ok(0) => {}
-            Ok(left_out) => self.output.diagnose(&format_args!(
-                "{} left out by --out-limit, beside scenarios that were written",
-                counted(left_out, "report")
-            )),
-            Err(trouble) => troubles.push(trouble),
-        }
-        troubles.extend(print_findings(&findings, *json, *quiet, &Host { wall_ns }, self.output).err());
-        let title = format!("squall fuzz {}{}", self.campaign.profile, self.campaign.with());
-        let mut cases = Cases::new(&self.campaign, &self.arguments.profile, &self.times);
-        cases.annotate(&self.output.annotations);
-        invalid.iter().for_each(|input| cases.add_invalid(input));
-        if let Some(interruption) = &self.campaign.interrupted {
-            let left = interruption.planned.map(|planned| counted(planned - interruption.runs, "more seed"));
-            let name = left.unwrap_or_else(|| "more seeds".into());
-            cases.add_not_made(name, &self.arguments.profile, interruption);
-        }
-        let shown = self.campaign.statement_with_origin();
-        troubles.extend(cases.end(&title, &shown, self.arguments.junit.as_deref(), &self.output.annotations));
-        if !self.arguments.quiet {
-            let runs = self.campaign.total.runs - self.held;
-            let seconds = wall_ns as f64 / 1e9;
-            let rate = runs as f64 / seconds.max(1e-9);
-            let runs = if runs == 1 { "1 run".into() } else { format!("{runs} runs") };
-            self.output.diagnose(&format_args!("{runs} in {seconds:.1} s, {rate:.1} a second"));
-        }
-        if let Some(covered) = self.campaign.uncovered() {
-            let help = self.help_to_cover(covered);
-            self.output.diagnose(&format_args!("not covered. {}{help}", covered.statement()));
-        }
-        self.tell_what_is_left();
-        let status = match self.campaign.interrupted {
-            // Whatever it has found, a shard is not done until all its seeds are.
-            _ if self.is_unfinished_shard() => Status::Failed,
-            Some(_) => Status::from(self.campaign.verdict()).worst(Status::Failed),
-            None => Status::from(self.campaign.verdict()),
-        };
-        let status = if invalid.is_empty() { status } else { status.worst(Status::BadInput) };
-        Ok(self.output.settle(status, &troubles))
-    }
-
-    /// A remedy if something in `sometimes` may never happen.
-    fn help_to_cover(&self, covered: &Covered) -> String {
-        let help = "remove what can't happen from `sometimes` in a copy of the profile";
-        match self.campaign.implementation.other() {
-            _ if covered.missing().is_empty() => String::new(),
-            Some(name) => format!("\nhelp: {name} may never do some of this; {help}"),
-            None if covered.is_hopeless() => format!("\nhelp: {help}"),
-            None => String::new(),
-        }
-    }
-
-    /// How far the hunt came, if it was interrupted.
-    fn interruption(&self) -> Option<Interruption> {
-        let runs = self.campaign.total.runs;
-        let planned = self.arguments.has_end().then_some(self.asked);
-        (runs < self.asked && files::was_interrupted()).then_some(Interruption { runs, planned })
-    }
-
-    /// Whether repeating the command would make more runs of this shard.
-    fn is_unfinished_shard(&self) -> bool {
-        self.arguments.is_shard() && self.campaign.total.runs < self.asked && !self.is_enough
-    }
-
-    /// Prints how many runs were made, if the hunt ended early.
-    fn tell_what_is_left(&self) {
-        let made = self.campaign.total.runs;
-        let made = match self.arguments.has_end() {
-            true => format!("{} of {}", count(made), counted(self.asked, "seed")),
-            false => counted(made, "seed"),
-        };
-        let failed = match self.campaign.total.failed {
-            0 => String::new(),
-            failed => format!(", {} failed", count(failed)),
-        };
-        let is_cut = self.campaign.interrupted.is_some();
-        if self.is_unfinished_shard() {
-            let what = if is_cut { "interrupted after " } else { "" };
-            let done = if is_cut { "" } else { " done" };
-            self.output
-                .diagnose(&format_args!("{what}{made}{done}{failed}; repeat the command to make the others"));
-        } else if is_cut {
-            self.output.diagnose(&format_args!("interrupted after {made}"));
-        }
-    }
+fn status(searched: &Searched, invalid: &[Invalid]) -> Status {
+    let of_runs = Status::from(searched.campaign.verdict());
+    let status = if searched.is_unfinished_shard {
+        // Whatever it has found, a shard is not done until all its seeds are.
+        Status::Failed
+    } else if searched.campaign.interrupted.is_some() {
+        of_runs.worst(Status::Failed)
+    } else {
+        of_runs
+    };
+    if invalid.is_empty() { status } else { status.worst(Status::BadInput) }
 }

@@ -40,7 +40,6 @@ mod replay;
 mod run;
 mod score;
 mod shrink;
-mod stopwatch;
 mod study;
 
 use crate::ci::Invalid;

@@ -4,11 +4,11 @@
 use super::implementation::Whose;
 use super::inputs::{either, hunt, language_of, text_of};
 use super::numbers::{seed, whole};
-use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
 use crate::scripts::{self, Failing, NoScript};
+use crate::stopwatch::Stopwatch;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{Shrink, Shrunk};

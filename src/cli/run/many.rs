@@ -3,13 +3,13 @@
 use super::{Arguments, Work, begin_report};
 use crate::ci::Cases;
 use crate::cli::inputs::Scenario;
-use crate::cli::stopwatch::Stopwatch;
 use crate::cli::{Failure, Output, Status};
 use crate::files;
 use crate::files::reports::{write_batch, write_not_run, write_run_report};
 use crate::render::batch::{Batch, Figures, SideBySide, Total};
 use crate::render::page::ODD;
 use crate::render::{batch, json, run_page, text};
+use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_core::trace::Observer;
 use squall_fuzzer::runner::{self, Checkpoints, Progress};

@@ -3,7 +3,6 @@
 use super::{Arguments, begin_report, focus};
 use crate::ci::Cases;
 use crate::cli::inputs::Scenario;
-use crate::cli::stopwatch::timed;
 use crate::cli::{Failure, Output, Status};
 use crate::explain::likelihood;
 use crate::files::page::PageFile;
@@ -12,6 +11,7 @@ use crate::files::trace::{Format, NoTrace, TraceFile};
 use crate::render::batch::Figures;
 use crate::render::page::kind_name;
 use crate::render::{json, run_page, text};
+use crate::stopwatch::timed;
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
 use squall_fuzzer::runner::{self, Checkpoints, Options, Progress};
