@@ -99,6 +99,8 @@ mod play_server;
 #[cfg(feature = "program")]
 mod render;
 #[cfg(feature = "program")]
+mod scenario_runs;
+#[cfg(feature = "program")]
 mod scene;
 #[cfg(feature = "program")]
 mod score;

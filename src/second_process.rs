@@ -14,7 +14,7 @@ use std::process::{Command, Stdio};
 use std::time::SystemTime;
 
 /// A run to repeat.
-#[derive(Debug)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct Again<'a> {
     pub(crate) plan: &'a Plan,
     /// The virtual time at which the run stops early.

@@ -2,7 +2,6 @@
 
 use super::implementation::Whose;
 use super::{Failure, Output};
-use crate::campaign::Group;
 use crate::catalogue::built_in;
 use crate::catalogue::names::{ANY, Unread, called, unknown, with_ending};
 use crate::catalogue::patterns::paths_for;
@@ -18,13 +17,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Once};
 
-/// A scenario that was read.
-#[derive(Debug)]
-pub(super) struct Scenario {
-    /// Its file, or its name if it comes with Squall.
-    pub(super) path: PathBuf,
-    pub(super) plan: Plan,
-}
+pub(super) use crate::scenario_runs::Scenario;
 
 /// The scenarios that a command names.
 #[derive(Debug, Default)]
@@ -113,19 +106,6 @@ impl Scenario {
                  either {now} simulates it differently, or the file or the software changed"
             ));
         }
-    }
-
-    /// The file's name.
-    pub(super) fn name(&self) -> String {
-        self.path.display().to_string()
-    }
-
-    /// The name of its reports: that of its file, or of the scenario if it came through a pipe.
-    pub(super) fn report_name(&self) -> PathBuf {
-        let is_piped = is_standard_input(&self.path) || self.path.exists() && !self.path.is_file();
-        let stem = self.path.file_stem().filter(|_| !is_piped).map(PathBuf::from);
-        let slug = Group::slug_of(&self.plan.name);
-        stem.unwrap_or_else(|| if slug.is_empty() { "unnamed".into() } else { slug.into() })
     }
 }
 

@@ -9,12 +9,11 @@ use super::inputs::{Inputs, Scenario};
 use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status, junit};
-use crate::ci::Invalid;
 use crate::files::reports::{FORMS, name_of_not_run};
 use crate::files::uses::refuse_unwritable;
 use crate::files::{create_folder, trace};
-use crate::render::batch::NotRun;
 use crate::render::{cluster_state, run_page};
+use crate::scenario_runs::Work;
 use crate::second_process::Again;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -128,13 +127,13 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
         output,
     )?;
     junit::refuse_unwritable(arguments.junit.as_deref())?;
-    let labels = labels(&scenarios);
-    let work =
-        Work { scenarios, labels, not_run, invalid, seed: arguments.seed, seeds: arguments.seeds.clone() };
+
+    let work = Work { scenarios, not_run, invalid, seed: arguments.seed, seeds: arguments.seeds.clone() };
     if work.asked() > 1 {
         arguments.closer.refuse(work.asked())?;
     }
-    work.note_outputs(arguments, output)?;
+    note_outputs(&work, arguments, output)?;
+
     if work.count() != 1 || work.skipped() > 0 {
         return many::run(&work, arguments, output);
     }
@@ -174,88 +173,30 @@ fn look(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, 
     }
 }
 
-/// The runs to make, ordered by file and seed.
-#[derive(Debug)]
-struct Work {
-    scenarios: Vec<Scenario>,
-    /// What tables call each of them.
-    labels: Vec<String>,
-    /// Scenarios that the implementation can't express.
-    not_run: Vec<NotRun>,
-    invalid: Vec<Invalid>,
-    seed: Option<u64>,
-    seeds: Option<Range<u64>>,
-}
-
-impl Work {
-    /// Number of runs for each file.
-    fn seeds(&self) -> u64 {
-        self.seeds.as_ref().map_or(1, |seeds| seeds.end - seeds.start)
+/// Registers all output files, so that none replaces an input or another output.
+fn note_outputs(work: &Work, arguments: &Arguments, output: &Output) -> Result<(), Failure> {
+    let (files, closer) = (&output.files, &arguments.closer);
+    for (option, file) in [
+        ("--junit", &arguments.junit),
+        ("--page", &closer.page),
+        ("--trace", &closer.trace),
+        ("--history", &closer.history),
+    ] {
+        file.iter().try_for_each(|file| files.writes(option, file))?;
     }
-
-    fn count(&self) -> u64 {
-        self.seeds() * self.scenarios.len() as u64
-    }
-
-    /// Number of inputs that are not run.
-    fn skipped(&self) -> u64 {
-        (self.not_run.len() + self.invalid.len()) as u64
-    }
-
-    /// Number of runs asked for, including those that can't be made.
-    fn asked(&self) -> u64 {
-        self.count().saturating_add(self.seeds().saturating_mul(self.skipped()))
-    }
-
-    /// The scenario and plan of a run.
-    fn piece(&self, number: u64) -> (&Scenario, Plan) {
-        let scenario = &self.scenarios[(number / self.seeds()) as usize];
-        let seed = match &self.seeds {
-            Some(seeds) => seeds.start + number % self.seeds(),
-            None => self.seed.unwrap_or(scenario.plan.seed),
-        };
-        (scenario, Plan { seed, ..scenario.plan.clone() })
-    }
-
-    /// Registers all output files, so that none replaces an input or another output.
-    fn note_outputs(&self, arguments: &Arguments, output: &Output) -> Result<(), Failure> {
-        let (files, closer) = (&output.files, &arguments.closer);
-        for (option, file) in [
-            ("--junit", &arguments.junit),
-            ("--page", &closer.page),
-            ("--trace", &closer.trace),
-            ("--history", &closer.history),
-        ] {
-            file.iter().try_for_each(|file| files.writes(option, file))?;
+    let Some(folder) = &arguments.report else { return Ok(()) };
+    let mut names: BTreeMap<PathBuf, String> = BTreeMap::new();
+    let all = work.scenarios.iter().map(|it| (it.report_name(), it.name()));
+    for (name, file) in all.chain(work.not_run.iter().map(|it| (name_of_not_run(it), it.file.clone()))) {
+        if let Some(other) = names.insert(name.clone(), file.clone()) {
+            return Err(Failure::bad_input(format!(
+                "the reports of {other} and {file} would have the same name\nhelp: write them into different folders"
+            )));
         }
-        let Some(folder) = &arguments.report else { return Ok(()) };
-        let mut names: BTreeMap<PathBuf, String> = BTreeMap::new();
-        let all = self.scenarios.iter().map(|it| (it.report_name(), it.name()));
-        for (name, file) in all.chain(self.not_run.iter().map(|it| (name_of_not_run(it), it.file.clone()))) {
-            if let Some(other) = names.insert(name.clone(), file.clone()) {
-                return Err(Failure::bad_input(format!(
-                    "the reports of {other} and {file} would have the same name\nhelp: write them into different folders"
-                )));
-            }
-            let forms = FORMS.into_iter().chain([run_page::FORM]);
-            files.writes_into("--report", folder, forms.map(|form| name.with_added_extension(form)))?;
-        }
-        Ok(())
+        let forms = FORMS.into_iter().chain([run_page::FORM]);
+        files.writes_into("--report", folder, forms.map(|form| name.with_added_extension(form)))?;
     }
-}
-
-/// A label for each scenario that no other has. An edited copy often keeps the name of its original, so such
-/// scenarios are called by their files.
-fn labels(scenarios: &[Scenario]) -> Vec<String> {
-    let mut uses: BTreeMap<&str, usize> = BTreeMap::new();
-    for scenario in scenarios {
-        *uses.entry(&scenario.plan.name).or_default() += 1;
-    }
-    let label = |scenario: &Scenario| match uses[scenario.plan.name.as_str()] {
-        1 => scenario.plan.name.clone(),
-        _ => scenario.name(),
-    };
-    scenarios.iter().map(label).collect()
+    Ok(())
 }
 
 impl Closer {

@@ -2,7 +2,6 @@
 
 use super::{Arguments, begin_report, focus};
 use crate::ci::Cases;
-use crate::cli::inputs::Scenario;
 use crate::cli::{Failure, Output, Status};
 use crate::explain::likelihood;
 use crate::files::page::PageFile;
@@ -11,11 +10,12 @@ use crate::files::trace::{Format, NoTrace, TraceFile};
 use crate::render::batch::Figures;
 use crate::render::page::kind_name;
 use crate::render::{json, run_page, text};
+use crate::scenario_runs::{CheckedRun, Reported, Scenario};
 use crate::stopwatch::timed;
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
-use squall_fuzzer::runner::{self, Checkpoints, Options, Progress};
-use squall_judges::report::{Coverage, ExtendedReport, Host, Judges, Reached, Report, Timeline, with_other};
+use squall_fuzzer::runner::{Options, Progress, Run};
+use squall_judges::report::{Coverage, ExtendedReport, Host, Report, Timeline, with_other};
 use std::path::Path;
 
 pub(super) fn run(
@@ -34,55 +34,42 @@ pub(super) fn run(
     let mut recorder = (page.is_some() || arguments.report.is_some()).then(squall_page::Recorder::default);
     begin_report(arguments.report.as_deref())?;
 
-    let mut judges = Judges::new(plan).stopping_at_violation(arguments.fail_fast);
-    let mut checkpoints = Checkpoints::default();
-    let mut coverage = closer.coverage.then(|| Coverage::new(plan.cluster.nodes()));
-    let mut timeline = arguments.report.is_some().then(|| Timeline::new(plan));
-    let mut printer =
-        Printer { focus: focus.clone(), output, lines: String::new(), printed: 0, failed: None };
     let again = arguments.again(plan);
+    let mut checked = CheckedRun::new(again, arguments.check_determinism);
+    checked.coverage = closer.coverage.then(|| Coverage::new(plan.cluster.nodes()));
+    checked.timeline = arguments.report.is_some().then(|| Timeline::new(plan));
+    let mut printer = prints.then(|| Printer::new(focus.clone(), output));
+
     // A progress bar would garble printed records.
     let progress = (!arguments.quiet && !prints).then(|| Progress::of_run(&plan.name));
     let options = Options { progress, ..again.options() };
-    let (mut outcome, wall_ns) = {
-        let mut others: Vec<&mut dyn Observer> = Vec::new();
-        others.extend(trace.as_mut().map(|trace| trace as &mut dyn Observer));
-        others.extend(history.as_mut().map(|history| history as &mut dyn Observer));
-        others.extend(recorder.as_mut().map(|recorder| recorder as &mut dyn Observer));
-        others.extend(coverage.as_mut().map(|coverage| coverage as &mut dyn Observer));
-        others.extend(timeline.as_mut().map(|timeline| timeline as &mut dyn Observer));
-        others.extend(prints.then_some(&mut printer as &mut dyn Observer));
-        others.extend(arguments.check_determinism.then_some(&mut checkpoints as &mut dyn Observer));
-        timed(|| runner::judge(plan, &mut judges, &mut others, &options))
-    };
+    let run = Run::new(plan)
+        .with_options(&options)
+        .maybe_observed_by(trace.as_mut())
+        .maybe_observed_by(history.as_mut())
+        .maybe_observed_by(recorder.as_mut())
+        .maybe_observed_by(printer.as_mut());
+    let (run, wall_ns) = timed(|| checked.judge(run));
+    drop(options.progress);
+
     let warn = |text: &str| output.diagnose(&text);
     let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, &warn));
-    let evidence = runner::evidence(plan, &judges, &options);
-    drop(options);
-    outcome.file = Some(scenario.name());
-    let mut troubles = Vec::from_iter(printer.end(prints).err());
-    if arguments.check_determinism {
-        match again.compare(&checkpoints.finish()) {
-            Ok(None) => output.diagnose(&"determinism: the run was the same in a second process"),
-            Ok(difference) => outcome.nondeterminism = difference,
-            Err(trouble) => troubles.push(trouble),
-        }
+    let mut troubles = Vec::from_iter(printer.and_then(|printer| printer.end().err()));
+
+    let Reported { report, judges, trouble } = checked.report(run, scenario.name(), 0);
+    if arguments.check_determinism && trouble.is_none() && report.nondeterminism.is_none() {
+        output.diagnose(&"determinism: the run was the same in a second process");
     }
-    let coverage = coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan)));
-    let timeline = timeline.map(|timeline| timeline.all(outcome.end));
-    let mut report =
-        Report { coverage, timeline, evidence, ..Report::without_periods(plan, &judges, outcome) };
-    if !arguments.check_determinism {
-        report = runner::repeat(report, plan, (true, arguments.fail_fast), &|| again.options());
-    }
-    let report = runner::extend(report, plan, &judges, &again.options());
+    troubles.extend(trouble);
+
     // Files that can't be written must not hide the verdict.
     troubles.extend(print(&report, &Host { wall_ns }, arguments, output).err());
     if closer.until.is_none() && closer.events.is_none() && !arguments.fail_fast {
         scenario.note_other_run(&report, output);
     }
+
     if let Some(mut trace) = trace {
-        trace.write_excerpt(plan, &judges, &report, focus, again.options().until, &warn);
+        trace.write_excerpt(plan, &judges, &report, focus, options.until, &warn);
         troubles.extend(trace.end().err());
     }
     troubles.extend(history.and_then(|history| history.end().err()));
@@ -94,6 +81,7 @@ pub(super) fn run(
             troubles.extend(write_run_report(folder, &scenario.report_name(), &report, text).err());
         }
     }
+
     troubles.extend(tell_ci(&scenario.name(), &report, wall_ns, arguments, output));
     Ok(output.settle(report.verdict.into(), &troubles))
 }
@@ -163,7 +151,11 @@ struct Printer<'a> {
     failed: Option<anyhow::Error>,
 }
 
-impl Printer<'_> {
+impl<'a> Printer<'a> {
+    fn new(focus: Focus, output: &'a Output) -> Self {
+        Self { focus, output, lines: String::new(), printed: 0, failed: None }
+    }
+
     fn print(&mut self) {
         let lines = std::mem::take(&mut self.lines);
         if self.failed.is_none() {
@@ -172,12 +164,12 @@ impl Printer<'_> {
     }
 
     /// Prints the remaining records and an empty line.
-    fn end(mut self, prints: bool) -> anyhow::Result<()> {
+    fn end(mut self) -> anyhow::Result<()> {
         if !self.lines.is_empty() {
             self.lines.push('\n');
             self.print();
         }
-        if prints && self.printed == 0 {
+        if self.printed == 0 {
             self.output.diagnose(&"no record of this run matches --focus");
         }
         self.failed.map_or(Ok(()), Err)
