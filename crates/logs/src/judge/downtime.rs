@@ -3,6 +3,9 @@
 //! There are two signs of that. One is a period without a leader, which `outages` finds and `causes` explains
 //! by the old leader's fate. The other is a period in which the states of the members leave no quorum,
 //! whether or not anybody campaigned. Where both apply, they are one outage.
+//!
+//! The first kind of period is a *gap*, and the second a *shortage*. A *spell* is a period in which one
+//! member was not serving. A period is *open* if it lasts until the logs end.
 
 use super::causes::{self, Answer, Verdict};
 use super::history::History;
@@ -12,7 +15,7 @@ use super::outages::{Gap, TIMEOUTS_TO_CAMPAIGN};
 use super::states::{Source, Spell, States};
 use crate::cause::{Cause, Certainty};
 use crate::diagnosis::{Bound, Explanation, Outage, System};
-use crate::event::{Event, Fact};
+use crate::event::{Event, Fact, Id};
 use crate::state::State;
 use crate::text::listed;
 use crate::time::{Span, Time};
@@ -26,6 +29,9 @@ const MOST_STEPS: usize = 4;
 /// A leader that has added a voter in vain steps down within this many timeouts.
 const TIMEOUTS_AFTER_ADDING: i64 = 10;
 
+/// It takes this many voters to say that all went down together.
+const FEWEST_TOGETHER: usize = 2;
+
 /// The outage of a period without a leader, as the old leader's fate explains it.
 pub(super) fn of_gap(gap: &Gap<'_>) -> Outage {
     let history = gap.history;
@@ -35,34 +41,13 @@ pub(super) fn of_gap(gap: &Gap<'_>) -> Outage {
     let by_leader = gap.stepped_down.is_some_and(|event| event.time == gap.noticed);
     let estimate = if by_leader || gap.old.is_none() { gap.noticed } else { gap.noticed - history.timeout };
     let estimate = bounded_by_quorum_check(gap, why.cause, estimate);
+
+    // A line that marks the start is better than the estimate. Neither may precede the old leader's election.
     let elected = gap.old.filter(|old| old.election_seen).map_or(Time::FIRST, |old| old.from);
     let from = start.unwrap_or(estimate).max(elected).min(gap.until);
     why.lasted = why.lasted.or_else(|| causes::absence(gap, why.cause, from));
 
-    // A leader that is missed only when it starts again was lost at some time after its last line.
-    let is_counted_from_last_line = why.cause == Cause::Crash
-        && gap.stepped_down.is_some_and(|event| event.fact == Fact::Started && event.time <= gap.noticed)
-        && gap
-            .old
-            .is_some_and(|old| history.by(old.leader, from, from).any(|event| event.fact != Fact::Fatal));
-    // HashiCorp's followers miss a leader that has crashed only when a client asks for it.
-    let is_missed_late = history.system != System::Etcd && why.cause == Cause::Crash;
-    let is_marked = start.is_some()
-        && !is_missed_late
-        && gap.new.is_some_and(|new| new.election_seen)
-        && !history.is_coarse;
-    let bound = match gap.old.zip(gap.new) {
-        None if is_counted_from_last_line
-            && !gap.history.between(gap.noticed, gap.until).iter().any(|event| event.fact.is_campaign()) =>
-        {
-            Bound::About
-        }
-        None => Bound::AtLeast,
-        Some(_) if is_counted_from_last_line => Bound::AtMost,
-        Some(_) if is_marked => Bound::Exact,
-        Some(_) => Bound::About,
-    };
-
+    let bound = bound_of_length(gap, why.cause, from, start.is_some());
     let during = history.between(gap.noticed, gap.until);
     let needless = matches!(why.cause, Cause::Disk | Cause::Pause | Cause::Overload | Cause::Disruption);
     Outage {
@@ -76,6 +61,38 @@ pub(super) fn of_gap(gap: &Gap<'_>) -> Outage {
         needless: needless && gap.new.is_some(),
         why,
         kept_going_by: None,
+    }
+}
+
+/// How the true length of an outage relates to the length that is counted from `from`.
+fn bound_of_length(gap: &Gap<'_>, cause: Cause, from: Time, is_start_marked: bool) -> Bound {
+    let history = gap.history;
+
+    // Without an old leader, the outage may have begun before the logs.
+    let Some(old) = gap.old else { return Bound::AtLeast };
+
+    // A leader that is missed only when it starts again was lost at some time after its last line.
+    let is_missed_at_restart =
+        gap.stepped_down.is_some_and(|event| event.fact == Fact::Started && event.time <= gap.noticed);
+    let begins_at_plain_line = history.by(old.leader, from, from).any(|event| event.fact != Fact::Fatal);
+    let may_begin_later = cause == Cause::Crash && is_missed_at_restart && begins_at_plain_line;
+
+    // Without a new leader, the outage may go on after the logs.
+    let Some(new) = gap.new else {
+        let during = history.between(gap.noticed, gap.until);
+        let has_campaign = during.iter().any(|event| event.fact.is_campaign());
+        return if may_begin_later && !has_campaign { Bound::About } else { Bound::AtLeast };
+    };
+
+    // HashiCorp's followers miss a leader that has crashed only when a client asks for it.
+    let is_missed_late = history.system != System::Etcd && cause == Cause::Crash;
+    let are_ends_marked = is_start_marked && !is_missed_late && new.election_seen;
+    if may_begin_later {
+        Bound::AtMost
+    } else if are_ends_marked && !history.is_coarse {
+        Bound::Exact
+    } else {
+        Bound::About
     }
 }
 
@@ -109,26 +126,27 @@ pub(super) struct Quorum<'a, 'b> {
 impl<'a> Quorum<'a, '_> {
     /// Adds the periods without a quorum to the outages, which stay in order.
     pub(super) fn add_to(&self, outages: &mut Vec<Outage>) {
+        // A leader needs a few timeouts to notice that its quorum is gone.
+        let time_to_notice = self.history.timeout * TIMEOUTS_TO_CAMPAIGN;
+
         let mut added = Vec::new();
         for shortage in self.shortages() {
-            // A leader needs a few timeouts to notice that its quorum is gone.
-            let notice = self.history.timeout * TIMEOUTS_TO_CAMPAIGN;
-            let is_open = |outage: &Outage| outage.new_leader.is_none();
-            let later = outages
-                .partition_point(|outage| !is_open(outage) && outage.from + outage.length <= shortage.from);
-            let mut is_known = false;
-            for outage in
-                outages[later..].iter_mut().take_while(|outage| outage.from <= shortage.until + notice)
-            {
-                is_known = true;
-                if outage.why.cause != Cause::Start
-                    && (is_open(outage) || outage.length > self.history.timeout)
-                {
+            // A shortage that overlaps no outage may be an outage of its own.
+            let ends_before =
+                |outage: &Outage| outage.new_leader.is_some() && outage.from + outage.length <= shortage.from;
+            let begins_in_time = |outage: &&Outage| outage.from <= shortage.until + time_to_notice;
+            let first = outages.partition_point(ends_before);
+            let overlapping = outages[first..].iter().take_while(begins_in_time).count();
+            if overlapping == 0 {
+                added.extend(self.outage_without_election(shortage));
+            }
+
+            // The first election after a start needs no further explanation, and neither does a quick one.
+            for outage in &mut outages[first..first + overlapping] {
+                let is_quick = outage.new_leader.is_some() && outage.length <= self.history.timeout;
+                if outage.why.cause != Cause::Start && !is_quick {
                     self.complete(outage, shortage);
                 }
-            }
-            if !is_known {
-                added.extend(self.outage_without_election(shortage));
             }
         }
 
@@ -147,10 +165,11 @@ impl<'a> Quorum<'a, '_> {
         spells
     }
 
+    /// The periods in which too many voters were away, in order.
     fn shortages(&self) -> Vec<Shortage> {
-        let changes = self.voters.configurations.iter().map(|configuration| configuration.line.time);
-        let mut times: Vec<Time> =
-            self.states.steps.iter().flatten().map(|step| step.from).chain(changes).collect();
+        // A shortage can begin or end only where a member's state or the configuration changes.
+        let mut times: Vec<Time> = self.states.steps.iter().flatten().map(|step| step.from).collect();
+        times.extend(self.voters.configurations.iter().map(|configuration| configuration.line.time));
         times.sort_unstable();
         times.dedup();
 
@@ -171,41 +190,57 @@ impl<'a> Quorum<'a, '_> {
     fn complete(&self, outage: &mut Outage, shortage: Shortage) {
         let history = self.history;
         let election = history.timeout * TIMEOUTS_TO_CAMPAIGN;
-        let end = if shortage.is_open && outage.new_leader.is_none() {
-            history.end()
-        } else {
-            outage.from + outage.length
-        };
-        let Some(why) =
-            self.explain(Shortage { from: shortage.from.max(outage.from - election), ..shortage })
-        else {
-            return;
-        };
+        let is_open = shortage.is_open && outage.new_leader.is_none();
+        let end = if is_open { history.end() } else { outage.from + outage.length };
 
+        // The states of members long before the outage don't explain it.
+        let relevant = Shortage { from: shortage.from.max(outage.from - election), ..shortage };
+        let Some(why) = self.explain(relevant) else { return };
+
+        // The outage's cause is a guess unless lines show it, or the old leader is among the absent.
+        let overlap_from = shortage.from.max(outage.from);
         let old_leader = history.member(outage.old_leader.as_deref());
-        let is_leader_away =
-            self.away(shortage.from.max(outage.from)).iter().any(|spell| Some(spell.member) == old_leader);
-        let came_first = shortage.from <= outage.from + election || why.cause == Cause::Membership;
+        let is_leader_away = self.away(overlap_from).iter().any(|spell| Some(spell.member) == old_leader);
         let is_guess = outage.why.certainty != Certainty::Shown && !is_leader_away;
-        if came_first && (why.cause == Cause::AllDown || is_guess) || old_leader.is_none() && is_guess {
-            // The quorum was gone before the leader noticed.
-            let is_earlier = (outage.from - election..outage.from).contains(&shortage.from);
-            if is_earlier
-                && old_leader.is_some()
-                && self.away(shortage.from).iter().all(|spell| spell.is_exact)
-            {
-                let elected = self.office.last_reign(outage.from).filter(|reign| reign.election_seen);
-                outage.from = elected.map_or(shortage.from, |reign| shortage.from.max(reign.from));
+
+        // A guess gives way to a shortage that came first, or to any if no leader was lost. A better cause
+        // gives way only if all members went down.
+        let came_first = shortage.from <= outage.from + election || why.cause == Cause::Membership;
+        let began_outage = if is_guess {
+            came_first || old_leader.is_none()
+        } else {
+            came_first && why.cause == Cause::AllDown
+        };
+        let prolonged_outage = shortage.is_open || shortage.until - overlap_from > election;
+        if began_outage {
+            if old_leader.is_some() {
+                self.backdate(outage, shortage.from);
             }
             outage.why = why;
             outage.needless = false;
-        } else if shortage.is_open || shortage.until - shortage.from.max(outage.from) > election {
+        } else if prolonged_outage {
             outage.kept_going_by = Some(why);
         }
+
         outage.length = end - outage.from;
-        if shortage.is_open && outage.new_leader.is_none() {
+        if is_open {
             outage.bound = Bound::AtLeast;
         }
+    }
+
+    /// Moves the start of an outage back to the loss of the quorum, if lines mark that loss shortly before
+    /// the leader noticed it. The start stays within the leader's reign.
+    fn backdate(&self, outage: &mut Outage, quorum_lost: Time) {
+        let shortly_before = outage.from - self.history.timeout * TIMEOUTS_TO_CAMPAIGN..outage.from;
+        let is_marked = self.away(quorum_lost).iter().all(|spell| spell.is_exact);
+        if !shortly_before.contains(&quorum_lost) || !is_marked {
+            return;
+        }
+
+        outage.from = match self.office.last_reign(outage.from) {
+            Some(reign) if reign.election_seen => quorum_lost.max(reign.from),
+            _ => quorum_lost,
+        };
     }
 
     /// The outage of a shortage in which no leader was lost.
@@ -216,18 +251,23 @@ impl<'a> Quorum<'a, '_> {
         let leader = self.office.leader(from);
 
         // A leader that runs would have stepped down, unless its followers answer and only can't write.
+        let step_down_due = from + history.timeout * TIMEOUTS_TO_CAMPAIGN;
+        let has_log = leader.is_some_and(|leader| history.covers(leader, step_down_due));
         let is_leader_away = away.iter().any(|spell| Some(spell.member) == leader);
-        let has_log = leader
-            .is_some_and(|leader| history.covers(leader, from + history.timeout * TIMEOUTS_TO_CAMPAIGN));
-        let is_refuted =
-            has_log && !is_leader_away && away.iter().any(|spell| spell.state != State::OutOfSpace);
-        let is_certain =
-            is_open || (until - from > history.timeout && away.iter().all(|spell| spell.is_exact));
-        let is_before_start = leader.is_none() && !is_open;
-        let why = self.explain(shortage).filter(|why| why.cause != Cause::Quota)?;
-        if is_refuted || !is_certain || is_before_start {
+        let do_all_answer = away.iter().all(|spell| spell.state == State::OutOfSpace);
+        if has_log && !is_leader_away && !do_all_answer {
             return None;
         }
+
+        // A shortage that is over counts only if it began under a leader, and surely outlasted a timeout.
+        let is_surely_long = until - from > history.timeout && away.iter().all(|spell| spell.is_exact);
+        let has_interrupted_leader = leader.is_some() && is_surely_long;
+        if !is_open && !has_interrupted_leader {
+            return None;
+        }
+
+        // An alarm about the quota is reported as a period of failed writes.
+        let why = self.explain(shortage).filter(|why| why.cause != Cause::Quota)?;
 
         let name = leader.map(|leader| history.name(leader).to_owned());
         Some(Outage {
@@ -244,34 +284,44 @@ impl<'a> Quorum<'a, '_> {
         })
     }
 
-    /// Who was away, and how. A member may pass through several states. The one in the middle counts,
-    /// or the last if the shortage has no end.
+    /// Explains a shortage by who was away, and how.
     fn explain(&self, shortage: Shortage) -> Option<Explanation> {
-        let history = self.history;
         let Shortage { from, until, is_open } = shortage;
-        let middle = if is_open { until } else { from + (until - from) / 2 };
-        let at_once = from + history.timeout.min((until - from) / 2);
-        let mut away = self.away(at_once);
+        let half = (until - from) / 2;
+
+        // Members that fail together are not missed at the same instant, so look a little after the start.
+        let mut away = self.away(from + self.history.timeout.min(half));
         if let Some(why) = self.added_in_vain(&away) {
             return Some(why);
         }
-
         if let Some(all) = self.all_at_once(from) {
             return Some(self.all_down(&all));
         }
-
-        for spell in &mut away {
-            *spell = self
-                .states
-                .absence(spell.member, middle)
-                .filter(|later| later.state != State::CutOff)
-                .unwrap_or(*spell);
+        if away.is_empty() {
+            return None;
         }
 
-        let has = |sought: fn(&Spell<'_>) -> bool| away.iter().find(|spell| sought(spell));
-        let stalled = has(|spell| matches!(spell.line.fact, Fact::SlowSync(_)));
-        let silent = has(|spell| spell.state == State::Silent);
-        let sealed = has(|spell| spell.state == State::Sealed);
+        // A member may pass through several states. The one in the middle counts, or the last if the
+        // shortage has no end.
+        let deciding_time = if is_open { until } else { from + half };
+        for spell in &mut away {
+            if let Some(later) = self.states.absence(spell.member, deciding_time)
+                && later.state != State::CutOff
+            {
+                *spell = later;
+            }
+        }
+
+        let last_leader = self.office.last_reign(from).map(|reign| reign.leader);
+        Some(self.explain_by_states(&away, last_leader))
+    }
+
+    /// Explains the lack of a quorum by the states of the voters that are away.
+    fn explain_by_states(&self, away: &[Spell<'a>], last_leader: Option<Id>) -> Explanation {
+        assert!(!away.is_empty(), "some voter is away");
+
+        let stalled = away.iter().find(|spell| matches!(spell.line.fact, Fact::SlowSync(_)));
+        let sealed = away.iter().find(|spell| spell.state == State::Sealed);
         let are_all = |state| away.iter().all(|spell| spell.state == state);
         let cause = if are_all(State::OutOfSpace) && self.has_quota_alarm() {
             Cause::Quota
@@ -287,39 +337,44 @@ impl<'a> Quorum<'a, '_> {
 
         // Others can't tell a member that is down from a firewall that refuses them, and silence shows
         // nothing.
-        let is_shown = silent.is_none() && away.iter().all(|spell| spell.source != Source::Witness);
-        let verdict =
-            Verdict::shown_if(is_shown, cause, format!("There was no quorum, with {}", self.describe(&away)));
-        let blamed = stalled
-            .or(sealed)
-            .map(|spell| spell.member)
-            .or(self.office.last_reign(from).map(|reign| reign.leader));
-        let why =
-            verdict.blaming(history, blamed, away.iter().take(MOST_CITED).map(|spell| Some(spell.line)));
-        (!away.is_empty()).then_some(why)
+        let is_shown =
+            away.iter().all(|spell| spell.source != Source::Witness && spell.state != State::Silent);
+
+        let summary = format!("There was no quorum, with {}", self.describe(away));
+        let blamed = stalled.or(sealed).map(|spell| spell.member).or(last_leader);
+        let lines = away.iter().take(MOST_CITED).map(|spell| Some(spell.line));
+        Verdict::shown_if(is_shown, cause, summary).blaming(self.history, blamed, lines)
     }
 
     /// The spells of all voters, if they went down together at about this time, and none was back before the
     /// last.
     fn all_at_once(&self, time: Time) -> Option<Vec<Spell<'a>>> {
+        // Every voter has to be down at this time, or within its next few states.
         let mut spells = Vec::new();
-        for member in (0..self.states.steps.len()).filter(|member| self.voters.is_voter(*member, time)) {
-            let steps = &self.states.steps[member];
+        for (member, steps) in self.states.steps.iter().enumerate() {
+            if !self.voters.is_voter(member, time) {
+                continue;
+            }
             let current = steps.partition_point(|step| step.from <= time).saturating_sub(1);
-            spells.push(
-                steps[current..]
-                    .iter()
-                    .take(MOST_STEPS)
-                    .find_map(|step| step.spell.filter(|spell| spell.state == State::Down))?,
-            );
+            let mut coming = steps[current..].iter().take(MOST_STEPS).filter_map(|step| step.spell);
+            let down = coming.find(|spell| spell.state == State::Down)?;
+            spells.push(down);
+        }
+        if spells.len() < self.voters.count(time).max(FEWEST_TOGETHER) {
+            return None;
         }
 
+        // A voter did not go down with the others if one of them was back by then, or if a line marks its
+        // end as much later.
         let first_back = spells.iter().map(|spell| spell.until).min()?;
         let latest = time + self.history.timeout * TIMEOUTS_TO_CAMPAIGN;
-        let is_with_others =
-            |spell: &Spell<'_>| spell.from <= first_back && (spell.from <= latest || !spell.is_exact);
-        (spells.len() >= self.voters.count(time).max(2) && spells.iter().all(is_with_others))
-            .then_some(spells)
+        for spell in &spells {
+            let is_surely_late = spell.is_exact && spell.from > latest;
+            if spell.from > first_back || is_surely_late {
+                return None;
+            }
+        }
+        Some(spells)
     }
 
     fn has_quota_alarm(&self) -> bool {
@@ -345,6 +400,7 @@ impl<'a> Quorum<'a, '_> {
         listed(&parts)
     }
 
+    /// The explanation for the spells of voters that were all down together.
     fn all_down(&self, away: &[Spell<'a>]) -> Explanation {
         let history = self.history;
         let summary = match away.iter().all(|spell| spell.line.fact == Fact::Stopping) {
@@ -365,25 +421,27 @@ impl<'a> Quorum<'a, '_> {
     /// The explanation if the quorum grew by a voter that never answered.
     fn added_in_vain(&self, away: &[Spell<'a>]) -> Option<Explanation> {
         let history = self.history;
+
+        // Only the last change of the configuration is looked at.
         let [.., before, last] = &self.voters.configurations[..] else { return None };
         let is_new = |spell: &&Spell<'_>| last.voters.contains(&spell.member) && !before.has(spell.member);
         let spell = away.iter().find(is_new)?;
 
-        let was_reached = history
-            .near(last.line.time, spell.from)
-            .any(|event| event.fact == Fact::Reached && event.is_about(spell.member));
-        let is_soon =
-            (Span(0)..history.timeout * TIMEOUTS_AFTER_ADDING).contains(&(spell.from - last.line.time));
+        // A voter that was reached, or that was missed only much later, has some other trouble.
+        let added = last.line.time;
+        let mut meanwhile = history.near(added, spell.from);
+        let was_reached = meanwhile.any(|event| event.fact == Fact::Reached && event.is_about(spell.member));
+        let soon = Span(0)..history.timeout * TIMEOUTS_AFTER_ADDING;
+        if was_reached || !soon.contains(&(spell.from - added)) {
+            return None;
+        }
+
+        let name = history.name(spell.member);
+        let quorum = last.size / 2 + 1;
         let summary = format!(
-            "{} was added as a voter and has not answered since, which raised the quorum to {}",
-            history.name(spell.member),
-            last.size / 2 + 1
+            "{name} was added as a voter and has not answered since, which raised the quorum to {quorum}"
         );
-        let why = Verdict::shown(Cause::Membership, summary).blaming(
-            history,
-            Some(spell.member),
-            [Some(last.line), Some(spell.line)],
-        );
-        (is_soon && !was_reached).then_some(why)
+        let lines = [Some(last.line), Some(spell.line)];
+        Some(Verdict::shown(Cause::Membership, summary).blaming(history, Some(spell.member), lines))
     }
 }
