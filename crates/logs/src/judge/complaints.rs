@@ -39,7 +39,9 @@ pub(super) struct Group<'a> {
     pub(super) is_torn: bool,
 }
 
+/// Gathers the runs of complaints into groups.
 pub(super) fn groups(history: &History) -> Vec<Group<'_>> {
+    // Where the peer is no member, the word that the lines have for it tells the groups apart.
     let key = |run: &Run| (run.quote.own, run.pattern, run.level, run.quote.peer.ok_or(run.about));
     let mut runs: Vec<&Run> = history.runs.iter().collect();
     runs.sort_by_key(|run| (key(run), run.first));
@@ -62,13 +64,20 @@ fn is_torn(history: &History, run: &Run) -> bool {
 
     let count = |sign: char| text.matches(sign).count();
     let is_unclosed = count('"') % 2 == 1 || count('(') > count(')');
+    if is_unclosed {
+        return true;
+    }
+
     let is_last = history.runs.last().is_some_and(|last| std::ptr::eq(last, run));
-    let is_whole = |other: &Run| other.pattern != run.pattern && other.quote.text.starts_with(text);
-    is_unclosed || (is_last && (known::breaks_off(text) || history.runs.iter().any(is_whole)))
+    let completes_text = |other: &Run| other.pattern != run.pattern && other.quote.text.starts_with(text);
+    is_last && (known::breaks_off(text) || history.runs.iter().any(completes_text))
 }
 
 impl<'a> Group<'a> {
     fn new(history: &History, runs: &[&'a Run]) -> Self {
+        assert!(!runs.is_empty(), "a group has a run");
+
+        // The slowest run is quoted. Among equals that is the first, since `max_by_key` takes the last.
         let slowest = runs.iter().rev().max_by_key(|run| run.slowest).unwrap_or(&runs[0]);
         let mut group = Self {
             runs: runs.to_vec(),
@@ -93,6 +102,11 @@ impl<'a> Group<'a> {
         self.known.map(|known| known.row.weight)
     }
 
+    /// Whether this member complains or is complained of. `None` matches a group that lacks one of the two.
+    pub(super) fn involves(&self, member: Option<Id>) -> bool {
+        self.own == member || self.peer == member
+    }
+
     /// Whether some of its lines are in a period.
     pub(super) fn overlaps(&self, from: Time, until: Time) -> bool {
         let later = self.runs.partition_point(|run| run.last < from);
@@ -110,12 +124,13 @@ impl<'a> Group<'a> {
         }
 
         // The last words of a process hold until it works again.
-        let mut later = self.own.into_iter().flat_map(|own| history.of(own, self.last.after(1)));
         if self.level == Level::Fatal {
-            return !later.any(|event| {
-                event.fact.is_cooperation() || matches!(event.fact, Fact::Unsealed | Fact::Follower(None))
-            });
+            let Some(own) = self.own else { return true };
+            let is_work =
+                |fact: Fact| fact.is_cooperation() || matches!(fact, Fact::Unsealed | Fact::Follower(None));
+            return !history.of(own, self.last.after(1)).any(|event| is_work(event.fact));
         }
+
         if self.weight() == Some(Weight::Alarm) && self.is_cleared(history) {
             return false;
         }
@@ -128,6 +143,8 @@ impl<'a> Group<'a> {
         if self.last - self.first < SECOND {
             return self.weight() != Some(Weight::Strain) && history.end() - self.last <= SECOND;
         }
+
+        // Repeated lines go on if the next is not overdue when the logs end.
         let usual_pause = (self.last - self.first) / (self.count as i64 - 1).max(1);
         history.end() - self.last <= (usual_pause * PAUSES).max(SHORTEST_WAIT)
     }

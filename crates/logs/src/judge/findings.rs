@@ -7,10 +7,10 @@ use super::causes::Verdict;
 use super::history::History;
 use super::lives;
 use super::states::{Source, Spell};
-use super::weighing::{Charge, Rank, order};
+use super::weighing::{Charge, Importance, Rank};
 use crate::cause::{Cause, Certainty};
-use crate::diagnosis::{Campaigns, Explanation, FailedWrites, Finding, Outage};
-use crate::event::{Event, Fact, Id};
+use crate::diagnosis::{Campaigns, Evidence, Explanation, FailedWrites, Finding, Outage};
+use crate::event::{Event, Fact};
 use crate::state::State;
 use crate::time::{SECOND, Span};
 use std::cmp::Reverse;
@@ -30,11 +30,22 @@ struct Case {
     advice: Option<Advice>,
     /// Whether it is a group of complaints, which costs nothing by itself.
     is_complaint: bool,
-    /// The member that complains, and the peer that it complains of.
-    parties: Option<[String; 2]>,
+    parties: Option<Parties>,
     outage: Option<Span>,
     without_writes: Span,
     campaigns: usize,
+}
+
+/// The names of a member that complains, and of the peer that it complains of.
+struct Parties {
+    writer: String,
+    peer: String,
+}
+
+impl Parties {
+    fn include(&self, name: &str) -> bool {
+        self.writer == name || self.peer == name
+    }
 }
 
 /// Everything that findings are made of.
@@ -65,6 +76,7 @@ impl<'a> Cases<'a> {
         Self { history, list: Vec::new() }
     }
 
+    /// Adds a case with the usual rank and advice of its cause. The caller fills in what it cost.
     fn add(&mut self, why: &Explanation, goes_on: bool) -> &mut Case {
         let advice = advice::of_cause(self.history, why.cause, goes_on);
         let at = self.list.len();
@@ -109,14 +121,19 @@ impl<'a> Cases<'a> {
     pub(super) fn add_charge(&mut self, charge: &Charge<'_, '_>) {
         let history = self.history;
         let case = self.add(&charge.why, charge.goes_on);
-        // A member that learns of its removal names the peer that told it, which is not at fault.
-        let is_about_itself = charge.why.cause == Cause::Membership && charge.rank == Rank::Harm;
-        let parties =
-            charge.group.own.zip(charge.group.peer).filter(|_| !is_about_itself).map(<[Id; 2]>::from);
-        case.parties = parties.map(|parties| parties.map(|member| history.name(member).to_owned()));
         case.rank = charge.rank;
         case.advice.clone_from(&charge.advice);
         case.is_complaint = true;
+
+        // A member that learns of its removal names the peer that told it, which is not at fault.
+        let is_about_itself = charge.why.cause == Cause::Membership && charge.rank == Rank::Harm;
+        if !is_about_itself
+            && let Some(own) = charge.group.own
+            && let Some(peer) = charge.group.peer
+        {
+            case.parties =
+                Some(Parties { writer: history.name(own).into(), peer: history.name(peer).into() });
+        }
     }
 
     /// Adds that a member started without the data that it had.
@@ -131,80 +148,46 @@ impl<'a> Cases<'a> {
 
     /// Adds the absence of a member, unless complaints or campaigns tell it already.
     pub(super) fn add_spell(&mut self, spell: &Spell<'_>) {
-        let history = self.history;
-        let name = history.name(spell.member);
-        let length = match spell.is_exact && history.has_times() {
-            true if spell.is_open => " for the rest of the logs".to_owned(),
-            true => format!(" for {}", spell.until - spell.from),
-            false => String::new(),
-        };
+        if matches!(spell.source, Source::Complaint | Source::Campaigns) {
+            return;
+        }
+        let Some(verdict) = verdict_on_absence(self.history, spell) else { return };
 
-        let is_own = spell.source == Source::OwnLog;
-        // Every Vault starts sealed, so that is no cause until it has had time to unseal.
-        let is_just_started =
-            spell.is_open && lives::is_start_of_vault(spell.line) && spell.until - spell.from < UNSEALING;
-        let verdict = match spell.state {
-            _ if matches!(spell.source, Source::Complaint | Source::Campaigns) => return,
-            State::Down if spell.line.fact == Fact::Stopping => {
-                Verdict::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
-            }
-            State::Down if !is_own && history.members[spell.member].files.is_empty() => {
-                Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
-            }
-            State::Down if spell.line.text.contains("code=exited") => Verdict::shown(
-                Cause::MemberDown,
-                format!("{name} exited with an error, and was down{length}"),
-            ),
-            State::Down => Verdict::shown_if(
-                is_own,
-                Cause::MemberDown,
-                format!("{name} was killed or crashed, and was down{length}"),
-            ),
-            State::FailingToStart => {
-                Verdict::shown(Cause::MemberDown, format!("{name} ended again soon after each start"))
-            }
-            State::Sealed if is_just_started => {
-                Verdict::likely(Cause::Sealed, format!("{name} has just started, and is not unsealed yet"))
-            }
-            State::Sealed if lives::is_start_of_vault(spell.line) => {
-                Verdict::shown(Cause::Sealed, format!("{name} started, and stayed sealed{length}"))
-            }
-            State::Sealed => Verdict::shown(Cause::Sealed, format!("{name} was sealed{length}")),
-            State::Silent => Verdict::likely(
-                Cause::Silence,
-                format!("{name} did not answer{length}: a pause, its machine or the network"),
-            ),
-            State::CutOff => Verdict::likely(Cause::Link, format!("{name} could not be reached{length}")),
-            State::InAnotherCluster => Verdict::shown(
-                Cause::ClusterId,
-                format!("{name} leads a cluster of its own beside the others"),
-            ),
-            State::Removed if spell.is_open => {
-                Verdict::shown(Cause::Membership, format!("{name} was removed from the cluster"))
-            }
-            _ => return,
-        };
-
-        let case = self.add(&verdict.blaming(history, Some(spell.member), [Some(spell.line)]), spell.is_open);
+        let why = verdict.blaming(self.history, Some(spell.member), [Some(spell.line)]);
+        let case = self.add(&why, spell.is_open);
         match spell.state {
             // A removal may well be meant, so any other finding comes first.
-            State::Removed => (case.rank, case.advice, case.goes_on) = (Rank::Inferred, None, false),
-            State::FailingToStart => (case.rank, case.advice) = (Rank::Effect, None),
-            State::Sealed if is_just_started => case.rank = Rank::Effect,
+            State::Removed => {
+                case.rank = Rank::Inferred;
+                case.advice = None;
+                case.goes_on = false;
+            }
+            // The cause is the error with which the starts end.
+            State::FailingToStart => {
+                case.rank = Rank::Effect;
+                case.advice = None;
+            }
+            State::Sealed if may_still_unseal(spell) => case.rank = Rank::Effect,
             _ => {}
         }
     }
 
-    /// Notes that the member whose end began an outage is still away. Returns whether there is such an
-    /// outage.
-    pub(super) fn is_still_away(&mut self, spell: &Spell<'_>) -> bool {
+    /// Notes that a crash goes on, if it began the last outage of a member that is still down. Returns
+    /// whether there is such a crash.
+    pub(super) fn prolong_crash(&mut self, spell: &Spell<'_>) -> bool {
         let name = self.history.name(spell.member);
-        let is_its_end = |case: &&mut Case| case.why.member.as_deref() == Some(name) && case.outage.is_some();
-        let last = self.list.iter_mut().rfind(is_its_end);
-        let is_same = |case: &&mut Case| case.why.cause == Cause::Crash && spell.state == State::Down;
-        last.filter(is_same).map(|case| case.goes_on = true).is_some()
+        let is_its_outage =
+            |case: &&mut Case| case.why.member.as_deref() == Some(name) && case.outage.is_some();
+        let Some(last) = self.list.iter_mut().rfind(is_its_outage) else { return false };
+        if last.why.cause != Cause::Crash || spell.state != State::Down {
+            return false;
+        }
+
+        last.goes_on = true;
+        true
     }
 
+    /// One finding for each cause, the most important first.
     pub(super) fn findings(mut self) -> Vec<Finding> {
         self.drop_what_adds_nothing();
 
@@ -212,7 +195,7 @@ impl<'a> Cases<'a> {
         self.list.sort_by_key(|case| {
             let harm = (case.why.certainty, case.outage, case.without_writes, case.campaigns);
             let harm = (!case.is_complaint).then_some(harm);
-            (Reverse(order(case.rank, case.goes_on)), !case.is_complaint, Reverse(harm))
+            (Reverse(Importance::new(case.rank, case.goes_on)), !case.is_complaint, Reverse(harm))
         });
 
         // Where no cause is known, what happened says more than a complaint that follows from it.
@@ -220,36 +203,48 @@ impl<'a> Cases<'a> {
             self.list.sort_by_key(|case| case.why.cause == Cause::Unknown && case.is_complaint);
         }
 
+        // Each cause takes the place of its first case.
         let mut causes: Vec<Cause> = Vec::new();
         for case in &self.list {
-            causes.extend(Some(case.why.cause).filter(|cause| !causes.contains(cause)));
+            if !causes.contains(&case.why.cause) {
+                causes.push(case.why.cause);
+            }
         }
         causes.into_iter().map(|cause| self.finding(cause)).collect()
     }
 
+    /// Drops the cases that a better one accounts for.
     fn drop_what_adds_nothing(&mut self) {
         let best = self.list.iter().map(|case| case.rank).max().unwrap_or(Rank::Nothing);
         let first_effect = self.list.iter().find(|case| case.rank == Rank::Effect).map(|case| case.why.cause);
-        let stated = self.list.iter().filter(|case| case.rank >= Rank::Stated).map(|case| case.goes_on).max();
+        let has_stated_cause = best >= Rank::Stated;
+        let stated_cause_goes_on = self.list.iter().any(|case| case.rank >= Rank::Stated && case.goes_on);
+
+        // Two cases are taken for the same fate if they have one member, and both go on or both are over.
         let fate = |case: &Case| (case.why.member.clone(), case.goes_on);
         let explained: BTreeSet<_> =
             self.list.iter().filter(|case| case.rank == Rank::Harm).map(fate).collect();
 
-        self.list.retain(|case| match case.rank {
+        let adds_nothing = |case: &Case| match case.rank {
+            Rank::Nothing if case.is_complaint => true,
             // An outage without a cause stays, unless a complaint that goes on with it may explain it.
-            Rank::Nothing => !(case.is_complaint || (case.goes_on && stated == Some(true))),
-            // Effects are findings only if there is nothing better.
-            Rank::Effect => {
-                best == Rank::Effect && [first_effect, Some(Cause::Unknown)].contains(&Some(case.why.cause))
-            }
-            // Beside a stated cause, other complaints most likely follow from it.
+            Rank::Nothing => case.goes_on && stated_cause_goes_on,
+            // Effects are findings only if there is nothing better, and then one named cause is enough.
+            Rank::Effect if best > Rank::Effect => true,
+            Rank::Effect => case.why.cause != Cause::Unknown && Some(case.why.cause) != first_effect,
+            // Beside a stated cause, other complaints most likely follow from it, unless they outlast it.
             Rank::Aside | Rank::Suspect | Rank::Forerunner if case.is_complaint => {
-                stated < Some(case.goes_on)
+                if case.goes_on {
+                    stated_cause_goes_on
+                } else {
+                    has_stated_cause
+                }
             }
             // If one of the last lines of a process names the cause, the others add nothing.
-            Rank::LastWords => !explained.contains(&fate(case)),
-            _ => true,
-        });
+            Rank::LastWords => explained.contains(&fate(case)),
+            _ => false,
+        };
+        self.list.retain(|case| !adds_nothing(case));
     }
 
     /// Whether a complaint says why a process or the quorum was gone, so that the usual advice is beside the
@@ -266,42 +261,35 @@ impl<'a> Cases<'a> {
     /// The finding of a cause that has cases.
     fn finding(&self, cause: Cause) -> Finding {
         let cases: Vec<&Case> = self.list.iter().filter(|case| case.why.cause == cause).collect();
-        // A complaint alone makes a cause likely, where the lines of an outage may show it.
-        let is_shown = |case: &&&Case| case.why.certainty == Certainty::Shown && case.outage.is_some();
-        let best =
-            *cases.iter().find(is_shown).filter(|_| cases[0].rank < Rank::Process).unwrap_or(&cases[0]);
-        let mut example = best.why.clone();
-        let is_as_telling = |case: &&&Case| {
-            let is_like_best = best.is_complaint && (cause != Cause::Complaint || case.rank == best.rank);
-            case.is_complaint && (is_like_best || cause == Cause::Unknown)
-        };
-        for case in cases.iter().skip(1).filter(is_as_telling) {
-            // The same words of another member add nothing.
-            let is_new = |line: &crate::Evidence| {
-                example.evidence.iter().all(|quoted| !is_alike(&quoted.text, &line.text))
-            };
-            let line =
-                case.why.evidence.first().filter(|line| is_new(line) && example.evidence.len() < MOST_QUOTED);
-            example.evidence.extend(line.cloned());
+        assert!(!cases.is_empty(), "the cause of a finding has a case");
+
+        let best = best_example(&cases);
+        let example = Explanation { evidence: quotes(best, &cases), ..best.why.clone() };
+        let advice = if self.is_explained_further(best) { None } else { best.advice.clone() };
+
+        // Complaints cost nothing by themselves, and lengths mean nothing in logs without times.
+        let harmful: Vec<&Case> = cases.iter().copied().filter(|case| !case.is_complaint).collect();
+        let mut without_leader = Span(0);
+        let mut without_writes = Span(0);
+        if self.history.has_times() {
+            for case in &harmful {
+                without_leader = without_leader + case.outage.unwrap_or_default();
+                without_writes = without_writes + case.without_writes;
+            }
         }
 
-        let advice = best.advice.clone().filter(|_| !self.is_explained_further(best));
-        let harmful: Vec<&Case> = cases.iter().copied().filter(|case| !case.is_complaint).collect();
-
-        let lengths = || harmful.iter().filter_map(|case| case.outage);
-        let sum = |lengths: &mut dyn Iterator<Item = Span>| {
-            lengths.filter(|_| self.history.has_times()).fold(Span(0), |sum, length| sum + length)
-        };
+        // A cause with nothing but complaints counts as one case.
+        let count = harmful.len().max(1);
         let as_certain = harmful.iter().filter(|case| case.why.certainty >= example.certainty).count();
         Finding {
             title: cause.title().into(),
             members: concerned(&cases).into_iter().cloned().collect(),
-            outages: lengths().count(),
-            without_leader: sum(&mut lengths()),
+            outages: harmful.iter().filter(|case| case.outage.is_some()).count(),
+            without_leader,
             campaigns_in_vain: harmful.iter().map(|case| case.campaigns).sum(),
-            without_writes: sum(&mut harmful.iter().map(|case| case.without_writes)),
-            cases: harmful.len().max(1),
-            cases_as_certain: if best.is_complaint { harmful.len().max(1) } else { as_certain },
+            without_writes,
+            cases: count,
+            cases_as_certain: if best.is_complaint { count } else { as_certain },
             goes_on: cases.iter().any(|case| case.goes_on),
             can_lose_data: advice.as_ref().is_some_and(|advice| advice.can_lose_data),
             advice: advice.map(|advice| advice.text),
@@ -310,22 +298,119 @@ impl<'a> Cases<'a> {
     }
 }
 
-/// The members that these cases happened to. Where members complain of each other, the fault is with the one
-/// that is a party to every complaint. If there is no such one, it is with those that are complained of.
-fn concerned<'a>(cases: &[&'a Case]) -> BTreeSet<&'a String> {
-    // Lesser complaints are of those that suffer from the trouble.
-    let is_telling =
-        |case: &&&Case| !case.is_complaint || case.rank == Rank::Harm || cases[0].rank < Rank::Harm;
-    let cases = || cases.iter().filter(is_telling);
-
-    let pairs: Vec<&[String; 2]> = cases().filter_map(|case| case.parties.as_ref()).collect();
-    let Some(first) = pairs.first() else {
-        return cases().filter_map(|case| case.why.member.as_ref()).collect();
+/// What to say about the absence of a member, if its state is worth a finding.
+fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
+    let name = history.name(spell.member);
+    let is_in_own_log = spell.source == Source::OwnLog;
+    let length = if !spell.is_exact || !history.has_times() {
+        String::new()
+    } else if spell.is_open {
+        " for the rest of the logs".to_owned()
+    } else {
+        format!(" for {}", spell.until - spell.from)
     };
 
-    let common: BTreeSet<&String> =
-        first.iter().filter(|member| pairs.iter().all(|pair| pair.contains(member))).collect();
-    if common.len() == 1 { common } else { pairs.iter().map(|[_, peer]| peer).collect() }
+    let verdict = match spell.state {
+        State::Down if spell.line.fact == Fact::Stopping => {
+            Verdict::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
+        }
+        State::Down if !is_in_own_log && history.members[spell.member].files.is_empty() => {
+            Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
+        }
+        State::Down if spell.line.text.contains("code=exited") => {
+            Verdict::shown(Cause::MemberDown, format!("{name} exited with an error, and was down{length}"))
+        }
+        State::Down => {
+            let summary = format!("{name} was killed or crashed, and was down{length}");
+            Verdict::shown_if(is_in_own_log, Cause::MemberDown, summary)
+        }
+        State::FailingToStart => {
+            Verdict::shown(Cause::MemberDown, format!("{name} ended again soon after each start"))
+        }
+
+        State::Sealed if may_still_unseal(spell) => {
+            Verdict::likely(Cause::Sealed, format!("{name} has just started, and is not unsealed yet"))
+        }
+        State::Sealed if lives::is_start_of_vault(spell.line) => {
+            Verdict::shown(Cause::Sealed, format!("{name} started, and stayed sealed{length}"))
+        }
+        State::Sealed => Verdict::shown(Cause::Sealed, format!("{name} was sealed{length}")),
+
+        State::Silent => {
+            let summary = format!("{name} did not answer{length}: a pause, its machine or the network");
+            Verdict::likely(Cause::Silence, summary)
+        }
+        State::CutOff => Verdict::likely(Cause::Link, format!("{name} could not be reached{length}")),
+
+        State::InAnotherCluster => {
+            Verdict::shown(Cause::ClusterId, format!("{name} leads a cluster of its own beside the others"))
+        }
+        State::Removed if spell.is_open => {
+            Verdict::shown(Cause::Membership, format!("{name} was removed from the cluster"))
+        }
+        _ => return None,
+    };
+    Some(verdict)
+}
+
+/// Whether the logs end just after a start of Vault. Every Vault starts sealed, so that is no cause until it
+/// has had time to unseal.
+fn may_still_unseal(spell: &Spell<'_>) -> bool {
+    spell.is_open && lives::is_start_of_vault(spell.line) && spell.until - spell.from < UNSEALING
+}
+
+/// The case that stands for all cases of a cause. They are sorted, the most important first.
+fn best_example<'a>(cases: &[&'a Case]) -> &'a Case {
+    let first = cases[0];
+    if first.rank >= Rank::Process {
+        return first;
+    }
+
+    // A complaint alone makes a cause likely, where the lines of an outage may show it.
+    let is_shown_outage = |case: &&Case| case.why.certainty == Certainty::Shown && case.outage.is_some();
+    cases.iter().copied().find(is_shown_outage).unwrap_or(first)
+}
+
+/// The lines that a finding quotes: those of its best case, and one of each later complaint that tells as
+/// much.
+fn quotes(best: &Case, cases: &[&Case]) -> Vec<Evidence> {
+    let mut quotes = best.why.evidence.clone();
+    for case in cases.iter().skip(1).filter(|case| case.is_complaint) {
+        let Some(line) = case.why.evidence.first() else { continue };
+        let is_as_telling = match best.why.cause {
+            Cause::Unknown => true,
+            // All complaints of unknown meaning share this cause, so only their ranks tell them apart.
+            Cause::Complaint => best.is_complaint && case.rank == best.rank,
+            _ => best.is_complaint,
+        };
+
+        // The same words of another member add nothing.
+        let is_quoted = quotes.iter().any(|quote| is_alike(&quote.text, &line.text));
+        if is_as_telling && !is_quoted && quotes.len() < MOST_QUOTED {
+            quotes.push(line.clone());
+        }
+    }
+    quotes
+}
+
+/// The names of the members that these cases happened to. The most important case is first.
+fn concerned<'a>(cases: &[&'a Case]) -> BTreeSet<&'a String> {
+    // Beside a cause that always does harm, lesser complaints are of those that suffer from it.
+    let mut cases = cases.to_vec();
+    if cases[0].rank == Rank::Harm {
+        cases.retain(|case| !case.is_complaint || case.rank == Rank::Harm);
+    }
+
+    let disputes: Vec<&Parties> = cases.iter().filter_map(|case| case.parties.as_ref()).collect();
+    let Some(first) = disputes.first() else {
+        return cases.iter().filter_map(|case| case.why.member.as_ref()).collect();
+    };
+
+    // Where members complain of each other, the fault is with the only one that is a party to every
+    // complaint. If there is no such member, it is with those that are complained of.
+    let mut common = BTreeSet::from([&first.writer, &first.peer]);
+    common.retain(|name| disputes.iter().all(|parties| parties.include(name)));
+    if common.len() == 1 { common } else { disputes.iter().map(|parties| &parties.peer).collect() }
 }
 
 /// Whether two quotes differ only in their numbers and ids.

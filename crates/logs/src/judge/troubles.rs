@@ -1,5 +1,8 @@
 //! All that went wrong in a cluster: outages, campaigns in vain, and absent members. Complaints are weighed
 //! against these, and take the place of a guess where they name the cause.
+//!
+//! A *charge* is a group of complaints with its rank, and a *spell* is a period in which a member was not
+//! serving. A period is *open* if it lasts until the logs end.
 
 use super::campaigns::{self, longest_wait};
 use super::downtime::Quorum;
@@ -54,6 +57,17 @@ impl<'a> Troubles<'a> {
         self.is_open && at + 1 == self.outages.len()
     }
 
+    /// When the outage with this number ends, or the logs if it is open.
+    fn end_of_outage(&self, at: usize) -> Time {
+        let outage = &self.outages[at];
+        if self.is_last_and_open(at) { self.history.end() } else { outage.from + outage.length }
+    }
+
+    /// The time within which every follower campaigns after it has lost its leader.
+    fn election_time(&self) -> Span {
+        self.history.timeout * TIMEOUTS_TO_CAMPAIGN
+    }
+
     fn blamed(&self, why: &Explanation) -> Option<Id> {
         self.history.member(why.member.as_deref())
     }
@@ -61,32 +75,36 @@ impl<'a> Troubles<'a> {
     /// The periods of all troubles, in the order of their starts.
     pub(super) fn periods(&self) -> Vec<Trouble> {
         let history = self.history;
-        let is_explained = |why: &Explanation| findings::rank(why) >= Rank::Process;
         let mut periods = Vec::new();
-        for (at, outage) in
-            self.outages.iter().enumerate().filter(|(_, outage)| !findings::is_handover(history, outage))
-        {
+
+        for (at, outage) in self.outages.iter().enumerate() {
+            if findings::is_handover(history, outage) {
+                continue;
+            }
+
+            // An open outage never counts as explained, since a complaint may tell why it does not end.
             let is_open = self.is_last_and_open(at);
-            let until = if is_open { history.end() } else { outage.from + outage.length };
-            let is_explained = is_explained(outage.kept_going_by.as_ref().unwrap_or(&outage.why)) && !is_open;
+            let last_cause = outage.kept_going_by.as_ref().unwrap_or(&outage.why);
             periods.push(Trouble {
                 from: outage.from,
-                until,
+                until: self.end_of_outage(at),
                 is_open,
                 member: self.blamed(&outage.why),
-                is_explained,
+                is_explained: !is_open && findings::rank(last_cause) >= Rank::Process,
             });
         }
+
         for row in self.campaigns.iter().filter(|row| row.why.cause != Cause::Start) {
-            let member = self.blamed(&row.why);
             periods.push(Trouble {
                 from: row.from,
                 until: row.from + row.length,
-                is_open: campaigns::goes_on(self.history, row),
-                member,
+                is_open: campaigns::goes_on(history, row),
+                member: self.blamed(&row.why),
                 is_explained: false,
             });
         }
+
+        // Complaints must not be weighed against a spell that rests on themselves.
         for spell in self.spells.iter().filter(|spell| spell.source != Source::Complaint) {
             let is_explained = !matches!(spell.state, State::CutOff | State::Silent | State::Sealed);
             let Spell { from, until, is_open, .. } = *spell;
@@ -100,120 +118,175 @@ impl<'a> Troubles<'a> {
     /// Puts the causes that complaints name in the place of guesses, and adds them where they kept an outage
     /// going.
     pub(super) fn explain_by(&mut self, charges: &[Charge<'_, '_>]) {
-        let history = self.history;
+        // The charges are sorted, so the first that fits is the weightiest.
         let stated: Vec<&Charge<'_, '_>> =
             charges.iter().filter(|charge| charge.rank >= Rank::Stated).take(MOST_TRIED).collect();
-        let election = history.timeout * TIMEOUTS_TO_CAMPAIGN;
 
         for at in 0..self.outages.len() {
-            let is_open = self.is_last_and_open(at);
-            let blamed = self.blamed(&self.outages[at].why);
-            let outage = &mut self.outages[at];
-            let until = if is_open { history.end() } else { outage.from + outage.length };
+            self.explain_start_of_outage(at, &stated);
+            self.explain_length_of_outage(at, &stated);
+        }
+        for at in 0..self.campaigns.len() {
+            self.explain_campaigns(at, &stated);
+        }
+    }
+
+    /// Replaces the cause of an outage with the first charge that explains it better.
+    fn explain_start_of_outage(&mut self, at: usize, stated: &[&Charge<'_, '_>]) {
+        let history = self.history;
+        let outage = &self.outages[at];
+        let blamed = self.blamed(&outage.why);
+        let is_guess = findings::rank(&outage.why) < Rank::Process;
+        let since = outage.from - self.election_time();
+
+        for charge in stated {
+            // The loss of a leader is explained only by complaints by or about the member that is blamed.
+            if outage.old_leader.is_some() && !charge.group.involves(blamed) {
+                continue;
+            }
 
             // A guess gives way to any complaint at the time. A crash gives way only to the last words.
-            let is_guess = findings::rank(&outage.why) < Rank::Process;
-            let began = stated.iter().find(|charge| {
-                let is_own =
-                    charge.group.own == blamed || charge.group.peer == blamed || outage.old_leader.is_none();
-                let are_last_words = outage.why.cause == Cause::Crash
-                    && charge.group.level == Level::Fatal
-                    && charge.rank == Rank::Harm
-                    && !is_refusal_to_start(history, charge);
-                match is_guess {
-                    true => is_own && charge.group.overlaps(outage.from - election, until),
-                    false => {
-                        is_own
-                            && are_last_words
-                            && charge.group.overlaps(outage.from - election, outage.from + history.slack())
-                    }
-                }
-            });
-            if let Some(charge) = began {
-                outage.why = charge.why.clone();
-                outage.needless = false;
-            }
-
-            if is_open || (outage.new_leader.is_some() && outage.length > election * 2) {
-                let is_lasting = |charge: &&&Charge<'_, '_>| {
-                    (is_open && charge.goes_on) || charge.group.overlaps(outage.from + election, until)
-                };
-                let kept =
-                    stated.iter().find(is_lasting).filter(|charge| charge.why.cause != outage.why.cause);
-                outage.kept_going_by = kept.map(|charge| charge.why.clone()).or(outage.kept_going_by.take());
-            }
-        }
-
-        for at in 0..self.campaigns.len() {
-            let member = self.blamed(&self.campaigns[at].why);
-            let row = &mut self.campaigns[at];
-            let concerns = |charge: &&&Charge<'_, '_>| {
-                let is_its = charge.group.own == member || charge.group.peer == member;
-                is_its && charge.group.overlaps(row.from - election, row.from + row.length + history.timeout)
+            let is_better = if is_guess {
+                charge.group.overlaps(since, self.end_of_outage(at))
+            } else {
+                let is_at_start = charge.group.overlaps(since, outage.from + history.slack());
+                outage.why.cause == Cause::Crash && is_at_start && names_cause_of_crash(history, charge)
             };
-            if let Some(charge) = stated.iter().find(concerns).filter(|_| row.why.cause != Cause::Start) {
-                row.why = Explanation { member: row.why.member.take(), ..charge.why.clone() };
+            if is_better {
+                self.outages[at].why = charge.why.clone();
+                self.outages[at].needless = false;
+                return;
             }
         }
     }
 
+    /// Notes the first charge that kept an outage going, unless it has the cause that began the outage.
+    fn explain_length_of_outage(&mut self, at: usize, stated: &[&Charge<'_, '_>]) {
+        let election = self.election_time();
+        let is_open = self.is_last_and_open(at);
+        let until = self.end_of_outage(at);
+        let outage = &mut self.outages[at];
+
+        // The time of two elections needs no explanation.
+        let has_ended_late = outage.new_leader.is_some() && outage.length > election * 2;
+        if !is_open && !has_ended_late {
+            return;
+        }
+
+        let lasting = stated.iter().find(|charge| {
+            let do_both_go_on = is_open && charge.goes_on;
+            do_both_go_on || charge.group.overlaps(outage.from + election, until)
+        });
+        if let Some(charge) = lasting
+            && charge.why.cause != outage.why.cause
+        {
+            outage.kept_going_by = Some(charge.why.clone());
+        }
+    }
+
+    /// Replaces the cause of a row of campaigns with the first charge by or about its member at that time.
+    fn explain_campaigns(&mut self, at: usize, stated: &[&Charge<'_, '_>]) {
+        let row = &self.campaigns[at];
+        if row.why.cause == Cause::Start {
+            return;
+        }
+
+        let member = self.blamed(&row.why);
+        let from = row.from - self.election_time();
+        let until = row.from + row.length + self.history.timeout;
+        let fitting =
+            stated.iter().find(|charge| charge.group.involves(member) && charge.group.overlaps(from, until));
+
+        // The explanation still has to name the member that campaigned.
+        if let Some(charge) = fitting {
+            self.campaigns[at].why = Explanation { member: row.why.member.clone(), ..charge.why.clone() };
+        }
+    }
+
+    /// The findings of all troubles, complaints and failed writes, the most important first.
     pub(super) fn findings(&self, charges: &[Charge<'_, '_>], failed: &[FailedWrites]) -> Vec<Finding> {
         let mut cases = Cases::new(self.history);
-        charges.iter().for_each(|charge| cases.add_charge(charge));
+        for charge in charges {
+            cases.add_charge(charge);
+        }
         for (at, outage) in self.outages.iter().enumerate() {
             cases.add_outage(outage, self.is_last_and_open(at));
         }
-        self.campaigns.iter().for_each(|row| cases.add_campaigns(row, campaigns::goes_on(self.history, row)));
-        failed.iter().for_each(|period| cases.add_failed_writes(period));
+        for row in &self.campaigns {
+            cases.add_campaigns(row, campaigns::goes_on(self.history, row));
+        }
+        for period in failed {
+            cases.add_failed_writes(period);
+        }
 
+        // An absence is a case of its own only if none of the above accounts for it.
         for spell in &self.spells {
-            if self.is_told_otherwise(spell, charges) {
+            if self.is_in_outage(spell) || self.has_complaint(spell, charges) || self.has_campaigns(spell) {
                 continue;
             }
-            if !(spell.is_open && cases.is_still_away(spell)) {
+            let is_part_of_crash = spell.is_open && cases.prolong_crash(spell);
+            if !is_part_of_crash {
                 cases.add_spell(spell);
             }
         }
+
+        // The loss of a member's data goes on if the member is away at the end.
         for member in 0..self.history.members.len().min(MOST_MEMBERS) {
             if let Some(line) = lives::empty_restart(self.history, member) {
-                cases.add_empty_restart(
-                    line,
-                    self.spells.iter().any(|spell| spell.member == member && spell.is_open),
-                );
+                let is_away = self.spells.iter().any(|spell| spell.member == member && spell.is_open);
+                cases.add_empty_restart(line, is_away);
             }
         }
         cases.findings()
     }
 
-    /// Whether an outage, campaigns or a complaint account for the absence of a member.
-    fn is_told_otherwise(&self, spell: &Spell<'_>, charges: &[Charge<'_, '_>]) -> bool {
-        let history = self.history;
-        let is_guess = matches!(spell.state, State::CutOff | State::Silent);
-        let reach = history.timeout * TIMEOUTS_TO_CAMPAIGN;
+    /// Whether an outage accounts for the absence of a member.
+    fn is_in_outage(&self, spell: &Spell<'_>) -> bool {
+        // Outages that are over don't tell that the member is still away.
+        if spell.is_open && !self.is_open {
+            return false;
+        }
 
-        let later = self.outages.partition_point(|outage| outage.from + outage.length + reach < spell.from);
-        let outage = self
-            .outages
-            .get(later)
-            .filter(|outage| outage.from <= spell.until && !findings::is_handover(history, outage));
-        let is_in_outage = outage.is_some() && (!spell.is_open || self.is_open);
+        let margin = self.election_time();
+        let earlier =
+            self.outages.partition_point(|outage| outage.from + outage.length + margin < spell.from);
+        let Some(outage) = self.outages.get(earlier) else { return false };
+        outage.from <= spell.until && !findings::is_handover(self.history, outage)
+    }
 
-        let name = Some(history.name(spell.member));
-        let has_campaigned = self.campaigns.iter().rev().take(MOST_TRIED).any(|row| {
-            row.why.member.as_deref() == name
-                && row.why.cause != Cause::Start
-                && row.from <= spell.until
-                && spell.from <= row.from + row.length + reach
-        });
-        let has_complaint =
-            charges.iter().take(MOST_TRIED).filter(|charge| charge.rank >= Rank::Stated).any(|charge| {
-                let is_its = charge.group.own == Some(spell.member)
-                    || (is_guess && charge.group.peer == Some(spell.member));
-                is_its
-                    && charge.group.overlaps(spell.from - reach, spell.until + reach)
-                    && (is_guess || charge.rank >= Rank::LastWords)
-            });
-        is_in_outage || has_complaint || (is_guess && has_campaigned)
+    /// Whether a complaint at about that time accounts for the absence of a member.
+    fn has_complaint(&self, spell: &Spell<'_>, charges: &[Charge<'_, '_>]) -> bool {
+        let margin = self.election_time();
+        for charge in charges.iter().take(MOST_TRIED) {
+            // Any stated cause says more than a guess. Other states give way only to the gravest complaints
+            // of the member itself.
+            let says_more = if is_guessed(spell.state) {
+                charge.rank >= Rank::Stated && charge.group.involves(Some(spell.member))
+            } else {
+                charge.rank >= Rank::LastWords && charge.group.own == Some(spell.member)
+            };
+            if says_more && charge.group.overlaps(spell.from - margin, spell.until + margin) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Whether a member's campaigns in vain account for its absence.
+    fn has_campaigns(&self, spell: &Spell<'_>) -> bool {
+        if !is_guessed(spell.state) {
+            return false;
+        }
+
+        let name = self.history.name(spell.member);
+        for row in self.campaigns.iter().rev().take(MOST_TRIED) {
+            let until = row.from + row.length + self.election_time();
+            let overlaps = row.from <= spell.until && spell.from <= until;
+            if overlaps && row.why.member.as_deref() == Some(name) && row.why.cause != Cause::Start {
+                return true;
+            }
+        }
+        false
     }
 }
 
@@ -229,6 +302,16 @@ fn has_left(history: &History, spell: &Spell<'_>) -> bool {
     let was_stopped =
         last - spell.from < LONGEST_LEAVE && last_lines.any(|event| event.fact == Fact::Stopping);
     was_stopped || (spell.is_open && lives::retirement(history, spell.member).is_some())
+}
+
+/// Whether a state says only that a member was not heard, and not why.
+const fn is_guessed(state: State) -> bool {
+    matches!(state, State::CutOff | State::Silent)
+}
+
+/// Whether a charge is a known fatal error with which a running process ended.
+fn names_cause_of_crash(history: &History, charge: &Charge<'_, '_>) -> bool {
+    charge.group.level == Level::Fatal && charge.rank == Rank::Harm && !is_refusal_to_start(history, charge)
 }
 
 /// Whether a process printed a complaint instead of starting. Such a line has no time, and can't have ended
@@ -250,14 +333,20 @@ fn outage_at(outages: &[Outage], time: Time) -> Option<&Outage> {
 /// Whether an outage lasts until the logs end. The followers of Nomad and Vault don't log a new leader, so
 /// one may have ended although the logs name none: then the campaigns cease.
 fn goes_on(history: &History, outage: &Outage) -> bool {
+    if outage.new_leader.is_some() || outage.bound != Bound::AtLeast {
+        return false;
+    }
+
+    // A candidate that becomes a follower after the last sign of the outage has probably found a leader.
     let last_sign = outage.from + outage.length;
-    let has_settled = history
-        .near(last_sign, Time::LAST)
-        .any(|event| event.fact == Fact::Follower(None) && outage.campaigns > 0);
-    let patience = if outage.campaigns > 0 { longest_wait(history) } else { LONGEST_SILENCE };
-    let has_ceased = history.end() - last_sign > patience && history.has_times();
-    outage.new_leader.is_none()
-        && outage.bound == Bound::AtLeast
-        && !has_ceased
-        && !(has_settled && last_sign < history.end())
+    let has_campaigns = outage.campaigns > 0;
+    let has_follower = history.near(last_sign, Time::LAST).any(|event| event.fact == Fact::Follower(None));
+    if has_campaigns && has_follower && last_sign < history.end() {
+        return false;
+    }
+
+    // Members without a leader would have campaigned or complained again.
+    let patience = if has_campaigns { longest_wait(history) } else { LONGEST_SILENCE };
+    let has_ceased = history.has_times() && history.end() - last_sign > patience;
+    !has_ceased
 }

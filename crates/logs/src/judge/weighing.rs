@@ -3,11 +3,14 @@
 //! A member in trouble complains of much, and most of it follows from one cause. So each group of complaints
 //! gets a [`Rank`], by what the table knows of it and by its time. **No row is needed for that**: a complaint
 //! counts if a process ends with it, if it begins with the trouble, or if it goes on to the end.
+//!
+//! A *row* is an entry in the table of known complaints. A *group* has the lines of one member with the same
+//! pattern and peer, in *runs* of lines that follow each other closely.
 
 use super::advice::{self, Advice};
 use super::causes::Verdict;
 use super::complaints::Group;
-use super::history::History;
+use super::history::{History, NEAR};
 use super::lives;
 use super::office::Office;
 use super::states::{Source, States};
@@ -103,104 +106,166 @@ struct Bearing {
     is_chronic: bool,
 }
 
+/// What speaks for and against showing a group of complaints, whatever its words mean.
+struct Relevance {
+    bearing: Bearing,
+    /// Whether it came with a start, a shutdown or a new leader, and nothing suggests that it still holds.
+    is_passing: bool,
+    /// Whether it overlaps a trouble, or may itself be the trouble of a cluster that is in doubt.
+    may_be_trouble: bool,
+    /// Whether it may be trouble, or repeats until the logs end without being passing.
+    matters: bool,
+}
+
 impl<'a> Scales<'a, '_> {
     /// The groups that are worth showing, the weightiest first.
     pub(super) fn weigh<'c>(&self, groups: &'c [Group<'a>]) -> Vec<Charge<'a, 'c>> {
         // What members say while one of them is retired is no complaint.
-        let members = 0..self.states.steps.len();
-        let retirements: Vec<Option<Time>> =
-            members.map(|member| lives::retirement(self.history, member)).collect();
-        let is_farewell = |group: &Group<'_>| {
-            // The others refuse its last messages, in lines that may not name it.
-            let is_of_membership = group.known.is_some_and(|known| known.row.cause == Cause::Membership);
-            retirements.iter().enumerate().any(|(member, time)| {
-                let is_about_it = is_of_membership || [group.own, group.peer].contains(&Some(member));
-                is_about_it
-                    && time.is_some_and(|time| time - SECOND <= group.first && group.last <= time + SETTLING)
-            })
-        };
+        let mut groups: Vec<&Group<'a>> = groups.iter().collect();
+        for member in 0..self.states.steps.len() {
+            if let Some(retired) = lives::retirement(self.history, member) {
+                groups.retain(|group| !is_farewell(group, member, retired));
+            }
+        }
 
-        let groups = groups.iter().filter(|group| !is_farewell(group));
-        let mut charges: Vec<Charge<'a, 'c>> = groups.filter_map(|group| self.charge(group)).collect();
-
-        // Among complaints that are alike in all else, the first is nearest to the cause.
-        charges.sort_by_cached_key(|charge| {
-            let group = charge.group;
-            let weight = (order(charge.rank, charge.goes_on), group.level == Level::Fatal);
-            let place = group.known.map(|known| known.place);
-            let level = if place.is_some() { group.level.min(Level::Warning) } else { group.level };
-            (
-                Reverse(weight),
-                group.is_torn,
-                level == Level::Info,
-                place,
-                Reverse(level),
-                group.first,
-                group.quote.line,
-            )
-        });
+        let mut charges: Vec<_> = groups.into_iter().filter_map(|group| self.charge(group)).collect();
+        charges.sort_by_cached_key(Precedence::new);
         charges
     }
 
+    /// The charge that a group of complaints makes, or `None` if the group is not worth showing.
     fn charge<'c>(&self, group: &'c Group<'a>) -> Option<Charge<'a, 'c>> {
-        let bearing = self.bearing(group);
-        let is_recent = self.is_in_doubt && self.history.end() - group.last < RECENT;
-        let goes_on = group.goes_on || is_recent || (bearing.overlaps_open_trouble && !bearing.is_chronic);
-        let may_have_passed =
-            !bearing.overlaps_open_trouble && (!self.is_in_doubt || self.is_followed_by_work(group));
-        let is_passing = may_have_passed && self.is_passing(group);
-        let is_in_doubt = self.is_in_doubt && !is_passing;
-        let bears =
-            bearing.overlaps_trouble || is_in_doubt || (group.goes_on && group.count > 1 && !is_passing);
+        let relevance = self.relevance(group);
 
-        if let Some((why, advice)) = self.old_address(group).filter(|_| bears) {
-            return Some(Charge { group, rank: Rank::Stated, goes_on, why, advice });
+        // A complaint that has ceased may still bear on the end of the logs.
+        let is_recent = self.is_in_doubt && self.history.end() - group.last < RECENT;
+        let came_with_open_trouble = relevance.bearing.overlaps_open_trouble && !relevance.bearing.is_chronic;
+        let still_holds = group.goes_on || is_recent || came_with_open_trouble;
+
+        // A call to an outdated address names the cause, whatever its error is.
+        if relevance.matters
+            && let Some((why, advice)) = self.old_address(group)
+        {
+            return Some(Charge { group, rank: Rank::Stated, goes_on: still_holds, why, advice });
         }
 
         let row = self.row(group);
-        let rank = match row.map(|row| row.weight) {
+        let rank = match row {
             _ if self.is_fatal(group) => fatal_rank(row),
-            None if group.is_torn && !group.runs[0].is_remark => bears.then_some(Rank::Effect)?,
-            None if self.is_printed_last(group) => Rank::Forerunner,
-            weight if group.runs[0].is_remark && weight < Some(Weight::Obstacle) => return None,
-            Some(Weight::Noise) => return None,
-            Some(Weight::Effect) if bearing.overlaps_open_trouble && self.is_unformed(group) => {
-                Rank::Inferred
-            }
-            Some(Weight::Effect) => {
-                (bearing.overlaps_trouble || is_in_doubt || self.persists(group)).then_some(Rank::Effect)?
-            }
-            Some(Weight::Strain) => self.strain_rank(group, &bearing)?,
-            Some(Weight::Obstacle) if self.is_about_absent_peer(group) => Rank::Effect,
-            Some(Weight::Obstacle) if bears && !(bearing.is_chronic && group.peer.is_none()) => Rank::Stated,
-            Some(Weight::Obstacle) if is_passing => return None,
-            Some(Weight::Obstacle) if group.count >= REPEATED => Rank::Aside,
-            Some(Weight::Obstacle) => Rank::Nothing,
-            Some(Weight::Harm | Weight::Alarm) => Rank::Harm,
-            None if is_passing && !bearing.precedes_own_trouble => return None,
-            None => self.unknown_rank(group, &bearing)?,
+            Some(row) => self.rank_with_row(group, row, &relevance)?,
+            None => self.rank_without_row(group, &relevance)?,
         };
 
         // The words of a row without a cause would make light of a line that a process has ended with.
         let row = row.filter(|row| row.cause != Cause::Unknown || rank <= Rank::Effect);
         let advice = row.and_then(|row| advice::of_row(self.history, row));
-        let goes_on =
-            if group.level == Level::Fatal { group.goes_on } else { goes_on || self.is_printed_last(group) };
+
+        // A fatal error is over once its member works again, however recent it is.
+        let goes_on = match group.level {
+            Level::Fatal => group.goes_on,
+            _ => still_holds || self.is_printed_last(group),
+        };
         Some(Charge { group, rank, goes_on, why: self.explain(group, row, rank), advice })
     }
 
-    /// The row of a group. A failed connection to something that is no member is no mere effect, and the
-    /// row's words about peers would mislead.
+    fn relevance(&self, group: &Group<'_>) -> Relevance {
+        let bearing = self.bearing(group);
+
+        // Complaints around a start or a shutdown are harmless only if things went well afterwards.
+        let has_gone_on = !self.is_in_doubt || self.is_followed_by_work(group);
+        let is_passing = has_gone_on && !bearing.overlaps_open_trouble && self.is_in_transitions(group);
+
+        let may_be_trouble = bearing.overlaps_trouble || (self.is_in_doubt && !is_passing);
+        let repeats_to_the_end = group.goes_on && group.count > 1 && !is_passing;
+        Relevance { bearing, is_passing, may_be_trouble, matters: may_be_trouble || repeats_to_the_end }
+    }
+
+    /// The rank of known complaints that ended no process, if they are worth showing.
+    fn rank_with_row(&self, group: &Group<'_>, row: &Row, relevance: &Relevance) -> Option<Rank> {
+        // A mere remark counts only if the table knows it as an obstacle, or worse.
+        if group.runs[0].is_remark && row.weight < Weight::Obstacle {
+            return None;
+        }
+
+        match row.weight {
+            Weight::Noise => None,
+            Weight::Effect => self.effect_rank(group, relevance),
+            Weight::Strain => self.strain_rank(group, &relevance.bearing),
+            Weight::Obstacle => self.obstacle_rank(group, relevance),
+            Weight::Harm | Weight::Alarm => Some(Rank::Harm),
+        }
+    }
+
+    /// The rank of complaints that usually follow from some other trouble.
+    fn effect_rank(&self, group: &Group<'_>, relevance: &Relevance) -> Option<Rank> {
+        // If the cluster has never formed, that is itself the trouble.
+        if relevance.bearing.overlaps_open_trouble && self.is_unformed(group) {
+            return Some(Rank::Inferred);
+        }
+
+        (relevance.may_be_trouble || self.persists(group)).then_some(Rank::Effect)
+    }
+
+    /// The rank of complaints that name a cause which does not always do harm.
+    fn obstacle_rank(&self, group: &Group<'_>, relevance: &Relevance) -> Option<Rank> {
+        if self.is_about_absent_peer(group) {
+            return Some(Rank::Effect);
+        }
+
+        // A complaint that names no peer, and was there long before the trouble, hardly caused it.
+        let is_background = relevance.bearing.is_chronic && group.peer.is_none();
+        if relevance.matters && !is_background {
+            Some(Rank::Stated)
+        } else if relevance.is_passing {
+            None
+        } else if group.count >= REPEATED {
+            Some(Rank::Aside)
+        } else {
+            Some(Rank::Nothing)
+        }
+    }
+
+    /// The rank of unknown complaints that ended no process, if they are worth showing.
+    fn rank_without_row(&self, group: &Group<'_>, relevance: &Relevance) -> Option<Rank> {
+        let is_remark = group.runs[0].is_remark;
+
+        // A line that breaks off may be unknown only because its end is missing.
+        if group.is_torn && !is_remark {
+            return relevance.matters.then_some(Rank::Effect);
+        }
+        if self.is_printed_last(group) {
+            return Some(Rank::Forerunner);
+        }
+
+        let is_harmless = relevance.is_passing && !relevance.bearing.precedes_own_trouble;
+        if is_remark || is_harmless {
+            return None;
+        }
+        self.unknown_rank(group, &relevance.bearing)
+    }
+
+    /// The row of a group, unless its words would mislead.
     fn row(&self, group: &Group<'_>) -> Option<&'static Row> {
         let row = group.known?.row;
+
+        // A failed connection to something that is no member is no mere effect. Neither is a line with which
+        // a process ended.
+        let misleads = row.weight == Weight::Effect && (self.calls_stranger(group) || self.is_fatal(group));
+        (!misleads).then_some(row)
+    }
+
+    /// Whether the complaints are about a call to a host on which no member runs.
+    fn calls_stranger(&self, group: &Group<'_>) -> bool {
+        // A member without a known address could be on any host.
         let members = &self.history.members;
         let knows_all = !members.is_empty() && members.iter().all(|member| !member.addresses.is_empty());
-        let is_stranger = |address: &str| {
-            members.iter().flat_map(|member| &member.addresses).all(|own| host(own) != host(address))
-        };
-        let calls_stranger =
-            knows_all && group.peer.is_none() && dialled(&group.quote.text).is_some_and(is_stranger);
-        (row.weight != Weight::Effect || !(calls_stranger || self.is_fatal(group))).then_some(row)
+        if !knows_all || group.peer.is_some() {
+            return false;
+        }
+
+        let Some(called) = dialled(&group.quote.text) else { return false };
+        let mut addresses = members.iter().flat_map(|member| &member.addresses);
+        addresses.all(|address| host(address) != host(called))
     }
 
     /// Whether a process ended with these lines. One without a level only looks so if the process goes on.
@@ -221,14 +286,20 @@ impl<'a> Scales<'a, '_> {
     /// is where programs say why they don't start, in any words.
     fn is_printed_last(&self, group: &Group<'_>) -> bool {
         let history = self.history;
-        let Some(own) = group.own.filter(|_| history.has_times() && !group.runs[0].is_timed) else {
+        let Some(own) = group.own else { return false };
+        let is_beside_log = history.has_times() && !group.runs[0].is_timed;
+        if !is_beside_log {
             return false;
-        };
-        let has_worked = history.of(own, group.last.after(1)).any(|event| {
-            event.fact.is_cooperation() || matches!(event.fact, Fact::Follower(_) | Fact::Unsealed)
-        });
-        !has_worked
-            && self.states.absence(own, history.end()).is_some_and(|spell| spell.state != State::CutOff)
+        }
+
+        let is_work =
+            |fact: Fact| fact.is_cooperation() || matches!(fact, Fact::Follower(_) | Fact::Unsealed);
+        let has_worked_since = history.of(own, group.last.after(1)).any(|event| is_work(event.fact));
+
+        // A member that is cut off still runs.
+        let last_absence = self.states.absence(own, history.end());
+        let is_gone = last_absence.is_some_and(|spell| spell.state != State::CutOff);
+        is_gone && !has_worked_since
     }
 
     /// Whether they say that a server is in no cluster, and no line speaks against that.
@@ -254,11 +325,14 @@ impl<'a> Scales<'a, '_> {
         })
     }
 
+    /// How a group relates to the latest troubles.
     fn bearing(&self, group: &Group<'_>) -> Bearing {
         let lead = self.history.timeout * LEAD_TIMEOUTS;
         let mut bearing = Bearing::default();
+
+        // The loop goes back in time, so it ends with the earliest trouble that the group overlaps.
         let mut first_trouble = Time::LAST;
-        for trouble in self.troubles.iter().rev().take(super::history::NEAR) {
+        for trouble in self.troubles.iter().rev().take(NEAR) {
             if !group.overlaps(trouble.from - lead, trouble.until) {
                 continue;
             }
@@ -267,29 +341,40 @@ impl<'a> Scales<'a, '_> {
             bearing.overlaps_open_trouble |= trouble.is_open;
             bearing.overlaps_unexplained_trouble |= !trouble.is_explained;
 
-            let begins_before =
-                (trouble.from - lead..=trouble.from + self.history.slack()).contains(&group.first);
-            bearing.precedes_own_trouble |=
-                begins_before && group.own.is_some() && group.own == trouble.member;
+            let just_before = trouble.from - lead..=trouble.from + self.history.slack();
+            let is_own_trouble = group.own.is_some() && group.own == trouble.member;
+            bearing.precedes_own_trouble |= is_own_trouble && just_before.contains(&group.first);
         }
 
-        bearing.is_chronic = bearing.overlaps_trouble && group.first < first_trouble - (lead + SETTLING) * 2;
+        let long_before = first_trouble - (lead + SETTLING) * 2;
+        bearing.is_chronic = bearing.overlaps_trouble && group.first < long_before;
+
+        // Complaints during a shutdown follow from it.
         bearing.precedes_own_trouble &= !self.is_shutting_down(group.own, group.first);
         bearing
     }
 
     /// Whether all its runs are while a member starts or shuts down, or a leader takes office.
-    fn is_passing(&self, group: &Group<'_>) -> bool {
+    fn is_in_transitions(&self, group: &Group<'_>) -> bool {
         let history = self.history;
-        group.runs.iter().rev().take(super::history::NEAR).all(|run| {
-            let is_beginning =
-                |event: &Event| matches!(event.fact, Fact::Started | Fact::Unsealed | Fact::Won(_));
-            let has_begun = history.near(run.last - SETTLING, run.last + history.slack()).any(is_beginning);
-            let is_brief = run.last - run.first < SETTLING || self.office.leader(run.first).is_none();
-            let awaits_first_leader =
-                self.office.reigns.first().is_some_and(|first| first.election_seen && run.last <= first.from);
-            (has_begun && is_brief) || awaits_first_leader || self.is_shutting_down(group.own, run.first)
-        })
+        let first_election = self.office.reigns.first().filter(|first| first.election_seen);
+        let is_beginning =
+            |event: &Event| matches!(event.fact, Fact::Started | Fact::Unsealed | Fact::Won(_));
+
+        for run in group.runs.iter().rev().take(NEAR) {
+            let awaits_first_leader = first_election.is_some_and(|first| run.last <= first.from);
+            if awaits_first_leader || self.is_shutting_down(group.own, run.first) {
+                continue;
+            }
+
+            // Any other run has to cease soon after a beginning, and be brief if it began under a leader.
+            let has_ceased = history.near(run.last - SETTLING, run.last + history.slack()).any(is_beginning);
+            let is_long = run.last - run.first >= SETTLING && self.office.leader(run.first).is_some();
+            if !has_ceased || is_long {
+                return false;
+            }
+        }
+        true
     }
 
     /// Whether its member went on to work with a leader, or to log other things for a while.
@@ -326,6 +411,7 @@ impl<'a> Scales<'a, '_> {
         }
     }
 
+    /// The rank of unknown complaints by their level, their number and their time alone.
     fn unknown_rank(&self, group: &Group<'_>, bearing: &Bearing) -> Option<Rank> {
         if group.level == Level::Info {
             return (self.is_in_doubt || bearing.overlaps_open_trouble).then_some(Rank::Effect);
@@ -333,9 +419,11 @@ impl<'a> Scales<'a, '_> {
 
         let enough = if group.level == Level::Warning { REPEATED * 2 } else { REPEATED };
         let is_repeated = group.count >= enough || (group.goes_on && group.count >= REPEATED);
+        let is_suspect = is_repeated || bearing.overlaps_unexplained_trouble || self.is_in_doubt;
+
+        // Complaints that came and went with trouble whose cause is known follow from that cause.
         let is_consequence =
             bearing.overlaps_trouble && !bearing.overlaps_unexplained_trouble && !group.goes_on;
-        let is_suspect = is_repeated || bearing.overlaps_unexplained_trouble || self.is_in_doubt;
 
         Some(if bearing.precedes_own_trouble {
             Rank::Forerunner
@@ -348,6 +436,7 @@ impl<'a> Scales<'a, '_> {
         })
     }
 
+    /// The explanation that quotes a group: with the meaning of its row, or else with when it was logged.
     fn explain(&self, group: &Group<'_>, row: Option<&Row>, rank: Rank) -> Explanation {
         let history = self.history;
         let name = group.own.map_or("A member", |own| history.name(own));
@@ -368,6 +457,7 @@ impl<'a> Scales<'a, '_> {
         } else {
             Verdict::likely(Cause::Complaint, format!("{name} logged this{about}"))
         };
+
         // A failed call happened to the member that was called.
         let is_failed_call = row.is_some_and(|row| row.weight == Weight::Effect);
         verdict.citing(history, group.peer.filter(|_| is_failed_call).or(group.own), &[group.quote])
@@ -378,16 +468,21 @@ impl<'a> Scales<'a, '_> {
         let history = self.history;
         let peer = group.peer?;
         let known = &history.members[peer];
-        let old =
-            dialled(&group.quote.text).filter(|old| known.addresses.iter().any(|address| address == old))?;
+        let old = dialled(&group.quote.text)?;
+        let new = known.own_address.as_deref()?;
 
-        // A name and a number may well be the same machine.
+        // A name and a number may well be the same machine, and so may the loopback address and any other.
         let is_number =
             |address: &str| address.starts_with(|letter: char| letter.is_ascii_digit() || letter == '[');
-        let new =
-            known.own_address.as_deref().filter(|new| *new != old && is_number(new) && is_number(old))?;
+        let are_comparable = is_number(old) && is_number(new) && host(new) != "127.0.0.1";
+        let had_old = known.addresses.iter().any(|address| address == old);
+        if !are_comparable || !had_old || new == old {
+            return None;
+        }
+
+        // Until the peer's last start, the old address may have been right.
         let started = history.of(peer, Time::FIRST).filter(|event| event.fact == Fact::Started).last()?;
-        if group.last < started.time + history.timeout || host(new) == "127.0.0.1" {
+        if group.last < started.time + history.timeout {
             return None;
         }
 
@@ -403,8 +498,60 @@ fn fatal_rank(row: Option<&Row>) -> Rank {
     if row.is_some_and(|row| row.weight >= Weight::Obstacle) { Rank::Harm } else { Rank::LastWords }
 }
 
-/// The key by which findings are sorted. What bears on the end comes before what is over, unless it explains
-/// little.
-pub(super) fn order(rank: Rank, goes_on: bool) -> (bool, bool, Rank) {
-    (rank >= Rank::Inferred, goes_on, rank)
+/// Whether complaints belong to the retirement of a member at the time `retired`.
+fn is_farewell(group: &Group<'_>, member: Id, retired: Time) -> bool {
+    // The others refuse its last messages, in lines that may not name it.
+    let is_of_membership = group.known.is_some_and(|known| known.row.cause == Cause::Membership);
+    let concerns_member = is_of_membership || group.involves(Some(member));
+    let is_at_that_time = retired - SECOND <= group.first && group.last <= retired + SETTLING;
+    concerns_member && is_at_that_time
+}
+
+/// The key by which charges are sorted. The fields are compared from top to bottom, and the least is first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Precedence {
+    importance: Reverse<Importance>,
+    is_fatal: Reverse<bool>,
+    is_torn: bool,
+    is_information: bool,
+    /// `None` for unknown complaints, which so come before known ones.
+    place_in_table: Option<usize>,
+    level: Reverse<Level>,
+    /// Among complaints that are alike in all else, the first is nearest to the cause.
+    first: Time,
+    line: u64,
+}
+
+impl Precedence {
+    fn new(charge: &Charge<'_, '_>) -> Self {
+        let group = charge.group;
+
+        // The table says how grave a known complaint is, so its errors count no more than its warnings.
+        let level = if group.known.is_some() { group.level.min(Level::Warning) } else { group.level };
+        Self {
+            importance: Reverse(Importance::new(charge.rank, charge.goes_on)),
+            is_fatal: Reverse(group.level == Level::Fatal),
+            is_torn: group.is_torn,
+            is_information: level == Level::Info,
+            place_in_table: group.known.map(|known| known.place),
+            level: Reverse(level),
+            first: group.first,
+            line: group.quote.line,
+        }
+    }
+}
+
+/// How much a finding matters. The fields are compared from top to bottom: what bears on the end matters more
+/// than what is over, unless it explains little.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Importance {
+    explains_much: bool,
+    goes_on: bool,
+    rank: Rank,
+}
+
+impl Importance {
+    pub(super) fn new(rank: Rank, goes_on: bool) -> Self {
+        Self { explains_much: rank >= Rank::Inferred, goes_on, rank }
+    }
 }
