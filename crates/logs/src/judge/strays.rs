@@ -21,38 +21,48 @@ struct Win {
     started: Time,
     won: Time,
     until: Time,
-    /// The members of its last configuration in that period, if it is a voter in that.
+    /// The members of its last configuration in that period. Empty unless it is a voter in that.
     members: Vec<Id>,
 }
 
+impl Win {
+    /// Whether this leader has a cluster of its own beside that of another leader.
+    fn strays_from(&self, other: &Self) -> bool {
+        let are_side_by_side = self.won.max(other.won) + SIDE_BY_SIDE < self.until.min(other.until);
+        let excludes_other = !self.members.is_empty() && !self.members.contains(&other.member);
+
+        // The other has the better claim if it knows this member, or was there first.
+        let has_worse_claim = other.members.contains(&self.member) || other.won < self.won;
+        are_side_by_side && excludes_other && has_worse_claim
+    }
+}
+
+/// Removes the election that makes a new Vault, and those of members that lead a cluster of their own.
 pub(super) fn remove(history: &mut History) {
     remove_initialisation(history);
     history.index();
 
-    // A leader strays if its configuration lacks another leader that knows it, or that was there first.
     let wins = wins(history);
-    let mut strays: Vec<&Win> = Vec::new();
-    for win in wins.iter().filter(|win| !win.members.is_empty()) {
-        let is_beside = |other: &&Win| win.won.max(other.won) + SIDE_BY_SIDE < win.until.min(other.until);
-        let has_better_claim = |other: &Win| other.members.contains(&win.member) || other.won < win.won;
-        if wins
-            .iter()
-            .filter(is_beside)
-            .any(|other| !win.members.contains(&other.member) && has_better_claim(other))
-        {
-            strays.push(win);
+    for win in &wins {
+        if wins.iter().any(|other| win.strays_from(other)) {
+            remove_stray(history, win);
         }
     }
+}
 
-    for win in strays {
-        history.events.retain_mut(|event| {
-            let is_stray = event.is_by(win.member) && (win.started..=win.until).contains(&event.time);
-            if is_stray && event.time == win.won && matches!(event.fact, Fact::Won(_)) {
-                event.fact = Fact::Strayed;
-            }
-            !is_stray || !is_of_election(event) && !event.fact.is_introduction()
-        });
-    }
+/// Removes what a stray leader logged about elections and members. Its win stays, as [`Fact::Strayed`].
+fn remove_stray(history: &mut History, win: &Win) {
+    history.events.retain_mut(|event| {
+        let is_of_stray = event.is_by(win.member) && (win.started..=win.until).contains(&event.time);
+        if !is_of_stray {
+            return true;
+        }
+
+        if event.time == win.won && matches!(event.fact, Fact::Won(_)) {
+            event.fact = Fact::Strayed;
+        }
+        !is_of_election(event) && !event.fact.is_introduction()
+    });
 }
 
 /// To make a new Vault, a server runs a Raft of its own for a moment, and then starts the real one.
@@ -82,20 +92,28 @@ fn wins(history: &History) -> Vec<Win> {
 }
 
 fn first_win(member: Id, life: &Life<'_>) -> Option<Win> {
-    let won = life.events.iter().position(|event| matches!(event.fact, Fact::Won(_)))?;
-    let is_loss = |event: &&Event| matches!(event.fact, Fact::Follower(_) | Fact::NoQuorum | Fact::Stopping);
-    let lost = life.events[won..].iter().position(is_loss).map_or(life.events.len() - 1, |after| won + after);
-    let in_office = &life.events[..=lost];
+    let events = &life.events;
+    let won = events.iter().position(|event| matches!(event.fact, Fact::Won(_)))?;
 
-    let configured = in_office.iter().rfind(|event| matches!(event.fact, Fact::Configured(_)));
-    let listed = || in_office.iter().filter(|event| configured.is_some_and(|line| line.line == event.line));
-    let is_voter = listed().any(|event| event.fact == Fact::Voter && event.is_about(member));
-    let members = listed().filter(|_| is_voter).filter_map(|event| event.peer).collect();
+    // It leads until it steps down or stops, or else until its last line.
+    let is_loss = |fact| matches!(fact, Fact::Follower(_) | Fact::NoQuorum | Fact::Stopping);
+    let lost = (won..events.len()).find(|at| is_loss(events[*at].fact)).unwrap_or(events.len() - 1);
+
     Some(Win {
         member,
         started: life.first().time,
-        won: life.events[won].time,
-        until: in_office[lost].time,
-        members,
+        won: events[won].time,
+        until: events[lost].time,
+        members: last_configuration(member, &events[..=lost]).unwrap_or_default(),
     })
+}
+
+/// The members of the last configuration in these events, if `voter` has a vote in it.
+fn last_configuration(voter: Id, events: &[&Event]) -> Option<Vec<Id>> {
+    // The line of a configuration has one more event for each member.
+    let configured = events.iter().rfind(|event| matches!(event.fact, Fact::Configured(_)))?;
+    let listed = events.iter().filter(|event| event.line == configured.line);
+
+    let has_vote = listed.clone().any(|event| event.fact == Fact::Voter && event.is_about(voter));
+    has_vote.then(|| listed.filter_map(|event| event.peer).collect())
 }

@@ -11,6 +11,13 @@ use std::collections::BTreeSet;
 /// Maximum number of members of a configuration that are compared with each other.
 const MOST_COMPARED: usize = 16;
 
+/// etcd writes an id as up to 16 hexadecimal digits. A word with fewer than this many is taken for a name.
+const SHORTEST_ETCD_ID: usize = 10;
+
+/// The ids of HashiCorp's programs are recognised by the shape of a UUID.
+const UUID_LENGTH: usize = 36;
+const UUID_HYPHENS: usize = 4;
+
 /// What a word is. Reports prefer the earlier kinds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
@@ -82,13 +89,18 @@ impl Identities {
     pub(super) fn kind(&self, word: Id) -> Kind {
         let word = self.word(word);
         let is_id = match self.system {
-            System::Etcd => word.len() >= 10 && word.bytes().all(|byte| byte.is_ascii_hexdigit()),
-            _ => word.len() == 36 && word.matches('-').count() == 4,
+            System::Etcd => {
+                word.len() >= SHORTEST_ETCD_ID && word.bytes().all(|byte| byte.is_ascii_hexdigit())
+            }
+            _ => word.len() == UUID_LENGTH && word.matches('-').count() == UUID_HYPHENS,
         };
-        match is_id {
-            true => Kind::Id,
-            false if word.contains(':') => Kind::Address,
-            false => Kind::Name,
+
+        if is_id {
+            Kind::Id
+        } else if word.contains(':') {
+            Kind::Address
+        } else {
+            Kind::Name
         }
     }
 
@@ -105,7 +117,8 @@ impl Identities {
 
     /// Makes one member of two, unless they are known to be different. The root of `kept` stays.
     pub(super) fn join(&mut self, kept: Id, joining: Id) {
-        let [kept, joining] = [self.roots[kept], self.roots[joining]];
+        let kept = self.roots[kept];
+        let joining = self.roots[joining];
         if kept == joining || self.are_different(kept, joining) {
             return;
         }
@@ -123,12 +136,14 @@ impl Identities {
 fn different_members(events: &[Event]) -> BTreeSet<[Id; 2]> {
     let mut pairs = BTreeSet::new();
     for line in events.chunk_by(|one, next| (one.stream, one.line) == (next.stream, next.line)) {
+        // A configuration lists each member once.
         let listed = line.iter().filter(|event| matches!(event.fact, Fact::Voter | Fact::Nonvoter));
         let listed: Vec<Id> = listed.filter_map(|event| event.peer).take(MOST_COMPARED).collect();
         for (at, one) in listed.iter().enumerate() {
             pairs.extend(listed[..at].iter().map(|other| [*one, *other]));
         }
 
+        // No member calls itself.
         for event in line.iter().filter(|event| is_about_another(event.fact)) {
             pairs.extend(event.own.zip(event.peer).map(<[Id; 2]>::from));
         }

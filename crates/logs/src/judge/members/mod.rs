@@ -16,12 +16,13 @@ use crate::read::{Logs, Run};
 use crate::text::host;
 use crate::time::Time;
 use identities::Kind;
-use owners::Owners;
+use owners::{Owners, only};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The clusters in the logs, with sorted events. Takes the events and the complaints out of `logs`.
 pub(super) fn histories(logs: &mut Logs) -> Vec<History> {
+    // Runs of complaints travel as events, so that they get a member and a time like any other line.
     let runs: Rc<[Run]> = std::mem::take(&mut logs.runs.list).into();
     let mut events = std::mem::take(&mut logs.events.list);
     for (number, run) in runs.iter().enumerate().filter(|(_, run)| run.weight() != Some(Weight::Noise)) {
@@ -34,6 +35,8 @@ pub(super) fn histories(logs: &mut Logs) -> Vec<History> {
     let files: Rc<[String]> =
         logs.streams.iter().map(|stream| logs.files[stream.file].name.clone()).collect();
 
+    // Systems are split off the end, and the first takes the list itself, so its events are not copied.
+    // That makes the histories in reverse order.
     let mut histories = Vec::new();
     while let Some(system) = events.last().and_then(system_of) {
         let first = events.partition_point(|event| system_of(event) < Some(system));
@@ -52,49 +55,62 @@ pub(super) fn histories(logs: &mut Logs) -> Vec<History> {
 /// Splits events into clusters, whose members name each other. Members that name nobody go to the first
 /// cluster.
 fn clusters(events: Vec<Event>) -> Vec<Vec<Event>> {
-    let mut parents = BTreeMap::<Id, Id>::new();
-    let root = |parents: &BTreeMap<Id, Id>, member| {
-        std::iter::successors(Some(member), |member| parents.get(member).copied()).last().unwrap_or(member)
-    };
-    let naming = events.iter().filter(|event| event.fact != Fact::Named);
-    for (own, peer) in naming.filter_map(|event| event.own.zip(event.peer)).collect::<BTreeSet<_>>() {
-        let pair = [root(&parents, own), root(&parents, peer)];
-        if pair[0] != pair[1] {
-            parents.insert(pair[0].max(pair[1]), pair[0].min(pair[1]));
-        }
-    }
-
-    let mut roots: BTreeMap<Id, Id> =
-        parents.keys().map(|member| (*member, root(&parents, *member))).collect();
-    roots.extend(roots.clone().into_values().map(|root| (root, root)));
-    let first = roots.values().min().copied();
+    let cluster_of = cluster_of_members(&events);
+    let first = cluster_of.values().min().copied();
 
     // One cluster is the rule, and needs no second list of all events.
     let mut clusters = BTreeMap::<Option<Id>, Vec<Event>>::new();
-    if roots.values().all(|root| Some(*root) == first) {
+    if cluster_of.values().all(|cluster| Some(*cluster) == first) {
         clusters.insert(first, events);
     } else {
         for event in events {
-            let root = event.own.or(event.peer).and_then(|member| roots.get(&member).copied());
-            clusters.entry(root.or(first)).or_default().push(event);
+            let cluster = event.own.or(event.peer).and_then(|member| cluster_of.get(&member).copied());
+            clusters.entry(cluster.or(first)).or_default().push(event);
         }
     }
 
+    // Mere signs of life leave nothing to judge.
     let has_news = |events: &Vec<Event>| events.iter().any(|event| event.fact != Fact::Alive);
     clusters.into_values().filter(has_news).collect()
 }
 
+/// The cluster of each member that names another or is named by one. A cluster is known by its lowest member.
+fn cluster_of_members(events: &[Event]) -> BTreeMap<Id, Id> {
+    // The peer of `Named` is a word for the writer itself.
+    let naming = events.iter().filter(|event| event.fact != Fact::Named);
+    let pairs: BTreeSet<_> = naming.filter_map(|event| event.own.zip(event.peer)).collect();
+
+    // Each cluster is a tree, as in union-find. A parent is lower than its child, so there are no cycles.
+    let mut parents = BTreeMap::new();
+    for (own, peer) in pairs {
+        let one = root_of_tree(&parents, own);
+        let other = root_of_tree(&parents, peer);
+        if one != other {
+            parents.insert(one.max(other), one.min(other));
+        }
+    }
+
+    let mut clusters = BTreeMap::new();
+    for &member in parents.keys() {
+        let root = root_of_tree(&parents, member);
+        clusters.insert(member, root);
+        clusters.insert(root, root);
+    }
+    clusters
+}
+
+fn root_of_tree(parents: &BTreeMap<Id, Id>, mut member: Id) -> Id {
+    while let Some(&parent) = parents.get(&member) {
+        member = parent;
+    }
+    member
+}
+
 /// Fills an empty history with the events of a cluster, and numbers its members from 0.
 fn fill(history: &mut History, mut events: Vec<Event>, owners: &Owners<'_>, runs: &[Run]) {
+    assert!(history.members.is_empty(), "a history is filled once");
     let numbers = enrol(history, &mut events, owners);
-
-    for (root, number) in numbers.iter().take(MOST_MEMBERS) {
-        let has_log = |number: Id| history.members[number].period.is_some();
-        let mut others =
-            numbers.iter().take(MOST_MEMBERS).filter(|(_, other)| !(has_log(*number) && has_log(**other)));
-        let may_be_another = others.any(|(other, _)| owners.may_stand_for(*root, *other));
-        history.members[*number].may_be_another = may_be_another;
-    }
+    mark_possible_doubles(&mut history.members, &numbers, owners);
 
     // A complaint makes no member, so its peer counts only if that is one already.
     for event in &mut events {
@@ -105,31 +121,61 @@ fn fill(history: &mut History, mut events: Vec<Event>, owners: &Owners<'_>, runs
     }
 
     add_streams(history, &events, owners);
-    let mut taken = BTreeMap::<String, usize>::new();
-    for member in &mut history.members {
-        let count = taken.entry(member.name.clone()).and_modify(|count| *count += 1).or_insert(1);
-        if *count > 1 {
-            member.name += &format!(" ({count})");
-        }
-    }
+    number_namesakes(&mut history.members);
 
     history.events = events;
     history.sort();
 }
 
-/// Makes a member of each that the events name, and puts its number in them. Returns those numbers.
+/// Marks the members that may be another under a different word. `numbers` is what [`enrol`] returns.
+fn mark_possible_doubles(members: &mut [Known], numbers: &BTreeMap<Id, Id>, owners: &Owners<'_>) {
+    for (&word, &number) in numbers.iter().take(MOST_MEMBERS) {
+        for (&other_word, &other) in numbers.iter().take(MOST_MEMBERS) {
+            // Two members that each have a log are taken to be different.
+            let have_two_logs = members[number].period.is_some() && members[other].period.is_some();
+            if !have_two_logs && owners.may_stand_for(word, other_word) {
+                members[number].may_be_another = true;
+                break;
+            }
+        }
+    }
+}
+
+/// Tells members with the same name apart, as in `etcd` and `etcd (2)`.
+fn number_namesakes(members: &mut [Known]) {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for member in members {
+        let count = counts.entry(member.name.clone()).or_default();
+        *count += 1;
+        if *count > 1 {
+            member.name += &format!(" ({count})");
+        }
+    }
+}
+
+/// Makes a member of each word that the events have as writer or peer, and puts the member's number in the
+/// word's place. Returns the number for each word.
 fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BTreeMap<Id, Id> {
-    // The log of a nameless member may be that of any which only a configuration lists. Both would be too
-    // many.
+    // A member is active if it has a log, or if a line does more than list it.
     let has_nameless = events.iter().filter_map(|event| event.own).any(|own| owners.is_nameless(own));
-    let active =
-        events.iter().flat_map(|event| [event.own, event.peer.filter(|_| !event.fact.is_introduction())]);
-    let active: BTreeSet<Id> = active.flatten().collect();
+    let mut active = BTreeSet::new();
+    for event in events.iter() {
+        active.extend(event.own);
+        if !event.fact.is_introduction() {
+            active.extend(event.peer);
+        }
+    }
 
     let mut numbers = BTreeMap::new();
     for event in events {
-        let claimed = event.peer.take_if(|_| event.fact == Fact::Named);
-        event.peer = event.peer.filter(|peer| !has_nameless || active.contains(peer));
+        // What a member calls itself is no further member.
+        let claimed = if event.fact == Fact::Named { event.peer.take() } else { None };
+
+        // The log of a nameless member may be that of any which is only listed. Both would be too many.
+        if has_nameless {
+            event.peer = event.peer.filter(|peer| active.contains(peer));
+        }
+
         for member in [&mut event.own, &mut event.peer].into_iter().flatten() {
             *member = *numbers.entry(*member).or_insert_with(|| {
                 history.members.push(owners.describe(*member));
@@ -150,8 +196,7 @@ fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BT
 /// The member on the host of an address, if only one is there. Gossip and clients use other ports than Raft.
 fn only_member_at(history: &History, address: &str) -> Option<Id> {
     let is_there = |member: &Known| member.addresses.iter().any(|own| host(own) == host(address));
-    let mut members = (0..history.members.len()).filter(|member| is_there(&history.members[*member]));
-    members.next().filter(|_| members.next().is_none())
+    only((0..history.members.len()).filter(|member| is_there(&history.members[*member])))
 }
 
 /// Adds what the streams of these events say about the cluster and its members.
@@ -170,9 +215,15 @@ fn add_streams(history: &mut History, events: &[Event], owners: &Owners<'_>) {
         let is_mixed = owners.interleaved.contains(number);
         for member in members {
             let member = &mut history.members[*member];
-            member.files.extend((member.files.last() != Some(file)).then(|| file.clone()));
+            if member.files.last() != Some(file) {
+                member.files.push(file.clone());
+            }
             member.is_mixed |= is_mixed;
-            if let Some((from, until)) = stream.period.filter(|_| members.len() == 1) {
+
+            // Lines without an event are the member's too, if it has the stream to itself.
+            if members.len() == 1
+                && let Some((from, until)) = stream.period
+            {
                 widen(member, from);
                 widen(member, until);
             }
@@ -190,6 +241,8 @@ fn add_streams(history: &mut History, events: &[Event], owners: &Owners<'_>) {
     if streams.keys().any(lacks_zone) && !streams.keys().all(lacks_zone) {
         history.notes.push("Some times have no zone, and are taken as UTC.".into());
     }
+
+    // Where only HashiCorp's Raft was recognised, rqlite is the one program that is named.
     if history.system == System::HashiCorp {
         history.program = history.program.filter(|program| *program == "rqlite");
     }
@@ -197,6 +250,8 @@ fn add_streams(history: &mut History, events: &[Event], owners: &Owners<'_>) {
 
 /// Widens the period of a member's log to a time.
 fn widen(member: &mut Known, time: Time) {
-    member.period =
-        Some(member.period.map_or((time, time), |(first, last)| (first.min(time), last.max(time))));
+    member.period = match member.period {
+        Some((first, last)) => Some((first.min(time), last.max(time))),
+        None => Some((time, time)),
+    };
 }

@@ -4,6 +4,9 @@
 //! one after the other, they take it from their neighbours; if the members are interleaved, they stay without
 //! one. A stream that never names its member is identified by what it calls itself, by its source, by the
 //! terms that it won, or as the one member that it never calls.
+//!
+//! A *stream* is the lines of one file that have the same prefix. A *word* is an id, a name or an address.
+//! Words that are *joined* are of one member, and one of them, the *root*, stands for that member.
 
 use super::identities::{Identities, Kind, is_about_another};
 use crate::diagnosis::System;
@@ -76,54 +79,98 @@ impl<'a> Owners<'a> {
 
     /// Whether a member is known only as the writer of a log.
     pub(super) fn is_nameless(&self, member: Id) -> bool {
-        self.identities.words_like(member).iter().all(|word| *word >= self.logs.names.words.len())
+        self.logged_words(member).next().is_none()
+    }
+
+    /// The words that lines have for a member. Words that were made up for nameless members are numbered
+    /// after all of these.
+    fn logged_words(&self, member: Id) -> impl Iterator<Item = Id> {
+        let logged = self.logs.names.words.len();
+        self.identities.words_like(member).iter().copied().filter(move |word| *word < logged)
+    }
+
+    /// The texts of a member's logged words of one kind, in the order in which they were joined.
+    fn texts(&self, member: Id, kind: Kind) -> impl Iterator<Item = &str> {
+        let words = self.logged_words(member).filter(move |word| self.identities.kind(*word) == kind);
+        words.map(|word| self.identities.word(word))
+    }
+
+    /// Whether a member has a word of this kind, logged or made up.
+    fn has_word(&self, member: Id, kind: Kind) -> bool {
+        self.identities.words_like(member).iter().any(|word| self.identities.kind(*word) == kind)
     }
 
     /// Whether a member may be another that is known better: nothing tells them apart, and no line could,
-    /// since they have different kinds of words. Raft's own lines have addresses, so those count most.
+    /// since they have different kinds of words.
     pub(super) fn may_stand_for(&self, member: Id, better: Id) -> bool {
-        let kinds = |member: Id| {
-            let logged =
-                self.identities.words_like(member).iter().filter(|word| **word < self.logs.names.words.len());
-            [Kind::Address, Kind::Id, Kind::Name]
-                .map(|kind| logged.clone().any(|word| self.identities.kind(*word) == kind))
-        };
-        let shares_kind = kinds(member).into_iter().zip(kinds(better)).any(|(own, other)| own && other);
-        !shares_kind && kinds(member) < kinds(better) && !self.identities.are_different(member, better)
+        // Raft's own lines have addresses, so those count most.
+        const BEST_FIRST: [Kind; 3] = [Kind::Address, Kind::Id, Kind::Name];
+        let has = |member, kind| self.texts(member, kind).next().is_some();
+
+        let shares_kind = BEST_FIRST.into_iter().any(|kind| has(member, kind) && has(better, kind));
+        if shares_kind || self.identities.are_different(member, better) {
+            return false;
+        }
+
+        let best_kind = BEST_FIRST.into_iter().find(|&kind| has(member, kind) || has(better, kind));
+        best_kind.is_some_and(|kind| has(better, kind))
     }
 
     /// A member with its best name, its id and its addresses.
     pub(super) fn describe(&self, member: Id) -> Known {
-        let identities = &self.identities;
-        let words = || identities.words_like(member).iter().copied();
-        let logged = || words().filter(|word| *word < self.logs.names.words.len());
-        let of_kind = |kind| logged().filter(move |word| identities.kind(*word) == kind);
-        let latest = |kind| of_kind(kind).next_back().map(|word| identities.word(word));
+        let latest = |kind| self.texts(member, kind).last();
 
-        // A prefix names a host or a pod. The name of a file may say nothing, so it comes last.
-        let stated = self.name_in_etcd(member).map(|word| identities.word(word)).or(latest(Kind::Name));
-        let is_prefix = |source: &&String| self.logs.streams.iter().any(|stream| stream.source == **source);
-        let own_sources = self.sources.iter().filter(|(_, own)| identities.root(**own) == member);
-        let prefix = own_sources.map(|(source, _)| source).find(is_prefix).map(|source| short(source));
-        let name = stated.or(prefix).or(latest(Kind::Address)).or(latest(Kind::Id));
+        // A prefix names a host or a pod. The name of a file may say nothing, so it comes last, as the word
+        // that was made up for a nameless member.
+        let name = self
+            .name_in_etcd(member)
+            .or(latest(Kind::Name))
+            .or(self.name_in_prefix(member))
+            .or(latest(Kind::Address))
+            .or(latest(Kind::Id))
+            .unwrap_or(self.identities.word(member));
+        let id = if self.system == System::Etcd { latest(Kind::Id) } else { None };
 
         Known {
-            name: name.unwrap_or(identities.word(member)).to_owned(),
-            id: latest(Kind::Id).filter(|_| self.system == System::Etcd).map(str::to_owned),
-            addresses: of_kind(Kind::Address).map(|word| identities.word(word).to_owned()).collect(),
+            name: name.to_owned(),
+            id: id.map(str::to_owned),
+            addresses: self.texts(member, Kind::Address).map(str::to_owned).collect(),
             ..Known::default()
         }
     }
 
+    /// The host or pod in the prefix of a member's lines.
+    fn name_in_prefix(&self, member: Id) -> Option<&str> {
+        // A source is either a prefix or the path of a file.
+        let is_prefix = |source: &str| self.logs.streams.iter().any(|stream| stream.source == source);
+        for (source, &own) in &self.sources {
+            if self.identities.root(own) == member && is_prefix(source) {
+                return Some(short(source));
+            }
+        }
+        None
+    }
+
     /// The name that a member of etcd gave for itself, or that a list of first members has for its address.
-    fn name_in_etcd(&self, member: Id) -> Option<Id> {
-        let words = self.identities.words_like(member);
-        let own = words.iter().find_map(|word| self.own_names.get(word).copied());
-        let mut links = self.logs.names.links.keys().map(|link| link.words);
-        let is_name =
-            |name: Id| self.identities.kind(name) == Kind::Name && self.identities.word(name) != DEFAULT_NAME;
-        let listed = || links.find(|[url, name]| words.contains(url) && is_name(*name)).map(|[_, name]| name);
-        own.or_else(listed).filter(|_| self.system == System::Etcd)
+    fn name_in_etcd(&self, member: Id) -> Option<&str> {
+        if self.system != System::Etcd {
+            return None;
+        }
+
+        let identities = &self.identities;
+        let words = identities.words_like(member);
+        if let Some(&name) = words.iter().find_map(|word| self.own_names.get(word)) {
+            return Some(identities.word(name));
+        }
+
+        for link in self.logs.names.links.keys() {
+            let [url, name] = link.words;
+            let text = identities.word(name);
+            if words.contains(&url) && identities.kind(name) == Kind::Name && text != DEFAULT_NAME {
+                return Some(text);
+            }
+        }
+        None
     }
 
     /// Puts the root of each word in its place. What a member calls itself stays as it is.
@@ -138,18 +185,21 @@ impl<'a> Owners<'a> {
 
     /// Joins names and addresses that no line pairs: a member gives up on the leader that was announced last.
     fn join_by_gossip(&mut self, events: &[Event]) {
+        // Campaigns stay in the list to part the two lines, since the leader may have changed there.
         let is_relevant =
             |event: &&Event| matches!(event.fact, Fact::Announced | Fact::Lost | Fact::Campaigned(_));
         let relevant: Vec<&Event> = events.iter().filter(is_relevant).collect();
-        for pair in relevant.windows(2) {
-            let is_in_order = pair[0].stream == pair[1].stream && pair[0].time < pair[1].time;
-            let is_news_then_loss = pair[0].fact == Fact::Announced && pair[1].fact == Fact::Lost;
-            let Some((name, lost)) = pair[0].peer.zip(pair[1].peer) else { continue };
 
-            let has_name = |word: &Id| self.identities.kind(*word) == Kind::Name;
-            let are_unpaired = self.identities.words_like(name).len() == 1
-                && !self.identities.words_like(lost).iter().any(has_name);
-            if is_in_order && is_news_then_loss && are_unpaired {
+        for (news, loss) in relevant.iter().zip(relevant.iter().skip(1)) {
+            let is_in_order = news.stream == loss.stream && news.time < loss.time;
+            if !is_in_order || news.fact != Fact::Announced || loss.fact != Fact::Lost {
+                continue;
+            }
+
+            // This is a guess, so it only joins a name that is alone to a member that has no name.
+            let Some(name) = news.peer else { continue };
+            let Some(lost) = loss.peer else { continue };
+            if self.identities.words_like(name).len() == 1 && !self.has_word(lost, Kind::Name) {
                 self.identities.join(lost, name);
             }
         }
@@ -157,20 +207,33 @@ impl<'a> Owners<'a> {
 
     /// Gives the events of a stream their members.
     fn attribute(&mut self, stream: &mut [Event]) {
+        assert!(!stream.is_empty(), "streams are cut from the events, so each has one");
+        let number = stream[0].stream;
         self.join_across_restarts(stream);
-        let mut owners: Vec<Id> =
-            stream.iter().filter_map(|event| Some(self.identities.root(event.own?))).collect();
-        owners.dedup();
-        let blocks = owners.len();
 
-        if blocks <= 1 {
-            let own = owners.first().copied().or_else(|| self.member_of(stream));
-            self.sources.extend(own.map(|own| (self.source(stream[0].stream), own)));
-            stream.iter_mut().for_each(|event| event.own = own);
-        } else if blocks == BTreeSet::from_iter(owners).len() || are_concatenated(stream, blocks) {
+        // A block is a stretch of the stream in which lines name only one member as their writer.
+        let writers = stream.iter().filter_map(|event| event.own);
+        let mut blocks: Vec<Id> = writers.map(|own| self.identities.root(own)).collect();
+        blocks.dedup();
+
+        // Usually the whole stream is one member's.
+        if blocks.len() <= 1 {
+            let own = blocks.first().copied().or_else(|| self.member_of(stream));
+            if let Some(own) = own {
+                self.sources.insert(self.source(number), own);
+            }
+            for event in stream {
+                event.own = own;
+            }
+            return;
+        }
+
+        // Otherwise the logs of several members follow each other, or are interleaved.
+        let has_one_block_each = blocks.len() == BTreeSet::from_iter(&blocks).len();
+        if has_one_block_each || are_concatenated(stream, blocks.len()) {
             by_neighbours(stream);
         } else {
-            self.interleaved.insert(stream[0].stream);
+            self.interleaved.insert(number);
             by_next_line(stream);
         }
     }
@@ -184,8 +247,9 @@ impl<'a> Owners<'a> {
             let Some(own) = event.own else { continue };
 
             // Where time goes back or stands still, the log of another member may begin.
-            if let Some(earlier) =
-                before.filter(|earlier| has_restarted && earlier.time + SECOND < event.time)
+            if has_restarted
+                && let Some(earlier) = before
+                && earlier.time + SECOND < event.time
             {
                 self.identities.join(earlier.own.unwrap_or(own), own);
             }
@@ -196,17 +260,20 @@ impl<'a> Owners<'a> {
 
     /// Learns from a stream with members what they call themselves, and whom they call.
     fn learn_from(&mut self, stream: &[Event]) {
+        // A member differs from the peers that it calls, and from the leader that it loses. Only a leader of
+        // etcd logs the loss of itself too.
         let mut called = BTreeSet::new();
         for event in stream {
-            // A leader of etcd logs the loss of itself too.
-            let is_of_follower = self.system != System::Etcd && event.fact == Fact::Lost;
-            called
-                .extend(event.own.zip(event.peer).filter(|_| is_about_another(event.fact) || is_of_follower));
+            let is_loss_of_another = self.system != System::Etcd && event.fact == Fact::Lost;
+            if is_about_another(event.fact) || is_loss_of_another {
+                called.extend(event.own.zip(event.peer));
+            }
         }
         for (own, peer) in called {
             self.identities.tell_apart(own, peer);
         }
 
+        // Two clusters of etcd may have the same names, so there a name is noted and joins nothing.
         for event in stream.iter().filter(|event| event.fact == Fact::Named) {
             let Some((own, word)) = event.own.zip(event.peer) else { continue };
             if self.system != System::Etcd || self.identities.kind(word) != Kind::Name {
@@ -224,6 +291,7 @@ impl<'a> Owners<'a> {
             return stream.source.clone();
         }
 
+        // Rotation adds a date, or a number after `.log`. Other numbers, as in `etcd-1`, tell members apart.
         let mut path = self.logs.files[stream.file].name.as_str();
         while let Some((stem, end)) = path.rsplit_once(['.', '-']) {
             let is_number = end.bytes().all(|byte| byte.is_ascii_digit());
@@ -236,61 +304,86 @@ impl<'a> Owners<'a> {
         path.to_owned()
     }
 
-    /// The member of a stream whose lines name none.
+    /// The member of a stream whose lines name none. The clues are tried from the best to the weakest.
     fn member_of(&mut self, stream: &[Event]) -> Option<Id> {
+        // An earlier stream may have had the same source, as rotated files do.
         let source = self.source(stream[0].stream);
         if let Some(own) = self.sources.get(&source) {
             return Some(*own);
         }
 
         // What it calls itself counts, unless that is a name in etcd, which no other line has.
+        let is_server = speaks_of_raft(self.system, stream);
         let is_joinable =
             |word: &Id| self.system != System::Etcd || self.identities.kind(*word) == Kind::Address;
         let claims = stream.iter().filter(|event| event.fact == Fact::Named).filter_map(|event| event.peer);
-        let banner =
-            self.logs.streams[stream[0].stream].banner_name.filter(|_| speaks_of_raft(self.system, stream));
+        let banner = if is_server { self.logs.streams[stream[0].stream].banner_name } else { None };
         if let Some(word) = claims.chain(banner).find(is_joinable) {
             return Some(word);
         }
 
-        // A host or a file is often named after its member, and a supervisor logs under the same host.
-        let short = short(&source);
-        let is_called_so = |word: &Id| {
-            let rest = self.identities.word(*word).strip_prefix(short);
+        // A host or a file is often named after its member.
+        let host = short(&source);
+        if let Some(member) = self.member_called(host) {
+            return Some(member);
+        }
+
+        // A server is a member even if nothing names it.
+        if is_server {
+            return Some(self.identities.add(host.to_owned()));
+        }
+
+        // A supervisor logs under the same host as its member, whose prefix is a host and a program.
+        let on_host = self.sources.iter().find(|(known, _)| known.contains(' ') && short(known) == host);
+        on_host.map(|(_, own)| *own)
+    }
+
+    /// The member that has this name, alone or followed by a domain or a port.
+    fn member_called(&self, name: &str) -> Option<Id> {
+        let fits = |word: &Id| {
+            let rest = self.identities.word(*word).strip_prefix(name);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', ':']))
         };
-        let named = match self.system {
-            System::Etcd => self.own_names.iter().find(|(_, name)| is_called_so(name)).map(|(own, _)| *own),
-            _ => (0..self.logs.names.words.len()).find(is_called_so),
-        };
-        let on_host =
-            || self.sources.iter().find(|(known, _)| known.contains(' ') && self::short(known) == short);
-        let known =
-            named.or_else(|| on_host().filter(|_| !speaks_of_raft(self.system, stream)).map(|(_, own)| *own));
-        known.or_else(|| speaks_of_raft(self.system, stream).then(|| self.identities.add(short.to_owned())))
+        match self.system {
+            System::Etcd => self.own_names.iter().find(|(_, word)| fits(word)).map(|(own, _)| *own),
+            _ => (0..self.logs.names.words.len()).find(fits),
+        }
     }
 
     /// The nameless member that won a term is the one that others name as the leader of that term.
     fn join_by_terms(&mut self, events: &[Event]) {
+        // Both maps go from a term to its leader: by the leader's own line, and by the lines of followers.
         let mut winners = BTreeMap::new();
         let mut named = BTreeMap::new();
-        let mut term = 0;
+        let mut last_sought = None;
         let mut lost = None;
         for event in events {
             match event.fact {
                 Fact::Lost => lost = event.peer,
+                // A member that gives up on its leader campaigns for the term after the leader's.
                 Fact::Campaigned(sought) => {
-                    term = sought;
-                    named.extend(lost.take().map(|leader| (sought.saturating_sub(1), leader)));
+                    last_sought = Some(sought);
+                    if let Some(leader) = lost.take() {
+                        named.insert(sought.saturating_sub(1), leader);
+                    }
                 }
-                Fact::Won(won) => winners.extend(event.own.map(|own| (won.unwrap_or(term), own))),
+                // A win without a term is for the term of the last campaign.
+                Fact::Won(term) => {
+                    if let Some(term) = term.or(last_sought)
+                        && let Some(own) = event.own
+                    {
+                        winners.insert(term, own);
+                    }
+                }
                 _ => {}
             }
         }
 
+        // A campaign has term 0 if its line names none.
         for (term, winner) in winners {
-            if let Some(leader) = named.get(&term).filter(|_| term > 0 && self.is_nameless(winner)) {
-                self.identities.join(*leader, winner);
+            let Some(&leader) = named.get(&term) else { continue };
+            if term > 0 && self.is_nameless(winner) {
+                self.identities.join(leader, winner);
             }
         }
     }
@@ -298,47 +391,54 @@ impl<'a> Owners<'a> {
     /// A member that no configuration has under its word is the one listed member that has no log, and that
     /// it never calls. That tells nameless members, and those whose address has changed.
     fn join_by_elimination(&mut self, events: &[Event]) {
-        let root = |word: Option<Id>| word.map(|word| self.identities.root(word));
-        let mut listed = BTreeSet::new();
-        let mut writers = BTreeMap::<Id, bool>::new();
+        let mut writers = BTreeSet::new();
+        let mut campaigners = BTreeSet::new();
         for event in events {
-            listed.extend(root(event.peer).filter(|_| matches!(event.fact, Fact::Voter | Fact::Nonvoter)));
-            if let Some(own) = root(event.own) {
-                *writers.entry(own).or_default() |= event.fact.is_campaign();
+            let Some(own) = event.own else { continue };
+            let writer = self.identities.root(own);
+            writers.insert(writer);
+            if event.fact.is_campaign() {
+                campaigners.insert(writer);
             }
         }
 
-        // Without a configuration, the members are those that are called, provided that they are enough.
-        if listed.is_empty() {
-            let called = events
-                .iter()
-                .filter(|event| is_about_another(event.fact))
-                .filter_map(|event| root(event.peer));
-            listed.extend(called.chain(writers.keys().copied().filter(|writer| !self.is_nameless(*writer))));
-            if listed.len() < USUAL_VOTERS {
-                return;
-            }
-        }
-
-        // A server that is not listed yet waits to be added. Only one that takes itself for a voter
-        // campaigns.
-        let mut without_log: Vec<Id> =
-            listed.iter().copied().filter(|member| !writers.contains_key(member)).collect();
-        for (writer, has_campaigned) in writers {
-            let has_own_id =
-                self.identities.words_like(writer).iter().any(|word| self.identities.kind(*word) == Kind::Id);
-            let may_be_listed = self.is_nameless(writer) || (has_campaigned && !has_own_id);
-            if listed.contains(&writer) || !may_be_listed {
+        let Some(listed) = self.listed_members(events, &writers) else { return };
+        let mut without_log: Vec<Id> = listed.difference(&writers).copied().collect();
+        for &writer in writers.difference(&listed) {
+            // A server that is not listed yet waits to be added. Only one that takes itself for a voter
+            // campaigns.
+            let may_have_moved = campaigners.contains(&writer) && !self.has_word(writer, Kind::Id);
+            if !self.is_nameless(writer) && !may_have_moved {
                 continue;
             }
 
-            let mut candidates =
-                without_log.iter().filter(|member| !self.identities.are_different(writer, **member));
-            if let (Some(only), None) = (candidates.next().copied(), candidates.next()) {
-                self.identities.join(only, writer);
-                without_log.retain(|member| *member != only);
+            let may_be_writer = |member: &Id| !self.identities.are_different(writer, *member);
+            if let Some(same) = only(without_log.iter().copied().filter(may_be_writer)) {
+                self.identities.join(same, writer);
+                without_log.retain(|member| *member != same);
             }
         }
+    }
+
+    /// The members that configurations list, or a guess at them. `None` if the guess probably misses some.
+    fn listed_members(&self, events: &[Event], writers: &BTreeSet<Id>) -> Option<BTreeSet<Id>> {
+        let mut listed = BTreeSet::new();
+        let mut guessed = BTreeSet::new();
+        for event in events {
+            let Some(peer) = event.peer else { continue };
+            if matches!(event.fact, Fact::Voter | Fact::Nonvoter) {
+                listed.insert(self.identities.root(peer));
+            } else if is_about_another(event.fact) {
+                guessed.insert(self.identities.root(peer));
+            }
+        }
+        if !listed.is_empty() {
+            return Some(listed);
+        }
+
+        // Without a configuration, the members are those that are called and the writers that lines name.
+        guessed.extend(writers.iter().filter(|writer| !self.is_nameless(**writer)));
+        (guessed.len() >= USUAL_VOTERS).then_some(guessed)
     }
 }
 
@@ -346,6 +446,12 @@ impl<'a> Owners<'a> {
 fn short(source: &str) -> &str {
     let last = source.rsplit(['/', '\\']).next().unwrap_or(source);
     last.split(' ').next().unwrap_or(last)
+}
+
+/// The item, if there is exactly one.
+pub(super) fn only<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
+    let first = items.next()?;
+    items.next().is_none().then_some(first)
 }
 
 /// Whether a stream has a line that only a server logs, or with which a process ends. The clients of Consul
@@ -376,6 +482,7 @@ fn put_in_order(stream: &mut [Event]) {
     }
 }
 
+/// Whether time goes back from one event to the next, by more than whole seconds can explain.
 fn jumps_back(pair: &[Event]) -> bool {
     pair[1].time + SECOND < pair[0].time
 }
@@ -386,18 +493,27 @@ fn are_concatenated(stream: &[Event], blocks: usize) -> bool {
     blocks <= jumps + 1 && blocks * SHORTEST_BLOCK <= stream.len()
 }
 
-/// Lines between two members go to the first, up to where time jumps back or a process starts.
+/// Gives lines without a member that of the lines before or after them.
 fn by_neighbours(stream: &mut [Event]) {
     let mut first = 0;
     let mut before = None;
     while first < stream.len() {
+        // The events in `first..next` have no member. They stand between events of `before` and `after`.
         let next = (first..stream.len()).find(|at| stream[*at].own.is_some()).unwrap_or(stream.len());
         let after = stream.get(next).and_then(|event| event.own);
 
-        let jump = (first.max(1)..stream.len().min(next + 1)).find(|at| jumps_back(&stream[at - 1..=*at]));
-        let cut = jump.or((first..next).find(|at| stream[*at].fact == Fact::Started)).unwrap_or(next);
-        for (at, event) in stream.iter_mut().enumerate().take(next).skip(first) {
-            event.own = if at < cut { before.or(after) } else { after.or(before) };
+        // The later log begins where time jumps back, or else where a process starts.
+        let is_jump = |&at: &usize| (1..stream.len()).contains(&at) && jumps_back(&stream[at - 1..=at]);
+        let jump = (first..=next).find(is_jump);
+        let start = (first..next).find(|at| stream[*at].fact == Fact::Started);
+        let cut = jump.or(start).unwrap_or(next);
+
+        // At either end of the stream there is only one neighbour.
+        for event in &mut stream[first..cut] {
+            event.own = before.or(after);
+        }
+        for event in &mut stream[cut..next] {
+            event.own = after.or(before);
         }
 
         first = next + 1;
@@ -405,7 +521,8 @@ fn by_neighbours(stream: &mut [Event]) {
     }
 }
 
-/// HashiCorp's Raft logs the reason for a new role just before the role, which names the member.
+/// Gives the reason for a new role its member, in a stream whose members are interleaved. HashiCorp's Raft
+/// logs the reason just before the role, and only the line about the role names the member.
 fn by_next_line(stream: &mut [Event]) {
     for at in 0..stream.len() {
         let is_role: fn(Fact) -> bool = match stream[at].fact {

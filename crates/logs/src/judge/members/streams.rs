@@ -1,4 +1,6 @@
 //! Settles what single lines leave open about a stream: its system, its year, and its place in time.
+//!
+//! A *stream* is the lines of one file that have the same prefix. That prefix is its *source*.
 
 use crate::diagnosis::{Level, System};
 use crate::event::{Event, Fact};
@@ -9,47 +11,67 @@ use std::collections::BTreeSet;
 
 /// Gives streams their system, drops the events of those that have none, and completes all times.
 pub(super) fn settle(logs: &mut Logs, runs: &[Run], events: &mut Vec<Event>) {
-    settle_systems(logs, runs);
+    guess_missing_systems(logs, runs);
+    narrow_down_hashicorp(logs);
     events.retain(|event| match logs.streams[event.stream].system {
         // Only HashiCorp's programs mark their errors so. Above etcd, these are the lines of some script.
         Some(System::Etcd) => !event.text.starts_with("==> "),
         system => system.is_some(),
     });
+
     add_years(logs, events);
     place_untimed(logs, events);
 }
 
-fn settle_systems(logs: &mut Logs, runs: &[Run]) {
+/// Gives a system to streams that have complaints, but no line that states a system.
+fn guess_missing_systems(logs: &mut Logs, runs: &[Run]) {
+    // `HashiCorp` stands for any program with that Raft, so it does not count as a second system.
     let stated: BTreeSet<System> = logs.streams.iter().filter_map(|stream| stream.system).collect();
-    let only = stated
-        .first()
-        .copied()
-        .filter(|_| stated.iter().filter(|system| **system != System::HashiCorp).count() <= 1);
+    let distinct = stated.iter().filter(|system| **system != System::HashiCorp).count();
+    let only_system = if distinct <= 1 { stated.first().copied() } else { None };
 
-    // A member that fails to start may print nothing but the error. Beside the logs of a cluster, a file of
-    // no known program counts only for such a line. Alone, it counts if it hints at a program.
     for run in runs {
+        // A member that fails to start may print nothing but the error. Beside the logs of a cluster, a file
+        // of no known program counts only for such a line. Alone, it counts if it looks like a log.
         let is_grave = run.level == Level::Fatal || run.weight() >= Some(Weight::Obstacle);
         let is_of_a_log = run.is_timed || run.known.is_some();
+        let counts = is_grave || (stated.is_empty() && is_of_a_log);
         let stream = &mut logs.streams[run.quote.stream];
-        if stream.system.is_some() || !(is_grave || (stated.is_empty() && is_of_a_log)) {
+        if stream.system.is_some() || !counts {
             continue;
         }
 
+        // The lines or the file's name may hint at a program, unless the file is of one that is not read.
         let file = &logs.files[stream.file];
-        let by_file = Program::named_in(file.name.rsplit(['/', '\\']).next().unwrap_or_default());
-        let hint = stream.hint.or(by_file).filter(|_| file.unread_program.is_none());
-        let is_whole_file = stream.source.is_empty() && run.level == Level::Fatal;
-        stream.system = only.filter(|_| is_whole_file).or(hint.map(|program| program.system));
-        stream.program = stream.program.or(hint.and_then(|program| program.name));
-    }
+        let file_name = file.name.rsplit(['/', '\\']).next().unwrap_or_default();
+        if file.unread_program.is_none()
+            && let Some(hint) = stream.hint.or(Program::named_in(file_name))
+        {
+            stream.system = Some(hint.system);
+            stream.program = stream.program.or(hint.name);
+        }
 
-    // Lines that any program with HashiCorp's Raft has are of the one that other lines name.
-    let is_exact = |system: &System| !matches!(system, System::Etcd | System::HashiCorp);
-    let exact = logs.streams.iter().filter_map(|stream| stream.system).find(is_exact);
-    for stream in logs.streams.iter_mut().filter(|stream| stream.system == Some(System::HashiCorp)) {
+        // A fatal error without a prefix belongs to the system of the other logs, whatever it hints at.
+        if stream.source.is_empty() && run.level == Level::Fatal {
+            stream.system = only_system.or(stream.system);
+        }
+    }
+}
+
+/// Tells the system of streams whose lines could be of any program with HashiCorp's Raft.
+fn narrow_down_hashicorp(logs: &mut Logs) {
+    let is_product = |system: &System| !matches!(system, System::Etcd | System::HashiCorp);
+    let stated = logs.streams.iter().filter_map(|stream| stream.system).find(is_product);
+
+    for stream in &mut logs.streams {
+        if stream.system != Some(System::HashiCorp) {
+            continue;
+        }
+
+        // The product that another stream has counts more than a hint in this one.
         let hint = stream.hint.or_else(|| Program::named_in(&stream.source));
-        stream.system = exact.or(hint.map(|program| program.system).filter(is_exact)).or(stream.system);
+        let hinted = hint.map(|program| program.system).filter(is_product);
+        stream.system = stated.or(hinted).or(stream.system);
         stream.program = stream.program.or(hint.and_then(|program| program.name));
     }
 }
@@ -57,19 +79,28 @@ fn settle_systems(logs: &mut Logs, runs: &[Run]) {
 /// Gives times of syslog the year and zone of other lines.
 fn add_years(logs: &mut Logs, events: &mut [Event]) {
     let dated = events.iter().map(|event| event.time).find(|time| time.is_known() && time.has_year());
-    let with_year = |time: Time, shift: Option<Span>| match (shift, dated) {
-        _ if time.has_year() => time,
-        (Some(shift), _) => time + shift,
-        (None, dated) => dated.map_or(time, |dated| time.in_year_near(dated)),
-    };
 
+    // The two ends of a period may get different years, and so change places.
     for stream in &mut logs.streams {
-        let Some(period) = stream.period else { continue };
-        let [first, last] = <[Time; 2]>::from(period).map(|time| with_year(time, stream.syslog_shift));
+        let Some((first, last)) = stream.period else { continue };
+        let first = with_year(first, stream.syslog_shift, dated);
+        let last = with_year(last, stream.syslog_shift, dated);
         stream.period = Some((first.min(last), first.max(last)));
     }
+
     for event in events {
-        event.time = with_year(event.time, logs.streams[event.stream].syslog_shift);
+        event.time = with_year(event.time, logs.streams[event.stream].syslog_shift, dated);
+    }
+}
+
+/// Completes a time that has no year: by the shift that its own stream shows, or else by a dated line.
+fn with_year(time: Time, shift: Option<Span>, dated: Option<Time>) -> Time {
+    if time.has_year() {
+        return time;
+    }
+    match shift {
+        Some(shift) => time + shift,
+        None => dated.map_or(time, |dated| time.in_year_near(dated)),
     }
 }
 
@@ -87,9 +118,12 @@ fn place_untimed(logs: &mut Logs, events: &mut Vec<Event>) {
         let stream = &logs.streams[event.stream];
         event.time = stream.period.map_or(end, |(from, _)| from);
 
+        // A file counts the events that are dropped, except for those that only tell who is who.
         let needs_no_time =
             matches!(event.fact, Fact::Complained(_) | Fact::Panicked | Fact::StartFailed | Fact::Named);
-        logs.files[stream.file].untimed += u64::from(!needs_no_time && !event.fact.is_introduction());
+        if !needs_no_time && !event.fact.is_introduction() {
+            logs.files[stream.file].untimed += 1;
+        }
         needs_no_time
     });
 }
