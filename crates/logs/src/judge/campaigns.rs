@@ -39,14 +39,18 @@ pub(super) fn in_vain(history: &History, office: &Office<'_>) -> Vec<Campaigns> 
 /// Whether a member still campaigns when the logs end.
 pub(super) fn goes_on(history: &History, row: &Campaigns) -> bool {
     let last = row.from + row.length;
-    let mut later = history
-        .member(row.why.member.as_deref())
-        .into_iter()
-        .flat_map(|member| history.by(member, last, Time::LAST));
-    let has_settled = later.any(|event| {
-        event.fact.is_cooperation() || (event.fact == Fact::Follower(None) && event.time > last)
+    let is_next_overdue = history.end() - last > longest_wait(history);
+    if row.count <= 1 || is_next_overdue {
+        return false;
+    }
+
+    // The next campaign is still to come, unless the member has found a leader.
+    let Some(member) = history.member(row.why.member.as_deref()) else { return true };
+    let has_settled = history.by(member, last, Time::LAST).any(|event| {
+        let became_follower = event.fact == Fact::Follower(None) && event.time > last;
+        became_follower || event.fact.is_cooperation()
     });
-    row.count > 1 && !has_settled && history.end() - last <= longest_wait(history)
+    !has_settled
 }
 
 /// The longest time that a member without a leader waits before it campaigns.

@@ -1,4 +1,6 @@
 //! The processes of a member, and the spells that its own log shows between and in them.
+//!
+//! A *life* is the events of one process. A *spell* is a period in which a member was not serving.
 
 use super::history::History;
 use super::states::{Source, Spell};
@@ -28,22 +30,17 @@ pub(super) struct Life<'a> {
 pub(super) fn find(history: &History, member: Id) -> Vec<Life<'_>> {
     let mut lives: Vec<Life<'_>> = Vec::new();
     for event in history.of(member, Time::FIRST) {
-        if let Some(life) =
-            lives.last_mut().filter(|life| event.fact != Fact::Started || life.goes_on_with(event))
-        {
-            life.events.push(event);
-            continue;
+        match lives.last_mut() {
+            Some(life) if event.fact != Fact::Started || life.goes_on_with(event) => life.events.push(event),
+            Some(ended) => {
+                ended.drop_preamble_of(event);
+                if ended.events.is_empty() {
+                    lives.pop();
+                }
+                lives.push(Life { events: vec![event] });
+            }
+            None => lives.push(Life { events: vec![event] }),
         }
-
-        // A process logs a few lines before the one that is taken for its start.
-        if let Some(before) = lives.last_mut() {
-            let is_of_next = |line: &mut &Event| {
-                event.time - line.time < SECOND && (line.fact == Fact::Alive || line.fact.is_introduction())
-            };
-            while before.events.pop_if(is_of_next).is_some() {}
-        }
-        lives.pop_if(|before| before.events.is_empty());
-        lives.push(Life { events: vec![event] });
     }
     lives
 }
@@ -62,8 +59,21 @@ impl<'a> Life<'a> {
         self.events[self.events.len() - 1]
     }
 
+    /// The line about its start, unless that was before the logs.
     pub(super) fn start(&self) -> Option<&'a Event> {
         Some(self.first()).filter(|event| event.fact == Fact::Started)
+    }
+
+    /// Drops the last events if they are of the next process, which logs a few lines before the one that is
+    /// taken for its start.
+    fn drop_preamble_of(&mut self, start: &Event) {
+        while let Some(last) = self.events.last() {
+            let may_precede_start = last.fact == Fact::Alive || last.fact.is_introduction();
+            if !may_precede_start || start.time - last.time >= SECOND {
+                break;
+            }
+            self.events.pop();
+        }
     }
 
     /// Whether a line about a start is of this process. A start has several such lines, each of which comes
@@ -73,9 +83,11 @@ impl<'a> Life<'a> {
         let mut is_sealed = false;
         for event in &self.events {
             match event.fact {
+                // Only another process repeats the first line of this one.
                 Fact::Started if event.text == start.text && event.line == self.first().line => return false,
                 Fact::Sealed => is_sealed = true,
                 Fact::Unsealed => is_sealed = false,
+                // The start is over when the process ends, or takes part in Raft.
                 Fact::Stopping | Fact::Fatal | Fact::Panicked | Fact::StartFailed => is_starting = false,
                 fact if fact.term().is_some() || fact.is_cooperation() || fact == Fact::Follower(None) => {
                     is_starting = false;
@@ -89,46 +101,72 @@ impl<'a> Life<'a> {
 
     /// The line with which it ended, if it has one. An error counts before the shutdown that it brings about.
     fn end(&self) -> Option<&'a Event> {
+        let shutdown = self.shutdown();
+        let Some(error) = self.final_error() else { return shutdown };
+
+        // A shutdown that was asked for may end with an exit code that a supervisor calls a failure.
+        let may_be_exit_code = error.fact == Fact::Fatal && !self.has_failed_early(error);
+        if shutdown.is_some() && may_be_exit_code { shutdown } else { Some(error) }
+    }
+
+    /// The first error after which the process did no more work, and soon fell silent.
+    fn final_error(&self) -> Option<&'a Event> {
         let last_work =
             self.events.iter().rfind(|event| event.fact.is_cooperation() || event.fact == Fact::Unsealed);
-        let ends = || {
-            let is_late = |event: &&Event| last_work.is_none_or(|work| work.position < event.position);
-            self.events.iter().copied().filter(is_late)
-        };
-        let is_error =
-            |event: &&Event| matches!(event.fact, Fact::Fatal | Fact::Panicked | Fact::StartFailed);
-        let error = ends().filter(is_error).find(|event| self.last().time - event.time <= DYING);
 
-        // Sealing stops only Raft. A leader that shuts down hands over first, and so follows its heir.
+        self.events.iter().copied().find(|event| {
+            let is_error = matches!(event.fact, Fact::Fatal | Fact::Panicked | Fact::StartFailed);
+            let is_after_work = last_work.is_none_or(|work| work.position < event.position);
+            is_error && is_after_work && self.last().time - event.time <= DYING
+        })
+    }
+
+    /// The line with which its shutdown began. Work may come after that line: a leader hands over first, and
+    /// so follows its heir.
+    fn shutdown(&self) -> Option<&'a Event> {
+        // Sealing stops only Raft.
         let is_sealing = |stop: &Event| {
             self.events.iter().any(|event| event.fact == Fact::Sealed && event.line == stop.line)
         };
-        let is_stop =
-            |event: &&Event| event.fact == Fact::Stopping && self.last().time - event.time <= SHORT_LIFE;
-        let stop = self.events.iter().copied().filter(is_stop).find(|stop| !is_sealing(stop));
 
-        // A shutdown that was asked for may end with an exit code that a supervisor calls a failure.
-        match (stop, error) {
-            (Some(stop), Some(error)) if error.fact == Fact::Fatal && !self.has_failed_early(error) => {
-                Some(stop)
-            }
-            _ => error.or(stop),
+        let mut stops = self.events.iter().copied().filter(|event| event.fact == Fact::Stopping);
+        stops.find(|stop| self.last().time - stop.time <= SHORT_LIFE && !is_sealing(stop))
+    }
+
+    /// Whether a process that ended with this line has failed to start. `follows_crash` says whether the
+    /// process before it ended without a shutdown.
+    fn has_failed_to_start(&self, end: &Event, follows_crash: bool) -> bool {
+        // A refusal to start may be all that the next process prints, so it says nothing of a longer life.
+        let is_of_next = end.fact == Fact::StartFailed && end.time - self.first().time > LONGEST_REFUSAL;
+        if end.fact == Fact::Stopping || is_of_next {
+            return false;
         }
+
+        // A process that ends soon again is in a crash loop, even if it gets as far as to follow a leader.
+        let is_in_crash_loop = follows_crash && self.is_soon_after_start(end);
+        is_in_crash_loop || self.has_failed_early(end)
     }
 
     /// Whether an error ended it before it had been of use.
     fn has_failed_early(&self, error: &Event) -> bool {
-        let is_short = self.start().is_some_and(|start| error.time - start.time < SHORT_LIFE);
-        is_short && !self.events.iter().any(|event| event.fact.is_cooperation())
+        self.is_soon_after_start(error) && !self.events.iter().any(|event| event.fact.is_cooperation())
+    }
+
+    fn is_soon_after_start(&self, line: &Event) -> bool {
+        self.start().is_some_and(|start| line.time - start.time < SHORT_LIFE)
     }
 }
 
 /// The line of a member's last start with an empty configuration, if an earlier process of it was in the
 /// cluster. etcd begins every start so, but HashiCorp's Raft only if it finds no data.
 pub(super) fn empty_restart(history: &History, member: Id) -> Option<&Event> {
-    let is_listed = |event: &&Event| event.fact == Fact::Reached && event.is_about(member);
-    let first_listed = history.events.iter().find(is_listed).filter(|_| history.system != System::Etcd)?;
-    history.of(member, first_listed.time + SECOND).filter(|event| event.fact == Fact::Configured(0)).last()
+    if history.system == System::Etcd {
+        return None;
+    }
+
+    // The member was in the cluster once another had reached it.
+    let joined = history.events.iter().find(|event| event.fact == Fact::Reached && event.is_about(member))?;
+    history.of(member, joined.time + SECOND).filter(|event| event.fact == Fact::Configured(0)).last()
 }
 
 /// When a member was retired, if it was: it worked until it was removed, and then ended for good.
@@ -142,9 +180,14 @@ pub(super) fn retirement(history: &History, member: Id) -> Option<Time> {
 
 /// The last start of a member of etcd, if it has not learned of a leader since. It would log that.
 pub(super) fn start_without_leader(history: &History, member: Id) -> Option<Time> {
-    let life = find(history, member).pop().filter(|_| history.system == System::Etcd)?;
+    if history.system != System::Etcd {
+        return None;
+    }
+
+    let life = find(history, member).pop()?;
+    let start = life.start()?;
     let has_worked = life.events.iter().any(|event| event.fact.is_cooperation());
-    life.start().filter(|_| !has_worked).map(|start| start.time)
+    (!has_worked).then_some(start.time)
 }
 
 /// The spells in which a member was down, failing to start, sealed, removed or in another cluster.
@@ -153,23 +196,19 @@ pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
     let mut spells = Vec::new();
     let mut has_crashed_before = false;
     for (at, life) in lives.iter().enumerate() {
+        // A spell lasts until the next process starts, or else until the logs end.
         let next = lives.get(at + 1).map(|next| next.first().time);
         let spell = |state, line| Spell::new(history, member, state, line).until(next);
         within(life, at == 0, &spell, &mut spells);
 
+        // A process without last words is known to have ended only if another follows it.
         let Some(end) = life.end() else {
             spells.extend(next.map(|next| unexplained_end(history, member, life, next)));
             has_crashed_before = true;
             continue;
         };
 
-        // A process that ends soon again is in a crash loop, even if it gets as far as to follow a leader.
-        let is_short = life.start().is_some_and(|start| end.time - start.time < SHORT_LIFE);
-        // A refusal to start may be all that the next process prints, so it says nothing of a longer life.
-        let is_of_next = end.fact == Fact::StartFailed && end.time - life.first().time > LONGEST_REFUSAL;
-        let has_failed = end.fact != Fact::Stopping
-            && !is_of_next
-            && (life.has_failed_early(end) || is_short && has_crashed_before);
+        let has_failed = life.has_failed_to_start(end, has_crashed_before);
         has_crashed_before = end.fact != Fact::Stopping;
 
         spells.push(match end.fact {
@@ -202,10 +241,11 @@ fn within<'a>(
         match event.fact {
             Fact::Sealed => sealed = sealed.or(Some(event)),
             Fact::Unsealed => {
-                // Every start of Vault begins sealed.
                 let Some(line) = sealed.take() else { continue };
-                let is_routine =
-                    line.line == life.first().line || is_first || event.time - line.time < SECOND;
+
+                // Every start of Vault begins sealed, and the logs may lack the start of the first process.
+                let may_be_start = line.line == life.first().line || is_first;
+                let is_routine = may_be_start || event.time - line.time < SECOND;
                 spells.push(Spell { is_routine, ..spell(State::Sealed, line).until(Some(event.time)) });
             }
             Fact::Removed => spells.push(spell(State::Removed, event)),
@@ -214,6 +254,7 @@ fn within<'a>(
         }
     }
 
+    // A process that is not unsealed again stays sealed until it ends.
     if let Some(line) = sealed {
         let whole = spell(State::Sealed, line);
         spells.push(life.end().map_or(whole, |end| whole.until(Some(end.time.max(line.time)))));
@@ -224,22 +265,26 @@ fn within<'a>(
 /// at some time after its last line.
 fn unexplained_end<'a>(history: &'a History, member: Id, life: &Life<'a>, back: Time) -> Spell<'a> {
     let last = life.last();
-
-    // A witness that has started since then was down itself, and tells nothing of the time before.
-    let has_started = |witness, until| {
-        history.by(witness, last.time.after(1), until).any(|event| event.fact == Fact::Started)
-    };
-    let is_missed = |event: &&Event| {
-        event.fact.is_failed_connection()
-            && event.is_about(member)
-            && !event.own.is_some_and(|own| has_started(own, event.time))
-    };
-    let mut misses = history
-        .near(last.time - history.slack(), back)
-        .filter(|event| event.is_about(member))
-        .take(MOST_MISSES);
-    let missed = misses.find(is_missed);
-
+    let missed = first_miss(history, member, last.time, back);
     let spell = Spell::new(history, member, State::Down, missed.unwrap_or(last)).until(Some(back));
     Spell { is_exact: missed.is_some(), source: Source::OwnLog, ..spell }
+}
+
+/// The first failed connection to a member between its last line and its return.
+fn first_miss(history: &History, member: Id, last_line: Time, back: Time) -> Option<&Event> {
+    let mentions = history.near(last_line - history.slack(), back).filter(|event| event.is_about(member));
+    for line in mentions.take(MOST_MISSES) {
+        if !line.fact.is_failed_connection() {
+            continue;
+        }
+
+        // A witness that has started since then was down itself, and tells nothing of the time before.
+        let was_down = |witness| {
+            history.by(witness, last_line.after(1), line.time).any(|event| event.fact == Fact::Started)
+        };
+        if !line.own.is_some_and(was_down) {
+            return Some(line);
+        }
+    }
+    None
 }

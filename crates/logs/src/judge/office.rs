@@ -35,6 +35,7 @@ impl Office<'_> {
         self.reigns[..begun].last().or(led_earlier)
     }
 
+    /// The leader that was in office at a time.
     pub(super) fn leader(&self, time: Time) -> Option<Id> {
         // A period without a leader ends at the very moment of the election.
         let just_after = time.after(1);
@@ -51,14 +52,32 @@ pub(super) struct Configuration<'a> {
     pub(super) nonvoters: Vec<Id>,
 }
 
-impl Configuration<'_> {
+impl<'a> Configuration<'a> {
+    /// The configuration with `size` voters that the first of these events begins. Further events of the same
+    /// line list its members.
+    fn read(events: &'a [Event], size: usize) -> Self {
+        let line = &events[0];
+        let mut configuration = Self { line, size, voters: Vec::new(), nonvoters: Vec::new() };
+        for event in events.iter().take_while(|event| event.time == line.time) {
+            let is_same_line = event.stream == line.stream && event.line == line.line;
+            match event.fact {
+                Fact::Voter if is_same_line => configuration.voters.extend(event.peer),
+                Fact::Nonvoter if is_same_line => configuration.nonvoters.extend(event.peer),
+                _ => {}
+            }
+        }
+        configuration
+    }
+
     /// Whether it has the member, or may have it under another word.
     pub(super) fn has(&self, member: Id) -> bool {
         self.may_vote(member) || self.nonvoters.contains(&member)
     }
 
+    /// Whether the member is a voter, or may be one of the voters that the list lacks.
     fn may_vote(&self, member: Id) -> bool {
-        self.voters.contains(&member) || (self.voters.len() < self.size && !self.nonvoters.contains(&member))
+        let lacks_voters = self.voters.len() < self.size;
+        self.voters.contains(&member) || (lacks_voters && !self.nonvoters.contains(&member))
     }
 }
 
@@ -69,11 +88,14 @@ pub(super) struct Voters<'a> {
 }
 
 impl<'a> Voters<'a> {
+    /// Collects the logged configurations that can be trusted to be current.
     pub(super) fn new(history: &'a History, office: &Office<'_>) -> Self {
         let mut configurations: Vec<Configuration<'a>> = Vec::new();
         for (at, line) in history.events.iter().enumerate() {
             let Fact::Configured(size @ 1..) = line.fact else { continue };
             let Some(own) = line.own else { continue };
+
+            // Only the last step of a replay counts.
             let is_replaced =
                 |later: &Event| matches!(later.fact, Fact::Configured(_)) && later.position > line.position;
             if history.by(own, line.time, line.time + REPLAY).any(is_replaced) {
@@ -81,27 +103,15 @@ impl<'a> Voters<'a> {
             }
 
             // A member that was away may have an old configuration, so the leader's own counts more.
-            let leader = office.leader(line.time);
-            if leader != Some(own)
-                && leader.is_some()
-                && configurations.last().is_some_and(|last| last.line.own == leader)
+            if let Some(leader) = office.leader(line.time)
+                && leader != own
+                && configurations.last().is_some_and(|last| last.line.is_by(leader))
             {
                 continue;
             }
 
-            let same_time = history.events[at..].iter().take_while(|event| event.time == line.time);
-            let listed = same_time.filter(|event| (event.stream, event.line) == (line.stream, line.line));
-            let listed_as = |fact| {
-                listed.clone().filter(|event| event.fact == fact).filter_map(|event| event.peer).collect()
-            };
-            let configuration = Configuration {
-                line,
-                size,
-                voters: listed_as(Fact::Voter),
-                nonvoters: listed_as(Fact::Nonvoter),
-            };
-
             // HashiCorp's server that has just joined never logs that it has got its vote.
+            let configuration = Configuration::read(&history.events[at..], size);
             if history.system == System::Etcd || !configuration.nonvoters.contains(&own) {
                 configurations.push(configuration);
             }

@@ -84,6 +84,14 @@ pub(super) struct Step<'a> {
     pub(super) spell: Option<Spell<'a>>,
 }
 
+impl Step<'_> {
+    /// Whether it has the same state as an earlier step, and no new spell.
+    fn continues(&self, earlier: &Self) -> bool {
+        let start_of_spell = |step: &Self| step.spell.map(|spell| spell.from);
+        self.state == earlier.state && start_of_spell(self) == start_of_spell(earlier)
+    }
+}
+
 /// The steps of each member.
 pub(super) struct States<'a> {
     pub(super) steps: Vec<Vec<Step<'a>>>,
@@ -108,16 +116,10 @@ impl<'a> States<'a> {
         }
 
         // What others saw of a member that was down adds nothing to its own log.
-        let is_shown_better = |seen: &Spell<'_>| {
-            let mut own =
-                spells.iter().filter(|own| own.member == seen.member && own.source == Source::OwnLog);
-            own.any(|own| {
-                own.from - history.timeout <= seen.from && seen.until <= own.until + history.timeout * 2
-            })
-        };
-        let mut seen = witnesses::spells(sources);
-        seen.retain(|seen| seen.is_open || !is_shown_better(seen));
-        spells.extend(seen);
+        let mut witnessed = witnesses::spells(sources);
+        witnessed.retain(|seen| seen.is_open || !is_in_own_log(history, seen, &spells));
+        spells.extend(witnessed);
+
         spells.extend(sources.removals());
         spells.extend(sources.complaints.iter().filter_map(|group| sources.spell_of_complaints(group)));
 
@@ -127,11 +129,14 @@ impl<'a> States<'a> {
         Self::of_spells(sources, &spells)
     }
 
+    /// The states that follow from the spells of all members.
     fn of_spells(sources: &Sources<'a, '_>, spells: &[Spell<'a>]) -> Self {
-        let members = 0..sources.history.members.len().min(MOST_MEMBERS);
-        let own =
-            |member: Id| spells.iter().filter(|spell| spell.member == member).copied().collect::<Vec<_>>();
-        Self { steps: members.map(|member| sources.steps(member, &own(member))).collect() }
+        let mut steps = Vec::new();
+        for member in 0..sources.history.members.len().min(MOST_MEMBERS) {
+            let own: Vec<Spell<'a>> = spells.iter().filter(|spell| spell.member == member).copied().collect();
+            steps.push(sources.steps(member, &own));
+        }
+        Self { steps }
     }
 
     /// The step of a member at a time.
@@ -155,11 +160,16 @@ impl<'a> States<'a> {
     pub(super) fn spells(&self) -> Vec<Spell<'a>> {
         let mut spells = Vec::new();
         for steps in &self.steps {
+            // A graver spell may split another into several steps. Going backwards finds the last of these
+            // first, and the spell ends with that step.
             let mut seen = BTreeSet::new();
             let mut next: Option<Time> = None;
             for step in steps.iter().rev() {
-                let spell = step.spell.filter(|spell| seen.insert((spell.state, spell.from)));
-                spells.extend(spell.map(|spell| spell.until(next)));
+                if let Some(spell) = step.spell
+                    && seen.insert((spell.state, spell.from))
+                {
+                    spells.push(spell.until(next));
+                }
                 next = Some(step.from);
             }
         }
@@ -168,17 +178,29 @@ impl<'a> States<'a> {
     }
 }
 
-/// A member that waits for its disk for longer than a timeout answers nobody.
-fn stalls(history: &History, member: Id) -> impl Iterator<Item = Spell<'_>> {
-    history.of(member, Time::FIRST).filter_map(move |line| {
-        let Fact::SlowSync(took) = line.fact else { return None };
-        let spell = Spell::new(history, member, State::Silent, line).until(Some(line.time));
-        (took > history.timeout).then_some(Spell {
-            from: line.time - took,
-            source: Source::Complaint,
-            ..spell
-        })
-    })
+/// Whether one of `spells` from the member's own log covers what witnesses have seen of it.
+fn is_in_own_log(history: &History, seen: &Spell<'_>, spells: &[Spell<'_>]) -> bool {
+    // Witnesses may miss a member a little before its last line, and take a while to reach it again.
+    let lead = history.timeout;
+    let lag = history.timeout * 2;
+
+    let mut own = spells.iter().filter(|own| own.member == seen.member && own.source == Source::OwnLog);
+    own.any(|own| own.from - lead <= seen.from && seen.until <= own.until + lag)
+}
+
+/// The spells in which a member waited for its disk for longer than a timeout, and so answered nobody.
+fn stalls(history: &History, member: Id) -> Vec<Spell<'_>> {
+    let mut spells = Vec::new();
+    for line in history.of(member, Time::FIRST) {
+        // A slow sync is logged when it is over.
+        if let Fact::SlowSync(took) = line.fact
+            && took > history.timeout
+        {
+            let spell = Spell::new(history, member, State::Silent, line).until(Some(line.time));
+            spells.push(Spell { from: line.time - took, source: Source::Complaint, ..spell });
+        }
+    }
+    spells
 }
 
 impl<'a> Sources<'a, '_> {
@@ -205,6 +227,8 @@ impl<'a> Sources<'a, '_> {
     /// The spell that known complaints show.
     fn spell_of_complaints(&self, group: &Group<'a>) -> Option<Spell<'a>> {
         let row = group.known?.row;
+
+        // Where members disagree on who belongs to the cluster, the leader is taken to be right.
         let is_by_leader = group.own.is_some() && group.own == self.office.leader(group.last);
         let (member, state) = match row.cause {
             Cause::DiskFull | Cause::Quota => (group.own?, State::OutOfSpace),
@@ -215,94 +239,120 @@ impl<'a> Sources<'a, '_> {
             _ => return None,
         };
 
-        let spell = Spell::new(self.history, member, state, group.quote)
-            .until((!group.goes_on).then_some(group.last));
+        let end = if group.goes_on { None } else { Some(group.last) };
+        let spell = Spell::new(self.history, member, state, group.quote).until(end);
         Some(Spell { from: group.first, source: Source::Complaint, ..spell })
     }
 
-    /// A member that campaigns in vain is cut off. But if the leader needed it for a quorum, and neither
-    /// stepped down nor logged anything, it is the leader that did not run.
+    /// The spell that a row of campaigns in vain shows: the member was cut off, or the leader did not run.
     fn spell_of_campaigns(&self, row: &Campaigns, states: &States<'a>) -> Option<Spell<'a>> {
-        let history = self.history;
-        let member = history.member(row.why.member.as_deref()).filter(|_| row.why.cause != Cause::Start)?;
-        let line = history.of(member, row.from).find(|event| event.fact.is_campaign())?;
-        let last = row.from + row.length;
-        let from = row.from - history.timeout;
-
-        let others_absent =
-            states.absent_voters(self.voters, last).iter().filter(|spell| spell.member != member).count();
-        let is_silent = |leader: &Id| {
-            let has_log = history.members[*leader].period.is_some_and(|(first, _)| first < from);
-            has_log && history.by(*leader, row.from, last).next().is_none()
-        };
-        let leader = self.office.leader(last).filter(|leader| *leader != member).filter(is_silent);
-        if let Some(leader) =
-            leader.filter(|_| others_absent > 0 && self.voters.are_too_many(others_absent + 1, last))
-        {
-            let back = history.of(leader, last).next().map(|event| event.time);
-            let spell = Spell::new(history, leader, State::Silent, line).until(back);
-            return Some(Spell { from, source: Source::Campaigns, ..spell });
+        if row.why.cause == Cause::Start {
+            return None;
         }
 
-        // One campaign says little about the time around it.
-        let is_over = !campaigns::goes_on(history, row);
-        let spell = Spell::new(history, member, State::CutOff, line).until(is_over.then_some(last));
-        (row.count > 1).then_some(Spell { from, source: Source::Campaigns, ..spell })
+        let history = self.history;
+        let member = history.member(row.why.member.as_deref())?;
+        let line = history.of(member, row.from).find(|event| event.fact.is_campaign())?;
+        let last = row.from + row.length;
+
+        let spell = if let Some(leader) = self.stalled_leader(member, row, states) {
+            let back = history.of(leader, last).next().map(|event| event.time);
+            Spell::new(history, leader, State::Silent, line).until(back)
+        } else if row.count > 1 {
+            let end = if campaigns::goes_on(history, row) { None } else { Some(last) };
+            Spell::new(history, member, State::CutOff, line).until(end)
+        } else {
+            // One campaign says little about the time around it.
+            return None;
+        };
+
+        // The member had not heard the leader for a timeout when it first campaigned.
+        Some(Spell { from: row.from - history.timeout, source: Source::Campaigns, ..spell })
+    }
+
+    /// The leader, if it can't have run during a member's campaigns: it needed that member for a quorum, and
+    /// yet neither stepped down nor logged anything.
+    fn stalled_leader(&self, member: Id, row: &Campaigns, states: &States<'a>) -> Option<Id> {
+        let history = self.history;
+        let last = row.from + row.length;
+        let leader = self.office.leader(last).filter(|leader| *leader != member)?;
+
+        let absent = states.absent_voters(self.voters, last);
+        let others_absent = absent.iter().filter(|spell| spell.member != member).count();
+        let needed_member = others_absent > 0 && self.voters.are_too_many(others_absent + 1, last);
+
+        // Silence counts only in a log that had begun when the leader was last heard.
+        let last_heard = row.from - history.timeout;
+        let has_log = history.members[leader].period.is_some_and(|(first, _)| first < last_heard);
+        let is_silent = has_log && history.by(leader, row.from, last).next().is_none();
+        (needed_member && is_silent).then_some(leader)
     }
 
     /// The states of a member that has these spells.
     fn steps(&self, member: Id, spells: &[Spell<'a>]) -> Vec<Step<'a>> {
-        let history = self.history;
-        let mut times = vec![history.period.0];
-        times.extend(spells.iter().flat_map(|spell| [spell.from, spell.until]));
-        times.extend(self.office.without_leader.iter().flat_map(|period| [*period.start(), *period.end()]));
-        times.extend(self.office.reigns.iter().map(|reign| reign.from));
-        times.extend(history.members[member].period.map(|(first, _)| first));
-        let unfinished_start = lives::start_without_leader(history, member);
-        times.extend(unfinished_start);
-        times.retain(|time| *time <= history.end());
-        times.sort_unstable();
-        times.dedup();
+        assert!(spells.iter().all(|spell| spell.member == member), "the spells are the member's own");
+        let unfinished_start = lives::start_without_leader(self.history, member);
 
-        let mut coming: Vec<&Spell<'a>> = spells.iter().collect();
+        // As time goes on, spells move from the end of `coming` into `current`, and then drop out.
+        let mut coming = spells.to_vec();
         coming.sort_by_key(|spell| std::cmp::Reverse(spell.from));
-        let mut current: Vec<&Spell<'a>> = Vec::new();
+        let mut current = Vec::new();
+
         let mut steps: Vec<Step<'a>> = Vec::new();
-        for from in times {
-            current.extend(std::iter::from_fn(|| coming.pop_if(|spell| spell.from <= from)));
+        for from in self.turning_points(member, spells, unfinished_start) {
+            while let Some(begun) = coming.pop_if(|spell| spell.from <= from) {
+                current.push(begun);
+            }
             current.retain(|spell| spell.is_open || from < spell.until);
 
-            // What others see of a member counts only where nothing better is known.
-            let spell = current
-                .iter()
-                .max_by_key(|spell| (spell.source != Source::Witness, spell.state))
-                .map(|spell| **spell);
-            let state =
-                match spell.map_or_else(|| self.state_between_spells(member, from), |spell| spell.state) {
-                    State::Serving if unfinished_start.is_some_and(|start| start <= from) => State::Unknown,
-                    state => state,
-                };
-            let is_same = |last: &Step<'_>| {
-                last.state == state && last.spell.map(|spell| spell.from) == spell.map(|spell| spell.from)
+            // The gravest state decides. What others see counts only where nothing better is known.
+            let spell = current.iter().max_by_key(|spell| (spell.source != Source::Witness, spell.state));
+            let mut state = match spell {
+                Some(spell) => spell.state,
+                None => self.state_between_spells(member, from),
             };
-            if !steps.last().is_some_and(is_same) {
-                steps.push(Step { from, state, spell });
+
+            // A member that has learned of no leader since its start is not known to serve.
+            if state == State::Serving && unfinished_start.is_some_and(|start| start <= from) {
+                state = State::Unknown;
+            }
+
+            let step = Step { from, state, spell: spell.copied() };
+            if !steps.last().is_some_and(|last| step.continues(last)) {
+                steps.push(step);
             }
         }
         steps
     }
 
+    /// The times at which the state of a member can change, in order.
+    fn turning_points(&self, member: Id, spells: &[Spell<'a>], unfinished_start: Option<Time>) -> Vec<Time> {
+        let history = self.history;
+
+        // These concern the whole cluster: the logs begin, and leaders come and go.
+        let mut times = vec![history.period.0];
+        times.extend(self.office.without_leader.iter().flat_map(|period| [*period.start(), *period.end()]));
+        times.extend(self.office.reigns.iter().map(|reign| reign.from));
+
+        // These concern the member alone: its log begins, it comes and goes, and it starts.
+        times.extend(history.members[member].period.map(|(first, _)| first));
+        times.extend(spells.iter().flat_map(|spell| [spell.from, spell.until]));
+        times.extend(unfinished_start);
+
+        times.retain(|time| *time <= history.end());
+        times.sort_unstable();
+        times.dedup();
+        times
+    }
+
     /// The state of a member that no spell covers.
     fn state_between_spells(&self, member: Id, time: Time) -> State {
         let has_log = self.history.members[member].period.is_some_and(|(first, _)| first <= time);
-        let Some(leader) = self.office.leader(time) else {
-            return if has_log && self.office.lacks_leader(time, time) {
-                State::Waiting
-            } else {
-                State::Unknown
-            };
-        };
-        if leader == member || self.follows(member, has_log, time) { State::Serving } else { State::Unknown }
+        match self.office.leader(time) {
+            Some(leader) if leader == member || self.follows(member, has_log, time) => State::Serving,
+            None if has_log && self.office.lacks_leader(time, time) => State::Waiting,
+            _ => State::Unknown,
+        }
     }
 
     /// Whether there is evidence that a member follows the leader of this time.

@@ -2,6 +2,9 @@
 //!
 //! A member that is cut off complains of everybody, so not every complaint is believed. While there is a
 //! leader, its view counts. Without its log, that of followers counts unless they campaign.
+//!
+//! A *spell* is a period in which a member was not serving. A *sign* of it is a line in which another member,
+//! the *witness*, says that a connection to it failed or that it was not heard.
 
 use super::history::History;
 use super::states::{MOST_MEMBERS, Source, Sources, Spell};
@@ -28,6 +31,10 @@ const CLOSING: Span = Span(3 * SECOND.0);
 /// etcd's prober repeats its last error for up to this long after the peer was reached.
 const STALE_PROBES: Span = Span(10 * SECOND.0);
 
+/// A leader that is cut off is replaced within this many timeouts of its complaint.
+const TIMEOUTS_TO_REPLACE: i64 = 2 * SHORTEST_TIMEOUTS;
+
+/// The spells of all members that witnesses show.
 pub(super) fn spells<'a>(sources: &Sources<'a, '_>) -> Vec<Spell<'a>> {
     let history = sources.history;
     let mut spells = Vec::new();
@@ -48,17 +55,22 @@ pub(super) fn spells<'a>(sources: &Sources<'a, '_>) -> Vec<Spell<'a>> {
             }
         }
 
+        let Some(member) = event.peer else { continue };
+        let Some(missed) = missed.get_mut(member) else { continue };
         let is_sign = event.fact.is_failed_connection() || matches!(event.fact, Fact::Unheard(_));
-        let Some(member) = event.peer.filter(|peer| is_sign && *peer < missed.len()) else { continue };
-        let missed = &mut missed[member];
-        if is_credible(sources, event) && !missed.is_stale(event) {
-            if missed.signs.last().is_some_and(|last| event.time - last.time > LONGEST_PAUSE) {
-                spells.extend(missed.spell_until_silence(history, member, event.time));
-                missed.signs.clear();
-            }
-            missed.signs.push(event);
+        if !is_sign || !is_credible(sources, event) || missed.is_stale(event) {
+            continue;
         }
+
+        // After a long pause, a sign is about a new absence.
+        if missed.signs.last().is_some_and(|last| event.time - last.time > LONGEST_PAUSE) {
+            spells.extend(missed.spell_until_silence(history, member, event.time));
+            missed.signs.clear();
+        }
+        missed.signs.push(event);
     }
+
+    // The signs that are left are about members that no line shows to be back.
     for (member, missed) in missed.iter().enumerate() {
         spells.extend(missed.spell_until_silence(history, member, history.end()));
     }
@@ -72,38 +84,46 @@ pub(super) fn spells<'a>(sources: &Sources<'a, '_>) -> Vec<Spell<'a>> {
 
 /// Whether a line about a peer says more about the peer than about the member that wrote it.
 fn is_credible(sources: &Sources<'_, '_>, sign: &Event) -> bool {
-    let Sources { history, office, campaigns, .. } = *sources;
+    let Sources { history, office, .. } = *sources;
     let time = sign.time;
 
     // The others close their connections to a member that they have removed.
-    let mut next_lines = sign.own.into_iter().flat_map(|own| history.by(own, time - CLOSING, time + SECOND));
-    if sign.fact == Fact::Closed && next_lines.any(|event| event.fact == Fact::Removed) {
+    let is_removed =
+        |own| history.by(own, time - CLOSING, time + SECOND).any(|event| event.fact == Fact::Removed);
+    if sign.fact == Fact::Closed && sign.own.is_some_and(is_removed) {
         return false;
     }
 
     // A leader that is replaced a moment later was the one that was cut off.
-    let reign = office.last_reign(time);
-    let soon = office.last_reign(time + history.timeout * (SHORTEST_TIMEOUTS * 2));
-    let is_by_loser = reign.is_some_and(|reign| sign.is_by(reign.leader))
-        && soon.is_some_and(|soon| !sign.is_by(soon.leader));
-    if is_by_loser && sign.fact != Fact::Closed {
+    let soon = time + history.timeout * TIMEOUTS_TO_REPLACE;
+    let has_led = office.last_reign(time).is_some_and(|reign| sign.is_by(reign.leader));
+    let is_replaced = office.last_reign(soon).is_some_and(|reign| !sign.is_by(reign.leader));
+    if has_led && is_replaced && sign.fact != Fact::Closed {
         return false;
     }
 
+    // The leader is believed, and so is everybody while there is none.
     let Some(leader) = office.leader(time) else { return true };
     if sign.is_by(leader) {
         return true;
     }
 
-    let witness = sign.own.map(|own| history.name(own));
-    let begun =
-        &campaigns[..campaigns.partition_point(|row| row.from <= time + history.timeout * SHORTEST_TIMEOUTS)];
-    let own_row = begun.iter().rev().take(MOST_MEMBERS).find(|row| row.why.member.as_deref() == witness);
-    let is_campaigning =
-        own_row.is_some_and(|row| time <= row.from + row.length + history.timeout * SHORTEST_TIMEOUTS);
+    // A follower is believed only where the leader can't speak: its process is gone, or its log is missing.
     let is_leader_gone = sign.is_about(leader) && sign.fact == Fact::Closed;
     let stands_in = history.members[leader].period.is_none() && sign.fact.is_failed_connection();
-    !is_campaigning && (is_leader_gone || stands_in)
+    (is_leader_gone || stands_in) && !is_witness_campaigning(sources, sign)
+}
+
+/// Whether the writer of a line campaigned in vain at about that time.
+fn is_witness_campaigning(sources: &Sources<'_, '_>, sign: &Event) -> bool {
+    let Sources { history, campaigns, .. } = *sources;
+    let margin = history.timeout * SHORTEST_TIMEOUTS;
+    let witness = sign.own.map(|own| history.name(own));
+
+    let begun = campaigns.partition_point(|row| row.from <= sign.time + margin);
+    let mut latest = campaigns[..begun].iter().rev().take(MOST_MEMBERS);
+    let Some(row) = latest.find(|row| row.why.member.as_deref() == witness) else { return false };
+    sign.time <= row.from + row.length + margin
 }
 
 /// The lines about a member since it was last reached.
@@ -118,10 +138,12 @@ impl<'a> Missed<'a> {
     /// Whether connections are closed again and again, and never refused: a process is there to accept them.
     fn is_listening(&self) -> bool {
         let closed = || self.signs.iter().filter(|sign| sign.fact == Fact::Closed);
-        let span = closed().next().zip(closed().next_back()).map(|(first, last)| last.time - first.time);
-        span > Some(CLOSING) && !closed().any(|sign| sign.text.contains("refused"))
+        let Some(first) = closed().next() else { return false };
+        let last = closed().next_back().unwrap_or(first);
+        last.time - first.time > CLOSING && !closed().any(|sign| sign.text.contains("refused"))
     }
 
+    /// Whether a sign only repeats an error from before the member was reached.
     fn is_stale(&self, sign: &Event) -> bool {
         let is_probe = sign.text.starts_with("prober") || sign.text.starts_with("health check");
         is_probe && self.reached.is_some_and(|reached| sign.time - reached < STALE_PROBES)
@@ -130,32 +152,45 @@ impl<'a> Missed<'a> {
     /// The spell if no line says that the member is back, and nobody misses it again until `now`. Nothing is
     /// logged when a slow member answers again, but complaints go on about one that is gone.
     fn spell_until_silence(&self, history: &'a History, member: Id, now: Time) -> Option<Spell<'a>> {
-        let last = self.signs.last()?.time;
-        let next_line = history.of(member, last).next().map(|event| event.time);
+        let last_sign = self.signs.last()?.time;
+        let next_own_line = history.of(member, last_sign).next().map(|event| event.time);
+
+        // The spell stays open as long as the next sign is not overdue.
+        let patience = self.time_to_next_sign(history, next_own_line.is_some());
+        if now - last_sign <= patience {
+            return self.spell(history, member, None);
+        }
+
+        // The member's next line marks its return, if that comes soon.
+        let end = next_own_line.filter(|time| *time - last_sign < patience).unwrap_or(last_sign);
+        self.spell(history, member, Some(end))
+    }
+
+    /// How long to wait for another sign before the member is taken to be back.
+    fn time_to_next_sign(&self, history: &History, logs_again: bool) -> Span {
+        let is_only_unheard = !self.signs.iter().any(|sign| sign.fact.is_failed_connection());
+        if is_only_unheard {
+            return history.timeout * SHORTEST_TIMEOUTS;
+        }
+
         // etcd's leader asks each member for its version every few seconds.
         let is_probed = history.system == System::Etcd
             && self.signs.iter().any(|sign| sign.text.starts_with("failed to reach the peer"));
-        let patience = match self.signs.iter().any(|sign| sign.fact.is_failed_connection()) {
-            true if next_line.is_none() && !is_probed => LONGEST_PAUSE,
-            true => SHORT_PAUSE,
-            false => history.timeout * SHORTEST_TIMEOUTS,
-        };
-
-        let end = next_line.filter(|time| *time - last < patience).unwrap_or(last);
-        self.spell(history, member, (now - last > patience).then_some(end))
+        if logs_again || is_probed { SHORT_PAUSE } else { LONGEST_PAUSE }
     }
-    /// The spell that they show, if it is long enough. It is open if it has no end.
+
+    /// The spell that the signs show, if it is long enough. It is open if it has no end.
     fn spell(&self, history: &'a History, member: Id, end: Option<Time>) -> Option<Spell<'a>> {
         let first = *self.signs.first()?;
+        let last = *self.signs.last()?;
         let from = if let Fact::Unheard(length) = first.fact { first.time - length } else { first.time };
 
-        // The last failure tells best how things stand. A line of the member itself after the first shows
+        // The last failure tells best how things stand. A line of the member itself between the signs shows
         // that it ran all the same.
-        let failure = self.signs.iter().rfind(|sign| sign.fact.is_failed_connection()).copied();
-        let last = self.signs[self.signs.len() - 1];
+        let failure = self.signs.iter().map(|sign| sign.fact).rfind(|fact| fact.is_failed_connection());
         let mut own_lines = history.by(member, first.time + history.timeout, last.time - history.slack());
         let has_run = own_lines.next().is_some();
-        let state = match failure.map(|sign| sign.fact) {
+        let state = match failure {
             _ if has_run => State::CutOff,
             Some(Fact::Closed) if self.is_listening() => State::CutOff,
             Some(Fact::Closed) => State::Down,
@@ -163,20 +198,28 @@ impl<'a> Missed<'a> {
             _ => State::Silent,
         };
 
-        let same = self.signs.iter().find(|sign| Some(sign.fact) == failure.map(|failure| failure.fact));
-        let spell = Spell::new(history, member, state, same.unwrap_or(&first)).until(end);
-        let length = spell.until - from;
-        // A connection takes seconds to time out.
-        let has_timed_out = self.signs.iter().any(|sign| sign.fact == Fact::Unreachable);
-        let is_long = length >= history.timeout * SHORTEST_TIMEOUTS
-            || has_timed_out
-            || (spell.is_open && failure.is_some());
+        // The first failure of that kind is the evidence.
+        let line = self.signs.iter().find(|sign| Some(sign.fact) == failure).unwrap_or(&first);
+        let spell = Spell::new(history, member, state, line).until(end);
 
-        // Members start one after another, and a new one is added before it starts.
-        let has_log_before =
-            history.members[member].period.is_some_and(|(begins, _)| begins < from - LONGEST_START);
-        let saw_start = history.near(from - LONGEST_START, from).any(|event| event.fact == Fact::Started);
-        let is_routine = self.reached.is_none() && !has_log_before && saw_start && length < LONGEST_START;
-        is_long.then_some(Spell { from, is_routine, source: Source::Witness, ..spell })
+        // A short spell counts if it may go on, or if a connection timed out, which takes seconds.
+        let length = spell.until - from;
+        let may_go_on = spell.is_open && failure.is_some();
+        let has_timed_out = self.signs.iter().any(|sign| sign.fact == Fact::Unreachable);
+        if length < history.timeout * SHORTEST_TIMEOUTS && !may_go_on && !has_timed_out {
+            return None;
+        }
+
+        let is_routine = length < LONGEST_START && self.awaits_first_start(history, member, from);
+        Some(Spell { from, is_routine, source: Source::Witness, ..spell })
+    }
+
+    /// Whether a member that is missed at this time may just not have started yet. Members start one after
+    /// another, and a new one is added before it starts.
+    fn awaits_first_start(&self, history: &History, member: Id, time: Time) -> bool {
+        let lately = time - LONGEST_START;
+        let has_older_log = history.members[member].period.is_some_and(|(begins, _)| begins < lately);
+        let has_any_started = history.near(lately, time).any(|event| event.fact == Fact::Started);
+        self.reached.is_none() && !has_older_log && has_any_started
     }
 }
