@@ -11,6 +11,9 @@ use std::rc::Rc;
 /// A rule looks at no more than this many events around a moment, so that time stays linear.
 pub(super) const NEAR: usize = 4_000;
 
+/// Maximum number of times that a history is split because its terms begin anew.
+const MOST_SPLITS: usize = 20;
+
 /// A member.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Known {
@@ -46,7 +49,9 @@ pub(super) struct History {
     /// The name of the file of each stream.
     files: Rc<[String]>,
     /// Nothing before the first of these times or after the second is judged.
-    limits: (Time, Time),
+    judged_from: Time,
+    judged_until: Time,
+    /// The first and the last time that is judged.
     pub(super) period: (Time, Time),
     /// Whether earlier events were left out since there were too many.
     pub(super) is_cut_short: bool,
@@ -72,7 +77,8 @@ impl History {
             events: Vec::new(),
             notes: Vec::new(),
             files,
-            limits: (Time::FIRST, Time::LAST),
+            judged_from: Time::FIRST,
+            judged_until: Time::LAST,
             period: Default::default(),
             is_cut_short: false,
             timeout: SECOND,
@@ -83,53 +89,74 @@ impl History {
 
     /// Sorts the events by time, and drops those that are in several files or twice in one.
     pub(super) fn sort(&mut self) {
+        // The first order only brings copies together.
         self.events
             .sort_by_key(|event| (event.time, event.own, event.fact, event.peer, event.stream, event.line));
         self.events.dedup_by_key(|event| (event.time, event.own, event.fact, event.peer));
+
+        // Events with the same time keep the order of their stream.
         self.events.sort_by_key(|event| (event.time, event.stream, event.position, event.fact));
     }
 
     /// Leaves out all before a time.
     pub(super) fn begin_at(&mut self, time: Time) {
-        self.limits.0 = time;
+        self.judged_from = time;
+
+        // A run of complaints may go on after its event, so `take_runs` decides on those.
         self.events.retain(|event| event.time >= time || matches!(event.fact, Fact::Complained(_)));
         self.is_cut_short = true;
     }
 
-    /// A member that starts with a lower term than it had is in a new cluster, such as one restored from a
-    /// backup.
+    /// Splits the history into one for each cluster that its members have formed, in order.
     pub(super) fn split_where_terms_restart(mut self) -> Vec<Self> {
-        const MOST: usize = 20;
-        let (mut cuts, mut seen) = (Vec::new(), BTreeMap::<Id, (u64, Option<Time>)>::new());
-        for event in &self.events {
-            let Some(own) = event.own else { continue };
-            let (highest, started) = seen.entry(own).or_default();
-            match event.fact {
-                Fact::Started => *started = started.or(Some(event.time)),
-                Fact::Won(Some(term)) | Fact::Follows(term) => {
-                    match started.take().filter(|_| term < *highest) {
-                        Some(time) if cuts.len() < MOST => {
-                            cuts.push(time);
-                            seen.clear();
-                        }
-                        _ => *highest = term,
-                    }
-                }
-                _ => {}
-            }
-        }
         let mut parts = Vec::new();
-        for cut in cuts.into_iter().rev() {
-            let later = self.events.split_off(self.events.partition_point(|event| event.time < cut));
-            let earlier = std::mem::take(&mut self.events);
-            let mut part = Self { events: later, limits: (cut, self.limits.1), ..self.clone() };
+        for cut in self.restarts_of_terms().into_iter().rev() {
+            // The events are taken out while the rest is cloned, so that they are not copied.
+            let mut earlier = std::mem::take(&mut self.events);
+            let later = earlier.split_off(earlier.partition_point(|event| event.time < cut));
+            let mut part = Self { events: later, judged_from: cut, ..self.clone() };
             part.notes.push("Terms begin anew here: the cluster was restored or made again.".into());
             parts.push(part);
-            (self.events, self.limits.1) = (earlier, cut);
+
+            self.events = earlier;
+            self.judged_until = cut;
         }
+
         parts.push(self);
         parts.reverse();
         parts
+    }
+
+    /// The times at which a member started with a lower term than it had. It is then in a new cluster, such
+    /// as one restored from a backup.
+    fn restarts_of_terms(&self) -> Vec<Time> {
+        #[derive(Default)]
+        struct Progress {
+            /// The last term in which the member led or followed.
+            term: u64,
+            /// Its first start since then.
+            started: Option<Time>,
+        }
+
+        let mut restarts = Vec::new();
+        let mut members = BTreeMap::<Id, Progress>::new();
+        for event in &self.events {
+            let Some(own) = event.own else { continue };
+            let member = members.entry(own).or_default();
+            match event.fact {
+                Fact::Started => member.started = member.started.or(Some(event.time)),
+                Fact::Won(Some(term)) | Fact::Follows(term) => match member.started.take() {
+                    // All old terms are forgotten, so that the other members don't show this restart again.
+                    Some(started) if term < member.term && restarts.len() < MOST_SPLITS => {
+                        restarts.push(started);
+                        members.clear();
+                    }
+                    _ => member.term = term,
+                },
+                _ => {}
+            }
+        }
+        restarts
     }
 
     /// Computes what follows from the events, which are sorted.
@@ -137,13 +164,21 @@ impl History {
         self.take_runs();
         self.index();
 
-        let ends = self.members.iter().filter_map(|member| member.period).flat_map(<[Time; 2]>::from);
-        let ends = ends.chain(self.runs.iter().flat_map(|run| [run.first, run.last]));
-        let times = || ends.clone().chain(self.events.iter().map(|event| event.time));
-        let from = times().min().unwrap_or_default().max(self.limits.0);
-        self.period = (from, times().max().unwrap_or_default().min(self.limits.1).max(from));
+        self.period = self.judged_period();
         self.is_coarse = self.events.iter().any(|event| event.coarse && !event.fact.is_background());
         (self.timeout, self.timeout_origin) = timers::election_timeout(self);
+    }
+
+    /// The first and the last time of all logs, complaints and events, as far as they are judged.
+    fn judged_period(&self) -> (Time, Time) {
+        let of_logs = self.members.iter().filter_map(|member| member.period).flat_map(<[Time; 2]>::from);
+        let of_runs = self.runs.iter().flat_map(|run| [run.first, run.last]);
+        let of_events = self.events.iter().map(|event| event.time);
+        let times = of_logs.chain(of_runs).chain(of_events);
+
+        let from = times.clone().min().unwrap_or_default().max(self.judged_from);
+        let until = times.max().unwrap_or_default().min(self.judged_until);
+        (from, until.max(from))
     }
 
     /// Notes where the events of each member are.
@@ -174,7 +209,7 @@ impl History {
         }
 
         self.events.retain(|event| !matches!(event.fact, Fact::Complained(_)));
-        self.runs.retain(|run| run.last >= self.limits.0);
+        self.runs.retain(|run| run.last >= self.judged_from);
     }
 
     /// Whether the lines have times. Without those, their order is all that counts.
@@ -218,7 +253,7 @@ impl History {
         &later[..later.partition_point(|event| event.time <= until)]
     }
 
-    /// The same for a period that others may overlap.
+    /// The first [`NEAR`] events of a period, for rules that look at many periods which may overlap.
     pub(super) fn near(&self, from: Time, until: Time) -> impl DoubleEndedIterator<Item = &Event> + Clone {
         self.between(from, until).iter().take(NEAR)
     }

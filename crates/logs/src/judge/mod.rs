@@ -56,6 +56,7 @@ const MOST_COMPLAINTS: usize = 1_000;
 /// Maximum length of a version, in bytes.
 const LONGEST_VERSION: usize = 40;
 
+/// Judges each cluster in the logs, and adds what scrapes of metrics say.
 pub(crate) fn diagnose(mut logs: Logs) -> Diagnosis {
     let mut clusters = Vec::new();
     for mut history in members::histories(&mut logs) {
@@ -68,6 +69,7 @@ pub(crate) fn diagnose(mut logs: Logs) -> Diagnosis {
                 .push("The logs have too many different complaints, so rare ones are left out.".into());
         }
 
+        // Clocks are compared by the order of elections, so those of other clusters have to go first.
         strays::remove(&mut history);
         if history.events.iter().all(|event| event.time.is_known()) {
             clocks::align(&mut history);
@@ -75,17 +77,21 @@ pub(crate) fn diagnose(mut logs: Logs) -> Diagnosis {
         clusters.extend(history.split_where_terms_restart().into_iter().map(cluster));
     }
 
+    // A scrape has only the id of its member. The logs may have the name.
     let mut metrics = logs.scrapes.metrics();
     for process in metrics.iter_mut().filter(|process| process.id.is_some()) {
-        let member =
-            clusters.iter().flat_map(|cluster| &cluster.members).find(|member| member.id == process.id);
-        process.member = member.map_or(&process.member, |member| &member.name).clone();
+        let mut members = clusters.iter().flat_map(|cluster| &cluster.members);
+        if let Some(member) = members.find(|member| member.id == process.id) {
+            process.member.clone_from(&member.name);
+        }
     }
     metrics.sort_by(|one, other| one.member.cmp(&other.member));
     Diagnosis { clusters, metrics, files: logs.files }
 }
 
+/// Judges one cluster, layer by layer.
 fn cluster(mut history: History) -> Cluster {
+    // Everything else is judged against who led when.
     let reigns = latest_reigns(&mut history);
     let history = &history;
     let gaps = outages::find(history, &reigns);
@@ -93,6 +99,7 @@ fn cluster(mut history: History) -> Cluster {
     let leaders = summary::leaders(history, &reigns, &gaps, &outages);
     let office = office(&reigns, &gaps, &outages);
 
+    // The states of the members show when too few of them were left for a quorum.
     let voters = Voters::new(history, &office);
     let campaigns = campaigns::in_vain(history, &office);
     let groups = complaints::groups(history);
@@ -110,6 +117,7 @@ fn cluster(mut history: History) -> Cluster {
     outages.retain(|outage| outage.why.cause != Cause::Start);
     let mut troubles = Troubles::new(&quorum, outages, campaigns);
 
+    // Complaints weigh more if leaders and states leave open whether the cluster works.
     let answer = quorum.answer(troubles.open_outage());
     let is_in_doubt = answer.can_write.is_none();
     let scales =
@@ -168,6 +176,8 @@ fn latest_reigns(history: &mut History) -> Vec<Reign> {
 
 /// The reigns and the periods without a leader. A gap without a successor has no end.
 fn office<'a>(reigns: &'a [Reign], gaps: &[Gap<'_>], outages: &[Outage]) -> Office<'a> {
+    assert_eq!(gaps.len(), outages.len(), "each gap has its outage");
+
     let mut without_leader = Vec::new();
     for (gap, outage) in gaps.iter().zip(outages) {
         let until = if gap.new.is_some() { gap.until } else { Time::LAST };

@@ -49,6 +49,28 @@ impl Quorum<'_, '_> {
             .collect()
     }
 
+    fn has_log(&self, member: Id) -> bool {
+        !self.history.members[member].files.is_empty()
+    }
+
+    /// Whether this many members are a majority of the voters at the end.
+    fn is_majority(&self, members: usize) -> bool {
+        members * 2 > self.voters.count(self.history.end())
+    }
+
+    /// Whether every member serves at the end, with or without a vote.
+    fn are_all_serving(&self) -> bool {
+        self.states.steps.iter().all(|steps| steps.last().is_some_and(|step| step.state == State::Serving))
+    }
+
+    /// The number of voters at the end, if a configuration states it or the logs name enough members.
+    fn known_voters(&self) -> Option<usize> {
+        let end = self.history.end();
+        let count = self.voters.count(end);
+        let is_known = self.voters.at(end).is_some() || self.voters.named() == count;
+        is_known.then_some(count)
+    }
+
     fn names(&self, members: &[Id]) -> String {
         let mut names: Vec<String> =
             members.iter().map(|member| self.history.name(*member).to_owned()).collect();
@@ -71,6 +93,8 @@ impl Quorum<'_, '_> {
                     .into(),
             );
         };
+
+        // The last leader has to be in office still, and not absent.
         let leader = history.name(reign.leader);
         let state = self.states.at(reign.leader, end).map_or(State::Unknown, |step| step.state);
         if self.office.leader(end).is_none() {
@@ -87,11 +111,11 @@ impl Quorum<'_, '_> {
             return Answer::open(format!("{leader} seems to lead, but these logs don't have its election."));
         }
 
+        // The loss of the quorum would show in the leader's log, or in the logs of a majority.
         let serving = self.voters_in(|state| state == State::Serving);
-        let voters = self.voters.count(end);
-        let with_log = serving.iter().filter(|member| !history.members[**member].files.is_empty()).count();
-        let has_witnesses = !history.members[reign.leader].files.is_empty() || with_log * 2 > voters;
-        if serving.len() * 2 <= voters || !has_witnesses {
+        let with_log = serving.iter().filter(|member| self.has_log(**member)).count();
+        let has_witnesses = self.has_log(reign.leader) || self.is_majority(with_log);
+        if !self.is_majority(serving.len()) || !has_witnesses {
             return Answer::open(format!(
                 "{leader} leads, but these logs don't show that a majority follows it."
             ));
@@ -110,18 +134,21 @@ impl Quorum<'_, '_> {
     /// The answer if an outage goes on. The members whose logs are missing may have a leader among them.
     fn without_leader(&self, outage: &Outage) -> Answer {
         let end = self.history.end();
-        let has_log = |member: &Id| !self.history.members[*member].files.is_empty();
-        let mut stuck: Vec<Id> =
-            self.voters_in(|state| state != State::Serving).into_iter().filter(has_log).collect();
-        let waiting = self.names(&stuck);
-        stuck.extend(self.away(end).iter().map(|spell| spell.member).filter(|member| !has_log(member)));
+        let away = self.away(end);
 
+        // A voter is known to be stuck by its own log or, if that is missing, by being away.
+        let mut stuck_with_log = self.voters_in(|state| state != State::Serving);
+        stuck_with_log.retain(|member| self.has_log(*member));
+        let away_without_log = away.iter().filter(|spell| !self.has_log(spell.member)).count();
+        let stuck = stuck_with_log.len() + away_without_log;
+
+        // Terms, starts and roles are logged at level info.
         let is_information = |event: &Event| {
             event.fact.term().is_some() || matches!(event.fact, Fact::Started | Fact::Follower(_))
         };
         let is_of_warnings_alone = !self.history.events.iter().any(is_information);
 
-        if self.voters.are_too_many(self.away(end).len(), end) {
+        if self.voters.are_too_many(away.len(), end) {
             Answer::no("Too few of its voters work to form a quorum.".into())
         } else if self.history.has_times() && outage.length <= self.history.timeout * ELECTION_TIMEOUTS {
             Answer::open("The logs end during an election.".into())
@@ -131,11 +158,12 @@ impl Quorum<'_, '_> {
                 logged at level info."
                     .into(),
             )
-        } else if self.voters.are_too_many(stuck.len(), end) {
+        } else if self.voters.are_too_many(stuck, end) {
             Answer::no("It has no leader.".into())
-        } else if stuck.is_empty() {
+        } else if stuck == 0 {
             Answer::open("These lines say that there is no leader, but they are of no server's Raft.".into())
         } else {
+            let waiting = self.names(&stuck_with_log);
             Answer::open(format!(
                 "Writes through {waiting} fail, for lack of a leader. The members whose logs are missing may \
                  have one."
@@ -151,51 +179,54 @@ impl Quorum<'_, '_> {
         failed: &[FailedWrites],
         findings: &[Finding],
     ) -> Standing {
-        let end = self.history.end();
-        let lasting = charges.iter().filter(|charge| charge.goes_on && charge.rank > Rank::Nothing);
-        let worst = lasting.map(|charge| charge.rank).max();
-        let is_raised = |charge: &Charge<'_, '_>| {
-            charge.group.weight() == Some(Weight::Alarm) && !charge.group.is_cleared(self.history)
-        };
-        let serving = self.voters_in(|state| state == State::Serving).len();
-        let are_all_serving = self
-            .states
-            .steps
-            .iter()
-            .all(|steps| steps.last().is_some_and(|step| step.state == State::Serving));
-
-        // Complaints that no absent member accounts for may be of writes that fail under a working Raft.
-        let is_unaccounted = are_all_serving && worst >= Some(Rank::Suspect);
-        let answer = match answer.can_write {
-            _ if failed.iter().any(|period| period.goes_on) => {
-                Answer::no("It refuses writes until the logs end, for the cause below.".into())
-            }
-            Some(true) if charges.iter().any(is_raised) => Answer::open(
-                "It has a leader with a quorum, but no line shows that the alarm was cleared.".into(),
-            ),
-            Some(true) if is_unaccounted => Answer::open(
-                "It has a leader with a quorum, but the complaints below go on to the end.".into(),
-            ),
-            _ => answer,
-        };
-
+        let history = self.history;
+        let answer = self.corrected(answer, charges, failed);
         let can_write = answer.can_write == Some(true);
-        let logged = self.voters.at(end).map(|configuration| configuration.size);
-        let named = Some(self.voters.named()).filter(|named| *named == self.voters.count(end));
-        let voters = logged.or(named);
-        let logs = self.history.members.iter().filter(|member| !member.files.is_empty()).count();
-        let has_most_logs = logs * 2 > self.voters.count(end);
+
+        // A cluster is healthy only if nothing is wrong, in enough logs that trouble would show.
+        let is_complaining = charges.iter().any(|charge| charge.goes_on && charge.rank > Rank::Nothing);
+        let is_all_well = findings.is_empty() && self.are_all_serving() && !is_complaining;
+        let logs = (0..history.members.len()).filter(|member| self.has_log(*member)).count();
+
+        // The serving voters beyond a quorum may still fail.
+        let voters = self.known_voters();
+        let serving = self.voters_in(|state| state == State::Serving).len();
+        let spare_failures = match voters {
+            Some(voters) if can_write => Some(serving.saturating_sub(voters / 2 + 1)),
+            _ => None,
+        };
+
         Standing {
             can_write: answer.can_write,
-            is_healthy: can_write
-                && findings.is_empty()
-                && are_all_serving
-                && worst.is_none()
-                && has_most_logs,
-            leader: self.office.leader(end).map(|leader| self.history.name(leader).to_owned()),
+            is_healthy: can_write && is_all_well && self.is_majority(logs),
+            leader: self.office.leader(history.end()).map(|leader| history.name(leader).to_owned()),
             voters,
-            spare_failures: voters.filter(|_| can_write).map(|voters| serving.saturating_sub(voters / 2 + 1)),
+            spare_failures,
             reason: answer.reason,
         }
+    }
+
+    /// Corrects the answer by leaders and states, since writes can fail under a working Raft too.
+    fn corrected(&self, answer: Answer, charges: &[Charge<'_, '_>], failed: &[FailedWrites]) -> Answer {
+        if failed.iter().any(|period| period.goes_on) {
+            return Answer::no("It refuses writes until the logs end, for the cause below.".into());
+        }
+        if answer.can_write != Some(true) {
+            return answer;
+        }
+
+        let mut alarms = charges.iter().filter(|charge| charge.group.weight() == Some(Weight::Alarm));
+        if alarms.any(|alarm| !alarm.group.is_cleared(self.history)) {
+            let reason = "It has a leader with a quorum, but no line shows that the alarm was cleared.";
+            return Answer::open(reason.into());
+        }
+
+        // Complaints that no absent member accounts for may be of writes that fail.
+        let has_suspect = charges.iter().any(|charge| charge.goes_on && charge.rank >= Rank::Suspect);
+        if has_suspect && self.are_all_serving() {
+            let reason = "It has a leader with a quorum, but the complaints below go on to the end.";
+            return Answer::open(reason.into());
+        }
+        answer
     }
 }

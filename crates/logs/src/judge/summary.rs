@@ -23,8 +23,11 @@ pub(super) fn leaders(
     gaps: &[Gap<'_>],
     outages: &[Outage],
 ) -> Vec<Reign> {
+    assert_eq!(gaps.len(), outages.len(), "each gap has its outage");
+
     let mut leaders = Vec::new();
     for (at, reign) in reigns.iter().enumerate() {
+        // A reign without a gap after it lasts until the next reign, or until the logs end.
         let next = reigns.get(at + 1).map_or(history.end(), |next| next.from);
         let after = gaps.partition_point(|gap| gap.follows < Some(at));
         let has_gap = gaps.get(after).is_some_and(|gap| gap.follows == Some(at));
@@ -94,40 +97,18 @@ pub(super) fn complete(history: &History, cluster: &mut Cluster) {
         ));
     }
 
-    // The log of a member is missed only if it could change the answer.
-    let is_missed = |member: &&Member| {
-        let is_blamed =
-            cluster.findings.first().is_some_and(|finding| finding.members.contains(&member.name));
-        let is_open = cluster.standing.can_write.is_none() && !cluster.findings.is_empty();
-        let is_unknown = member.states.last().is_some_and(|last| last.state == State::Unknown);
-        let has_started =
-            cluster.findings.first().is_none_or(|finding| finding.example.cause != Cause::Membership);
-        member.files.is_empty() && has_started && (is_blamed || is_open || is_unknown)
-    };
-    let missed: Vec<String> =
-        cluster.members.iter().filter(is_missed).map(|member| member.name.clone()).collect();
-    let unplaced = history.members.iter().filter(|member| member.may_be_another);
-    let unplaced: Vec<String> = unplaced.map(|member| member.name.clone()).collect();
-    if !unplaced.is_empty() {
-        notes.push(format!(
-            "No line says which of the members is meant by {}. A log with its start would.",
-            listed(&unplaced)
-        ));
-    } else if !missed.is_empty() {
-        notes.push(format!("There is no log of {}.", listed(&missed)));
-    }
+    // A log may only seem to be missing as long as it is not clear who is who.
+    notes.extend(unplaced_members(history).or_else(|| missing_logs(cluster)));
 
-    if cluster.standing.can_write.is_none() && cluster.findings.is_empty() {
+    let is_in_doubt = cluster.standing.can_write.is_none();
+    if is_in_doubt && cluster.findings.is_empty() {
         notes.extend(unfinished_starts(history));
     }
 
     let with_log = cluster.members.iter().filter(|member| !member.files.is_empty()).count();
     let is_minority = with_log * 2 < cluster.standing.voters.unwrap_or(USUAL_VOTERS);
-    if is_minority
-        && history.has_times()
-        && cluster.outages.iter().any(|outage| outage.new_leader.is_none())
-        && cluster.standing.can_write.is_none()
-    {
+    let lacks_new_leader = cluster.outages.iter().any(|outage| outage.new_leader.is_none());
+    if is_in_doubt && is_minority && lacks_new_leader && history.has_times() {
         notes.push("These logs are of a minority. The other members may have had a leader all along.".into());
     }
 
@@ -149,6 +130,38 @@ pub(super) fn complete(history: &History, cluster: &mut Cluster) {
         cluster.failed_writes.clear();
     }
     cluster.notes = notes;
+}
+
+/// The note on names and addresses that may stand for one of the other members.
+fn unplaced_members(history: &History) -> Option<String> {
+    let unplaced = history.members.iter().filter(|member| member.may_be_another);
+    let names: Vec<String> = unplaced.map(|member| member.name.clone()).collect();
+    if names.is_empty() {
+        return None;
+    }
+
+    let names = listed(&names);
+    Some(format!("No line says which of the members is meant by {names}. A log with its start would."))
+}
+
+/// The note on members whose logs are missing, and could change the answer.
+fn missing_logs(cluster: &Cluster) -> Option<String> {
+    // If the trouble is one of membership, a member may never have started, and so have no log.
+    let main_finding = cluster.findings.first();
+    if main_finding.is_some_and(|finding| finding.example.cause == Cause::Membership) {
+        return None;
+    }
+
+    let could_any_log_help = cluster.standing.can_write.is_none() && main_finding.is_some();
+    let mut missed = Vec::new();
+    for member in cluster.members.iter().filter(|member| member.files.is_empty()) {
+        let is_blamed = main_finding.is_some_and(|finding| finding.members.contains(&member.name));
+        let is_unknown = member.states.last().is_some_and(|last| last.state == State::Unknown);
+        if could_any_log_help || is_blamed || is_unknown {
+            missed.push(member.name.clone());
+        }
+    }
+    (!missed.is_empty()).then(|| format!("There is no log of {}.", listed(&missed)))
 }
 
 /// The note on members whose logs end before they take part in Raft.

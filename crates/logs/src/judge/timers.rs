@@ -12,6 +12,9 @@ const AGREEING: usize = 3;
 /// The timeout of HashiCorp's Raft is a multiple of this, and its leader's lease is half as long.
 const STEP: Span = SECOND;
 
+/// No timeout that is guessed from campaigns is shorter than this.
+const SHORTEST_GUESS: Span = Span(100 * MILLISECOND.0);
+
 pub(super) fn election_timeout(history: &History) -> (Span, Origin) {
     if let Some(logged) = history.settings.election_timeout.filter(|timeout| *timeout >= MILLISECOND) {
         return (logged, Origin::Logged);
@@ -22,51 +25,75 @@ pub(super) fn election_timeout(history: &History) -> (Span, Origin) {
         _ if history.program == Some("rqlite") => SECOND,
         _ => SECOND * 5,
     };
-    let guess =
-        by_lease(history, default).or_else(|| by_campaigns(history, default).filter(|_| history.has_times()));
+
+    let guess = by_lease(history, default).or_else(|| by_campaigns(history, default));
     guess.map_or((default, Origin::Default), |guess| (guess, Origin::Estimated))
 }
 
-/// HashiCorp's leader complains of a follower as soon as its lease is over, and never earlier.
+/// The timeout that a leader's lease shows, if several lines rule the default out.
 fn by_lease(history: &History, default: Span) -> Option<Span> {
+    // HashiCorp's leader complains of a follower as soon as its lease is over, and never earlier.
+    let default_lease = default / 2;
     let mut early = Vec::new();
     for event in &history.events {
         if let Fact::Unheard(length) = event.fact
-            && length < default / 2
+            && length < default_lease
         {
             early.push(length);
         }
     }
 
-    let shortest = early.iter().min().filter(|_| early.len() > 1)?;
-    Some(STEP * (shortest.0 * 2 / STEP.0).max(1))
-}
-
-/// A candidate that gets no answer waits from one to two timeouts until it campaigns again. The time from a
-/// start to the first campaign says nothing: etcd shortens it, and Vault makes it longer.
-fn by_campaigns(history: &History, default: Span) -> Option<Span> {
-    let mut waits = Vec::new();
-    for member in 0..history.members.len() {
-        let mut since = None;
-        for event in history.of(member, Time::FIRST) {
-            match event.fact {
-                Fact::Campaigned(_) => {
-                    waits.extend(since.replace(event.time).map(|since| event.time - since))
-                }
-                Fact::Follower(_) | Fact::Started | Fact::Voted(_) => since = None,
-                fact if fact.is_cooperation() => since = None,
-                _ => {}
-            }
-        }
+    if early.len() <= 1 {
+        return None;
     }
 
-    let shortest = *waits.iter().min().filter(|_| waits.len() >= AGREEING)?;
+    // The shortest time is just over a lease, so twice that is rounded down to whole steps.
+    let shortest = early.iter().min()?;
+    let steps = shortest.0 * 2 / STEP.0;
+    Some(STEP * steps.max(1))
+}
+
+/// The timeout that repeated campaigns show, if they agree on it and rule the default out.
+fn by_campaigns(history: &History, default: Span) -> Option<Span> {
+    let waits = waits_between_campaigns(history);
+    if !history.has_times() || waits.len() < AGREEING {
+        return None;
+    }
+
+    // A candidate that gets no answer waits from one to two timeouts until it campaigns again.
+    let shortest = *waits.iter().min()?;
     let longest = *waits.iter().max()?;
     let slack = history.slack();
     let do_agree = longest <= shortest * 2 + slack;
     let rule_default_out = shortest + slack < default || shortest > default * 2 + slack;
+    if !do_agree || !rule_default_out {
+        return None;
+    }
 
     // On average a wait is one and a half timeouts.
     let mean = waits.iter().fold(Span(0), |sum, wait| sum + *wait) / waits.len() as i64;
-    (do_agree && rule_default_out).then(|| (mean * 2 / 3).max(MILLISECOND * 100))
+    Some((mean * 2 / 3).max(SHORTEST_GUESS))
+}
+
+/// The times from one campaign of a member to its next, if nothing between them reset its timer. The time
+/// from a start to the first campaign says nothing: etcd shortens it, and Vault makes it longer.
+fn waits_between_campaigns(history: &History) -> Vec<Span> {
+    let mut waits = Vec::new();
+    for member in 0..history.members.len() {
+        let mut last_campaign: Option<Time> = None;
+        for event in history.of(member, Time::FIRST) {
+            match event.fact {
+                Fact::Campaigned(_) => {
+                    if let Some(last) = last_campaign {
+                        waits.push(event.time - last);
+                    }
+                    last_campaign = Some(event.time);
+                }
+                Fact::Follower(_) | Fact::Started | Fact::Voted(_) => last_campaign = None,
+                fact if fact.is_cooperation() => last_campaign = None,
+                _ => {}
+            }
+        }
+    }
+    waits
 }

@@ -20,19 +20,28 @@ const PATIENCE: Span = Span(30 * SECOND.0);
 /// Maximum number of periods; the latest are judged.
 const MOST: usize = 2_000;
 
+/// Timeouts that are at most this far apart belong to one period.
+const LONGEST_PAUSE: Span = MINUTE;
+
+/// Writes still fail if the last one timed out less than this long before the logs end.
+const RECENT: Span = Span(PATIENCE.0 / 3);
+
 /// The periods of both kinds, in order.
 pub(super) fn failed(
     history: &History,
     office: &Office<'_>,
     charges: &[Charge<'_, '_>],
 ) -> Vec<FailedWrites> {
+    // If there was no leader while a write waited, that outage explains its timeout.
     let is_under_leader = |event: &&Event| {
         event.fact == Fact::WriteTimedOut && !office.lacks_leader(event.time - PATIENCE, event.time)
     };
     let lines: Vec<&Event> = history.events.iter().filter(is_under_leader).collect();
-    let periods = lines.chunk_by(|one, next| next.time - one.time <= MINUTE).rev().take(MOST);
 
-    let mut periods: Vec<FailedWrites> = periods.map(|lines| in_queue(history, office, lines)).collect();
+    let mut periods = Vec::new();
+    for burst in lines.chunk_by(|one, next| next.time - one.time <= LONGEST_PAUSE).rev().take(MOST) {
+        periods.push(in_queue(history, office, burst));
+    }
     periods.extend(alarm(history, charges));
     periods.sort_by_key(|period| period.from);
     periods
@@ -42,6 +51,8 @@ pub(super) fn failed(
 fn in_queue(history: &History, office: &Office<'_>, lines: &[&Event]) -> FailedWrites {
     let first = lines[0];
     let last = lines[lines.len() - 1];
+
+    // The period began when the first write began to wait, but not before the leader's election.
     let reign = office.last_reign(first.time);
     let elected = reign.filter(|reign| reign.election_seen).map_or(Time::FIRST, |reign| reign.from);
     let from = (first.time - PATIENCE).max(elected);
@@ -51,15 +62,24 @@ fn in_queue(history: &History, office: &Office<'_>, lines: &[&Event]) -> FailedW
     let name = leader.map_or("the leader", |leader| history.name(leader));
     let summary = format!("{name} stayed in office but took no writes, as when its disk hangs");
     let why = Verdict::likely(Cause::Disk, summary).blaming(history, leader, [Some(first), Some(last)]);
-    let goes_on = history.end() - last.time < PATIENCE / 3;
+    let goes_on = history.end() - last.time < RECENT;
     FailedWrites { from, length, goes_on, why: Explanation { lasted: Some(length), ..why } }
 }
 
 /// The period of an alarm. All members complain of it, so their complaints count together.
 fn alarm(history: &History, charges: &[Charge<'_, '_>]) -> Option<FailedWrites> {
-    let alarms = || charges.iter().filter(|charge| charge.group.weight() == Some(Weight::Alarm));
-    let from = alarms().map(|charge| charge.group.first).min()?;
-    let goes_on = alarms().any(|charge| charge.group.goes_on);
-    let until = if goes_on { history.end() } else { alarms().map(|charge| charge.group.last).max()? };
-    Some(FailedWrites { from, length: until - from, goes_on, why: alarms().next()?.why.clone() })
+    let mut alarms = charges.iter().filter(|charge| charge.group.weight() == Some(Weight::Alarm));
+    let weightiest = alarms.next()?;
+
+    let mut from = weightiest.group.first;
+    let mut last = weightiest.group.last;
+    let mut goes_on = weightiest.group.goes_on;
+    for alarm in alarms {
+        from = from.min(alarm.group.first);
+        last = last.max(alarm.group.last);
+        goes_on |= alarm.group.goes_on;
+    }
+
+    let until = if goes_on { history.end() } else { last };
+    Some(FailedWrites { from, length: until - from, goes_on, why: weightiest.why.clone() })
 }
