@@ -42,6 +42,12 @@ const FOREIGN_MONTHS: [&str; 12] = [
 /// Maximum length of the name of a month, in bytes.
 const LONGEST_MONTH: usize = 6;
 
+/// The calendar repeats after an era of 400 years, which has this many days.
+const DAYS_OF_ERA: i64 = 146_097;
+
+/// The days from 1 March of the year 0 to 1 January 1970.
+const DAYS_BEFORE_1970: i64 = 719_468;
+
 impl Time {
     /// Before and after every time in a log, with room for arithmetic.
     pub(crate) const FIRST: Self = Self(i64::MIN / 8);
@@ -99,17 +105,23 @@ impl Time {
 
     /// The same day and time in the year that brings it nearest to `other`.
     pub(crate) fn in_year_near(self, other: Self) -> Self {
-        let ((_, month, day), (year, ..)) = (self.civil(), other.civil());
+        let (_, month, day) = self.civil();
+        let (year, ..) = other.civil();
         let moved = |year| Self(days(year, month, day) * DAY.0 + self.0.rem_euclid(DAY.0));
         (year - 1..=year + 1).map(moved).min_by_key(|time| (*time - other).abs()).unwrap_or(self)
     }
 
     /// Year, month and day, by Howard Hinnant's `civil_from_days`.
     fn civil(self) -> (i64, i64, i64) {
-        let days = self.0.div_euclid(DAY.0) + 719_468;
-        let (era, of_era) = (days.div_euclid(146_097), days.rem_euclid(146_097));
+        let days = self.0.div_euclid(DAY.0) + DAYS_BEFORE_1970;
+        let era = days.div_euclid(DAYS_OF_ERA);
+        let of_era = days.rem_euclid(DAYS_OF_ERA);
+
+        // Years begin in March here, so that a leap day is the last day of its year.
         let year = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
         let of_year = of_era - (365 * year + year / 4 - year / 100);
+
+        // From March on, every five months have 153 days.
         let from_march = (5 * of_year + 2) / 153;
         let month = (from_march + 2) % 12 + 1;
         (year + era * 400 + i64::from(month <= 2), month, of_year - (153 * from_march + 2) / 5 + 1)
@@ -135,7 +147,7 @@ const fn days(year: i64, month: i64, day: i64) -> i64 {
     let year = if month <= 2 { year - 1 } else { year };
     let of_era = year.rem_euclid(400);
     let of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    year.div_euclid(400) * 146_097 + of_era * 365 + of_era / 4 - of_era / 100 + of_year - 719_468
+    year.div_euclid(400) * DAYS_OF_ERA + of_era * 365 + of_era / 4 - of_era / 100 + of_year - DAYS_BEFORE_1970
 }
 
 impl Span {
@@ -157,9 +169,10 @@ impl Span {
     /// Reads a duration of Go, such as `1m2.5s`. A number alone counts in the unit `bare`. At most a year.
     pub(crate) fn parse(text: &str, bare: f64) -> Option<Self> {
         let is_number = |letter: char| letter.is_ascii_digit() || letter == '.';
-        let (mut rest, mut micros) = (text, 0.0);
+        let mut rest = text;
+        let mut micros = 0.0;
         while !rest.is_empty() {
-            let (number, more) = rest.split_at(rest.find(|it| !is_number(it)).unwrap_or(rest.len()));
+            let (number, more) = rest.split_at(rest.find(|letter| !is_number(letter)).unwrap_or(rest.len()));
             let (unit, more) = more.split_at(more.find(is_number).unwrap_or(more.len()));
             let unit = match unit {
                 "" => bare * 1e6,
@@ -195,12 +208,15 @@ impl Stamp {
         let mut cursor = Cursor(text);
         let Some(date) = cursor.date() else { return Self::parse_seconds(text) };
         cursor.one_of(b"T ")?;
+
         let hour = cursor.number(2, 23)?;
         cursor.one_of(b":")?;
         let minute = cursor.number(2, 59)?;
         cursor.one_of(b":")?;
         let seconds = (hour * 60 + minute) * 60 + cursor.number(2, 60)?;
-        let (fraction, zone) = (cursor.fraction(), cursor.zone());
+        let fraction = cursor.fraction();
+        let zone = cursor.zone();
+
         let time = Time(date * DAY.0 + seconds * SECOND.0 + fraction.unwrap_or(0)) - zone.unwrap_or_default();
         Some((Self { time, has_zone: zone.is_some(), coarse: fraction.is_none() }, cursor.0))
     }
@@ -239,20 +255,31 @@ impl Stamp {
 struct Cursor<'a>(&'a str);
 
 impl Cursor<'_> {
+    /// Reads one of these ASCII letters.
     fn one_of(&mut self, letters: &[u8]) -> Option<u8> {
         let first = *self.0.as_bytes().first().filter(|first| letters.contains(first))?;
         self.0 = &self.0[1..];
         Some(first)
     }
 
+    /// Reads a number with this many digits that is at most `most`. If there is none, the cursor stays.
     fn number(&mut self, digits: usize, most: i64) -> Option<i64> {
-        let add = |sum: i64, digit: &u8| digit.is_ascii_digit().then(|| sum * 10 + i64::from(digit - b'0'));
-        let number = self.0.as_bytes().get(..digits)?.iter().try_fold(0, add).filter(|it| *it <= most)?;
+        let mut number = 0;
+        for digit in self.0.as_bytes().get(..digits)? {
+            if !digit.is_ascii_digit() {
+                return None;
+            }
+            number = number * 10 + i64::from(digit - b'0');
+        }
+        if number > most {
+            return None;
+        }
+
         self.0 = &self.0[digits..];
         Some(number)
     }
 
-    /// Days since 1970.
+    /// Reads a date such as `2026-01-05`, `2026/01/05` or `Jan  5`, as days since 1970.
     fn date(&mut self) -> Option<i64> {
         if let Some(year) = self.number(4, 2_200) {
             self.one_of(b"-/")?;
@@ -260,6 +287,8 @@ impl Cursor<'_> {
             self.one_of(b"-/")?;
             return Some(days(year, month, self.number(2, 31)?));
         }
+
+        // syslog has no year, and pads the day with a space.
         let end = self.0.bytes().take(LONGEST_MONTH + 1).position(|byte| byte == b' ')?;
         let (word, rest) = self.0.split_at(end);
         self.0 = rest.trim_start_matches(' ');
@@ -267,17 +296,24 @@ impl Cursor<'_> {
         Some(days(NO_YEAR, month(word)?, day))
     }
 
-    /// Microseconds.
+    /// Reads the fraction of a second, such as `.25`, as microseconds.
     fn fraction(&mut self) -> Option<i64> {
         let mut ahead = *self;
         ahead.one_of(b".,")?;
         let digits = ahead.0.bytes().take_while(u8::is_ascii_digit).count();
-        let (rest, used) = (&ahead.0[digits..], digits.min(6));
-        let micros = ahead.number(used, i64::MAX).filter(|_| digits > 0)? * 10_i64.pow(6 - used as u32);
+        if digits == 0 {
+            return None;
+        }
+
+        // Digits beyond the microseconds are skipped.
+        let rest = &ahead.0[digits..];
+        let used = digits.min(6);
+        let micros = ahead.number(used, i64::MAX)? * 10_i64.pow(6 - used as u32);
         self.0 = rest;
         Some(micros)
     }
 
+    /// Reads a time zone, such as `Z`, `+02:00` or ` -0700`, as how far it is ahead of UTC.
     fn zone(&mut self) -> Option<Span> {
         if let Some(rest) = self.0.strip_prefix('Z').or_else(|| self.0.strip_prefix(" UTC")) {
             self.0 = rest;
@@ -296,7 +332,10 @@ impl Cursor<'_> {
 
 impl fmt::Display for Span {
     fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (seconds, exact) = ((self.0 + 500_000) / 1_000_000, self.0 as f64 / 1e6);
+        let seconds = (self.0 + 500_000) / 1_000_000;
+        let exact = self.0 as f64 / 1e6;
+
+        // The first three forms end where rounding would give them a fourth digit.
         match self.0 {
             ..999_500 => write!(to, "{}ms", (self.0 + 500) / 1_000),
             999_500..9_995_000 => write!(to, "{exact:.2}s"),

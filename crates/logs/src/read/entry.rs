@@ -18,6 +18,12 @@ const PREFIX: usize = 12;
 /// In a line without a level, at most this many words come before its time, such as a pod and a container.
 const WORDS_BEFORE_TIME: usize = 2;
 
+/// A line has at most this many layers: the JSON of the journal, that of Docker, and the entry.
+const MOST_LAYERS: usize = 3;
+
+/// Only this many bytes of a word in a prefix count.
+const LONGEST_WORD: usize = 100;
+
 /// Words of a prefix that don't name a source.
 const FILLERS: [&str; 11] = ["stdout", "stderr", "F", "P", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
@@ -108,16 +114,18 @@ impl Envelope {
         Some(rest.strip_prefix([':', ']']).unwrap_or(rest))
     }
 
+    /// Adds a word of a prefix to the source, if it can name a host, a pod or a program.
     fn add_word(&mut self, word: &str) {
+        // Only the pod counts in kubectl's prefix. A process id is cut off, since it changes with each start.
         let word = scan(word, "[pod/*/").map_or(word, |[pod]| pod).trim_start_matches('[');
-        // A process id changes with each start.
         let word = word.split(['[', ']']).next().unwrap_or(word);
+
         let is_address = word.bytes().filter(|byte| *byte == b'.').count() == 3;
         if (is_address || word.contains(char::is_alphabetic)) && !FILLERS.contains(&word) {
             if !self.source.is_empty() {
                 self.source.push(' ');
             }
-            self.source += start(word, 100);
+            self.source += start(word, LONGEST_WORD);
         }
     }
 }
@@ -155,14 +163,24 @@ impl<'a> Entry<'a> {
 
     /// A field of JSON, or `key=value` in the message.
     pub(super) fn field(&self, key: &str) -> Option<&str> {
-        let value = self.fields.get(key).or_else(|| {
-            let after = |(at, _): (usize, &str)| {
-                self.message[at + key.len()..].strip_prefix('=').filter(|_| self.message[..at].ends_with(' '))
-            };
-            let value = self.message.match_indices(key).find_map(after)?;
-            value.strip_prefix('"').map_or(value.split(' ').next(), |quoted| quoted.split('"').next())
-        });
+        let value = self.fields.get(key).or_else(|| self.field_in_message(key));
         value.filter(|value| !value.is_empty())
+    }
+
+    /// The value of the first `key=value` or `key="value"` that follows a space in the message.
+    fn field_in_message(&self, key: &str) -> Option<&str> {
+        for (at, _) in self.message.match_indices(key) {
+            let Some(value) = self.message[at + key.len()..].strip_prefix('=') else { continue };
+            if !self.message[..at].ends_with(' ') {
+                continue;
+            }
+
+            return match value.strip_prefix('"') {
+                Some(quoted) => quoted.split('"').next(),
+                None => value.split(' ').next(),
+            };
+        }
+        None
     }
 }
 
@@ -181,13 +199,16 @@ pub(super) fn parts(line: &str) -> impl Iterator<Item = &str> {
 
 /// Calls `found` with the entry of a line, if it has one.
 pub(super) fn parse<T>(line: &str, found: impl FnOnce(&Envelope, &Entry<'_>) -> T) -> Option<T> {
-    let (mut envelope, mut line) = (Envelope::default(), uncoloured(line));
+    let mut line = uncoloured(line);
+
     // Lines that were copied from a page or a mail may have spaces that don't break.
     if !line.is_ascii() {
         line = line.replace('\u{a0}', " ").into();
     }
+
     // Docker and the journal wrap lines in JSON, and one may wrap the other.
-    for _ in 0..3 {
+    let mut envelope = Envelope::default();
+    for _ in 0..MOST_LAYERS {
         let inner = match unwrap(line.trim_end(), &mut envelope)? {
             Inside::Entry(entry) => return Some(found(&envelope, &entry)),
             Inside::Line(inner) => uncoloured(&inner).into_owned(),
@@ -221,7 +242,8 @@ impl<'a> Bare<'a> {
     /// message.
     fn entry(self, line: &str, envelope: &mut Envelope) -> Entry<'a> {
         envelope.source.truncate(self.source);
-        (envelope.outer, envelope.inner) = (self.outer, self.inner);
+        envelope.outer = self.outer;
+        envelope.inner = self.inner;
 
         let continues =
             |text: &str| ["| ", "* ", "error="].iter().any(|mark| text.trim_start().starts_with(mark));
@@ -235,6 +257,7 @@ impl<'a> Bare<'a> {
 
 /// Takes the prefix or the JSON around a line off, and adds what that says to the envelope.
 fn unwrap<'a>(line: &'a str, envelope: &mut Envelope) -> Option<Inside<'a>> {
+    // Words are taken for a prefix until an entry begins. If none does, `bare` is the place to go back to.
     let mut bare = Bare::at(line, envelope);
     let mut rest = line;
     for _ in 0..PREFIX {
@@ -264,7 +287,8 @@ fn unwrap<'a>(line: &'a str, envelope: &mut Envelope) -> Option<Inside<'a>> {
         }
 
         let Some(end) = rest.bytes().position(|byte| matches!(byte, b' ' | b'\t' | b':')) else { break };
-        let (word, more) = (&rest[..end], &rest[end + 1..]);
+        let word = &rest[..end];
+        let more = &rest[end + 1..];
         envelope.add_word(word);
 
         // The prefixes of syslog and kubectl end with a program or a pod.
@@ -279,10 +303,8 @@ fn unwrap<'a>(line: &'a str, envelope: &mut Envelope) -> Option<Inside<'a>> {
 
 /// The entry in the fields of JSON or logfmt, or the line that they wrap.
 fn structured<'a>(mut fields: Fields<'a>, style: Style, envelope: &mut Envelope) -> Option<Inside<'a>> {
-    let first_of = |fields: &Fields<'_>, keys: [&str; 4]| {
-        keys.into_iter().find_map(|key| Some(Stamp::parse(fields.get(key)?)?.0))
-    };
-    let stamp = first_of(&fields, ["ts", "@timestamp", "time", "timestamp"]);
+    let mut times = ["ts", "@timestamp", "time", "timestamp"].into_iter().filter_map(|key| fields.get(key));
+    let stamp = times.find_map(Stamp::parse).map(|(stamp, _)| stamp);
     let level =
         fields.get("level").or(fields.get("@level")).or(fields.get("severity")).and_then(loggers::level);
 
@@ -315,10 +337,13 @@ pub(super) fn uncoloured(line: &str) -> Cow<'_, str> {
     if !line.as_bytes().contains(&0x1b) {
         return line.into();
     }
+
+    // A colour is set by numbers and semicolons that end with `m`. Other sequences stay.
+    let is_parameter = |letter: char| letter.is_ascii_digit() || letter == ';';
     let mut parts = line.split("\x1b[");
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        match part.trim_start_matches(|it: char| it.is_ascii_digit() || it == ';').strip_prefix('m') {
+        match part.trim_start_matches(is_parameter).strip_prefix('m') {
             Some(text) => plain += text,
             None => plain.extend(["\x1b[", part]),
         }

@@ -13,6 +13,11 @@ const MOST: usize = if cfg!(test) { 20_000 } else { 250_000 };
 /// The events that were read last are kept, since the election that they lead to may be still to come.
 const RECENT: usize = MOST / 50;
 
+/// Making room aims at this number of events.
+const TARGET: usize = MOST / 2;
+/// If more events than this are left without the far background, the oldest are dropped.
+const CROWDED: usize = MOST * 3 / 4;
+
 #[derive(Debug, Default)]
 pub(crate) struct Events {
     pub(crate) list: Vec<Event>,
@@ -30,30 +35,47 @@ impl Events {
         }
     }
 
+    /// Drops events from the full list, the least useful first.
     fn make_room(&mut self) {
         let recent = self.list.split_off(MOST - RECENT);
+
+        // This drops copies, and leaves the list in the order of time for the next steps.
         let key = |event: &Event| (event.time, event.stream, event.fact, event.own, event.peer);
         self.list.sort_unstable_by_key(|event| (key(event), event.line));
         self.list.dedup_by_key(|event| key(event));
+
+        self.drop_far_background();
+        if self.list.len() > CROWDED {
+            self.drop_oldest();
+        }
+        self.list.extend(recent);
+    }
+
+    /// Keeps the events within a minute of an anchor. While those are too many, mere signs of life have to
+    /// be ever nearer.
+    fn drop_far_background(&mut self) {
         let anchors = self.anchors();
-        for reach in [MINUTE, SECOND * 10, SECOND * 3] {
+        for reach_of_alive in [MINUTE, SECOND * 10, SECOND * 3] {
             self.list.retain(|event| {
-                let reach = if event.fact == Fact::Alive { reach } else { MINUTE };
-                let next = anchors.get(anchors.partition_point(|time| *time < event.time - reach));
-                next.is_some_and(|time| *time <= event.time + reach)
+                let reach = if event.fact == Fact::Alive { reach_of_alive } else { MINUTE };
+                let too_early = anchors.partition_point(|anchor| *anchor < event.time - reach);
+                anchors.get(too_early).is_some_and(|anchor| *anchor <= event.time + reach)
             });
-            if self.list.len() <= MOST / 2 {
+            if self.list.len() <= TARGET {
                 break;
             }
         }
-        if self.list.len() > MOST * 3 / 4 {
-            let old = self.list.len() - MOST / 2;
-            self.horizon = self.horizon.max(Some(self.list[old].time));
-            let names = self.list.drain(..old).filter(|event| event.fact == Fact::Named);
-            let names: Vec<Event> = names.take(RECENT).collect();
-            self.list.extend(names);
-        }
-        self.list.extend(recent);
+    }
+
+    /// Keeps the latest [`TARGET`] events, and moves the horizon up to them.
+    fn drop_oldest(&mut self) {
+        let old = self.list.len() - TARGET;
+        self.horizon = self.horizon.max(Some(self.list[old].time));
+
+        // What a member has called itself is still needed to tell whose the later lines are.
+        let names = self.list.drain(..old).filter(|event| event.fact == Fact::Named);
+        let names: Vec<Event> = names.take(RECENT).collect();
+        self.list.extend(names);
     }
 
     /// The times near which background matters, in order: those of other events, and the end of each stream.

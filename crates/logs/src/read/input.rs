@@ -46,37 +46,48 @@ pub(super) fn lines(
     }
 
     let mut reader = BufReader::with_capacity(BUFFER, head.chain(input));
-    let (mut line, mut rest, mut total) = (Vec::new(), Vec::new(), 0);
+    let mut line = Vec::new();
+    let mut skipped = Vec::new();
+    let mut total = 0;
     loop {
-        let mut part = |into: &mut Vec<u8>| {
-            into.clear();
-            reader.by_ref().take(LINE).read_until(b'\n', into).map(|bytes| bytes as u64)
-        };
-        let mut length = match part(&mut line) {
+        let mut length = match read_part_of_line(&mut reader, &mut line) {
             Ok(0) => return Ok(None),
             Ok(length) => length,
             Err(error) if total > 0 => return Ok(Some(error)),
             Err(error) => return Err(error.into()),
         };
+
+        // The rest of a long line is only measured.
         let mut ended = line.ends_with(b"\n");
-        while !ended && let Ok(more @ 1..) = part(&mut rest) {
-            (length, ended) = (length + more, rest.ends_with(b"\n"));
+        while !ended && let Ok(more @ 1..) = read_part_of_line(&mut reader, &mut skipped) {
+            length += more;
+            ended = skipped.ends_with(b"\n");
             if length > LONGEST_LINE {
                 let problem =
                     format!("it has a line of more than {} MiB, so it is no log", LONGEST_LINE >> 20);
                 return Err(Unreadable::new(problem, "name a log with one entry a line"));
             }
         }
+
+        // A small file must not unpack without end.
         total += length;
         if total > UNPACKED + packed.get() * RATIO {
             let problem = format!("it unpacks to more than {RATIO} times its size, which no log does");
             return Err(Unreadable::new(problem, "if it is one, run `zcat FILE | squall diagnose -`"));
         }
+
         match str::from_utf8(&line) {
             Ok(text) => each(text, ended)?,
             Err(_) => each(&String::from_utf8_lossy(&line), ended)?,
         }
     }
+}
+
+/// Reads to the end of the line, but at most [`LINE`] bytes, in place of what `into` has. Returns the number
+/// of bytes.
+fn read_part_of_line(reader: &mut impl BufRead, into: &mut Vec<u8>) -> io::Result<u64> {
+    into.clear();
+    reader.take(LINE).read_until(b'\n', into).map(|bytes| bytes as u64)
 }
 
 type Bytes<'a> = Box<dyn Read + 'a>;
@@ -90,6 +101,8 @@ fn decoded(input: Bytes<'_>) -> Result<Bytes<'_>, Unreadable> {
     if let Some((_, what, command)) = FOREIGN.iter().find(|(magic, ..)| head.starts_with(magic)) {
         return Err(Unreadable::new(format!("it is {what}"), format!("run `{command} | squall diagnose -`")));
     }
+
+    // UTF-16 begins with a byte order mark, or shows in the zeros between ASCII letters.
     let unit = match head[..] {
         [0xff, 0xfe, ..] | [1..=127, 0, 1..=127, 0, ..] => u16::from_le_bytes,
         [0xfe, 0xff, ..] | [0, 1..=127, 0, 1..=127, ..] => u16::from_be_bytes,
@@ -148,16 +161,19 @@ impl Read for LineFeeds<'_> {
         if !self.is_after_return && !into[..length].contains(&b'\r') {
             return Ok(length);
         }
+
         let mut kept = 0;
         for at in 0..length {
-            let byte = into[at];
             // Each terminal on the way adds a carriage return, so two before a line feed are one line end.
-            let is_same_end = self.is_after_return
-                && (byte == b'\n' || byte == b'\r' && at + 1 < length && into[at + 1] == b'\n');
+            let is_same_end =
+                self.is_after_return && matches!(into[at..length], [b'\n', ..] | [b'\r', b'\n', ..]);
+
+            let byte = into[at];
             into[kept] = if byte == b'\r' { b'\n' } else { byte };
             kept += usize::from(!is_same_end);
             self.is_after_return = byte == b'\r';
         }
+
         // Nothing at all would mean the end of the input.
         if kept == 0 && length > 0 { self.read(into) } else { Ok(kept) }
     }

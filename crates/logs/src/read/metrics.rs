@@ -40,6 +40,8 @@ impl Scrapes {
             line = line.replace(['\u{a0}', '\u{feff}'], " ").into();
         }
         let line = line.trim_start();
+
+        // The HTTP header above a scrape gives its time, and ends the scrapes before it.
         if let Some(date) = line.strip_prefix("Date: ").or(line.strip_prefix("date: ")) {
             self.end_file(file);
             self.date = Time::parse_http(date);
@@ -54,8 +56,11 @@ impl Scrapes {
             return is_end || DESCRIPTIONS.iter().any(|mark| line.starts_with(mark));
         }
 
+        // A sample of a metric that is not read still belongs to the scrape.
         let Some(sample) = Sample::parse(line) else { return false };
         let Some(series) = sample.series() else { return true };
+
+        // A series that comes again begins the next scrape.
         let instance = sample.label("instance").unwrap_or_default();
         if self.open.get(instance).is_some_and(|scrape| scrape.values.contains_key(&series)) {
             self.end_file(file);
@@ -79,6 +84,7 @@ impl Scrapes {
         }
     }
 
+    /// Keeps a scrape if it is the first or the last of its process. The error says why it is of no use.
     fn keep(&mut self, scrape: Scrape, file: &mut File) -> Result<(), String> {
         const WHOLE: &str = "give all that `curl -i` gets from /metrics";
         if scrape.buckets(Metric::Syncs, None).is_none() {
@@ -86,15 +92,20 @@ impl Scrapes {
         } else if since_start(&scrape).is_none() {
             return Err(format!("its metrics don't show for how long they were counted; {WHOLE}"));
         }
-        let key = (scrape.members(Metric::Id).first().map(|id| (*id).to_owned()), scrape.started());
+
+        let id = scrape.members(Metric::Id).first().map(|id| (*id).to_owned());
+        let key = (id, scrape.started());
         if self.processes.len() == PROCESSES && !self.processes.contains_key(&key) {
             return Err(format!(
                 "there are metrics of more than {PROCESSES} processes; give those of one cluster"
             ));
         }
+
         file.scrapes += 1;
         let new = || Process { file: file.name.clone(), first: scrape.clone(), last: scrape.clone() };
         let process = self.processes.entry(key).or_insert_with(new);
+
+        // Scrapes come in any order. The count of syncs never falls, while a time may be only an estimate.
         let age = |scrape: &Scrape| (scrape.value(Metric::Syncs).map(|count| count as u64), scrape.made());
         if age(&scrape) < age(&process.first) {
             process.first = scrape;
@@ -109,49 +120,77 @@ impl Scrapes {
     }
 }
 
-/// The time from the start of the process to a scrape, and how far that may be off.
-fn since_start(scrape: &Scrape) -> Option<(Span, Span)> {
+/// The time in which metrics were counted.
+#[derive(Clone, Copy)]
+struct Period {
+    length: Span,
+    /// How far the length may be off.
+    error: Span,
+}
+
+/// The time from the start of the process to a scrape.
+fn since_start(scrape: &Scrape) -> Option<Period> {
     let (made, error) = scrape.made()?;
-    Some((made - scrape.started()?, error)).filter(|(period, _)| *period > Span(0))
+    let length = made - scrape.started()?;
+    (length > Span(0)).then_some(Period { length, error })
 }
 
 impl Process {
-    /// The time between the scrapes and how far it may be off, if they differ and it is known well enough.
-    fn between(&self) -> Option<(Span, Span)> {
-        let ((from, early), (until, late)) = (self.first.made()?, self.last.made()?);
+    /// The time between the scrapes, if there were syncs in it and it is known well enough.
+    fn between(&self) -> Option<Period> {
+        let (from, error_of_first) = self.first.made()?;
+        let (until, error_of_last) = self.last.made()?;
+        let period = Period { length: until - from, error: error_of_first.max(error_of_last) };
+        let is_known_well = period.length >= period.error * 2;
+
         let syncs = self.last.buckets(Metric::Syncs, Some(&self.first))?;
         let has_syncs = syncs.iter().any(|bucket| bucket.count > 0);
-        Some((until - from, early.max(late))).filter(|(period, error)| has_syncs && *period >= *error * 2)
+        (has_syncs && is_known_well).then_some(period)
     }
 
+    /// What the process counted between its scrapes, or else from its start to its last scrape.
     fn metrics(&self, id: Option<String>) -> Option<Metrics> {
-        let (last, between) = (&self.last, self.between());
-        let earlier = between.map(|_| &self.first);
-        let (period, period_error) = between.or_else(|| since_start(last))?;
+        let last = &self.last;
+        let between = self.between();
+        let period = between.or_else(|| since_start(last))?;
+        let earlier = between.is_some().then_some(&self.first);
         let count = |metric| {
-            let before = earlier.map_or(Some(0.0), |scrape| scrape.value(metric))?;
+            let before = match earlier {
+                Some(scrape) => scrape.value(metric)?,
+                None => 0.0,
+            };
             Some((last.value(metric)? - before) as u64)
         };
-        let before = earlier.and_then(|scrape| scrape.buckets(Metric::Syncs, None)).unwrap_or_default();
-        let is_slow = |pair: &&[Bucket]| pair[0].up_to.is_some_and(|bound| bound >= SECOND);
+
+        // etcd counts the first leader that a process sees as a change.
+        let first_leader = u64::from(earlier.is_none());
+        let leader_changes = count(Metric::LeaderChanges).map(|changes| changes.saturating_sub(first_leader));
+
         Some(Metrics {
             member: id.clone().unwrap_or_else(|| self.file.clone()),
             id,
             peers: last.members(Metric::RoundTrips).len(),
-            period,
-            period_error,
+            period: period.length,
+            period_error: period.error,
             syncs: last.buckets(Metric::Syncs, earlier)?,
-            earlier_slow_syncs: before.windows(2).filter(is_slow).map(|pair| pair[1].count).sum(),
+            earlier_slow_syncs: earlier.map_or(0, slow_syncs),
             // There are only a few probes a minute, so all of them count.
             round_trip: last.buckets(Metric::RoundTrips, None).and_then(|buckets| median(&buckets)),
             // The number of commits is the index of the last entry, which does not begin anew with the
             // process.
             writes: earlier.and(count(Metric::Commits)).or(count(Metric::Puts)),
             reads: count(Metric::Reads),
-            leader_changes: count(Metric::LeaderChanges)
-                .map(|it| it.saturating_sub(earlier.is_none().into())),
+            leader_changes,
         })
     }
+}
+
+/// The number of syncs in a scrape that surely took more than a second.
+fn slow_syncs(scrape: &Scrape) -> u64 {
+    // A bucket begins where the one before it ends.
+    let buckets = scrape.buckets(Metric::Syncs, None).unwrap_or_default();
+    let is_slow = |pair: &&[Bucket]| pair[0].up_to.is_some_and(|bound| bound >= SECOND);
+    buckets.windows(2).filter(is_slow).map(|pair| pair[1].count).sum()
 }
 
 /// The middle of the bucket that holds the median.
@@ -163,7 +202,8 @@ fn median(buckets: &[Bucket]) -> Option<Span> {
         if (1..=bucket.count).contains(&left) {
             return Some((low + high) / 2);
         }
-        (left, low) = (left.saturating_sub(bucket.count), high);
+        left = left.saturating_sub(bucket.count);
+        low = high;
     }
     None
 }

@@ -14,6 +14,9 @@ const LABEL: usize = 100;
 /// has to decide. This number is the year 1973 in milliseconds, and the year 5138 in seconds.
 const FIRST_IN_MILLISECONDS: f64 = 1e11;
 
+/// A sample with this value or more is ignored.
+const TOO_LARGE: f64 = 1e13;
+
 /// The last line of a scrape in OpenMetrics.
 pub(super) const END: &str = "# EOF";
 /// The labels that tell the series of one metric apart within a scrape.
@@ -106,11 +109,15 @@ impl<'a> Sample<'a> {
     /// Its series, if it is of a metric that is read.
     pub(super) fn series(&self) -> Option<Series> {
         let metric = Metric::named(self.name)?;
+        if !(0.0..TOO_LARGE).contains(&self.value) {
+            return None;
+        }
+
         // Some versions have one metric under two names.
         let member = self.label("To").or(self.label("server_id")).unwrap_or(self.name);
         let bound = self.label("le").map(str::parse::<f64>).transpose().ok()?;
         let bound = bound.filter(|seconds| seconds.is_finite()).map_or(ENDLESS, seconds);
-        (self.value >= 0.0 && self.value < 1e13).then(|| (metric, printable(member), bound))
+        Some(Series { metric, member: printable(member), bound })
     }
 }
 
@@ -143,8 +150,15 @@ fn timestamp(number: f64) -> Time {
     moment(if number >= FIRST_IN_MILLISECONDS { number / 1e3 } else { number })
 }
 
-/// A metric, the member that it is about, and the upper bound of its bucket.
-type Series = (Metric, String, Span);
+/// What tells the values of a scrape apart.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Series {
+    metric: Metric,
+    /// The member that it is about, or else the name of the metric.
+    member: String,
+    /// The upper bound of its bucket.
+    bound: Span,
+}
 
 /// The bound of the last bucket, and of series without buckets.
 const ENDLESS: Span = Span(i64::MAX);
@@ -176,7 +190,7 @@ impl Scrape {
     fn of(&self, metric: Metric) -> impl Iterator<Item = (&Series, f64)> {
         self.values
             .iter()
-            .filter(move |(series, _)| series.0 == metric)
+            .filter(move |(series, _)| series.metric == metric)
             .map(|(series, value)| (series, *value))
     }
 
@@ -186,7 +200,7 @@ impl Scrape {
 
     /// The members that the series of a metric are about.
     pub(super) fn members(&self, metric: Metric) -> Vec<&str> {
-        let mut members: Vec<&str> = self.of(metric).map(|((_, member, _), _)| member.as_str()).collect();
+        let mut members: Vec<&str> = self.of(metric).map(|(series, _)| series.member.as_str()).collect();
         members.dedup();
         members
     }
@@ -201,6 +215,8 @@ impl Scrape {
         if let Some(time) = self.time {
             return Some((time, SECOND));
         }
+
+        // The next collection is expected within twice the mean time between collections.
         let last = moment(self.value(Metric::LastCollection)?);
         let collections = self.value(Metric::Collections).map_or(1, |count| count as i64).max(1);
         let interval = ((last - self.started()?) / collections * 2).min(MINUTE * 2);
@@ -210,17 +226,26 @@ impl Scrape {
     /// The buckets of a histogram, without what an earlier scrape had counted. `None` if some are missing or
     /// the counts fall.
     pub(super) fn buckets(&self, metric: Metric, earlier: Option<&Self>) -> Option<Vec<Bucket>> {
+        // A metric may have a histogram for each peer. Their buckets are added up by their bounds.
         let mut sums = BTreeMap::<Span, u64>::new();
         for (series, value) in self.of(metric) {
-            let before = earlier.and_then(|it| it.values.get(series)).copied().unwrap_or(0.0);
-            *sums.entry(series.2).or_default() += (value as u64).checked_sub(before as u64)?;
+            let before = earlier.and_then(|scrape| scrape.values.get(series)).copied().unwrap_or(0.0);
+            *sums.entry(series.bound).or_default() += (value as u64).checked_sub(before as u64)?;
         }
-        (sums.len() > 1 && sums.contains_key(&ENDLESS) && !sums.contains_key(&Span(0))).then_some(())?;
+
+        let is_histogram = sums.len() > 1 && sums.contains_key(&ENDLESS) && !sums.contains_key(&Span(0));
+        if !is_histogram {
+            return None;
+        }
+
+        // In a scrape, each bucket also counts all that is in the buckets below it.
+        let mut buckets = Vec::new();
         let mut below = 0;
-        let bucket = |(bound, sum): (Span, u64)| {
-            let count = sum.checked_sub(std::mem::replace(&mut below, sum))?;
-            Some(Bucket { up_to: Some(bound).filter(|it| *it != ENDLESS), count })
-        };
-        sums.into_iter().map(bucket).collect()
+        for (bound, sum) in sums {
+            let up_to = (bound != ENDLESS).then_some(bound);
+            buckets.push(Bucket { up_to, count: sum.checked_sub(below)? });
+            below = sum;
+        }
+        Some(buckets)
     }
 }
