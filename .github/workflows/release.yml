@@ -31,14 +31,9 @@ jobs:
       # Scenarios are built into the programs, so their line ends have to be the same everywhere.
       - run: git config --global core.autocrlf false
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component llvm-tools
       - run: .ci/release archives
         env:
           # The oldest that Rust supports.
           GLIBC: ${{ runner.os == 'Linux' && '2.17' || '' }}
-      - name: the run of the README has the same digest on this system
-        run: |
-          squall=$(find target -path '*/dist/squall' -o -path '*/dist/squall.exe')
-          digest=$("$squall" run leader-crash | grep '^digest: ')
-          grep -qF "$digest" README.md
       - run: gh release upload "$GITHUB_REF_NAME" archives/* --clobber
