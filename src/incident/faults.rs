@@ -12,6 +12,7 @@ use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
 use squall_logs::{Campaigns, Cause, Cluster, Explanation, FailedWrites, Outage, Span, State, System, Time};
+use std::cmp::Reverse;
 
 /// Maximum number of faults in a scenario.
 const MOST: usize = 8;
@@ -20,6 +21,12 @@ const MOST: usize = 8;
 const BEFORE: u64 = 4;
 const BETWEEN: u64 = 10;
 const AFTER: u64 = 12;
+
+/// The length of a scenario without faults, in election timeouts.
+const WITHOUT_FAULTS: u64 = 60;
+
+/// Signs of a cut that are at most this many election timeouts apart are of the same cut.
+const GAP_WITHIN_CUT: u64 = 2;
 
 /// Faults end after this many election timeouts. Stalls may last for [`LONGEST_STALL`], which no timers ride
 /// out.
@@ -103,6 +110,39 @@ impl Fault<'_> {
     fn end(&self) -> Duration {
         self.at.saturating_add(self.length)
     }
+
+    /// Whether a later sign comes from this fault, and is no fault of its own.
+    fn explains(&self, sign: &Self, timeout: Duration) -> bool {
+        if self.why[0].member != sign.why[0].member {
+            return false;
+        }
+
+        // Only a cut explains a further outage: the member deposes the leader when it is back.
+        if self.kind.is_cut() && sign.kind.is_cut() {
+            sign.at <= self.end().saturating_add(timeout.saturating_mul(GAP_WITHIN_CUT))
+        } else {
+            sign.at <= self.end() && sign.symptom.outages == 0
+        }
+    }
+
+    /// Cuts the fault to the greatest length that a scenario gives its kind.
+    fn shorten(&mut self, timeout: Duration) {
+        let mut longest = timeout.saturating_mul(LONGEST);
+        if self.kind.is_stall() {
+            longest = longest.max(LONGEST_STALL);
+        }
+        if self.length <= longest {
+            return;
+        }
+
+        self.shortened_from = Some(self.length);
+        self.length = longest;
+
+        // Without a quorum the outage lasts as long as the fault, so a run can show only the shorter one.
+        if self.kind == Kind::FollowersStall {
+            self.symptom.without_leader_ns = longest.nanos();
+        }
+    }
 }
 
 /// The faults of a scenario.
@@ -122,38 +162,27 @@ pub(super) struct Faults<'a> {
 }
 
 impl<'a> Faults<'a> {
+    /// The faults behind a cluster's logs, at their times in the scenario. `timeout` is the election timeout.
     pub(super) fn new(cluster: &'a Cluster, timeout: Duration, voters: usize) -> Self {
         let reader = Reader { cluster, timeout };
-        let mut signs: Vec<Fault<'a>> = cluster.outages.iter().filter_map(|it| reader.outage(it)).collect();
-        signs.extend(cluster.campaigns_in_vain.iter().filter_map(|it| reader.campaigns(it)));
-        signs.extend(cluster.failed_writes.iter().filter_map(|writes| reader.failed_writes(writes)));
-        signs.sort_shared_by_key(|it| it.seen);
-        let mut list: Vec<Fault<'a>> = Vec::new();
-        for sign in signs {
-            let is_same = |it: &&mut Fault<'a>| {
-                let is_cut = it.kind.is_cut() && sign.kind.is_cut();
-                let reach = if is_cut { timeout.saturating_mul(2) } else { Duration::ZERO };
-                it.why[0].member == sign.why[0].member
-                    && sign.at <= it.end().saturating_add(reach)
-                    && (is_cut || sign.symptom.outages == 0)
-            };
-            match list.iter_mut().rev().take(MOST).find(is_same) {
-                Some(fault) => join(fault, sign),
-                None => list.push(sign),
-            }
-        }
+        let mut list = joined(reader.signs(), timeout);
+
+        // If there are too many, keep those with a known cause, and of these the most harmful.
         let left_out = list.len().saturating_sub(MOST);
-        list.sort_shared_by_key(|it| {
-            (it.is_assumed(), std::cmp::Reverse((it.symptom.without_leader_ns, it.length)))
+        list.sort_shared_by_key(|fault| {
+            (fault.is_assumed(), Reverse((fault.symptom.without_leader_ns, fault.length)))
         });
         list.truncate(MOST);
+
+        // Followers that were down at the time decide whether a quorum was left.
         let followers: Vec<Fault<'a>> = list.iter().flat_map(|fault| reader.followers_down(fault)).collect();
         let has_followers = !followers.is_empty();
         list.extend(followers);
-        list.sort_shared_by_key(|it| it.at);
-        schedule(&mut list, timeout);
-        let members = cluster.members.iter().map(|it| it.name.as_str()).collect();
 
+        list.sort_shared_by_key(|fault| fault.at);
+        schedule(&mut list, timeout);
+
+        // Two causes have no fault of their own, but other faults may stand for them.
         let is_simulated = |cause| match cause {
             Cause::QuorumDown => has_followers,
             Cause::Slowness => list.iter().any(|fault| fault.kind.is_stall()),
@@ -161,19 +190,25 @@ impl<'a> Faults<'a> {
         };
         let causes = cluster.findings.iter().map(|finding| finding.example.cause);
         let beyond = causes.filter(|cause| !is_simulated(*cause)).collect();
+
+        let members = cluster.members.iter().map(|member| member.name.as_str()).collect();
         Self { list, left_out, beyond, too_many: voters.div_ceil(2), followers: voters - 1, members }
     }
 
     /// The length of the scenario.
     pub(super) fn duration(&self, timeout: Duration) -> Duration {
-        let end = self.list.iter().map(Fault::end).max().unwrap_or(timeout.saturating_mul(60 - AFTER));
-        end.saturating_add(timeout.saturating_mul(AFTER))
+        match self.list.iter().map(Fault::end).max() {
+            Some(end) => end.saturating_add(timeout.saturating_mul(AFTER)),
+            None => timeout.saturating_mul(WITHOUT_FAULTS),
+        }
     }
 
     /// What the logs show of these faults.
     pub(super) fn symptom(&self) -> Symptom {
         let mut all = Symptom::default();
-        self.list.iter().for_each(|it| all.add(it.symptom));
+        for fault in &self.list {
+            all.add(fault.symptom);
+        }
         all
     }
 }
@@ -186,6 +221,19 @@ const fn can_be_simulated(cause: Cause) -> bool {
         cause,
         Crash | Shutdown | Transfer | Disk | Pause | Overload | Isolation | Link | Disruption | Unknown
     )
+}
+
+/// The faults behind signs that are in the order of time. A sign joins the latest fault that explains it.
+fn joined(signs: Vec<Fault<'_>>, timeout: Duration) -> Vec<Fault<'_>> {
+    let mut faults: Vec<Fault<'_>> = Vec::new();
+    for sign in signs {
+        let mut recent = faults.iter_mut().rev().take(MOST);
+        match recent.find(|fault| fault.explains(&sign, timeout)) {
+            Some(fault) => join(fault, sign),
+            None => faults.push(sign),
+        }
+    }
+    faults
 }
 
 /// Adds a later sign of the same fault.
@@ -201,24 +249,29 @@ fn join<'a>(fault: &mut Fault<'a>, sign: Fault<'a>) {
 
 /// Moves the faults to the time of a scenario, without the long calm between them.
 fn schedule(faults: &mut [Fault<'_>], timeout: Duration) {
-    let (mut before, mut busy_until) = (None, Duration::ZERO);
+    /// When a fault begins.
+    struct Start {
+        in_logs: Duration,
+        in_scenario: Duration,
+    }
+
+    let mut previous: Option<Start> = None;
+    let mut busy_until = Duration::ZERO;
     for fault in faults {
-        let longest = timeout.saturating_mul(LONGEST).max(if fault.kind.is_stall() {
-            LONGEST_STALL
-        } else {
-            Duration::ZERO
-        });
-        if fault.length > longest {
-            fault.shortened_from = Some(std::mem::replace(&mut fault.length, longest));
-            if fault.kind == Kind::FollowersStall {
-                fault.symptom.without_leader_ns = longest.nanos();
+        fault.shorten(timeout);
+
+        // A fault keeps its real distance from the previous one, unless that leaves too long a calm.
+        let in_logs = fault.at;
+        fault.at = match previous {
+            None => timeout.saturating_mul(BEFORE),
+            Some(previous) => {
+                let distance = Duration::from_nanos(in_logs.nanos() - previous.in_logs.nanos());
+                let latest = busy_until.saturating_add(timeout.saturating_mul(BETWEEN));
+                previous.in_scenario.saturating_add(distance).min(latest)
             }
-        }
-        let at = before.map_or(timeout.saturating_mul(BEFORE), |(real, at): (Duration, Duration)| {
-            let gap = Duration::from_nanos(fault.at.nanos() - real.nanos());
-            at.saturating_add(gap).min(busy_until.saturating_add(timeout.saturating_mul(BETWEEN)))
-        });
-        before = Some((std::mem::replace(&mut fault.at, at), at));
+        };
+
+        previous = Some(Start { in_logs, in_scenario: fault.at });
         busy_until = busy_until.max(fault.end());
     }
 }
@@ -230,11 +283,23 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// A fault that began this long before its first sign.
+    /// A fault for each outage, row of campaigns and period of failed writes, in the order of time.
+    fn signs(&self) -> Vec<Fault<'a>> {
+        let mut signs = Vec::new();
+        signs.extend(self.cluster.outages.iter().filter_map(|outage| self.outage(outage)));
+        signs.extend(self.cluster.campaigns_in_vain.iter().filter_map(|row| self.campaigns(row)));
+        signs.extend(self.cluster.failed_writes.iter().filter_map(|writes| self.failed_writes(writes)));
+        signs.sort_shared_by_key(|sign| sign.seen);
+        signs
+    }
+
+    /// A fault that began `lead` before its first sign was `seen`. It has this `length` unless `why` tells
+    /// how long it lasted.
     fn fault(
         &self,
         kind: Kind,
-        (seen, lead): (Time, Duration),
+        seen: Time,
+        lead: Duration,
         length: Duration,
         why: &'a Explanation,
     ) -> Fault<'a> {
@@ -242,8 +307,9 @@ impl<'a> Reader<'a> {
         let since: Span = seen - self.cluster.from;
         let at = rounded(since).saturating_add(self.timeout.saturating_mul(LONGEST));
         let at = Duration::from_nanos(at.nanos() - lead.nanos());
-        let (has_length, length) =
-            (why.lasted.is_some(), why.lasted.map_or(length, rounded).max(Duration::from_millis(1)));
+
+        let has_length = why.lasted.is_some();
+        let length = why.lasted.map_or(length, rounded).max(Duration::from_millis(1));
         Fault {
             kind,
             seen,
@@ -256,60 +322,79 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// The fault behind an outage; `None` if it can't be simulated.
     fn outage(&self, outage: &'a Outage) -> Option<Fault<'a>> {
-        let (why, length, timeout) = (&outage.why, rounded(outage.length), self.timeout);
-        let is_leaders = why.member == outage.old_leader;
+        let length = rounded(outage.length);
+        let kind = self.kind_behind(outage)?;
+
+        // Followers give up on a leader after two timeouts at the latest, and HashiCorp's after three.
+        let patience = self.timeout.saturating_mul(if self.cluster.system == System::Etcd { 2 } else { 3 });
+        let lead = match kind {
+            // The outage begins when the member is back.
+            Kind::FollowerAlone => patience,
+            Kind::FollowersStall => self.timeout,
+            _ => Duration::ZERO,
+        };
+        let lasts = match kind {
+            Kind::FollowerAlone => patience,
+            Kind::Transfer => Duration::ZERO,
+            _ => length.max(patience),
+        };
+        let mut fault = self.fault(kind, outage.from, lead, lasts, &outage.why);
+
+        // An election needs a quorum, so a new leader shows when the followers' stall ended.
+        fault.has_length |= kind == Kind::FollowersStall && outage.new_leader.is_some();
+        fault.symptom.outages = 1;
+        fault.symptom.without_leader_ns = duration(outage.length.micros()).nanos();
+        Some(fault)
+    }
+
+    /// The kind of fault that would cause this outage, if there is one.
+    fn kind_behind(&self, outage: &Outage) -> Option<Kind> {
+        let why = &outage.why;
 
         // Absent followers are simulated with the fault, so they may be what kept it going.
         let is_kept_going = outage.kept_going_by.as_ref().is_some_and(|kept| kept.cause != Cause::QuorumDown);
-        let kind = match why.cause {
-            cause if !can_be_simulated(cause) || is_kept_going || outage.old_leader.is_none() => return None,
+        if !can_be_simulated(why.cause) || is_kept_going || outage.old_leader.is_none() {
+            return None;
+        }
+
+        let has_quick_successor = rounded(outage.length) < self.timeout && outage.new_leader.is_some();
+        Some(match why.cause {
             Cause::Crash => Kind::Crash,
-            Cause::Shutdown => Kind::Stop { hands_over: length < timeout && outage.new_leader.is_some() },
+            Cause::Shutdown => Kind::Stop { hands_over: has_quick_successor },
             Cause::Transfer => Kind::Transfer,
-            Cause::Disk if is_leaders => Kind::DiskStall,
+            Cause::Disk if why.member == outage.old_leader => Kind::DiskStall,
             Cause::Disk => Kind::FollowersStall,
             Cause::Isolation => Kind::LeaderAlone,
             Cause::Link | Cause::Disruption => Kind::FollowerAlone,
             _ => Kind::Pause,
-        };
-        // Followers give up on a leader after two timeouts at the latest, and HashiCorp's after three.
-        let patience = timeout.saturating_mul(if self.cluster.system == System::Etcd { 2 } else { 3 });
-        let (lead, lasts) = match kind {
-            // The outage begins when the member is back.
-            Kind::FollowerAlone => (patience, patience),
-            Kind::FollowersStall => (timeout, length.max(patience)),
-            Kind::Transfer => (Duration::ZERO, Duration::ZERO),
-            _ => (Duration::ZERO, length.max(patience)),
-        };
-        let mut fault = self.fault(kind, (outage.from, lead), lasts, why);
-        fault.has_length |= kind == Kind::FollowersStall && outage.new_leader.is_some();
-        fault.symptom = Symptom {
-            outages: 1,
-            without_leader_ns: duration(outage.length.micros()).nanos(),
-            ..fault.symptom
-        };
-        Some(fault)
+        })
     }
 
+    /// The cut behind campaigns in vain; `None` if they have another cause.
     fn campaigns(&self, row: &'a Campaigns) -> Option<Fault<'a>> {
         let kind = match row.why.cause {
             Cause::Isolation => Kind::FollowerAlone,
             Cause::Link | Cause::Unknown => Kind::Link,
             _ => return None,
         };
+
         // A member campaigns about one and a half timeouts after the cut, and for the last time half a
         // timeout before its end.
         let lead = Duration::from_millis(self.timeout.nanos() * 3 / 2_000_000);
         let length = rounded(row.length).saturating_add(self.timeout.saturating_mul(2));
-        let mut fault = self.fault(kind, (row.from, lead), length, &row.why);
-        (fault.has_length, fault.symptom.campaigns_in_vain) = (true, true);
+
+        let mut fault = self.fault(kind, row.from, lead, length, &row.why);
+        fault.has_length = true;
+        fault.symptom.campaigns_in_vain = true;
         Some(fault)
     }
 
+    /// The stall of the leader's disk behind failed writes; `None` if they have another cause.
     fn failed_writes(&self, writes: &'a FailedWrites) -> Option<Fault<'a>> {
         let mut fault =
-            self.fault(Kind::DiskStall, (writes.from, Duration::ZERO), rounded(writes.length), &writes.why);
+            self.fault(Kind::DiskStall, writes.from, Duration::ZERO, rounded(writes.length), &writes.why);
         fault.symptom.failed_writes = true;
         (writes.why.cause == Cause::Disk).then_some(fault)
     }
@@ -326,12 +411,12 @@ impl<'a> Reader<'a> {
                 continue;
             }
 
-            let back = after
-                .iter()
-                .find(|period| !is_stopped(period.state))
-                .map_or(self.cluster.until, |period| period.from);
+            let running_again = after.iter().find(|period| !is_stopped(period.state));
+            let back = running_again.map_or(self.cluster.until, |period| period.from);
+
+            // The follower goes down early, so that it is missing when the other fault begins.
             let lead = self.timeout.saturating_mul(BEFORE);
-            let down = self.fault(Kind::FollowerDown, (fault.seen, lead), Duration::ZERO, why);
+            let down = self.fault(Kind::FollowerDown, fault.seen, lead, Duration::ZERO, why);
             faults.push(Fault {
                 length: rounded(back - fault.seen).saturating_add(lead),
                 has_length: true,

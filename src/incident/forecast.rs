@@ -15,6 +15,9 @@ use std::ops::Range;
 /// Maximum number of members in the table.
 const ROWS: usize = 20;
 
+/// The syncs above this length are counted in the column "over 1s".
+const SLOW_SYNC: Duration = Duration::from_secs(1);
+
 /// What the disks will cause.
 #[derive(Debug, Serialize)]
 pub(crate) struct Forecast {
@@ -51,17 +54,24 @@ impl Forecast {
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
     ) -> Option<Self> {
-        let (plan, all) = (&incident.plan, incident.plan.extras.measured_flushes.as_ref()?);
+        let plan = &incident.plan;
+        let all = plan.extras.measured_flushes.as_ref()?;
+
+        // The trials are made once, and then weighted with the syncs of each member.
         let fragility = Fragility::measure(plan, Stalls::Measured(all), seeds, laboratory)?;
         let elections = |flushes: &MeasuredFlushes| Elections {
             needless_per_day: fragility.needless_per_day(Stalls::Measured(flushes)),
             interval: fragility.interval(flushes),
         };
-        let of_member = |it: &&Metrics| OfMember {
-            member: it.member.clone(),
-            elections: measured::flushes(&[it]).as_ref().map(elections),
-        };
-        let members = incident.metrics.iter().map(of_member).collect();
+        let mut members = Vec::new();
+        for metrics in &incident.metrics {
+            let flushes = measured::flushes(&[metrics]);
+            members.push(OfMember {
+                member: metrics.member.clone(),
+                elections: flushes.as_ref().map(elections),
+            });
+        }
+
         Some(Self {
             all: elections(all),
             members,
@@ -69,51 +79,23 @@ impl Forecast {
         })
     }
 
+    /// Puts the forecast on a page, with a row for each member.
     pub(crate) fn fill(&self, incident: &Incident<'_>, page: &mut Page<'_>) {
-        let Elections { needless_per_day, interval } = self.all;
-        let summary = match needless_per_day > 0.0 {
-            true => format!(
-                "{} needless elections a day ({} to {})",
-                about(needless_per_day),
-                about(interval.low),
-                about(interval.high)
-            ),
-            false => {
-                format!(
-                    "no slow sync seen; the period can't rule out {} elections a day",
-                    about(interval.high)
-                )
-            }
-        };
-        page.heading("Forecast", &summary);
+        page.heading("Forecast", &self.summary());
+
         let head = ["member", "period", "syncs", "median", "slowest", "over 1s", "a day"];
         let mut grid = Grid::with_head(head).numbers(1..7);
         for (metrics, own) in incident.metrics.iter().zip(&self.members).take(ROWS) {
-            let flushes = measured::flushes(&[metrics]);
-            let figures = flushes.as_ref().map_or_else(Default::default, |it| {
-                let slow =
-                    it.histogram.buckets().windows(2).filter(|pair| pair[0].0 >= Duration::from_secs(1));
-                let is_beyond = metrics.syncs.last().is_some_and(|last| last.count > 0);
-                let last_bound = metrics.syncs.iter().rev().find_map(|it| it.up_to).unwrap_or_default();
-                [
-                    count(it.histogram.total()),
-                    short(it.histogram.sample(u64::MAX / 2)),
-                    if is_beyond {
-                        format!(">{last_bound}")
-                    } else {
-                        format!("≤{}", short(it.histogram.max()))
-                    },
-                    count(slow.map(|pair| pair[1].1).sum()),
-                ]
-            });
-            let period = format!("{}{}", if is_vague(metrics) { "~" } else { "" }, metrics.period);
-            let daily = own.elections.as_ref().map_or(String::new(), |it| about(it.needless_per_day));
-            grid.push_styled(
-                [own.member.clone(), period].into_iter().chain(figures).chain([daily]).collect(),
-                [],
-            );
+            let mark = if is_vague(metrics) { "~" } else { "" };
+            let daily = own.elections.as_ref().map(|elections| about(elections.needless_per_day));
+
+            let mut row = vec![own.member.clone(), format!("{mark}{}", metrics.period)];
+            row.extend(sync_cells(metrics).unwrap_or_default());
+            row.push(daily.unwrap_or_default());
+            grid.push_styled(row, []);
         }
         page.grid(grid);
+
         page.gap();
         page.paragraph(&self.basis(incident), Style::new());
         page.paragraph(
@@ -123,10 +105,25 @@ impl Forecast {
         );
     }
 
+    /// The forecast for the whole cluster, in one line.
+    fn summary(&self) -> String {
+        let Elections { needless_per_day, interval } = self.all;
+        let most = about(interval.high);
+        if needless_per_day > 0.0 {
+            format!(
+                "{} needless elections a day ({} to {most})",
+                about(needless_per_day),
+                about(interval.low)
+            )
+        } else {
+            format!("no slow sync seen; the period can't rule out {most} elections a day")
+        }
+    }
+
     /// What the forecast rests on, and what would make it better.
     fn basis(&self, incident: &Incident<'_>) -> String {
         let metrics = &incident.metrics;
-        let is_logged = incident.cluster.is_some_and(|it| it.election_timeout.is_some());
+        let is_logged = incident.cluster.is_some_and(|cluster| cluster.election_timeout.is_some());
         let mut text = format!(
             "This is for an election timeout of {}{}.",
             short(Duration::from_nanos(self.election_timeout_ns)),
@@ -138,24 +135,55 @@ impl Forecast {
         if let Some((writes, reads)) = measured::load(metrics, incident.plan.cluster.voters as usize) {
             text += &format!(" The load is {} writes and {} reads a second.", about(writes), about(reads));
         }
-        if let Some((changes, period)) =
-            metrics.iter().filter_map(|it| Some((it.leader_changes?, it.period))).max()
-        {
+
+        // A member may have missed changes of leader, so the highest count stands for the cluster.
+        let seen = metrics.iter().filter_map(|member| Some((member.leader_changes?, member.period)));
+        if let Some((changes, period)) = seen.max() {
             text += &format!(" The members saw {} in {period}.", counted(changes, "change") + " of leader");
         }
-        let earlier: u64 = metrics.iter().map(|it| it.earlier_slow_syncs).sum();
+
+        // The user can mend these two gaps by collecting the metrics differently.
+        let earlier: u64 = metrics.iter().map(|member| member.earlier_slow_syncs).sum();
         if earlier > 0 {
             text += &format!(
                 " {} of over 1s came before the first scrape; to count them, give only the last.",
                 counted(earlier, "sync")
             );
         }
-        if metrics.iter().any(|it| is_vague(it)) {
+        if metrics.iter().copied().any(is_vague) {
             text +=
                 " ~ marks a period that is estimated, since a scrape has no time: collect it with `curl -i`.";
         }
         text
     }
+}
+
+/// A member's cells in the columns "syncs", "median", "slowest" and "over 1s"; `None` if it has no syncs.
+fn sync_cells(metrics: &Metrics) -> Option<[String; 4]> {
+    let flushes = measured::flushes(&[metrics])?;
+    let histogram = &flushes.histogram;
+
+    // The middle one of all random numbers draws the median.
+    let median = histogram.sample(u64::MAX / 2);
+
+    // The last bucket of the metrics has no upper bound, so only a lower one is known for its syncs.
+    let slowest = if metrics.syncs.last().is_some_and(|last| last.count > 0) {
+        let last_bound = metrics.syncs.iter().rev().find_map(|bucket| bucket.up_to).unwrap_or_default();
+        format!(">{last_bound}")
+    } else {
+        format!("≤{}", short(histogram.max()))
+    };
+
+    let mut slow_syncs = 0;
+    let mut lower_bound = Duration::ZERO;
+    for &(upper_bound, syncs) in histogram.buckets() {
+        if lower_bound >= SLOW_SYNC {
+            slow_syncs += syncs;
+        }
+        lower_bound = upper_bound;
+    }
+
+    Some([count(histogram.total()), short(median), slowest, count(slow_syncs)])
 }
 
 /// Whether the period may be off by more than a twentieth, and by more than a header's rounding.
@@ -169,6 +197,7 @@ fn about(rate: f64) -> String {
         ..=0.0 => "0".into(),
         ..0.001 => "<0.001".into(),
         _ => {
+            // The second digit stands for this power of ten: -2 in 0.25, and 1 in 250.
             let power = libm::floor(libm::log10(rate)) - 1.0;
             let rounded = (rate / libm::pow(10.0, power)).round() * libm::pow(10.0, power);
             if power < 0.0 { format!("{rounded:.*}", -power as usize) } else { count(rounded as u64) }

@@ -40,25 +40,25 @@ impl<'a> Incident<'a> {
     /// # Errors
     /// If the figures make no valid scenario.
     pub(crate) fn new(found: &'a Diagnosis) -> Result<Self, String> {
-        let has = |cluster: &Cluster, it: &Metrics| {
-            it.id.is_some() && cluster.members.iter().any(|member| member.id == it.id)
-        };
-        let harm =
-            |cluster: &Cluster| cluster.outages.iter().fold(Span::default(), |sum, it| sum + it.length);
-        let clusters = found
-            .clusters
-            .iter()
-            .filter(|it| found.metrics.is_empty() || it.system == squall_logs::System::Etcd);
-        let cluster =
-            clusters.max_by_key(|cluster| (found.metrics.iter().any(|it| has(cluster, it)), harm(cluster)));
-        let is_its = |it: &&Metrics| {
-            cluster.is_some_and(|own| has(own, it)) || !found.clusters.iter().any(|other| has(other, it))
-        };
-        let metrics: Vec<&Metrics> = found.metrics.iter().filter(is_its).collect();
+        let cluster = cluster_to_simulate(found);
+
+        // Metrics that match no cluster in the logs are taken to be of this one.
+        let mut metrics = Vec::new();
+        for member in &found.metrics {
+            let is_own = cluster.is_some_and(|cluster| has_member(cluster, member));
+            let is_in_logs = found.clusters.iter().any(|cluster| has_member(cluster, member));
+            if is_own || !is_in_logs {
+                metrics.push(member);
+            }
+        }
+
         let settings = scenario::Settings::new(cluster, &metrics);
-        let faults = cluster.map_or_else(Faults::default, |it| {
-            Faults::new(it, settings.timeout.value, settings.voters.value)
-        });
+        let faults = match cluster {
+            Some(cluster) => Faults::new(cluster, settings.timeout.value, settings.voters.value),
+            None => Faults::default(),
+        };
+
+        // The plan is read from the text, so that the user's copy of the scenario gives the same runs.
         let scenario = scenario::write(&settings, &metrics, &faults);
         let (plan, _) = squall_language::scenario::read(&scenario).map_err(|errors| errors.to_string())?;
         Ok(Self { scenario, plan, system: settings.system.value, cluster, metrics, faults })
@@ -79,6 +79,24 @@ impl<'a> Incident<'a> {
     pub(crate) const fn has_metrics(&self) -> bool {
         !self.metrics.is_empty()
     }
+}
+
+/// The cluster that the metrics are of, or else the one that was longest without a leader.
+fn cluster_to_simulate(found: &Diagnosis) -> Option<&Cluster> {
+    // Only metrics of etcd are read, so they fit no other system.
+    let fits_metrics =
+        |cluster: &&Cluster| found.metrics.is_empty() || cluster.system == squall_logs::System::Etcd;
+
+    found.clusters.iter().filter(fits_metrics).max_by_key(|cluster| {
+        let has_metrics = found.metrics.iter().any(|metrics| has_member(cluster, metrics));
+        let leaderless = cluster.outages.iter().fold(Span::default(), |sum, outage| sum + outage.length);
+        (has_metrics, leaderless)
+    })
+}
+
+/// Whether the metrics carry the id of a member of this cluster.
+fn has_member(cluster: &Cluster, metrics: &Metrics) -> bool {
+    metrics.id.is_some() && cluster.members.iter().any(|member| member.id == metrics.id)
 }
 
 const fn duration(micros: u64) -> Duration {

@@ -7,10 +7,30 @@ use super::{measured, rounded};
 use squall_core::plan::System;
 use squall_core::time::Duration;
 use squall_judges::report::format::{counted, wrap};
-use squall_logs::{Cluster, Metrics, Origin};
+use squall_logs::{Cluster, Evidence, Metrics, Origin};
+use std::ops::RangeInclusive;
 
 /// The most operations of clients in one election timeout. More would only take time.
 const MOST_OPERATIONS: f64 = 100.0;
+
+/// A number of members or a logged election timeout is taken only within these ranges.
+const USUAL_VOTERS: RangeInclusive<usize> = 3..=9;
+const USUAL_TIMEOUTS: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(60);
+
+/// etcd refuses an election timeout of fewer heartbeat intervals than this.
+const FEWEST_HEARTBEATS: u64 = 5;
+
+/// How the versions of etcd begin in which pre-vote is missing, or off by default.
+const ETCD_BEFORE_PRE_VOTE: [&str; 6] = ["2.", "3.0.", "3.1.", "3.2.", "3.3.", "3.4."];
+
+/// A measured round trip is cut to this length.
+const LONGEST_ROUND_TRIP: Duration = Duration::from_secs(60);
+
+/// Maximum number of log lines that the comment on a fault cites.
+const MOST_CITATIONS: usize = 8;
+
+/// The width of a comment with its indentation, not counting the slashes.
+const COMMENT_WIDTH: usize = 96;
 
 /// A value, and where it comes from.
 pub(super) struct Sourced<T> {
@@ -33,75 +53,112 @@ pub(super) struct Settings {
 
 impl Settings {
     pub(super) fn new(cluster: Option<&Cluster>, metrics: &[&Metrics]) -> Self {
-        let system = match cluster.map(|it| it.system) {
-            None | Some(squall_logs::System::Etcd) => sourced(System::Etcd, ""),
-            Some(squall_logs::System::Consul) => sourced(System::Consul, ""),
-            Some(squall_logs::System::Nomad) => sourced(System::Nomad, ""),
-            Some(squall_logs::System::Vault) => sourced(System::Vault, ""),
-            Some(_) => sourced(System::Consul, "assumed: the lines may also be of Nomad or Vault"),
-        };
-        let probed = metrics.iter().map(|it| it.peers + 1).max().unwrap_or(0);
-        let voters = match (
-            cluster.map_or(0, |cluster| cluster.standing.voters.unwrap_or(cluster.members.len())),
-            probed,
-        ) {
-            (named @ 3..=9, _) => sourced(named, "the members that the logs name"),
-            (_, 3..=9) => sourced(probed, "the members that the metrics name"),
-            _ => sourced(3, "assumed"),
-        };
-        let is_usual = |it: &Duration| (Duration::from_millis(10)..=Duration::from_secs(60)).contains(it);
-        let logged = cluster.and_then(|it| it.election_timeout).map(rounded).filter(is_usual);
-        let likely = cluster.map_or(1_000, |it| it.likely_election_timeout.micros() / 1_000);
-        let (step, most) = if system.value == System::Etcd { (100, 500) } else { (1_000, 10) };
-        let likely = Duration::from_millis(((likely + step / 2) / step).clamp(1, most) * step);
-        let is_estimated =
-            cluster.is_some_and(|cluster| cluster.election_timeout_origin == Origin::Estimated);
-        let timeout = logged.map_or(
-            sourced(
-                likely,
-                if is_estimated { "estimated from several waits" } else { "assumed: the default" },
-            ),
-            |it| sourced(it, "logged"),
-        );
-        let fits = |it: &Duration| *it > Duration::ZERO && it.saturating_mul(5) <= timeout.value;
-        let tenth = sourced(
-            Duration::from_nanos(timeout.value.nanos() / 10),
-            "assumed: a tenth of the election timeout",
-        );
-        let heartbeat = cluster
-            .and_then(|it| it.heartbeat)
-            .map(rounded)
-            .filter(fits)
-            .map_or(tenth, |it| sourced(it, "logged"));
-        let has_campaigns = cluster.is_some_and(|it| {
-            !it.campaigns_in_vain.is_empty() || it.outages.iter().any(|it| it.campaigns > 0)
-        });
-        let version =
-            cluster.filter(|_| system.value == System::Etcd).and_then(|cluster| cluster.version.as_deref());
-        let is_before_pre_vote = version.is_some_and(|version| {
-            ["2.", "3.0.", "3.1.", "3.2.", "3.3.", "3.4."].iter().any(|old| version.starts_with(old))
-        });
-        let pre_vote = match cluster.and_then(|it| it.pre_vote) {
-            Some(is_on) => sourced(is_on, "logged"),
-            None if is_before_pre_vote => sourced(false, "the default of this version of etcd"),
-            None if has_campaigns => sourced(false, "the logs have campaigns, and no pre-vote"),
-            None => sourced(true, "assumed: the default, except in old versions such as etcd 3.4"),
-        };
+        let system = system(cluster);
+        let voters = voters(cluster, metrics);
+        let timeout = election_timeout(cluster, system.value);
+        let heartbeat = heartbeat(cluster, timeout.value);
+        let pre_vote = pre_vote(cluster, system.value);
         Self { system, voters, timeout, heartbeat, pre_vote }
+    }
+}
+
+/// The system that wrote the logs. Metrics without logs are of etcd.
+fn system(cluster: Option<&Cluster>) -> Sourced<System> {
+    match cluster.map(|cluster| cluster.system) {
+        None | Some(squall_logs::System::Etcd) => sourced(System::Etcd, ""),
+        Some(squall_logs::System::Consul) => sourced(System::Consul, ""),
+        Some(squall_logs::System::Nomad) => sourced(System::Nomad, ""),
+        Some(squall_logs::System::Vault) => sourced(System::Vault, ""),
+        Some(_) => sourced(System::Consul, "assumed: the lines may also be of Nomad or Vault"),
+    }
+}
+
+/// The number of voters by the logs, or else by the metrics.
+fn voters(cluster: Option<&Cluster>, metrics: &[&Metrics]) -> Sourced<usize> {
+    let in_logs = cluster.map_or(0, |cluster| cluster.standing.voters.unwrap_or(cluster.members.len()));
+    let in_metrics = metrics.iter().map(|member| member.peers + 1).max().unwrap_or(0);
+
+    if USUAL_VOTERS.contains(&in_logs) {
+        sourced(in_logs, "the members that the logs name")
+    } else if USUAL_VOTERS.contains(&in_metrics) {
+        sourced(in_metrics, "the members that the metrics name")
+    } else {
+        sourced(3, "assumed")
+    }
+}
+
+/// The election timeout that is logged, or else the likely one.
+fn election_timeout(cluster: Option<&Cluster>, system: System) -> Sourced<Duration> {
+    const DEFAULT_MILLIS: u64 = 1_000;
+
+    let logged = cluster.and_then(|cluster| cluster.election_timeout).map(rounded);
+    if let Some(timeout) = logged.filter(|timeout| USUAL_TIMEOUTS.contains(timeout)) {
+        return sourced(timeout, "logged");
+    }
+
+    // Round to a value that an operator would set: tenths of a second up to etcd's limit of 50 s, or
+    // HashiCorp's one second times a multiplier of up to 10.
+    let likely_millis =
+        cluster.map_or(DEFAULT_MILLIS, |cluster| cluster.likely_election_timeout.micros() / 1_000);
+    let step_millis = if system == System::Etcd { 100 } else { 1_000 };
+    let most_steps = if system == System::Etcd { 500 } else { 10 };
+    let steps = ((likely_millis + step_millis / 2) / step_millis).clamp(1, most_steps);
+
+    let is_estimated = cluster.is_some_and(|cluster| cluster.election_timeout_origin == Origin::Estimated);
+    let origin = if is_estimated { "estimated from several waits" } else { "assumed: the default" };
+    sourced(Duration::from_millis(steps * step_millis), origin)
+}
+
+/// The heartbeat interval. A logged one is taken only if it fits the election timeout.
+fn heartbeat(cluster: Option<&Cluster>, timeout: Duration) -> Sourced<Duration> {
+    let fits = |interval: Duration| {
+        interval > Duration::ZERO && interval.saturating_mul(FEWEST_HEARTBEATS) <= timeout
+    };
+    match cluster.and_then(|cluster| cluster.heartbeat).map(rounded) {
+        Some(logged) if fits(logged) => sourced(logged, "logged"),
+        _ => sourced(Duration::from_nanos(timeout.nanos() / 10), "assumed: a tenth of the election timeout"),
+    }
+}
+
+/// Whether pre-vote is on, by the best evidence that the logs have.
+fn pre_vote(cluster: Option<&Cluster>, system: System) -> Sourced<bool> {
+    let assumed = sourced(true, "assumed: the default, except in old versions such as etcd 3.4");
+    let Some(cluster) = cluster else { return assumed };
+
+    let version = cluster.version.as_deref().unwrap_or_default();
+    let is_before_pre_vote =
+        system == System::Etcd && ETCD_BEFORE_PRE_VOTE.iter().any(|old| version.starts_with(old));
+    let has_campaigns =
+        !cluster.campaigns_in_vain.is_empty() || cluster.outages.iter().any(|outage| outage.campaigns > 0);
+
+    match cluster.pre_vote {
+        Some(is_on) => sourced(is_on, "logged"),
+        None if is_before_pre_vote => sourced(false, "the default of this version of etcd"),
+        None if has_campaigns => sourced(false, "the logs have campaigns, and no pre-vote"),
+        None => assumed,
     }
 }
 
 /// A field at some depth of brackets, below a comment unless that is empty.
 fn field(depth: usize, comment: &str, text: &str) -> String {
     let indent = "    ".repeat(depth);
-    let comment = wrap(comment, 96 - indent.len());
-    let comment = comment.lines().filter(|line| !line.is_empty()).map(|line| format!("{indent}// {line}\n"));
-    comment.chain(format!("{text},").lines().map(|line| format!("{indent}{line}\n"))).collect()
+    let comment = wrap(comment, COMMENT_WIDTH - indent.len());
+
+    let mut lines = String::new();
+    for line in comment.lines().filter(|line| !line.is_empty()) {
+        lines += &format!("{indent}// {line}\n");
+    }
+    for line in format!("{text},").lines() {
+        lines += &format!("{indent}{line}\n");
+    }
+    lines
 }
 
+/// The text of the scenario.
 pub(super) fn write(settings: &Settings, metrics: &[&Metrics], faults: &Faults<'_>) -> String {
     let Settings { system, voters, timeout, heartbeat, pre_vote } = settings;
-    let (least, most) = (timeout.value, timeout.value.saturating_mul(2));
+    let least = timeout.value;
+    let most = least.saturating_mul(2);
     let cluster = [
         field(2, system.origin, &format!("like: {:?}", system.value)),
         field(2, voters.origin, &format!("voters: {}", voters.value)),
@@ -113,11 +170,16 @@ pub(super) fn write(settings: &Settings, metrics: &[&Metrics], faults: &Faults<'
         "        ),\n".into(),
         disk(metrics),
     ];
-    let list: String = (1..).zip(&faults.list).map(|(number, it)| fault(number, it, faults)).collect();
+
+    let mut list = String::new();
+    for (number, fault) in (1..).zip(&faults.list) {
+        list += &fault_lines(number, fault, faults);
+    }
     let left_out = match faults.left_out {
         0 => String::new(),
         count => format!("    // Left out: {}, which did less harm.\n", counted(count as u64, "fault")),
     };
+
     format!(
         "// Made by `squall diagnose`. Long calm between faults is left out. Members are numbered in the\n\
          // order of its report, and times are in UTC.\n\
@@ -135,50 +197,89 @@ fn disk(metrics: &[&Metrics]) -> String {
     let Some(flushes) = measured::flushes(metrics) else {
         return field(2, "assumed", r#"disk: (flush: Uniform("500us", "2ms"))"#);
     };
-    let bucket = |(bound, count): &(Duration, u64)| format!("    (up_to: \"{bound}\", count: {count}),\n");
-    let buckets: String = flushes.histogram.buckets().iter().map(bucket).collect();
+
+    let mut buckets = String::new();
+    for (bound, count) in flushes.histogram.buckets() {
+        buckets += &format!("    (up_to: \"{bound}\", count: {count}),\n");
+    }
     let text = format!("disk: (measured: (seconds: {}, buckets: [\n{buckets}]))", flushes.over.as_secs_f64());
     field(2, "etcd_disk_wal_fsync_duration_seconds of all members together", &text)
 }
 
 fn network(metrics: &[&Metrics]) -> String {
-    let (trip, origin) = match measured::round_trip(metrics) {
-        Some(trip) => (
-            trip.min(Duration::from_secs(60)),
+    let round_trip = match measured::round_trip(metrics) {
+        Some(trip) => sourced(
+            trip.min(LONGEST_ROUND_TRIP),
             "around half of the median of etcd_network_peer_round_trip_time_seconds",
         ),
-        None => (Duration::from_millis(2), "assumed"),
+        None => sourced(Duration::from_millis(2), "assumed"),
     };
-    let [low, high] = [1, 3].map(|quarters| Duration::from_micros(trip.nanos() / 4_000 * quarters));
-    field(1, origin, &format!("network: (default: (latency: Uniform(\"{low}\", \"{high}\")))"))
+
+    // One way takes half of the round trip, give or take a quarter.
+    let quarter_micros = round_trip.value.nanos() / 4_000;
+    let low = Duration::from_micros(quarter_micros);
+    let high = Duration::from_micros(quarter_micros * 3);
+    field(1, round_trip.origin, &format!("network: (default: (latency: Uniform(\"{low}\", \"{high}\")))"))
 }
 
 fn clients(metrics: &[&Metrics], settings: &Settings) -> String {
     let timeout = settings.timeout.value;
-    let most = MOST_OPERATIONS / timeout.as_secs_f64();
-    let (rate, puts, origin) = match measured::load(metrics, settings.voters.value)
-        .filter(|(writes, _)| *writes > 0.0)
-    {
-        Some((writes, reads)) => {
-            let fewer = if writes + reads > most { "; fewer keep runs short" } else { "" };
-            let origin = format!("the metrics have {writes:.1} writes and {reads:.1} reads a second{fewer}");
-            ((writes + reads).min(most), (100.0 * writes / (writes + reads)).ceil().min(100.0), origin)
-        }
-        None => (most / 4.0, 100.0, "assumed".into()),
-    };
+    let highest_rate = MOST_OPERATIONS / timeout.as_secs_f64();
+    let load = Load::new(metrics, settings.voters.value, highest_rate);
+
     let text = format!(
         "clients: (count: 4, arrival: OpenLoop(rate: {}), mix: (put: {}, get: {}), timeout: \"{timeout}\")",
-        rate.ceil(),
-        puts / 100.0,
-        (100.0 - puts) / 100.0
+        load.rate.ceil(),
+        load.put_percent / 100.0,
+        (100.0 - load.put_percent) / 100.0
     );
-    field(1, &origin, &text)
+    field(1, &load.origin, &text)
 }
 
-fn fault(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> String {
-    let followers =
-        |action: &str| (1..=faults.too_many).map(|it| format!("{action}(Follower({it}))")).rev().collect();
-    let actions: Vec<String> = match fault.kind {
+/// What the clients of the scenario do.
+struct Load {
+    /// Operations a second.
+    rate: f64,
+    put_percent: f64,
+    origin: String,
+}
+
+impl Load {
+    /// The measured load, up to `highest_rate`. If the metrics have no writes, a light load of puts.
+    fn new(metrics: &[&Metrics], voters: usize, highest_rate: f64) -> Self {
+        let Some((writes, reads)) = measured::load(metrics, voters).filter(|(writes, _)| *writes > 0.0)
+        else {
+            return Self { rate: highest_rate / 4.0, put_percent: 100.0, origin: "assumed".into() };
+        };
+
+        let rate = writes + reads;
+        let fewer = if rate > highest_rate { "; fewer keep runs short" } else { "" };
+        Self {
+            rate: rate.min(highest_rate),
+            put_percent: (100.0 * writes / rate).ceil().min(100.0),
+            origin: format!("the metrics have {writes:.1} writes and {reads:.1} reads a second{fewer}"),
+        }
+    }
+}
+
+/// The lines of one fault, below its origin. `number` is its place among `faults`, from 1.
+fn fault_lines(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> String {
+    let actions = actions(number, fault, faults);
+    let length =
+        if fault.kind == Kind::Transfer { String::new() } else { format!(" for: \"{}\",", fault.length) };
+
+    // Each action needs an id of its own: "fault 2a", "fault 2b".
+    let mut lines = Vec::new();
+    for (action, letter) in actions.iter().zip('a'..) {
+        let part = if actions.len() > 1 { letter.to_string() } else { String::new() };
+        lines.push(format!("(id: \"fault {number}{part}\", at: \"{}\",{length} do: {action})", fault.at));
+    }
+    field(2, &origin(fault, &faults.members), &lines.join(",\n"))
+}
+
+/// What the fault with this number does, in the language of scenarios: one action for each target.
+fn actions(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> Vec<String> {
+    match fault.kind {
         Kind::Crash => vec!["Crash(Leader)".into()],
         Kind::Stop { hands_over } => vec![format!("Stop(target: Leader, hand_over: {hands_over})")],
         Kind::Transfer => vec!["Transfer(Follower(1))".into()],
@@ -194,21 +295,16 @@ fn fault(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> String {
             let earlier = faults.list[..number - 1].iter().filter(is_down_then).count();
             vec![format!("Crash(Follower({}))", faults.followers.saturating_sub(earlier).max(1))]
         }
-        Kind::FollowersStall => followers("DiskStall"),
-    };
-    let length =
-        if fault.kind == Kind::Transfer { String::new() } else { format!(" for: \"{}\",", fault.length) };
-    let line = |(action, letter): (&String, char)| {
-        let part = if actions.len() > 1 { letter.to_string() } else { String::new() };
-        format!("(id: \"fault {number}{part}\", at: \"{}\",{length} do: {action})", fault.at)
-    };
-    let lines: Vec<String> = actions.iter().zip('a'..).map(line).collect();
-    field(2, &origin(fault, &faults.members), &lines.join(",\n"))
+        Kind::FollowersStall => {
+            (1..=faults.too_many).rev().map(|follower| format!("DiskStall(Follower({follower}))")).collect()
+        }
+    }
 }
 
 /// What a fault rests on.
 fn origin(fault: &Fault<'_>, members: &[&str]) -> String {
-    let (why, seen) = (fault.why[0], format!("{} {}", fault.seen.day(), fault.seen.clock()));
+    let why = fault.why[0];
+    let seen = format!("{} {}", fault.seen.day(), fault.seen.clock());
     if fault.kind == Kind::FollowerDown {
         return format!("The logs show that another member did not run at {seen}.");
     }
@@ -217,20 +313,29 @@ fn origin(fault: &Fault<'_>, members: &[&str]) -> String {
         true => format!("assumed: the logs don't tell the cause of what happened at {seen}."),
         false => format!("{}: {}, at {seen}.", why.certainty, why.cause.title()),
     };
-    let place = |line: &squall_logs::Evidence| {
-        let member = members.iter().position(|it| Some(*it) == line.member.as_deref());
-        member.map_or(format!("line {}", line.line), |place| {
-            format!("line {} of member {}", line.line, place + 1)
-        })
-    };
-    let lines: Vec<String> = fault.why.iter().flat_map(|why| &why.evidence).take(8).map(place).collect();
-    if !lines.is_empty() {
-        text += &format!(" See {}.", lines.join(", "));
+
+    let evidence = fault.why.iter().flat_map(|why| &why.evidence).take(MOST_CITATIONS);
+    let citations: Vec<String> = evidence.map(|line| citation(line, members)).collect();
+    if !citations.is_empty() {
+        text += &format!(" See {}.", citations.join(", "));
     }
-    match fault.shortened_from {
-        _ if fault.kind == Kind::Transfer => text,
-        _ if !fault.has_length => text + " Its length is assumed.",
-        Some(real) => format!("{text} It really lasted {real}."),
-        None => text,
+
+    // A transfer has no length to comment on.
+    if fault.kind == Kind::Transfer {
+        return text;
+    }
+    if !fault.has_length {
+        text += " Its length is assumed.";
+    } else if let Some(real) = fault.shortened_from {
+        text += &format!(" It really lasted {real}.");
+    }
+    text
+}
+
+/// Where a line stands in the logs. Its member gets a number, since the name is text of a log.
+fn citation(evidence: &Evidence, members: &[&str]) -> String {
+    match members.iter().position(|name| Some(*name) == evidence.member.as_deref()) {
+        Some(place) => format!("line {} of member {}", evidence.line, place + 1),
+        None => format!("line {}", evidence.line),
     }
 }
