@@ -9,9 +9,13 @@ use crate::study_results::Kind;
 use serde::Serialize;
 use squall_judges::report::format::counted;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Number of cells that are listed.
 pub(super) const NAMED: usize = 5;
+
+/// Reports have shares in parts per billion.
+const WHOLE_SHARE: f64 = 1e9;
 
 /// The changes in a study.
 #[derive(Clone, Debug, Serialize)]
@@ -84,75 +88,118 @@ impl OfStudy {
     /// If the reports have nothing in common; with a remedy.
     pub(in crate::diff) fn new(old: &Study, new: &Study, tolerated: f64) -> Result<Self, String> {
         comparable(old, new)?;
-        let (from, to) = shared_seeds(old, new)?;
-        let part = |of: &Study| (from - of.first_seed) as usize..(to - of.first_seed) as usize;
-        let (old_part, new_part) = (part(old), part(new));
-        let before: BTreeMap<_, _> = old.cells.iter().map(|(place, columns)| (place, columns)).collect();
-        let common =
-            new.cells.iter().filter_map(|(place, columns)| Some((place, *before.get(place)?, columns)));
-        let common: Vec<(&Vec<String>, &Columns, &Columns)> = common.collect();
+        let seeds = shared_seeds(old, new)?;
+        let common = common_cells(old, new, &seeds);
         if common.is_empty() {
             return Err(format!(
                 "the grids have no cell in common: {} in the old report, {} in the new one\n{GRIDS}",
-                some(old.cells.iter()),
-                some(new.cells.iter())
+                first_few(old.cells.iter()),
+                first_few(new.cells.iter())
             ));
         }
-        let unfinished = Measured {
-            name: "unfinished".into(),
-            kind: Kind::YesNo,
-            meaning: "whether the run ended before what is measured had happened".into(),
-        };
-        // Whether runs finish is judged, too.
-        let judged = common.len() * (1 + new.quantities.iter().filter(|it| is_judged(it)).count());
-        let shown = common.len() * (1 + new.quantities.len());
-        let compare = |quantity: &Measured, column: usize, value: fn(Option<u64>) -> Option<u64>| {
-            let together = if is_judged(quantity) { judged } else { shown };
-            let cells = common.iter().filter_map(|(place, old, new)| {
-                let seeds = old[column][old_part.clone()].iter().zip(&new[column][new_part.clone()]);
-                let pairs = Pairs::known(seeds.map(|(old, new)| (value(*old), value(*new))));
-                OfCell::new(place, quantity, &pairs, tolerated, together)
-            });
-            let Measured { name, kind, meaning } = quantity.clone();
-            OfQuantity { name, kind, meaning, cells: cells.collect() }
-        };
-        let first = compare(&unfinished, 0, |value| Some(u64::from(value.is_none())));
-        let others = new.quantities.iter().enumerate().map(|(column, it)| compare(it, column, |value| value));
-        let has = |all: &Study, values: &[String]| all.cells.iter().any(|(it, _)| it == values);
-        let gone = old.cells.iter().filter(|(values, _)| !has(new, values));
-        let added = new.cells.iter().filter(|(values, _)| !has(old, values));
+
+        let gone = cells_only_in(old, new);
+        let added = cells_only_in(new, old);
+        let mut unpaired = Vec::new();
+        unpaired.extend(unpaired_message(&gone, "old"));
+        unpaired.extend(unpaired_message(&added, "new"));
+
+        // Reports of older versions lack the scenario's text.
+        let has_both_scenarios = !old.scenario.is_empty() && !new.scenario.is_empty();
         Ok(Self {
             study: new.name.clone(),
             axes: new.axes.clone(),
             parameters: parameters(&old.parameters, &new.parameters),
-            scenario_differs: old.scenario != new.scenario
-                && !old.scenario.is_empty()
-                && !new.scenario.is_empty(),
+            scenario_differs: has_both_scenarios && old.scenario != new.scenario,
             cells: common.len() as u64,
-            seeds: to - from,
+            seeds: seeds.end - seeds.start,
             panicked: panicked(old, new),
-            lacks: gone.clone().next().is_some(),
-            unpaired: only(gone, "old").into_iter().chain(only(added, "new")).collect(),
-            quantities: std::iter::once(first).chain(others).collect(),
+            lacks: !gone.is_empty(),
+            unpaired,
+            quantities: compare_quantities(&new.quantities, &common, tolerated),
         })
     }
 
     /// Whether all values are the same.
     pub(in crate::diff) fn is_nothing(&self) -> bool {
-        self.quantities.iter().flat_map(|it| &it.cells).all(|cell| cell.values.ruling == Ruling::Same)
+        let mut cells = self.quantities.iter().flat_map(|quantity| &quantity.cells);
+        cells.all(|cell| cell.values.ruling == Ruling::Same)
     }
 }
 
+/// A cell that both reports have, with its values by quantity and then by common seed.
+struct CommonCell<'a> {
+    place: &'a [String],
+    old: Vec<&'a [Option<u64>]>,
+    new: Vec<&'a [Option<u64>]>,
+}
+
+/// The cells that both reports have, in the order of the new one.
+fn common_cells<'a>(old: &'a Study, new: &'a Study, seeds: &Range<u64>) -> Vec<CommonCell<'a>> {
+    let cut_to_seeds = |study: &Study, columns: &'a Columns| {
+        let from = (seeds.start - study.first_seed) as usize;
+        let to = (seeds.end - study.first_seed) as usize;
+        columns.iter().map(|column| &column[from..to]).collect()
+    };
+
+    let before: BTreeMap<_, _> = old.cells.iter().map(|(place, columns)| (place, columns)).collect();
+    let mut common = Vec::new();
+    for (place, new_columns) in &new.cells {
+        let Some(&old_columns) = before.get(place) else { continue };
+        common.push(CommonCell {
+            place,
+            old: cut_to_seeds(old, old_columns),
+            new: cut_to_seeds(new, new_columns),
+        });
+    }
+    common
+}
+
+/// The changes in whether runs finish, and then those of each measured quantity.
+fn compare_quantities(measured: &[Measured], common: &[CommonCell<'_>], tolerated: f64) -> Vec<OfQuantity> {
+    // Among many comparisons some differ by chance, so each has to know how many there are. Whether runs
+    // finish is one more quantity, and is judged too.
+    let judged = common.len() * (1 + measured.iter().filter(|quantity| is_judged(quantity)).count());
+    let shown = common.len() * (1 + measured.len());
+
+    let compare = |quantity: &Measured, column: usize, value: fn(Option<u64>) -> Option<u64>| {
+        let together = if is_judged(quantity) { judged } else { shown };
+        let mut cells = Vec::new();
+        for cell in common {
+            let by_seed = cell.old[column].iter().zip(cell.new[column]);
+            let pairs = Pairs::known(by_seed.map(|(old, new)| (value(*old), value(*new))));
+            cells.extend(OfCell::new(cell.place, quantity, &pairs, tolerated, together));
+        }
+        let Measured { name, kind, meaning } = quantity.clone();
+        OfQuantity { name, kind, meaning, cells }
+    };
+
+    // No column says whether a run finished. It did if it has a value for the first quantity.
+    let unfinished = Measured {
+        name: "unfinished".into(),
+        kind: Kind::YesNo,
+        meaning: "whether the run ended before what is measured had happened".into(),
+    };
+    let mut quantities = vec![compare(&unfinished, 0, |value| Some(u64::from(value.is_none())))];
+
+    for (column, quantity) in measured.iter().enumerate() {
+        quantities.push(compare(quantity, column, |value| value));
+    }
+    quantities
+}
+
+/// The remedy for reports that can't be compared.
 const GRIDS: &str = "help: compare two reports of one study";
 
 /// Fails unless two reports are of one study, one measure and the same axes.
 fn comparable(old: &Study, new: &Study) -> Result<(), String> {
     if old.name != new.name {
-        let (old, new) = (&old.name, &new.name);
         return Err(format!(
-            "the reports are about different studies: {old} in the old one, {new} in the new one\n{GRIDS}"
+            "the reports are about different studies: {} in the old one, {} in the new one\n{GRIDS}",
+            old.name, new.name
         ));
     }
+
     if old.axes != new.axes {
         let axes = |of: &Study| if of.axes.is_empty() { "nothing".into() } else { of.axes.join(", ") };
         return Err(format!(
@@ -161,12 +208,14 @@ fn comparable(old: &Study, new: &Study) -> Result<(), String> {
             axes(new)
         ));
     }
-    // Another version may word a definition differently.
-    let names = |of: &Study| of.quantities.iter().map(|it| it.name.clone()).collect::<Vec<_>>();
-    let (old, new) = (names(old), names(new));
+
+    // Only the names have to agree, since another version may word a definition differently.
+    let names = |study: &Study| Vec::from_iter(study.quantities.iter().map(|quantity| quantity.name.clone()));
+    let old = names(old);
+    let new = names(new);
     if old != new {
         let differs = |all: &[String], others: &[String]| {
-            all.iter().find(|it| !others.contains(it)).cloned().unwrap_or_else(|| "less".into())
+            all.iter().find(|name| !others.contains(name)).cloned().unwrap_or_else(|| "less".into())
         };
         return Err(format!(
             "the studies measure different things: {} in the old report, {} in the new one\n{GRIDS}",
@@ -177,44 +226,60 @@ fn comparable(old: &Study, new: &Study) -> Result<(), String> {
     Ok(())
 }
 
-/// The first common seed, and the one after the last.
-fn shared_seeds(old: &Study, new: &Study) -> Result<(u64, u64), String> {
-    let range = |of: &Study| (of.first_seed, of.first_seed.saturating_add(of.seeds));
-    let (old, new) = (range(old), range(new));
-    let (from, to) = (old.0.max(new.0), old.1.min(new.1));
-    if from >= to {
+/// The seeds that both reports have. Fails if there are none.
+fn shared_seeds(old: &Study, new: &Study) -> Result<Range<u64>, String> {
+    let old = old.first_seed..old.first_seed.saturating_add(old.seeds);
+    let new = new.first_seed..new.first_seed.saturating_add(new.seeds);
+
+    let shared = old.start.max(new.start)..old.end.min(new.end);
+    if shared.is_empty() {
         return Err(format!(
             "the reports have no common seed: {}..{} in the old one, {}..{} in the new one\nhelp: make both with the same --seeds",
-            old.0, old.1, new.0, new.1
+            old.start, old.end, new.start, new.end
         ));
     }
-    Ok((from, to))
+    Ok(shared)
 }
 
 /// The common cells in which the number of panics changed.
 fn panicked(old: &Study, new: &Study) -> Vec<Panicked> {
     let before: BTreeMap<_, _> = old.cells.iter().map(|(place, _)| place).zip(&old.panicked).collect();
-    let both = new.cells.iter().zip(&new.panicked).filter_map(|((place, _), new)| {
-        let old = **before.get(place)?;
-        (old[0] != new[0]).then(|| Panicked { place: place.clone(), old, new: *new })
-    });
-    both.collect()
+
+    let mut changed = Vec::new();
+    for ((place, _), &new) in new.cells.iter().zip(&new.panicked) {
+        let Some(&&old) = before.get(place) else { continue };
+        let [old_panics, _] = old;
+        let [new_panics, _] = new;
+        if old_panics != new_panics {
+            changed.push(Panicked { place: place.clone(), old, new });
+        }
+    }
+    changed
 }
 
 /// A cell's values on the axes, and its columns.
 type Cell = (Vec<String>, Columns);
 
+/// The cells of `study` that `other` lacks.
+fn cells_only_in<'a>(study: &'a Study, other: &Study) -> Vec<&'a Cell> {
+    let is_in_other = |place: &[String]| other.cells.iter().any(|(other_place, _)| other_place == place);
+    study.cells.iter().filter(|(place, _)| !is_in_other(place)).collect()
+}
+
 /// The first few cells as text.
-fn some<'a>(cells: impl Iterator<Item = &'a Cell>) -> String {
+fn first_few<'a>(cells: impl Iterator<Item = &'a Cell>) -> String {
     let all: Vec<String> = cells.map(|(values, _)| values.join(" and ")).collect();
     let more = if all.len() > NAMED { ", .." } else { "" };
     format!("{}{more}", all[..all.len().min(NAMED)].join(", "))
 }
 
 /// A message about cells that only one report has.
-fn only<'a>(cells: impl Iterator<Item = &'a Cell> + Clone, which: &str) -> Option<String> {
-    let number = cells.clone().count() as u64;
-    (number > 0).then(|| format!("{} in the {which} report only: {}", counted(number, "cell"), some(cells)))
+fn unpaired_message(cells: &[&Cell], which: &str) -> Option<String> {
+    if cells.is_empty() {
+        return None;
+    }
+    let number = counted(cells.len() as u64, "cell");
+    Some(format!("{number} in the {which} report only: {}", first_few(cells.iter().copied())))
 }
 
 /// Which direction is an improvement.
@@ -241,10 +306,11 @@ impl OfCell {
         tolerated: f64,
         together: usize,
     ) -> Option<Self> {
+        // The tolerance is given as a fraction, and is needed in the unit of the quantity.
         let [old_mean, _] = pairs.means();
         let whole = match quantity.kind {
             Kind::Time => old_mean,
-            Kind::Share => 1e9,
+            Kind::Share => WHOLE_SHARE,
             Kind::Count | Kind::YesNo => 1.0,
         };
         let tolerated = is_judged(quantity).then_some(tolerated * whole);

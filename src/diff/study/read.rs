@@ -84,6 +84,7 @@ impl Study {
     pub(in crate::diff) fn parse(text: &str) -> Result<Self, String> {
         const HELP: &str = "help: repeat it with `squall study FILE`";
         let damaged = |why: &str| format!("this report of a study is damaged: {why}\n{HELP}");
+
         let Whole { study, each } =
             serde_json::from_str(text).map_err(|error| damaged(&error.to_string()))?;
         let Each { seeds, cells: values } = each.ok_or_else(|| {
@@ -93,11 +94,13 @@ impl Study {
         })?;
         let first_seed =
             study.first_seed.parse().map_err(|_| damaged(&format!("`{}` is no seed", study.first_seed)))?;
+
+        // A comparison looks values up by cell, quantity and seed, so none of them may be missing.
         let quantities = study.cells.first().map(|cell| cell.figures.clone());
         let quantities = quantities.ok_or_else(|| format!("no cell of this study is finished\n{HELP}"))?;
         let is_alike = |cell: &OfCell| cell.figures == quantities && cell.values.len() == study.axes.len();
         let is_whole = |columns: &Columns| {
-            columns.len() == quantities.len() && columns.iter().all(|it| it.len() as u64 == seeds)
+            columns.len() == quantities.len() && columns.iter().all(|column| column.len() as u64 == seeds)
         };
         if values.len() != study.cells.len()
             || !study.cells.iter().all(is_alike)
@@ -105,9 +108,12 @@ impl Study {
         {
             return Err(damaged("some cells lack values"));
         }
+
         let cells = study.cells.iter().map(|cell| cell.values.clone()).zip(values).collect();
         let panicked = study.cells.iter().map(|cell| [cell.panicked, cell.trials]).collect();
         let OfStudy { name, axes, mut parameters, scenario, .. } = study;
+
+        // Parameters that name no implementation are of Squall's own Raft.
         if !parameters.is_empty() {
             parameters.entry(IMPLEMENTATION.into()).or_insert_with(squall);
         }

@@ -14,6 +14,8 @@ impl OfStudy {
         let size =
             format!("{} and {} of each in both", counted(self.cells, "cell"), counted(self.seeds, "seed"));
         page.heading(&self.study, &format!("{size}{same}"));
+
+        // These differences are reported even if every value is the same.
         for unpaired in &self.unpaired {
             page.paragraph(&format!("not compared: {unpaired}"), ODD);
         }
@@ -27,11 +29,14 @@ impl OfStudy {
         if self.is_nothing() {
             return;
         }
+
         for quantity in &self.quantities {
             self.quantity(quantity, page);
         }
+
         page.gap();
-        if self.quantities.iter().flat_map(|it| &it.cells).any(|it| (it.values.pairs as usize) < FEWEST) {
+        let mut cells = self.quantities.iter().flat_map(|quantity| &quantity.cells);
+        if cells.any(|cell| (cell.values.pairs as usize) < FEWEST) {
             let text = format!("too few: an interval needs {FEWEST} seeds with a value in both reports.");
             page.paragraph(&text, FAINT);
         }
@@ -47,18 +52,23 @@ impl OfStudy {
 
     /// A sentence about cells in which the number of panics changed.
     fn panics(&self) -> String {
-        let cells = self.panicked.iter().take(NAMED).map(|it| {
-            let [(old, of_old), (new, of_new)] =
-                [it.old, it.new].map(|[some, all]| (count(some), count(all)));
-            let place = self.with(&it.place, " and ");
-            format!("{new} of {of_new} trials{place} (before: {old} of {of_old})")
-        });
-        let cells = cells.collect::<Vec<_>>().join("; ");
+        let mut cells = Vec::new();
+        for cell in self.panicked.iter().take(NAMED) {
+            let [old_panics, old_trials] = cell.old.map(count);
+            let [new_panics, new_trials] = cell.new.map(count);
+            let place = self.with(&cell.place, " and ");
+            cells.push(format!(
+                "{new_panics} of {new_trials} trials{place} (before: {old_panics} of {old_trials})"
+            ));
+        }
+        let cells = cells.join("; ");
+
         let more = self.panicked.len().saturating_sub(NAMED) as u64;
         let more = if more == 0 { String::new() } else { format!("; and {}", counted(more, "more cell")) };
         format!("The software under test panicked in {cells}{more}. That alone is no regression.")
     }
 
+    /// Puts a table of the cells in which a quantity changed on the page, if there are any.
     fn quantity(&self, quantity: &OfQuantity, page: &mut Page<'_>) {
         let changed: Vec<&OfCell> =
             quantity.cells.iter().filter(|cell| cell.values.ruling != Ruling::Same).collect();
@@ -66,18 +76,27 @@ impl OfStudy {
         if changed.is_empty() {
             return;
         }
+
         page.heading(&quantity.name, "");
         page.paragraph(&quantity.meaning, FAINT);
+
+        // A column for each axis comes first. The last column has the ruling, and no name.
         let axes = self.axes.len();
         let names = ["pairs", "old", "new", "difference", "95 % interval", ""];
-        let names = self.axes.iter().map(String::as_str).chain(names);
-        let mut grid = Grid::with_head(names).numbers(axes..axes + 4);
+        let ruling_column = axes + names.len() - 1;
+        let head = self.axes.iter().map(String::as_str).chain(names);
+        let mut grid = Grid::with_head(head).numbers(axes..axes + 4);
+
+        let kind = quantity.kind;
         for OfCell { place, values } in changed {
-            let cells = values.cells(|it| shown(quantity.kind, it), |it| difference(quantity.kind, it));
-            let row = place.iter().cloned().chain([count(values.pairs)]).chain(cells).collect();
-            grid.push_styled(row, [(axes + 5, values.word().1)]);
+            let mut row = place.clone();
+            row.push(count(values.pairs));
+            row.extend(values.cells(|value| shown(kind, value), |change| difference(kind, change)));
+            let (_, style) = values.word();
+            grid.push_styled(row, [(ruling_column, style)]);
         }
         page.grid(grid);
+
         if same > 0 {
             page.paragraph(&format!("no change in {}", counted(same as u64, "more cell")), FAINT);
         }
@@ -85,19 +104,22 @@ impl OfStudy {
 
     /// Descriptions of the regressions.
     pub(in crate::diff) fn regressions(&self) -> Vec<String> {
-        let worse = self.quantities.iter().flat_map(|it| it.cells.iter().map(move |cell| (it, cell)));
-        let described = worse.filter(|(_, cell)| cell.values.regressed).map(|(quantity, cell)| {
-            let place = self.with(&cell.place, ", ");
-            let by = cell.values.by(|value| difference(quantity.kind, value));
-            format!("{}: {} got worse{place}: {by}", self.study, quantity.name)
-        });
-        described.collect()
+        let mut regressions = Vec::new();
+        for quantity in &self.quantities {
+            for cell in quantity.cells.iter().filter(|cell| cell.values.regressed) {
+                let place = self.with(&cell.place, ", ");
+                let by = cell.values.by(|value| difference(quantity.kind, value));
+                regressions.push(format!("{}: {} got worse{place}: {by}", self.study, quantity.name));
+            }
+        }
+        regressions
     }
 }
 
 /// A difference with its sign; for shares and rates in percentage points.
 fn difference(kind: Kind, value: f64) -> String {
     signed(value, |size| match kind {
+        // Shares are in parts per billion.
         Kind::Share => points(size / 1e7),
         Kind::YesNo => points(size * 100.0),
         Kind::Time | Kind::Count => shown(kind, size),
