@@ -31,7 +31,8 @@ pub struct Ran {
 impl Ran {
     /// Takes it from a report.
     pub fn of(report: &Report) -> Self {
-        let (all, without) = (report.simulated.nanos(), report.leaderless().nanos());
+        let all = report.simulated.nanos();
+        let without = report.leaderless().nanos();
         let longest = report.elections.iter().map(|election| election.vacant.nanos()).max();
         let figures = [
             available(all, without),
@@ -39,13 +40,17 @@ impl Ran {
             Some(longest.unwrap_or(0)),
             share(report.service.done, report.service.invoked),
         ];
+
         let file = report.file.as_ref().filter(|_| report.failed());
         let replay = file.map(|file| {
-            let (file, name) = (shell_word(file), report.implementation.name());
-            let (program, seed) = (report.implementation.program(), report.seed);
+            let program = report.implementation.program();
+            let file = shell_word(file);
+            let seed = report.seed;
+            let name = report.implementation.name();
             // The file may name another implementation.
             format!("{program} run {file} --seed {seed} --implementation {name}")
         });
+
         Self { seed: report.seed, verdict: report.verdict, reason: report.reason(), replay, figures }
     }
 }
@@ -196,13 +201,27 @@ impl OfRuns {
             came.runs += 1;
             came.seeds.push(run.seed);
         }
+
         let figures = (0..FIGURES.len()).filter_map(|place| OfFigure::new(place, runs, first));
         Self { verdicts: verdicts.into_values().rev().collect(), figures: figures.collect() }
     }
 
     /// A figure; none if no run has it.
     pub fn figure(&self, which: Figure) -> Option<&OfFigure> {
-        self.figures.iter().find(|it| it.figure == which)
+        self.figures.iter().find(|result| result.figure == which)
+    }
+}
+
+impl Against {
+    /// How `runs` differ from `first` in the figure at this place of [`FIGURES`]. Both have the same seeds in
+    /// the same order. None if no seed has the figure in both.
+    fn new(place: usize, runs: &[Ran], first: &[Ran]) -> Option<Self> {
+        let by_seed = first.iter().zip(runs);
+        let pairs = Pairs::known(by_seed.map(|(first, run)| (first.figures[place], run.figures[place])));
+
+        let Values { pairs, difference, interval, ruling, .. } =
+            Values::new(&pairs, FIGURES[place].wish(), FIGURES.len(), None)?;
+        Some(Self { pairs, difference, interval, ruling })
     }
 }
 
@@ -211,13 +230,7 @@ impl OfFigure {
     fn new(place: usize, runs: &[Ran], first: Option<&[Ran]>) -> Option<Self> {
         let figure = FIGURES[place];
         let known: Vec<u64> = runs.iter().filter_map(|run| run.figures[place]).collect();
-        let against = first.and_then(|first| {
-            let pairs = first.iter().zip(runs);
-            let pairs = Pairs::known(pairs.map(|(first, run)| (first.figures[place], run.figures[place])));
-            let Values { pairs, difference, interval, ruling, .. } =
-                Values::new(&pairs, figure.wish(), FIGURES.len(), None)?;
-            Some(Against { pairs, difference, interval, ruling })
-        });
+        let against = first.and_then(|first| Against::new(place, runs, first));
         Some(Self {
             figure,
             runs: known.len() as u64,

@@ -36,8 +36,7 @@ impl Comparison {
 
     /// How far the comparison came, if it was interrupted.
     pub fn interruption(&self) -> Option<Interruption> {
-        let (runs, planned) = (self.runs, Some(self.planned));
-        (self.runs < self.planned).then_some(Interruption { runs, planned })
+        (self.runs < self.planned).then_some(Interruption { runs: self.runs, planned: Some(self.planned) })
     }
 
     fn title(&self) -> String {
@@ -65,12 +64,14 @@ impl Page<'_> {
         let each: Vec<String> = each.map(|(name, package)| format!("{name}: {package}")).collect();
         self.paragraph(&format!("{}.", each.join(", ")), FAINT);
         self.command("made by", &of.command);
+
         if let Some(interruption) = of.interruption() {
             self.paragraph(&interrupted(of, interruption), ODD);
         }
         if of.scenarios.is_empty() {
             return;
         }
+
         self.overview(of);
         self.service(of);
         for scenario in &of.scenarios {
@@ -87,7 +88,7 @@ impl Page<'_> {
             push_row(
                 &mut grid,
                 &scenario.scenario,
-                scenario.cells.iter().map(|it| in_short(it, scenario.seeds)),
+                scenario.cells.iter().map(|cell| in_short(cell, scenario.seeds)),
             );
         }
         self.grid(grid);
@@ -95,16 +96,22 @@ impl Page<'_> {
 
     /// A leader is of no use if it serves nobody, so several scenarios with clients get a second overview.
     fn service(&mut self, of: &Comparison) {
-        let share = |cell: &Cell| cell.figure(Figure::ClientAvailability).map(|it| it.figure.text(it.mean));
-        let served = of.scenarios.iter().filter(|it| it.cells.iter().any(|cell| share(cell).is_some()));
-        if served.clone().count() < 2 {
+        let figure = Figure::ClientAvailability;
+        let has_clients =
+            |scenario: &&OfScenario| scenario.cells.iter().any(|cell| cell.figure(figure).is_some());
+        let served: Vec<&OfScenario> = of.scenarios.iter().filter(has_clients).collect();
+        if served.len() < 2 {
             return;
         }
+
         self.heading("Clients", "the share of operations done");
         let mut grid = of.head("scenario");
         for scenario in served {
-            let cells = scenario.cells.iter().map(|cell| share(cell).unwrap_or_else(|| "-".into()));
-            grid.rows.push(std::iter::once(scenario.scenario.clone()).chain(cells).collect());
+            let mut row = vec![scenario.scenario.clone()];
+            for cell in &scenario.cells {
+                row.push(cell.figure(figure).map_or("-".into(), |share| figure.text(share.mean)));
+            }
+            grid.rows.push(row);
         }
         self.grid(grid);
     }
@@ -119,12 +126,14 @@ impl Page<'_> {
         if !of.about.is_empty() {
             self.paragraph(&of.about, FAINT);
         }
+
         let mut grid = all.head("");
         push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
         for figure in FIGURES {
-            self.figure(all, of, figure, &mut grid);
+            push_figure(&mut grid, all, of, figure);
         }
         self.grid(grid);
+
         for (name, cell) in all.implementations.iter().zip(&of.cells) {
             self.reasons(name, cell);
         }
@@ -138,16 +147,18 @@ impl Page<'_> {
     fn reasons(&mut self, name: &str, cell: &Cell) {
         match cell {
             Cell::CannotExpress(all) => {
-                for it in all {
-                    self.paragraph(&format!("{name} can't express {it}."), FAINT);
+                for feature in all {
+                    self.paragraph(&format!("{name} can't express {feature}."), FAINT);
                 }
             }
             Cell::Runs(runs) => {
-                for it in &runs.verdicts {
-                    let Some(reason) = &it.reason else { continue };
-                    let seeds = seeds(&it.seeds);
-                    self.paragraph(&format!("{name}: {} with {seeds}{reason}", it.verdict), FAINT);
-                    it.replay.iter().for_each(|replay| self.command("replay", replay));
+                for group in &runs.verdicts {
+                    let Some(reason) = &group.reason else { continue };
+                    let seeds = seeds(&group.seeds);
+                    self.paragraph(&format!("{name}: {} with {seeds}{reason}", group.verdict), FAINT);
+                    if let Some(replay) = &group.replay {
+                        self.command("replay", replay);
+                    }
                 }
             }
         }
@@ -161,37 +172,11 @@ impl Page<'_> {
         );
     }
 
-    /// The rows of a figure: its value and its difference from the first implementation, each with an
-    /// interval if there is one.
-    fn figure(&self, all: &Comparison, of: &OfScenario, figure: Figure, grid: &mut Grid) {
-        let cells: Vec<Option<&OfFigure>> = of.cells.iter().map(|cell| cell.figure(figure)).collect();
-        let mut row = |name: &str, text: &dyn Fn(&OfFigure) -> Option<(String, Style)>, blank: &str| {
-            let shown: Vec<Option<(String, Style)>> = cells.iter().map(|cell| cell.and_then(text)).collect();
-            if shown.iter().any(Option::is_some) {
-                push_row(grid, name, shown.into_iter().map(|it| it.unwrap_or((blank.into(), Style::new()))));
-            }
-        };
-        let plain = |text: String| Some((text, Style::new()));
-        row(figure.name(), &|it| plain(figure.text(it.mean)), "-");
-        let between = |it: Interval| format!("{} - {}", figure.text(it.low), figure.text(it.high));
-        if cells.iter().flatten().any(|it| it.interval.is_some()) {
-            row("  95 %", &|it| plain(it.interval.map(between)?), "");
-        } else {
-            let median =
-                |it: &OfFigure| plain(it.median_interval.filter(|it| it.low < it.high).map(between)?);
-            row("  median, 95 %", &median, "");
-        }
-        let first = all.implementations.first().unwrap_or(&"");
-        let against = |it: &OfFigure| it.against.map(|it| versus(figure, it));
-        row(&format!("  against {first}"), &against, "");
-        let range = |it: Interval| format!("{} to {}", figure.difference(it.low), figure.difference(it.high));
-        let ranges = |it: &OfFigure| plain(it.against?.interval.filter(|it| it.low < it.high).map(range)?);
-        row("  95 %", &ranges, "");
-    }
-
+    /// The legend below the tables. Which intervals they have depends on the number of seeds.
     fn what_it_means(&mut self, of: &Comparison) {
         let first = of.implementations.first().unwrap_or(&"");
-        let most = of.scenarios.iter().map(|it| it.seeds).max().unwrap_or(0) as usize;
+        let most = of.scenarios.iter().map(|scenario| scenario.seeds).max().unwrap_or(0) as usize;
+
         let means = if most < statistics::FEWEST {
             format!(
                 "Means, with the 95 % confidence interval of the median; that of a mean needs {} seeds.",
@@ -212,6 +197,51 @@ impl Page<'_> {
         };
         self.paragraph(&note, FAINT);
     }
+}
+
+/// Adds the rows of a figure: its value and its difference from the first implementation, each with an
+/// interval if there is one.
+fn push_figure(grid: &mut Grid, all: &Comparison, scenario: &OfScenario, figure: Figure) {
+    let results: Vec<Option<&OfFigure>> = scenario.cells.iter().map(|cell| cell.figure(figure)).collect();
+    let has_width = |interval: &Interval| interval.low < interval.high;
+    let bounds =
+        |interval: Interval| plain(format!("{} - {}", figure.text(interval.low), figure.text(interval.high)));
+
+    push_known(grid, figure.name(), &results, "-", |result| Some(plain(figure.text(result.mean))));
+
+    // The interval of a median needs fewer seeds, so it stands in if no mean has one.
+    if results.iter().flatten().any(|result| result.interval.is_some()) {
+        push_known(grid, "  95 %", &results, "", |result| result.interval.map(bounds));
+    } else {
+        push_known(grid, "  median, 95 %", &results, "", |result| {
+            result.median_interval.filter(has_width).map(bounds)
+        });
+    }
+
+    let against_first = format!("  against {}", all.implementations.first().unwrap_or(&""));
+    push_known(grid, &against_first, &results, "", |result| Some(versus(figure, result.against?)));
+    push_known(grid, "  95 %", &results, "", |result| {
+        let interval = result.against?.interval.filter(has_width)?;
+        Some(plain(format!("{} to {}", figure.difference(interval.low), figure.difference(interval.high))))
+    });
+}
+
+/// Adds a row with the `text` of each result, and `blank` where there is none. A row of blanks is left out.
+fn push_known(
+    grid: &mut Grid,
+    name: &str,
+    results: &[Option<&OfFigure>],
+    blank: &str,
+    text: impl Fn(&OfFigure) -> Option<(String, Style)>,
+) {
+    let cells: Vec<_> = results.iter().map(|result| result.and_then(&text)).collect();
+    if cells.iter().any(Option::is_some) {
+        push_row(grid, name, cells.into_iter().map(|cell| cell.unwrap_or(plain(blank.into()))));
+    }
+}
+
+fn plain(text: String) -> (String, Style) {
+    (text, Style::new())
 }
 
 /// Adds a row with a name and a styled cell for each implementation.
@@ -237,10 +267,11 @@ fn interrupted(of: &Comparison, interruption: Interruption) -> String {
 /// A cell of the overview.
 fn in_short(cell: &Cell, seeds: u64) -> (String, Style) {
     let (text, style) = verdict(cell, seeds);
-    let share = cell.figure(Figure::LeaderAvailability);
+    let Some(share) = cell.figure(Figure::LeaderAvailability) else { return (text, style) };
+
     // The share goes on a line of its own unless the verdict is a single word.
     let gap = if text.contains(char::is_whitespace) { '\n' } else { ' ' };
-    (share.map_or(text.clone(), |it| format!("{text},{gap}{}", it.figure.text(it.mean))), style)
+    (format!("{text},{gap}{}", share.figure.text(share.mean)), style)
 }
 
 /// The verdicts of a cell, one on each line.
@@ -248,11 +279,12 @@ fn verdict(cell: &Cell, seeds: u64) -> (String, Style) {
     let runs = match cell {
         Cell::Runs(runs) => runs,
         Cell::CannotExpress(all) => {
-            let switches: Vec<String> = all.iter().map(|it| format!("`{}`", it.switch)).collect();
+            let switches: Vec<String> = all.iter().map(|feature| format!("`{}`", feature.switch)).collect();
             return (format!("can't express:\n{}", switches.join(",\n")), FAINT);
         }
     };
-    let gravest = runs.verdicts.first().map_or(RunVerdict::Pass, |it| it.verdict);
+
+    let gravest = runs.verdicts.first().map_or(RunVerdict::Pass, |group| group.verdict);
     let style = match gravest {
         RunVerdict::Pass => GOOD,
         RunVerdict::Vacuous | RunVerdict::Undecided | RunVerdict::Expectation => ODD,
@@ -266,11 +298,14 @@ fn shares(verdicts: &[Came], seeds: u64) -> String {
     if let [only] = verdicts {
         return only.verdict.to_string();
     }
-    let of = |(at, it): (usize, &Came)| match at {
-        0 => format!("{} of {} {}", count(it.runs), count(seeds), it.verdict),
-        _ => format!("{} {}", count(it.runs), it.verdict),
-    };
-    verdicts.iter().enumerate().map(of).collect::<Vec<_>>().join(",\n")
+
+    // Only the first line says how many runs there are in all.
+    let mut lines = Vec::new();
+    for group in verdicts {
+        let of_all = if lines.is_empty() { format!(" of {}", count(seeds)) } else { String::new() };
+        lines.push(format!("{}{of_all} {}", count(group.runs), group.verdict));
+    }
+    lines.join(",\n")
 }
 
 /// Introduces the reason for a verdict: lists the seeds and names the first, which the reason is about.
