@@ -9,22 +9,31 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
         Syntax::Hcl => outer.value.replace("\\n", "\n").replace("\\\"", "\""),
         _ => outer.value.clone(),
     };
-    let is_line_of_flags = text.contains(" --") || text.starts_with('-') && text.contains([' ', '=']);
+
+    let begins_with_flag = text.starts_with('-') && text.contains([' ', '=']);
+    let is_line_of_flags = begins_with_flag || text.contains(" --");
     let may_hold_settings = text.contains('\n') || text.starts_with('{') || is_line_of_flags;
     if outer.form != Form::Key || !may_hold_settings {
         return vec![outer];
     }
+
+    // A syntax error is no mistake here, since the value may be any text, such as a certificate.
     let inner = Syntax::detect(&outer.key, &text).read_outer(&text).unwrap_or_default();
     if inner.is_empty() {
         return vec![outer];
     }
-    // Each line of a Procfile starts a server of its own.
+
+    // Each line of a Procfile starts a server of its own. Its part is numbered from the top down, so that it
+    // differs from the parts of the outer file.
     let is_command = !text.contains('\n') && inner[0].form == Form::Program;
     let part = if is_command { usize::MAX - outer.line } else { outer.part };
+
     // A file within YAML is written as a block. Flags within a value have no lines of their own.
     let is_block = outer.syntax == Syntax::Yaml && outer.style == Style::Plain && !is_line_of_flags;
     let name = outer.key.rsplit('.').next().unwrap_or_default();
     let block = if is_block { frame_below(&outer.frame, name, " |") } else { String::new() };
+
+    // The inner entries get their frames, keys and lines in the outer file.
     let placed = |entry: Entry| Entry {
         frame: format!("{block}{}", entry.frame.replace('\n', &format!("\n{}", indentation(&block)))),
         key: format!("{}.{}", outer.key, entry.key),

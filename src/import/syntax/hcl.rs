@@ -7,10 +7,15 @@ use super::{Entry, Form, Malformed, Style, Syntax, check_depth, check_key, joine
 
 pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
     let mut reader = Reader { rest: text, line: 1, entries: Vec::new() };
+
+    // JSON is one object, whereas HCL has no braces around its settings.
     if reader.peek()? == Some('{') {
         reader.value("", 0)?;
-        reader.entries.iter_mut().for_each(|entry| entry.style = Style::Json);
+        for entry in &mut reader.entries {
+            entry.style = Style::Json;
+        }
     }
+
     while reader.peek()?.is_some() {
         reader.setting("", 0)?;
     }
@@ -28,9 +33,12 @@ impl<'a> Reader<'a> {
     fn setting(&mut self, section: &str, depth: usize) -> Result<(), Malformed> {
         let line = self.line;
         let mut key = joined(section, self.scalar()?);
+
+        // Labels count as sections: `storage "raft"` becomes `storage.raft`.
         while self.peek()?.is_some_and(|next| !"=:{".contains(next)) && self.line == line {
             key = joined(&key, self.scalar()?);
         }
+
         match self.peek()? {
             Some('=' | ':') => _ = self.advance(1),
             Some('{') => {}
@@ -39,10 +47,13 @@ impl<'a> Reader<'a> {
         self.value(&key, depth)
     }
 
+    /// Reads the value of a key: a block, a list or a scalar.
     fn value(&mut self, key: &str, depth: usize) -> Result<(), Malformed> {
-        let (open, line) = (self.peek()?, self.line);
+        let open = self.peek()?;
+        let line = self.line;
         check_depth(depth, line)?;
         check_key(key, line)?;
+
         let close = match open {
             Some('{') => {
                 self.entries.push(Entry::new(Syntax::Hcl, Form::Section, key, "", line));
@@ -57,6 +68,8 @@ impl<'a> Reader<'a> {
                 return Ok(());
             }
         };
+
+        // A block holds settings. A list holds values, which all get the key of the list.
         self.advance(1);
         loop {
             match self.peek()? {
@@ -72,29 +85,46 @@ impl<'a> Reader<'a> {
 
     /// Reads a word, a text in quotes, or a here document. Escapes stay as they are.
     fn scalar(&mut self) -> Result<&'a str, Malformed> {
-        if let Some(text) = self.rest.strip_prefix('"') {
-            let mut is_escaped = false;
-            let end = text.find(|c| {
-                let ends = c == '\n' || c == '"' && !is_escaped;
-                is_escaped = c == '\\' && !is_escaped;
-                ends
-            });
-            let end =
-                end.filter(|end| text[*end..].starts_with('"')).ok_or_else(|| self.missing("a quote"))?;
-            return Ok(&self.advance(end + 2)[1..=end]);
+        if self.rest.starts_with('"') {
+            return self.quoted();
         }
         if self.rest.starts_with("<<") {
-            let lines = self.rest.split_inclusive('\n');
-            let mark = lines.clone().next().unwrap_or_default().trim_start_matches(['<', '-']).trim();
-            let last = lines.clone().position(|line| line.trim() == mark);
-            let last = last.ok_or_else(|| self.missing("the end of the here document"))?;
-            return Ok(self.advance(lines.take(last + 1).map(str::len).sum()));
+            return self.here_document();
         }
-        match self.rest.find(|c: char| !c.is_alphanumeric() && !"_-.+".contains(c)).unwrap_or(self.rest.len())
-        {
+
+        let ends_word = |c: char| !c.is_alphanumeric() && !"_-.+".contains(c);
+        match self.rest.find(ends_word).unwrap_or(self.rest.len()) {
             0 => Err(self.missing("a name or a value")),
             length => Ok(self.advance(length)),
         }
+    }
+
+    /// Reads from a quote to the closing one in the same line, and returns the text between them.
+    fn quoted(&mut self) -> Result<&'a str, Malformed> {
+        let mut is_escaped = false;
+        for (at, letter) in self.rest.char_indices().skip(1) {
+            match letter {
+                '\n' => break,
+                '"' if !is_escaped => return Ok(&self.advance(at + 1)[1..at]),
+                _ => is_escaped = letter == '\\' && !is_escaped,
+            }
+        }
+        Err(self.missing("a quote"))
+    }
+
+    /// Reads from `<<MARK` to the line `MARK`, and returns the text with both marks.
+    fn here_document(&mut self) -> Result<&'a str, Malformed> {
+        let first_line = self.rest.lines().next().unwrap_or_default();
+        let mark = first_line.trim_start_matches(['<', '-']).trim();
+
+        let mut length = 0;
+        for line in self.rest.split_inclusive('\n') {
+            length += line.len();
+            if line.trim() == mark {
+                return Ok(self.advance(length));
+            }
+        }
+        Err(self.missing("the end of the here document"))
     }
 
     /// Skips spaces, commas and comments, and returns the next character.

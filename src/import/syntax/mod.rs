@@ -9,6 +9,12 @@ mod yaml;
 use squall_core::plan::System;
 use std::fmt;
 
+/// Maximum length of a key with its sections, in bytes.
+const LONGEST_KEY: usize = 1_000;
+
+/// Maximum number of sections and lists within each other.
+const DEEPEST_NESTING: usize = 64;
+
 /// A setting as a file has it.
 pub(super) struct Entry {
     /// With its sections before it, separated by dots. Items of a list have the list's key.
@@ -65,8 +71,17 @@ impl Form {
 
 impl Entry {
     fn new(syntax: Syntax, form: Form, key: &str, value: &str, line: usize) -> Self {
-        let (frame, style) = (String::new(), Style::Plain);
-        Self { key: key.into(), value: value.into(), line, form, syntax, outer: 0, part: 0, frame, style }
+        Self {
+            key: key.into(),
+            value: value.into(),
+            line,
+            form,
+            syntax,
+            outer: 0,
+            part: 0,
+            frame: String::new(),
+            style: Style::Plain,
+        }
     }
 }
 
@@ -113,21 +128,25 @@ impl Syntax {
         }
     }
 
+    /// The format that a text looks like, apart from its comments.
     fn guess(text: &str) -> Self {
-        let lines =
-            text.lines().map(str::trim).filter(|line| !line.starts_with('#') && !line.starts_with("//"));
-        let mut words = lines.clone().flat_map(str::split_whitespace);
-        let first = words.clone().next().unwrap_or_default();
-        // In HCL such a name begins a block.
-        let is_server =
-            first.rsplit('/').next().and_then(system_of).is_some() && words.clone().nth(1) != Some("{");
+        let is_comment = |line: &str| line.starts_with('#') || line.starts_with("//");
+        let lines = || text.lines().map(str::trim).filter(|line| !is_comment(line));
+        let words = || lines().flat_map(str::split_whitespace);
+        let is_flag_or_variable = |word: &str| word.starts_with("--") || word.contains("ETCD_");
+
+        // The name of a server begins a command, unless it begins a block of HCL such as `consul {`.
+        let first = words().next().unwrap_or_default();
+        let names_server = first.rsplit('/').next().and_then(system_of).is_some();
+        let is_command = names_server && words().nth(1) != Some("{");
+
         if first.starts_with('{') {
             Self::Hcl
         } else if first == "---" || first.ends_with(':') {
             Self::Yaml
-        } else if words.any(|word| word.starts_with("--") || word.contains("ETCD_")) || is_server {
+        } else if is_command || words().any(is_flag_or_variable) {
             Self::Shell
-        } else if lines.clone().any(|line| line.starts_with('[')) {
+        } else if lines().any(|line| line.starts_with('[')) {
             Self::Toml
         } else {
             Self::Hcl
@@ -162,7 +181,10 @@ impl fmt::Display for Syntax {
 
 /// Refuses a key so long that copying it for each setting below it could fill the memory.
 fn check_key(key: &str, line: usize) -> Result<(), Malformed> {
-    if key.len() > 1_000 { Err(Malformed { line, message: "this key is too long".into() }) } else { Ok(()) }
+    if key.len() > LONGEST_KEY {
+        return Err(Malformed { line, message: "this key is too long".into() });
+    }
+    Ok(())
 }
 
 /// A text without what copying leaves in it: Markdown fences, non-breaking spaces, and the zero bytes of
@@ -190,5 +212,8 @@ pub(super) fn indentation(frame: &str) -> String {
 
 /// Refuses sections that are nested so deep that reading them could overflow the stack.
 fn check_depth(depth: usize, line: usize) -> Result<(), Malformed> {
-    if depth > 64 { Err(Malformed { line, message: "sections are nested too deep".into() }) } else { Ok(()) }
+    if depth > DEEPEST_NESTING {
+        return Err(Malformed { line, message: "sections are nested too deep".into() });
+    }
+    Ok(())
 }

@@ -13,39 +13,55 @@ const SWITCHES: [&str; 5] =
 pub(super) const ETCD_ARGUMENT: &str = "etcd-arg";
 
 /// A word and its line.
-pub(super) type Word = (String, usize);
+pub(super) struct Word {
+    pub(super) text: String,
+    pub(super) line: usize,
+}
 
 /// The words of a text that begins in this line, without comments.
 pub(super) fn words(text: &str, first_line: usize) -> Vec<Word> {
     let mut all: Vec<Word> = Vec::new();
-    for (text, line) in text.lines().zip(first_line..).filter(|(text, _)| !text.trim_start().starts_with(';'))
-    {
-        let text = text.replace(['"', '\'', '\\'], "").replace(';', " ");
-        let words: Vec<&str> = text.split_whitespace().take_while(|word| !word.starts_with('#')).collect();
-        let mut text = words.join(" ").replace(" = ", "=").replace(" =", "=");
-        // In an environment file a space may stand before the value.
-        if !text.starts_with('-') && words.len() == 2 && text.matches('=').count() == 1 {
-            text = text.replace("= ", "=");
+    for (text, line) in text.lines().zip(first_line..) {
+        // In a systemd unit such a line is a comment.
+        if text.trim_start().starts_with(';') {
+            continue;
         }
-        for word in text.split_whitespace() {
+
+        for word in simplified(text).split_whitespace() {
+            // A list of members goes on after a comma, even in the next line.
+            let is_member = word.contains("://") && !word.starts_with('-');
             match all.last_mut() {
-                // A list of members goes on after a comma, even in the next line.
-                Some((list, _)) if list.ends_with(',') && word.contains("://") && !word.starts_with('-') => {
-                    *list += word
-                }
-                _ => all.push((word.to_owned(), line)),
+                Some(list) if is_member && list.text.ends_with(',') => list.text += word,
+                _ => all.push(Word { text: word.to_owned(), line }),
             }
         }
     }
     all
 }
 
+/// A line without quotes, backslashes, semicolons and its comment, and with `name = value` as one word.
+fn simplified(line: &str) -> String {
+    let unquoted = line.replace(['"', '\'', '\\'], "").replace(';', " ");
+    let words: Vec<&str> = unquoted.split_whitespace().take_while(|word| !word.starts_with('#')).collect();
+    let text = words.join(" ").replace(" = ", "=").replace(" =", "=");
+
+    // In an environment file a space may stand before the value.
+    let is_one_variable = !text.starts_with('-') && words.len() == 2 && text.matches('=').count() == 1;
+    if is_one_variable { text.replace("= ", "=") } else { text }
+}
+
 /// The settings in a script. The flags of each server that it starts are a part of their own.
 pub(super) fn script(text: &str) -> Vec<Entry> {
     let lines: Vec<&str> = text.lines().map(str::trim_start).collect();
-    let (mut entries, mut part) = (entries(&words(text, 1)), 0);
+    let mut entries = entries(&words(text, 1));
+
+    let mut part = 0;
     for entry in &mut entries {
-        part += usize::from(entry.form == Form::Program);
+        if entry.form == Form::Program {
+            part += 1;
+        }
+
+        // Variables belong to no single command, so they stay in part 0.
         if entry.form == Form::Variable {
             let begins_line = |word: &&str| lines[entry.line - 1].starts_with(word);
             entry.frame =
@@ -59,35 +75,58 @@ pub(super) fn script(text: &str) -> Vec<Entry> {
 
 /// The servers and settings among words: `--name=value`, `--name value`, `--name` and `NAME=value`.
 pub(super) fn entries(words: &[Word]) -> Vec<Entry> {
-    let entry = |(at, (word, line)): (usize, &Word)| {
-        let next = words.get(at + 1).map(|(next, _)| next.as_str());
-        let before = at.checked_sub(1).map_or("", |at| words[at].0.as_str());
-        if let Some(program) = server(before, word, next) {
-            return Some(Entry::new(Syntax::Shell, Form::Program, "", program, *line));
+    let mut entries = Vec::new();
+    for (at, word) in words.iter().enumerate() {
+        let before = if at == 0 { "" } else { words[at - 1].text.as_str() };
+        let next = words.get(at + 1).map(|next| next.text.as_str());
+
+        // The word after `--etcd-arg` looks like a setting, but was already read as that flag's value.
+        if before.trim_start_matches('-') == ETCD_ARGUMENT {
+            continue;
         }
-        let word = unwrapped(word);
-        let name = word.trim_start_matches('-');
-        let is_value = |next: &&str| match name {
-            ETCD_ARGUMENT => true,
-            _ if SWITCHES.contains(&name) => {
-                ["true", "false", "0", "1"].contains(&next.to_lowercase().as_str())
-            }
-            _ => !next.starts_with('-') || next.parse::<i64>().is_ok(),
-        };
-        let (form, key, value) = match (name.split_once('='), next.filter(is_value)) {
-            (Some((key, value)), _) => (if name == word { Form::Variable } else { Form::Flag }, key, value),
-            (None, _) if name == word => return None,
-            (None, Some(value)) => (Form::FlagAndWord, name, value),
-            (None, None) => (Form::Flag, name, "true"),
-        };
-        Some(if key == ETCD_ARGUMENT {
-            etcd_argument(value, *line)
-        } else {
-            Entry::new(Syntax::Shell, form, key, value, *line)
-        })
+
+        match server(before, &word.text, next) {
+            Some(program) => entries.push(Entry::new(Syntax::Shell, Form::Program, "", program, word.line)),
+            None => entries.extend(setting(word, next)),
+        }
+    }
+    entries
+}
+
+/// The flag or the variable in a word, if it has one. The value of a flag may be the `next` word.
+fn setting(word: &Word, next: Option<&str>) -> Option<Entry> {
+    let entry = |form, key: &str, value: &str| match key {
+        ETCD_ARGUMENT => etcd_argument(value, word.line),
+        _ => Entry::new(Syntax::Shell, form, key, value, word.line),
     };
-    let is_passed_on = |at: usize| at > 0 && words[at - 1].0.trim_start_matches('-') == ETCD_ARGUMENT;
-    words.iter().enumerate().filter(|(at, _)| !is_passed_on(*at)).filter_map(entry).collect()
+
+    let text = unwrapped(&word.text);
+    let is_flag = text.starts_with('-');
+    let name = text.trim_start_matches('-');
+    if let Some((key, value)) = name.split_once('=') {
+        let form = if is_flag { Form::Flag } else { Form::Variable };
+        return Some(entry(form, key, value));
+    }
+    if !is_flag {
+        return None;
+    }
+
+    match next {
+        Some(value) if is_value_of(name, value) => Some(entry(Form::FlagAndWord, name, value)),
+        _ => Some(entry(Form::Flag, name, "true")),
+    }
+}
+
+/// Whether the word after a flag is meant as its value.
+fn is_value_of(flag: &str, word: &str) -> bool {
+    if flag == ETCD_ARGUMENT {
+        true
+    } else if SWITCHES.contains(&flag) {
+        ["true", "false", "0", "1"].contains(&word.to_lowercase().as_str())
+    } else {
+        // A dash begins the next flag, unless it is the sign of a number.
+        !word.starts_with('-') || word.parse::<i64>().is_ok()
+    }
 }
 
 /// A setting that k3s writes into the configuration file of its etcd.
@@ -101,12 +140,17 @@ pub(super) fn etcd_argument(text: &str, line: usize) -> Entry {
 /// The program in a word such as `ExecStart=/usr/bin/etcd`, if it is a server that is being started.
 fn server<'a>(before: &str, word: &'a str, next: Option<&str>) -> Option<&'a str> {
     let command = word.strip_prefix("ExecStart=").unwrap_or(word);
-    let is_started = word != command
-        || next.is_none_or(|next| next.starts_with('-') || ["agent", "server"].contains(&next));
-    // As in `--data-dir /var/lib/etcd`.
-    let is_value = before.starts_with("--") && !before.contains('=');
+    let has_server_arguments =
+        next.is_none_or(|next| next.starts_with('-') || ["agent", "server"].contains(&next));
+    let is_started = word.starts_with("ExecStart=") || has_server_arguments;
+
+    // As in `--data-dir /var/lib/etcd` or `DIR=/var/lib/etcd`.
+    let follows_flag = before.starts_with("--") && !before.contains('=');
+    let is_value = follows_flag || command.contains('=');
+
+    // The name stands between the path and an image's tag, as in `bitnami/etcd:3.5`.
     let program = command.rsplit('/').next()?.split(':').next()?;
-    (is_started && !is_value && !command.contains('=') && system_of(program).is_some()).then_some(program)
+    (is_started && !is_value && system_of(program).is_some()).then_some(program)
 }
 
 /// The setting within `Environment=ETCD_NAME=a` or `OPTIONS=--name=a`, or else the word itself.

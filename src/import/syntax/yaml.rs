@@ -21,16 +21,10 @@ pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
         match loader.next()? {
             (Event::StreamEnd, _) => return Ok(list.entries),
             (Event::StreamStart | Event::DocumentStart | Event::DocumentEnd, _) => {}
-            event => {
-                let part = list.new_part();
-                let top = Place {
-                    key: String::new(),
-                    part,
-                    frame: String::new(),
-                    style: Style::Plain,
-                    is_item: false,
-                };
-                list.add(&*loader.node(event, 0)?, &top)?;
+            (event, line) => {
+                let top = Place::top(list.new_part());
+                let document = loader.node(event, line, 0)?;
+                list.add(&document, &top)?;
             }
         }
     }
@@ -64,6 +58,14 @@ impl Node {
         if let Content::Fields(fields) = &self.content { fields } else { &[] }
     }
 
+    /// Its own text, or the texts among its items, each with its line.
+    fn texts(&self) -> Vec<(&str, usize)> {
+        match self.scalar() {
+            Some(text) => vec![(text, self.line)],
+            None => self.items().iter().filter_map(|item| Some((item.scalar()?, item.line))).collect(),
+        }
+    }
+
     /// A name and a value, as Kubernetes writes variables and kubeadm arguments.
     fn pair(&self) -> Option<(&str, &Self)> {
         let field = |name: &str| self.fields().iter().find(|(key, _)| key == name).map(|(_, value)| &**value);
@@ -79,7 +81,7 @@ struct Loader<'a> {
 
 impl Loader<'_> {
     /// Reads the value that begins with this event.
-    fn node(&mut self, (event, line): (Event, usize), depth: usize) -> Result<Rc<Node>, Malformed> {
+    fn node(&mut self, event: Event, line: usize, depth: usize) -> Result<Rc<Node>, Malformed> {
         check_depth(depth, line)?;
         let (content, anchor) = match event {
             Event::Alias(anchor) => {
@@ -88,23 +90,34 @@ impl Loader<'_> {
             }
             Event::Scalar(text, _, anchor, _) => (Content::Scalar(text), anchor),
             Event::SequenceStart(anchor, _) => (Content::Items(self.items(depth)?), anchor),
-            Event::MappingStart(anchor, _) => {
-                let items = self.items(depth)?;
-                let field = |pair: &[Rc<Node>]| match pair[0].scalar() {
-                    Some(key) => Ok((key.to_owned(), Rc::clone(&pair[1]))),
-                    None => Err(Malformed { line: pair[0].line, message: "a key has to be a word".into() }),
-                };
-                (Content::Fields(items.chunks_exact(2).map(field).collect::<Result<_, _>>()?), anchor)
-            }
+            Event::MappingStart(anchor, _) => (Content::Fields(self.fields(depth)?), anchor),
             _ => return Err(Malformed { line, message: "a value is missing".into() }),
         };
+
+        // Aliases can make the tree deeper than the text is nested, so its height is checked as well.
         let mut node = Node { content, line, height: 0 };
         let below = node.items().iter().chain(node.fields().iter().map(|(_, value)| value));
-        node.height = below.map(|it| it.height + 1).max().unwrap_or(0);
+        node.height = below.map(|child| child.height + 1).max().unwrap_or(0);
         check_depth(node.height, line)?;
+
         let node = Rc::new(node);
         self.anchors.insert(anchor, Rc::clone(&node));
         Ok(node)
+    }
+
+    /// The fields up to the end of a mapping, whose keys and values the parser gives in turn.
+    fn fields(&mut self, depth: usize) -> Result<Vec<(String, Rc<Node>)>, Malformed> {
+        let items = self.items(depth)?;
+        let (pairs, _) = items.as_chunks();
+
+        let mut fields = Vec::new();
+        for [key, value] in pairs {
+            let Some(name) = key.scalar() else {
+                return Err(Malformed { line: key.line, message: "a key has to be a word".into() });
+            };
+            fields.push((name.to_owned(), Rc::clone(value)));
+        }
+        Ok(fields)
     }
 
     /// The values up to the end of a sequence or a mapping.
@@ -113,7 +126,7 @@ impl Loader<'_> {
         loop {
             match self.next()? {
                 (Event::SequenceEnd | Event::MappingEnd, _) => return Ok(items),
-                event => items.push(self.node(event, depth + 1)?),
+                (event, line) => items.push(self.node(event, line, depth + 1)?),
             }
         }
     }
@@ -139,6 +152,16 @@ struct Place {
 }
 
 impl Place {
+    /// The place of a whole document.
+    fn top(part: usize) -> Self {
+        Self { key: String::new(), part, frame: String::new(), style: Style::Plain, is_item: false }
+    }
+
+    /// Whether this is k3s's `etcd-arg` or `etcd-arg+`.
+    fn holds_etcd_arguments(&self) -> bool {
+        self.name().trim_end_matches('+') == ETCD_ARGUMENT
+    }
+
     fn name(&self) -> &str {
         self.key.rsplit('.').next().unwrap_or_default()
     }
@@ -178,7 +201,7 @@ impl List {
         self.parts
     }
 
-    fn push(&mut self, form: Form, (key, value): (&str, &str), line: usize, part: usize) {
+    fn push(&mut self, form: Form, key: &str, value: &str, line: usize, part: usize) {
         self.entries.push(Entry { part, ..Entry::new(Syntax::Yaml, form, key, value, line) });
     }
 
@@ -192,78 +215,107 @@ impl List {
         }
     }
 
+    /// Adds the entries for a value and for everything below it.
     fn add(&mut self, node: &Node, place: &Place) -> Result<(), Malformed> {
-        let Place { key, part, frame, style, .. } = place;
-        check_key(key, node.line)?;
-        self.spend(key.len() + frame.len() + node.scalar().map_or(0, str::len), node.line)?;
+        check_key(&place.key, node.line)?;
+        self.spend(place.key.len() + place.frame.len() + node.scalar().map_or(0, str::len), node.line)?;
 
-        if COMMANDS.contains(&place.name()) || place.name().trim_end_matches('+') == ETCD_ARGUMENT {
+        if COMMANDS.contains(&place.name()) || place.holds_etcd_arguments() {
             self.add_words(node, place)?;
-            let mut others = node.items().iter().filter(|item| item.scalar().is_none());
-            others.try_for_each(|item| self.add(item, &place.of_item(*part)))?;
+
+            // Such a list may also hold mappings, such as kubeadm's pairs of `name` and `value`.
+            for item in node.items().iter().filter(|item| item.scalar().is_none()) {
+                self.add(item, &place.of_item(place.part))?;
+            }
         } else if let Some(text) = node.scalar().filter(|text| !["~", "null"].contains(text)) {
-            let entry = Entry::new(Syntax::Yaml, Form::Key, key, text, node.line);
-            self.entries.push(Entry { part: *part, frame: frame.clone(), style: *style, ..entry });
-            if place.name() == "image" || key.ends_with("image.repository") {
-                let name = text.rsplit('/').next().and_then(|it| it.split([':', '@']).next());
-                self.push(Form::Program, ("", name.unwrap_or(text)), node.line, *part);
-            }
+            self.add_scalar(text, node.line, place);
         } else {
-            for item in node.items() {
-                let program = key.strip_suffix("_servers");
-                let part = program.map_or(*part, |program| self.begin_server(item, Some(program)));
-                self.add(item, &place.of_item(part))?;
-            }
+            self.add_items(node, place)?;
         }
         self.add_fields(node, place)
+    }
+
+    fn add_scalar(&mut self, text: &str, line: usize, place: &Place) {
+        let entry = Entry::new(Syntax::Yaml, Form::Key, &place.key, text, line);
+        self.entries.push(Entry {
+            part: place.part,
+            frame: place.frame.clone(),
+            style: place.style,
+            ..entry
+        });
+
+        // An image also shows which program its part runs: `etcd` for `quay.io/coreos/etcd:v3.5.0`.
+        if place.name() == "image" || place.key.ends_with("image.repository") {
+            let with_tag = text.rsplit('/').next().unwrap_or(text);
+            let program = with_tag.split([':', '@']).next().unwrap_or(text);
+            self.push(Form::Program, "", program, line, place.part);
+        }
+    }
+
+    /// Adds the items of a sequence. Does nothing for other values.
+    fn add_items(&mut self, node: &Node, place: &Place) -> Result<(), Malformed> {
+        for item in node.items() {
+            // TiUP lists the hosts of each program under a key such as `tikv_servers`.
+            let part = match place.key.strip_suffix("_servers") {
+                Some(program) => self.begin_server(item, Some(program)),
+                None => place.part,
+            };
+            self.add(item, &place.of_item(part))?;
+        }
+        Ok(())
     }
 
     /// Adds the flags and variables in a text, or in a list of texts.
     fn add_words(&mut self, node: &Node, place: &Place) -> Result<(), Malformed> {
         let part = place.part;
-        let scalars = || {
-            node.items().iter().map(|it| &**it).chain([node]).filter_map(|it| Some((it.scalar()?, it.line)))
-        };
+        let texts = node.texts();
 
         // In a list each setting is an item, unless an item holds a whole script.
-        let is_list = node.scalar().is_none() && scalars().all(|(text, _)| !text.contains(" -"));
+        let is_list = node.scalar().is_none() && texts.iter().all(|(text, _)| !text.contains(" -"));
         let frame = if is_list { place.of_item(part).frame } else { String::new() };
 
         let mut words = Vec::new();
-        for (text, line) in scalars() {
+        for &(text, line) in &texts {
+            // A text makes at most one entry for each of its bytes.
             self.spend(text.len() * size_of::<Entry>() + frame.len(), line)?;
             words.extend(shell::words(text, line));
         }
-        let entries = match place.name().trim_end_matches('+') {
-            ETCD_ARGUMENT => words.iter().map(|(word, line)| shell::etcd_argument(word, *line)).collect(),
-            _ => shell::entries(&words),
+        let entries = if place.holds_etcd_arguments() {
+            words.iter().map(|word| shell::etcd_argument(&word.text, word.line)).collect()
+        } else {
+            shell::entries(&words)
         };
         self.entries.extend(entries.into_iter().map(|entry| Entry { part, frame: frame.clone(), ..entry }));
 
-        // `CONSUL_LOCAL_CONFIG={ .. }` holds a whole file.
-        for (text, line) in scalars() {
-            if let Some(pair) = text.split_once('=').filter(|(_, value)| value.starts_with('{')) {
-                self.entries.retain(|it| it.part != part || it.key != pair.0);
-                let entry = Entry::new(Syntax::Yaml, Form::Key, pair.0, pair.1, line);
+        // `CONSUL_LOCAL_CONFIG={ .. }` holds a whole file. Splitting it into words has broken the value, so
+        // its entry is replaced.
+        for (text, line) in texts {
+            if let Some((name, value)) = text.split_once('=')
+                && value.starts_with('{')
+            {
+                self.entries.retain(|entry| entry.part != part || entry.key != name);
+                let entry = Entry::new(Syntax::Yaml, Form::Key, name, value, line);
                 self.entries.push(Entry { part, style: Style::Pair, ..entry });
             }
         }
         Ok(())
     }
 
+    /// Adds the fields of a mapping. Does nothing for other values.
     fn add_fields(&mut self, node: &Node, place: &Place) -> Result<(), Malformed> {
         let section = place.key.as_str();
         if let Some((name, value)) = node.pair() {
             return self.add(value, &Place { style: Style::Pair, ..place.of_field(name) });
         }
         if !node.fields().is_empty() {
-            self.push(Form::Section, (section, ""), node.line, place.part);
+            self.push(Form::Section, section, "", node.line, place.part);
         }
 
         let mut fields = Vec::new();
         self.merge(node, &mut fields)?;
         // Compose ignores `x-` sections, which only hold anchors.
         fields.retain(|(name, _)| !(section.is_empty() && name.starts_with("x-")));
+
         for (name, value) in fields {
             let is_server = section == "services" && is_service(value);
             let part = if is_server { self.begin_server(value, None) } else { place.part };
@@ -281,17 +333,25 @@ impl List {
                 fields.push((name, value));
             }
         }
+
+        // The mapping's own fields override merged ones. `<<` takes a list of mappings, or a single one.
         for (_, merged) in node.fields().iter().filter(|(name, _)| name == "<<") {
             self.spend(0, merged.line)?;
-            merged.items().iter().chain([merged]).try_for_each(|it| self.merge(it, fields))?;
+            for mapping in merged.items() {
+                self.merge(mapping, fields)?;
+            }
+            self.merge(merged, fields)?;
         }
         Ok(())
     }
 
+    /// Begins the part of one server, and returns its number.
     fn begin_server(&mut self, node: &Node, program: Option<&str>) -> usize {
         let part = self.new_part();
-        self.push(Form::Server, ("", ""), node.line, part);
-        program.into_iter().for_each(|program| self.push(Form::Program, ("", program), node.line, part));
+        self.push(Form::Server, "", "", node.line, part);
+        if let Some(program) = program {
+            self.push(Form::Program, "", program, node.line, part);
+        }
         part
     }
 }
