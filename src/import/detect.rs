@@ -7,13 +7,9 @@ use squall_core::plan::System;
 
 /// The only system that has these settings. Of TiKV and its PD it is the one whose Raft they configure.
 pub(super) fn system(settings: &mut Settings) -> Result<System, Mistake> {
-    let parts_of_pd = settings.parts_running(System::Pd);
-    // PD shares some flags with the etcd that it embeds.
-    let is_shown = |system: &System| {
-        let counts = |it: &&Setting| *system != System::Etcd || !parts_of_pd.contains(&it.part);
-        settings.all().filter(counts).any(|it| it.program() == Some(*system) || is_typical(*system, it))
-    };
-    let found: Vec<System> = SYSTEMS.into_iter().map(|(_, system)| system).filter(is_shown).collect();
+    let systems = SYSTEMS.into_iter().map(|(_, system)| system);
+    let found: Vec<System> = systems.filter(|system| is_shown(*system, settings)).collect();
+
     let message = match found[..] {
         [system] => return Ok(system),
         [System::Tikv, System::Pd] => return Ok(tikv_or_pd(settings)),
@@ -23,11 +19,26 @@ pub(super) fn system(settings: &mut Settings) -> Result<System, Mistake> {
     Err(settings.mistake(message, "name it with --system etcd, consul, nomad, vault, tikv or pd"))
 }
 
+/// Whether some setting names the system's program or is typical of it.
+fn is_shown(system: System, settings: &Settings) -> bool {
+    // PD shares some flags with the etcd that it embeds, so its parts are no sign of etcd.
+    let parts_of_pd = settings.parts_running(System::Pd);
+    let counts = |setting: &&Setting| system != System::Etcd || !parts_of_pd.contains(&setting.part);
+
+    settings
+        .all()
+        .filter(counts)
+        .any(|setting| setting.program() == Some(system) || is_typical(system, setting))
+}
+
+/// Chooses PD if only its Raft is tuned, and otherwise TiKV. Warns that there was a choice.
 fn tikv_or_pd(settings: &mut Settings) -> System {
     let tunes_pd =
         ["initial-cluster", "tick-interval", "election-interval"].iter().any(|key| settings.has(key));
-    let tunes_tikv = settings.all().any(|it| it.name.contains("raftstore."));
-    let (system, other) = if tunes_pd && !tunes_tikv { (System::Pd, "tikv") } else { (System::Tikv, "pd") };
+    let tunes_tikv = settings.all().any(|setting| setting.name.contains("raftstore."));
+    let system = if tunes_pd && !tunes_tikv { System::Pd } else { System::Tikv };
+
+    let other = if system == System::Pd { "tikv" } else { "pd" };
     settings.warn(format!(
         "PD and TiKV each have a Raft of their own. This scenario is {}'s; for the other add --system {other}",
         system.name()
@@ -52,28 +63,37 @@ fn is_typical(system: System, setting: &Setting) -> bool {
     const NOMAD: [&str; 3] = ["server.enabled", "server.bootstrap-expect", "server.raft-multiplier"];
     const VAULT: [&str; 4] = ["storage.raft", "ha-storage.raft", "listener.tcp", "api-addr"];
     const PD: [&str; 5] = ["initial-cluster", "tick-interval", "peer-urls", "replication", "schedule"];
-    let (name, local, syntax) = (setting.name.as_str(), setting.local.as_str(), setting.entry.syntax);
-    let has_section = |section: &str| name.split('.').any(|it| it == section);
-    let is_kind = |kind: &str| name == "kind" && setting.entry.value == kind;
+
+    // A system's own file may stand within a value of another file, so its keys are compared with `local`.
+    // The keys of charts and manifests are compared with the whole `name`.
+    let name = setting.name.as_str();
+    let local = setting.local.as_str();
+    let syntax = setting.entry.syntax;
+    let has_section = |section: &str| name.split('.').any(|word| word == section);
+    let sets = |key: &str, value: &str| name == key && setting.entry.value == value;
     let is_value = setting.entry.form != Form::Section;
+
     match system {
         System::Etcd => {
-            let is_own = is_value && ETCD.iter().any(|start| setting.last().starts_with(start));
-            syntax != Syntax::Toml && (is_own || has_section("etcd") && syntax == Syntax::Yaml)
-                || is_kind("EtcdCluster")
+            // etcd reads no TOML, so there these keys are PD's.
+            let has_its_key = ETCD.iter().any(|start| setting.last().starts_with(start));
+            let is_own = is_value && has_its_key && syntax != Syntax::Toml;
+            let is_in_its_section = syntax == Syntax::Yaml && has_section("etcd");
+            is_own || is_in_its_section || sets("kind", "EtcdCluster")
         }
-        System::Consul => match syntax {
-            Syntax::Hcl => is_value && CONSUL.contains(&local) || local == "performance.raft-multiplier",
-            _ => {
-                name == "server.bootstrap-expect" || name == "global.name" && setting.entry.value == "consul"
-            }
-        },
+        System::Consul if syntax == Syntax::Hcl => {
+            // `server` is a value in Consul, and a section in Nomad.
+            (is_value && CONSUL.contains(&local)) || local == "performance.raft-multiplier"
+        }
+        System::Consul => name == "server.bootstrap-expect" || sets("global.name", "consul"),
         System::Nomad => syntax == Syntax::Hcl && NOMAD.contains(&local),
-        System::Vault => syntax == Syntax::Hcl && VAULT.contains(&local) || name == "server.ha.raft",
+        System::Vault => (syntax == Syntax::Hcl && VAULT.contains(&local)) || name == "server.ha.raft",
         System::Tikv => {
             ["raftstore", "raftdb", "tikv"].into_iter().any(has_section) || local == "pd.endpoints"
         }
-        System::Pd => syntax == Syntax::Toml && PD.contains(&local) || setting.last() == "election-interval",
+        System::Pd => {
+            (syntax == Syntax::Toml && PD.contains(&local)) || setting.last() == "election-interval"
+        }
         _ => false,
     }
 }

@@ -8,6 +8,14 @@ use squall_core::time::Duration;
 use squall_judges::report::format::wrap;
 use std::fmt::Display;
 
+/// In longest election timeouts: when the leader crashes, how long it is down, and how long the run is.
+const CRASH_AT: u64 = 3;
+const DOWN_FOR: u64 = 4;
+const RUN_FOR: u64 = 10;
+
+/// The width of an item's text in the comment above the scenario.
+const ITEM_WIDTH: usize = 74;
+
 /// What the settings of one server say.
 pub(super) struct Server {
     pub(super) voters: Option<Value<u64>>,
@@ -90,9 +98,15 @@ impl Server {
         pairs.filter(|(own, other)| own.text != other.text).map(|(own, _)| own).collect()
     }
 
+    /// Whether two servers agree in all fields in which nodes can differ.
     fn is_like(&self, other: &Self) -> bool {
-        let key = |it: &Self| (it.heartbeat.value, it.election_timeout.value, it.pre_vote.value);
-        key(self) == key(other)
+        self.heartbeat.value == other.heartbeat.value
+            && self.election_timeout.value == other.election_timeout.value
+            && self.pre_vote.value == other.pre_vote.value
+    }
+
+    fn shortest_timeout(&self) -> Duration {
+        self.election_timeout.value.0
     }
 }
 
@@ -103,45 +117,38 @@ pub(super) fn write(
     patterns: &[String],
     settings: &mut Settings,
 ) -> String {
-    let all = || servers.iter().map(|(_, server)| server);
-    let usual =
-        all().rev().max_by_key(|it| all().filter(|other| other.is_like(it)).count()).expect("a server");
+    let usual = most_common(servers);
     let voters = voters(servers, settings);
     let nodes = nodes(servers, usual, voters.value, settings);
-    let mut raft: Vec<Field> = usual.own_fields().into();
+    let raft = raft_fields(system, servers, usual);
 
-    // A scenario has one lease for all nodes. The longest decides which changes of the timers are safe.
-    let lease = all().filter_map(|server| server.lease.clone()).max_by_key(|lease| lease.value);
-    raft.extend(
-        lease.map(|Value { value, origin }| Field { text: format!("max_lease: \"{value}\""), origin }),
-    );
-    raft.extend(usual.options.clone());
-    let has_leases = !matches!(system, System::Etcd | System::Pd);
-    if has_leases && all().any(|it| it.election_timeout.value.0 != usual.election_timeout.value.0) {
-        let origin = "Squall's leases need equal election timeouts".into();
-        raft.push(Field::new("read", Value { value: "Index", origin }));
-    }
     let mut cluster = format!("like: {system:?},\n{}", lines([Field::new("voters", voters)]));
     cluster += &format!("raft: (\n{}),\n{nodes}", prefixed("    ", &lines(raft)));
     cluster += &written_as(patterns);
     cluster += &lines(usual.blocking_disk.clone());
 
+    // All times follow from the election timeout, so that the example fits any timers.
     let (shortest, longest) = usual.election_timeout.value;
-    let [crash, down, duration] = [3, 4, 10].map(|times| longest.saturating_mul(times));
+    let crash = longest.saturating_mul(CRASH_AT);
+    let down = longest.saturating_mul(DOWN_FOR);
+    let duration = longest.saturating_mul(RUN_FOR);
     // That leaves room for two split votes.
     let failover = Duration::from_nanos(down.nanos() - shortest.nanos());
+    let rate = example_rate(shortest);
     let mut faults = format!(r#"(id: "power cut", at: "{crash}", for: "{down}", do: Crash(Leader))"#);
+
+    // Without fsync a flush takes no time, and makes nothing durable.
     if let Some(origin) = usual.without_fsync.clone() {
-        cluster += &lines([Field::new(
-            "disk",
-            Value { value: r#"(flush: Constant("0s"))"#, origin: origin.clone() },
-        )]);
+        let disk = Value { value: r#"(flush: Constant("0s"))"#, origin: origin.clone() };
+        cluster += &lines([Field::new("disk", disk)]);
         let lost =
             lines([Field { text: r#"(id: "no fsync", at: "0s", do: LoseFlush(All))"#.into(), origin }]);
         faults = format!("\n{}    ", prefixed("        ", &format!("{lost}{faults},")));
     }
-    let rate = example_rate(shortest);
-    let (name, head) = (system.name(), prefixed("// ", &head(system, usual, settings)));
+
+    // The head lists the warnings, so it is made after the steps that add some.
+    let head = prefixed("// ", &head(system, usual, settings));
+    let name = system.name();
     format!(
         r#"{head}(
     format: 1,
@@ -159,6 +166,35 @@ pub(super) fn write(
         name.to_lowercase(),
         prefixed("        ", &cluster)
     )
+}
+
+/// The first of the servers whose timers and pre-vote are the most common.
+fn most_common(servers: &[(Member, Server)]) -> &Server {
+    let count_alike = |server: &&Server| servers.iter().filter(|(_, other)| other.is_like(server)).count();
+
+    // In a tie `max_by_key` takes the last, so the list is reversed.
+    servers.iter().rev().map(|(_, server)| server).max_by_key(count_alike).expect("a server")
+}
+
+/// The fields of `raft`, which count for every node that has none of its own.
+fn raft_fields(system: System, servers: &[(Member, Server)], usual: &Server) -> Vec<Field> {
+    let mut fields: Vec<Field> = usual.own_fields().into();
+
+    // A scenario has one lease for all nodes. The longest decides which changes of the timers are safe.
+    let leases = servers.iter().filter_map(|(_, server)| server.lease.clone());
+    if let Some(Value { value, origin }) = leases.max_by_key(|lease| lease.value) {
+        fields.push(Field { text: format!("max_lease: \"{value}\""), origin });
+    }
+    fields.extend(usual.options.clone());
+
+    let has_leases = !matches!(system, System::Etcd | System::Pd);
+    let timeouts_differ =
+        servers.iter().any(|(_, server)| server.shortest_timeout() != usual.shortest_timeout());
+    if has_leases && timeouts_differ {
+        let origin = "Squall's leases need equal election timeouts".into();
+        fields.push(Field::new("read", Value { value: "Index", origin }));
+    }
+    fields
 }
 
 /// The operations a second of the example load. The run is as long as twenty election timeouts, so longer
@@ -185,7 +221,9 @@ fn voters(servers: &[(Member, Server)], settings: &mut Settings) -> Value<u64> {
     let count = servers.iter().filter(|(member, _)| member.is_voter).count() as u64;
     match known.max_by_key(|(voters, _)| voters.value) {
         Some((voters, doubt)) => {
-            doubt.into_iter().for_each(|doubt| settings.warn(doubt.into()));
+            if let Some(doubt) = doubt {
+                settings.warn(doubt.into());
+            }
             voters
         }
         None if count > 1 => Value { value: count, origin: "the servers that the settings describe".into() },
@@ -195,16 +233,26 @@ fn voters(servers: &[(Member, Server)], settings: &mut Settings) -> Value<u64> {
 
 /// The field `nodes`, if some servers differ from the usual one.
 fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &mut Settings) -> String {
+    // If not every server gets a node, leave out those that are like the usual one.
     let mut servers: Vec<&(Member, Server)> = servers.iter().collect();
     if servers.len() as u64 > voters && servers.iter().any(|(_, server)| !server.is_like(usual)) {
-        settings.warn(format!("{} servers differ in their settings, and the scenario has {voters} of them, the unusual ones first", servers.len()));
+        settings.warn(format!(
+            "{} servers differ in their settings, and the scenario has {voters} of them, the unusual ones \
+             first",
+            servers.len()
+        ));
         servers.sort_shared_by_key(|(_, server)| server.is_like(usual));
     }
+
     let mut items = String::new();
     for (node, (Member { place, .. }, server)) in (1..=voters).zip(servers) {
         if texts(&server.options) != texts(&usual.options) || server.without_fsync != usual.without_fsync {
-            settings.warn(format!("{place}: only timers and pre-vote can differ between nodes, so this server's other settings are those of the rest"));
+            settings.warn(format!(
+                "{place}: only timers and pre-vote can differ between nodes, so this server's other settings \
+                 are those of the rest"
+            ));
         }
+
         if !server.is_like(usual) {
             let fields = format!(
                 "// the server at {}\nnode: {node},\n{}",
@@ -214,22 +262,25 @@ fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &m
             items += &format!("(\n{}),\n", prefixed("    ", &fields));
         }
     }
+
     if items.is_empty() { items } else { format!("nodes: [\n{}],\n", prefixed("    ", &items)) }
 }
 
 /// What the scenario leaves out.
 fn head(system: System, usual: &Server, settings: &Settings) -> String {
-    let item = |text: &str| format!("- {}\n", wrap(text, 74).trim_end().replace('\n', "\n  "));
+    let item = |text: &str| format!("- {}\n", wrap(text, ITEM_WIDTH).trim_end().replace('\n', "\n  "));
     let mut head = format!("Made by `squall from` of the settings of {}.\n", system.name());
     if !settings.warnings.is_empty() {
         head += "\nWarnings:\n";
         head.extend(settings.warnings.iter().map(|warning| item(warning)));
     }
+
     let left = settings.left_over();
     if !left.is_empty() {
         head += "\nNot taken:\n";
         head.extend(left.iter().map(|key| item(&key.escape_debug().to_string())));
     }
+
     head += "\nWhere your cluster may differ:\n";
     head += &item("Network, disks, load and the fault are examples. Put in your own.");
     head.extend(usual.differences.iter().copied().map(item));

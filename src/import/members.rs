@@ -22,21 +22,57 @@ pub(super) struct Member {
     pub(super) is_voter: bool,
 }
 
-/// The place of a file among all, and of a part in it.
-pub(super) type Part = (usize, usize);
+/// Identifies a part among those of all files.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Part {
+    /// The place of its file among all. Later files override earlier ones.
+    pub(super) file: usize,
+    /// Tells it from the other parts of that file.
+    pub(super) number: usize,
+}
 
 /// The members, or one that has all settings. Removes the parts that are about other programs.
 pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Member>, Mistake> {
     settings.keep_only(system);
-    let own = settings.parts_running(system);
+    let mut members = group_parts(settings, system)?;
+
+    // The parts of clients are reserved too. Otherwise the servers would share their settings.
+    settings.reserve(members.iter().flat_map(|member| member.parts.clone()).collect());
+
+    // Consul and Nomad run the same program on their clients. Only a switch tells a server from a client.
+    let switches = settings.all().filter(|setting| turns_server_on(setting));
+    let server_parts: Vec<Part> = switches.map(|setting| setting.part).collect();
+    let is_server = |member: &Member| member.parts.iter().any(|part| server_parts.contains(part));
+    if members.iter().any(is_server) {
+        members.retain(is_server);
+    } else if matches!(system, System::Consul | System::Nomad) {
+        for member in &mut members {
+            member.is_voter = false;
+        }
+    }
+
+    if members.is_empty() {
+        members.push(Member::default());
+    }
+    Ok(members)
+}
+
+/// A member for each service or host that runs the system, and for each name that the other parts give.
+fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mistake> {
+    let running = settings.parts_running(system);
     let mut members: Vec<Member> = Vec::new();
     for setting in settings.all() {
         let name = is_name(system, setting).then(|| setting.entry.value.clone());
-        let is_server = setting.entry.form == Form::Server && own.contains(&setting.part);
-        if !is_server && name.is_none() || members.iter().any(|it| it.parts.contains(&setting.part)) {
+        let begins_server = setting.entry.form == Form::Server && running.contains(&setting.part);
+        if !begins_server && name.is_none() {
             continue;
         }
-        match members.iter_mut().find(|it| it.name.is_some() && it.name == name) {
+
+        // The first such setting of a part decides which member the part belongs to.
+        if members.iter().any(|member| member.parts.contains(&setting.part)) {
+            continue;
+        }
+        match members.iter_mut().find(|member| member.name.is_some() && member.name == name) {
             Some(member) => member.parts.push(setting.part),
             None => members.push(Member {
                 name,
@@ -45,28 +81,18 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
                 is_voter: true,
             }),
         }
+
         if members.len() > MOST_MEMBERS {
-            return Err(
-                settings.mistake(format!("there are over {MOST_MEMBERS} servers"), "import a few of them")
-            );
+            let message = format!("there are over {MOST_MEMBERS} servers");
+            return Err(settings.mistake(message, "import a few of them"));
         }
     }
-    // Consul and Nomad run the same program on their clients.
-    let is_switch = |it: &&Setting| ["server", "server.enabled"].contains(&it.local.as_str());
-    let servers: Vec<Part> =
-        settings.all().filter(is_switch).filter(|it| it.entry.value == "true").map(|it| it.part).collect();
-    let is_server = |member: &Member| member.parts.iter().any(|part| servers.contains(part));
-    settings.reserve(members.iter().flat_map(|member| member.parts.clone()).collect());
-    if members.iter().any(is_server) {
-        members.retain(is_server);
-    }
-    let has_clients = matches!(system, System::Consul | System::Nomad);
-    let are_servers = !has_clients || members.iter().any(is_server);
-    members.iter_mut().for_each(|member| member.is_voter = are_servers);
-    if members.is_empty() {
-        members.push(Member::default());
-    }
     Ok(members)
+}
+
+/// Whether a setting makes an agent of Consul or Nomad a server.
+fn turns_server_on(setting: &Setting) -> bool {
+    ["server", "server.enabled"].contains(&setting.local.as_str()) && setting.entry.value == "true"
 }
 
 /// Whether a setting is the name of a server.
@@ -74,7 +100,7 @@ fn is_name(system: System, setting: &Setting) -> bool {
     let local = setting.local.as_str();
     !setting.entry.value.is_empty()
         && match system {
-            System::Etcd => local == "name" && !setting.is_variable() || setting.last() == "etcd-name",
+            System::Etcd => (local == "name" && !setting.is_variable()) || setting.last() == "etcd-name",
             System::Pd => local == "name" && !setting.is_variable(),
             System::Consul => ["node-name", "node"].contains(&local),
             System::Nomad => ["name", "node"].contains(&local) && !setting.is_variable(),

@@ -51,6 +51,7 @@ pub(crate) fn scenario(
 ) -> Result<(String, Vec<String>), Mistake> {
     let mut settings = Settings::read(files)?;
     let system = system.map_or_else(|| detect::system(&mut settings), Ok)?;
+
     let mut servers = Vec::new();
     let mut patterns = Vec::new();
     for member in members::members(&mut settings, system)? {
@@ -59,6 +60,8 @@ pub(crate) fn scenario(
         patterns.extend(patterns::of_member(system, &settings));
     }
     warn_of_other_files(&mut settings, files, system);
+
+    // Squall has limits of its own, which show when the scenario is read back.
     let text = draft::write(system, &servers, &patterns::unusual(system, patterns), &mut settings);
     match squall_language::scenario::read(&text) {
         Ok(_) => Ok((text, settings.warnings)),
@@ -71,17 +74,20 @@ pub(crate) fn scenario(
 
 /// Warns if the server gets further settings from a file that is not among these.
 fn warn_of_other_files(settings: &mut Settings, files: &[(String, String)], system: System) {
-    let name = |path: &str| path.rsplit(['/', '\\']).next().unwrap_or(path).to_owned();
-    let is_unread = |it: &&Setting| match it.last() {
+    let file_name = |path: &str| path.rsplit(['/', '\\']).next().unwrap_or(path).to_owned();
+    let is_imported = |path: &str| files.iter().any(|(file, _)| file_name(file) == file_name(path));
+    let is_only_file = files.len() == 1;
+    let names_unread_file = |setting: &&Setting| match setting.last() {
         // For etcd this is an error.
         "config" | "config-file" | "config-dir" => {
-            it.entry.form.is_flag() && files.len() == 1 && system != System::Etcd
+            setting.entry.form.is_flag() && is_only_file && system != System::Etcd
         }
-        "environment-file" | "env-file" => files.iter().all(|(file, _)| name(file) != name(&it.entry.value)),
-        _ => it.name.contains(".env-from.") && files.len() == 1,
+        "environment-file" | "env-file" => !is_imported(&setting.entry.value),
+        _ => setting.name.contains(".env-from.") && is_only_file,
     };
-    let place = settings.all().filter(|it| !it.entry.value.is_empty()).find(is_unread).map(Setting::place);
-    if let Some(place) = place {
+
+    let found = settings.all().filter(|setting| !setting.entry.value.is_empty()).find(names_unread_file);
+    if let Some(place) = found.map(Setting::place) {
         settings.warn(format!(
             "{place}: the server may get further settings from the file that is named here. Import that too"
         ));

@@ -46,7 +46,9 @@ pub(super) fn unusual(system: System, all: Vec<String>) -> Vec<String> {
 /// The pattern for a key in the place and the style of a setting.
 fn beside(model: &Setting, key: Key) -> String {
     let entry = &model.entry;
-    let (name, value) = (spelt_like(model, key.last()), key.placeholder());
+    let name = spelt_like(model, key.last());
+    let value = key.placeholder();
+
     let text = match (entry.syntax, entry.style) {
         (_, Style::Json) => json(key),
         (Syntax::Hcl, _) => key.as_hcl(),
@@ -82,30 +84,49 @@ fn spelt_like(model: &Setting, name: &str) -> String {
     } else if written.contains('_') {
         name.replace('-', "_")
     } else if written.contains(char::is_uppercase) {
-        let mut words = name.split('-');
-        let first = words.next().unwrap_or_default().to_owned();
-        words.fold(first, |name, word| name + &word[..1].to_uppercase() + &word[1..])
+        camel_case(&name)
     } else {
         name
     }
 }
 
+/// `election-timeout` as `electionTimeout`.
+fn camel_case(name: &str) -> String {
+    let mut words = name.split('-');
+    let mut text = words.next().unwrap_or_default().to_owned();
+    for word in words {
+        text += &word[..1].to_uppercase();
+        text += &word[1..];
+    }
+    text
+}
+
+/// The pattern for a key in JSON, with an object for each of its sections.
 fn json(key: Key) -> String {
-    let field = format!("{{\"{}\": {}}}", key.last(), key.placeholder());
-    key.sections().rev().fold(field, |inner, section| format!("{{\"{section}\": {inner}}}"))
+    let mut object = format!("{{\"{}\": {}}}", key.last(), key.placeholder());
+    for section in key.sections().rev() {
+        object = format!("{{\"{section}\": {object}}}");
+    }
+    object
 }
 
 /// The pattern for a key of etcd, if the settings have none of its timers.
 fn for_etcd(settings: &Settings, key: Key) -> Option<String> {
-    let (name, value) = (key.last(), key.placeholder());
-    let has =
-        |name: &str, end: &str| settings.own().any(|it| it.name == name && it.entry.value.ends_with(end));
-    let has_yaml = settings.own().any(|it| it.entry.syntax == Syntax::Yaml);
+    let name = key.last();
+    let value = key.placeholder();
 
+    // k3s passes settings on with `etcd-arg`, which is a list in its file and a flag in its command.
     if settings.all().any(Setting::is_of_k3s) {
-        let is_file = has_yaml && settings.all().all(|it| it.entry.form != Form::Program);
-        return Some(format!("{}{name}={value}", if is_file { "etcd-arg:\n  - " } else { "--etcd-arg=" }));
+        let has_yaml = settings.own().any(|setting| setting.entry.syntax == Syntax::Yaml);
+        let has_command = settings.all().any(|setting| setting.entry.form == Form::Program);
+        let frame = if has_yaml && !has_command { "etcd-arg:\n  - " } else { "--etcd-arg=" };
+        return Some(format!("{frame}{name}={value}"));
     }
+
+    // kubeadm passes them on with `extraArgs`.
+    let has = |name: &str, ending: &str| {
+        settings.own().any(|setting| setting.name == name && setting.entry.value.ends_with(ending))
+    };
     if has("kind", "ClusterConfiguration") {
         // Since its API v1beta4, kubeadm has a list.
         let is_map = ["v1beta1", "v1beta2", "v1beta3"].iter().any(|version| has("api-version", version));
@@ -117,15 +138,17 @@ fn for_etcd(settings: &Settings, key: Key) -> Option<String> {
     }
 
     // A chart's own keys, such as `initialClusterState`, don't show that it has one for this setting.
-    let is_model = |it: &&Setting| {
-        let is_etcds = OF_ETCD.iter().any(|start| last(&it.entry.key).starts_with(start));
-        it.ignored.is_none() && (is_etcds || (it.is_variable() && it.last().starts_with("etcd-")))
+    let is_model = |setting: &&Setting| {
+        let is_etcds = OF_ETCD.iter().any(|start| last(&setting.entry.key).starts_with(start));
+        setting.ignored.is_none() && (is_etcds || setting.is_etcd_variable())
     };
     if let Some(model) = settings.own().filter(is_model).last() {
         return Some(beside(model, key));
     }
 
-    let chart = settings.own().filter(|it| it.name.trim_start_matches("etcd.") == "replica-count").last()?;
+    // A chart takes further variables in `extraEnvVars`, which stands beside its `replicaCount`.
+    let is_replica_count = |setting: &&Setting| setting.name.trim_start_matches("etcd.") == "replica-count";
+    let chart = settings.own().filter(is_replica_count).last()?;
     let variable = format!("ETCD_{}", name.to_uppercase().replace('-', "_"));
     let pair = format!("extraEnvVars:\n  - name: {variable}\n    value: \"{value}\"");
     Some(framed(&chart.entry.frame, &pair))
@@ -133,23 +156,28 @@ fn for_etcd(settings: &Settings, key: Key) -> Option<String> {
 
 /// The pattern for a key of a system that takes it only from its file, if the settings have none beside it.
 fn for_file(system: System, settings: &Settings, key: Key) -> Option<String> {
-    let has =
-        |start: &str| settings.all().any(|it| it.entry.syntax == Syntax::Yaml && it.name.starts_with(start));
+    let has = |start: &str| {
+        settings.all().any(|setting| setting.entry.syntax == Syntax::Yaml && setting.name.starts_with(start))
+    };
 
     if matches!(system, System::Tikv | System::Pd) {
         let program = system.name().to_lowercase();
-        return if has("server-configs") || has("tikv-servers") || has("pd-servers") {
+        let is_tiup = has("server-configs") || has("tikv-servers") || has("pd-servers");
+        let is_operator = has("spec.tikv") || has("spec.pd");
+        return if is_tiup {
             Some(format!("server_configs:\n  {program}:\n    {}: {}", key.name, key.placeholder()))
-        } else if has("spec.tikv") || has("spec.pd") {
+        } else if is_operator {
             Some(framed(&format!("spec:\n  {program}:\n    config: |\n      "), &key.as_toml()))
         } else {
             None
         };
     }
 
-    let in_file = settings.all().filter(|it| it.entry.syntax == Syntax::Hcl);
-    let is_its = |it: &&Setting| system != System::Vault || it.local.contains("storage.raft");
-    match in_file.filter(is_its).last() {
+    // For HashiCorp's systems a setting in their own file is the model. Without one, the key goes where their
+    // Helm charts take such a file.
+    let in_file = settings.all().filter(|setting| setting.entry.syntax == Syntax::Hcl);
+    let is_model = |setting: &&Setting| system != System::Vault || setting.local.contains("storage.raft");
+    match in_file.filter(is_model).last() {
         Some(model) => Some(beside(model, key)),
         None if system == System::Consul && (has("server.") || has("global.")) => {
             Some(format!("server:\n  extraConfig: |\n    {}", json(key)))

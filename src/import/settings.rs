@@ -24,6 +24,9 @@ const RAFT_WORDS: [&str; 11] = [
     "leave-",
 ];
 
+/// Only names of at least this length are checked for typos. Shorter ones have neighbours that are no typos.
+const SHORTEST_MISTYPED: usize = 12;
+
 /// The settings of all files, in order. Values are taken for one member at a time.
 pub(super) struct Settings {
     all: Vec<Setting>,
@@ -34,6 +37,7 @@ pub(super) struct Settings {
     pub(super) warnings: Vec<String>,
 }
 
+/// An entry of a file, and what the system makes of it.
 pub(super) struct Setting {
     pub(super) entry: Entry,
     file: String,
@@ -42,6 +46,7 @@ pub(super) struct Setting {
     pub(super) name: String,
     /// Likewise, without the keys of the value that its text stands in.
     pub(super) local: String,
+    /// Whether its key, or one that looks like it, was asked for.
     is_taken: bool,
     /// What the system does if the key is spelt or placed otherwise than it expects.
     pub(super) if_misspelt: Misspelt,
@@ -78,11 +83,22 @@ fn normalised(key: &str) -> String {
     name
 }
 
+/// A key without its sections.
 pub(super) fn last(key: &str) -> &str {
     key.rsplit('.').next().unwrap_or(key)
 }
 
+/// Whether the text before a name is empty or consists of whole sections, such as `storage.raft.`.
+fn is_only_sections(prefix: &str) -> bool {
+    prefix.is_empty() || prefix.ends_with('.')
+}
+
 impl Setting {
+    /// Its key as the user wrote it, without the keys of the value that its text stands in.
+    pub(super) fn written_key(&self) -> &str {
+        &self.entry.key[self.entry.outer..]
+    }
+
     /// Its normalised key without sections.
     pub(super) fn last(&self) -> &str {
         last(&self.name)
@@ -90,6 +106,27 @@ impl Setting {
 
     pub(super) fn is_variable(&self) -> bool {
         self.entry.form == Form::Variable || last(&self.entry.key).starts_with("ETCD_")
+    }
+
+    /// Whether it is an environment variable that etcd reads.
+    pub(super) fn is_etcd_variable(&self) -> bool {
+        self.is_variable() && self.last().starts_with("etcd-")
+    }
+
+    /// Whether it only passes a variable on, as `--name=$NAME` does.
+    fn refers_to_variable(&self) -> bool {
+        !self.is_variable() && self.entry.value.contains('$')
+    }
+
+    /// Whether it is a program that a script starts, or one of its arguments.
+    fn is_of_command(&self) -> bool {
+        self.entry.syntax == Syntax::Shell && self.entry.part > 0 && self.entry.form != Form::Variable
+    }
+
+    fn may_bear_on_raft(&self) -> bool {
+        // Keys such as `nodeSelector` contain "elect" by accident.
+        let name = self.last();
+        RAFT_WORDS.iter().any(|word| name.contains(word)) && !name.contains("select")
     }
 
     /// Whether it shows that etcd runs within k3s or RKE2.
@@ -108,22 +145,53 @@ impl Setting {
     fn is_named(&self, name: &str) -> bool {
         // Command lines have no sections.
         let name = if self.entry.syntax == Syntax::Shell { last(name) } else { name };
-        let section = self.name.strip_suffix(name).map(|rest| rest.strip_suffix("etcd-").unwrap_or(rest));
-        section.is_some_and(|section| section.is_empty() || section.ends_with('.'))
+        let Some(prefix) = self.name.strip_suffix(name) else { return false };
+        is_only_sections(prefix.strip_suffix("etcd-").unwrap_or(prefix))
     }
 
-    /// Whether its key is one slip away from this normalised name. Short names have neighbours that are no
-    /// slips.
+    /// Whether its key is one typo away from this normalised name.
     fn is_mistyped(&self, name: &str) -> bool {
-        let (own, name) = (self.last().trim_start_matches("etcd-"), last(name));
-        name.len() >= 12 && own.len().abs_diff(name.len()) <= 1 && strsim::osa_distance(own, name) == 1
+        let own = self.last().trim_start_matches("etcd-");
+        let name = last(name);
+        name.len() >= SHORTEST_MISTYPED
+            && own.len().abs_diff(name.len()) <= 1
+            && strsim::osa_distance(own, name) == 1
     }
 
-    /// Whether the system reads it as this key.
+    /// Whether the user probably meant this normalised name, even if the section or a letter is wrong.
+    fn looks_like(&self, name: &str) -> bool {
+        let has_fixed_sections = self.if_misspelt != Misspelt::Taken && self.entry.syntax != Syntax::Yaml;
+        let is_misplaced = has_fixed_sections && self.last() == last(name);
+        self.is_named(name) || is_misplaced || self.is_mistyped(name)
+    }
+
+    /// Whether the system reads it as this key, whose normalised form is `name`.
     fn is_read_as(&self, key: &str, name: &str) -> bool {
-        let own = self.entry.key.to_lowercase();
-        let is_exact = own.strip_suffix(key).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'));
+        let is_exact = self.entry.key.to_lowercase().strip_suffix(key).is_some_and(is_only_sections);
         self.is_named(name) && (is_exact || self.if_misspelt == Misspelt::Taken)
+    }
+
+    /// Whether a word of its value ends with this normalised name. Lines of comments don't count.
+    fn mentions(&self, name: &str) -> bool {
+        let lines = self.entry.value.lines().filter(|line| !line.trim_start().starts_with('#'));
+        let text = normalised(&lines.collect::<Vec<_>>().join(" "));
+        text.split(|c: char| !c.is_alphanumeric() && c != '-').any(|word| word.ends_with(name))
+    }
+
+    /// Fails if this setting can't override another one with the same key.
+    fn refuse_conflict(&self, other: &Self, key: &str) -> Result<(), Mistake> {
+        let is_pair = |flag: &Self, variable: &Self| flag.entry.form.is_flag() && variable.is_etcd_variable();
+        if is_pair(self, other) || is_pair(other, self) {
+            let message = format!("etcd does not start if {key} is both a flag and a variable");
+            return Err(self.mistake(message, format!("remove it here or at {}", other.place())));
+        }
+
+        // Two values in one part may be meant for two servers, so neither can be chosen.
+        if other.part == self.part && other.entry.value != self.entry.value {
+            let message = format!("{key} has another value in line {}", other.entry.line);
+            return Err(self.mistake(message, "keep one, or give each server a file of its own"));
+        }
+        Ok(())
     }
 
     pub(super) fn place(&self) -> String {
@@ -149,17 +217,16 @@ impl Settings {
                     "mend the line, or give the file the ending of its format: .yml, .json, .hcl, .toml, .env"
                         .into(),
             })?;
+
             for entry in entries {
                 // In systemd an empty `ExecStart=` discards the earlier commands, as drop-ins need.
                 if entry.key == "ExecStart" && entry.value.is_empty() {
-                    let is_command =
-                        |it: &Entry| it.syntax == Syntax::Shell && it.part > 0 && it.form != Form::Variable;
-                    all.retain(|it: &Setting| !is_command(&it.entry));
+                    all.retain(|setting: &Setting| !setting.is_of_command());
                 }
                 all.push(Setting {
                     name: normalised(&entry.key),
                     local: normalised(&entry.key[entry.outer..]),
-                    part: (number, entry.part),
+                    part: Part { file: number, number: entry.part },
                     entry,
                     file: file.clone(),
                     is_taken: false,
@@ -168,6 +235,7 @@ impl Settings {
                 });
             }
         }
+
         let files = files.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
         Ok(Self { all, files, reserved: BTreeSet::new(), chosen: Vec::new(), warnings: Vec::new() })
     }
@@ -194,7 +262,7 @@ impl Settings {
 
     /// The parts that name a program of this system.
     pub(super) fn parts_running(&self, system: System) -> BTreeSet<Part> {
-        self.all().filter(|it| it.program() == Some(system)).map(|it| it.part).collect()
+        self.all().filter(|setting| setting.program() == Some(system)).map(|setting| setting.part).collect()
     }
 
     /// Removes the parts that run only other programs, if there are some that run this system.
@@ -203,11 +271,16 @@ impl Settings {
         if own.is_empty() {
             return;
         }
+
         // PD knows the number of TiKV's replicas.
-        own.extend(self.parts_running(System::Pd).into_iter().filter(|_| system == System::Tikv));
-        let programs = self.all().filter(|it| it.entry.form == Form::Program);
-        let others: BTreeSet<Part> = programs.map(|it| it.part).filter(|it| !own.contains(it)).collect();
-        self.all.retain(|it| !others.contains(&it.part));
+        if system == System::Tikv {
+            own.extend(self.parts_running(System::Pd));
+        }
+
+        // A part that runs no program may hold shared settings, so it stays.
+        let programs = self.all().filter(|setting| setting.entry.form == Form::Program);
+        let with_program: BTreeSet<Part> = programs.map(|setting| setting.part).collect();
+        self.all.retain(|setting| own.contains(&setting.part) || !with_program.contains(&setting.part));
     }
 
     /// Says which parts belong to single members.
@@ -222,10 +295,11 @@ impl Settings {
 
     /// The settings of the chosen member that have a value, with their places in the list.
     fn visible(&self) -> impl Iterator<Item = (usize, &Setting)> {
-        self.all().enumerate().filter(|(_, it)| {
-            let is_value = !matches!(it.entry.form, Form::Section | Form::Program | Form::Server);
-            let is_its = !self.reserved.contains(&it.part) || self.chosen.contains(&it.part);
-            is_value && is_its && !it.entry.value.is_empty()
+        self.all().enumerate().filter(|(_, setting)| {
+            let is_value = !matches!(setting.entry.form, Form::Section | Form::Program | Form::Server);
+            let is_shared = !self.reserved.contains(&setting.part);
+            let applies = is_shared || self.chosen.contains(&setting.part);
+            is_value && applies && !setting.entry.value.is_empty()
         })
     }
 
@@ -237,24 +311,30 @@ impl Settings {
     /// The last setting of the chosen member that the system has read as this key.
     pub(super) fn taken(&self, key: &str) -> Option<&Setting> {
         let name = normalised(key);
-        let counts = |it: &&Setting| it.is_taken && it.ignored.is_none() && it.is_read_as(key, &name);
-        let precedence = |it: &&Setting| {
-            (it.part.0, self.chosen.contains(&it.part), it.is_variable() || !it.entry.value.contains('$'))
+        let counts = |setting: &&Setting| {
+            setting.is_taken && setting.ignored.is_none() && setting.is_read_as(key, &name)
         };
-        self.own().filter(counts).max_by_key(precedence)
+        self.own()
+            .filter(counts)
+            .max_by_key(|setting| (self.precedence(setting), !setting.refers_to_variable()))
+    }
+
+    /// Of two settings with one key, the greater counts: that of the later file, and within a file the
+    /// member's own rather than a shared one.
+    fn precedence(&self, setting: &Setting) -> (usize, bool) {
+        (setting.part.file, self.chosen.contains(&setting.part))
     }
 
     /// Removes the settings of another program that stand in the same file.
     pub(super) fn remove(&mut self, is_foreign: impl Fn(&Setting) -> bool) {
-        self.all.retain(|it| !is_foreign(it));
+        self.all.retain(|setting| !is_foreign(setting));
     }
 
     /// Warns if the chosen member has a setting that changes what is simulated. `effect` says what it does.
     pub(super) fn warn_of_unsimulated(&mut self, key: &str, effect: &str) {
         let name = normalised(key);
-        let place =
-            self.own().filter(|it| it.is_named(&name) && it.ignored.is_none()).last().map(Setting::place);
-        if let Some(place) = place {
+        let found = self.own().filter(|setting| setting.is_named(&name) && setting.ignored.is_none()).last();
+        if let Some(place) = found.map(Setting::place) {
             self.warn(format!("{place}: {key} is not simulated. It {effect}"));
         }
     }
@@ -267,20 +347,15 @@ impl Settings {
 
     /// The keys of the settings that may bear on Raft and were not taken, in alphabetical order.
     pub(super) fn left_over(&self) -> BTreeSet<&str> {
-        let is_left = |it: &&Setting| !it.is_taken && RAFT_WORDS.iter().any(|word| it.last().contains(word));
-        let is_selector = |it: &&Setting| it.last().contains("select");
-        self.own()
-            .filter(is_left)
-            .filter(|it| !is_selector(it))
-            .map(|it| &it.entry.key[it.entry.outer..])
-            .collect()
+        let left = self.own().filter(|setting| !setting.is_taken && setting.may_bear_on_raft());
+        left.map(Setting::written_key).collect()
     }
 
     /// The number of servers that a chart or an operator starts, by the first of these whole keys that has
     /// one.
     pub(super) fn replicas(&self, keys: &[&str]) -> Option<Value<u64>> {
         keys.iter().find_map(|key| {
-            let setting = self.own().filter(|it| it.name == *key).last()?;
+            let setting = self.own().filter(|setting| setting.name == *key).last()?;
             let value = setting.entry.value.parse().ok().filter(|count| *count > 0)?;
             Some(Value { value, origin: format!("{} = {value}", setting.entry.key) })
         })
@@ -305,15 +380,16 @@ impl Settings {
 
     /// Takes a switch, as Go's flags or YAML spell it.
     pub(super) fn switch(&mut self, key: &str, default: bool) -> Result<Value<bool>, Mistake> {
-        if let Some(flag) = self.take(key)?.filter(|it| it.entry.form == Form::FlagAndWord) {
+        if let Some(flag) = self.take(key)?.filter(|setting| setting.entry.form == Form::FlagAndWord) {
             let message = format!(
                 "a switch takes no value after a space, so the server does not start with --{key} like this"
             );
             return Err(flag.mistake(message, format!("write --{key}=false or --{key}=true")));
         }
+
         // Flags and variables go through Go's `ParseBool`, also if they stand in a YAML file.
-        let is_yaml = self.take(key)?.is_some_and(|it| {
-            it.entry.syntax == Syntax::Yaml && it.entry.form == Form::Key && !it.is_variable()
+        let is_yaml = self.take(key)?.is_some_and(|setting| {
+            setting.entry.syntax == Syntax::Yaml && setting.entry.form == Form::Key && !setting.is_variable()
         });
         self.value(key, default, "true or false", |text| match text.to_lowercase().as_str() {
             "true" | "t" | "1" => Some(true),
@@ -344,65 +420,59 @@ impl Settings {
     /// Warns that the system ignores this key wherever it stands.
     pub(super) fn ignore(&mut self, key: &str, why: &'static str) -> Result<(), Mistake> {
         let name = normalised(key);
-        self.all_mut().filter(|it| it.is_named(&name)).for_each(|it| it.ignored = Some(why));
+        for setting in self.all_mut().filter(|setting| setting.is_named(&name)) {
+            setting.ignored = Some(why);
+        }
+
+        // Taking the key gives the warnings.
         self.take(key).map(drop)
     }
 
-    /// The setting with this key that counts: that of the last file, and there the member's own before a
-    /// shared one.
+    /// Marks the settings with this key as taken, and returns the one with the highest precedence.
     fn take(&mut self, key: &str) -> Result<Option<&Setting>, Mistake> {
-        let mut found = self.read_as(key)?;
+        let places = self.read_as(key)?;
+        let mut found: Vec<&Setting> = places.into_iter().map(|at| &self.all[at]).collect();
+
         // `--name=$NAME` stands for the variable.
-        if found.iter().any(|at| self.all[*at].is_variable()) {
-            found.retain(|at| self.all[*at].is_variable() || !self.all[*at].entry.value.contains('$'));
+        if found.iter().any(|setting| setting.is_variable()) {
+            found.retain(|setting| !setting.refers_to_variable());
         }
-        found.sort_shared_by_key(|at| (self.all[*at].part.0, self.chosen.contains(&self.all[*at].part)));
-        let mut found = found.into_iter().map(|at| &self.all[at]);
-        let Some(last) = found.next_back() else {
-            return self.refuse_embedded(key).map(|()| None);
+
+        found.sort_shared_by_key(|setting| self.precedence(setting));
+        let Some(winner) = found.pop() else {
+            self.refuse_embedded(key)?;
+            return Ok(None);
         };
         for other in found {
-            let is_pair = |flag: &Setting, variable: &Setting| {
-                flag.entry.form.is_flag() && variable.is_variable() && variable.last().starts_with("etcd-")
-            };
-            if is_pair(last, other) || is_pair(other, last) {
-                let message = format!("etcd does not start if {key} is both a flag and a variable");
-                return Err(last.mistake(message, format!("remove it here or at {}", other.place())));
-            }
-            if other.part == last.part && other.entry.value != last.entry.value {
-                return Err(last.mistake(
-                    format!("{key} has another value in line {}", other.entry.line),
-                    "keep one, or give each server a file of its own",
-                ));
-            }
+            winner.refuse_conflict(other, key)?;
         }
-        Ok(Some(last))
+        Ok(Some(winner))
     }
 
     /// The places of the settings that the system reads as this key. Warns of those that only look like it.
     fn read_as(&mut self, key: &str) -> Result<Vec<usize>, Mistake> {
         let name = normalised(key);
-        let is_like = |it: &Setting| {
-            let is_misplaced = it.entry.syntax != Syntax::Yaml && it.last() == last(&name);
-            it.is_named(&name) || it.if_misspelt != Misspelt::Taken && is_misplaced || it.is_mistyped(&name)
-        };
-        let alike: Vec<usize> = self.visible().filter(|(_, it)| is_like(it)).map(|(at, _)| at).collect();
+        let alike = self.visible().filter(|(_, setting)| setting.looks_like(&name));
+        let places: Vec<usize> = alike.map(|(at, _)| at).collect();
+
         let mut found = Vec::new();
-        for at in alike {
+        for at in places {
             self.all[at].is_taken = true;
             let setting = &self.all[at];
-            let written = setting.entry.key[setting.entry.outer..].escape_debug();
-            let why = match (setting.ignored, setting.is_read_as(key, &name)) {
-                (Some(why), _) => why.to_owned(),
-                (None, true) => {
-                    found.push(at);
-                    continue;
-                }
-                (None, false) if setting.if_misspelt == Misspelt::Refused => {
+            if setting.ignored.is_none() && setting.is_read_as(key, &name) {
+                found.push(at);
+                continue;
+            }
+
+            // The user expects this setting to have an effect, so say why it has none.
+            let written = setting.written_key().escape_debug();
+            let why = match setting.ignored {
+                Some(why) => why.to_owned(),
+                None if setting.if_misspelt == Misspelt::Refused => {
                     let message = format!("the server does not start with the unknown key {written}");
                     return Err(setting.mistake(message, format!("write {key}")));
                 }
-                (None, false) => format!("the server knows only {key}"),
+                None => format!("the server knows only {key}"),
             };
             self.warn(format!("{}: {written} is ignored: {why}", setting.place()));
         }
@@ -412,17 +482,15 @@ impl Settings {
     /// Refuses a configuration within a value that could not be read: the default would silently take the
     /// place of its setting.
     fn refuse_embedded(&self, key: &str) -> Result<(), Mistake> {
-        let word = normalised(last(key));
-        let has_word = |setting: &&Setting| {
-            let lines = setting.entry.value.lines().filter(|line| !line.trim_start().starts_with('#'));
-            let text = normalised(&lines.collect::<Vec<_>>().join(" "));
-            text.split(|c: char| !c.is_alphanumeric() && c != '-').any(|it| it.ends_with(&word))
-        };
-        // A value such as `$ETCD_INITIAL_CLUSTER` only refers to a setting.
-        let holds_settings = |it: &&Setting| !it.is_taken && it.entry.value.contains([' ', '=', '\n']);
-        self.own().filter(holds_settings).find(has_word).map_or(Ok(()), |outer| {
-            let message = format!("{key} stands within the value of {:?}", outer.entry.key);
-            Err(outer.mistake(message, "save that value as a file of its own, and import that"))
-        })
+        let name = normalised(last(key));
+        for outer in self.own().filter(|setting| !setting.is_taken) {
+            // A value such as `$ETCD_INITIAL_CLUSTER` only refers to a setting.
+            let may_hold_settings = outer.entry.value.contains([' ', '=', '\n']);
+            if may_hold_settings && outer.mentions(&name) {
+                let message = format!("{key} stands within the value of {:?}", outer.entry.key);
+                return Err(outer.mistake(message, "save that value as a file of its own, and import that"));
+            }
+        }
+        Ok(())
     }
 }

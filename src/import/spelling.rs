@@ -114,7 +114,8 @@ pub(crate) fn lines(system: System, patterns: &[String], values: &Values) -> Vec
     let mut texts = Vec::new();
     for (key, value) in values {
         let placeholder = key.placeholder();
-        let mut own: Vec<String> = patterns.iter().filter(|it| it.contains(&placeholder)).cloned().collect();
+        let mut own: Vec<String> =
+            patterns.iter().filter(|pattern| pattern.contains(&placeholder)).cloned().collect();
         if own.is_empty() {
             own.push(key.usual_pattern(system));
         }
@@ -147,11 +148,10 @@ fn merged(mut texts: Vec<String>) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut above = "";
     for text in &texts {
-        let shared = text.lines().zip(above.lines()).take_while(|(line, other)| line == other).count();
         let follows_flag = above.starts_with("--") && text.starts_with("--");
         match lines.last_mut().filter(|line| follows_flag && line.len() + text.len() < WIDEST_FLAGS) {
             Some(line) => *line = format!("{line} {text}"),
-            None => lines.extend(continued(text, above, shared).lines().map(squall_logs::printable)),
+            None => lines.extend(continued(text, above).lines().map(squall_logs::printable)),
         }
         above = text;
     }
@@ -160,12 +160,13 @@ fn merged(mut texts: Vec<String>) -> Vec<String> {
 
 /// A text without the lines that it shares with the one above. Sections of one item, such as `command` and
 /// `env` of a container, share its dash.
-fn continued(text: &str, above: &str, shared: usize) -> String {
-    let begins_item = |text: &str| {
-        text.lines()
-            .nth(shared)
-            .is_some_and(|line| line.trim_start().starts_with("- ") && line.ends_with(':'))
-    };
+fn continued(text: &str, above: &str) -> String {
+    let shared = text.lines().zip(above.lines()).take_while(|(line, other)| line == other).count();
     let rest: String = text.split_inclusive('\n').skip(shared).collect();
+
+    let begins_item = |text: &str| {
+        let first_own_line = text.lines().nth(shared).unwrap_or_default();
+        first_own_line.trim_start().starts_with("- ") && first_own_line.ends_with(':')
+    };
     if begins_item(text) && begins_item(above) { rest.replacen("- ", "  ", 1) } else { rest }
 }

@@ -11,48 +11,88 @@ use squall_core::time::Duration;
 /// About the size of an entry with the load of the scenario.
 const ENTRY_BYTES: u64 = 100;
 
+/// The greatest `snapshot_every` that a scenario gets.
+const MOST_SNAPSHOT_BYTES: u64 = 1 << 30;
+
+/// etcd's limits for the election timeout: at least this many heartbeat intervals, and at most this long.
+const FEWEST_HEARTBEATS: u64 = 5;
+const LONGEST_TIMEOUT: Duration = Duration::from_secs(50);
+
+/// Few clusters have fewer voters, so a shorter list of members is probably incomplete.
+const FEWEST_USUAL_VOTERS: u64 = 3;
+
+/// Keys that mark a text as etcd's own configuration file.
+const KEYS_OF_OWN_FILE: [&str; 7] = [
+    "heartbeat-interval",
+    "election-timeout",
+    "pre-vote",
+    "initial-cluster",
+    "listen-peer-urls",
+    "listen-client-urls",
+    "snapshot-count",
+];
+
 pub(super) fn etcd(settings: &mut Settings) -> Result<Server, Mistake> {
+    // Mark what etcd ignores before any value is taken.
     prefer_own_file(settings)?;
     keep_last_arguments(settings);
-    // By k3s's `pkg/etcd/etcd.go`, which RKE2 shares.
+
+    // k3s has five times etcd's defaults, by its `pkg/etcd/etcd.go`, which RKE2 shares.
     let is_k3s = settings.all().any(Setting::is_of_k3s);
     let factor = if is_k3s { 5 } else { 1 };
     let heartbeat = settings.number("heartbeat-interval", 100 * factor, 1..=10_000)?;
     let election = settings.number("election-timeout", 1000 * factor, 1..=50_000)?;
-    let millis = |it: Value<u64>| Value { value: Duration::from_millis(it.value), origin: it.origin };
+
     let is_old = settings.own().any(names_release_without_pre_vote);
     let pre_vote = settings.switch("pre-vote", !is_old)?;
     let mut server = embedded(settings, millis(heartbeat), millis(election), pre_vote)?;
-    let has_listed_members = server.voters.is_some();
-    let is_subchart = settings.all().any(|it| it.name.starts_with("etcd.replica"));
-    server.voters = server.voters.or_else(|| match is_subchart {
-        true => settings.replicas(&["etcd.replica-count", "etcd.replicas"]),
-        false => settings.replicas(&["replica-count", "replicas", "spec.replicas", "spec.size"]),
-    });
-    if has_listed_members && server.voters.as_ref().is_some_and(|voters| voters.value < 3) {
+
+    match &server.voters {
+        None => server.voters = replicas(settings),
         // By kubeadm's `phases/etcd/local.go`.
-        server.doubt_about_voters = Some(
-            "initial-cluster lacks the members that joined later: the first node of kubeadm lists only \
-             itself. If you have more, import the settings of the last one, or change `voters`",
-        );
+        Some(listed) if listed.value < FEWEST_USUAL_VOTERS => {
+            server.doubt_about_voters = Some(
+                "initial-cluster lacks the members that joined later: the first node of kubeadm lists only \
+                 itself. If you have more, import the settings of the last one, or change `voters`",
+            );
+        }
+        Some(_) => {}
     }
     take_options(settings, &mut server)?;
+
     server.differences.push(match is_old {
         true => "The image is older than etcd 3.5, so pre-vote is off unless it is set.",
         false => "The defaults are those of etcd 3.5 and later. In 3.4 pre-vote is off unless it is set.",
     });
-    server.differences.extend(is_k3s.then_some("k3s and RKE2 have timers of their own: 500 ms and 5 s."));
+    if is_k3s {
+        server.differences.push("k3s and RKE2 have timers of their own: 500 ms and 5 s.");
+    }
     Ok(server)
+}
+
+fn millis(number: Value<u64>) -> Value<Duration> {
+    Value { value: Duration::from_millis(number.value), origin: number.origin }
+}
+
+/// The number of members that a chart or an operator starts.
+fn replicas(settings: &Settings) -> Option<Value<u64>> {
+    // If etcd is a subchart, the replicas at the top are those of another program.
+    let is_subchart = settings.all().any(|setting| setting.name.starts_with("etcd.replica"));
+    if is_subchart {
+        settings.replicas(&["etcd.replica-count", "etcd.replicas"])
+    } else {
+        settings.replicas(&["replica-count", "replicas", "spec.replicas", "spec.size"])
+    }
 }
 
 /// The list `etcd-arg` of a later file replaces earlier lists, and `etcd-arg+` adds to them. By k3s's
 /// `pkg/configfilearg/parser.go`.
 fn keep_last_arguments(settings: &mut Settings) {
     let replacing = settings.all().filter(|setting| setting.entry.frame.contains("etcd-arg:"));
-    let Some(last_file) = replacing.map(|setting| setting.part.0).max() else { return };
+    let Some(last_file) = replacing.map(|setting| setting.part.file).max() else { return };
 
     for setting in settings.all_mut() {
-        if setting.entry.frame.contains("etcd-arg") && setting.part.0 < last_file {
+        if setting.entry.frame.contains("etcd-arg") && setting.part.file < last_file {
             setting.ignored = Some("a later file replaces this list; write `etcd-arg+` there to add to it");
         }
     }
@@ -60,21 +100,26 @@ fn keep_last_arguments(settings: &mut Settings) {
 
 /// Whether a setting is an image of etcd before 3.5.
 fn names_release_without_pre_vote(setting: &Setting) -> bool {
-    let image = setting.entry.value.rsplit('/').next().filter(|_| setting.last() == "image");
-    let tag = image.and_then(|it| it.strip_prefix("etcd:")).map(|it| it.trim_start_matches('v'));
-    let minor = tag.and_then(|it| it.strip_prefix("3.")?.split(['.', '-']).next()?.parse::<u32>().ok());
-    minor.is_some_and(|minor| minor < 5)
+    setting.last() == "image" && minor_version(&setting.entry.value).is_some_and(|minor| minor < 5)
+}
+
+/// The 4 in `quay.io/coreos/etcd:v3.4.13`; `None` if this is no image of etcd 3.
+fn minor_version(image: &str) -> Option<u32> {
+    let tag = image.rsplit('/').next()?.strip_prefix("etcd:")?;
+    let after_major = tag.trim_start_matches('v').strip_prefix("3.")?;
+    after_major.split(['.', '-']).next()?.parse().ok()
 }
 
 /// By PD's `server/config/config.go`.
 pub(super) fn pd(settings: &mut Settings) -> Result<Server, Mistake> {
-    settings
-        .all_mut()
-        .filter(|it| it.entry.syntax == Syntax::Toml)
-        .for_each(|it| it.if_misspelt = Misspelt::Ignored);
+    for setting in settings.all_mut().filter(|setting| setting.entry.syntax == Syntax::Toml) {
+        setting.if_misspelt = Misspelt::Ignored;
+    }
+
     let heartbeat = time(settings, "tick-interval", Duration::from_millis(500))?;
     let election = time(settings, "election-interval", Duration::from_secs(3))?;
     let pre_vote = settings.switch("enable-prevote", true)?;
+
     let mut server = embedded(settings, heartbeat, election, pre_vote)?;
     server.voters = server.voters.or_else(|| settings.replicas(&["spec.pd.replicas"]));
     server
@@ -90,39 +135,56 @@ fn embedded(
     election: Value<Duration>,
     pre_vote: Value<bool>,
 ) -> Result<Server, Mistake> {
-    if election.value < heartbeat.value.saturating_mul(5) || election.value > Duration::from_secs(50) {
+    if election.value < heartbeat.value.saturating_mul(FEWEST_HEARTBEATS) || election.value > LONGEST_TIMEOUT
+    {
         let message = format!("etcd refuses {} with {}", election.origin, heartbeat.origin);
         return Err(settings.mistake(
             message,
             "make the election timeout at least 5 times the heartbeat interval, and at most 50 s",
         ));
     }
-    // A member with several addresses is listed once for each.
-    let members =
-        settings.text("initial-cluster")?.unwrap_or_default().split(',').filter(|it| !it.trim().is_empty());
-    let members: Option<SortedSet<&str>> = members.map(|it| Some(it.split_once('=')?.0.trim())).collect();
-    let members = members.map(|names| names.len() as u64).filter(|count| *count > 0);
+
+    let members = settings.text("initial-cluster")?.and_then(count_members);
+    let voters = members.map(|value| Value { value, origin: "the members in initial-cluster".into() });
+
     // etcd counts whole heartbeat intervals.
     let shortest = heartbeat.value.saturating_mul(election.value.nanos() / heartbeat.value.nanos());
     let timeout = Value { value: (shortest, shortest.saturating_mul(2)), origin: election.origin };
-    let voters = members.map(|value| Value { value, origin: "the members in initial-cluster".into() });
     Ok(Server { voters, ..Server::new(heartbeat, timeout, pre_vote) })
+}
+
+/// The number of members in a list such as `a=URL,b=URL`; `None` if it is empty or has another form.
+fn count_members(list: &str) -> Option<u64> {
+    // A member with several addresses is listed once for each.
+    let mut names = Vec::new();
+    for member in list.split(',').filter(|member| !member.trim().is_empty()) {
+        let (name, _address) = member.split_once('=')?;
+        names.push(name.trim());
+    }
+    let count = SortedSet::from_iter(names).len() as u64;
+    (count > 0).then_some(count)
 }
 
 /// Takes the settings that appear in the scenario only if they differ from what `like` brings.
 fn take_options(settings: &mut Settings, server: &mut Server) -> Result<(), Mistake> {
     let learners = settings.number("max-learners", 1, 0..=255)?;
-    server.options.extend((learners.value != 1).then(|| Field::new("max_learners", learners)));
+    if learners.value != 1 {
+        server.options.push(Field::new("max_learners", learners));
+    }
+
     let strict = settings.switch("strict-reconfig-check", true)?;
     if !strict.value {
         server.options.push(Field::new("unchecked_changes", Value { value: true, ..strict }));
     }
+
+    // etcd counts the entries between two snapshots, and Squall their bytes.
     let entries = settings.number("snapshot-count", 0, 0..=u64::MAX)?;
     if entries.value > 0 {
-        let value = entries.value.saturating_mul(ENTRY_BYTES).min(1 << 30);
+        let value = entries.value.saturating_mul(ENTRY_BYTES).min(MOST_SNAPSHOT_BYTES);
         let origin = format!("{}, at about {ENTRY_BYTES} bytes an entry", entries.origin);
         server.options.push(Field::new("snapshot_every", Value { value, origin }));
     }
+
     let no_fsync = settings.switch("unsafe-no-fsync", false)?;
     server.without_fsync = no_fsync.value.then_some(no_fsync.origin);
     Ok(())
@@ -131,38 +193,29 @@ fn take_options(settings: &mut Settings, server: &mut Server) -> Result<(), Mist
 /// With a configuration file etcd ignores flags, variables and unknown keys. Without one it refuses unknown
 /// flags.
 fn prefer_own_file(settings: &mut Settings) -> Result<(), Mistake> {
-    const TYPICAL: [&str; 7] = [
-        "heartbeat-interval",
-        "election-timeout",
-        "pre-vote",
-        "initial-cluster",
-        "listen-peer-urls",
-        "listen-client-urls",
-        "snapshot-count",
-    ];
-    let is_key =
-        |it: &Setting| it.entry.form == Form::Key && it.entry.syntax != Syntax::Shell && !it.is_variable();
-    // Charts write `electionTimeout`.
-    let is_typical = |it: &&Setting| {
-        let written = &it.entry.key[it.entry.outer..];
-        is_key(it) && TYPICAL.contains(&written.replace('_', "-").as_str())
-    };
-    let files: SortedSet<_> = settings.own().filter(is_typical).map(|it| (it.part, it.entry.outer)).collect();
+    // Such a file may stand within a value, as in a config map. So it is identified by its part and by
+    // `outer`, the length of that value's key, which is 0 for a file of its own.
+    let marks = settings.own().filter(|setting| marks_own_file(setting));
+    let files: SortedSet<_> = marks.map(|setting| (setting.part, setting.entry.outer)).collect();
     if files.is_empty() && settings.has("config-file") {
         let message = "with a config-file, etcd ignores all flags and variables".into();
         return Err(settings.mistake(message, "import that file instead"));
     }
+
     for setting in settings.all_mut() {
-        let is_in_file = is_key(setting) && files.contains(&(setting.part, setting.entry.outer));
+        let is_in_file = is_plain_key(setting) && files.contains(&(setting.part, setting.entry.outer));
+        let is_within_section = is_in_file && setting.local.contains('.');
         let is_within_value = setting.entry.outer > 0 && files.contains(&(setting.part, 0));
-        let is_nested = is_within_value || is_in_file && setting.local.contains('.');
-        let is_outside = setting.entry.form.is_flag() || setting.is_variable();
-        setting.ignored = if is_nested {
+        let is_flag_or_variable = setting.entry.form.is_flag() || setting.is_variable();
+        setting.ignored = if is_within_section || is_within_value {
             Some("etcd reads it only at the top of its file")
+        } else if is_flag_or_variable && !files.is_empty() {
+            Some("with a configuration file etcd reads no flags or variables")
         } else {
-            (is_outside && !files.is_empty())
-                .then_some("with a configuration file etcd reads no flags or variables")
+            None
         };
+
+        // A flag that begins with `--etcd-` is another program's, so etcd can't refuse it.
         if is_in_file {
             setting.if_misspelt = Misspelt::Ignored;
         } else if setting.entry.form.is_flag() && !setting.last().starts_with("etcd-") {
@@ -170,4 +223,16 @@ fn prefer_own_file(settings: &mut Settings) -> Result<(), Mistake> {
         }
     }
     Ok(())
+}
+
+/// Whether a setting shows that it stands in etcd's own configuration file.
+fn marks_own_file(setting: &Setting) -> bool {
+    // The key is not normalised, since `electionTimeout` is a sign of a chart.
+    let key = setting.written_key().replace('_', "-");
+    is_plain_key(setting) && KEYS_OF_OWN_FILE.contains(&key.as_str())
+}
+
+/// Whether a setting is a key in a file, and neither an argument nor a variable.
+fn is_plain_key(setting: &Setting) -> bool {
+    setting.entry.form == Form::Key && setting.entry.syntax != Syntax::Shell && !setting.is_variable()
 }

@@ -22,13 +22,17 @@ pub(super) fn consul(settings: &mut Settings) -> Result<Server, Mistake> {
     let multiplier = settings.number("performance.raft_multiplier", 5, 1..=10)?;
     let disabled = settings.switch("raft_prevote_disabled", false)?;
     let voters = settings.replicas(&["server.replicas"]).or(count(settings, "bootstrap_expect")?);
-    if settings.own().filter(|it| it.local == "server").last().is_some_and(|it| it.entry.value == "false") {
+
+    let server_switch = settings.own().filter(|setting| setting.local == "server").last();
+    if server_switch.is_some_and(|switch| switch.entry.value == "false") {
         settings.warn(
             "these are the settings of a client, which takes no part in Raft. Import those of a server"
                 .into(),
         );
     }
-    Ok(Server { voters, ..scaled(multiplier, Value { value: !disabled.value, ..disabled }, CONSUL) })
+
+    let pre_vote = Value { value: !disabled.value, ..disabled };
+    Ok(Server { voters, ..scaled(multiplier, pre_vote, CONSUL) })
 }
 
 /// By Nomad's `command/agent/agent.go`.
@@ -49,16 +53,8 @@ pub(super) fn vault(settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Ignored);
     refuse_second_storage(settings)?;
     keep_last_storage(settings)?;
+    refuse_other_storage(settings)?;
 
-    let read = || settings.all().filter(|setting| setting.ignored.is_none());
-    let has_raft =
-        read().any(|setting| setting.local.contains("storage.raft") || setting.name == "server.ha.raft");
-    let other = read().find(|setting| is_of_storage(setting) || setting.local.starts_with("backend."));
-    if let Some(other) = other.filter(|_| !has_raft) {
-        let help =
-            "only `storage \"raft\"` has one; if Consul or etcd stores the data, import their settings";
-        return Err(other.mistake("this Vault has no Raft of its own".into(), help));
-    }
     let multiplier = settings.number("raft.performance_multiplier", 5, 1..=100)?;
     Ok(Server {
         voters: settings.replicas(&["server.ha.replicas", "spec.replicas"]),
@@ -95,10 +91,10 @@ fn refuse_second_storage(settings: &Settings) -> Result<(), Mistake> {
 fn keep_last_storage(settings: &mut Settings) -> Result<(), Mistake> {
     let is_in_own_file = |setting: &Setting| is_of_storage(setting) && setting.entry.outer == 0;
     let Some(last) = settings.own().filter(|setting| is_in_own_file(setting)).last() else { return Ok(()) };
-    let last_file = last.part.0;
+    let last_file = last.part.file;
 
     let path = settings.own().filter(|setting| setting.local == "storage.raft.path").last();
-    if last.local.starts_with("storage.raft.") && path.is_some_and(|path| path.part.0 < last_file) {
+    if last.local.starts_with("storage.raft.") && path.is_some_and(|path| path.part.file < last_file) {
         let message =
             "this `storage` block replaces the earlier one, and Vault does not start without `path`";
         return Err(last.mistake(message.into(), MERGE_STORAGE));
@@ -106,13 +102,29 @@ fn keep_last_storage(settings: &mut Settings) -> Result<(), Mistake> {
 
     for setting in settings.all_mut().filter(|setting| is_in_own_file(setting)) {
         setting.ignored =
-            (setting.part.0 < last_file).then_some("a later file replaces this `storage` block");
+            (setting.part.file < last_file).then_some("a later file replaces this `storage` block");
     }
     Ok(())
 }
 
+/// Refuses a Vault whose settings name some storage, but not Raft.
+fn refuse_other_storage(settings: &Settings) -> Result<(), Mistake> {
+    let in_effect = || settings.all().filter(|setting| setting.ignored.is_none());
+    if in_effect().any(|setting| setting.local.contains("storage.raft") || setting.name == "server.ha.raft") {
+        return Ok(());
+    }
+
+    let other = in_effect().find(|setting| is_of_storage(setting) || setting.local.starts_with("backend."));
+    let Some(other) = other else { return Ok(()) };
+    let help = "only `storage \"raft\"` has one; if Consul or etcd stores the data, import their settings";
+    Err(other.mistake("this Vault has no Raft of its own".into(), help))
+}
+
+/// Says what the system does with a misspelt key in its own files.
 fn if_misspelt(settings: &mut Settings, fate: Misspelt) {
-    settings.all_mut().filter(|it| it.entry.syntax == Syntax::Hcl).for_each(|it| it.if_misspelt = fate);
+    for setting in settings.all_mut().filter(|setting| setting.entry.syntax == Syntax::Hcl) {
+        setting.if_misspelt = fate;
+    }
 }
 
 fn assumed_pre_vote() -> Value<bool> {

@@ -81,11 +81,12 @@ const fn unsimulated(system: System) -> &'static [(&'static str, &'static str)] 
 fn time(settings: &mut Settings, key: &str, default: Duration) -> Result<Value<Duration>, Mistake> {
     let range = Duration::from_millis(1)..=Duration::from_secs(86_400);
     settings.value(key, default, "a time with its unit, such as \"500ms\" or \"2s\"", |text| {
-        text.parse().ok().filter(|it| range.contains(it))
+        text.parse().ok().filter(|time| range.contains(time))
     })
 }
 
 /// Takes a number of servers; `None` if it is not set or 0.
 fn count(settings: &mut Settings, key: &str) -> Result<Option<Value<u64>>, Mistake> {
-    Ok(Some(settings.number(key, 0, 0..=255)?).filter(|it| it.value > 0))
+    let servers = settings.number(key, 0, 0..=255)?;
+    Ok((servers.value > 0).then_some(servers))
 }

@@ -7,36 +7,24 @@ use super::super::syntax::Syntax;
 use super::{count, time};
 use squall_core::time::Duration;
 
+/// The default of `raft-max-inflight-msgs`, which a scenario need not state.
+const DEFAULT_INFLIGHT: u64 = 256;
+
 pub(super) fn tikv(settings: &mut Settings) -> Result<Server, Mistake> {
-    settings
-        .all_mut()
-        .filter(|it| it.entry.syntax != Syntax::Shell)
-        .for_each(|it| it.if_misspelt = Misspelt::Ignored);
+    for setting in settings.all_mut().filter(|setting| setting.entry.syntax != Syntax::Shell) {
+        setting.if_misspelt = Misspelt::Ignored;
+    }
+
     // TiFlash has a TiKV of its own inside, with the same keys. It only learns.
-    settings.remove(|it| it.name.split('.').any(|section| section.starts_with("tiflash")));
+    settings.remove(|setting| setting.name.split('.').any(|section| section.starts_with("tiflash")));
 
     let tick = time(settings, "raftstore.raft-base-tick-interval", Duration::from_secs(1))?;
     let heartbeat = settings.number("raftstore.raft-heartbeat-ticks", 2, 1..=10_000)?;
     let election = settings.number("raftstore.raft-election-timeout-ticks", 10, 1..=10_000)?;
-    let mut origin = election.origin.clone();
-    let mut limit = |key, derived| {
-        let set = settings.number(key, 0, 0..=20_000)?;
-        if set.value == 0 {
-            return Ok(derived);
-        }
-        origin += &format!("\n{}", set.origin);
-        Ok::<u64, Mistake>(set.value)
-    };
-    let least = limit("raftstore.raft-min-election-timeout-ticks", election.value)?;
-    let most = limit("raftstore.raft-max-election-timeout-ticks", 2 * election.value)?;
-    if heartbeat.value >= election.value || least < election.value || least >= most {
-        let message = format!("TiKV refuses {} with {}", heartbeat.origin, origin.replace('\n', ", "));
-        return Err(
-            settings.mistake(message, "order the ticks: heartbeat < election timeout <= its min < its max")
-        );
-    }
+    let Value { value: (least, most), origin } = election_ticks(settings, &heartbeat, &election)?;
     let lease = lease(settings, &tick, &election)?;
     settings.ignore("raftstore.unsafe-disable-check-quorum", "TiKV skips it when it reads its file")?;
+
     let ticks = |count| tick.value.saturating_mul(count);
     let mut server = Server::new(
         Value { value: ticks(heartbeat.value), origin: format!("{}\n{}", tick.origin, heartbeat.origin) },
@@ -45,10 +33,16 @@ pub(super) fn tikv(settings: &mut Settings) -> Result<Server, Mistake> {
     );
     server.lease = Some(lease);
     server.blocking_disk = blocking_disk(settings)?;
-    let inflight = settings.number("raftstore.raft-max-inflight-msgs", 256, 1..=16_384)?;
-    server.options.extend((inflight.value != 256).then(|| Field::new("max_inflight", inflight)));
+
+    let inflight = settings.number("raftstore.raft-max-inflight-msgs", DEFAULT_INFLIGHT, 1..=16_384)?;
+    if inflight.value != DEFAULT_INFLIGHT {
+        server.options.push(Field::new("max_inflight", inflight));
+    }
+
+    // The voters are the replicas of one region, however many stores there are.
     let usual = Value { value: 3, origin: "replication.max-replicas = 3 (default)".into() };
     server.voters = count(settings, "replication.max-replicas")?.or(Some(usual));
+
     server.differences.push("The scenario is one region, which never hibernates. No real TiKV was measured.");
     server.differences.push(
         "The defaults are those of TiKV 8.5.5. Before that a store hands no leaders over when it is stopped, \
@@ -57,13 +51,41 @@ pub(super) fn tikv(settings: &mut Settings) -> Result<Server, Mistake> {
     Ok(server)
 }
 
+/// Takes the least and the most ticks of an election timeout. Refuses ticks in the wrong order, as TiKV does.
+fn election_ticks(
+    settings: &mut Settings,
+    heartbeat: &Value<u64>,
+    election: &Value<u64>,
+) -> Result<Value<(u64, u64)>, Mistake> {
+    let min = settings.number("raftstore.raft-min-election-timeout-ticks", 0, 0..=20_000)?;
+    let max = settings.number("raftstore.raft-max-election-timeout-ticks", 0, 0..=20_000)?;
+
+    // TiKV derives a limit of 0 from the election timeout.
+    let least = if min.value == 0 { election.value } else { min.value };
+    let most = if max.value == 0 { 2 * election.value } else { max.value };
+    let mut origin = election.origin.clone();
+    for limit in [min, max].iter().filter(|limit| limit.value != 0) {
+        origin += &format!("\n{}", limit.origin);
+    }
+
+    let is_in_order = heartbeat.value < election.value && election.value <= least && least < most;
+    if !is_in_order {
+        let message = format!("TiKV refuses {} with {}", heartbeat.origin, origin.replace('\n', ", "));
+        let help = "order the ticks: heartbeat < election timeout <= its min < its max";
+        return Err(settings.mistake(message, help));
+    }
+    Ok(Value { value: (least, most), origin })
+}
+
 /// The field `disk`, if the threads of Raft write its log themselves. That was the default before TiKV 8.
 fn blocking_disk(settings: &mut Settings) -> Result<Option<Field>, Mistake> {
     let is_old = settings.own().filter_map(major_version).any(|major| major < 8);
-    let mut writers = settings.number("raftstore.store-io-pool-size", u64::from(!is_old), 0..=1_024)?;
+    let default_writers = if is_old { 0 } else { 1 };
+    let mut writers = settings.number("raftstore.store-io-pool-size", default_writers, 0..=1_024)?;
     if is_old {
         writers.origin += "\nthe version is older than TiKV 8";
     }
+
     let blocking = Value { value: "(blocking: true)", origin: writers.origin };
     Ok((writers.value == 0).then(|| Field::new("disk", blocking)))
 }
@@ -87,22 +109,23 @@ fn lease(
 ) -> Result<Value<Duration>, Mistake> {
     let lease = time(settings, "raftstore.raft-store-max-leader-lease", Duration::from_secs(9))?;
     let stale = time(settings, "raftstore.peer-stale-state-check-interval", Duration::from_secs(300))?;
-    let [longest_lease, shortest_check] =
-        [ticks.value - 1, 2 * ticks.value].map(|it| tick.value.saturating_mul(it));
-    let (other, help) = if lease.value > longest_lease {
-        (
-            lease.origin,
-            format!(
-                "the lease has to end a tick before the election timeout: make it at most \"{longest_lease}\""
-            ),
-        )
-    } else if stale.value < shortest_check {
-        (
-            stale.origin,
-            format!("that check needs two election timeouts: make it at least \"{shortest_check}\""),
-        )
-    } else {
-        return Ok(lease);
+    let refusal = |timer: &Value<Duration>, help: &str| {
+        let message = format!("TiKV refuses {} with {}, {}", timer.origin, tick.origin, ticks.origin);
+        settings.mistake(message, help)
     };
-    Err(settings.mistake(format!("TiKV refuses {other} with {}, {}", tick.origin, ticks.origin), &help))
+
+    let longest_lease = tick.value.saturating_mul(ticks.value - 1);
+    if lease.value > longest_lease {
+        let help = format!(
+            "the lease has to end a tick before the election timeout: make it at most \"{longest_lease}\""
+        );
+        return Err(refusal(&lease, &help));
+    }
+
+    let shortest_check = tick.value.saturating_mul(2 * ticks.value);
+    if stale.value < shortest_check {
+        let help = format!("that check needs two election timeouts: make it at least \"{shortest_check}\"");
+        return Err(refusal(&stale, &help));
+    }
+    Ok(lease)
 }
