@@ -23,8 +23,8 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
         return vec![outer];
     }
 
-    // Each line of a Procfile starts a server of its own. Its part is numbered from the top down, so that it
-    // differs from the parts of the outer file.
+    // Each line of a Procfile starts a server of its own. The number of its part counts down from
+    // `usize::MAX`, so that it differs from the parts of the outer file.
     let is_command = !text.contains('\n') && inner[0].form == Form::Program;
     let part = if is_command { usize::MAX - outer.line } else { outer.part };
 

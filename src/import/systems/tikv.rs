@@ -60,7 +60,7 @@ fn election_ticks(
     let min = settings.number("raftstore.raft-min-election-timeout-ticks", 0, 0..=20_000)?;
     let max = settings.number("raftstore.raft-max-election-timeout-ticks", 0, 0..=20_000)?;
 
-    // TiKV derives a limit of 0 from the election timeout.
+    // A limit of 0 counts as not set. TiKV then derives it from the election timeout.
     let least = if min.value == 0 { election.value } else { min.value };
     let most = if max.value == 0 { 2 * election.value } else { max.value };
     let mut origin = election.origin.clone();
