@@ -77,9 +77,9 @@ pub(super) struct Arguments {
     /// down.
     #[arg(long)]
     coverage: bool,
-    /// Run until everything in the profile's `sometimes` has happened. If that took N runs, stop when N more
-    /// (at least 100) reach nothing new. It is no pass if seeds or time run out first, or if something is
-    /// still missing after ten times as many runs.
+    /// Run until everything in the profile's `sometimes` has happened. If run N was the last to reach
+    /// anything new, stop after N more (at least 100). It is no pass if seeds or time run out first, or if
+    /// something is still missing after ten times as many runs.
     #[arg(long)]
     until_covered: bool,
     #[command(flatten)]

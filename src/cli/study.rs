@@ -35,7 +35,7 @@ pub(super) struct Arguments {
     /// Folder for the results in all forms and for finished cells; by default one in target/squall/study.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Repeat all runs and replace everything in the folder, also results of another study.
+    /// Repeat all runs and replace the results in the folder, also those of another study.
     #[arg(long)]
     fresh: bool,
     /// Print the results in this form.

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 /// The forms of a report in a folder.
 pub(crate) const FORMS: [&str; 5] = ["txt", "json", "md", "html", "svg"];
 
-/// Writes the report of a run, and the page to move through skipped. They do not depend on the machine.
+/// Writes the report of a run, and the page to move through it. They do not depend on the machine.
 pub(crate) fn write_run_report(
     folder: &Path,
     name: &Path,
