@@ -34,6 +34,15 @@ pub(crate) const FOR_VIOLATIONS: Passes = Passes {
     fine: &[plainer_models, plainer_faults, shorter_faults],
 };
 
+/// The size to which the values of clients and the messages of floods are cut.
+const FEW_BYTES: u32 = 8;
+
+/// Clients and floods are slowed down until the mean time between their requests reaches this.
+const SLOW_ENOUGH: Duration = Duration::from_secs(1);
+
+/// A fault is halved only if each half is longer than this.
+const SHORT_FAULT: Duration = Duration::from_millis(5);
+
 /// A copy of the plan with a change.
 pub(crate) fn edited(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Plan {
     let mut plan = plan.clone();
@@ -53,20 +62,52 @@ pub(crate) fn with(plan: &Plan, changes: &[&dyn Fn(&mut Plan)]) -> Vec<Plan> {
 
 /// Lets the run end soon after the failure, without settling, and removes expectations.
 fn to_the_failure(plan: &Plan, at: Time) -> Vec<Plan> {
-    let cut = |smaller: &mut Plan| {
-        drop_recovery(smaller);
-        let end = at.since(Time::ZERO) + Duration::from_millis(1);
-        // The end is rounded up to a second later if possible, so a smaller cut is not worth it.
-        if end.nanos().div_ceil(STEPS[0]) * STEPS[0] < smaller.duration.nanos() {
-            smaller.duration = end;
-            drop_events_after_end(smaller);
-        }
-    };
-    let for_all = |smaller: &mut Plan| smaller.settle.iter_mut().for_each(|it| it.core = Core::All);
-    let at_once = |smaller: &mut Plan| smaller.settle.iter_mut().for_each(|it| it.quiet = Duration::ZERO);
-    let mut smaller = with(plan, &[&cut, &|smaller| smaller.expectations.clear(), &for_all, &at_once]);
+    let mut smaller = with(
+        plan,
+        &[
+            &|plan| end_after(plan, at),
+            &|plan| plan.expectations.clear(),
+            &settle_for_all,
+            &settle_without_pause,
+        ],
+    );
+    smaller.extend(without_each_expectation(plan));
+    smaller
+}
+
+/// Lets the run end just after this time, without settling.
+fn end_after(plan: &mut Plan, at: Time) {
+    drop_recovery(plan);
+
+    // The end is rounded up to a second later if possible, so a smaller cut is not worth it.
+    let end = at.since(Time::ZERO) + Duration::from_millis(1);
+    if end.nanos().next_multiple_of(STEPS[0]) < plan.duration.nanos() {
+        plan.duration = end;
+        drop_events_after_end(plan);
+    }
+}
+
+/// Lets a run that settles do so for all nodes.
+pub(super) fn settle_for_all(plan: &mut Plan) {
+    if let Some(settle) = &mut plan.settle {
+        settle.core = Core::All;
+    }
+}
+
+/// Lets a run that settles do so without a pause of the clients.
+pub(super) fn settle_without_pause(plan: &mut Plan) {
+    if let Some(settle) = &mut plan.settle {
+        settle.quiet = Duration::ZERO;
+    }
+}
+
+/// For each expectation, the plan without it.
+pub(super) fn without_each_expectation(plan: &Plan) -> Vec<Plan> {
+    let mut smaller = Vec::new();
     for place in 0..plan.expectations.len() {
-        smaller.push(edited(plan, |it| _ = it.expectations.remove(place)));
+        let mut without = plan.clone();
+        without.expectations.remove(place);
+        smaller.push(without);
     }
     smaller
 }
@@ -113,7 +154,9 @@ pub(crate) fn fewer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut size = count;
     while size > 0 {
         for first in (0..count).step_by(size) {
-            smaller.push(edited(plan, |it| _ = it.faults.drain(first..(first + size).min(count))));
+            let mut without = plan.clone();
+            without.faults.drain(first..(first + size).min(count));
+            smaller.push(without);
         }
         size /= 2;
     }
@@ -122,18 +165,30 @@ pub(crate) fn fewer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 
 /// Removes the last nodes, with their faults and links.
 pub(crate) fn fewer_nodes(plan: &Plan, _: Time) -> Vec<Plan> {
+    let mut smaller = Vec::from_iter(without_last(plan));
+
+    // Three voters are the fewest that tolerate a fault, so that size is tried before the small steps.
     let voters = plan.cluster.voters;
-    let sizes = [3, voters.saturating_sub(2), voters.saturating_sub(1)];
-    let smaller = sizes.into_iter().filter(|size| (1..voters).contains(size));
-    without_last(plan).into_iter().chain(smaller.map(|size| with_voters(plan, size))).collect()
+    for size in [3, voters.saturating_sub(2), voters.saturating_sub(1)] {
+        if (1..voters).contains(&size) {
+            smaller.push(with_voters(plan, size));
+        }
+    }
+    smaller
 }
 
 /// Removes the last learner or spare node, if there is any.
 fn without_last(plan: &Plan) -> Option<Plan> {
     let last = NodeId(plan.cluster.nodes());
     let mut plan = plan.clone();
-    let beside = if plan.cluster.spares > 0 { &mut plan.cluster.spares } else { &mut plan.cluster.learners };
-    *beside = beside.checked_sub(1)?;
+    if plan.cluster.spares > 0 {
+        plan.cluster.spares -= 1;
+    } else if plan.cluster.learners > 0 {
+        plan.cluster.learners -= 1;
+    } else {
+        return None;
+    }
+
     renumber(&mut plan, &|node| (node != last).then_some(node));
     Some(plan)
 }
@@ -141,7 +196,7 @@ fn without_last(plan: &Plan) -> Option<Plan> {
 /// Dissolves the groups of clients, and drops the expectations about them.
 pub(crate) fn without_groups(mut plan: Plan) -> Plan {
     plan.extras.groups.clear();
-    plan.expectations.retain(|it| it.group().is_none());
+    plan.expectations.retain(|expectation| expectation.group().is_none());
     plan
 }
 
@@ -169,18 +224,28 @@ type Numbering<'a> = &'a dyn Fn(NodeId) -> Option<NodeId>;
 fn renumber(plan: &mut Plan, number: Numbering<'_>) {
     let renumbered = |nodes: NodeSet| nodes.iter().filter_map(number).collect::<NodeSet>();
     let if_any = |nodes: Option<NodeSet>| nodes.map(renumbered).filter(|nodes| !nodes.is_empty());
+
+    // The settings of single nodes.
     let extras = &mut plan.extras;
     extras.nodes = extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
-    extras.nodes.values_mut().for_each(|own| own.voters = if_any(own.voters));
-    extras.joiners = renumbered(extras.joiners);
-    extras.requests.retain_mut(|request| renumber_node(&mut request.node, number));
-    for group in &mut extras.groups {
-        (group.nodes, group.beside) = (if_any(group.nodes), group.beside.and_then(number));
+    for own in extras.nodes.values_mut() {
+        own.voters = if_any(own.voters);
     }
+    extras.joiners = renumbered(extras.joiners);
     retain_nodes(&mut plan.cluster.priorities, number);
     retain_nodes(&mut plan.cluster.drifts_ppm, number);
+
+    // Groups of clients stay, even if their nodes go.
+    for group in &mut extras.groups {
+        group.nodes = if_any(group.nodes);
+        group.beside = group.beside.and_then(number);
+    }
+
+    // Requests, links and faults go with their nodes.
+    extras.requests.retain_mut(|request| renumber_node(&mut request.node, number));
     plan.network.links.retain_mut(|(from, to, _)| renumber_node(from, number) && renumber_node(to, number));
     plan.faults.retain_mut(|fault| renumber_targets(&mut fault.action, number));
+
     if let Some(Settle { core, .. }) = &mut plan.settle
         && let Core::Nodes(nodes) = *core
     {
@@ -198,36 +263,49 @@ fn retain_nodes<T>(values: &mut Vec<T>, number: Numbering<'_>) {
 
 /// Renumbers a node. Returns whether it stays.
 fn renumber_node(node: &mut NodeId, number: Numbering<'_>) -> bool {
-    number(*node).map(|new| *node = new).is_some()
+    let Some(new) = number(*node) else { return false };
+    *node = new;
+    true
 }
 
 /// Renumbers the targets of an action. Returns whether any is left.
 fn renumber_targets(action: &mut Action, number: Numbering<'_>) -> bool {
-    let exists = |target: &mut Target| match target {
-        Target::Node(node) => renumber_node(node, number),
-        Target::Nodes(nodes) => {
-            *target = target_for(nodes.iter().filter_map(number).collect());
-            !matches!(target, Target::Nodes(nodes) if nodes.is_empty())
-        }
-        _ => true,
-    };
+    // These actions need a second node besides their target.
     if let Action::Replace { new: other, .. } | Action::CopyDisk { from: other, .. } = action
         && !renumber_node(other, number)
     {
         return false;
     }
+
     match action.hits_mut() {
         Hits::Links(Shape::Cut(edges)) => {
-            edges.retain_mut(|edge| exists(&mut edge.from) && exists(&mut edge.to));
+            edges.retain_mut(|edge| {
+                renumber_target(&mut edge.from, number) && renumber_target(&mut edge.to, number)
+            });
             !edges.is_empty()
         }
         Hits::Links(Shape::Groups(groups)) => {
-            groups.iter_mut().for_each(|group| group.retain_mut(exists));
+            for group in groups.iter_mut() {
+                group.retain_mut(|target| renumber_target(target, number));
+            }
             groups.retain(|group| !group.is_empty());
             groups.len() > 1
         }
-        Hits::Links(Shape::Isolate(target)) | Hits::Nodes(target) => exists(target),
+        Hits::Links(Shape::Isolate(target)) | Hits::Nodes(target) => renumber_target(target, number),
         Hits::Links(_) => false,
+    }
+}
+
+/// Renumbers the nodes that a target names. Returns false if none of them stays.
+fn renumber_target(target: &mut Target, number: Numbering<'_>) -> bool {
+    match target {
+        Target::Node(node) => renumber_node(node, number),
+        Target::Nodes(nodes) => {
+            let left: NodeSet = nodes.iter().filter_map(number).collect();
+            *target = target_for(left);
+            !left.is_empty()
+        }
+        _ => true,
     }
 }
 
@@ -241,50 +319,91 @@ pub(crate) fn target_for(nodes: NodeSet) -> Target {
 
 /// Proposes fewer clients, operations and keys, shorter values, and only puts.
 pub(crate) fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
-    let load = |change: &dyn Fn(&mut Clients)| edited(plan, |it| it.clients.iter_mut().for_each(change));
-    let slower = |clients: &mut Clients| {
-        if let Arrival::OpenLoop { mean } = &mut clients.arrival
-            && *mean < Duration::from_secs(1)
-        {
-            *mean = mean.saturating_mul(2);
-        }
-    };
-    let one = |clients: &mut Clients| {
-        if let Arrival::OpenLoop { mean } = &mut clients.arrival {
-            // The total load stays the same.
-            *mean = Duration::from_nanos((mean.nanos() / u64::from(clients.count)).max(1));
-        }
-        clients.count = 1;
-    };
-    // Without sessions a duplicated request would take effect twice.
-    let mut plain = load(&|clients| (clients.retry_after, clients.sessions) = (None, None));
-    plain.network.clients.duplicate = Rate::ZERO;
-    let mut idle = Plan { clients: None, ..without_groups(plan.clone()) };
-    (idle.extras.requests, idle.extras.only_requests) = (Vec::new(), false);
-    let mut one_key = load(&|clients| clients.keys = 1);
-    one_key.extras.requests.iter_mut().for_each(|request| request.key = 0);
-    let fewer_requests =
-        (0..plan.extras.requests.len()).map(|place| edited(plan, |it| _ = it.extras.requests.remove(place)));
-    let proposals = [
-        idle,
-        plain,
-        load(&|clients| clients.retry_after = None),
-        without_groups(load(&one)),
-        load(&slower),
-        one_key,
-        load(&|clients| clients.value_bytes = 8),
-        load(&|clients| clients.breaker = None),
-        load(&|clients| clients.backoff = USUAL_BACKOFF),
-        load(&|clients| clients.mix = Mix { put: 1 << 32, get: 0, cas: 0 }),
+    let only_puts = Mix { put: 1 << 32, get: 0, cas: 0 };
+    let mut smaller = vec![
+        without_load(plan),
+        without_sessions(plan),
+        with_clients(plan, |clients| clients.retry_after = None),
+        without_groups(with_clients(plan, merge_clients)),
+        with_clients(plan, halve_rate),
+        with_one_key(plan),
+        with_clients(plan, |clients| clients.value_bytes = FEW_BYTES),
+        with_clients(plan, |clients| clients.breaker = None),
+        with_clients(plan, |clients| clients.backoff = USUAL_BACKOFF),
+        with_clients(plan, |clients| clients.mix = only_puts),
     ];
-    proposals.into_iter().chain(fewer_requests).filter(|smaller| smaller != plan).collect()
+
+    // Scripted requests go one by one.
+    for place in 0..plan.extras.requests.len() {
+        let mut without = plan.clone();
+        without.extras.requests.remove(place);
+        smaller.push(without);
+    }
+
+    smaller.retain(|proposal| proposal != plan);
+    smaller
+}
+
+/// A copy of the plan with a change to its clients, if it has any.
+fn with_clients(plan: &Plan, change: impl FnOnce(&mut Clients)) -> Plan {
+    let mut plan = plan.clone();
+    if let Some(clients) = &mut plan.clients {
+        change(clients);
+    }
+    plan
+}
+
+/// The plan without clients and scripted requests.
+fn without_load(plan: &Plan) -> Plan {
+    let mut plan = without_groups(plan.clone());
+    plan.clients = None;
+    plan.extras.requests.clear();
+    plan.extras.only_requests = false;
+    plan
+}
+
+fn without_sessions(plan: &Plan) -> Plan {
+    let mut plan = with_clients(plan, |clients| {
+        clients.retry_after = None;
+        clients.sessions = None;
+    });
+
+    // Without sessions a duplicated request would take effect twice.
+    plan.network.clients.duplicate = Rate::ZERO;
+    plan
+}
+
+fn with_one_key(plan: &Plan) -> Plan {
+    let mut plan = with_clients(plan, |clients| clients.keys = 1);
+    for request in &mut plan.extras.requests {
+        request.key = 0;
+    }
+    plan
+}
+
+/// Replaces all clients by one. The total of an open-loop load stays the same.
+fn merge_clients(clients: &mut Clients) {
+    if let Arrival::OpenLoop { mean } = &mut clients.arrival {
+        *mean = Duration::from_nanos((mean.nanos() / u64::from(clients.count)).max(1));
+    }
+    clients.count = 1;
+}
+
+/// Halves an open-loop load, unless it is slow already.
+fn halve_rate(clients: &mut Clients) {
+    if let Arrival::OpenLoop { mean } = &mut clients.arrival
+        && *mean < SLOW_ENOUGH
+    {
+        *mean = mean.saturating_mul(2);
+    }
 }
 
 /// Switches off all extensions of the protocol that exist for stability.
 pub(crate) fn switch_off(raft: &mut Options) {
+    raft.pre_vote = false;
+    raft.check_quorum = false;
     // Leases need sticky servers.
-    let sticky = raft.reads.by == ReadBy::Lease;
-    (raft.pre_vote, raft.check_quorum, raft.sticky) = (false, false, sticky);
+    raft.sticky = raft.reads.by == ReadBy::Lease;
 }
 
 /// The next simpler way to answer reads.
@@ -299,72 +418,116 @@ fn plainer_reads(by: ReadBy) -> ReadBy {
 /// Proposes simpler settings one by one: equal links without loss, disks without latency, the usual timers,
 /// empty logs and so on.
 pub(crate) fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
-    let ms = Duration::from_millis;
-    let at_once = Distribution::Constant(Duration::ZERO);
-    let whole = |link: &mut Link| (link.loss, link.duplicate) = (Rate::ZERO, Rate::ZERO);
-    let timers = |options: &mut Options| {
-        (options.heartbeat, options.election_timeout) = (ms(50), (ms(150), ms(300)));
-    };
     let mut smaller = with(
         plan,
-        &[
-            &|it| it.extras.skip_role_checks = false,
-            &|it| it.extras.measured_flushes = None,
-            &|it| it.network.links.clear(),
-            &|it| whole(&mut it.network.default),
-            &|it| it.network.default.loss = Rate::ZERO,
-            &|it| it.network.default.duplicate = Rate::ZERO,
-            &|it| it.network.clients = PERFECT_LINK,
-            &|it| timers(&mut it.cluster.raft),
-            &|it| it.cluster.raft.max_batch_bytes = 65_536,
-            &|it| switch_off(&mut it.cluster.raft),
-            &|it| it.cluster.raft.pre_vote = false,
-            &|it| it.cluster.raft.check_quorum = false,
-            &|it| it.cluster.raft.announce_commits = false,
-            &|it| it.cluster.raft.flow = Flow::default(),
-            &|it| it.cluster.raft.flow.max_inflight = None,
-            &|it| it.cluster.raft.flow.max_inflight_bytes = None,
-            &|it| it.cluster.raft.flow.max_uncommitted_bytes = None,
-            &|it| it.cluster.raft.flow.max_early_bytes = None,
-            &|it| it.cluster.raft.sticky = it.cluster.raft.reads.by == ReadBy::Lease,
-            &|it| it.cluster.raft.reads.by = plainer_reads(it.cluster.raft.reads.by),
-            &|it| it.cluster.raft.reads.at_followers = false,
-            &|it| it.cluster.raft.changes = Changes::default(),
-            &|it| it.cluster.raft.snapshot_every = None,
-            &|it| it.cluster.raft.snapshot_chunk = USUAL_CHUNK,
-            &free,
-            &|it| it.cluster.blocking = false,
-            &|it| {
-                if it.cluster.cpu.cost_per_frame > Duration::ZERO {
-                    it.cluster.cpu.cost_per_kib = Duration::ZERO;
-                }
-            },
-            &|it| it.cluster.cpu.lanes = Lanes::One,
-            &|it| it.cluster.cpu.when_full = WhenFull::DropNewest,
-            &|it| it.cluster.call_timeout = ms(150),
-            &|it| it.cluster.breaker = None,
-            &|it| it.cluster.logs = Logs::Same,
-            &|it| shorter_logs(&mut it.cluster.logs),
-            &|it| it.cluster.first_leader = None,
-            &|it| it.cluster.priorities.clear(),
-            &|it| it.cluster.drifts_ppm.clear(),
-            &|it| it.cluster.integrity = Integrity::Crc32c,
-        ],
+        &[&|plan| plan.extras.skip_role_checks = false, &|plan| plan.extras.measured_flushes = None],
     );
+    smaller.extend(plainer_links(plan));
+    smaller.extend(plainer_raft(plan));
+    smaller.extend(plainer_nodes(plan));
+    smaller.extend(plainer_delays(plan));
+    smaller
+}
+
+/// Proposes equal links that neither lose nor duplicate messages.
+fn plainer_links(plan: &Plan) -> Vec<Plan> {
+    let make_reliable = |link: &mut Link| {
+        link.loss = Rate::ZERO;
+        link.duplicate = Rate::ZERO;
+    };
+    with(
+        plan,
+        &[
+            &|plan| plan.network.links.clear(),
+            &|plan| make_reliable(&mut plan.network.default),
+            &|plan| plan.network.default.loss = Rate::ZERO,
+            &|plan| plan.network.default.duplicate = Rate::ZERO,
+            &|plan| plan.network.clients = PERFECT_LINK,
+        ],
+    )
+}
+
+/// Proposes the usual or a simpler value for each option of the protocol.
+fn plainer_raft(plan: &Plan) -> Vec<Plan> {
+    let changes: &[fn(&mut Options)] = &[
+        set_usual_timers,
+        |raft| raft.max_batch_bytes = 65_536,
+        switch_off,
+        |raft| raft.pre_vote = false,
+        |raft| raft.check_quorum = false,
+        |raft| raft.announce_commits = false,
+        |raft| raft.flow = Flow::default(),
+        |raft| raft.flow.max_inflight = None,
+        |raft| raft.flow.max_inflight_bytes = None,
+        |raft| raft.flow.max_uncommitted_bytes = None,
+        |raft| raft.flow.max_early_bytes = None,
+        |raft| raft.sticky = raft.reads.by == ReadBy::Lease,
+        |raft| raft.reads.by = plainer_reads(raft.reads.by),
+        |raft| raft.reads.at_followers = false,
+        |raft| raft.changes = Changes::default(),
+        |raft| raft.snapshot_every = None,
+        |raft| raft.snapshot_chunk = USUAL_CHUNK,
+    ];
+    changes.iter().filter_map(|change| changed(plan, |plan| change(&mut plan.cluster.raft))).collect()
+}
+
+fn set_usual_timers(raft: &mut Options) {
+    raft.heartbeat = Duration::from_millis(50);
+    raft.election_timeout = (Duration::from_millis(150), Duration::from_millis(300));
+}
+
+/// Proposes simpler machines, and nodes that all start alike.
+fn plainer_nodes(plan: &Plan) -> Vec<Plan> {
+    let same_cost_for_all_sizes = |plan: &mut Plan| {
+        if plan.cluster.cpu.cost_per_frame > Duration::ZERO {
+            plan.cluster.cpu.cost_per_kib = Duration::ZERO;
+        }
+    };
+    with(
+        plan,
+        &[
+            &free,
+            &|plan| plan.cluster.blocking = false,
+            &same_cost_for_all_sizes,
+            &|plan| plan.cluster.cpu.lanes = Lanes::One,
+            &|plan| plan.cluster.cpu.when_full = WhenFull::DropNewest,
+            &|plan| plan.cluster.call_timeout = Duration::from_millis(150),
+            &|plan| plan.cluster.breaker = None,
+            &|plan| plan.cluster.logs = Logs::Same,
+            &|plan| shorter_logs(&mut plan.cluster.logs),
+            &|plan| plan.cluster.first_leader = None,
+            &|plan| plan.cluster.priorities.clear(),
+            &|plan| plan.cluster.drifts_ppm.clear(),
+            &|plan| plan.cluster.integrity = Integrity::Crc32c,
+        ],
+    )
+}
+
+/// Proposes simpler distributions for the latency of links and of flushes, the simplest first.
+fn plainer_delays(plan: &Plan) -> Vec<Plan> {
+    let ms = Duration::from_millis;
+    let mut smaller = Vec::new();
+
     let latencies = [Distribution::Constant(ms(1)), Distribution::Uniform(ms(1), ms(5))];
     for latency in plainer_than(plan.network.default.latency, &latencies) {
-        smaller.push(edited(plan, |it| it.network.default.latency = latency));
+        smaller.push(edited(plan, |plan| plan.network.default.latency = latency));
     }
-    let usual_flush = Distribution::Uniform(Duration::from_micros(500), ms(2));
-    for flush in plainer_than(plan.cluster.flush, &[at_once, Distribution::Constant(ms(1)), usual_flush]) {
-        smaller.push(edited(plan, |it| it.cluster.flush = flush));
+
+    let flushes = [
+        Distribution::Constant(Duration::ZERO),
+        Distribution::Constant(ms(1)),
+        Distribution::Uniform(Duration::from_micros(500), ms(2)),
+    ];
+    for flush in plainer_than(plan.cluster.flush, &flushes) {
+        smaller.push(edited(plan, |plan| plan.cluster.flush = flush));
     }
     smaller
 }
 
 /// Removes the cost of messages, and faults that slow nodes down.
 fn free(plan: &mut Plan) {
-    (plan.cluster.cpu, plan.cluster.blocking) = (Cpu::FREE, false);
+    plan.cluster.cpu = Cpu::FREE;
+    plan.cluster.blocking = false;
     plan.faults.retain(|fault| !matches!(fault.action, Action::Slow { .. }));
 }
 
@@ -390,12 +553,13 @@ pub(crate) fn plainer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut smaller = Vec::new();
     for (place, fault) in plan.faults.iter().enumerate() {
         for action in plainer(&fault.action) {
-            smaller.push(edited(plan, |it| it.faults[place].action = action));
+            smaller.push(edited(plan, |plan| plan.faults[place].action = action));
         }
     }
     smaller
 }
 
+/// Simpler actions that may do the same harm.
 fn plainer(action: &Action) -> Vec<Action> {
     match *action {
         Action::Clog(ref shape) => [vec![Action::Partition(shape.clone())], narrower(action)].concat(),
@@ -410,11 +574,11 @@ fn plainer(action: &Action) -> Vec<Action> {
         }
         Action::Flood { target, mean, bytes } => {
             let mut floods = narrower(action);
-            if mean < Duration::from_secs(1) {
+            if mean < SLOW_ENOUGH {
                 floods.push(Action::Flood { target, mean: mean.saturating_mul(2), bytes });
             }
-            if bytes > 8 {
-                floods.push(Action::Flood { target, mean, bytes: 8 });
+            if bytes > FEW_BYTES {
+                floods.push(Action::Flood { target, mean, bytes: FEW_BYTES });
             }
             floods
         }
@@ -436,7 +600,8 @@ fn plainer(action: &Action) -> Vec<Action> {
 
 /// The same action on fewer links or nodes, if it lists them.
 fn narrower(action: &Action) -> Vec<Action> {
-    let (mut copy, mut all) = (action.clone(), Vec::new());
+    let mut copy = action.clone();
+    let mut all = Vec::new();
     match action.hits() {
         Hits::Links(Shape::Cut(edges)) => {
             for edges in fewer_edges(edges) {
@@ -464,9 +629,15 @@ fn fewer_edges(edges: &[Edge]) -> Vec<Vec<Edge>> {
     if edges.len() < 2 {
         return Vec::new();
     }
+
     let (first, second) = edges.split_at(edges.len() / 2);
-    let but = |without: usize| [&edges[..without], &edges[without + 1..]].concat();
-    [first.to_vec(), second.to_vec()].into_iter().chain((0..edges.len()).map(but)).collect()
+    let mut fewer = vec![first.to_vec(), second.to_vec()];
+    for place in 0..edges.len() {
+        let mut without = edges.to_vec();
+        without.remove(place);
+        fewer.push(without);
+    }
+    fewer
 }
 
 /// Proposes for each fault to last to the end, to end in the middle, or to begin there.
@@ -478,10 +649,12 @@ pub(crate) fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
         let half = Duration::from_nanos(until.since(from).nanos() / 2);
         let mut propose = |start: Time, end: End| {
             let shorter = Fault { start: Start::At(start), end, ..fault.clone() };
-            smaller.push(edited(plan, |it| it.faults[place] = shorter));
+            smaller.push(edited(plan, |plan| plan.faults[place] = shorter));
         };
+
+        // A fault without an end is longer, but simpler to read.
         propose(from, End::Never);
-        if half > Duration::from_millis(5) {
+        if half > SHORT_FAULT {
             propose(from, End::Until(from + half));
             propose(from + half, End::Until(until));
         }
@@ -491,20 +664,47 @@ pub(crate) fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 
 /// Halves long times without a new fault: first all of them, then each one.
 pub(crate) fn earlier_faults(plan: &Plan, _: Time) -> Vec<Plan> {
-    let mut times: Vec<Time> = plan.faults.iter().map(begin).collect();
-    times.sort_shared();
-    times.dedup();
-    let gap = |place: usize| times[place].since(if place == 0 { Time::ZERO } else { times[place - 1] });
-    // The last gap first, so that the times before it stay the same.
-    let halved = (0..times.len()).rev().filter(|place| gap(*place) > LONG_CALM);
-    let halved: Vec<_> =
-        halved.map(|place| (times[place], Duration::from_nanos(gap(place).nanos() / 2))).collect();
+    let calms = long_calms(plan);
     let mut smaller = Vec::new();
-    if halved.len() > 1 {
-        smaller.push(halved.iter().fold(plan.clone(), |plan, (from, by)| sooner(&plan, *from, *by)));
+
+    if calms.len() > 1 {
+        // The last calm first, so that the times before it stay the same.
+        let mut all_halved = plan.clone();
+        for calm in calms.iter().rev() {
+            all_halved = sooner(&all_halved, calm.end, calm.half);
+        }
+        smaller.push(all_halved);
     }
-    smaller.extend(halved.iter().rev().map(|(from, by)| sooner(plan, *from, *by)));
+
+    for calm in &calms {
+        smaller.push(sooner(plan, calm.end, calm.half));
+    }
     smaller
+}
+
+/// A time without a new fault.
+struct Calm {
+    /// When the next fault begins.
+    end: Time,
+    /// Half of its length.
+    half: Duration,
+}
+
+/// The calms that are worth halving, in order.
+fn long_calms(plan: &Plan) -> Vec<Calm> {
+    let mut starts: Vec<Time> = plan.faults.iter().map(begin).collect();
+    starts.sort_shared();
+
+    let mut calms = Vec::new();
+    let mut previous = Time::ZERO;
+    for start in starts {
+        let length = start.since(previous);
+        if length > LONG_CALM {
+            calms.push(Calm { end: start, half: Duration::from_nanos(length.nanos() / 2) });
+        }
+        previous = start;
+    }
+    calms
 }
 
 /// Minimum time without a new fault that is worth halving.

@@ -1,11 +1,12 @@
 //! Cuts for a failed expectation. The expectation itself stays as it is, and a fault that ends keeps an end.
 
 use super::remove::{
-    LONG_CALM, Passes, begin, earlier_faults, edited, fewer_faults, fewer_nodes, finish, less_load,
-    plainer_faults, plainer_models, shorter_faults, sooner, with,
+    LONG_CALM, Passes, begin, changed, earlier_faults, fewer_faults, fewer_nodes, finish, less_load,
+    plainer_faults, plainer_models, settle_for_all, settle_without_pause, shorter_faults, sooner, with,
+    without_each_expectation,
 };
 use super::round::STEPS;
-use squall_core::plan::{Core, End, Plan};
+use squall_core::plan::{End, Plan};
 use squall_core::time::{Duration, Time};
 
 /// The passes for a failed expectation.
@@ -29,49 +30,63 @@ pub(crate) const TOLERANT: u32 = 3;
 /// The shares of its duration that a run may keep, in eighths.
 const EIGHTHS: [u64; 7] = [1, 2, 3, 4, 5, 6, 7];
 
+/// Removes one expectation, unless it is the only one.
 fn fewer_expectations(plan: &Plan, _: Time) -> Vec<Plan> {
-    let count = plan.expectations.len();
-    (0..count)
-        .filter(|_| count > 1)
-        .map(|place| edited(plan, |it| _ = it.expectations.remove(place)))
-        .collect()
+    if plan.expectations.len() > 1 { without_each_expectation(plan) } else { Vec::new() }
 }
 
 /// Ends the run sooner, without the faults that would begin later. It never ends during a fault that has an
 /// end.
 fn shorter_run(plan: &Plan, _: Time) -> Vec<Plan> {
-    let shorter = |eighths: u64| {
-        let duration = Duration::from_millis(plan.duration.nanos() / 8_000_000 * eighths);
+    let eighth_ms = plan.duration.nanos() / 1_000_000 / 8;
+    let mut smaller = Vec::new();
+    for eighths in EIGHTHS {
+        let duration = Duration::from_millis(eighth_ms * eighths);
         let end = Time::ZERO + duration;
-        let mut plan = Plan { duration, ..plan.clone() };
-        plan.faults.retain(|fault| begin(fault) < end);
-        let is_over = plan.faults.iter().filter_map(finish).all(|until| until < end);
-        let has_settled = plan.settle.is_none_or(|settle| settle.loaded() < end);
-        (duration > Duration::ZERO && is_over && has_settled).then_some(plan)
-    };
-    EIGHTHS.into_iter().filter_map(shorter).collect()
+        let mut shorter = Plan { duration, ..plan.clone() };
+        shorter.faults.retain(|fault| begin(fault) < end);
+
+        let are_faults_over = shorter.faults.iter().filter_map(finish).all(|until| until < end);
+        let has_settled = shorter.settle.is_none_or(|settle| settle.loaded() < end);
+        if duration > Duration::ZERO && are_faults_over && has_settled {
+            smaller.push(shorter);
+        }
+    }
+    smaller
 }
 
 /// Proposes not to settle, to settle for all nodes, without a pause of clients, and sooner.
 fn plainer_settling(plan: &Plan, _: Time) -> Vec<Plan> {
     let Some(settle) = plan.settle else { return Vec::new() };
+    let mut smaller = Vec::new();
+
+    // Settling ends faults, so it can go only if all of them end on their own.
     let all_end = plan.faults.iter().all(|fault| fault.end != End::Never || fault.action.is_done_at_once());
-    let mut smaller = with(
-        plan,
-        &[
-            &|it| _ = it.settle.take_if(|_| all_end),
-            &|it| it.settle.iter_mut().for_each(|it| it.core = Core::All),
-            &|it| it.settle.iter_mut().for_each(|it| it.quiet = Duration::ZERO),
-        ],
-    );
-    let times = plan.faults.iter().flat_map(|fault| [Some(begin(fault)), finish(fault)]).flatten();
-    let calm = settle.from.since(times.filter(|time| *time < settle.from).max().unwrap_or_default());
-    // By half of the calm before it, or to a round time.
-    let half = (calm > LONG_CALM).then(|| calm.nanos() / 2);
-    let odd =
-        STEPS.map(|step| settle.from.nanos() % step).into_iter().filter(|by| (1..calm.nanos()).contains(by));
-    smaller.extend(half.into_iter().chain(odd).map(|by| sooner(plan, settle.from, Duration::from_nanos(by))));
+    if all_end {
+        smaller.push(Plan { settle: None, ..plan.clone() });
+    }
+    smaller.extend(with(plan, &[&settle_for_all, &settle_without_pause]));
+
+    // Settle sooner: by half of the calm before it, or at a round time within that calm.
+    let calm = calm_before(plan, settle.from);
+    if calm > LONG_CALM {
+        smaller.push(sooner(plan, settle.from, Duration::from_nanos(calm.nanos() / 2)));
+    }
+    for step in STEPS {
+        let excess = Duration::from_nanos(settle.from.nanos() % step);
+        if Duration::ZERO < excess && excess < calm {
+            smaller.push(sooner(plan, settle.from, excess));
+        }
+    }
     smaller
+}
+
+/// For how long no fault has begun or ended before `now`.
+fn calm_before(plan: &Plan, now: Time) -> Duration {
+    let starts = plan.faults.iter().map(begin);
+    let ends = plan.faults.iter().filter_map(finish);
+    let last_change = starts.chain(ends).filter(|time| *time < now).max();
+    now.since(last_change.unwrap_or_default())
 }
 
 /// Removes nodes, but leaves a cluster with faults enough voters to tolerate one.
@@ -82,6 +97,7 @@ fn fewer_tolerant_nodes(plan: &Plan, at: Time) -> Vec<Plan> {
     smaller
 }
 
+/// Shortens faults, but removes no fault's end.
 fn shorter_ending_faults(plan: &Plan, at: Time) -> Vec<Plan> {
     let endless = |plan: &Plan| plan.faults.iter().filter(|fault| fault.end == End::Never).count();
     let mut smaller = shorter_faults(plan, at);
@@ -91,7 +107,10 @@ fn shorter_ending_faults(plan: &Plan, at: Time) -> Vec<Plan> {
 
 /// Lets clients start with the run, or after half the time.
 fn sooner_clients(plan: &Plan, _: Time) -> Vec<Plan> {
-    let half = plan.extras.clients_start.nanos() / 2_000_000;
-    let starts = [Duration::ZERO, Duration::from_millis(half)].map(|start| Time::ZERO + start);
-    with(plan, &[&|it| it.extras.clients_start = starts[0], &|it| it.extras.clients_start = starts[1]])
+    let half_ms = plan.extras.clients_start.nanos() / 1_000_000 / 2;
+    let mut smaller = Vec::new();
+    for start in [Time::ZERO, Time::ZERO + Duration::from_millis(half_ms)] {
+        smaller.extend(changed(plan, |plan| plan.extras.clients_start = start));
+    }
+    smaller
 }

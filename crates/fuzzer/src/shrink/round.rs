@@ -19,31 +19,51 @@ const ROUND_ENOUGH: usize = 2;
 /// For each number of a plan that fails at this time: the plans with that number rounded, the roundest first.
 /// All faults of the plan are scripted. The last proposals sort them by time.
 pub(crate) fn rounded(plan: &Plan, at: Time) -> Vec<Vec<Plan>> {
-    let to_digits = |round: &dyn Fn(&mut Plan, usize)| -> Vec<Plan> {
-        DIGITS.iter().filter_map(|digits| changed(plan, |plan| round(plan, *digits))).collect()
-    };
     let mut all = vec![ends(plan, at)];
-    for place in 0..lengths(&mut plan.clone()).len() {
-        all.push(to_digits(&|plan, digits| round_length(lengths(plan)[place], digits)));
+
+    // Settings span many orders of magnitude, so they keep significant digits.
+    let length_count = lengths(&mut plan.clone()).len();
+    for place in 0..length_count {
+        all.push(to_digits(plan, &|plan, digits| round_length(lengths(plan)[place], digits)));
     }
-    all.push(to_digits(&|plan, digits| round_rate(&mut plan.network.default.loss, digits)));
-    all.push(to_digits(&|plan, digits| round_rate(&mut plan.network.default.duplicate, digits)));
-    all.push(to_digits(&round_operations));
+    all.push(to_digits(plan, &|plan, digits| round_rate(&mut plan.network.default.loss, digits)));
+    all.push(to_digits(plan, &|plan, digits| round_rate(&mut plan.network.default.duplicate, digits)));
+    all.push(to_digits(plan, &round_operations));
+
     for place in 0..plan.faults.len() {
-        for round in [round_begin, round_end] {
-            all.push(STEPS.iter().filter_map(|step| changed(plan, |it| round(it, place, *step))).collect());
-        }
+        all.push(to_steps(plan, &|plan, step| round_begin(plan, place, step)));
+        all.push(to_steps(plan, &|plan, step| round_end(plan, place, step)));
     }
+
+    // By the time these two are tried, rounding may have reordered the faults and moved the failure.
     let sorted = changed(plan, |plan| plan.faults.sort_shared_by_key(|fault| begin(fault).nanos()));
-    all.extend([Vec::from_iter(sorted), ends(plan, at)]);
+    all.push(Vec::from_iter(sorted));
+    all.push(ends(plan, at));
     all
+}
+
+/// The plan after `round` with each of [`DIGITS`], where that changes it.
+fn to_digits(plan: &Plan, round: &dyn Fn(&mut Plan, usize)) -> Vec<Plan> {
+    DIGITS.iter().filter_map(|digits| changed(plan, |plan| round(plan, *digits))).collect()
+}
+
+/// The plan after `round` with each of [`STEPS`], where that changes it.
+fn to_steps(plan: &Plan, round: &dyn Fn(&mut Plan, u64)) -> Vec<Plan> {
+    STEPS.iter().filter_map(|step| changed(plan, |plan| round(plan, *step))).collect()
 }
 
 /// Lets the run end at a round time after its failure.
 fn ends(plan: &Plan, at: Time) -> Vec<Plan> {
-    let end = |step: &u64| Duration::from_nanos((at.nanos() + 1).div_ceil(*step) * step);
-    let rounder = STEPS.iter().map(end).take_while(|end| *end != plan.duration);
-    rounder.map(|duration| Plan { duration, ..plan.clone() }).collect()
+    let mut rounder = Vec::new();
+    for step in STEPS {
+        let duration = Duration::from_nanos((at.nanos() + 1).next_multiple_of(step));
+        // Finer steps can't give a rounder end than the plan has.
+        if duration == plan.duration {
+            break;
+        }
+        rounder.push(Plan { duration, ..plan.clone() });
+    }
+    rounder
 }
 
 /// Rounds to this many significant digits, unless the number is round enough.
@@ -54,14 +74,14 @@ fn significant(number: f64, digits: usize) -> f64 {
 
 /// All durations of the cluster, the network and the clients.
 fn lengths(plan: &mut Plan) -> Vec<&mut Duration> {
-    let (cluster, network) = (&mut plan.cluster, &mut plan.network);
+    let Plan { cluster, network, clients, .. } = plan;
     let (least, most) = &mut cluster.raft.election_timeout;
     let mut all = vec![&mut cluster.raft.heartbeat, least, most, &mut cluster.call_timeout];
     all.extend([&mut cluster.cpu.cost_per_frame, &mut cluster.cpu.cost_per_kib]);
     all.extend(bounds(&mut cluster.flush));
     all.extend(bounds(&mut network.default.latency));
     all.extend(bounds(&mut network.clients.latency));
-    if let Some(clients) = &mut plan.clients {
+    if let Some(clients) = clients {
         all.push(&mut clients.timeout);
         if let Arrival::ClosedLoop { think } = &mut clients.arrival {
             all.push(think);
