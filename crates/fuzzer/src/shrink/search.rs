@@ -44,6 +44,9 @@ const QUICK_EVENTS: u64 = 500_000;
 /// Rerolls end after this many events without success.
 const REROLL_EVENTS: u64 = 5_000_000;
 
+/// Rerolls also end once one in this many of all allowed events is spent.
+const REROLL_SHARE: u64 = 3;
+
 /// A plan with at most this many faults needs no rerolls.
 const FEW: usize = 6;
 
@@ -77,8 +80,19 @@ pub struct Shrink<'a> {
     leapt: Option<Size>,
 }
 
-/// Number of faults, number of nodes, and length of the run.
-type Size = (usize, u32, Duration);
+/// The size of a plan. Sizes compare field by field, in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Size {
+    faults: usize,
+    nodes: u32,
+    duration: Duration,
+}
+
+/// The plan from whose faults leaps choose.
+struct LeapBase {
+    plan: Plan,
+    fails_at: Time,
+}
 
 /// The result of shrinking.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -151,21 +165,33 @@ impl<'a> Shrink<'a> {
     /// Shrinks until nothing more can be removed.
     pub fn finish(mut self) -> Shrunk {
         // The first leaps choose from all faults of the run.
-        let mut from = (self.plan.clone(), self.failure.at);
+        let mut base = self.leap_base();
         if let Some(origin) = self.origin.take() {
             self.cut_quickly();
             if self.is_timeless() && can_reroll(&origin) && self.reroll(origin) {
-                from = (self.plan.clone(), self.failure.at);
+                base = self.leap_base();
             }
         }
+
+        // Fine cuts get their turn only when neither leaps nor coarse cuts find anything.
         let Passes { coarse, fine, .. } = self.passes();
-        while self.leap(&from.0, from.1) | self.cut(coarse) || self.cut(fine) {
-            from = (self.plan.clone(), self.failure.at);
+        loop {
+            let has_leapt = self.leap(&base);
+            let has_cut = self.cut(coarse);
+            if !has_leapt && !has_cut && !self.cut(fine) {
+                break;
+            }
+            base = self.leap_base();
         }
         self.round();
+
         let unfinished = self.is_exhausted();
         let Self { plan, failure, runs, events, .. } = self;
         Shrunk { plan, failure, runs, events, unfinished }
+    }
+
+    fn leap_base(&self) -> LeapBase {
+        LeapBase { plan: self.plan.clone(), fails_at: self.failure.at }
     }
 
     fn is_exhausted(&self) -> bool {
@@ -180,6 +206,8 @@ impl<'a> Shrink<'a> {
             // first.
             self.failure = failure;
         }
+
+        // The quick passes have a small limit of their own.
         let most_events = self.most_events;
         self.most_events = most_events.min(QUICK_EVENTS);
         self.cut(self.passes().quick);
@@ -188,9 +216,10 @@ impl<'a> Shrink<'a> {
 
     /// Tries rerolls, each from the last that failed with fewer faults. Returns whether any was kept.
     fn reroll(&mut self, mut origin: Plan) -> bool {
-        let (mut end, mut any) = (self.events + REROLL_EVENTS, false);
+        let mut give_up_at = self.events + REROLL_EVENTS;
+        let mut any = false;
         while self.plan.faults.len() > FEW
-            && self.events < end.min(self.most_events / 3)
+            && self.events < give_up_at.min(self.most_events / REROLL_SHARE)
             && !self.is_exhausted()
         {
             let other = reroll(&origin, self.failure.at, self.runs);
@@ -198,7 +227,9 @@ impl<'a> Shrink<'a> {
                 && script.faults.len() < self.plan.faults.len()
                 && self.keep_if_alike(&script)
             {
-                (origin, end, any) = (other, self.events + REROLL_EVENTS, true);
+                origin = other;
+                give_up_at = self.events + REROLL_EVENTS;
+                any = true;
             }
         }
         any
@@ -216,35 +247,47 @@ impl<'a> Shrink<'a> {
     /// The last moment that the run needs. A failed expectation shows at the end, which is no part of the
     /// run.
     fn last_needed(&self) -> Time {
-        Time::from_nanos(self.failure.at.nanos().saturating_sub(u64::from(!self.is_timeless())))
+        let at = self.failure.at;
+        if self.is_timeless() { at } else { Time::from_nanos(at.nanos().saturating_sub(1)) }
     }
 
-    /// Tries leaps from a plan that fails at this time, those with the fewest faults first. Returns whether
-    /// one was kept.
-    fn leap(&mut self, from: &Plan, at: Time) -> bool {
-        let (size, faults) = (size(from), self.plan.faults.len());
+    /// Tries leaps, those with the fewest faults first. Returns whether one was kept.
+    fn leap(&mut self, base: &LeapBase) -> bool {
+        let size = size(&base.plan);
         if !self.is_timeless() || self.leapt == Some(size) {
             return false;
         }
-        for keep in KEPT.into_iter().filter(|keep| *keep <= faults) {
-            let end =
-                self.events + LEAP_EVENTS.min(self.most_events.saturating_sub(self.events) / LEAP_SHARE);
-            for number in 0.. {
-                if self.events >= end || self.is_exhausted() {
-                    break;
-                }
-                let smaller = leap(from, at, keep, number);
-                // A leap that is no smaller costs time too.
-                self.events += RUN_EVENTS;
-                if is_smaller(&smaller, &self.plan)
-                    && let Some((_, script)) = self.run_if_alike(&smaller)
-                    && self.keep_if_alike(&script)
-                {
-                    return true;
-                }
+
+        for keep in KEPT {
+            if keep <= self.plan.faults.len() && self.leap_keeping(base, keep) {
+                return true;
             }
         }
+
         self.leapt = Some(size);
+        false
+    }
+
+    /// Tries leaps with `keep` faults until their share of events is spent. Returns whether one was kept.
+    fn leap_keeping(&mut self, base: &LeapBase, keep: usize) -> bool {
+        let events_left = self.most_events.saturating_sub(self.events);
+        let give_up_at = self.events + LEAP_EVENTS.min(events_left / LEAP_SHARE);
+
+        let mut number = 0;
+        while self.events < give_up_at && !self.is_exhausted() {
+            let smaller = leap(&base.plan, base.fails_at, keep, number);
+            number += 1;
+            // A leap that is no smaller costs time too.
+            self.events += RUN_EVENTS;
+
+            // Cuts need fixed times and targets, so the leap's script is kept in its place.
+            if is_smaller(&smaller, &self.plan)
+                && let Some((_, script)) = self.run_if_alike(&smaller)
+                && self.keep_if_alike(&script)
+            {
+                return true;
+            }
+        }
         false
     }
 
@@ -261,7 +304,12 @@ impl<'a> Shrink<'a> {
 
     /// Rounds each number once.
     fn round(&mut self) {
-        let numbers = if self.is_exhausted() { 0 } else { rounded(&self.plan, self.last_needed()).len() };
+        if self.is_exhausted() {
+            return;
+        }
+
+        // The proposals are made anew for each number, since they build on the roundings before it.
+        let numbers = rounded(&self.plan, self.last_needed()).len();
         for number in 0..numbers {
             if self.is_exhausted() {
                 break;
@@ -272,23 +320,29 @@ impl<'a> Shrink<'a> {
 
     /// Keeps the first proposal that fails in the same way.
     fn keep_first(&mut self, proposals: Vec<Plan>) -> bool {
-        proposals.into_iter().any(|mut smaller| {
-            let (own, end) = (self.plan.seed, self.events + CUT_EVENTS);
-            let mut other_seeds = (1..).filter(|seed| *seed != own);
-            while !self.keep_if_alike(&smaller) {
-                if self.events >= end || self.is_exhausted() {
-                    return false;
-                }
-                smaller.seed = other_seeds.next().expect("seeds never run out");
+        proposals.into_iter().any(|smaller| self.keep_with_any_seed(smaller))
+    }
+
+    /// Tries a proposal with its own seed, then with others. Returns whether it was kept.
+    fn keep_with_any_seed(&mut self, mut smaller: Plan) -> bool {
+        let give_up_at = self.events + CUT_EVENTS;
+        let own_seed = self.plan.seed;
+        let mut other_seeds = (1..).filter(|seed| *seed != own_seed);
+
+        while !self.keep_if_alike(&smaller) {
+            if self.events >= give_up_at || self.is_exhausted() {
+                return false;
             }
-            true
-        })
+            smaller.seed = other_seeds.next().expect("seeds never run out");
+        }
+        true
     }
 
     /// Runs a plan and keeps it if it fails in the same way.
     fn keep_if_alike(&mut self, smaller: &Plan) -> bool {
         let Some((failure, _)) = self.run_if_alike(smaller) else { return false };
-        (self.plan, self.failure) = (smaller.clone(), failure);
+        self.plan = smaller.clone();
+        self.failure = failure;
         (self.kept)(&self.plan);
         true
     }
@@ -308,10 +362,10 @@ impl<'a> Shrink<'a> {
 
 /// Whether a leap is worth trying: it has fewer faults, or fewer nodes, or lasts less than half as long.
 fn is_smaller(leap: &Plan, plan: &Plan) -> bool {
-    let (faults, voters, duration) = size(leap);
-    (faults, voters, duration.saturating_mul(2)) < size(plan)
+    let twice_as_long = Size { duration: leap.duration.saturating_mul(2), ..size(leap) };
+    twice_as_long < size(plan)
 }
 
 fn size(plan: &Plan) -> Size {
-    (plan.faults.len(), plan.cluster.nodes(), plan.duration)
+    Size { faults: plan.faults.len(), nodes: plan.cluster.nodes(), duration: plan.duration }
 }
