@@ -21,6 +21,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Observer, Record};
 use squall_judges::report::{Cause, FaultSpan, Metrics, Report, Shortfall};
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 /// The fewest operations in a period, and before it. With fewer, the result shows the clients' own pauses or
 /// their start.
@@ -32,8 +33,14 @@ const NEGLIGIBLE: u64 = 10;
 /// Maximum difference between the shares of time without a leader, in percent.
 const SHARES_APART: u64 = 33;
 
-/// The kinds of some faults, each with whether it hit a leader.
-type Faults = BTreeSet<(ActionKind, bool)>;
+/// What has to agree for faults of two runs to count as the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct FaultKind {
+    action: ActionKind,
+    hits_leader: bool,
+}
+
+type Faults = BTreeSet<FaultKind>;
 
 /// What a run shows of its failed expectation.
 #[derive(Clone, Debug)]
@@ -63,25 +70,23 @@ impl Likeness {
         let (least_timeout, longest_timeout) = plan.cluster.raft.election_timeout;
         let lately = Time::from_nanos(from.nanos().saturating_sub(least_timeout.nanos()));
         let end = Time::ZERO + report.simulated;
+
+        // An election shows a loss only if there was a leader before it.
+        let mut losses = BTreeSet::new();
+        for election in &report.elections {
+            if election.why.before.is_some() && (lately..=to).contains(&election.from) {
+                losses.insert(election.why.lost);
+            }
+        }
+
         let faults = |period, begun_by| faults(report, plan.cluster.nodes(), period, begun_by);
-        let losses =
-            report.elections.iter().filter(|it| it.why.before.is_some() && (lately..=to).contains(&it.from));
         Self {
-            losses: losses.map(|election| election.why.lost).collect(),
-            is_about_clients: matches!(
-                expectation,
-                Expectation::Progress { .. }
-                    | Expectation::Returns { .. }
-                    | Expectation::Settled { .. }
-                    | Expectation::Availability { .. }
-                    | Expectation::AvailabilityFor { .. }
-                    | Expectation::Latency { .. }
-                    | Expectation::Downtime { .. }
-            ),
-            active: faults((from, to), end),
-            recent: faults((lately, to), end),
-            older: faults((from, to), lately),
-            all_faults: faults((Time::ZERO, end), end),
+            losses,
+            is_about_clients: is_about_clients(expectation),
+            active: faults(from..to, end),
+            recent: faults(lately..to, end),
+            older: faults(from..to, lately),
+            all_faults: faults(Time::ZERO..end, end),
             ever_lacks_quorum: report.causes().iter().any(|(cause, _)| lacks_quorum(*cause)),
             ends_without_leader: report.elections.last().is_some_and(|last| last.leader.is_none()),
             voters: plan.cluster.voters,
@@ -97,17 +102,19 @@ impl Likeness {
 
     /// Whether it fails by about as much as the original, in a cluster that is no worse off.
     pub(crate) fn has_size_of(&self, original: &Self) -> bool {
-        let (own, other) = (&self.shortfall, &original.shortfall);
-        let length = |it: &Shortfall| it.period.1.since(it.period.0).nanos();
-        (own.is_lasting, own.is_absence, own.members) == (other.is_lasting, other.is_absence, other.members)
-            && own.amounts.len() == other.amounts.len()
-            && own.amounts.iter().zip(&other.amounts).all(|(own, other)| are_near(*own, *other))
-            && (!own.is_lasting && !own.is_absence || are_near(length(own), length(other)))
-            && (!own.is_absence || self.voters >= original.voters.min(TOLERANT))
-            && self.ever_lacks_quorum <= original.ever_lacks_quorum
-            && self.ends_without_leader <= original.ends_without_leader
-            && (self.longest_timeout <= original.longest_timeout
-                || are_near(self.longest_timeout.nanos(), original.longest_timeout.nanos()))
+        are_similar(&self.shortfall, &original.shortfall) && !self.is_worse_off_than(original)
+    }
+
+    /// Whether the cluster has a new handicap, which could fail the expectation on its own.
+    fn is_worse_off_than(&self, original: &Self) -> bool {
+        // An expected event may be absent merely because the cluster is too small for it.
+        let is_too_small = self.shortfall.is_absence && self.voters < original.voters.min(TOLERANT);
+        let loses_quorum = self.ever_lacks_quorum && !original.ever_lacks_quorum;
+        let stays_leaderless = self.ends_without_leader && !original.ends_without_leader;
+        let has_slower_timers = self.longest_timeout > original.longest_timeout
+            && !are_near(self.longest_timeout.nanos(), original.longest_timeout.nanos());
+
+        is_too_small || loses_quorum || stays_leaderless || has_slower_timers
     }
 
     /// Whether the faults that are active in its period are among the original's.
@@ -129,23 +136,75 @@ impl Likeness {
     /// Whether it has each kind of fault that should have caused the event that the original missed.
     pub(crate) fn has_attempts_of(&self, original: &Self) -> bool {
         let Shortfall { is_absence, members, .. } = original.shortfall;
-        let is_attempt =
-            |(kind, _): &&(ActionKind, bool)| is_absence && (members.is_none() || kind.changes_members());
+        if !is_absence {
+            return true;
+        }
+
+        // Only a membership change can bring the expected members. Any fault may cause another event.
+        let is_attempt = |fault: &&FaultKind| members.is_none() || fault.action.changes_members();
         original.all_faults.iter().filter(is_attempt).all(|fault| self.all_faults.contains(fault))
     }
 
     /// Whether another run has the cause of this one in its period, under enough load to tell.
     pub(crate) fn is_explained_alike(&self, own: &Causes, other: &Causes) -> bool {
-        let is_loaded = if self.shortfall.is_absence && self.shortfall.members.is_none() {
-            are_near(own.operations, other.operations)
-        } else {
-            let has_enough = |count: fn(&Causes) -> u64| count(other) >= count(own).min(ENOUGH_OPERATIONS);
-            !self.is_about_clients || has_enough(|it| it.operations) && has_enough(|it| it.earlier_operations)
-        };
+        let loses_quorum = other.lacks_quorum && !own.lacks_quorum;
+        if loses_quorum || !self.has_enough_load(own, other) {
+            return false;
+        }
+
         let are_negligible = own.leaderless.max(other.leaderless) < NEGLIGIBLE;
         let are_same = own.main == other.main && own.leaderless.abs_diff(other.leaderless) <= SHARES_APART;
-        is_loaded && (are_negligible || are_same) && other.lacks_quorum <= own.lacks_quorum
+        are_negligible || are_same
     }
+
+    /// Whether the `other` run has enough operations for a comparison with this one.
+    fn has_enough_load(&self, own: &Causes, other: &Causes) -> bool {
+        // An expected event may depend on the load, so its absence counts only under a similar one.
+        if self.shortfall.is_absence && self.shortfall.members.is_none() {
+            return are_near(own.operations, other.operations);
+        }
+        if !self.is_about_clients {
+            return true;
+        }
+
+        other.operations >= own.operations.min(ENOUGH_OPERATIONS)
+            && other.earlier_operations >= own.earlier_operations.min(ENOUGH_OPERATIONS)
+    }
+}
+
+/// Whether an expectation measures what clients get.
+fn is_about_clients(expectation: Expectation) -> bool {
+    matches!(
+        expectation,
+        Expectation::Progress { .. }
+            | Expectation::Returns { .. }
+            | Expectation::Settled { .. }
+            | Expectation::Availability { .. }
+            | Expectation::AvailabilityFor { .. }
+            | Expectation::Latency { .. }
+            | Expectation::Downtime { .. }
+    )
+}
+
+/// Whether two shortfalls are of the same kind and about the same size.
+fn are_similar(one: &Shortfall, other: &Shortfall) -> bool {
+    let is_same_kind = one.is_lasting == other.is_lasting
+        && one.is_absence == other.is_absence
+        && one.members == other.members;
+    let has_near_amounts = one.amounts.len() == other.amounts.len()
+        && one.amounts.iter().zip(&other.amounts).all(|(one, other)| are_near(*one, *other));
+    if !is_same_kind || !has_near_amounts {
+        return false;
+    }
+
+    // In a short enough period any failure lasts and any event is absent. So these need a similar period.
+    let depends_on_period = one.is_lasting || one.is_absence;
+    !depends_on_period || are_near(period_nanos(one), period_nanos(other))
+}
+
+fn period_nanos(shortfall: &Shortfall) -> u64 {
+    let (from, to) = shortfall.period;
+    to.since(from).nanos()
 }
 
 /// Whether the larger of two amounts exceeds the smaller by at most a third.
@@ -157,24 +216,39 @@ const fn lacks_quorum(cause: Cause) -> bool {
     matches!(cause, Cause::NoQuorumUp | Cause::NoConnectedQuorum)
 }
 
-/// The faults that were active in a period, and had begun by some time.
-fn faults(report: &Report, nodes: u32, (from, to): (Time, Time), begun_by: Time) -> Faults {
-    let if_active = |fault: &FaultSpan| {
-        let begun = fault.from_ns.filter(|begun| *begun <= begun_by.nanos())?;
+/// The faults that were active in a period or began at its very end, and had begun by some time.
+fn faults(report: &Report, nodes: u32, period: Range<Time>, begun_by: Time) -> Faults {
+    let from = period.start.nanos();
+    let latest_begin = period.end.min(begun_by).nanos();
+
+    let mut faults = Faults::new();
+    for fault in &report.faults {
+        let Some(begun) = fault.from_ns else { continue };
         let over = if fault.is_done_at_once() { begun } else { fault.to_ns.unwrap_or(u64::MAX) };
-        let mut leaders = report.leaderships.iter().filter(|it| hits(fault, it.leader, nodes));
-        let hits_leader = || leaders.any(|it| it.from.nanos() < over && it.to.nanos() >= begun);
-        let is_active = begun <= to.nanos() && (over > from.nanos() || begun >= from.nanos());
-        Some((fault.action, is_active.then(hits_leader)?))
-    };
-    report.faults.iter().filter_map(if_active).collect()
+        let is_before_period = begun < from && over <= from;
+        if is_before_period || begun > latest_begin {
+            continue;
+        }
+
+        let hits_leader = report.leaderships.iter().any(|leadership| {
+            let overlaps = leadership.from.nanos() < over && leadership.to.nanos() >= begun;
+            overlaps && hits(fault, leadership.leader, nodes)
+        });
+        faults.insert(FaultKind { action: fault.action, hits_leader });
+    }
+    faults
 }
 
 /// Whether a fault hits a node itself, or its links to most of the others.
 fn hits(fault: &FaultSpan, node: NodeId, nodes: u32) -> bool {
-    let is_hit =
+    if fault.nodes.contains(node) {
+        return true;
+    }
+
+    let is_link_hit =
         |other: &NodeId| fault.directed.contains(&(node, *other)) || fault.directed.contains(&(*other, node));
-    fault.nodes.contains(node) || 2 * (1..=nodes).map(NodeId).filter(is_hit).count() >= nodes as usize
+    let hit_links = (1..=nodes).map(NodeId).filter(is_link_hit).count();
+    2 * hit_links >= nodes as usize
 }
 
 /// Why a period had no leader, and its load.
@@ -199,8 +273,13 @@ pub(crate) struct Probe {
     totals: Vec<Totals>,
 }
 
-/// The time without a leader by cause in nanoseconds, and the number of operations begun.
-type Totals = (SortedMap<Cause, u64>, u64);
+/// Sums from the start of a run up to some time.
+struct Totals {
+    /// The time without a leader by cause, in nanoseconds.
+    leaderless: SortedMap<Cause, u64>,
+    /// Number of operations begun.
+    operations: u64,
+}
 
 impl Probe {
     pub(crate) fn new(plan: &Plan, period: (Time, Time)) -> Self {
@@ -209,12 +288,16 @@ impl Probe {
 
     /// Takes the totals that are due by this time.
     fn pass(&mut self, now: Time) {
-        while let Some(&due) = self.period.get(self.totals.len()).filter(|due| **due <= now) {
-            let mut times: SortedMap<Cause, u64> = SortedMap::new();
-            for (cause, time) in self.metrics.elections(due).iter().flat_map(|it| &it.why.shares) {
-                *times.get_or_default(*cause) += time.nanos();
+        while let Some(&due) = self.period.get(self.totals.len())
+            && due <= now
+        {
+            let mut leaderless: SortedMap<Cause, u64> = SortedMap::new();
+            for election in self.metrics.elections(due) {
+                for (cause, time) in &election.why.shares {
+                    *leaderless.get_or_default(*cause) += time.nanos();
+                }
             }
-            self.totals.push((times, self.metrics.service(due).invoked));
+            self.totals.push(Totals { leaderless, operations: self.metrics.service(due).invoked });
         }
     }
 
@@ -222,17 +305,25 @@ impl Probe {
     pub(crate) fn finish(mut self) -> Causes {
         let [from, to] = self.period;
         self.pass(from.max(to));
-        let ((before, begun_before), (after, begun)) = (&self.totals[0], &self.totals[1]);
-        let within =
-            |&(cause, time): &(Cause, u64)| (time.saturating_sub(*before.get(&cause).unwrap_or(&0)), cause);
-        let times: Vec<(u64, Cause)> = after.iter().map(within).filter(|(time, _)| *time > 0).collect();
+        let before = &self.totals[0];
+        let after = &self.totals[1];
+
+        // The time of a cause within the period is the difference of its totals.
+        let mut times: Vec<(u64, Cause)> = Vec::new();
+        for &(cause, total) in after.leaderless.iter() {
+            let earlier = before.leaderless.get(&cause).copied().unwrap_or(0);
+            if total > earlier {
+                times.push((total - earlier, cause));
+            }
+        }
+
         let leaderless: u64 = times.iter().map(|(time, _)| time).sum();
         Causes {
             main: times.iter().max().map(|(_, cause)| *cause),
             leaderless: leaderless.saturating_mul(100).checked_div(to.since(from).nanos()).unwrap_or(0),
             lacks_quorum: times.iter().any(|(_, cause)| lacks_quorum(*cause)),
-            operations: begun.saturating_sub(*begun_before),
-            earlier_operations: *begun_before,
+            operations: after.operations.saturating_sub(before.operations),
+            earlier_operations: before.operations,
         }
     }
 }

@@ -33,8 +33,10 @@ impl Signature {
     /// The signature of a run that broke the rule of this name first: one of Squall's, or of the software's
     /// own.
     pub fn of_rule(name: &str) -> Self {
-        let property = Property::ALL.into_iter().find(|it| it.name() == name);
-        property.map_or_else(|| Self::Panicked(format!("{OWN_RULE}{name}")), Self::Safety)
+        match Property::ALL.into_iter().find(|property| property.name() == name) {
+            Some(property) => Self::Safety(property),
+            None => Self::Panicked(format!("{OWN_RULE}{name}")),
+        }
     }
 
     /// The name of the broken rule; `None` for other failures.
@@ -110,8 +112,13 @@ impl Failure {
     /// The failure of a run; `None` if it did not fail.
     pub fn of(report: &Report) -> Option<Self> {
         let signature = Signature::of(report)?;
-        let end = Time::ZERO + report.simulated;
-        let at = signature.rule().and_then(|_| first_violation(report)).map_or(end, |(it, _)| it.time);
+
+        // Only a broken rule has a time of its own. Other failures show when the run ends.
+        let at = match first_violation(report) {
+            Some((violation, _)) if signature.rule().is_some() => violation.time,
+            _ => Time::ZERO + report.simulated,
+        };
+
         let begun = |fault: &&FaultSpan| fault.from_ns.is_some_and(|from| from <= at.nanos());
         Some(Self { signature, at, faults: report.faults.iter().filter(begun).count() as u64 })
     }
@@ -121,16 +128,22 @@ impl Failure {
     pub fn is_alike(&self, original: &Self) -> bool {
         match (&self.signature, &original.signature) {
             (Signature::Expectation(scripted), Signature::Expectation(original)) => {
-                // The name of the expectation and the failed step.
-                let essence = |text: &str| {
-                    let name = text.split('(').next().map(str::to_owned);
-                    (name, text.rsplit_once("): ").map(|(_, step)| step.to_owned()))
-                };
-                essence(scripted) == essence(original)
+                expectation_name(scripted) == expectation_name(original)
+                    && failed_step(scripted) == failed_step(original)
             }
             (scripted, original) => scripted == original,
         }
     }
+}
+
+/// The `Name` in a signature such as `Name(fields): step`.
+fn expectation_name(signature: &str) -> &str {
+    signature.split_once('(').map_or(signature, |(name, _)| name)
+}
+
+/// The `step` in such a signature, if it has one.
+fn failed_step(signature: &str) -> Option<&str> {
+    signature.rsplit_once("): ").map(|(_, step)| step)
 }
 
 /// The first violation. If there are several at one record, the first in the order of properties.
