@@ -41,8 +41,13 @@ impl Observer for Resolver {
         match record.body {
             Body::FaultStarted { source, nodes, .. } => {
                 self.latest = Some(record.id);
-                let (links, from, to) = (BTreeSet::new(), record.time, None);
-                self.faults.push(ObservedFault { source, nodes, links, from, to });
+                self.faults.push(ObservedFault {
+                    source,
+                    nodes,
+                    links: BTreeSet::new(),
+                    from: record.time,
+                    to: None,
+                });
             }
             Body::FaultEnded { fault, .. } => {
                 if let Some(observed) = self.faults.get_mut(fault as usize) {
@@ -74,6 +79,8 @@ impl Resolver {
         });
         let expectations =
             plan.expectations.iter().filter_map(|expectation| self.with_times(*expectation, plan));
+
+        // The storms go, since each of their faults is in the script.
         let mut extras = plan.extras.clone();
         extras.storm_triggers.clear();
         Plan {
@@ -91,9 +98,11 @@ impl Resolver {
     /// The faults that the plan's storms began up to this time, with fixed times and targets.
     pub(crate) fn storm_faults(&self, plan: &Plan, until: Time) -> Vec<Fault> {
         let begun = self.faults.iter().take_while(|observed| observed.from <= until);
-        begun.filter(|it| matches!(it.source, FaultSource::Storm(_))).map(|it| self.fault(it, plan)).collect()
+        let of_storms = begun.filter(|observed| matches!(observed.source, FaultSource::Storm(_)));
+        of_storms.map(|observed| self.fault(observed, plan)).collect()
     }
 
+    /// An observed fault as a scripted one.
     fn fault(&self, observed: &ObservedFault, plan: &Plan) -> Fault {
         let planned = match observed.source {
             FaultSource::Fault(place) => &plan.faults[place as usize].action,
@@ -108,15 +117,22 @@ impl Resolver {
             Hits::Links(links) => *links = shape(&observed.links, plan.cluster.nodes()),
             Hits::Nodes(target) => *target = target_for(observed.nodes),
         }
+
+        // A name belongs to one fault, so a fault that began several times loses it.
         let is_only_one = self.faults_of(observed.source).count() == 1;
         let id = match observed.source {
             FaultSource::Fault(place) if is_only_one => plan.faults[place as usize].id.clone(),
             FaultSource::Fault(_) | FaultSource::Storm(_) => None,
         };
+
         // A fault that lasts until the run settles ends then only within the core.
-        let settle = plan.settle.filter(|settle| settle.core != Core::All).map(|settle| settle.from);
-        let until = observed.to.filter(|to| settle.is_none_or(|settle| *to < settle));
-        let end = until.map_or(End::Never, End::Until);
+        let is_ended_for_core =
+            |to| plan.settle.is_some_and(|settle| settle.core != Core::All && settle.from <= to);
+        let end = match observed.to {
+            Some(to) if !is_ended_for_core(to) => End::Until(to),
+            _ => End::Never,
+        };
+
         Fault { id, start: Start::At(observed.from), spread: Duration::ZERO, end, action }
     }
 
@@ -125,26 +141,32 @@ impl Resolver {
         self.faults.iter().filter(move |observed| observed.source == source)
     }
 
-    /// When a scripted fault began, and when it ended for good.
-    fn times(&self, place: u32) -> (Option<Time>, Option<Time>) {
-        let faults = || self.faults_of(FaultSource::Fault(place));
-        (faults().next().map(|first| first.from), faults().last().and_then(|last| last.to))
+    /// When a scripted fault first began.
+    fn began(&self, place: u32) -> Option<Time> {
+        Some(self.faults_of(FaultSource::Fault(place)).next()?.from)
+    }
+
+    /// When a scripted fault ended for good.
+    fn ended(&self, place: u32) -> Option<Time> {
+        self.faults_of(FaultSource::Fault(place)).last()?.to
     }
 
     /// An expectation that refers to times instead of faults.
     fn with_times(&self, mut expectation: Expectation, plan: &Plan) -> Option<Expectation> {
         let moment = |moment| match moment {
-            Moment::Fault(place) => self.times(place).0.map(Moment::At),
-            Moment::End(place) => self.times(place).1.map(Moment::At),
+            Moment::Fault(place) => self.began(place).map(Moment::At),
+            Moment::End(place) => self.ended(place).map(Moment::At),
             Moment::Start | Moment::At(_) | Moment::Settle => Some(moment),
         };
         let span = |span| match span {
             Span::Fault(place) => {
-                let (from, to) = self.times(place);
-                Some(Span::Between(from?, to.unwrap_or(Time::ZERO + plan.duration)))
+                let from = self.began(place)?;
+                let to = self.ended(place).unwrap_or(Time::ZERO + plan.duration);
+                Some(Span::Between(from, to))
             }
             Span::Run | Span::Between(..) | Span::Settle => Some(span),
         };
+
         match &mut expectation {
             Expectation::LeaderWithin { after, .. } => *after = moment(*after)?,
             Expectation::Returns { after, to, .. } => {
@@ -184,32 +206,55 @@ impl Resolver {
 }
 
 /// The most readable shape for these directed links: an isolated node, groups, or a list.
-fn shape(links: &BTreeSet<(NodeId, NodeId)>, voters: u32) -> Shape {
-    let nodes = || (1..=voters).map(NodeId);
+fn shape(links: &BTreeSet<(NodeId, NodeId)>, nodes: u32) -> Shape {
+    // A fault without links is still a fault: all links are kept.
     if links.is_empty() {
-        // A fault without links is still a fault: all links are kept.
-        let both = |from, to| Edge { from: Target::Node(from), to: Target::Node(to), one_way: false };
-        let pairs = nodes().flat_map(|from| (from.0 + 1..=voters).map(move |to| both(from, NodeId(to))));
-        return Shape::Keep(pairs.collect());
+        return Shape::Keep(all_edges(nodes));
     }
-    if let Some(mut groups) = kept_apart(links, voters) {
-        groups.sort_shared_by_key(|group| group.len() as u64);
-        if let [alone, _] = &groups[..]
-            && let [alone] = alone[..]
-        {
-            return Shape::Isolate(Target::Node(alone));
-        }
-        let mut groups: Vec<Vec<Target>> =
-            groups.into_iter().map(|group| group.into_iter().map(Target::Node).collect()).collect();
-        if let Some(largest) = groups.last_mut() {
-            *largest = vec![Target::Rest];
-        }
-        return Shape::Groups(groups);
+    if let Some(groups) = kept_apart(links, nodes) {
+        return shape_of_groups(groups);
     }
-    let edge = |&(from, to): &(NodeId, NodeId)| {
+
+    // A link that is hit in both directions is listed once, from its lower node.
+    let mut edges = Vec::new();
+    for &(from, to) in links {
         let one_way = !links.contains(&(to, from));
-        let is_second = !one_way && from > to;
-        (!is_second).then_some(Edge { from: Target::Node(from), to: Target::Node(to), one_way })
-    };
-    Shape::Cut(links.iter().filter_map(edge).collect())
+        if one_way || from <= to {
+            edges.push(Edge { from: Target::Node(from), to: Target::Node(to), one_way });
+        }
+    }
+    Shape::Cut(edges)
+}
+
+/// A two-way link for each pair of nodes.
+fn all_edges(nodes: u32) -> Vec<Edge> {
+    let mut edges = Vec::new();
+    for from in 1..=nodes {
+        for to in from + 1..=nodes {
+            edges.push(Edge {
+                from: Target::Node(NodeId(from)),
+                to: Target::Node(NodeId(to)),
+                one_way: false,
+            });
+        }
+    }
+    edges
+}
+
+/// The shape that keeps these groups apart.
+fn shape_of_groups(mut groups: Vec<Vec<NodeId>>) -> Shape {
+    groups.sort_shared_by_key(|group| group.len() as u64);
+    if let [smaller, _] = &groups[..]
+        && let [alone] = smaller[..]
+    {
+        return Shape::Isolate(Target::Node(alone));
+    }
+
+    // The largest group needs no list: it is the rest.
+    let mut groups: Vec<Vec<Target>> =
+        groups.into_iter().map(|group| group.into_iter().map(Target::Node).collect()).collect();
+    if let Some(largest) = groups.last_mut() {
+        *largest = vec![Target::Rest];
+    }
+    Shape::Groups(groups)
 }
