@@ -3,50 +3,51 @@
 use super::node::Node;
 use super::replication::early_acknowledgement;
 use super::{Arrival, Audit, Commit, Harm, Mistake};
-use squall_core::ids::{Index, NodeSet, Term};
+use squall_core::ids::{Index, NodeSet};
 use squall_core::replica::{Content, Role};
-use squall_core::trace::Record;
+use squall_core::trace::{Body, Record};
 
 impl Audit {
-    pub(super) fn committed(
-        &mut self,
-        slot: usize,
-        (index, term, hash): (Index, Term, u64),
-        record: &Record,
-    ) {
+    /// A node commits an entry.
+    pub(super) fn committed(&mut self, slot: usize, record: &Record) {
+        let Body::Committed { index, term, hash } = record.body else { return };
         self.nodes[slot].commit = index;
+
         let node = &self.nodes[slot];
         let mistake = if !node.log.contains_key(&index) && node.suffix.is_some() {
-            node.kept_suffix(record.id).map(|kept| Mistake { harms: Harm::Entries(index, index), ..kept })
+            // The node commits an entry that a snapshot should have removed.
+            node.kept_suffix(record.id).map(|kept| kept.harming(Harm::Entries(index, index)))
         } else if node.role != Role::Leader {
             self.unconfirmed_commit(node, index, record)
         } else if self.commits.contains_key(&index) {
+            // Only the first commit of an entry needs a quorum.
             None
         } else {
             self.commit_without_quorum(node, index, record)
         };
         self.mistakes.extend(mistake);
-        let members = node.members.reported;
-        self.commits
-            .get_or_insert(index, Commit { record: record.id, term, hash, by_term: node.term, members });
+
+        let commit =
+            Commit { record: record.id, term, hash, by_term: node.term, members: node.members.reported };
+        self.commits.get_or_insert(index, commit);
     }
 
     /// A follower commits an entry that is not its leader's.
     fn unconfirmed_commit(&self, node: &Node, index: Index, record: &Record) -> Option<Mistake> {
         let arrival = self.trigger(record).filter(|arrival| arrival.message.altered.is_none())?;
-        let (id, from) = (node.id, arrival.from);
+        let from = arrival.from;
         let theirs = self.node(from)?.log.get(&index)?;
         if node.log.get(&index).is_some_and(|own| own.term == theirs.term) {
             return None;
         }
+
+        // Say which check of the message was left out, and at which entry the follower's log shows that.
         let (what, compared) = match arrival.message.content {
             Some(Content::Entries { after: (after, _), count, .. })
                 if after.0.saturating_add(count) < index.0 =>
             {
-                (
-                    format!("the message of {from} confirms its log only up to entry {}", after.0 + count),
-                    index,
-                )
+                let confirmed = after.0 + count;
+                (format!("the message of {from} confirms its log only up to entry {confirmed}"), index)
             }
             Some(Content::Entries { after: (after, term), .. }) if after >= index => {
                 // If the terms agree there, the logs have come apart by an earlier mistake.
@@ -58,60 +59,72 @@ impl Audit {
             }
             _ => (format!("its own is not the one that {from} has"), index),
         };
-        let what = format!("{id} commits entry {index}, but {what}");
+
+        let what = format!("{} commits entry {index}, but {what}", node.id);
         let mistake = Mistake::new(record.id, Harm::Entries(index, index), what);
         Some(mistake.shown_by(node.history(compared).chain(arrival.records())))
     }
 
     /// A leader is the first to commit an entry, without the acknowledgements for that.
-    fn commit_without_quorum(&self, node: &Node, index: Index, record: &Record) -> Option<Mistake> {
-        let (id, now, term) = (node.id, node.term, node.log.get(&index)?.term);
+    fn commit_without_quorum(&self, leader: &Node, index: Index, record: &Record) -> Option<Mistake> {
+        let term = leader.log.get(&index)?.term;
+        let is_on_quorum = |index| leader.members.may_be_quorum(holders(leader, index));
+
         // An entry of an earlier term is committed with the first one of this term.
-        let own = node.log.range(index..).find(|(_, entry)| entry.term == now).map(|(index, _)| *index);
-        if own.is_some_and(|own| node.members.may_be_quorum(holders(node, own))) {
+        let first_of_own_term = leader.log.range(index..).find(|(_, entry)| entry.term == leader.term);
+        if first_of_own_term.is_some_and(|(own, _)| is_on_quorum(*own)) {
             return None;
         }
+        if !is_on_quorum(index) {
+            return self.miscounted_copy(leader, index, record);
+        }
+
+        // The entry has enough copies, but a later leader can still overwrite it (figure 8).
+        let what = format!(
+            "{} commits entry {index} of term {term} by counting its copies, in the later term {}",
+            leader.id, leader.term
+        );
+        let mistake = Mistake::new(record.id, Harm::Entries(index, index), what);
+        Some(mistake.shown_by(self.trigger_records(record)).shown_by(leader.role_record))
+    }
+
+    /// A leader commits an entry with too few copies. Looks for the copy that it should not have counted.
+    fn miscounted_copy(&self, leader: &Node, index: Index, record: &Record) -> Option<Mistake> {
+        let id = leader.id;
         let mistake = |what| Mistake::new(record.id, Harm::Entries(index, index), what);
-        let holders = holders(node, index);
-        if node.members.may_be_quorum(holders) {
-            let what = format!(
-                "{id} commits entry {index} of term {term} by counting its copies, in the later term {now}"
-            );
-            let trigger = self.trigger(record);
-            return Some(
-                mistake(what).shown_by(trigger.iter().flat_map(Arrival::records).chain(node.role_record)),
-            );
-        }
-        let with_itself = holders.iter().chain([id]).collect();
-        let is_missing = |it: &Arrival| it.from.as_node().is_some_and(|from| !holders.contains(from));
-        let trigger = self.trigger(record).filter(is_missing);
-        if trigger.is_none() && node.members.may_be_quorum(with_itself) {
+        let holders = holders(leader, index);
+        let with_itself: NodeSet = holders.iter().chain([id]).collect();
+
+        // If a node without the entry has set off the commit, its message is suspect. Otherwise the leader's
+        // own copy is.
+        let trigger = self.trigger(record).filter(|arrival| arrival.is_from_outside(holders));
+        if trigger.is_none() && leader.members.may_be_quorum(with_itself) {
             let what = format!("{id} counts its own copy of entry {index} before that is on its disk");
-            return Some(mistake(what).shown_by(node.history(index)));
+            return Some(mistake(what).shown_by(leader.history(index)));
         }
-        if let Some(arrival) = trigger.filter(|it| it.message.content.is_none())
+
+        // A message that can't be read may be an acknowledgement that the follower sent before its flush.
+        if let Some(arrival) = trigger
+            && arrival.message.content.is_none()
             && let Some(early) = early_acknowledgement(self.node(arrival.from)?, index, &arrival.message)
         {
             return Some(early.shown_by(arrival.exchange()));
         }
-        let replies = node.replies.values().copied().filter(is_missing);
-        let late = node.late.values().filter(|(last, it)| *last >= index && is_missing(it));
-        let late = late.map(|(_, reply)| *reply).max_by_key(|reply| reply.delivered);
-        let counted = late.or(trigger).or_else(|| replies.max_by_key(|reply| reply.delivered));
-        let counted = counted.filter(|_| !node.members.is_half_quorum(with_itself));
-        if let Some((reply, what)) = counted.and_then(|reply| Some((reply, misreading(node, index, &reply)?)))
+
+        // The leader has misread a reply, unless it has overlooked one half of a joint configuration.
+        if !leader.members.is_half_quorum(with_itself)
+            && let Some(reply) = suspect_reply(leader, index, holders, trigger)
+            && let Some(what) = misreading(leader, index, &reply)
         {
             let sender = self.node(reply.from)?;
-            let elected = node.role_record.filter(|_| reply.message.term != now);
-            return Some(
-                mistake(what).shown_by(reply.exchange().chain(sender.history(index)).chain(elected)),
-            );
+            let elected = if reply.message.term == leader.term { None } else { leader.role_record };
+            let evidence = reply.exchange().chain(sender.history(index)).chain(elected);
+            return Some(mistake(what).shown_by(evidence));
         }
-        let what = format!(
-            "{id} commits entry {index} by the copies of {with_itself}, {}",
-            node.members.no_quorum()
-        );
-        Some(mistake(what).shown_by(node.members.records()))
+
+        let needed = leader.members.no_quorum();
+        let what = format!("{id} commits entry {index} by the copies of {with_itself}, {needed}");
+        Some(mistake(what).shown_by(leader.members.records()))
     }
 }
 
@@ -122,9 +135,23 @@ fn holders(leader: &Node, index: Index) -> NodeSet {
     followers.filter_map(|(follower, _)| follower.as_node()).chain(itself).collect()
 }
 
+/// The reply that a leader has most likely counted although its sender is not among the `holders`: an
+/// acknowledgement from an earlier term, or else the `trigger` of the commit, or else the latest reply.
+fn suspect_reply(leader: &Node, index: Index, holders: NodeSet, trigger: Option<Arrival>) -> Option<Arrival> {
+    let late = leader.late.values().filter(|(last, reply)| *last >= index && reply.is_from_outside(holders));
+    let of_earlier_term = late.map(|(_, reply)| *reply).max_by_key(|reply| reply.delivered);
+
+    let replies = leader.replies.values().filter(|reply| reply.is_from_outside(holders));
+    let latest = replies.max_by_key(|reply| reply.delivered).copied();
+
+    of_earlier_term.or(trigger).or(latest)
+}
+
 /// Why a reply does not acknowledge the entry that a leader has committed.
 fn misreading(leader: &Node, index: Index, reply: &Arrival) -> Option<String> {
-    let (id, from, then) = (leader.id, reply.from, reply.message.term);
+    let id = leader.id;
+    let from = reply.from;
+    let then = reply.message.term;
     Some(match reply.message.content? {
         Content::Refusal(_) => {
             format!("{id} counts a refusal of {from} as an acknowledgement of entry {index}")

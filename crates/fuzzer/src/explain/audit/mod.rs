@@ -22,7 +22,7 @@ mod tests;
 use crate::run::message_kinds::kind_name;
 use node::{Entry, Node};
 use squall_core::collections::{IdMap, SortedMap};
-use squall_core::ids::{Address, Index, NodeId, RecordId, Term};
+use squall_core::ids::{Address, Index, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Content, Role, Software};
@@ -55,6 +55,12 @@ impl Mistake {
         Self { record, what, harms, evidence: Vec::new() }
     }
 
+    /// The same mistake with another harm.
+    fn harming(self, harms: Harm) -> Self {
+        Self { harms, ..self }
+    }
+
+    /// Adds records to the evidence.
     fn shown_by(mut self, records: impl IntoIterator<Item = RecordId>) -> Self {
         self.evidence.extend(records);
         self
@@ -115,6 +121,11 @@ impl Arrival {
         [self.message.sent, self.delivered]
     }
 
+    /// Whether its sender is a node, but none of these.
+    fn is_from_outside(&self, nodes: NodeSet) -> bool {
+        self.from.as_node().is_some_and(|from| !nodes.contains(from))
+    }
+
     /// Its records, and those of the request that it answers.
     fn exchange(&self) -> impl Iterator<Item = RecordId> + use<> {
         self.message.request.into_iter().flat_map(Request::records).chain(self.records())
@@ -162,6 +173,50 @@ struct Subject {
     only: Option<NodeId>,
     /// Records that a reader needs, whatever the mistake was.
     background: Vec<RecordId>,
+}
+
+impl Subject {
+    /// What a node's record is about, as far as the record itself says.
+    fn named_by(node: &Node, record: &Record) -> Self {
+        let mut subject = Self::default();
+        match record.body {
+            Body::Appended { index, term, .. } => {
+                subject.entry = Some(index);
+                subject.terms.push(term);
+            }
+            Body::Committed { index, .. }
+            | Body::Applied { index, .. }
+            | Body::Acknowledged { index, .. }
+            | Body::Truncated { from: index, .. }
+            | Body::SnapshotTaken { index, .. }
+            | Body::SnapshotWritten { index, .. }
+            | Body::Restored { index, .. } => subject.entry = Some(index),
+            Body::RoleChanged { role: Role::Leader, term, .. }
+            | Body::Sent { term, .. }
+            | Body::HardStateWritten { term, .. } => subject.terms.push(term),
+            Body::Booted { .. } => subject.terms.push(node.promised),
+            _ => {}
+        }
+        subject
+    }
+
+    /// Whether a harm points to this subject in particular.
+    fn is_hit_by(&self, harm: Harm) -> bool {
+        match harm {
+            Harm::Entries(from, to) => self.entry.is_some_and(|entry| (from..=to).contains(&entry)),
+            Harm::Term(term, node) => self.terms.contains(&term) && self.only.is_none_or(|only| only == node),
+            Harm::Anything => false,
+            Harm::Violation => true,
+        }
+    }
+}
+
+/// How close a mistake is to the violation. Each field outweighs those below it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Closeness {
+    hits_subject: bool,
+    is_in_chain: bool,
+    may_harm_anything: bool,
 }
 
 /// Observes a run up to a violation, and notes its mistakes.
@@ -226,31 +281,35 @@ impl Audit {
 
     /// The decisive record and the records that show why it is wrong, up to the violation.
     pub(crate) fn evidence(&self, chain: &[RecordId]) -> Vec<RecordId> {
-        let mistake = self.nearest_mistake(chain).map(|(mistake, _)| mistake);
-        let evidence = mistake.into_iter().flat_map(|it| it.evidence.iter().chain([&it.record]));
-        evidence.chain(&self.subject.background).copied().filter(|it| *it <= self.target).collect()
+        let mut records: Vec<RecordId> = Vec::new();
+        if let Some((mistake, _)) = self.nearest_mistake(chain) {
+            records.extend(&mistake.evidence);
+            records.push(mistake.record);
+        }
+        records.extend(&self.subject.background);
+
+        records.retain(|record| *record <= self.target);
+        records
     }
 
     /// The mistake closest to the violation, and whether the two are related at all. A tie goes to the first
     /// in the chain, since the others follow from it, or else to the latest.
     fn nearest_mistake(&self, chain: &[RecordId]) -> Option<(&Mistake, bool)> {
-        let closeness = |mistake: &Mistake| {
-            let concerns = match mistake.harms {
-                Harm::Entries(from, to) => self.subject.entry.is_some_and(|it| from <= it && it <= to),
-                Harm::Term(term, node) => {
-                    self.subject.terms.contains(&term) && self.subject.only.is_none_or(|only| only == node)
-                }
-                Harm::Anything => false,
-                Harm::Violation => true,
-            };
-            let is_in_chain = chain.binary_search(&mistake.record).is_ok();
-            (concerns, is_in_chain, mistake.harms == Harm::Anything)
+        let closeness = |mistake: &Mistake| Closeness {
+            hits_subject: self.subject.is_hit_by(mistake.harms),
+            is_in_chain: chain.binary_search(&mistake.record).is_ok(),
+            may_harm_anything: mistake.harms == Harm::Anything,
         };
         let best = self.mistakes.iter().map(closeness).max()?;
-        let equal = self.mistakes.iter().filter(|mistake| closeness(mistake) == best);
-        let mistake =
-            if best.1 { equal.min_by_key(|it| it.record) } else { equal.max_by_key(|it| it.record) };
-        Some((mistake?, best != (false, false, false)))
+        let is_related = best.hits_subject || best.is_in_chain || best.may_harm_anything;
+
+        let tied = self.mistakes.iter().filter(|mistake| closeness(mistake) == best);
+        let nearest = if best.is_in_chain {
+            tied.min_by_key(|mistake| mistake.record)?
+        } else {
+            tied.max_by_key(|mistake| mistake.record)?
+        };
+        Some((nearest, is_related))
     }
 
     fn node(&self, address: Address) -> Option<&Node> {
@@ -260,7 +319,8 @@ impl Audit {
     /// The node that leads this term, while it does and no other does.
     fn leader(&self, term: Term) -> Option<&Node> {
         let mut leaders = self.nodes.iter().filter(|node| node.term == term && node.role == Role::Leader);
-        leaders.next().filter(|_| leaders.next().is_none())
+        let leader = leaders.next()?;
+        if leaders.next().is_some() { None } else { Some(leader) }
     }
 
     /// The message whose arrival caused this record.
@@ -268,10 +328,17 @@ impl Audit {
         self.arrival.filter(|arrival| Some(arrival.delivered) == record.cause)
     }
 
+    /// The sending and the delivery of the message that caused this record, if one did.
+    fn trigger_records(&self, record: &Record) -> impl Iterator<Item = RecordId> + use<> {
+        self.trigger(record).into_iter().flat_map(|arrival| arrival.records())
+    }
+
     /// Notes a message that leaves a node, and judges what it says.
     fn sent(&mut self, slot: usize, record: &Record) {
         let Body::Sent { to, kind, hash, term, grants_vote, .. } = record.body else { return };
         let node = &self.nodes[slot];
+
+        // A message that was held back answers what the node had heard then, not what it has heard since.
         let held = record.cause.and_then(|held| self.held.remove(&held));
         let message = Message {
             sent: record.id,
@@ -284,18 +351,21 @@ impl Audit {
             altered: None,
         };
         self.messages.insert(record.id, message);
+
         if kind >= FIRST_CLIENT_KIND {
             return self.answered(slot, record);
         }
-        if let Some(candidate) = to.as_node().filter(|_| grants_vote) {
+        if grants_vote && let Some(candidate) = to.as_node() {
             self.voted(slot, candidate, &message);
         }
         match message.content {
             Some(Content::Acknowledgement(index)) => self.acknowledged(slot, index, &message),
             Some(Content::Entries { .. }) => self.led(slot, &message),
+            // A leader's message that can't be read counts as a heartbeat.
             None if self.leader(term).is_some_and(|leader| leader.id.slot() == slot) => {
                 self.led(slot, &message)
             }
+            // The candidate claims entries that it should no longer have.
             Some(Content::Candidacy(index, _)) if index > message.last.1 => {
                 self.mistakes.extend(self.nodes[slot].kept_suffix(record.id));
             }
@@ -312,8 +382,11 @@ impl Audit {
                     message.map(|message| Arrival { delivered: record.id, from, kind, message: *message });
             }
             Body::Believed { kind, .. } => {
-                let mistake = self.trigger(record).and_then(|arrival| arrival.believed(record.node, kind));
-                self.mistakes.extend(mistake.map(|mistake| mistake.shown_by([record.id])));
+                if let Some(arrival) = self.trigger(record)
+                    && let Some(mistake) = arrival.believed(record.node, kind)
+                {
+                    self.mistakes.push(mistake.shown_by([record.id]));
+                }
             }
             Body::Corrupted { .. } => {
                 if let Some(message) = record.cause.and_then(|sent| self.messages.get_mut(&sent)) {
@@ -342,8 +415,9 @@ impl Audit {
         match record.body {
             Body::Sent { .. } => self.sent(slot, record),
             Body::Held { to, .. } => {
-                let request = self.nodes[slot].heard.get(&to);
-                self.held.extend(request.map(|request| (record.id, request.as_request())));
+                if let Some(request) = self.nodes[slot].heard.get(&to) {
+                    self.held.insert(record.id, request.as_request());
+                }
             }
             Body::Delivered { kind, .. } if kind >= FIRST_CLIENT_KIND => self.asked(record),
             Body::Delivered { .. } => {
@@ -351,7 +425,7 @@ impl Audit {
                     self.nodes[slot].hear(arrival);
                 }
             }
-            Body::RoleChanged { role, term, .. } => self.changed_role(slot, (role, term), record),
+            Body::RoleChanged { role, term, .. } => self.changed_role(slot, role, term, record),
             Body::Appended { write, index, term, hash } => {
                 self.appended(slot, index, Entry { term, hash, record: record.id, write }, record);
             }
@@ -360,8 +434,9 @@ impl Audit {
                 self.appended(slot, index, entry, record);
             }
             Body::Truncated { from, .. } => self.truncated(slot, from, record),
-            Body::Committed { index, term, hash } => self.committed(slot, (index, term, hash), record),
-            Body::Membership { .. } | Body::MembersWritten { .. } => self.named_members(slot, record),
+            Body::Committed { .. } => self.committed(slot, record),
+            Body::Membership { .. } => self.reported_members(slot, record),
+            Body::MembersWritten { .. } => self.wrote_members(slot, record),
             Body::Served { .. }
             | Body::Transfer { .. }
             | Body::ClockRate { .. }
@@ -373,39 +448,39 @@ impl Audit {
     /// What the violation is about, from the state just before its record.
     fn subject(&self, record: &Record) -> Subject {
         let Some(node) = self.node(record.node) else { return Subject::default() };
-        let (entry, mut terms) = match record.body {
-            Body::Appended { index, term, .. } => (Some(index), vec![term]),
-            Body::Committed { index, .. }
-            | Body::Applied { index, .. }
-            | Body::Acknowledged { index, .. }
-            | Body::Truncated { from: index, .. }
-            | Body::SnapshotTaken { index, .. }
-            | Body::SnapshotWritten { index, .. }
-            | Body::Restored { index, .. } => (Some(index), Vec::new()),
-            Body::RoleChanged { role: Role::Leader, term, .. } => {
-                let lacks = |(index, commit): &&(Index, Commit)| {
-                    commit.by_term < term && !node.holds(*index, commit.hash)
-                };
-                (self.commits.iter().find(lacks).map(|(index, _)| *index), vec![term])
-            }
-            Body::Sent { term, .. } | Body::HardStateWritten { term, .. } => (None, vec![term]),
-            Body::Booted { .. } => (None, vec![node.promised]),
-            _ => (None, Vec::new()),
-        };
-        let mut background: Vec<RecordId> = node.suffix.iter().flat_map(|it| it.records()).collect();
-        if matches!(record.body, Body::Committed { .. } | Body::RoleChanged { .. }) {
-            background.extend(node.members.records());
+        let mut subject = Subject::named_by(node, record);
+
+        // An election is also about the first entry that earlier terms have committed and the winner lacks.
+        if let Body::RoleChanged { role: Role::Leader, term, .. } = record.body {
+            let mut earlier = self.commits.iter().filter(|(_, commit)| commit.by_term < term);
+            let missing = earlier.find(|(index, commit)| !node.holds(*index, commit.hash));
+            subject.entry = missing.map(|(index, _)| *index);
         }
-        if let Some((index, commit)) = entry.and_then(|index| Some((index, self.commits.get(&index)?)))
+
+        // A reader needs to know of a conflicting snapshot, and of the members wherever a quorum counts.
+        if let Some(suffix) = node.suffix {
+            subject.background.extend(suffix.records());
+        }
+        if matches!(record.body, Body::Committed { .. } | Body::RoleChanged { .. }) {
+            subject.background.extend(node.members.records());
+        }
+
+        // Two histories meet: either election may have been wrong.
+        if let Some(index) = subject.entry
+            && let Some(commit) = self.commits.get(&index)
             && !node.holds(index, commit.hash)
         {
-            // Two histories meet: either election may have been wrong.
-            terms.extend([commit.term, commit.by_term, node.term]);
-            terms.extend(node.log.get(&index).map(|own| own.term));
-            background.extend(commit.members.into_iter().flatten().chain([commit.record]));
+            subject.terms.extend([commit.term, commit.by_term, node.term]);
+            subject.terms.extend(node.log.get(&index).map(|own| own.term));
+            subject.background.extend(commit.members.into_iter().flatten());
+            subject.background.push(commit.record);
         }
-        let is_own = [Property::TermAndVote, Property::OneVote].iter().any(|it| it.name() == self.check);
-        Subject { entry, terms, only: is_own.then_some(node.id), background }
+
+        // These rules are about a node's own promises, which no other node can break.
+        if self.check == Property::TermAndVote.name() || self.check == Property::OneVote.name() {
+            subject.only = Some(node.id);
+        }
+        subject
     }
 
     /// Searches earlier records for the mistake, if no single step was wrong when it was made.
@@ -414,7 +489,7 @@ impl Audit {
             Body::Returned { .. } => self.wrong_answer(record),
             Body::Delivered { kind, .. } if self.check == Property::Access.name() => {
                 let accepted = self.arrival.and_then(|arrival| arrival.believed(record.node, kind));
-                accepted.map(|mistake| Mistake { harms: Harm::Violation, ..mistake })
+                accepted.map(|mistake| mistake.harming(Harm::Violation))
             }
             _ if self.check == Property::Members.name() => self.wrong_members(record),
             _ if self.check == Property::SoundImplementation.name() => self.panic(record),
@@ -430,7 +505,11 @@ impl Audit {
             let what = format!("{}, and panics before it appends again", suffix.installation(node.id));
             return Some(Mistake::new(suffix.installed, Harm::Violation, what));
         }
-        let arrival = self.arrival.filter(|it| it.delivered == record.id).or_else(|| self.trigger(record))?;
+
+        let arrival = match self.arrival {
+            Some(arrival) if arrival.delivered == record.id => arrival,
+            _ => self.trigger(record)?,
+        };
         let what = format!("{} panics over this {} from {}", node.id, kind_name(arrival.kind), arrival.from);
         Some(Mistake::new(arrival.delivered, Harm::Violation, what))
     }
@@ -438,8 +517,9 @@ impl Audit {
 
 impl Observer for Audit {
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        let content = software.content(kind, payload);
-        self.contents.extend(content.map(|content| ((kind, digest::content(payload)), content)));
+        if let Some(content) = software.content(kind, payload) {
+            self.contents.insert((kind, digest::content(payload)), content);
+        }
     }
 
     fn observe(&mut self, record: &Record) {
@@ -449,11 +529,13 @@ impl Observer for Audit {
         if record.id == self.target {
             self.subject = self.subject(record);
         }
+
         self.follow_message(record);
         match self.node(record.node) {
             Some(node) => self.follow_node(node.id.slot(), record),
             None => self.follow_faults(record),
         }
+
         if record.id == self.target {
             self.look_back(record);
             // An acknowledged write may be lost at any time up to the end of the run.

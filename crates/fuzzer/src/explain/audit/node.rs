@@ -27,6 +27,15 @@ pub(super) struct HardState {
     pub(super) write: WriteId,
 }
 
+/// A write that covers the log up to an entry: a snapshot or a compaction.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PrefixWrite {
+    /// The last entry that it covers.
+    pub(super) index: Index,
+    pub(super) write: WriteId,
+    pub(super) record: RecordId,
+}
+
 /// A request for a vote, and the end of the voter's log when it arrived.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Candidacy {
@@ -55,7 +64,8 @@ impl Suffix {
 
     /// The installation in words.
     pub(super) fn installation(&self, node: NodeId) -> String {
-        let (index, term) = (self.index, self.conflicting.term);
+        let index = self.index;
+        let term = self.conflicting.term;
         format!("{node} installs a snapshot that conflicts with its entry {index} of term {term}")
     }
 }
@@ -83,10 +93,10 @@ pub(super) struct Node {
     pub(super) truncations: IdMap<Index, RecordId>,
     /// Set from the installation of a conflicting snapshot until the next append.
     pub(super) suffix: Option<Suffix>,
-    /// The last entry of each snapshot that it has written, with the write and its record.
-    pub(super) snapshots: Vec<(Index, WriteId, RecordId)>,
-    /// Its last compaction, likewise.
-    pub(super) compaction: Option<(Index, WriteId, RecordId)>,
+    /// The snapshots that it has written.
+    pub(super) snapshots: Vec<PrefixWrite>,
+    /// Its last compaction.
+    pub(super) compaction: Option<PrefixWrite>,
     pub(super) commit: Index,
     /// The last entry in its state machine, and the record that put it there.
     pub(super) applied: Option<(Index, RecordId)>,
@@ -146,6 +156,15 @@ impl Node {
         self.log.last_key_value().map(|(index, entry)| (entry.term, *index)).unwrap_or_default()
     }
 
+    pub(super) fn last_index(&self) -> Index {
+        self.last().1
+    }
+
+    /// Whether it has truncated the entry at `index` after the record `since`, or ever if that is `None`.
+    pub(super) fn has_truncated_since(&self, index: Index, since: Option<RecordId>) -> bool {
+        self.truncations.get(&index).copied() > since
+    }
+
     /// Its last durable entry, and the chained hash up to it.
     pub(super) fn durable(&self) -> (Index, u64) {
         let last = self.log.iter().rfind(|(_, entry)| entry.write <= self.flushed);
@@ -189,6 +208,8 @@ impl Node {
         if message.content.is_none() {
             self.unread = Some(arrival);
         }
+
+        // Answers are kept to tell later which of them a candidate or leader has miscounted.
         if message.grants_vote {
             self.granted.insert((message.term, from), arrival);
         }
@@ -198,12 +219,31 @@ impl Node {
         if matches!(message.content, Some(Content::Acknowledgement(_) | Content::Refusal(_))) {
             self.replies.insert(from, arrival);
         }
+
+        // A message that can't be read may be a request for a vote.
         if matches!(message.content, None | Some(Content::Candidacy(..))) {
-            let own_last = self.last();
-            let compacted = self.compaction.filter(|(index, ..)| *index == own_last.1);
-            let own_records = [self.log.get(&own_last.1).map(|it| it.record), compacted.map(|it| it.2)];
-            self.candidacies.insert((from, message.term), Candidacy { arrival, own_last, own_records });
+            self.note_candidacy(arrival);
         }
+        self.note_progress(arrival);
+    }
+
+    /// Keeps a request for a vote with the present end of the log, by which the vote will be judged.
+    fn note_candidacy(&mut self, arrival: Arrival) {
+        let last = self.last_index();
+        let appended = self.log.get(&last).map(|entry| entry.record);
+        let compacted = match self.compaction {
+            Some(compaction) if compaction.index == last => Some(compaction.record),
+            _ => None,
+        };
+
+        let candidacy = Candidacy { arrival, own_last: self.last(), own_records: [appended, compacted] };
+        self.candidacies.insert((arrival.from, arrival.message.term), candidacy);
+    }
+
+    /// Notes how much of this node's log a message acknowledges.
+    fn note_progress(&mut self, arrival: Arrival) {
+        let Arrival { from, message, .. } = arrival;
+        let (durable_index, durable_hash) = message.durable;
         let reach = match message.content {
             Some(Content::Acknowledgement(index)) if message.term == self.term => index,
             Some(Content::Acknowledgement(index)) => {
@@ -213,9 +253,10 @@ impl Node {
                 return;
             }
             // A message that can't be read may acknowledge all that its sender had on disk.
-            None if self.holds(message.durable.0, message.durable.1) => message.durable.0,
+            None if self.holds(durable_index, durable_hash) => durable_index,
             _ => return,
         };
+
         let matched = self.matched.get_or_default(from);
         *matched = reach.max(*matched);
     }

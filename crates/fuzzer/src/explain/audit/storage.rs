@@ -1,9 +1,9 @@
 //! Mistakes with disks, snapshots and state machines (section 7 of the Raft paper).
 
-use super::node::{Entry, HardState, Suffix};
-use super::{Arrival, Audit, Harm, Mistake};
+use super::node::{Entry, HardState, Node, PrefixWrite, Suffix};
+use super::{Audit, Harm, Mistake};
 use squall_core::collections::IdMap;
-use squall_core::ids::{Address, Index, OperationId, RecordId, WriteId};
+use squall_core::ids::{Address, Index, OperationId, RecordId, Term, WriteId};
 use squall_core::replica::Role;
 use squall_core::trace::{ActionKind, Body, Record};
 
@@ -25,6 +25,7 @@ impl Audit {
         }
     }
 
+    /// Judges a record of a node's disk or state machine, and notes its effect.
     pub(super) fn follow_storage(&mut self, slot: usize, record: &Record) {
         let node = &mut self.nodes[slot];
         match record.body {
@@ -35,91 +36,139 @@ impl Audit {
                 node.hard_states.push(HardState { term, vote, record: record.id, write });
             }
             Body::Flushed { write } => self.flushed(slot, write),
-            Body::Compacted { write, index, .. } => node.compaction = Some((index, write, record.id)),
+            Body::Compacted { write, index, .. } => {
+                node.compaction = Some(PrefixWrite { index, write, record: record.id });
+            }
             Body::SnapshotWritten { write, index, term, hash, .. } => {
-                node.snapshots.push((index, write, record.id));
-                let (own, last) = (node.log.get(&index).copied(), node.last());
-                if own.is_none_or(|own| own.term != term) {
-                    let conflicting = own.filter(|_| last.1 > index);
-                    let suffix = |conflicting| Suffix { installed: record.id, index, conflicting, last };
-                    node.suffix = conflicting.map(suffix);
-                    self.entries.adopt(node, (index, hash), record.id, write);
-                    node.log.insert(index, Entry { term, hash, record: record.id, write });
-                }
+                self.wrote_snapshot(slot, index, Entry { term, hash, record: record.id, write });
             }
             Body::SnapshotTaken { index, store, .. } => self.compare_state(index, store, record),
-            Body::Restored { index, store, at_start, .. } => {
-                let applied = node.applied.replace((index, record.id));
-                node.commit = index;
-                if let Some((applied, by)) = applied.filter(|(applied, _)| !at_start && *applied >= index) {
-                    let id = node.id;
-                    let what = format!(
-                        "{id} installs a snapshot up to entry {index}, although it has applied \
-                         entry {applied}"
-                    );
-                    self.mistakes
-                        .push(Mistake::new(record.id, Harm::Entries(index, applied), what).shown_by([by]));
-                }
-                self.compare_state(index, store, record);
-            }
+            Body::Restored { .. } => self.restored(slot, record),
             Body::Applied { index, .. } => node.applied = Some((index, record.id)),
             Body::Executed { index, operation: Some(operation), .. } => {
-                let (first, by) = *self.states.executions.entry(operation).or_insert((index, record.id));
-                if first != index {
-                    let id = node.id;
-                    let what = format!("{id} executes operation {operation} again, after entry {first} did");
-                    let harms = if record.id == self.target { Harm::Violation } else { Harm::Anything };
-                    self.mistakes.push(Mistake::new(record.id, harms, what).shown_by([by]));
-                }
+                self.executed(slot, index, operation, record)
             }
             _ => {}
         }
     }
 
+    /// A node writes a snapshot that ends with `entry`, at `index`.
+    fn wrote_snapshot(&mut self, slot: usize, index: Index, entry: Entry) {
+        let Entry { term, hash, record, write } = entry;
+        let node = &mut self.nodes[slot];
+        node.snapshots.push(PrefixWrite { index, write, record });
+
+        // A snapshot that agrees with the log leaves it as it is.
+        let own = node.log.get(&index).copied();
+        if own.is_some_and(|own| own.term == term) {
+            return;
+        }
+
+        // Any other replaces the whole log. Only later records can show whether the node keeps its end.
+        node.suffix = match own {
+            Some(conflicting) if node.last_index() > index => {
+                Some(Suffix { installed: record, index, conflicting, last: node.last() })
+            }
+            _ => None,
+        };
+        self.entries.adopt(node, index, hash, record, write);
+        node.log.insert(index, entry);
+    }
+
+    /// A node loads a snapshot into its state machine.
+    fn restored(&mut self, slot: usize, record: &Record) {
+        let Body::Restored { index, store, at_start, .. } = record.body else { return };
+        let node = &mut self.nodes[slot];
+
+        // While a node runs, a snapshot has to move its state machine forward.
+        if !at_start
+            && let Some((applied, by)) = node.applied
+            && applied >= index
+        {
+            let what = format!(
+                "{} installs a snapshot up to entry {index}, although it has applied entry {applied}",
+                node.id
+            );
+            self.mistakes.push(Mistake::new(record.id, Harm::Entries(index, applied), what).shown_by([by]));
+        }
+
+        node.applied = Some((index, record.id));
+        node.commit = index;
+        self.compare_state(index, store, record);
+    }
+
+    /// A node executes an operation. All executions of it have to come from the same entry.
+    fn executed(&mut self, slot: usize, index: Index, operation: OperationId, record: &Record) {
+        let (first, by) = *self.states.executions.entry(operation).or_insert((index, record.id));
+        if first == index {
+            return;
+        }
+
+        let id = self.nodes[slot].id;
+        let what = format!("{id} executes operation {operation} again, after entry {first} did");
+        let harms = if record.id == self.target { Harm::Violation } else { Harm::Anything };
+        self.mistakes.push(Mistake::new(record.id, harms, what).shown_by([by]));
+    }
+
+    /// A node starts from its disk.
     fn booted(&mut self, slot: usize, record: &Record) {
         let Body::Booted { term, vote, last, hash, .. } = record.body else { return };
         let node = &mut self.nodes[slot];
-        let durable = node.durable().0;
-        let state = node.durable_hard_state().filter(|it| it.term > term);
-        let lost = match state {
-            Some(state) => {
-                Some((format!("in term {term}, but had flushed term {}", state.term), state.record))
-            }
-            None => node.log.get(&durable).filter(|_| last < durable).map(|entry| {
-                (format!("with a log up to entry {last}, but had flushed entry {durable}"), entry.record)
-            }),
-        };
-        if let Some((what, written)) = lost {
-            let what = format!("{} boots {what}", node.id);
-            self.mistakes.push(Mistake::new(record.id, Harm::Anything, what).shown_by([written]));
+        self.mistakes.extend(lost_flush(node, term, last, record.id));
+
+        // All that the node has found is durable, so it waits for no write.
+        self.entries.adopt(node, last, hash, record.id, WriteId::ZERO);
+        for entry in node.log.values_mut() {
+            entry.write = WriteId::ZERO;
         }
-        self.entries.adopt(node, (last, hash), record.id, WriteId::ZERO);
-        node.log.values_mut().for_each(|entry| entry.write = WriteId::ZERO);
-        node.snapshots.iter_mut().for_each(|snapshot| snapshot.1 = WriteId::ZERO);
+        for snapshot in &mut node.snapshots {
+            snapshot.write = WriteId::ZERO;
+        }
         node.hard_states = vec![HardState { term, vote, record: record.id, write: WriteId::ZERO }];
+        node.flushed = WriteId::ZERO;
+        node.term = term;
+        node.members.boot(last, record.id);
+
         // A candidate's own vote binds it only once that is durable.
         let id = node.id;
-        node.votes.retain(|of, (candidate, _)| *candidate != id || (*of, vote) == (term, Some(id)));
-        node.members.boot(last, record.id);
-        (node.term, node.role, node.role_record, node.booted) = (term, Role::Follower, None, Some(record.id));
-        (node.flushed, node.commit) = (WriteId::ZERO, Index::ZERO);
-        (node.applied, node.suffix, node.compaction) = (None, None, None);
+        node.votes.retain(|voted_in, (candidate, _)| {
+            let is_on_disk = *voted_in == term && vote == Some(id);
+            *candidate != id || is_on_disk
+        });
+
+        // The rest begins anew.
+        node.booted = Some(record.id);
+        node.role = Role::Follower;
+        node.role_record = None;
+        node.commit = Index::ZERO;
+        node.applied = None;
+        node.suffix = None;
+        node.compaction = None;
     }
 
+    /// A node's writes up to `write` have become durable.
     fn flushed(&mut self, slot: usize, write: WriteId) {
         let node = &mut self.nodes[slot];
         let before = std::mem::replace(&mut node.flushed, write);
-        let Some((index, _, record)) = node.compaction.filter(|it| before < it.1 && it.1 <= write) else {
+
+        let Some(compaction) = node.compaction else { return };
+        let is_in_this_flush = before < compaction.write && compaction.write <= write;
+        if !is_in_this_flush {
             return;
-        };
-        let mut covering = node.snapshots.iter().filter(|(last, ..)| *last >= index);
-        if !covering.clone().any(|(_, written, _)| *written <= write) {
-            let id = node.id;
-            let what =
-                format!("{id} compacts its log up to entry {index} before a snapshot of it is on its disk");
-            let snapshot = covering.next().map(|(.., record)| *record);
-            self.mistakes.push(Mistake::new(record, Harm::Anything, what).shown_by(snapshot));
         }
+
+        // The compacted entries have left the disk, so a durable snapshot has to cover them.
+        let covering = || node.snapshots.iter().filter(|snapshot| snapshot.index >= compaction.index);
+        if covering().any(|snapshot| snapshot.write <= write) {
+            return;
+        }
+
+        let what = format!(
+            "{} compacts its log up to entry {} before a snapshot of it is on its disk",
+            node.id, compaction.index
+        );
+        let snapshot = covering().next().map(|snapshot| snapshot.record);
+        self.mistakes.push(Mistake::new(compaction.record, Harm::Anything, what).shown_by(snapshot));
     }
 
     /// Compares a state machine with the first one at this index.
@@ -131,9 +180,27 @@ impl Audit {
                 "{} {did} a snapshot up to entry {index}, and its state machine differs from that of {other}",
                 record.node
             );
-            let trigger = self.trigger(record);
-            let evidence = trigger.iter().flat_map(Arrival::records).chain([by]);
+            let evidence = self.trigger_records(record).chain([by]);
             self.mistakes.push(Mistake::new(record.id, Harm::Entries(index, index), what).shown_by(evidence));
         }
     }
+}
+
+/// The mistake if a node that boots in `term`, with a log up to `last`, had flushed more than that.
+fn lost_flush(node: &Node, term: Term, last: Index, boot: RecordId) -> Option<Mistake> {
+    let id = node.id;
+    if let Some(state) = node.durable_hard_state()
+        && state.term > term
+    {
+        let what = format!("{id} boots in term {term}, but had flushed term {}", state.term);
+        return Some(Mistake::new(boot, Harm::Anything, what).shown_by([state.record]));
+    }
+
+    let (durable, _) = node.durable();
+    if last >= durable {
+        return None;
+    }
+    let entry = node.log.get(&durable)?;
+    let what = format!("{id} boots with a log up to entry {last}, but had flushed entry {durable}");
+    Some(Mistake::new(boot, Harm::Anything, what).shown_by([entry.record]))
 }
