@@ -40,16 +40,27 @@ pub struct IdleCandidate {
 /// The idle candidate of the longest time without a leader, if there is one. Takes up to two more runs.
 pub fn idle_candidate(plan: &Plan, report: &Report) -> Option<IdleCandidate> {
     let outage = report.elections.iter().max_by_key(|outage| outage.vacant)?;
-    let nodes: Vec<Voter> = (1..=plan.cluster.nodes()).map(|id| Voter::new(plan, NodeId(id))).collect();
+
+    // No node can count as idle in a short outage, so the runs can be saved.
     let shortest = plan.all_options().map(|options| options.election_timeout.1).min()?;
     if outage.vacant < shortest.saturating_mul(TIMEOUTS) {
         return None;
     }
-    let (from, end) = (outage.from, outage.from + outage.vacant);
-    let mut voters =
-        Voters { plan, report, outage: from..end, nodes, from_leaders: IdMap::default(), longest: None };
+
+    // The first run finds the node.
+    let end = outage.from + outage.vacant;
+    let mut voters = Voters {
+        plan,
+        report,
+        outage: outage.from..end,
+        nodes: (1..=plan.cluster.nodes()).map(|id| Voter::new(plan, NodeId(id))).collect(),
+        from_leaders: IdMap::default(),
+        longest: None,
+    };
     let _ = watch(plan, plan.seed, &mut voters, &Options { until: Some(end), ..Options::default() });
     voters.note_idle(end);
+
+    // The second run fetches the records that show its idleness.
     let (idle, wanted) = voters.longest?;
     let (records, contents) = fetch(plan, wanted);
     Some(IdleCandidate { records, contents, ..idle })
@@ -71,8 +82,10 @@ struct Voter {
     hindrances: SortedSet<u32>,
     /// The term and record of each entry, or of the snapshot that ends with it.
     log: SortedMap<Index, (Term, RecordId)>,
-    /// Its last campaign or reason to wait.
-    excused: (Time, Option<RecordId>),
+    /// The time of its last campaign or reason to wait.
+    excused_at: Time,
+    /// The record of that campaign or reason.
+    excused_by: Option<RecordId>,
     /// Its refusals since, each after its request.
     refusals: Vec<[Option<RecordId>; 2]>,
     /// The last time that its timer fired.
@@ -92,7 +105,8 @@ impl Voter {
             leads: false,
             hindrances: SortedSet::default(),
             log: SortedMap::default(),
-            excused: (Time::ZERO, None),
+            excused_at: Time::ZERO,
+            excused_by: None,
             refusals: Vec::new(),
             woke: None,
         }
@@ -114,24 +128,32 @@ impl Voter {
 
     /// Its idleness up to now, without records, and the records that show it.
     fn idleness(&self, now: Time) -> (IdleCandidate, BTreeSet<RecordId>) {
-        let entry = self.log.last_key_value().map(|(_, (_, record))| *record);
-        let refusals = self.refusals.first().into_iter().chain(self.refusals.last()).flatten().copied();
-        let ((term, index), (since, excuse)) = (self.last(), self.excused);
+        let mut shown_by = BTreeSet::from_iter(self.excused_by);
+        if let Some((_, (_, last_entry))) = self.log.last_key_value() {
+            shown_by.insert(*last_entry);
+        }
+        for refusal in self.refusals.first().into_iter().chain(self.refusals.last()) {
+            shown_by.extend(refusal.iter().flatten());
+        }
+
+        let (term, index) = self.last();
         let idle = IdleCandidate {
             node: self.id,
             last: (index, term),
-            since,
-            length: now - since,
+            since: self.excused_at,
+            length: now - self.excused_at,
             timeout: self.timeout,
             refusals: self.refusals.len() as u64,
             records: Vec::new(),
             contents: BTreeMap::new(),
         };
-        (idle, refusals.chain([entry, excuse]).flatten().collect())
+        (idle, shown_by)
     }
 
+    /// Notes a campaign or a reason to wait. Idleness counts from there.
     fn excuse(&mut self, record: &Record) {
-        self.excused = (record.time, Some(record.id));
+        self.excused_at = record.time;
+        self.excused_by = Some(record.id);
         self.refusals.clear();
     }
 
@@ -140,11 +162,14 @@ impl Voter {
             Body::Booted { last, blank, epoch, .. } => {
                 self.log.retain(|index, _| *index <= last);
                 // A node that has lost its disk must not campaign.
-                (self.is_up, self.leads) = (!blank || epoch.0 <= 1, false);
+                let has_lost_disk = blank && epoch.0 > 1;
+                self.is_up = !has_lost_disk;
+                self.leads = false;
                 self.excuse(record);
             }
             Body::Crashed | Body::Stopped { .. } | Body::Panicked { .. } => {
-                (self.is_up, self.leads) = (false, false);
+                self.is_up = false;
+                self.leads = false;
             }
             Body::Appended { index, term, .. } | Body::Preloaded { index, term, .. } => {
                 self.log.insert(index, (term, record.id));
@@ -200,12 +225,42 @@ impl Voters<'_> {
         let running = self.nodes.iter().filter(|voter| voter.votes && voter.is_up);
         let best = running.clone().map(Voter::last).max();
         let mut able = running.filter(|voter| Some(voter.last()) == best && voter.may_campaign());
-        let is_idle = |voter: &Voter| now >= voter.excused.0.max(self.outage.start) + voter.patience();
-        if able.clone().all(is_idle)
-            && let Some(voter) = able.next()
-            && self.longest.as_ref().is_none_or(|(longest, _)| now - voter.excused.0 > longest.length)
-        {
+
+        // Time before the outage does not count: there was no need to campaign.
+        let is_idle = |voter: &Voter| now >= voter.excused_at.max(self.outage.start) + voter.patience();
+        if !able.clone().all(is_idle) {
+            return;
+        }
+
+        let Some(voter) = able.next() else { return };
+        let length = now - voter.excused_at;
+        if self.longest.as_ref().is_none_or(|(longest, _)| length > longest.length) {
             self.longest = Some(voter.idleness(now));
+        }
+    }
+
+    /// Notes the start or end of a fault that delays or changes election timers.
+    fn follow_fault(&mut self, record: &Record) {
+        use Body::{FaultEnded, FaultStarted};
+        let (FaultStarted { fault, action, nodes, .. } | FaultEnded { fault, action, nodes, .. }) =
+            record.body
+        else {
+            return;
+        };
+
+        for voter in self.nodes.iter_mut().filter(|voter| nodes.contains(voter.id)) {
+            if may_delay_timers(action) {
+                if matches!(record.body, FaultStarted { .. }) {
+                    voter.hindrances.insert(fault);
+                } else {
+                    voter.hindrances.remove(&fault);
+                }
+                voter.excuse(record);
+            } else if action == ActionKind::Configure {
+                let (options, _) = options_at(self.plan, &self.report.faults, voter.id, record.time);
+                voter.timeout = options.election_timeout.1;
+                voter.excuse(record);
+            }
         }
     }
 
@@ -219,33 +274,14 @@ impl Observer for Voters<'_> {
         if record.time >= self.outage.end {
             return;
         }
+
+        // A timer or a message may end an idleness, so it is measured before they take effect.
         if record.time > self.outage.start && matches!(record.body, Body::Woke | Body::Delivered { .. }) {
             self.note_idle(record.time);
         }
-        match record.body {
-            Body::FaultStarted { fault, action, nodes, .. }
-            | Body::FaultEnded { fault, action, nodes, .. }
-                if may_delay_timers(action) =>
-            {
-                for voter in self.nodes.iter_mut().filter(|voter| nodes.contains(voter.id)) {
-                    if matches!(record.body, Body::FaultStarted { .. }) {
-                        voter.hindrances.insert(fault);
-                    } else {
-                        voter.hindrances.remove(&fault);
-                    }
-                    voter.excuse(record);
-                }
-            }
-            Body::FaultStarted { action: ActionKind::Configure, nodes, .. }
-            | Body::FaultEnded { action: ActionKind::Configure, nodes, .. } => {
-                for voter in self.nodes.iter_mut().filter(|voter| nodes.contains(voter.id)) {
-                    let (options, _) = options_at(self.plan, &self.report.faults, voter.id, record.time);
-                    voter.timeout = options.election_timeout.1;
-                    voter.excuse(record);
-                }
-            }
-            _ => {}
-        }
+        self.follow_fault(record);
+
+        // A node that hears from a leader, even a deposed one, has a reason to wait.
         let is_from_leader = matches!(record.body, Body::Delivered { .. })
             && record.cause.is_some_and(|sent| self.from_leaders.get(&sent).is_some());
         let Some(voter) = self.voter(record.node) else { return };

@@ -26,6 +26,9 @@ const PATIENCE: u64 = 10;
 /// Maximum number of moments.
 const MOMENTS: usize = 32;
 
+/// Minimum number of moments: one for each part, and as many again for halving.
+const FEWEST_MOMENTS: usize = 2 * PARTS;
+
 /// The likelihood of a run's failure over time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -58,84 +61,142 @@ impl Likelihood {
     /// The curve for a run of this plan, from at most `runs` whole runs. `None` if it has not failed, or if
     /// they are too few.
     pub fn of(plan: &Plan, report: &Report, runs: u64) -> Option<Self> {
-        if plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_))) {
+        if plan.expectations.iter().any(|expectation| matches!(expectation, Expectation::Violates(_))) {
             // A violation that the scenario expects was decided at some time too.
             let plan = Plan { expectations: Vec::new(), ..plan.clone() };
             return Self::of(&plan, &judged::report(&plan), runs);
         }
-        let failure =
-            Failure::of(report).filter(|_| report.panicked.is_none() && report.livelock.is_none())?;
-        let (end, patience) =
-            (Time::ZERO + plan.duration, plan.cluster.raft.election_timeout.1.saturating_mul(PATIENCE));
-        let until = (failure.at + patience).min(end);
-        let runs = u128::from(runs) * u128::from(report.simulated.nanos()) / u128::from(until.nanos().max(1));
-        let moments = (runs / u128::from(Self::RUNS)).min(MOMENTS as u128) as usize;
-        if moments < 2 * PARTS {
+        if report.panicked.is_some() || report.livelock.is_some() {
             return None;
         }
-        let mut events = Events { all: Vec::new(), before: failure.at };
-        let _ =
-            watch(plan, plan.seed, &mut events, &Options { until: Some(failure.at), ..Options::default() });
-        let mut times: Vec<Time> =
-            [Time::ZERO].into_iter().chain(events.all.iter().map(|it| it.time)).collect();
-        times.dedup();
-        // A run that branches at an event's time has yet to get there. One step later it has passed it.
-        let after = |time: &Time| [*time, *time + Duration::from_nanos(1)];
-        let mut times: Vec<Time> = times.iter().flat_map(after).chain([failure.at]).collect();
-        times.dedup();
-        let failures = |at: Time| {
-            let beginning = Beginning::new(plan, at, Judges::new(plan).stopping_at_violation(true));
-            (0..Self::RUNS).filter(|luck| fails(plan, (&beginning, *luck), until, &failure)).count() as u32
-        };
-        let curve = sampled(&times, moments, failures);
-        let jump = |pair: &[(Time, u32)]| {
-            let within = events.all.iter().filter(|it| (pair[0].0..pair[1].0).contains(&it.time));
-            (pair[1].1 >= pair[0].1 + JUMP).then(|| Jump {
-                from: pair[0],
-                to: pair[1],
-                events: within.copied().collect(),
-            })
-        };
-        Some(Self { jumps: curve.windows(2).filter_map(jump).collect(), curve, until })
+        let failure = Failure::of(report)?;
+
+        let (_, longest_timeout) = plan.cluster.raft.election_timeout;
+        let patience = longest_timeout.saturating_mul(PATIENCE);
+        let until = (failure.at + patience).min(Time::ZERO + plan.duration);
+        let moments = affordable_moments(runs, report.simulated, until);
+        if moments < FEWEST_MOMENTS {
+            return None;
+        }
+
+        let events = events_before(plan, failure.at);
+        let times = branching_times(&events, failure.at);
+        let curve = sampled(&times, moments, |at| count_failures(plan, at, until, &failure));
+        Some(Self { jumps: jumps(&curve, &events), curve, until })
     }
+}
+
+/// How many moments can be tried, with runs up to `until`, for the cost of `runs` runs of this `length`.
+fn affordable_moments(runs: u64, length: Duration, until: Time) -> usize {
+    let budget_ns = u128::from(runs) * u128::from(length.nanos());
+    let moment_ns = u128::from(Likelihood::RUNS) * u128::from(until.nanos().max(1));
+    (budget_ns / moment_ns).min(MOMENTS as u128) as usize
+}
+
+/// Runs a plan again for the events that may have decided it.
+fn events_before(plan: &Plan, before: Time) -> Vec<Record> {
+    let mut events = Events { all: Vec::new(), before };
+    let options = Options { until: Some(before), ..Options::default() };
+    let _ = watch(plan, plan.seed, &mut events, &options);
+    events.all
+}
+
+/// The times from which runs may go on, in order: around the start and each event, and last the failure.
+fn branching_times(events: &[Record], failure: Time) -> Vec<Time> {
+    let mut event_times = vec![Time::ZERO];
+    event_times.extend(events.iter().map(|event| event.time));
+    event_times.dedup();
+
+    // A run that branches at an event's time has yet to get there. One step later it has passed it.
+    let mut times = Vec::new();
+    for time in event_times {
+        times.extend([time, time + Duration::from_nanos(1)]);
+    }
+    times.push(failure);
+    times.dedup();
+    times
+}
+
+/// The steep parts of a curve, each with its events.
+fn jumps(curve: &[(Time, u32)], events: &[Record]) -> Vec<Jump> {
+    let mut jumps = Vec::new();
+    for pair in curve.windows(2) {
+        let (start, failures_before) = pair[0];
+        let (end, failures_after) = pair[1];
+        if failures_after >= failures_before + JUMP {
+            let within = events.iter().filter(|event| (start..end).contains(&event.time));
+            jumps.push(Jump { from: pair[0], to: pair[1], events: within.copied().collect() });
+        }
+    }
+    jumps
+}
+
+/// A point of the curve.
+struct Sample {
+    /// The place of its time among the branching times.
+    place: usize,
+    failures: u32,
 }
 
 /// The failures at up to `most` of these times: first evenly, then where they rise most. At the last all runs
 /// fail.
 fn sampled(times: &[Time], most: usize, failures: impl Fn(Time) -> u32) -> Vec<(Time, u32)> {
+    let sample_at = |place: usize| Sample { place, failures: failures(times[place]) };
     let last = times.len() - 1;
-    let mut places: Vec<usize> =
-        (0..PARTS).map(|part| part * last / PARTS).filter(|place| *place < last).collect();
+
+    // With few times, several parts begin at the same place.
+    let mut places: Vec<usize> = (0..PARTS).map(|part| part * last / PARTS).collect();
+    places.retain(|place| *place < last);
     places.dedup();
-    let mut known: Vec<(usize, u32)> =
-        places.into_iter().map(|place| (place, failures(times[place]))).collect();
-    known.push((last, Likelihood::RUNS));
-    while known.len() <= most {
-        let rise = |at: &usize| known[*at].1.saturating_sub(known[*at - 1].1);
-        let steep = (1..known.len()).filter(|at| rise(at) >= JUMP && known[*at].0 > known[*at - 1].0 + 1);
-        let Some(at) = steep.max_by_key(rise) else { break };
-        let place = known[at - 1].0.midpoint(known[at].0);
-        known.insert(at, (place, failures(times[place])));
+    let mut samples: Vec<Sample> = places.into_iter().map(sample_at).collect();
+    samples.push(Sample { place: last, failures: Likelihood::RUNS });
+
+    // The last sample took no runs, so it does not count towards `most`.
+    while samples.len() <= most
+        && let Some(end) = steepest_jump(&samples)
+    {
+        let middle = samples[end - 1].place.midpoint(samples[end].place);
+        samples.insert(end, sample_at(middle));
     }
-    known.into_iter().map(|(place, failed)| (times[place], failed)).collect()
+
+    samples.iter().map(|sample| (times[sample.place], sample.failures)).collect()
+}
+
+/// The index of the sample that ends the steepest jump which can still be halved. The latest wins a tie.
+fn steepest_jump(samples: &[Sample]) -> Option<usize> {
+    let mut steepest = None;
+    let mut rise_to_match = JUMP;
+    for end in 1..samples.len() {
+        let rise = samples[end].failures.saturating_sub(samples[end - 1].failures);
+        let can_be_halved = samples[end].place > samples[end - 1].place + 1;
+        if can_be_halved && rise >= rise_to_match {
+            steepest = Some(end);
+            rise_to_match = rise;
+        }
+    }
+    steepest
+}
+
+/// How many of the runs that branch at `at` fail in the same way by `until`.
+fn count_failures(plan: &Plan, at: Time, until: Time, failure: &Failure) -> u32 {
+    let beginning = Beginning::new(plan, at, Judges::new(plan).stopping_at_violation(true));
+    (0..Likelihood::RUNS).filter(|luck| fails(plan, &beginning, *luck, until, failure)).count() as u32
 }
 
 /// Whether the run fails in the same way if it has other luck after this beginning.
-fn fails(
-    plan: &Plan,
-    (beginning, luck): (&Beginning<'_, Judges>, u32),
-    until: Time,
-    failure: &Failure,
-) -> bool {
+fn fails(plan: &Plan, beginning: &Beginning<'_, Judges>, luck: u32, until: Time, failure: &Failure) -> bool {
     let (judges, ended) = beginning.go_on(|mut world| {
         world.branch(luck.into());
         world.run_until(until);
         world.finish()
     });
+    if ended.is_err() {
+        return false;
+    }
+
     let options = Options { until: Some(until), ..Options::default() };
-    ended.is_ok()
-        && Failure::of(&JudgedRun::new(plan, judges, ended, &options).report())
-            .is_some_and(|other| other.signature == failure.signature)
+    let report = JudgedRun::new(plan, judges, ended, &options).report();
+    Failure::of(&report).is_some_and(|other| other.signature == failure.signature)
 }
 
 /// Collects the events that may decide a run.

@@ -47,15 +47,24 @@ pub struct BrokenRules {
 
 /// The rules that a run of this plan broke, according to its report. Each chain takes two more runs.
 pub fn broken_rules(plan: &Plan, report: &Report) -> BrokenRules {
-    let violated = report.checks.iter().filter_map(|check| match &check.verdict {
-        Verdict::Violated(violation) => Some((check.name, violation)),
-        _ => None,
-    });
-    let mut violated: Vec<(&'static str, &Violation)> = violated.collect();
+    let mut violated: Vec<(&'static str, &Violation)> = Vec::new();
+    for check in &report.checks {
+        if let Verdict::Violated(violation) = &check.verdict {
+            violated.push((check.name, violation));
+        }
+    }
     violated.sort_shared_by_key(|(_, violation)| violation.record.0.get());
-    let more = violated.split_off(TOLD.min(violated.len()));
-    let told = violated.into_iter().filter_map(|(check, violation)| chained(plan, check, violation));
-    BrokenRules { told: told.collect(), more: more.into_iter().map(|(check, _)| check).collect() }
+
+    // Chains cost runs, so only the rules that broke first get one.
+    let mut rules = BrokenRules::default();
+    for (place, (check, violation)) in violated.into_iter().enumerate() {
+        if place < TOLD {
+            rules.told.extend(chained(plan, check, violation));
+        } else {
+            rules.more.push(check);
+        }
+    }
+    rules
 }
 
 /// The chain to this violation; none if the run broke off before it.
@@ -75,10 +84,12 @@ pub fn decisive_record(plan: &Plan, broken: &BrokenRule) -> Option<Decisive> {
 
 /// Runs a plan again. Returns the shortest chain to a violation, and the audit of the run.
 fn examined(plan: &Plan, check: &'static str, violation: &Violation) -> Option<(Chain, Audit)> {
-    let (mut trail, mut audit) = (Trail::of(violation.record), Audit::new(plan, check, violation.record));
+    let mut examiners =
+        Examiners { trail: Trail::of(violation.record), audit: Audit::new(plan, check, violation.record) };
+
     // Where a replica panics, the records up to there are what counts.
-    let _ = watch(plan, plan.seed, &mut Examiners(&mut trail, &mut audit), &Options::default());
-    Some((trail.chain()?, audit))
+    let _ = watch(plan, plan.seed, &mut examiners, &Options::default());
+    Some((examiners.trail.chain()?, examiners.audit))
 }
 
 /// Runs a plan again for some of its records, and what their messages say.
@@ -100,20 +111,23 @@ pub fn chain_to_panic(plan: &Plan, report: &Report) -> Option<BrokenRule> {
 }
 
 /// Shows a run to a trail and an audit.
-struct Examiners<'a>(&'a mut Trail, &'a mut Audit);
+struct Examiners {
+    trail: Trail,
+    audit: Audit,
+}
 
-impl Observer for Examiners<'_> {
+impl Observer for Examiners {
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        self.1.payload(software, kind, payload);
+        self.audit.payload(software, kind, payload);
     }
 
     fn observe(&mut self, record: &Record) {
-        self.0.observe(record);
-        self.1.observe(record);
+        self.trail.observe(record);
+        self.audit.observe(record);
     }
 
     fn is_done(&self) -> bool {
-        self.1.is_done()
+        self.audit.is_done()
     }
 }
 
@@ -144,8 +158,9 @@ struct Kept {
 
 impl Observer for Kept {
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        self.messages
-            .extend(software.content(kind, payload).map(|it| ((kind, digest::content(payload)), it)));
+        if let Some(content) = software.content(kind, payload) {
+            self.messages.insert((kind, digest::content(payload)), content);
+        }
     }
 
     fn observe(&mut self, record: &Record) {

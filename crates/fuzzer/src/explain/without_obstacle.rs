@@ -114,14 +114,18 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
     let (remedy, _) = remedy(span.why.cause)?;
     let (least, most) = plan.cluster.raft.election_timeout;
     let end = (span.from + span.vacant.max(least)).min(Time::ZERO + plan.duration);
+
     let judges = RefCell::new(Judges::new(plan));
     let ran = contain(|| {
         let software = adapters::of(plan.cluster.implementation);
         let mut observer = Shared(&judges);
         let mut world = World::new(plan, software, plan.seed, &mut observer as &mut dyn Observer);
+
+        // Up to the span, the run is the same as the original.
         world.run_until(span.from);
         world.take_away(&remedy);
         world.run_until(span.from + Duration::from_nanos(1));
+
         if remedy.campaign {
             // Campaign until there is a leader. The wait doubles each time, so that it outgrows any round
             // trip.
@@ -137,15 +141,22 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
         world.run_until(end);
     });
     ran.ok()?;
+
     let spans = judges.into_inner().metrics().elections(end);
-    let ended = |again: &&Election| again.from + again.vacant;
-    let again = spans.iter().find(|again| again.from <= span.from && ended(again) > span.from);
-    let vacant = match again {
-        None => Some(Duration::ZERO),
-        Some(again) => again.leader.map(|_| ended(&again).since(span.from)),
-    };
+    let vacant = wait_for_leader(&spans, span.from);
     let helps = vacant.is_some_and(|vacant| vacant < span.vacant || vacant < least);
     Some(Tried { vacant, helps })
+}
+
+/// The time from `now` until there is a leader, given all spans without one; `None` if none appears.
+fn wait_for_leader(spans: &[Election], now: Time) -> Option<Duration> {
+    for span in spans {
+        let end = span.from + span.vacant;
+        if (span.from..end).contains(&now) {
+            return span.leader.is_some().then(|| end.since(now));
+        }
+    }
+    Some(Duration::ZERO)
 }
 
 /// Judges that can be asked while the world runs.
