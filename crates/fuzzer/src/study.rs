@@ -30,8 +30,8 @@ pub struct Watch {
     from: Option<Time>,
     /// The time of the first candidacy or pre-candidacy.
     candidacy: Option<Time>,
-    /// The terms with candidates, and whether each had a leader.
-    terms: Vec<(Term, bool)>,
+    /// The terms with candidates.
+    terms: Vec<Contest>,
     /// The first leader; when a stable one is measured, the latest.
     leader: Option<Leader>,
     /// Time after which a leader counts as stable.
@@ -50,6 +50,24 @@ struct Leader {
     node: NodeId,
     since: Time,
     term: Term,
+}
+
+/// A term with at least one candidate.
+#[derive(Clone, Copy, Debug)]
+struct Contest {
+    term: Term,
+    has_leader: bool,
+}
+
+/// The quantities about split votes; each is `None` while it is unknown.
+#[derive(Default)]
+struct Votes {
+    /// Number of terms up to the leader's.
+    terms: Option<u64>,
+    /// Number of these terms without a leader.
+    split: Option<u64>,
+    /// 1 if the first term had no leader, else 0.
+    first_split: Option<u64>,
 }
 
 impl Watch {
@@ -81,56 +99,72 @@ impl Watch {
         Trial { values, panicked: self.panicked }
     }
 
+    /// Nanoseconds from the beginning of the measurement to `time`.
+    fn elapsed(&self, time: Time) -> Option<u64> {
+        Some(time.since(self.from?).nanos())
+    }
+
+    /// The values for the first leader, or the first stable one.
     fn first_leader(&self) -> Vec<Option<u64>> {
-        let since = |time: Time| self.from.map(|from| time.since(from).nanos());
-        let leader = self.leader.filter(|_| self.is_done);
-        let total = leader.and_then(|it| since(it.since));
-        let detect = self.candidacy.and_then(since);
+        // A leader does not count if the run ended before it was stable.
+        let leader = if self.is_done { self.leader } else { None };
+
+        // The first candidacy divides the total time in two.
+        let total = leader.and_then(|leader| self.elapsed(leader.since));
+        let detect = self.candidacy.and_then(|time| self.elapsed(time));
         let elect = total.zip(detect).map(|(total, detect)| total - detect);
-        let (terms, split_votes, first_split) = self.votes(leader.map(|it| it.term));
-        let mut values = vec![total, detect, elect, terms, split_votes, first_split];
+
+        let votes = self.votes(leader.map(|leader| leader.term));
+        let mut values = vec![total, detect, elect, votes.terms, votes.split, votes.first_split];
         if self.measure == Measure::StableLeader {
             values.push(leader.map(|_| self.deposed));
         }
         values
     }
 
+    /// The values for the election after a fault.
     fn election(&self, metrics: &Metrics) -> Vec<Option<u64>> {
-        let since = |time: Time| self.from.map(|from| time.since(from).nanos());
-        let announced = self.is_done.then(|| metrics.announced()).flatten();
-        let total = announced.and_then(|it| since(it.at));
-        let announce = announced.map(|it| it.at.since(it.led).nanos());
-        let detect = self.candidacy.and_then(since);
-        let elect = announced.zip(self.candidacy).map(|(it, first)| it.led.since(first.min(it.led)).nanos());
-        let (terms, split_votes, first_split) = self.votes(announced.map(|it| it.term));
-        vec![total, detect, elect, announce, terms, split_votes, first_split]
+        let winner = if self.is_done { metrics.announced() } else { None };
+
+        // The total time has three parts: up to the first candidacy, the victory, and its announcement.
+        let total = winner.and_then(|winner| self.elapsed(winner.at));
+        let detect = self.candidacy.and_then(|time| self.elapsed(time));
+        let elect = winner.zip(self.candidacy).map(|(winner, candidacy)| winner.led.since(candidacy).nanos());
+        let announce = winner.map(|winner| winner.at.since(winner.led).nanos());
+
+        let votes = self.votes(winner.map(|winner| winner.term));
+        vec![total, detect, elect, announce, votes.terms, votes.split, votes.first_split]
     }
 
-    /// Number of terms up to the leader's, number of these without a leader, and whether the first one had
-    /// none.
-    fn votes(&self, leader: Option<Term>) -> (Option<u64>, Option<u64>, Option<u64>) {
-        let up_to = |last: Term| self.terms.iter().filter(move |(term, _)| *term <= last);
-        let terms = leader.map(|last| up_to(last).count() as u64);
-        let split = leader.map(|last| up_to(last).filter(|(_, elected)| !elected).count() as u64);
-        let first = self.terms.iter().min();
+    /// Counts the split votes up to the term of the measured leader, if there is one.
+    fn votes(&self, leader: Option<Term>) -> Votes {
+        let mut votes = Votes::default();
+        if let Some(last) = leader {
+            let contests = self.terms.iter().filter(|contest| contest.term <= last);
+            votes.terms = Some(contests.clone().count() as u64);
+            votes.split = Some(contests.filter(|contest| !contest.has_leader).count() as u64);
+        }
+
         // The first term may still get a leader until the second begins.
-        let is_over = leader.is_some() || self.terms.len() > 1;
-        (
-            terms,
-            split,
-            first.filter(|(_, elected)| *elected || is_over).map(|(_, elected)| u64::from(!elected)),
-        )
+        if let Some(first) = self.terms.iter().min_by_key(|contest| contest.term) {
+            let is_decided = first.has_leader || leader.is_some() || self.terms.len() > 1;
+            votes.first_split = is_decided.then_some(u64::from(!first.has_leader));
+        }
+        votes
     }
 
+    /// The values for the availability over a whole run.
     fn availability(metrics: &Metrics, end: Time) -> Vec<Option<u64>> {
-        let share = |part: u64, whole: u64| {
-            (whole > 0).then(|| (u128::from(part) * BILLION / u128::from(whole)) as u64)
-        };
-        let vacant = metrics.elections(end).into_iter().map(|election| election.vacant.nanos());
-        let (without, longest) = vacant.fold((0, 0), |(sum, most), it| (sum + it, it.max(most)));
+        let mut leaderless = 0;
+        let mut longest = 0;
+        for election in metrics.elections(end) {
+            leaderless += election.vacant.nanos();
+            longest = election.vacant.nanos().max(longest);
+        }
+
         let service = metrics.service(end);
         vec![
-            share(end.nanos() - without, end.nanos()),
+            share(end.nanos() - leaderless, end.nanos()),
             share(service.done, service.invoked),
             Some(longest),
             Some(metrics.counters().leader_changes),
@@ -145,34 +179,75 @@ impl Watch {
         }
     }
 
-    fn role_changed(&mut self, time: Time, node: NodeId, (role, term): (Role, Term)) {
-        if role != Role::Leader && self.leader.is_some_and(|leader| leader.node == node) {
+    fn role_changed(&mut self, time: Time, node: NodeId, role: Role, term: Term) {
+        let steps_down = role != Role::Leader && self.leader.is_some_and(|leader| leader.node == node);
+        if steps_down {
             self.replaced(None);
         }
-        if role == Role::Follower {
-            return;
-        }
-        if role != Role::Leader {
-            self.candidacy.get_or_insert(time);
-        }
-        if role == Role::PreCandidate {
-            return;
-        }
-        let place = self.terms.iter().position(|(known, _)| *known == term).unwrap_or_else(|| {
-            self.terms.push((term, false));
-            self.terms.len() - 1
-        });
-        if role == Role::Leader {
-            self.terms[place].1 = true;
-            let leader = Leader { node, since: time, term };
-            match self.leader {
-                None => self.leader = Some(leader),
-                Some(before) if before.term < term => self.replaced(Some(leader)),
-                Some(_) => {}
+
+        match role {
+            Role::Follower => {}
+            // A pre-candidate has noticed the lack of a leader, but begins no term.
+            Role::PreCandidate => {
+                self.candidacy.get_or_insert(time);
             }
-            self.is_done |= self.measure == Measure::FirstLeader;
+            Role::Candidate => {
+                self.candidacy.get_or_insert(time);
+                self.note_contest(Contest { term, has_leader: false });
+            }
+            Role::Leader => self.elected(Leader { node, since: time, term }),
         }
     }
+
+    fn elected(&mut self, leader: Leader) {
+        self.note_contest(Contest { term: leader.term, has_leader: true });
+        match self.leader {
+            None => self.leader = Some(leader),
+            Some(before) if before.term < leader.term => self.replaced(Some(leader)),
+            // A late winner of an earlier term replaces nobody.
+            Some(_) => {}
+        }
+        self.is_done |= self.measure == Measure::FirstLeader;
+    }
+
+    /// Adds a term, or notes that a known one has got its leader.
+    fn note_contest(&mut self, contest: Contest) {
+        match self.terms.iter_mut().find(|known| known.term == contest.term) {
+            Some(known) => known.has_leader |= contest.has_leader,
+            None => self.terms.push(contest),
+        }
+    }
+
+    /// Follows candidates and leaders during the measurement, which began at `from`.
+    fn follow_election(&mut self, record: &Record, from: Time) {
+        let node = record.node.as_node();
+        let is_leader = self.leader.is_some_and(|leader| Some(leader.node) == node);
+        match record.body {
+            Body::RoleChanged { role, term, .. } => {
+                if let Some(node) = node {
+                    self.role_changed(record.time, node, role, term);
+                }
+            }
+            Body::Crashed | Body::Stopped { .. } if is_leader => self.replaced(None),
+            Body::Delivered { .. } if matches!(self.measure, Measure::Election { .. }) => {
+                // A leader from before the fault does not end the trial.
+                let announced = self.metrics.as_ref().and_then(|metrics| metrics.announced());
+                self.is_done |= announced.is_some_and(|winner| winner.led >= from);
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether a record starts the fault after which an election is measured.
+    fn begins_measurement(&self, record: &Record) -> bool {
+        let Measure::Election { after } = self.measure else { return false };
+        matches!(record.body, Body::FaultStarted { source: FaultSource::Fault(fault), .. } if fault == after)
+    }
+}
+
+/// A share in parts per billion; `None` if the whole is zero.
+fn share(part: u64, whole: u64) -> Option<u64> {
+    (whole > 0).then(|| (u128::from(part) * BILLION / u128::from(whole)) as u64)
 }
 
 impl Observer for Watch {
@@ -183,34 +258,21 @@ impl Observer for Watch {
         if let Some(metrics) = &mut self.metrics {
             metrics.observe(record);
         }
-        if self.measure == Measure::StableLeader {
-            self.is_done = self.leader.is_some_and(|leader| record.time.since(leader.since) >= self.stays);
-            if self.is_done {
-                return;
-            }
+
+        // A leader that has lasted long enough is stable, whatever this record does to it.
+        if self.measure == Measure::StableLeader
+            && self.leader.is_some_and(|leader| record.time.since(leader.since) >= self.stays)
+        {
+            self.is_done = true;
+            return;
         }
-        let node = record.node.as_node();
-        let is_leader = self.leader.is_some_and(|leader| Some(leader.node) == node);
-        match (record.body, self.from, self.measure) {
-            (Body::Panicked { .. }, ..) => self.panicked = true,
-            (Body::RoleChanged { role, term, .. }, Some(_), _) => {
-                if let Some(node) = node {
-                    self.role_changed(record.time, node, (role, term));
-                }
-            }
-            (Body::Crashed | Body::Stopped { .. }, Some(_), _) if is_leader => self.replaced(None),
-            (
-                Body::FaultStarted { source: FaultSource::Fault(fault), .. },
-                None,
-                Measure::Election { after },
-            ) if fault == after => {
-                self.from = Some(record.time);
-            }
-            (Body::Delivered { .. }, Some(from), Measure::Election { .. }) => {
-                let announced = self.metrics.as_ref().and_then(|metrics| metrics.announced());
-                self.is_done |= announced.is_some_and(|it| it.led >= from);
-            }
-            _ => {}
+
+        if matches!(record.body, Body::Panicked { .. }) {
+            self.panicked = true;
+        } else if let Some(from) = self.from {
+            self.follow_election(record, from);
+        } else if self.begins_measurement(record) {
+            self.from = Some(record.time);
         }
     }
 
