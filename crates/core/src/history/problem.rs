@@ -23,22 +23,30 @@ pub(super) enum Act<S = u32> {
 impl Act<State> {
     /// What an operation does; `None` if it makes no difference.
     pub(super) fn from_operation(operation: &Operation) -> Option<Self> {
+        match operation.outcome {
+            Outcome::Failed => None,
+            Outcome::Open => Self::from_open(operation.request),
+            Outcome::Done(answer) => Self::from_done(operation.request, answer),
+        }
+    }
+
+    /// An open operation has reported nothing, so it matters only if it may change the key.
+    fn from_open(request: Request) -> Option<Self> {
+        match request {
+            Request::Read => None,
+            Request::Write(value) => Some(Self::Write(Some(value))),
+            Request::Cas { expected, value } if expected == Some(value) => None,
+            Request::Cas { expected, value } => Some(Self::Swap(expected, Some(value))),
+        }
+    }
+
+    fn from_done(request: Request, answer: Answer) -> Option<Self> {
+        let Answer { found, written, .. } = answer;
+        // Replacing a state by itself changes nothing.
         let swap = |needs: State, writes: State| {
             if needs == writes { Self::Find(needs) } else { Self::Swap(needs, writes) }
         };
-        let (request, outcome) = (operation.request, operation.outcome);
-        let Answer { found, written, .. } = match outcome {
-            Outcome::Failed => return None,
-            Outcome::Open => {
-                return match request {
-                    Request::Read => None,
-                    Request::Write(value) => Some(Self::Write(Some(value))),
-                    Request::Cas { expected, value } if expected == Some(value) => None,
-                    Request::Cas { expected, value } => Some(Self::Swap(expected, Some(value))),
-                };
-            }
-            Outcome::Done(answer) => answer,
-        };
+
         match request {
             Request::Read if written => Some(Self::Never),
             Request::Read => found.map(Self::Find),
@@ -46,7 +54,8 @@ impl Act<State> {
             Request::Write(value) => {
                 Some(found.map_or(Self::Write(Some(value)), |found| swap(found, Some(value))))
             }
-            Request::Cas { expected, .. } if found.is_some_and(|it| (it == expected) != written) => {
+            // A compare-and-set has to write exactly if it finds the expected value.
+            Request::Cas { expected, .. } if found.is_some_and(|found| (found == expected) != written) => {
                 Some(Self::Never)
             }
             Request::Cas { expected, value } if written => Some(swap(expected, Some(value))),
@@ -97,7 +106,7 @@ type Acting<'a> = (Act<State>, &'a Operation);
 
 /// The operations that make a difference.
 pub(super) fn acts(operations: &[Operation]) -> Vec<Acting<'_>> {
-    operations.iter().filter_map(|it| Some((Act::from_operation(it)?, it))).collect()
+    operations.iter().filter_map(|operation| Some((Act::from_operation(operation)?, operation))).collect()
 }
 
 /// A completed operation.
@@ -150,40 +159,42 @@ impl Problem {
     /// The history of a key.
     pub(super) fn new(operations: &[Operation]) -> Self {
         let acts = acts(operations);
-        let (states, misses) = needed(&acts);
-        let (open, done): (Vec<_>, Vec<_>) = acts.into_iter().partition(|(_, it)| it.is_open());
-        let id = |state: State| states.binary_search(&state).map_or(Self::OTHER, |at| at as u32 + 1);
-        let mut wanted = vec![0; states.len() + 1];
-        let pending = |(act, operation): &Acting<'_>| {
-            let act = act.with_ids(id);
-            act.needs().into_iter().for_each(|state| wanted[state as usize] += 1);
-            Pending { act, invoked: operation.invoked, returned: operation.returned }
-        };
-        let operations: Vec<Pending> = done.iter().map(pending).collect();
-        let mut events: Vec<(u64, Event)> = Vec::with_capacity(2 * operations.len());
-        for (number, operation) in (0..).zip(&operations) {
-            events.push((operation.invoked, Event::Invoke(number)));
-            events.push((operation.returned, Event::Return(number)));
+        let Needed { states, has_miss } = needed(&acts);
+        let id = |state: State| id_among(&states, state);
+
+        // Completed operations are ordered one by one. Open ones are only counted, by kind.
+        let (open, done): (Vec<_>, Vec<_>) = acts.into_iter().partition(|(_, operation)| operation.is_open());
+        let mut operations = Vec::with_capacity(done.len());
+        for (act, &Operation { invoked, returned, .. }) in done {
+            operations.push(Pending { act: act.with_ids(id), invoked, returned });
         }
-        events.sort_shared_by_key(|(position, _)| *position);
-        let kinds = kinds(&open, id, misses);
-        // Open operations may need a state until the end.
-        kinds.iter().filter_map(|kind| kind.needs).for_each(|state| wanted[state as usize] += 1);
-        let mut begun: Vec<u64> = kinds.iter().flat_map(|kind| kind.begun.iter().copied()).collect();
+        let events = events(&operations);
+        let kinds = kinds(&open, id, has_miss);
+
+        let mut wanted = vec![0; states.len() + 1];
+        for state in operations.iter().filter_map(|operation| operation.act.needs()) {
+            wanted[state as usize] += 1;
+        }
+
+        let mut begun: Vec<u64> = Vec::new();
+        let mut by_written: Vec<(u32, u32)> = Vec::new();
+        for (number, kind) in (0..).zip(&kinds) {
+            begun.extend(&kind.begun);
+            if let Some(state) = kind.needs {
+                // Open operations may need a state until the end.
+                wanted[state as usize] += 1;
+                by_written.push((kind.writes, number));
+            }
+        }
         begun.sort_shared();
-        let mut by_written: Vec<(u32, u32)> = (0..)
-            .zip(&kinds)
-            .filter(|(_, kind)| kind.needs.is_some())
-            .map(|(at, kind)| (kind.writes, at))
-            .collect();
         by_written.sort_shared();
-        let events = events.into_iter().map(|(_, event)| event).collect();
+
         Self { operations, events, kinds, begun, wanted, states, by_written }
     }
 
     /// The number of a state.
     pub(super) fn id(&self, state: State) -> u32 {
-        self.states.binary_search(&state).map_or(Self::OTHER, |at| at as u32 + 1)
+        id_among(&self.states, state)
     }
 
     /// The kinds that write in any case.
@@ -213,50 +224,96 @@ impl Problem {
     }
 }
 
-/// The states that some operation needs, in order. An open operation that writes one of them may itself need
-/// another.
-///
-/// Also returns whether an operation has found any state but one. Every open operation may explain that.
-fn needed(acts: &[Acting<'_>]) -> (Vec<State>, bool) {
-    let misses = acts.iter().any(|(act, _)| matches!(act, Act::Miss(_)));
-    let needs = acts.iter().filter(|(_, it)| misses || !it.is_open()).filter_map(|(act, _)| act.needs());
-    let mut states: BTreeSet<State> = needs.collect();
-    let open = acts.iter().filter(|(_, it)| it.is_open());
-    let mut swaps: Vec<(State, State)> = open.filter_map(|(act, _)| act.writes().zip(act.needs())).collect();
-    swaps.sort_shared();
+/// The number of a state: its place among the `needed` ones, counted from 1, or [`Problem::OTHER`].
+fn id_among(needed: &[State], state: State) -> u32 {
+    needed.binary_search(&state).map_or(Problem::OTHER, |at| at as u32 + 1)
+}
+
+/// The invocations and returns of these operations, in order.
+fn events(operations: &[Pending]) -> Vec<Event> {
+    let mut events: Vec<(u64, Event)> = Vec::with_capacity(2 * operations.len());
+    for (number, operation) in (0..).zip(operations) {
+        events.push((operation.invoked, Event::Invoke(number)));
+        events.push((operation.returned, Event::Return(number)));
+    }
+    events.sort_shared_by_key(|(position, _)| *position);
+    events.into_iter().map(|(_, event)| event).collect()
+}
+
+/// What the operations of a history need.
+struct Needed {
+    /// The states that some operation needs, in order.
+    states: Vec<State>,
+    /// Whether an operation has found any state but one. Every open operation may explain that.
+    has_miss: bool,
+}
+
+fn needed(acts: &[Acting<'_>]) -> Needed {
+    // The needs of completed operations always count. With a miss, so do those of all open ones.
+    let has_miss = acts.iter().any(|(act, _)| matches!(act, Act::Miss(_)));
+    let counted = acts.iter().filter(|(_, operation)| has_miss || !operation.is_open());
+    let mut states: BTreeSet<State> = counted.filter_map(|(act, _)| act.needs()).collect();
+
+    let mut open_swaps: Vec<(State, State)> = Vec::new();
+    for &(act, operation) in acts {
+        if operation.is_open()
+            && let Act::Swap(needs, writes) = act
+        {
+            open_swaps.push((writes, needs));
+        }
+    }
+    open_swaps.sort_shared();
+
+    // An open operation that writes a needed state may itself need another, and so on.
     let mut unexplored: Vec<State> = states.iter().copied().collect();
     while let Some(state) = unexplored.pop() {
-        let from = swaps.partition_point(|(writes, _)| *writes < state);
-        for (_, needs) in swaps[from..].iter().take_while(|(writes, _)| *writes == state) {
+        let from = open_swaps.partition_point(|(writes, _)| *writes < state);
+        for (_, needs) in open_swaps[from..].iter().take_while(|(writes, _)| *writes == state) {
             if states.insert(*needs) {
                 unexplored.push(*needs);
             }
         }
     }
-    (states.into_iter().collect(), misses)
+
+    Needed { states: states.into_iter().collect(), has_miss }
 }
 
 /// The open operations that may be noticed, by kind.
-fn kinds(open: &[Acting<'_>], id: impl Fn(State) -> u32, misses: bool) -> Vec<Kind> {
-    let mut all: Vec<(Option<u32>, u32, u64)> = open
-        .iter()
-        .filter_map(|(act, it)| Some((act.needs().map(&id), id(act.writes()?), it.invoked)))
-        .filter(|(_, writes, _)| misses || *writes != Problem::OTHER)
-        .collect();
-    all.sort_shared();
-    all.chunk_by(|one, other| (one.0, one.1) == (other.0, other.1))
-        .map(|same| Kind { needs: same[0].0, writes: same[0].1, begun: same.iter().map(|it| it.2).collect() })
-        .collect()
+fn kinds(open: &[Acting<'_>], id: impl Fn(State) -> u32, has_miss: bool) -> Vec<Kind> {
+    // Only a miss can notice the write of a state that no operation needs.
+    let mut noticed = Vec::new();
+    for (act, operation) in open {
+        let Some(writes) = act.writes().map(&id) else { continue };
+        if has_miss || writes != Problem::OTHER {
+            noticed.push((act.needs().map(&id), writes, operation.invoked));
+        }
+    }
+
+    // Sorting brings the operations of a kind together.
+    noticed.sort_shared();
+    let mut kinds: Vec<Kind> = Vec::new();
+    for (needs, writes, invoked) in noticed {
+        match kinds.last_mut() {
+            Some(kind) if kind.needs == needs && kind.writes == writes => kind.begun.push(invoked),
+            _ => kinds.push(Kind { needs, writes, begun: vec![invoked] }),
+        }
+    }
+    kinds
 }
 
 /// The completed operations, and the open ones that may explain what was found, in the order of their
 /// invocations.
 pub(super) fn relevant(operations: &[Operation]) -> Vec<Operation> {
     let acts = acts(operations);
-    let (states, misses) = needed(&acts);
-    let explains = |state: State| misses || states.binary_search(&state).is_ok();
-    let relevant = acts.iter().filter(|(act, it)| !it.is_open() || act.writes().is_some_and(explains));
-    let mut relevant: Vec<Operation> = relevant.map(|(_, it)| **it).collect();
-    relevant.sort_shared_by_key(|it| it.invoked);
+    let Needed { states, has_miss } = needed(&acts);
+    let explains = |state: State| has_miss || states.binary_search(&state).is_ok();
+
+    let mut relevant = Vec::new();
+    for (act, operation) in acts {
+        if !operation.is_open() || act.writes().is_some_and(explains) {
+            relevant.push(*operation);
+        }
+    }
+    relevant.sort_shared_by_key(|operation| operation.invoked);
     relevant
 }

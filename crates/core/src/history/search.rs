@@ -16,10 +16,14 @@
 use super::contradiction::find_contradiction;
 use super::problem::{Act, Event, Pending, Problem};
 use super::{Judgement, Operation, State};
+use std::cmp::Reverse;
 
 /// The number of pasts that the first attempt keeps, and the factor for each further one.
 const FIRST_WIDTH: usize = 8;
 const WIDER: usize = 16;
+
+/// Comparing a past with this many others counts as one step.
+const COMPARISONS_PER_STEP: usize = 8;
 
 /// The result of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,6 +50,8 @@ pub(super) fn within(operations: &[Operation], states: &[State], left: &mut u64)
     if let Some(contradiction) = find_contradiction(operations, states) {
         return Found::NoOrder(contradiction.until(operations));
     }
+
+    // An attempt that fails proves nothing if it has dropped pasts, so a wider one follows.
     let problem = Problem::new(operations);
     let mut width = FIRST_WIDTH;
     loop {
@@ -91,7 +97,11 @@ impl Places {
         self.0.iter().enumerate().flat_map(|(at, word)| {
             let mut left = word & !there.word(at);
             std::iter::from_fn(move || {
-                let bit = (left != 0).then(|| left.trailing_zeros() as usize)?;
+                if left == 0 {
+                    return None;
+                }
+                // Yield the lowest bit, and clear it.
+                let bit = left.trailing_zeros() as usize;
                 left &= left - 1;
                 Some(64 * at + bit)
             })
@@ -112,6 +122,27 @@ impl Used {
     fn total(self) -> u32 {
         self.early + self.late
     }
+}
+
+/// How many open operations of a kind a past can still use, divided as in [`Used`].
+#[derive(Clone, Copy)]
+struct Unused {
+    early: u32,
+    late: u32,
+}
+
+impl Unused {
+    fn any(self) -> bool {
+        self.early > 0 || self.late > 0
+    }
+}
+
+/// Whether a comparison of pasts includes what the key holds after them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FinalState {
+    Matters,
+    /// A write follows, which hides the state.
+    Ignored,
 }
 
 /// A possible order of the operations up to here.
@@ -147,10 +178,14 @@ enum Source {
     Open(u32),
 }
 
+/// One pass through a history. A method that takes steps returns `None` once they run out.
 struct Attempt<'a> {
     problem: &'a Problem,
+    /// Maximum number of pasts to keep.
     width: usize,
+    /// Number of steps left.
     left: u64,
+    /// Whether a past was dropped for lack of room.
     has_dropped: bool,
     /// The operations that have begun and not returned, by place.
     pending: Vec<Option<Pending>>,
@@ -183,14 +218,15 @@ impl<'a> Attempt<'a> {
 
     /// `None` if the steps run out.
     fn run(&mut self, states: &[State]) -> Option<Found> {
+        // Initial states that no operation can tell apart share a past.
         let mut pasts: Vec<Past> = Vec::new();
         for (start, state) in (0..).zip(states) {
             let state = self.live(self.problem.id(*state));
             if pasts.iter().all(|past| past.state != state) {
-                let (taken, used) = (Places::default(), Vec::new());
-                pasts.push(Past { state, seam: 0, taken, used, start });
+                pasts.push(Past { state, seam: 0, taken: Places::default(), used: Vec::new(), start });
             }
         }
+
         let mut places = vec![0; self.problem.operations.len()];
         for event in &self.problem.events {
             self.step(pasts.len())?;
@@ -206,6 +242,8 @@ impl<'a> Attempt<'a> {
                 }
             }
         }
+
+        // Each past that is left is an order of the whole history.
         let start = pasts.first().map_or(0, |past| past.start);
         Some(Found::Order(states.get(start as usize).copied().unwrap_or_default()))
     }
@@ -222,8 +260,11 @@ impl<'a> Attempt<'a> {
         if self.wanted[state as usize] > 0 { state } else { Problem::OTHER }
     }
 
+    /// Makes an operation pending. Returns its place.
     fn invoke(&mut self, number: u32, pasts: &mut [Past]) -> usize {
         let operation = self.problem.operations[number as usize];
+
+        // Places are reused, so that sets of them stay small.
         let place = self.pending.iter().position(Option::is_none).unwrap_or(self.pending.len());
         if place == self.pending.len() {
             self.pending.push(None);
@@ -234,6 +275,8 @@ impl<'a> Attempt<'a> {
             Act::Swap(..) => self.swaps.put(place),
             Act::Find(_) | Act::Miss(_) | Act::Never => self.finds.put(place),
         }
+
+        // An operation that changes nothing loses nothing by taking effect as soon as it can.
         for past in pasts.iter_mut().filter(|past| operation.act.is_met_by(past.state)) {
             past.taken.put(place);
         }
@@ -242,11 +285,14 @@ impl<'a> Attempt<'a> {
 
     /// The pasts that are possible after an operation has returned.
     fn returned(&mut self, place: usize, now: u64, pasts: Vec<Past>) -> Option<Vec<Past>> {
+        // The operation has to take effect now in each past in which it has not yet.
         let (mut after, waiting): (Vec<Past>, Vec<Past>) =
             pasts.into_iter().partition(|past| past.taken.has(place));
         for past in waiting {
             self.put(place, now, past, &mut after)?;
         }
+
+        // Forget the operation. Pasts that only it could tell apart then merge.
         let needed = self.pending[place].take().and_then(|operation| operation.act.needs());
         for places in [&mut self.writes, &mut self.swaps, &mut self.finds] {
             places.take(place);
@@ -258,7 +304,8 @@ impl<'a> Attempt<'a> {
             past.taken.take(place);
             past.state = self.live(past.state);
         }
-        let mut after = self.distinct(after, false)?;
+
+        let mut after = self.distinct(after, FinalState::Matters)?;
         self.spend_common(&mut after);
         Some(after)
     }
@@ -266,43 +313,70 @@ impl<'a> Attempt<'a> {
     /// Adds all ways in which this pending operation may take effect at the latest now.
     fn put(&mut self, place: usize, now: u64, past: Past, after: &mut Vec<Past>) -> Option<()> {
         let Some(operation) = self.pending[place] else { return Some(()) };
-        let is_early = operation.invoked < past.seam;
+        let fits_before_seam = operation.invoked < past.seam;
+
+        // A plain write takes effect now, or else just before the last one.
         if let Act::Write(state) = operation.act {
             for end in self.ends(past.clone(), now)? {
                 after.push(self.write(end, state, now));
             }
-            if is_early {
-                let chain = self.enter(past.clone(), state, past.seam);
-                for end in self.ends(chain, past.seam)? {
-                    after.push(Past { state: past.state, ..end });
-                }
+            if fits_before_seam {
+                let written = self.enter(past.clone(), state, past.seam);
+                self.close_seam(written, &past, after)?;
             }
             return Some(());
         }
-        // After the last write, and the operations that have followed it.
+
+        // Any other operation depends on a write: the last one, a new one, or one just before the last.
         after.extend(self.reach(past.clone(), now, place)?);
-        // After another write that takes effect now.
-        let sources = self.sources(operation.act, &past, now)?;
-        if !sources.is_empty() {
-            for end in self.ends(past.clone(), now)? {
-                for (source, state) in &sources {
-                    let begun = self.write(end.clone(), *state, now);
-                    let Some(begun) = self.using(begun, *source, now) else { continue };
-                    after.extend(self.reach(begun, now, place)?);
-                }
+        self.put_after_new_write(place, operation.act, now, &past, after)?;
+        if fits_before_seam {
+            self.put_before_seam(place, operation.act, &past, after)?;
+        }
+        Some(())
+    }
+
+    /// Adds the ways in which the operation at `place` follows another write that takes effect now.
+    fn put_after_new_write(
+        &mut self,
+        place: usize,
+        act: Act,
+        now: u64,
+        past: &Past,
+        after: &mut Vec<Past>,
+    ) -> Option<()> {
+        let sources = self.sources(act, past, now)?;
+        if sources.is_empty() {
+            return Some(());
+        }
+
+        for end in self.ends(past.clone(), now)? {
+            for (source, state) in &sources {
+                let written = self.write(end.clone(), *state, now);
+                let Some(written) = self.using(written, *source, now) else { continue };
+                after.extend(self.reach(written, now, place)?);
             }
         }
-        // After another write that took effect just before the last one.
-        if is_early {
-            for (source, state) in self.sources(operation.act, &past, past.seam)? {
-                let Some(begun) = self.using(past.clone(), source, past.seam) else { continue };
-                let begun = self.enter(begun, state, past.seam);
-                for reached in self.reach(begun, past.seam, place)? {
-                    for end in self.ends(reached, past.seam)? {
-                        after.push(Past { state: past.state, ..end });
-                    }
-                }
+        Some(())
+    }
+
+    /// Adds the ways in which the operation at `place` follows another write, both just before the seam.
+    fn put_before_seam(&mut self, place: usize, act: Act, past: &Past, after: &mut Vec<Past>) -> Option<()> {
+        for (source, state) in self.sources(act, past, past.seam)? {
+            let Some(written) = self.using(past.clone(), source, past.seam) else { continue };
+            let written = self.enter(written, state, past.seam);
+            for reached in self.reach(written, past.seam, place)? {
+                self.close_seam(reached, past, after)?;
             }
+        }
+        Some(())
+    }
+
+    /// Adds the ways to finish `extended`, which is `original` with more operations before its seam. The
+    /// write at the seam hides their effect, so the key holds the original state again.
+    fn close_seam(&mut self, extended: Past, original: &Past, after: &mut Vec<Past>) -> Option<()> {
+        for end in self.ends(extended, original.seam)? {
+            after.push(Past { state: original.state, ..end });
         }
         Some(())
     }
@@ -311,23 +385,24 @@ impl<'a> Attempt<'a> {
     /// this state take effect.
     fn enter(&self, mut past: Past, state: u32, until: u64) -> Past {
         past.state = self.live(state);
-        let met: Vec<usize> = self
-            .finds
-            .without(&past.taken)
-            .filter(|place| {
-                let operation = self.pending[*place].as_ref();
-                operation.is_some_and(|it| it.invoked < until && it.act.is_met_by(past.state))
-            })
-            .collect();
-        met.into_iter().for_each(|place| past.taken.put(place));
+
+        let is_met = |find: &Pending| find.invoked < until && find.act.is_met_by(past.state);
+        let waiting = self.finds.without(&past.taken);
+        let met: Vec<usize> =
+            waiting.filter(|place| self.pending[*place].as_ref().is_some_and(is_met)).collect();
+        for place in met {
+            past.taken.put(place);
+        }
         past
     }
 
     /// The past after a plain write that takes effect now.
     fn write(&self, mut past: Past, state: u32, now: u64) -> Past {
+        // The seam moves here, so every open operation that was used began before it.
         past.seam = now;
         for used in &mut past.used {
-            (used.early, used.late) = (used.total(), 0);
+            used.early = used.total();
+            used.late = 0;
         }
         self.enter(past, state, now)
     }
@@ -337,11 +412,13 @@ impl<'a> Attempt<'a> {
         match source {
             Source::Pending(place) => past.taken.put(place),
             Source::Open(kind) => {
-                let (early, late) = self.unused(&past, kind, until);
+                let Unused { early, late } = self.unused(&past, kind, until);
                 let at = past.find(kind).unwrap_or_else(|at| {
                     past.used.insert(at, Used { kind, early: 0, late: 0 });
                     at
                 });
+
+                // Late ones are used first, since only early ones also fit before the seam.
                 if late > 0 {
                     past.used[at].late += 1;
                 } else if early > 0 {
@@ -356,12 +433,14 @@ impl<'a> Attempt<'a> {
 
     /// How many open operations of a kind a past has not used: of those that began before its seam, and of
     /// those that began later but before `until`.
-    fn unused(&self, past: &Past, kind: u32, until: u64) -> (u32, u32) {
+    fn unused(&self, past: &Past, kind: u32, until: u64) -> Unused {
         let begun = &self.problem.kinds[kind as usize].begun;
         let before = |position: u64| begun.partition_point(|at| *at < position) as u32;
-        let (early, all) = (before(past.seam), before(until.max(past.seam)));
+        let early = before(past.seam);
+        let late = before(until.max(past.seam)) - early;
+
         let used = past.used_of(kind);
-        (early - self.spent[kind as usize] - used.early, (all - early).saturating_sub(used.late))
+        Unused { early: early - self.spent[kind as usize] - used.early, late: late.saturating_sub(used.late) }
     }
 
     /// The pasts that follow from this one by operations that replace the current state, up to where the
@@ -377,9 +456,11 @@ impl<'a> Attempt<'a> {
     /// that bring nothing. The state at the end does not matter.
     fn ends(&mut self, past: Past, until: u64) -> Option<Vec<Past>> {
         let all = self.follow(past, until, None)?;
-        if all.len() == 1 { Some(all) } else { self.distinct(all, true) }
+        if all.len() == 1 { Some(all) } else { self.distinct(all, FinalState::Ignored) }
     }
 
+    /// A breadth-first search from a past, along the swaps that began before `until`. Returns the pasts in
+    /// which the operation at `place` takes effect, or all that it visits if there is no `place`.
     fn follow(&mut self, past: Past, until: u64, place: Option<usize>) -> Option<Vec<Past>> {
         let mut reached: Vec<Past> = Vec::new();
         let mut all = vec![past];
@@ -391,7 +472,7 @@ impl<'a> Attempt<'a> {
                 let past = self.enter(past, state, until);
                 if place.is_some_and(|place| past.taken.has(place)) {
                     reached.push(past);
-                } else if !all.iter().any(|other| self.covers(other, &past, false)) {
+                } else if !all.iter().any(|other| self.covers(other, &past, FinalState::Matters)) {
                     all.push(past);
                 }
             }
@@ -408,7 +489,7 @@ impl<'a> Attempt<'a> {
     /// of each, the state that it needs, and the one that it writes.
     fn pending_swaps<'b>(&'b self, past: &'b Past, until: u64) -> impl Iterator<Item = (usize, u32, u32)> {
         self.swaps.without(&past.taken).filter_map(move |place| {
-            let Pending { act, .. } = self.pending[place].filter(|it| it.invoked < until)?;
+            let Pending { act, .. } = self.pending[place].filter(|swap| swap.invoked < until)?;
             Some((place, act.needs()?, act.writes()?))
         })
     }
@@ -424,11 +505,13 @@ impl<'a> Attempt<'a> {
 
     /// The plain writes that began before `until` and may lead to the operation `act`, and what they write.
     fn sources(&mut self, act: Act, past: &Past, until: u64) -> Option<Vec<(Source, u32)>> {
+        // The states that are worth writing; `None` if any may do.
         let states = match act {
             Act::Find(state) | Act::Swap(state, _) => Some(self.leading_to(state, past, until)?),
             Act::Miss(_) | Act::Write(_) | Act::Never => None,
         };
         let leads = |state: u32| states.as_ref().is_none_or(|states| states.contains(&state));
+
         // Among writes of the same value, the one that returns first is used: the others can do more later.
         let mut pending: Vec<(u32, u64, usize)> = Vec::new();
         for place in self.writes.without(&past.taken) {
@@ -441,17 +524,20 @@ impl<'a> Attempt<'a> {
         }
         pending.sort_unstable();
         pending.dedup_by_key(|(state, ..)| *state);
+
         let open: Vec<u32> = match &states {
             Some(states) => states.iter().filter_map(|state| self.problem.write_of(*state)).collect(),
             None => self.problem.writes().collect(),
         };
         self.step(open.len())?;
+
+        // An open write stays available for ever, so it is used only if no pending one writes the same.
         let mut sources: Vec<(Source, u32)> =
             pending.iter().map(|(state, _, place)| (Source::Pending(*place), *state)).collect();
         for kind in open {
             let state = self.problem.kinds[kind as usize].writes;
             let is_pending = pending.binary_search_by_key(&state, |(state, ..)| *state).is_ok();
-            if !is_pending && self.unused(past, kind, until) != (0, 0) {
+            if !is_pending && self.unused(past, kind, until).any() {
                 sources.push((Source::Open(kind), state));
                 // States that no operation needs are all alike, so the first one will do.
                 if state == Problem::OTHER {
@@ -464,6 +550,7 @@ impl<'a> Attempt<'a> {
 
     /// The states from which other operations can lead to this one.
     fn leading_to(&mut self, state: u32, past: &Past, until: u64) -> Option<Vec<u32>> {
+        // A breadth-first search backwards, along the swaps that this past can still use.
         let mut states = vec![state];
         let mut next = 0;
         while let Some(state) = states.get(next).copied() {
@@ -471,7 +558,7 @@ impl<'a> Attempt<'a> {
             let pending = self.pending_swaps(past, until).filter(|(.., writes)| *writes == state);
             let open = self.problem.swaps_to(state).filter_map(|kind| {
                 let needs = self.problem.kinds[kind as usize].needs?;
-                (self.unused(past, kind, until) != (0, 0)).then_some(needs)
+                self.unused(past, kind, until).any().then_some(needs)
             });
             let more: Vec<u32> = pending.map(|(_, needs, _)| needs).chain(open).collect();
             self.step(1 + more.len())?;
@@ -485,21 +572,26 @@ impl<'a> Attempt<'a> {
     }
 
     /// These pasts without those that others cover, and at most as many as there is room for.
-    fn distinct(&mut self, mut pasts: Vec<Past>, whatever_state: bool) -> Option<Vec<Past>> {
+    fn distinct(&mut self, mut pasts: Vec<Past>, final_state: FinalState) -> Option<Vec<Past>> {
         if pasts.len() < 2 {
             return Some(pasts);
         }
+
+        // The most promising pasts come first, so that they get the room: those that have used the fewest
+        // open operations, and among these the ones with the latest seam.
         let price = |past: &Past| past.used.iter().map(|used| used.total()).sum::<u32>();
-        pasts.sort_by_cached_key(|past| (price(past), u64::MAX - past.seam));
+        pasts.sort_by_cached_key(|past| (price(past), Reverse(past.seam)));
+
         let mut kept: Vec<Past> = Vec::with_capacity(pasts.len());
         for past in pasts {
-            self.step(1 + kept.len() / 8)?;
-            if kept.iter().any(|other| self.covers(other, &past, whatever_state)) {
+            self.step(1 + kept.len() / COMPARISONS_PER_STEP)?;
+            if kept.iter().any(|other| self.covers(other, &past, final_state)) {
                 continue;
             }
-            kept.retain(|other| !self.covers(&past, other, whatever_state));
+            kept.retain(|other| !self.covers(&past, other, final_state));
             kept.push(past);
         }
+
         if kept.len() > self.width {
             self.has_dropped = true;
             kept.truncate(self.width);
@@ -508,42 +600,73 @@ impl<'a> Attempt<'a> {
     }
 
     /// Whether one past can do all that another can.
-    fn covers(&self, one: &Past, other: &Past, whatever_state: bool) -> bool {
-        if one.state != other.state && !whatever_state {
+    fn covers(&self, one: &Past, other: &Past, final_state: FinalState) -> bool {
+        if one.state != other.state && final_state == FinalState::Matters {
             return false;
         }
+        if !self.covers_pending(one, other) {
+            return false;
+        }
+
+        // It needs at least as many open operations of each kind in reserve.
+        if one.used.iter().any(|used| used.total() > other.used_of(used.kind).total()) {
+            return false;
+        }
+
+        // A write that has taken effect only in the other past must still fit in unnoticed, before the seam.
+        let fits_before_seam =
+            |place: usize| self.pending[place].as_ref().is_some_and(|write| write.invoked < one.seam);
+        other.taken.without(&one.taken).all(fits_before_seam) && self.covers_seam(one, other)
+    }
+
+    /// Whether `one` has taken the same swaps as `other`, at least its finds, and at most its writes.
+    fn covers_pending(&self, one: &Past, other: &Past) -> bool {
+        // The sets are compared 64 places at a time.
         let words = one.taken.0.len().max(other.taken.0.len());
-        let agrees = |at: usize| {
-            let (one, other) = (one.taken.word(at), other.taken.word(at));
-            (one ^ other) & self.swaps.word(at) == 0
-                && other & !one & self.finds.word(at) == 0
-                && one & !other & self.writes.word(at) == 0
-        };
-        let early = |past: &Past, kind: u32| self.unused(past, kind, past.seam).0;
-        (0..words).all(agrees)
-            && one.used.iter().all(|used| used.total() <= other.used_of(used.kind).total())
-            && other.taken.without(&one.taken).all(|place| {
-                // A write that has not taken effect may still do so before the seam.
-                self.pending[place].as_ref().is_some_and(|it| it.invoked < one.seam)
-            })
-            && (!self.may_use_seam(one, other.seam)
-                || (one.seam >= other.seam || self.is_idle(one.seam, other.seam))
-                    && one.used.iter().all(|used| early(one, used.kind) >= early(other, used.kind)))
+        (0..words).all(|at| {
+            let only_one = one.taken.word(at) & !other.taken.word(at);
+            let only_other = other.taken.word(at) & !one.taken.word(at);
+            (only_one | only_other) & self.swaps.word(at) == 0
+                && only_other & self.finds.word(at) == 0
+                && only_one & self.writes.word(at) == 0
+        })
+    }
+
+    /// Whether all that fits before the seam of `other` also fits before the seam of `one`.
+    fn covers_seam(&self, one: &Past, other: &Past) -> bool {
+        if !self.may_use_seam(one, other.seam) {
+            return true;
+        }
+
+        // An earlier seam is as good as a later one only if nothing began between them.
+        if one.seam < other.seam && !self.is_idle(one.seam, other.seam) {
+            return false;
+        }
+
+        let early = |past: &Past, kind: u32| self.unused(past, kind, past.seam).early;
+        one.used.iter().all(|used| early(one, used.kind) >= early(other, used.kind))
     }
 
     /// Whether an operation that has not taken effect in `past` began before `seam`, and so can still take
     /// effect there.
     fn may_use_seam(&self, past: &Past, seam: u64) -> bool {
-        let mut pending = self.pending.iter().enumerate();
-        pending.any(|(place, it)| it.is_some_and(|it| it.invoked < seam) && !past.taken.has(place))
+        for (place, pending) in self.pending.iter().enumerate() {
+            if pending.is_some_and(|operation| operation.invoked < seam) && !past.taken.has(place) {
+                return true;
+            }
+        }
+        false
     }
 
     /// Whether no pending or open operation began between these positions.
     fn is_idle(&self, from: u64, until: u64) -> bool {
-        let within = |position: u64| from <= position && position < until;
+        if self.pending.iter().flatten().any(|operation| (from..until).contains(&operation.invoked)) {
+            return false;
+        }
+
         let begun = &self.problem.begun;
-        !self.pending.iter().flatten().any(|operation| within(operation.invoked))
-            && !begun.get(begun.partition_point(|at| *at < from)).is_some_and(|at| within(*at))
+        let next_open = begun.get(begun.partition_point(|invoked| *invoked < from));
+        next_open.is_none_or(|invoked| *invoked >= until)
     }
 
     /// Moves the open operations that all pasts have used to `spent`.
