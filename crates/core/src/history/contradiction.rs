@@ -29,20 +29,33 @@ impl Contradiction {
     }
 }
 
-/// The writes of each state, in the order of their invocations, each with the latest end among those up to
-/// it.
-struct Sources(Vec<(State, u64, u64)>);
+/// A write, as a possible source of a value. Sources sort by state, then by invocation.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Source {
+    state: State,
+    invoked: u64,
+    /// The latest end among this write and the earlier ones of the same state.
+    latest_end: u64,
+}
+
+/// All writes, sorted.
+struct Sources(Vec<Source>);
 
 impl Sources {
     fn new(acts: &[(Act<State>, usize)], operations: &[Operation]) -> Self {
-        let source = |&(act, at): &(Act<State>, usize)| {
-            Some((act.writes()?, operations[at].invoked, operations[at].latest()))
-        };
-        let mut all: Vec<(State, u64, u64)> = acts.iter().filter_map(source).collect();
+        let mut all = Vec::new();
+        for &(act, at) in acts {
+            if let Some(state) = act.writes() {
+                let operation = &operations[at];
+                all.push(Source { state, invoked: operation.invoked, latest_end: operation.latest() });
+            }
+        }
         all.sort_shared();
+
+        // With a running maximum, one look-up answers for all earlier writes of a state.
         for at in 1..all.len() {
-            if all[at].0 == all[at - 1].0 {
-                all[at].2 = all[at].2.max(all[at - 1].2);
+            if all[at].state == all[at - 1].state {
+                all[at].latest_end = all[at].latest_end.max(all[at - 1].latest_end);
             }
         }
         Self(all)
@@ -50,84 +63,120 @@ impl Sources {
 
     /// The latest end of a write of this state that began before `until`.
     fn latest(&self, state: State, until: u64) -> Option<u64> {
-        let after = self.0.partition_point(|(it, invoked, _)| (*it, *invoked) < (state, until));
-        let (it, _, latest) = self.0.get(after.checked_sub(1)?)?;
-        (*it == state).then_some(*latest)
+        let after = self.0.partition_point(|source| (source.state, source.invoked) < (state, until));
+        let last = self.0[..after].last()?;
+        (last.state == state).then_some(last.latest_end)
     }
+}
+
+/// An operation that has returned. Of two, the one that began later is the greater.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Finished {
+    invoked: u64,
+    index: usize,
+}
+
+/// A finished operation that found a state and left it there.
+#[derive(Clone, Copy)]
+struct Find {
+    operation: Finished,
+    state: State,
 }
 
 /// The finished operation that began last, for each kind of evidence.
 #[derive(Default)]
 struct Shown {
-    write: Option<(u64, usize)>,
-    /// The find that began last, and the last one that found another state.
-    finds: [Option<(u64, usize, State)>; 2],
-    misses: BTreeMap<State, (u64, usize)>,
+    write: Option<Finished>,
+    find: Option<Find>,
+    /// The last that found another state than `find`. So any state differs from one of the two.
+    other_find: Option<Find>,
+    /// By the state that they showed to be absent.
+    misses: BTreeMap<State, Finished>,
 }
 
 impl Shown {
-    fn add(&mut self, act: Act<State>, invoked: u64, at: usize) {
+    fn add(&mut self, act: Act<State>, operation: Finished) {
         match act {
-            Act::Write(_) | Act::Swap(..) => self.write = self.write.max(Some((invoked, at))),
-            Act::Find(state) => {
-                let new = Some((invoked, at, state));
-                let [first, second] = self.finds;
-                if first.is_none_or(|(begun, ..)| begun < invoked) {
-                    let is_same = first.is_some_and(|(.., found)| found == state);
-                    self.finds = [new, if is_same { second } else { first }];
-                } else if first.is_some_and(|(.., found)| found != state)
-                    && second.is_none_or(|(begun, ..)| begun < invoked)
-                {
-                    self.finds[1] = new;
-                }
-            }
+            Act::Write(_) | Act::Swap(..) => self.write = self.write.max(Some(operation)),
+            Act::Find(state) => self.add_find(Find { operation, state }),
             Act::Miss(state) => {
-                let last = self.misses.entry(state).or_insert((invoked, at));
-                *last = (*last).max((invoked, at));
+                let last = self.misses.entry(state).or_insert(operation);
+                *last = (*last).max(operation);
             }
             Act::Never => {}
         }
     }
 
+    fn add_find(&mut self, new: Find) {
+        let is_older = |find: Find| find.operation.invoked < new.operation.invoked;
+        let differs = self.find.is_some_and(|find| find.state != new.state);
+
+        if self.find.is_none_or(is_older) {
+            if differs {
+                self.other_find = self.find;
+            }
+            self.find = Some(new);
+        } else if differs && self.other_find.is_none_or(is_older) {
+            self.other_find = Some(new);
+        }
+    }
+
     /// The last operation that wrote, or found another state than this one.
-    fn other_than(&self, state: State) -> Option<(u64, usize)> {
-        let find = self.finds.iter().flatten().find(|(.., found)| *found != state);
-        let find = find.map(|(invoked, at, _)| (*invoked, *at));
-        self.write.max(find).max(self.misses.get(&state).copied())
+    fn other_than(&self, state: State) -> Option<Finished> {
+        let find = match self.find {
+            Some(find) if find.state == state => self.other_find,
+            find => find,
+        };
+        let miss = self.misses.get(&state).copied();
+        self.write.max(find.map(|find| find.operation)).max(miss)
     }
 }
 
 /// The contradiction that is certain first, on a key that initially holds one of `states`.
 pub(super) fn find_contradiction(operations: &[Operation], states: &[State]) -> Option<Contradiction> {
-    let acts: Vec<(Act<State>, usize)> =
-        operations.iter().enumerate().filter_map(|(at, it)| Some((Act::from_operation(it)?, at))).collect();
+    let mut acts: Vec<(Act<State>, usize)> = Vec::new();
+    for (at, operation) in operations.iter().enumerate() {
+        if let Some(act) = Act::from_operation(operation) {
+            acts.push((act, at));
+        }
+    }
+
+    // An open operation may be a source. But it may never have taken effect, so it proves nothing.
     let sources = Sources::new(&acts, operations);
-    let mut begun: Vec<(Act<State>, usize)> = acts;
-    begun.retain(|(_, at)| !operations[*at].is_open());
-    let mut over = begun.clone();
-    begun.sort_shared_by_key(|(_, at)| operations[*at].invoked);
-    over.sort_shared_by_key(|(_, at)| operations[*at].returned);
-    let mut over = over.into_iter().peekable();
+    acts.retain(|(_, at)| !operations[*at].is_open());
+
+    let mut by_invocation = acts.clone();
+    by_invocation.sort_shared_by_key(|(_, at)| operations[*at].invoked);
+    let mut by_return = acts;
+    by_return.sort_shared_by_key(|(_, at)| operations[*at].returned);
+    let mut returns = by_return.into_iter().peekable();
+
     let mut shown = Shown::default();
     let mut first: Option<Contradiction> = None;
-    for (act, finder) in begun {
+    for (act, finder) in by_invocation {
+        // Whatever returned before this operation began precedes it in every order.
         let operation = &operations[finder];
-        while let Some((act, at)) = over.next_if(|(_, at)| operations[*at].returned < operation.invoked) {
-            shown.add(act, operations[at].invoked, at);
+        while let Some((act, at)) = returns.next_if(|(_, at)| operations[*at].returned < operation.invoked) {
+            shown.add(act, Finished { invoked: operations[at].invoked, index: at });
         }
+
         let overwritten_by = match act {
             Act::Find(state) | Act::Swap(state, _) => {
                 let other = shown.other_than(state);
-                let source = sources.latest(state, operation.returned);
-                match other {
-                    Some((begun, _)) if source.is_some_and(|latest| latest >= begun) => continue,
-                    None if source.is_some() || states.contains(&state) => continue,
-                    other => other.map(|(_, at)| at),
+                let source_end = sources.latest(state, operation.returned);
+                let has_source = match other {
+                    Some(other) => source_end.is_some_and(|end| end >= other.invoked),
+                    None => source_end.is_some() || states.contains(&state),
+                };
+                if has_source {
+                    continue;
                 }
+                other.map(|other| other.index)
             }
             Act::Never => None,
             Act::Write(_) | Act::Miss(_) => continue,
         };
+
         if first.is_none_or(|first| operation.returned < first.until(operations)) {
             first = Some(Contradiction { finder, overwritten_by });
         }

@@ -12,24 +12,21 @@ use std::collections::BTreeMap;
 /// Whether the order of the versions is legal for a key that initially holds `state`. False also if versions
 /// are missing.
 pub fn orders(operations: &[Operation], mut state: State) -> bool {
-    let done = operations.iter().filter_map(|it| it.answer().map(|answer| (it, answer)));
-    let versioned: Option<Vec<_>> = done
-        .map(|(it, answer)| answer.version.map(|version| (version, answer.written, it.invoked, it)))
-        .collect();
-    let Some(mut order) = versioned else { return false };
-    order.sort_shared_by_key(|(version, written, invoked, _)| (*version, *written, *invoked));
-    let open = operations.iter().filter(|it| it.is_open());
-    let mut open: BTreeMap<State, &Operation> =
-        open.filter_map(|it| Some((Some(it.request.writes()?), it))).collect();
+    let Some(order) = by_version(operations) else { return false };
+    let mut open = open_writes(operations);
+
     // No operation from here on may have returned before this position.
     let mut latest_invocation = 0;
-    for (_, _, _, operation) in order {
-        let found = operation.answer().and_then(|answer| answer.found);
-        for writer in found.map_or_else(Vec::new, |found| take_writers(found, state, &mut open)) {
-            let Some(after) = writer.apply(state) else { return false };
-            state = after;
-            latest_invocation = latest_invocation.max(writer.invoked);
+    for Versioned { operation, .. } in order {
+        // Open operations have no version. They enter the order where another one finds their value.
+        if let Some(found) = operation.answer().and_then(|answer| answer.found) {
+            for writer in take_writers(found, state, &mut open) {
+                let Some(after) = writer.apply(state) else { return false };
+                state = after;
+                latest_invocation = latest_invocation.max(writer.invoked);
+            }
         }
+
         let Some(after) = operation.apply(state) else { return false };
         if operation.returned < latest_invocation {
             return false;
@@ -40,12 +37,39 @@ pub fn orders(operations: &[Operation], mut state: State) -> bool {
     true
 }
 
+/// A completed operation, with copies of the fields by which it is sorted.
+struct Versioned<'a> {
+    version: u64,
+    written: bool,
+    invoked: u64,
+    operation: &'a Operation,
+}
+
+/// The completed operations in the order of their versions; `None` if one of them has no version.
+fn by_version(operations: &[Operation]) -> Option<Vec<Versioned<'_>>> {
+    let mut order = Vec::new();
+    for operation in operations {
+        let Some(answer) = operation.answer() else { continue };
+        let version = answer.version?;
+        order.push(Versioned { version, written: answer.written, invoked: operation.invoked, operation });
+    }
+    order.sort_shared_by_key(|done| (done.version, done.written, done.invoked));
+    Some(order)
+}
+
+/// The open operations that may write, by their value. Of several with the same value, the last is kept.
+fn open_writes(operations: &[Operation]) -> BTreeMap<State, &Operation> {
+    let open = operations.iter().filter(|operation| operation.is_open());
+    open.filter_map(|operation| operation.request.writes().map(|value| (Some(value), operation))).collect()
+}
+
 /// The open operations that lead from `state` to `found`, in order. They are removed from `open`.
 fn take_writers<'a>(
     found: State,
     state: State,
     open: &mut BTreeMap<State, &'a Operation>,
 ) -> Vec<&'a Operation> {
+    // Walk backwards from the value that was found. A plain write needs nothing before it.
     let mut writers = Vec::new();
     let mut wanted = found;
     while wanted != state
