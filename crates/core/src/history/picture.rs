@@ -10,6 +10,9 @@
 use super::{Answer, Operation, Request, State};
 use crate::collections::{SharedSort, SortedMap};
 
+/// Columns from the tip of a bar to the start of the next in its row, which leaves one space between them.
+const GAP: usize = 2;
+
 /// The picture of these operations. Its last line ends with a line break.
 pub fn picture(operations: &[Operation]) -> String {
     rows(operations, "process")
@@ -22,29 +25,31 @@ pub fn rows(operations: &[Operation], of: &str) -> String {
 
 /// The same with other names for the operations.
 pub fn drawn(operations: &[Operation], of: &str, name: &dyn Fn(&Operation) -> String) -> String {
-    let mut order: Vec<Bar> = operations.iter().map(|it| Bar { operation: *it, name: name(it) }).collect();
+    let mut order: Vec<Bar> =
+        operations.iter().map(|operation| Bar { operation: *operation, name: name(operation) }).collect();
     order.sort_shared_by_key(|bar| bar.operation.invoked);
     let columns = columns(&order);
-    let end = columns.values().max().map_or(0, |last| last + 2);
+    let end = columns.values().max().map_or(0, |last| last + GAP);
+
     let mut rows: SortedMap<u64, String> = SortedMap::new();
     for (number, bar) in order.iter().enumerate() {
-        let row = rows.get_or_default(bar.operation.process);
+        let process = bar.operation.process;
         let from = columns[&bar.operation.invoked];
         // An operation without a return ends before the next one of its process.
         let until = if bar.is_over() {
             columns[&bar.operation.returned]
         } else {
-            let mut later =
-                order[number + 1..].iter().filter(|it| it.operation.process == bar.operation.process);
-            let next = later.next().map_or(end, |next| columns[&next.operation.invoked] - 2);
-            next.max(from + bar.length())
+            let next = order[number + 1..].iter().find(|later| later.operation.process == process);
+            let limit = next.map_or(end, |next| columns[&next.operation.invoked] - GAP);
+            limit.max(from + bar.length())
         };
+
+        let row = rows.get_or_default(process);
         row.extend(std::iter::repeat_n(' ', from.saturating_sub(row.chars().count())));
-        let left = (until - from).saturating_sub(1 + bar.name.chars().count());
-        let (before, after) = ("-".repeat(left / 2), "-".repeat(left - left / 2));
-        let tip = if bar.is_over() { '|' } else { '>' };
-        row.push_str(&format!("|{before}{}{after}{tip}", bar.name));
+        row.push_str(&bar.text(until - from));
     }
+
+    // Labels are padded to one width, so that the columns line up.
     let label = |process: &u64| format!("{of} {process}");
     let width = rows.keys().map(|process| label(process).len()).max().unwrap_or(0);
     rows.iter().map(|(process, row)| format!("{:width$}  {row}\n", label(process))).collect()
@@ -62,6 +67,15 @@ impl Bar {
         !self.operation.is_open() || self.operation.returned < u64::MAX
     }
 
+    /// The bar with its name in the middle, and its tip `length` columns after its start.
+    fn text(&self, length: usize) -> String {
+        let dashes = length.saturating_sub(1 + self.name.chars().count());
+        let before = "-".repeat(dashes / 2);
+        let after = "-".repeat(dashes - dashes / 2);
+        let tip = if self.is_over() { '|' } else { '>' };
+        format!("|{before}{}{after}{tip}", self.name)
+    }
+
     /// The minimum width, which has room for the name.
     fn length(&self) -> usize {
         self.name.chars().count() + 3
@@ -77,11 +91,13 @@ fn columns(bars: &[Bar]) -> SortedMap<u64, usize> {
             events.insert(bar.operation.returned, (bar, true));
         }
     }
+
     let mut columns: SortedMap<u64, usize> = SortedMap::new();
     // The column from which the row of each process is free.
     let mut free: SortedMap<u64, usize> = SortedMap::new();
     let mut next = 0;
     for (position, (bar, ends)) in events {
+        // Each event lies right of the one before. An end also needs room for the name, a start a free row.
         let process = bar.operation.process;
         let least = if ends {
             columns[&bar.operation.invoked] + bar.length()
@@ -91,8 +107,9 @@ fn columns(bars: &[Bar]) -> SortedMap<u64, usize> {
         let column = next.max(least);
         columns.insert(position, column);
         next = column + 1;
+
         let until = if ends { column } else { column + bar.length() };
-        free.insert(process, until + 2);
+        free.insert(process, until + GAP);
     }
     columns
 }

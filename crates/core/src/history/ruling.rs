@@ -50,18 +50,23 @@ impl Rules {
     /// budget. If possible they do so whatever is assumed.
     pub fn violation(&self, operations: &[Operation]) -> Option<Violation> {
         let initial = self.assumptions.initial;
+
+        // A violation under the weakest assumptions holds under all others too, so it is preferred.
         let least = Assumptions { initial, nil_read: NilRead::Unknown, failed_cas: FailedCas::NoEffect };
         let least = Self { assumptions: least, ..*self };
         let assumes_more = least.assumptions != self.assumptions;
         if assumes_more && least.judge(operations) == Judgement::NotLinearizable {
             return least.violation(operations);
         }
+
+        // Versions that contradict each other need no search.
         let operations = self.assumptions.apply(operations, self.nil);
         if self.counts_writes
             && let Evidence::Contradiction(window, reason) = evidence(&operations, initial)
         {
             return Some(Violation { window, held: Vec::new(), versions: Some(reason) });
         }
+
         let window = shortest(&operations, initial, self.budget)?;
         let held = held(&window, self.budget);
         Some(Violation { window, held, versions: None })
@@ -88,19 +93,26 @@ fn held(window: &Window, budget: u64) -> Vec<State> {
     }
     states.sort_shared();
     states.dedup();
-    let first = window.from.map_or_else(|| states.clone(), |state| vec![state]);
-    let is_possible = |state: &State| {
-        let found = Outcome::Done(Answer { found: Some(*state), written: false, version: None });
-        let instead = |operation: &Operation| {
-            let is_last = operation.answer().is_some() && operation.returned == window.until;
-            if is_last {
-                Operation { request: Request::Read, outcome: found, ..*operation }
-            } else {
-                *operation
-            }
-        };
-        let operations: Vec<Operation> = window.operations.iter().map(instead).collect();
-        first.iter().any(|first| search::search(&operations, *first, budget) == Judgement::Linearizable)
-    };
-    states.into_iter().filter(is_possible).collect()
+
+    // The key may have held a state if a read of it, in place of the last operation, leaves an order.
+    let initial_states = window.from.map_or_else(|| states.clone(), |state| vec![state]);
+    states.retain(|state| {
+        let operations = ending_with_read(window, *state);
+        let has_order =
+            |initial: &State| search::search(&operations, *initial, budget) == Judgement::Linearizable;
+        initial_states.iter().any(has_order)
+    });
+    states
+}
+
+/// The operations of a window, with the last one replaced by a read that finds `state`.
+fn ending_with_read(window: &Window, state: State) -> Vec<Operation> {
+    let mut operations = window.operations.clone();
+    for operation in &mut operations {
+        if operation.answer().is_some() && operation.returned == window.until {
+            operation.request = Request::Read;
+            operation.outcome = Outcome::Done(Answer { found: Some(state), written: false, version: None });
+        }
+    }
+    operations
 }

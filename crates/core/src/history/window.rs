@@ -32,7 +32,7 @@ const LOOKS: u64 = 8;
 /// first return that can't be ordered are cut off, then the beginning. Last, parts of decreasing size are
 /// removed as long as the rest has no order. If the steps run out, the window found up to then is returned.
 pub fn shortest(operations: &[Operation], state: State, budget: u64) -> Option<Window> {
-    let mut looks = Looks { each: budget, left: budget.saturating_mul(LOOKS), gave_up: false };
+    // A plain contradiction needs no search, and at most two operations to show it.
     let states = first_states(operations);
     if let Some(contradiction) = find_contradiction(operations, &states) {
         let until = contradiction.until(operations);
@@ -40,22 +40,23 @@ pub fn shortest(operations: &[Operation], state: State, budget: u64) -> Option<W
         let operations = both.into_iter().flatten().map(|at| operations[at]).collect();
         return Some(Window { operations, from: None, until, may_be_shorter: false });
     }
-    let any = looks.fails(operations, &states).map(|until| (None, until));
-    let given = looks.fails(operations, &[state]).map(|until| (Some(state), until));
-    // If this is certain at the same position whatever the key initially holds, knowing what it holds may
-    // need fewer operations.
-    let given = given.filter(|(_, until)| any.is_none_or(|(_, first)| first == *until));
-    let windows = any.into_iter().chain(given).map(|(from, until)| {
-        let operations = before(operations, until);
-        let mut window = Window { operations, from, until, may_be_shorter: false };
-        if from.is_none() {
-            window.operations = without_beginning(&window.operations, &mut looks);
-        }
-        window.operations = relevant(&window.operations);
-        window.thin_out(&mut looks);
-        window
-    });
-    let shortest = windows.min_by_key(|window| window.operations.len())?;
+
+    let mut looks = Looks { each: budget, left: budget.saturating_mul(LOOKS), gave_up: false };
+    let fails_from_any = looks.fails(operations, &states);
+    let fails_from_given = looks.fails(operations, &[state]);
+
+    let mut windows = Vec::new();
+    if let Some(until) = fails_from_any {
+        windows.push(Window::cut_out(operations, None, until, &mut looks));
+    }
+    // If both fail at the same position, knowing what the key initially holds may need fewer operations.
+    if let Some(until) = fails_from_given
+        && fails_from_any.is_none_or(|other| other == until)
+    {
+        windows.push(Window::cut_out(operations, Some(state), until, &mut looks));
+    }
+
+    let shortest = windows.into_iter().min_by_key(|window| window.operations.len())?;
     Some(Window { may_be_shorter: looks.gave_up, ..shortest })
 }
 
@@ -89,44 +90,49 @@ impl Looks {
 /// write, and one that no operation needs.
 pub(super) fn first_states(operations: &[Operation]) -> Vec<State> {
     let acts = acts(operations);
+
+    // Once a write is over, no operation that begins can see the initial state.
     let writes = acts.iter().filter(|(act, _)| act.writes().is_some());
-    let first_write = writes.map(|(_, it)| it.latest()).min().unwrap_or(u64::MAX);
+    let first_write_end = writes.map(|(_, write)| write.latest()).min().unwrap_or(u64::MAX);
+    let mut states = BTreeSet::new();
+    for &(act, operation) in &acts {
+        if operation.invoked < first_write_end
+            && let Act::Find(state) | Act::Swap(state, _) = act
+        {
+            states.insert(state);
+        }
+    }
+
+    // All states that no operation needs are alike, so the first one stands for them.
     let needed: BTreeSet<State> = acts.iter().filter_map(|(act, _)| act.needs()).collect();
-    let other = std::iter::once(None).chain((0..).map(Some)).find(|state| !needed.contains(state));
-    let early = acts.iter().filter(|(act, it)| it.invoked < first_write && !matches!(act, Act::Miss(_)));
-    let early: BTreeSet<State> = early.filter_map(|(act, _)| act.needs()).chain(other).collect();
-    early.into_iter().collect()
+    let mut candidates = std::iter::once(None).chain((0..).map(Some));
+    states.extend(candidates.find(|state| !needed.contains(state)));
+    states.into_iter().collect()
 }
 
 /// The operations that had begun at this position, in order.
 fn before(operations: &[Operation], until: u64) -> Vec<Operation> {
-    let begun = operations.iter().filter(|it| it.invoked <= until && it.outcome != Outcome::Failed);
-    let mut operations: Vec<Operation> = begun.copied().collect();
-    operations.sort_shared_by_key(|it| it.invoked);
-    operations
+    let counts = |operation: &Operation| operation.invoked <= until && operation.outcome != Outcome::Failed;
+    let mut begun: Vec<Operation> = operations.iter().copied().filter(counts).collect();
+    begun.sort_shared_by_key(|operation| operation.invoked);
+    begun
 }
 
 /// The shortest part at the end that has no order whatever the key holds before it. Returns everything if the
 /// steps run out.
 fn without_beginning(operations: &[Operation], looks: &mut Looks) -> Vec<Operation> {
-    // An operation under way at the beginning of the part may have taken effect before it. So it counts as
-    // open, and what it found is ignored.
-    let last = |many: usize| -> Vec<Operation> {
-        let position = operations[operations.len() - many].invoked;
-        let later = operations.iter().filter(|it| it.latest() > position);
-        later
-            .map(|it| if it.invoked < position { Operation { outcome: Outcome::Open, ..*it } } else { *it })
-            .collect()
-    };
     let mut fails = |many: usize| {
-        let part = last(many);
+        let part = last_part(operations, many);
         looks.fails(&part, &first_states(&part)).is_some()
     };
-    // The earlier a part begins, the harder it is to order: so a binary search works.
+
+    // Short parts are cheap to look at, so the length doubles until a part fails.
     let mut enough = 1;
     while enough < operations.len() && !fails(enough) {
         enough = (2 * enough).min(operations.len());
     }
+
+    // The earlier a part begins, the harder it is to order: so a binary search works.
     let mut too_few = enough / 2;
     while too_few + 1 < enough {
         let middle = too_few.midpoint(enough);
@@ -136,10 +142,37 @@ fn without_beginning(operations: &[Operation], looks: &mut Looks) -> Vec<Operati
             too_few = middle;
         }
     }
-    last(enough)
+    last_part(operations, enough)
+}
+
+/// The last `many` operations, and the earlier ones that are under way when these begin.
+fn last_part(operations: &[Operation], many: usize) -> Vec<Operation> {
+    let start = operations[operations.len() - many].invoked;
+    let mut part = Vec::new();
+    for operation in operations.iter().filter(|operation| operation.latest() > start) {
+        // An operation under way at the start may have taken effect before it. So it counts as open, and
+        // what it found is ignored.
+        let outcome = if operation.invoked < start { Outcome::Open } else { operation.outcome };
+        part.push(Operation { outcome, ..*operation });
+    }
+    part
 }
 
 impl Window {
+    /// Cuts down a history that has no order up to the position `until`.
+    fn cut_out(history: &[Operation], from: Option<State>, until: u64, looks: &mut Looks) -> Self {
+        // A window that relies on the initial state has to keep the beginning.
+        let mut operations = before(history, until);
+        if from.is_none() {
+            operations = without_beginning(&operations, looks);
+        }
+
+        let mut window = Self { operations: relevant(&operations), from, until, may_be_shorter: false };
+        window.thin_out(looks);
+        window
+    }
+
+    /// Whether a look shows that these operations, in place of the window's, have no order.
     fn fails(&self, operations: &[Operation], looks: &mut Looks) -> bool {
         let states = self.from.map_or_else(|| first_states(operations), |state| vec![state]);
         looks.fails(operations, &states).is_some()
@@ -149,6 +182,7 @@ impl Window {
     fn thin_out(&mut self, looks: &mut Looks) {
         let mut size = self.operations.len();
         while size > 0 {
+            // Go backwards, so that a removal does not move the parts that are still to be tried.
             let many = self.operations.len();
             let mut end = many;
             while end > 0 {
@@ -159,6 +193,8 @@ impl Window {
                     self.operations = thinner;
                 }
             }
+
+            // Single operations are tried again until none can go.
             if size > 1 || self.operations.len() == many {
                 size /= 2;
             }
@@ -171,9 +207,10 @@ impl Window {
 pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Operation> {
     let mut needed = Needed::by(operations);
     let mut left: Vec<Operation> = Vec::with_capacity(operations.len());
-    let (finding, writing): (Vec<_>, Vec<_>) =
-        operations.iter().enumerate().rev().partition(|(_, it)| it.only_finds());
+
     // Operations that only find come first, so that the writes that only they need can go too.
+    let (finding, writing): (Vec<_>, Vec<_>) =
+        operations.iter().enumerate().rev().partition(|(_, operation)| operation.only_finds());
     for (number, operation) in finding.into_iter().chain(writing) {
         if part.contains(&number) && (operation.only_finds() || !needed.is_met_by(operation)) {
             needed.leave_out(number, operation);
@@ -181,7 +218,8 @@ pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Opera
             left.push(*operation);
         }
     }
-    left.sort_shared_by_key(|it| it.invoked);
+
+    left.sort_shared_by_key(|operation| operation.invoked);
     left
 }
 
@@ -192,34 +230,44 @@ pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Opera
 #[derive(Default)]
 struct Needed {
     /// By the state that is needed.
-    states: BTreeMap<State, Vec<(usize, Range<u64>)>>,
+    states: BTreeMap<State, Vec<Need>>,
     /// By the state that must not be there.
-    others: BTreeMap<State, Vec<(usize, Range<u64>)>>,
+    others: BTreeMap<State, Vec<Need>>,
+}
+
+/// One operation's need for a write.
+struct Need {
+    /// The index of the operation.
+    number: usize,
+    /// The write has to overlap this span.
+    span: Range<u64>,
 }
 
 impl Needed {
     fn by(operations: &[Operation]) -> Self {
         // For the return of each write: the last invocation among the writes that had returned by then.
-        let writes = operations.iter().filter(|it| it.answer().is_some_and(|answer| answer.written));
-        let mut begun: Vec<(u64, u64)> = writes.map(|it| (it.returned, it.invoked)).collect();
+        let writes =
+            operations.iter().filter(|operation| operation.answer().is_some_and(|answer| answer.written));
+        let mut begun: Vec<(u64, u64)> = writes.map(|write| (write.returned, write.invoked)).collect();
         begun.sort_shared();
         let mut last = 0;
         for (_, invoked) in &mut begun {
             last = last.max(*invoked);
             *invoked = last;
         }
+
         let mut needed = Self::default();
         for (number, operation) in operations.iter().enumerate() {
             let Some(all) = needed.like(operation) else { continue };
             let over = begun.partition_point(|(returned, _)| *returned < operation.invoked);
-            let since = over.checked_sub(1).map_or(0, |at| begun[at].1);
-            all.push((number, since..operation.latest()));
+            let since = begun[..over].last().map_or(0, |(_, invoked)| *invoked);
+            all.push(Need { number, span: since..operation.latest() });
         }
         needed
     }
 
     /// The list for operations that need the same as this one.
-    fn like(&mut self, operation: &Operation) -> Option<&mut Vec<(usize, Range<u64>)>> {
+    fn like(&mut self, operation: &Operation) -> Option<&mut Vec<Need>> {
         match Act::from_operation(operation)? {
             Act::Find(state) | Act::Swap(state, _) => Some(self.states.entry(state).or_default()),
             Act::Miss(state) => Some(self.others.entry(state).or_default()),
@@ -229,15 +277,19 @@ impl Needed {
 
     fn leave_out(&mut self, number: usize, operation: &Operation) {
         if let Some(all) = self.like(operation) {
-            all.retain(|(it, _)| *it != number);
+            all.retain(|need| need.number != number);
         }
     }
 
     /// Whether a remaining operation may need this write.
     fn is_met_by(&self, write: &Operation) -> bool {
         let state = write.request.writes();
-        let others = self.others.iter().filter(|(other, _)| **other != state).map(|(_, all)| all);
-        let mut all = self.states.get(&state).into_iter().chain(others).flatten();
-        all.any(|(_, span)| write.latest() > span.start && write.invoked < span.end)
+        let overlaps = |need: &Need| write.latest() > need.span.start && write.invoked < need.span.end;
+
+        // The write may serve an operation that found its value, or one that missed any other value.
+        if self.states.get(&state).is_some_and(|needs| needs.iter().any(overlaps)) {
+            return true;
+        }
+        self.others.iter().any(|(missed, needs)| *missed != state && needs.iter().any(overlaps))
     }
 }
