@@ -3,11 +3,13 @@
 
 use super::periods::{Kind, total};
 use super::stories::Story;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::{self, Harm, Proof, Proven, Prover, Tried};
 use squall_judges::report::{Report, Suspect};
 use squall_language::adapters;
+use std::cmp::Reverse;
 
 /// The events that all proofs together may take. They are counted instead of timed, so that the answer is the
 /// same on every machine.
@@ -106,12 +108,13 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], is_unlimi
     };
     let mut inquiries: Vec<Inquiry<'_>> =
         stories.iter().map(|story| Inquiry::new(plan, report, story)).collect();
+    share_runs_of_long_outages(&mut inquiries, stories);
 
     // All stories share the budget, so each step is made for all of them before the next. Each fault alone
     // comes first: the search for those that matter together takes far more runs.
     for (inquiry, story) in inquiries.iter_mut().zip(stories) {
         inquiry.remove_obstacle(plan, story, &mut budget);
-        inquiry.test_each_alone(plan, story, &mut budget);
+        inquiry.test_each_alone(story, &mut budget);
     }
     for inquiry in &mut inquiries {
         inquiry.test_together(&mut budget);
@@ -124,24 +127,53 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], is_unlimi
     inquiries.into_iter().map(|inquiry| inquiry.proofs).collect()
 }
 
+/// Makes the runs that long outages get in any case, for the last outage first. A fault that lasts is often
+/// blamed for several outages, and the runs up to the last one show the earlier ones too.
+fn share_runs_of_long_outages(inquiries: &mut [Inquiry<'_>], stories: &[Story<'_>]) {
+    let mut last_first: Vec<_> = inquiries.iter_mut().zip(stories).collect();
+    last_first.sort_shared_by_key(|(inquiry, _)| Reverse(inquiry.end));
+
+    let mut later_provers = Vec::new();
+    for (inquiry, story) in last_first {
+        for &later in &later_provers {
+            inquiry.prover.learn_from(later);
+        }
+
+        // The prover remembers these runs, so the proof costs nothing when its turn comes.
+        if inquiry.is_long {
+            for suspect in story.suspects() {
+                inquiry.prover.alone(inquiry.proofs.harm, &suspect);
+            }
+            later_provers.push(&inquiry.prover);
+        }
+    }
+}
+
 /// The proofs of one story, while they are made.
 struct Inquiry<'a> {
     prover: Prover<'a>,
     /// The end of the story's longest episode, up to which each run goes.
     end: Time,
+    /// Whether the story has a long outage.
+    is_long: bool,
+    /// Number of the prover's runs that have been taken from the budget.
+    paid_runs: u64,
     proofs: Proofs,
 }
 
 impl<'a> Inquiry<'a> {
     fn new(plan: &'a Plan, report: &'a Report, story: &Story<'_>) -> Self {
         let end = story.longest().iter().map(|period| period.to).max().unwrap_or_default();
+        let outages = total(story.claim().iter().filter(|period| period.kind == Kind::Outage));
+        let is_long = outages >= plan.cluster.raft.election_timeout.1.saturating_mul(LONG);
+
         let proofs = Proofs {
             harm: story.harm(),
             faults: Vec::new(),
             also_needed: Vec::new(),
             without_obstacle: None,
         };
-        Self { prover: Prover::new(plan, report, end), end, proofs }
+        Self { prover: Prover::new(plan, report, end), end, is_long, paid_runs: 0, proofs }
     }
 
     /// Repeats the run without the obstacle of an election, if no fault is blamed and that election is at
@@ -162,15 +194,11 @@ impl<'a> Inquiry<'a> {
     }
 
     /// Leaves out each blamed fault alone. A long outage gets these runs even beyond the budget.
-    fn test_each_alone(&mut self, plan: &Plan, story: &Story<'_>, budget: &mut Budget) {
-        let outages = total(story.claim().iter().filter(|period| period.kind == Kind::Outage));
-        let is_long = outages >= plan.cluster.raft.election_timeout.1.saturating_mul(LONG);
-
+    fn test_each_alone(&mut self, story: &Story<'_>, budget: &mut Budget) {
         for suspect in story.suspects() {
-            let before = self.prover.runs();
-            let is_tested = is_long || budget.allows(RUNS_ALONE, self.end);
+            let is_tested = self.is_long || budget.allows(RUNS_ALONE, self.end);
             let proven = is_tested.then(|| self.prover.alone(self.proofs.harm, &suspect));
-            budget.spend(self.prover.runs() - before, self.end);
+            self.pay(budget);
 
             let is_complete = proven.as_ref().is_some_and(|proven| proven.proof == Proof::Confirmed);
             self.proofs.faults.push(Tested { suspect, proven, is_complete, stand_in: None });
@@ -191,25 +219,23 @@ impl<'a> Inquiry<'a> {
             return;
         }
 
-        let before = self.prover.runs();
         for (tested, proven) in faults.iter_mut().zip(self.prover.prove(*harm, &blamed)) {
             tested.proven = Some(proven);
             tested.is_complete = true;
         }
-        budget.spend(self.prover.runs() - before, self.end);
+        self.pay(budget);
     }
 
     /// Looks for the later faults that would have done the harm of the proven ones. That takes two more runs
     /// at most, and only if such a fault follows closely.
     fn find_stand_ins(&mut self, budget: &mut Budget) {
-        let before = self.prover.runs();
         for tested in &mut self.proofs.faults {
             let proof = tested.proven.as_ref().map(|proven| &proven.proof);
             if matches!(proof, Some(Proof::Confirmed | Proof::Together(_))) {
                 tested.stand_in = self.prover.stand_in(self.proofs.harm, &tested.suspect);
             }
         }
-        budget.spend(self.prover.runs() - before, self.end);
+        self.pay(budget);
     }
 
     /// Leaves out each fault that is not blamed. One that hindered nothing may still have decided who led, or
@@ -223,10 +249,15 @@ impl<'a> Inquiry<'a> {
             if !budget.allows(RUNS_ALONE, self.end) {
                 return;
             }
-            let before = self.prover.runs();
             self.proofs.also_needed.extend(self.prover.needed(self.proofs.harm, suspect));
-            budget.spend(self.prover.runs() - before, self.end);
+            self.pay(budget);
         }
+    }
+
+    /// Takes the runs since the last call from the budget.
+    fn pay(&mut self, budget: &mut Budget) {
+        budget.spend(self.prover.runs() - self.paid_runs, self.end);
+        self.paid_runs = self.prover.runs();
     }
 
     fn blamed(&self) -> Vec<Suspect> {

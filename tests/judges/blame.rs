@@ -216,6 +216,30 @@ fn a_run_without_a_fault_confirms_it_or_not() {
 }
 
 #[test]
+fn the_longer_runs_for_a_later_outage_give_an_earlier_one_the_same_proof() {
+    let faults = r#"(at: "1s", do: Crash(Node(3))),
+        (at: "2s", for: "2s", do: Crash(Node(1))), (at: "6s", for: "1s", do: Crash(Node(2)))"#;
+    let plan = scenario("", faults, 0);
+    let report = runner::extended_report(&plan);
+    let lasting = Suspect::since(&report.faults[0]).expect("it began");
+    let inquiry = |place: usize| {
+        let outage = &report.outages[place];
+        let end = outage.from + outage.length;
+        (Prover::new(&plan, &report, end), Harm::outage(outage.from, end))
+    };
+
+    let (mut later, last_outage) = inquiry(report.outages.len() - 1);
+    later.alone(last_outage, &lasting);
+    let (mut learner, outage) = inquiry(longest(&report));
+    learner.learn_from(&later);
+
+    let (mut unaided, _) = inquiry(longest(&report));
+    let proven = unaided.alone(outage, &lasting);
+    assert_eq!(proven.proof, Proof::Confirmed);
+    assert_eq!(learner.alone(outage, &lasting), proven);
+}
+
+#[test]
 fn two_faults_that_each_suffice_matter_only_together() {
     let faults = r#"(id: "a", at: "2s", for: "3s", do: Crash(Nodes([2, 3]))), (id: "b", at: "2s", for: "3s", do: Partition(groups: [[Node(1)], [Node(2)], [Node(3)]]))"#;
     let names = |proof: &Proof| match proof {

@@ -127,6 +127,8 @@ pub struct Prover<'a> {
     /// When the runs end.
     end: Time,
     harms: SortedMap<Variation, Vec<Harm>>,
+    /// The harms in longer runs, which other provers have made.
+    learned: SortedMap<Variation, Vec<Harm>>,
 }
 
 impl<'a> Prover<'a> {
@@ -136,10 +138,26 @@ impl<'a> Prover<'a> {
         let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
         let later = plan.cluster.raft.election_timeout.1.saturating_mul(2).saturating_add(timeout);
         let end = shifted(until, later).min(Time::ZERO + report.simulated);
-        Self { plan, report, end, harms: SortedMap::default() }
+        Self { plan, report, end, harms: SortedMap::default(), learned: SortedMap::default() }
     }
 
-    /// Number of runs made.
+    /// Takes over the results of another prover for the same run, if its runs are at least as long. A fault
+    /// that is blamed for several harms then needs its runs only once.
+    #[doc(hidden)]
+    pub fn learn_from(&mut self, other: &Self) {
+        if other.end < self.end {
+            return;
+        }
+
+        for (variation, harms) in other.harms.iter() {
+            // A run that broke off may have done so only after this prover's end.
+            if *harms != broken_off(other.end) {
+                self.learned.insert(variation.clone(), harms.clone());
+            }
+        }
+    }
+
+    /// Number of runs that the proofs rest on.
     pub fn runs(&self) -> u64 {
         self.harms.len() as u64
     }
@@ -456,7 +474,11 @@ impl<'a> Prover<'a> {
 
     fn harms(&mut self, beginning: &Beginning<'_, Metrics>, luck: Option<u64>) -> &[Harm] {
         let variation = (beginning.left_out.clone(), luck.map(|number| (beginning.until, number)));
-        self.harms.get_or_insert_with(variation, || harms(self.plan, beginning, luck, self.end))
+        let learned = self.learned.get(&variation);
+        self.harms.get_or_insert_with(variation, || match learned {
+            Some(harms) => harms.clone(),
+            None => harms(self.plan, beginning, luck, self.end),
+        })
     }
 
     /// A scripted fault that begins once is left out whenever it comes: without other faults it may come
@@ -496,8 +518,12 @@ fn contexts<'s>(faults: &[&'s Suspect]) -> Vec<Vec<&'s Suspect>> {
     few.iter().copied().chain(many).map(members).collect()
 }
 
-/// The harms in a run that has this other luck after its beginning. One that breaks off shows nothing, so all
-/// of it counts as an outage.
+/// The harms of a run that broke off before its end. It shows nothing, so all of it counts as an outage.
+fn broken_off(end: Time) -> [Harm; 2] {
+    [Kind::Outage, Kind::Leaderless].map(|kind| Harm { period: (Time::ZERO, end), kind })
+}
+
+/// The harms in a run that has this other luck after its beginning.
 fn harms(plan: &Plan, beginning: &Beginning<'_, Metrics>, luck: Option<u64>, end: Time) -> Vec<Harm> {
     let (metrics, reached) = beginning.go_on(|mut world| {
         luck.into_iter().for_each(|number| world.change_luck(number));
@@ -505,7 +531,7 @@ fn harms(plan: &Plan, beginning: &Beginning<'_, Metrics>, luck: Option<u64>, end
         world.now()
     });
     if !reached.is_ok_and(|reached| reached >= end) {
-        return [Kind::Outage, Kind::Leaderless].map(|kind| Harm { period: (Time::ZERO, end), kind }).into();
+        return broken_off(end).into();
     }
     let [outages, slow] = metrics.downtimes(plan, end);
     let outages = outages.into_iter().map(|(from, to)| Harm::outage(from, to));
