@@ -33,9 +33,10 @@ pub(super) struct Arguments {
     /// Write the incident as a scenario, run it, and say what would have helped if the symptom comes back.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// The seeds of the runs: every one from A to B, B excluded.
-    #[arg(long, value_name = "A..B", value_parser = enough_seeds, default_value = "0..100")]
-    seeds: Range<u64>,
+    /// The seeds of the runs: every one from A to B, B excluded. By default 0..100, or fewer if the result is
+    /// clear.
+    #[arg(long, value_name = "A..B", value_parser = enough_seeds)]
+    seeds: Option<Range<u64>>,
     #[command(flatten)]
     jobs: Jobs,
     /// No progress, and nothing on standard error but errors and warnings.
@@ -102,7 +103,7 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
 
 fn simulate(incident: &Incident<'_>, arguments: &Arguments) -> Result<Simulated, Failure> {
     let threads = Threads::new(&incident.plan, arguments.jobs.threads(), !arguments.quiet);
-    Simulated::new(incident, arguments.out.is_some(), &arguments.seeds, &threads)
+    Simulated::new(incident, arguments.out.is_some(), arguments.seeds.as_ref(), &threads)
         .ok_or_else(|| threads.failure(Failure::Interrupted("not all runs were made, so there is no report")))
 }
 

@@ -8,6 +8,7 @@ use crate::render::times::short_ns;
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::replica::Role;
+use squall_core::statistics::Interval;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 use squall_judges::report::format::{count, counted};
@@ -16,6 +17,12 @@ use std::ops::Range;
 
 /// The symptom comes back if one run in this many has it. The real cluster may have been unlucky.
 const ONE_IN: u64 = 10;
+
+/// Number of seeds after which the runs may end, if the symptom comes back beyond doubt.
+const FIRST_SEEDS: u64 = 20;
+
+/// Beyond doubt means by this many standard deviations.
+const BEYOND_DOUBT: f64 = 4.0;
 
 /// The runs of an incident's scenario.
 #[derive(Debug, Serialize)]
@@ -88,16 +95,28 @@ impl Recurrence {
         !incident.faults.list.is_empty()
     }
 
-    /// `None` if the runs were interrupted.
+    /// Runs the scenario with these seeds; with `hurries`, only until the result is clear. `None` if the runs
+    /// were interrupted.
     pub(crate) fn new(
         incident: &Incident<'_>,
         seeds: &Range<u64>,
+        hurries: bool,
         laboratory: &impl Laboratory,
     ) -> Option<Self> {
         let (plan, real) = (&incident.plan, incident.faults.symptom());
-        let runs = laboratory.figures(seeds.clone(), Symptom::of)?;
-        let with_symptom =
-            runs.iter().filter(|run| real.is_in(**run, plan.cluster.raft.election_timeout.0)).count() as u64;
+        let timeout = plan.cluster.raft.election_timeout.0;
+        let count_symptoms =
+            |runs: &[Symptom]| runs.iter().filter(|run| real.is_in(**run, timeout)).count() as u64;
+
+        // Most scenarios have the symptom in nearly every run, and the first seeds show that.
+        let rest = seeds.start.saturating_add(FIRST_SEEDS).min(seeds.end)..seeds.end;
+        let mut runs = laboratory.figures(seeds.start..rest.start, Symptom::of)?;
+        let is_decided = hurries && surely_comes_back(count_symptoms(&runs), runs.len() as u64);
+        if !is_decided && !rest.is_empty() {
+            runs.extend(laboratory.figures(rest, Symptom::of)?);
+        }
+
+        let with_symptom = count_symptoms(&runs);
         let median = |figure: fn(&Symptom) -> u64| {
             Summary::of(runs.iter().map(figure).collect()).map_or(0, |it| it.p50)
         };
@@ -172,5 +191,23 @@ impl Recurrence {
             ),
             FAINT,
         );
+    }
+}
+
+/// Whether so many of the first runs have the symptom that more runs would not change the verdict.
+fn surely_comes_back(with_symptom: u64, runs: u64) -> bool {
+    Interval::of_rate(with_symptom, runs, BEYOND_DOUBT).low > 1.0 / ONE_IN as f64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rare_symptom_gets_all_seeds() {
+        // A symptom that one run in ten has is in eight of twenty less than once in a thousand times.
+        assert!(surely_comes_back(8, FIRST_SEEDS));
+        assert!(!surely_comes_back(7, FIRST_SEEDS));
+        assert!(!surely_comes_back(0, FIRST_SEEDS));
     }
 }

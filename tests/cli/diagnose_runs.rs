@@ -126,6 +126,14 @@ fn a_follower_that_was_down_is_down_in_the_scenario() {
 }
 
 #[test]
+fn seeds_that_the_user_names_are_all_run_although_the_first_ones_decide() {
+    let (_folder, file) = written("");
+    let logs = "tests/fixtures/troubles/etcd-firewall";
+    let found = json(&["diagnose", logs, "--out", &format!("{file}.ron"), "--seeds", "0..21"]);
+    assert_eq!(found["recurrence"]["runs_with_symptom"], 21);
+}
+
+#[test]
 fn a_scenario_of_etcd_3_4_has_no_pre_vote() {
     let (scenario, _) = incident("2026-01-05 10:00:00.000000 I | etcdmain: etcd Version: 3.4.16\n");
     assert!(scenario.contains("pre_vote: false"), "{scenario}");
