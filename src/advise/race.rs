@@ -12,6 +12,9 @@ use std::ops::Range;
 /// Number of seeds that show which remedies are plainly worse.
 const FIRST_SEEDS: u64 = 2;
 
+/// Number of seeds that show which remedies have no effect.
+const SEEDS_FOR_EFFECT: u64 = 3;
+
 /// Number of seeds that show which remedies may help, and which faults are usually blamed.
 pub(crate) const FEW_SEEDS: u64 = 5;
 
@@ -45,9 +48,12 @@ pub(crate) fn race(
         }
         seeds_done = checkpoint;
 
-        // Drop the remedies that have lost. The first seeds are too few to show more than great harm.
+        // Drop the remedies that have lost. The first seeds are too few to show more than great harm, or no
+        // effect at all.
         if seeds_done == FIRST_SEEDS {
             in_race.retain(|&remedy| !with_remedy[remedy].is_plainly_worse(&present, goal));
+        } else if seeds_done == SEEDS_FOR_EFFECT {
+            in_race.retain(|&remedy| !with_remedy[remedy].has_no_effect(&present, goal));
         } else {
             in_race.retain(|&remedy| with_remedy[remedy].may_help(&present, goal));
         }
@@ -63,7 +69,8 @@ pub(crate) fn race(
 
 /// The numbers of seeds after which the race looks at its results, in rising order. The last is `seeds`.
 fn checkpoints(seeds: u64, hurries: bool) -> Vec<u64> {
-    let mut checkpoints = if hurries { vec![FIRST_SEEDS, FEW_SEEDS, SEEDS_FOR_INTERVAL] } else { Vec::new() };
+    let mut checkpoints =
+        if hurries { vec![FIRST_SEEDS, SEEDS_FOR_EFFECT, FEW_SEEDS, SEEDS_FOR_INTERVAL] } else { Vec::new() };
     checkpoints.retain(|early| *early < seeds);
     checkpoints.push(seeds);
     checkpoints
@@ -142,6 +149,22 @@ mod tests {
             assert!(quick.helps >= whole.helps - 5.0, "{saved}: {quick:?} instead of {whole:?}");
             assert!(quick.covered >= 92.0, "{saved}: {quick:?}");
         }
+    }
+
+    /// The number of runs that a remedy gets which changes nothing, in runs with this downtime.
+    fn runs_of_useless_remedy(unserved: u64) -> u64 {
+        let trial = Trial { unserved, ..Trial::default() };
+        let run = |remedies: &[usize], seeds: Range<u64>| {
+            seeds.map(|_| (trial.clone(), vec![trial.clone(); remedies.len()])).collect()
+        };
+        let (_, tried) = race(Goal::Service, 1, 20, true, run);
+        tried[0].0.len() as u64
+    }
+
+    #[test]
+    fn only_seeds_with_trouble_show_that_a_remedy_has_no_effect() {
+        assert_eq!(runs_of_useless_remedy(500), SEEDS_FOR_EFFECT);
+        assert_eq!(runs_of_useless_remedy(0), FEW_SEEDS);
     }
 
     #[test]

@@ -21,6 +21,9 @@ const WORTH: f64 = 0.05;
 /// A run with this many times the present loss is plainly worse.
 const PLAINLY_WORSE: f64 = 1.25;
 
+/// A remedy has no effect on a run whose loss it changes by less than this share.
+const NO_EFFECT: f64 = WORTH / 2.0;
+
 /// The chance of error in each test for a side effect. It is one side of a two-sided test.
 const SIDE_EFFECT_ERROR: f64 = ERROR / 2.0;
 
@@ -114,6 +117,16 @@ impl Trials {
         let loss = goal.loss();
         let mut pairs = self.0.iter().zip(&present.0);
         pairs.all(|(with, without)| loss(with) as f64 > loss(without) as f64 * PLAINLY_WORSE)
+    }
+
+    /// Whether each of these first runs of a remedy loses about as much as the same seed does without it. A
+    /// seed without any loss gives the remedy no chance, so it shows nothing.
+    pub(super) fn has_no_effect(&self, present: &Self, goal: Goal) -> bool {
+        let loss = goal.loss();
+        let mut pairs = self.0.iter().zip(&present.0);
+        pairs.all(|(with, without)| {
+            (loss(with).abs_diff(loss(without)) as f64) < loss(without) as f64 * NO_EFFECT
+        })
     }
 
     /// Whether more runs would change nothing: each remedy helps beyond doubt, and their order is beyond
