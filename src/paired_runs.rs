@@ -1,15 +1,11 @@
 //! Runs variants of a plan with the same seeds.
 
-use crate::advise::{
-    FEW_SEEDS, Goal, Remedy, Runs, Trial, Trials, aimed_remedies, counted_service, race, usual_faults,
-};
+use crate::advise::{Runs, Trial, counted_service};
 use crate::files::{go_on_unless, was_interrupted};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_core::trace::FaultSource;
 use squall_fuzzer::runner::{Progress, Run, in_order};
-use squall_judges::report::{ExtendedReport, Judges, Report};
-use std::cell::LazyCell;
+use squall_judges::report::{Judges, Report};
 
 /// Runs each variant of `original` with `seeds` seeds from `first` on. None if interrupted.
 ///
@@ -26,7 +22,8 @@ pub fn paired_runs(
     let progress = shows_progress.then(|| Progress::of_runs(runs));
     let one = |number: u64| {
         let seed = first.wrapping_add(number % seeds);
-        paired_run(original, &Plan { seed, ..variants[(number / seeds) as usize].clone() }).0
+        let variant = Plan { seed, ..variants[(number / seeds) as usize].clone() };
+        paired_run_by(Judges::new(&variant).without_causes(), original, &variant).0
     };
     let mut all = vec![Runs::default(); variants.len()];
     in_order(threads, runs, one, |number, trial| {
@@ -39,83 +36,42 @@ pub fn paired_runs(
 
 /// One of these runs, and its report, which has no digest.
 pub(crate) fn paired_run(original: &Plan, variant: &Plan) -> (Trial, Report) {
-    let (trial, report, _) = run(original, variant, original.cluster.raft.election_timeout.0);
+    paired_run_by(Judges::new(variant), original, variant)
+}
+
+/// The same with these judges. A trial needs no causes, but the blame in a report does.
+fn paired_run_by(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Report) {
+    let (trial, report, _) = run(judges, original, variant, original.cluster.raft.election_timeout.0);
     (if original.actions().next().is_some() { trial } else { Trial::whole(&report) }, report)
 }
 
-/// The faults that are blamed with most of the first few seeds from the plan's on. One run can miss a fault
-/// by luck.
-pub(crate) fn usually_blamed(original: &Plan, seeds: u64, threads: usize) -> Vec<FaultSource> {
-    let one = |number: u64| {
-        let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
-        let (_, report, judges) = run(original, &plan, original.cluster.raft.election_timeout.0);
-        ExtendedReport::new(report, &plan, &judges, None)
-    };
-    let mut reports = Vec::new();
-    in_order(threads, seeds.min(FEW_SEEDS), one, |_, report| {
-        reports.push(report);
-        go_on_unless(false)
-    });
-    usual_faults(&reports)
-}
-
-/// The runs of a plan as it stands and with each remedy, for `seeds` seeds from its own on. None if
-/// interrupted. With `hurries` they [`race`] for the seeds.
-///
-/// With another seed a fault may hit another node. So a remedy that acts on a node is aimed anew in each run,
-/// by that run's blame. Where it finds nothing to act on, the run stays as it is.
-pub(crate) fn tried_remedies(
+/// One run of the variant under its judges, in which stalls count from this threshold on.
+pub(crate) fn run(
+    judges: Judges,
     original: &Plan,
-    (goal, remedies, usual): (Goal, &[Remedy], &[FaultSource]),
-    (seeds, hurries): (u64, bool),
-    threads: usize,
-) -> Option<(Trials, Vec<Trials>)> {
-    let progress = Progress::of_runs((remedies.len() as u64 + 1).saturating_mul(seeds));
-    let raced = race(goal, remedies.len(), seeds, hurries, |places, numbers| {
-        let one = |number: u64| {
-            let seed = original.seed.wrapping_add(numbers.start + number);
-            with_seed(original, seed, places.iter().map(|place| &remedies[*place]), usual)
-        };
-        let mut all = Vec::new();
-        in_order(threads, numbers.end - numbers.start, one, |_, trials| {
-            all.push(trials);
-            (0..=remedies.len()).for_each(|_| progress.step());
-            go_on_unless(false)
-        });
-        all
-    });
-    (!was_interrupted()).then_some(raced)
-}
-
-/// The run with one seed as it stands, and with each remedy.
-fn with_seed<'a>(
-    original: &Plan,
-    seed: u64,
-    remedies: impl Iterator<Item = &'a Remedy>,
-    usual: &[FaultSource],
-) -> (Trial, Vec<Trial>) {
-    // With the usual threshold, halved timeouts would seem to end the stalls that they only shorten.
-    let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
-    let plan = Plan { seed, ..original.clone() };
-    let (present, report, judges) = run(original, &plan, threshold);
-    let aimed =
-        LazyCell::new(|| aimed_remedies(&plan, &ExtendedReport::new(report, &plan, &judges, None), usual));
-    let with = |remedy: &Remedy| {
-        let remedy =
-            if remedy.is_aimed() { aimed.iter().find(|it| it.is_like(remedy)) } else { Some(remedy) };
-        let variant =
-            remedy.filter(|_| !was_interrupted()).map(|it| Plan { seed, ..it.measure.plan.clone() });
-        variant.map_or_else(|| present.clone(), |variant| run(original, &variant, threshold).0)
-    };
-    let tried = remedies.map(with).collect();
-    (present, tried)
-}
-
-/// One run, in which stalls count from this threshold on.
-fn run(original: &Plan, variant: &Plan, threshold: Duration) -> (Trial, Report, Judges) {
-    let mut judges = Judges::new(variant).with_outage_threshold(threshold);
+    variant: &Plan,
+    threshold: Duration,
+) -> (Trial, Report, Judges) {
+    let mut judges = judges.with_outage_threshold(threshold);
     judges.counted_service = Some(Box::new(counted_service(original, variant)));
     let run = Run::new(variant).without_digest().judge_with(judges);
     let report = run.report();
     (Trial::counted(&report, run.judges.counted_service.as_ref().expect("set above")), report, run.judges)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_trial_is_the_same_without_causes() {
+        for name in ["outages/leader-flaps", "outages/hung-state-machine", "incidents/snapshot-loop"] {
+            let file = squall_scenarios::SHIPPED.get_file(format!("{name}.ron")).expect("a file");
+            let (plan, _) = squall_language::scenario::read(file.contents_utf8().expect("text")).unwrap();
+
+            let (with, _) = paired_run(&plan, &plan);
+            let (without, _) = paired_run_by(Judges::new(&plan).without_causes(), &plan, &plan);
+            assert_eq!(format!("{without:?}"), format!("{with:?}"), "{name}");
+        }
+    }
 }

@@ -35,7 +35,8 @@
 //!
 //! That is a part of `squall explain`. The run's blame names `suspects`, and `measures` gathers `proposals`
 //! against them. Each proposal is a *remedy*: a changed plan with a `price`. The remedies `race` for seeds,
-//! each run is summed up as a `trial`, and the result is a `ranking`.
+//! each run is summed up as a `trial`, and the result is a `ranking`. Long outages allow a `thinning` of
+//! the load.
 //!
 //! # Boundaries
 //!
@@ -78,6 +79,7 @@ mod settings;
 mod stalls;
 mod suspects;
 mod text;
+pub(crate) mod thinning;
 mod threshold;
 mod trial;
 mod tried;

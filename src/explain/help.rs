@@ -1,7 +1,7 @@
 //! Measures that an operator can take, tried over the same seeds and ranked by what clients get.
 
+use super::remedy_runs::{RemedyRuns, Request, Results};
 use crate::advise::{Goal, Ranking, Remedy, Rollout, Threads, Trials, remedies};
-use crate::paired_runs::{tried_remedies, usually_blamed};
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::times::short_mean;
 use serde_json::{Value, json};
@@ -29,6 +29,8 @@ const ROOM: usize = 90;
 pub(super) struct Help {
     seeds: u64,
     first: u64,
+    /// The rate of operations in the trials is that of the scenario, divided by this.
+    load_divisor: u64,
     ranking: Ranking,
     /// For each measure that helps, the way to it if it changes the timers of a real system.
     rollouts: Vec<Option<Rollout>>,
@@ -56,30 +58,29 @@ pub(super) fn tried(
     }
     let seeds = asked_seeds.unwrap_or(affordable);
 
-    // Other seeds may blame other faults. That is worth some runs only if it can change what is tried.
-    let sources: Vec<_> = report.faults.iter().map(|fault| fault.source).collect();
-    let at_most = remedies(plan, report, &sources);
-    let blame_matters = at_most.len() as u64 + 1 != runs_per_seed || at_most.iter().any(Remedy::is_aimed);
-    let blamed = if blame_matters { usually_blamed(plan, seeds, threads) } else { Vec::new() };
-
+    // Other seeds may blame other faults, which call for other measures.
+    let request = Request { plan, goal, seeds, hurries: asked_seeds.is_none(), threads };
+    let runs = RemedyRuns::begin(request, report)?;
+    let blamed = runs.usually_blamed();
     let measures = remedies(plan, report, &blamed);
-    let hurries = asked_seeds.is_none();
-    let (present, trials) = tried_remedies(plan, (goal, &measures, &blamed), (seeds, hurries), threads)?;
+
+    let Results { present, with_remedy, thinning } = runs.try_all(&measures, &blamed)?;
+    let load_divisor = thinning.map_or(1, |thinning| thinning.divisor);
     let seeds = present.0.len() as u64;
-    let ranking = Ranking::new(goal, present, measures.into_iter().zip(trials).collect());
+    let ranking = Ranking::new(goal, present, measures.into_iter().zip(with_remedy).collect());
 
     let laboratory = Threads::new(plan, threads, false);
     let mut rollouts = Vec::new();
     for (remedy, _) in &ranking.helps {
         rollouts.push(Rollout::of_timers(plan, &remedy.measure.plan, &laboratory)?);
     }
-    Some(Help { seeds, first: plan.seed, ranking, rollouts })
+    Some(Help { seeds, first: plan.seed, load_divisor, ranking, rollouts })
 }
 
 impl Page<'_> {
     /// Prints the best measures with their prices, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
-        let Help { seeds, first, ranking, rollouts } = help;
+        let Help { seeds, first, load_divisor, ranking, rollouts } = help;
         self.heading(
             "What would have helped",
             &format!("means of {} from {first} on, one change at a time", counted(*seeds, "seed")),
@@ -110,6 +111,13 @@ impl Page<'_> {
         let rest = rest(&ranking.others, helps.len() - shown.len());
         if !rest.is_empty() {
             self.paragraph(&rest, FAINT);
+        }
+        if *load_divisor > 1 {
+            let text = format!(
+                "These runs had 1/{load_divisor} of the load, checked against all of it with seed {first}. \
+                 `--trials {seeds}` uses all."
+            );
+            self.paragraph(&text, FAINT);
         }
     }
 }
@@ -190,6 +198,7 @@ pub(super) fn value(help: &Help) -> Value {
     json!({
         "seeds": help.seeds,
         "first_seed": help.first.to_string(),
+        "load_divisor": help.load_divisor,
         "ranked_by": if *goal == Goal::Lag { "lag" } else { "service" },
         "present": means(present),
         "helps": helps.collect::<Vec<_>>(),

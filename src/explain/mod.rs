@@ -7,7 +7,8 @@
 //! 3. `stories` joins the periods that have one cause.
 //! 4. `answer` chooses the stories that fit on two screens.
 //! 5. `proofs` tests their blame, by repeating the run without each blamed fault.
-//! 6. `help` tries measures such as other timers, and `likelihood` finds when the failure was decided.
+//! 6. `help` tries measures such as other timers in `remedy_runs`, and `likelihood` finds when the failure
+//!    was decided.
 //!
 //! The files that end in `_text` put the result into words, and `document` into JSON. [`Causes`] sums up why
 //! many runs had no leader.
@@ -28,6 +29,8 @@ pub(crate) mod likelihood;
 mod outage_text;
 mod periods;
 mod proofs;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
+mod remedy_runs;
 mod scene_text;
 mod spans;
 mod stories;

@@ -197,3 +197,55 @@ fn work_is_not_left_undone_for_trouble_that_nobody_would_repair() {
         assert!(!tried(&help).is_empty() && !tried(&help).iter().any(is_put_off), "{help:#}");
     }
 }
+
+/// The `help` of a scenario with these fields as it is by default, and with as many seeds of full runs.
+fn quick_and_full_help(fields: &str) -> (Value, Value) {
+    let (_folder, file) = written(scenario(fields));
+    let help = |flag: &str, value: &str| {
+        let output = squall(["explain", &file, "--json", flag, value]);
+        exits(&output, 0);
+        serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["help"].take()
+    };
+
+    let quick = help("--jobs", "1");
+    assert_eq!(quick, help("--jobs", "3"));
+    let full = help("--trials", &quick["seeds"].to_string());
+    assert_eq!(full["load_divisor"], 1);
+    (quick, full)
+}
+
+/// Three voters under a load that is heavy for their timers.
+const BUSY: &str = r#"cluster: (voters: 3, first_leader: 2,
+        raft: (election_timeout: ("400ms", "500ms"), pre_vote: true, check_quorum: true, sticky: true)),
+    clients: (count: 1, mix: (put: 1), arrival: OpenLoop(rate: 100), timeout: "300ms")"#;
+
+#[test]
+fn a_thin_load_finds_the_same_measures_and_gains_as_the_full_one() {
+    let faults = r#"(at: "1s", do: Crash(Nodes([1, 3])))"#;
+    let (thin, full) = quick_and_full_help(&format!("{BUSY}, faults: [{faults}]"));
+    assert!(thin["load_divisor"].as_u64() > Some(1), "{thin:#}");
+    assert!(!helps(&full).is_empty(), "{full:#}");
+    assert_eq!(thin["no_help"], full["no_help"]);
+
+    for full in helps(&full) {
+        let thin = helping(&thin, full["with"].as_str().expect("a name"));
+        let [low, high] = [0, 1].map(|end| thin["spared_ns"][end].as_f64().expect("a number"));
+        let [full_low, full_high] = [0, 1].map(|end| full["spared_ns"][end].as_f64().expect("a number"));
+        assert!(low <= full_high && full_low <= high, "{thin:#} instead of {full:#}");
+    }
+}
+
+#[test]
+fn the_full_load_decides_if_it_disagrees_with_the_thin_one() {
+    let faults = r#"(at: "1s", do: WriteErrors(Node(2)))"#;
+    let (quick, full) = quick_and_full_help(&format!("{BUSY}, faults: [{faults}]"));
+    assert_eq!(quick, full);
+}
+
+#[test]
+fn a_load_that_causes_the_outage_is_not_thinned() {
+    let overloaded = BUSY.replace("voters: 3,", r#"voters: 3, host: (cost_per_frame: "8ms"),"#);
+    let (quick, full) = quick_and_full_help(&overloaded);
+    assert_eq!(quick["load_divisor"], 1);
+    assert_eq!(quick["present"], full["present"]);
+}

@@ -1,0 +1,223 @@
+//! Runs a scenario as it stands and with each remedy, over the same seeds from its own on.
+//!
+//! With another seed a fault may hit another node. So a remedy that acts on a node is aimed anew in each run,
+//! by that run's blame. Where it finds nothing to act on, the run stays as it is.
+//!
+//! The runs may have a thin load. The first seed then also runs under the full load: as it stands
+//! before all other runs, and afterwards with the remedies that matter. If the two loads disagree, the full
+//! one decides.
+
+use crate::advise::thinning::{self, Thinning};
+use crate::advise::{FEW_SEEDS, Goal, Remedy, Trial, Trials, aimed_remedies, race, usual_faults};
+use crate::files::{go_on_unless, was_interrupted};
+use crate::paired_runs::run;
+use squall_core::plan::Plan;
+use squall_core::time::Duration;
+use squall_core::trace::FaultSource;
+use squall_fuzzer::runner::{Progress, in_order};
+use squall_judges::report::{ExtendedReport, Judges};
+use std::cell::LazyCell;
+use std::ops::Range;
+
+/// What is to be run.
+#[derive(Clone, Copy)]
+pub(super) struct Request<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) goal: Goal,
+    /// Maximum number of seeds for each remedy.
+    pub(super) seeds: u64,
+    /// Whether the remedies [`race`] for the seeds, under a thin load if that will do.
+    pub(super) hurries: bool,
+    pub(super) threads: usize,
+}
+
+/// The results of all runs.
+pub(super) struct Results {
+    /// The runs without a remedy.
+    pub(super) present: Trials,
+    /// The runs with each remedy. One that was dropped on the way has fewer runs.
+    pub(super) with_remedy: Vec<Trials>,
+    /// The load of these runs, unless it is the full one.
+    pub(super) thinning: Option<Thinning>,
+}
+
+/// Makes the runs. Functions that return an `Option` return `None` if they were interrupted.
+pub(super) struct RemedyRuns<'a> {
+    request: Request<'a>,
+    /// The runs of the first few seeds without a remedy. They show what is usually blamed.
+    first: Vec<Baseline>,
+    /// If the load is thin: the run of the first seed under the full load.
+    control: Option<Baseline>,
+    thinning: Option<Thinning>,
+}
+
+/// The run of one seed without a remedy.
+struct Baseline {
+    /// The scenario with this seed, and with its full load.
+    plan: Plan,
+    thinning: Option<Thinning>,
+    trial: Trial,
+    report: ExtendedReport,
+}
+
+impl<'a> RemedyRuns<'a> {
+    /// Chooses the load, and runs the first seeds without a remedy. `report` is of the run that is explained.
+    pub(super) fn begin(request: Request<'a>, report: &ExtendedReport) -> Option<Self> {
+        let Request { plan, goal, hurries, .. } = request;
+        let full = Baseline::new(plan, 0, None);
+        let mut runs = Self { request, first: Vec::new(), control: None, thinning: None };
+
+        let thinning = Thinning::for_run(plan, report, goal).filter(|_| hurries);
+        match thinning.map(|thinning| Baseline::new(plan, 0, Some(thinning))) {
+            Some(thin) if thinning::agree(&thin.trial, &full.trial) => {
+                runs.first.push(thin);
+                runs.control = Some(full);
+                runs.thinning = thinning;
+            }
+            _ => runs.first.push(full),
+        }
+
+        let others = 1..request.seeds.min(FEW_SEEDS);
+        let others = runs.in_parallel(others, |number| Baseline::new(plan, number, runs.thinning), || ());
+        runs.first.extend(others);
+        (!was_interrupted()).then_some(runs)
+    }
+
+    /// The faults that are blamed with most of the first few seeds. One run can miss a fault by luck.
+    pub(super) fn usually_blamed(&self) -> Vec<FaultSource> {
+        let reports: Vec<_> = self.first.iter().map(|baseline| baseline.report.clone()).collect();
+        usual_faults(&reports)
+    }
+
+    /// Tries the remedies. `usual` are the faults that are [usually blamed](Self::usually_blamed).
+    pub(super) fn try_all(mut self, remedies: &[Remedy], usual: &[FaultSource]) -> Option<Results> {
+        let mut results = self.race(&remedies.iter().collect::<Vec<_>>(), usual)?;
+        let Some(control) = self.control.take() else { return Some(results) };
+
+        // The load was thin, so the results that matter have to be checked.
+        let needs_check = |&place: &usize| {
+            thinning::needs_check(&remedies[place], &results.with_remedy[place], &results.present)
+        };
+        let places: Vec<usize> = (0..remedies.len()).filter(needs_check).collect();
+        let is_confirmed = places
+            .iter()
+            .all(|&place| self.confirm(&mut results.with_remedy[place], &remedies[place], &control, usual));
+        if is_confirmed {
+            thinning::scale_messages(&mut results.present, &control.trial);
+        } else {
+            // The thin runs have then only sorted out the useless remedies. The others race again.
+            self.thinning = None;
+            self.first = vec![control];
+            let again =
+                self.race(&places.iter().map(|&place| &remedies[place]).collect::<Vec<_>>(), usual)?;
+            results.present = again.present;
+            results.thinning = None;
+            for (&place, trials) in places.iter().zip(again.with_remedy) {
+                results.with_remedy[place] = trials;
+            }
+        }
+
+        // No remedy may count as a help by runs that were not checked.
+        for place in (0..remedies.len()).filter(|place| !places.contains(place)) {
+            results.with_remedy[place] = Trials::default();
+        }
+        (!was_interrupted()).then_some(results)
+    }
+
+    /// Returns whether the `thin` runs of a remedy hold under the full load, and scales their messages to it.
+    fn confirm(&self, thin: &mut Trials, remedy: &Remedy, control: &Baseline, usual: &[FaultSource]) -> bool {
+        if self.thinning.is_some_and(|thinning| !thinning.can_measure(thin)) {
+            return false;
+        }
+
+        let full = control.with_each(&[remedy], usual).remove(0);
+        thinning::scale_messages(thin, &full);
+        thinning::agree(&thin.0[0], &full)
+    }
+
+    /// Gives seeds to these remedies, under the chosen load.
+    fn race(&self, remedies: &[&Remedy], usual: &[FaultSource]) -> Option<Results> {
+        let Request { plan, goal, seeds, hurries, .. } = self.request;
+        let progress = Progress::of_runs((remedies.len() as u64 + 1).saturating_mul(seeds));
+
+        let (present, with_remedy) = race(goal, remedies.len(), seeds, hurries, |places, numbers| {
+            let in_race: Vec<&Remedy> = places.iter().map(|&place| remedies[place]).collect();
+            let with_seed = |number: u64| {
+                let baseline = match self.first.get(number as usize) {
+                    Some(known) => known,
+                    None => &Baseline::new(plan, number, self.thinning),
+                };
+                (baseline.trial.clone(), baseline.with_each(&in_race, usual))
+            };
+            self.in_parallel(numbers, with_seed, || (0..=remedies.len()).for_each(|_| progress.step()))
+        });
+        (!was_interrupted()).then_some(Results { present, with_remedy, thinning: self.thinning })
+    }
+
+    /// The result of `work` for each number, in order; fewer if interrupted. Calls `done` after each.
+    fn in_parallel<T: Send>(
+        &self,
+        numbers: Range<u64>,
+        work: impl Fn(u64) -> T + Sync,
+        done: impl Fn(),
+    ) -> Vec<T> {
+        let mut results = Vec::new();
+        let work = |offset| work(numbers.start + offset);
+        in_order(self.request.threads, numbers.end - numbers.start, work, |_, result| {
+            results.push(result);
+            done();
+            go_on_unless(false)
+        });
+        results
+    }
+}
+
+impl Baseline {
+    /// Runs a scenario with the seed that is `number` after its own.
+    fn new(original: &Plan, number: u64, thinning: Option<Thinning>) -> Self {
+        let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
+        let loaded = with_load(plan.clone(), thinning);
+        let (trial, report, judges) = run(Judges::new(&loaded), &plan, &loaded, outage_threshold(&plan));
+        let report = ExtendedReport::new(report, &loaded, &judges, None);
+        Self { plan, thinning, trial, report }
+    }
+
+    /// The run with the same seed and load, and with each of these remedies.
+    fn with_each(&self, remedies: &[&Remedy], usual: &[FaultSource]) -> Vec<Trial> {
+        let aimed = LazyCell::new(|| aimed_remedies(&self.plan, &self.report, usual));
+
+        let mut trials = Vec::new();
+        for &remedy in remedies {
+            let remedy = if remedy.is_aimed() {
+                aimed.iter().find(|aimed| aimed.is_like(remedy))
+            } else {
+                Some(remedy)
+            };
+            trials.push(match remedy {
+                Some(remedy) if !was_interrupted() => self.with(remedy),
+                _ => self.trial.clone(),
+            });
+        }
+        trials
+    }
+
+    fn with(&self, remedy: &Remedy) -> Trial {
+        let variant = with_load(Plan { seed: self.plan.seed, ..remedy.measure.plan.clone() }, self.thinning);
+        let judges = Judges::new(&variant).without_causes();
+        let (trial, ..) = run(judges, &self.plan, &variant, outage_threshold(&self.plan));
+        trial
+    }
+}
+
+fn with_load(plan: Plan, thinning: Option<Thinning>) -> Plan {
+    match thinning {
+        Some(thinning) => thinning.put(plan),
+        None => plan,
+    }
+}
+
+/// The length from which a stall counts: half of the usual threshold. With all of it, halved timeouts would
+/// seem to end the stalls that they only shorten.
+fn outage_threshold(original: &Plan) -> Duration {
+    Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2)
+}
