@@ -112,6 +112,17 @@ impl Trials {
         self.change_from(present, goal.loss()).may_fall(least_gain)
     }
 
+    /// Whether the remedy of these runs got all seeds of a race, and would get more.
+    pub(crate) fn is_in_race(&self, present: &Self, goal: Goal) -> bool {
+        self.0.len() == present.0.len() && self.may_help(present, goal)
+    }
+
+    /// Whether the mean loss differs from that in the `other` runs by less than any gain that counts.
+    pub(crate) fn lose_as_much_as(&self, other: &Self) -> bool {
+        let loss = other.mean(Trial::loss);
+        (self.mean(Trial::loss) - loss).abs() < loss * WORTH
+    }
+
     /// Whether each of these first runs of a remedy loses far more than the same seed does without it.
     pub(super) fn is_plainly_worse(&self, present: &Self, goal: Goal) -> bool {
         let loss = goal.loss();

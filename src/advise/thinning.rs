@@ -80,8 +80,7 @@ impl Thinning {
 /// Whether the thin `trials` of a remedy have to be checked under the full load: either the remedy may help,
 /// or it changes a setting, such as a limit, that only the full load may reach.
 pub(crate) fn needs_check(remedy: &Remedy, trials: &Trials, present: &Trials) -> bool {
-    let has_stayed_in_race = trials.0.len() == present.0.len() && trials.may_help(present, Goal::Service);
-    has_stayed_in_race || remedy.kind == Kind::Setting
+    trials.is_in_race(present, Goal::Service) || remedy.kind == Kind::Setting
 }
 
 /// Whether a run has the same verdict and about the same loss under the thin load as under the full one.

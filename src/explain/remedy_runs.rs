@@ -3,16 +3,19 @@
 //! With another seed a fault may hit another node. So a remedy that acts on a node is aimed anew in each run,
 //! by that run's blame. Where it finds nothing to act on, the run stays as it is.
 //!
-//! The runs may have a thin load. The first seed then also runs under the full load: as it stands
-//! before all other runs, and afterwards with the remedies that matter. If the two loads disagree, the full
-//! one decides.
+//! A remedy can gain only where there is trouble. So if the trouble is over early, runs that end there sort
+//! out the useless remedies. The others get whole runs, which also show any harm that they do later.
+//!
+//! If outages are long, the runs may have a thin load instead. The first seed then also runs under the full
+//! load: as it stands before all other runs, and afterwards with the remedies that matter. If the two loads
+//! disagree, the full one decides.
 
 use crate::advise::thinning::{self, Thinning};
 use crate::advise::{FEW_SEEDS, Goal, Remedy, Trial, Trials, aimed_remedies, race, usual_faults};
 use crate::files::{go_on_unless, was_interrupted};
 use crate::paired_runs::run;
 use squall_core::plan::Plan;
-use squall_core::time::Duration;
+use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 use squall_fuzzer::runner::{Progress, in_order};
 use squall_judges::report::{ExtendedReport, Judges};
@@ -26,7 +29,7 @@ pub(super) struct Request<'a> {
     pub(super) goal: Goal,
     /// Maximum number of seeds for each remedy.
     pub(super) seeds: u64,
-    /// Whether the remedies [`race`] for the seeds, under a thin load if that will do.
+    /// Whether the remedies [`race`] for the seeds, in short or thin runs if those will do.
     pub(super) hurries: bool,
     pub(super) threads: usize,
 }
@@ -41,7 +44,7 @@ pub(super) struct Results {
     pub(super) thinning: Option<Thinning>,
 }
 
-/// Makes the runs. Functions that return an `Option` return `None` if they were interrupted.
+/// Makes the runs. If they are interrupted, there are no results.
 pub(super) struct RemedyRuns<'a> {
     request: Request<'a>,
     /// The runs of the first few seeds without a remedy. They show what is usually blamed.
@@ -52,10 +55,13 @@ pub(super) struct RemedyRuns<'a> {
 }
 
 /// The run of one seed without a remedy.
+#[derive(Clone)]
 struct Baseline {
     /// The scenario with this seed, and with its full load.
     plan: Plan,
     thinning: Option<Thinning>,
+    /// The length of the runs, if they end before the scenario does.
+    cut_to: Option<Duration>,
     trial: Trial,
     report: ExtendedReport,
 }
@@ -91,10 +97,50 @@ impl<'a> RemedyRuns<'a> {
 
     /// Tries the remedies. `usual` are the faults that are [usually blamed](Self::usually_blamed).
     pub(super) fn try_all(mut self, remedies: &[Remedy], usual: &[FaultSource]) -> Option<Results> {
-        let mut results = self.race(&remedies.iter().collect::<Vec<_>>(), usual)?;
-        let Some(control) = self.control.take() else { return Some(results) };
+        let all: Vec<usize> = (0..remedies.len()).collect();
+        if let Some(control) = self.control.take() {
+            let thin = self.race(remedies, &all, usual)?;
+            return self.checked(thin, control, remedies, usual);
+        }
 
-        // The load was thin, so the results that matter have to be checked.
+        let mut promising = all;
+        if let Some(short_runs) = self.until_end_of_trouble() {
+            let short = short_runs.race(remedies, &promising, usual)?;
+            promising.retain(|&place| short.with_remedy[place].is_in_race(&short.present, self.request.goal));
+        }
+        self.race(remedies, &promising, usual)
+    }
+
+    /// The first few runs, cut short after their trouble. `None` if that saves too little, or hides a loss.
+    fn until_end_of_trouble(&self) -> Option<Self> {
+        let Request { plan, goal, hurries, .. } = self.request;
+        let length = self.first.iter().map(Baseline::time_for_trouble).max()?;
+
+        // Promising remedies repeat these seeds in whole runs, so a small cut would not pay.
+        let saves_half = length.saturating_mul(2) <= plan.duration;
+        if !hurries || goal != Goal::Service || !saves_half {
+            return None;
+        }
+
+        // Single operations may fail later on, outside of any outage.
+        let first: Vec<Baseline> = self.first.iter().map(|whole| whole.cut(length)).collect();
+        let trials = |runs: &[Baseline]| Trials(runs.iter().map(|run| run.trial.clone()).collect());
+        if !trials(&first).lose_as_much_as(&trials(&self.first)) {
+            return None;
+        }
+
+        let request = Request { seeds: first.len() as u64, ..self.request };
+        Some(Self { request, first, control: None, thinning: None })
+    }
+
+    /// The `results` of thin runs if they hold under the full load, and otherwise those of the full load.
+    fn checked(
+        mut self,
+        mut results: Results,
+        control: Baseline,
+        remedies: &[Remedy],
+        usual: &[FaultSource],
+    ) -> Option<Results> {
         let needs_check = |&place: &usize| {
             thinning::needs_check(&remedies[place], &results.with_remedy[place], &results.present)
         };
@@ -102,20 +148,14 @@ impl<'a> RemedyRuns<'a> {
         let is_confirmed = places
             .iter()
             .all(|&place| self.confirm(&mut results.with_remedy[place], &remedies[place], &control, usual));
-        if is_confirmed {
-            thinning::scale_messages(&mut results.present, &control.trial);
-        } else {
+
+        if !is_confirmed {
             // The thin runs have then only sorted out the useless remedies. The others race again.
             self.thinning = None;
             self.first = vec![control];
-            let again =
-                self.race(&places.iter().map(|&place| &remedies[place]).collect::<Vec<_>>(), usual)?;
-            results.present = again.present;
-            results.thinning = None;
-            for (&place, trials) in places.iter().zip(again.with_remedy) {
-                results.with_remedy[place] = trials;
-            }
+            return self.race(remedies, &places, usual);
         }
+        thinning::scale_messages(&mut results.present, &control.trial);
 
         // No remedy may count as a help by runs that were not checked.
         for place in (0..remedies.len()).filter(|place| !places.contains(place)) {
@@ -135,13 +175,13 @@ impl<'a> RemedyRuns<'a> {
         thinning::agree(&thin.0[0], &full)
     }
 
-    /// Gives seeds to these remedies, under the chosen load.
-    fn race(&self, remedies: &[&Remedy], usual: &[FaultSource]) -> Option<Results> {
+    /// Gives seeds to the remedies at the places of `entrants`, under the chosen load. The others get none.
+    fn race(&self, remedies: &[Remedy], entrants: &[usize], usual: &[FaultSource]) -> Option<Results> {
         let Request { plan, goal, seeds, hurries, .. } = self.request;
-        let progress = Progress::of_runs((remedies.len() as u64 + 1).saturating_mul(seeds));
+        let progress = Progress::of_runs((entrants.len() as u64 + 1).saturating_mul(seeds));
 
-        let (present, with_remedy) = race(goal, remedies.len(), seeds, hurries, |places, numbers| {
-            let in_race: Vec<&Remedy> = places.iter().map(|&place| remedies[place]).collect();
+        let (present, raced) = race(goal, entrants.len(), seeds, hurries, |places, numbers| {
+            let in_race: Vec<&Remedy> = places.iter().map(|&place| &remedies[entrants[place]]).collect();
             let with_seed = |number: u64| {
                 let baseline = match self.first.get(number as usize) {
                     Some(known) => known,
@@ -149,8 +189,13 @@ impl<'a> RemedyRuns<'a> {
                 };
                 (baseline.trial.clone(), baseline.with_each(&in_race, usual))
             };
-            self.in_parallel(numbers, with_seed, || (0..=remedies.len()).for_each(|_| progress.step()))
+            self.in_parallel(numbers, with_seed, || (0..=entrants.len()).for_each(|_| progress.step()))
         });
+
+        let mut with_remedy = vec![Trials::default(); remedies.len()];
+        for (&place, trials) in entrants.iter().zip(raced) {
+            with_remedy[place] = trials;
+        }
         (!was_interrupted()).then_some(Results { present, with_remedy, thinning: self.thinning })
     }
 
@@ -179,7 +224,25 @@ impl Baseline {
         let loaded = with_load(plan.clone(), thinning);
         let (trial, report, judges) = run(Judges::new(&loaded), &plan, &loaded, outage_threshold(&plan));
         let report = ExtendedReport::new(report, &loaded, &judges, None);
-        Self { plan, thinning, trial, report }
+        Self { plan, thinning, cut_to: None, trial, report }
+    }
+
+    /// How long a run has to be to show all outages and slow periods of this one, and the waits after them.
+    fn time_for_trouble(&self) -> Duration {
+        let outages = self.report.outages.iter().map(|outage| outage.from + outage.length);
+        let slow_periods = self.report.slow_periods.iter().map(|slow| slow.to);
+        let end = outages.chain(slow_periods).max().unwrap_or_default();
+
+        let client_timeout = self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
+        let margin = self.plan.cluster.raft.election_timeout.1.saturating_add(client_timeout);
+        end.since(Time::ZERO).saturating_add(margin)
+    }
+
+    /// The same for runs of this length. Remedies are still aimed by the report of the whole run.
+    fn cut(&self, length: Duration) -> Self {
+        let mut short = Self { cut_to: Some(length), ..self.clone() };
+        short.trial = short.trial_of(&self.plan);
+        short
     }
 
     /// The run with the same seed and load, and with each of these remedies.
@@ -194,15 +257,22 @@ impl Baseline {
                 Some(remedy)
             };
             trials.push(match remedy {
-                Some(remedy) if !was_interrupted() => self.with(remedy),
+                Some(remedy) if !was_interrupted() => self.trial_of(&remedy.measure.plan),
                 _ => self.trial.clone(),
             });
         }
         trials
     }
 
-    fn with(&self, remedy: &Remedy) -> Trial {
-        let variant = with_load(Plan { seed: self.plan.seed, ..remedy.measure.plan.clone() }, self.thinning);
+    /// Runs a variant with the seed, the load and the length of this run.
+    fn trial_of(&self, variant: &Plan) -> Trial {
+        let mut variant = with_load(Plan { seed: self.plan.seed, ..variant.clone() }, self.thinning);
+        if let Some(length) = self.cut_to {
+            // Expectations are about the whole run.
+            variant.duration = length;
+            variant.expectations.clear();
+        }
+
         let judges = Judges::new(&variant).without_causes();
         let (trial, ..) = run(judges, &self.plan, &variant, outage_threshold(&self.plan));
         trial

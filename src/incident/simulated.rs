@@ -19,7 +19,7 @@ pub(crate) struct Simulated {
 
 impl Simulated {
     /// Forecasts elections if the metrics allow that. With `repeats_faults`, also tries whether the faults
-    /// bring the symptom back. Without `asked_seeds` that ends as soon as the result is clear. None if not all
+    /// bring the symptom back. Without `asked_seeds` that ends once the result is clear. None if not all
     /// runs were made.
     pub(crate) fn new(
         incident: &Incident<'_>,

@@ -249,3 +249,13 @@ fn a_load_that_causes_the_outage_is_not_thinned() {
     assert_eq!(quick["load_divisor"], 1);
     assert_eq!(quick["present"], full["present"]);
 }
+
+#[test]
+fn runs_that_end_after_early_trouble_keep_the_measures_that_whole_runs_find() {
+    let (quick, full) = quick_and_full_help(
+        r#"cluster: (voters: 3, first_leader: 2), clients: (count: 2, arrival: OpenLoop(rate: 200)),
+        faults: [(at: "1s", for: "3s", do: Crash(Leader))]"#,
+    );
+    helping(&quick, "clients that ask another node");
+    assert_eq!(quick, full);
+}
