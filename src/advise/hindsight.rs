@@ -110,8 +110,8 @@ impl Hindsight {
     }
 }
 
-/// Of the timers that are longer than the present ones, the index of the shortest with which the leader mostly
-/// stays. `choices` has the shortest timers first.
+/// Of the timers that are longer than the present ones, the index of the shortest with which the leader
+/// mostly stays. `choices` has the shortest timers first.
 pub(super) fn shortest_that_keeps_leader(choices: &[Choice]) -> Option<usize> {
     let present_timeout = choices.iter().find(|choice| choice.is_present)?.setting.least;
 

@@ -2,7 +2,8 @@
 //!
 //! While it lasts, some members have the old settings and some the new. A [`Script`] restarts the members in
 //! one order and up to one point of the way, and then upsets the leader. Each script runs with the change of
-//! settings, and is compared with the two *ends*: the same script with only the old settings, or only the new.
+//! settings, and is compared with the two *ends*: the same script with only the old settings, or only the
+//! new.
 //!
 //! **The restart holds unless the mixture breaks a rule of safety, or fares worse than both ends.** It also
 //! fails, without any run, if a leader's lease could outlast the election timeout of another member.

@@ -18,8 +18,8 @@ pub const fn and_earlier(call: CallId) -> CallId {
 
 /// The open calls to one peer, ordered by id.
 ///
-/// A call that is answered out of order is only marked, and leaves once it is the oldest. Removing it from the
-/// middle would make a flood of calls take quadratic time.
+/// A call that is answered out of order is only marked, and leaves once it is the oldest. Removing it from
+/// the middle would make a flood of calls take quadratic time.
 #[derive(Clone, Debug, Default)]
 pub struct Calls {
     /// The first of these is never marked as answered.
