@@ -55,9 +55,8 @@ impl<'a> Threads<'a> {
         Self { plan, threads, shows_progress, hurries: true, panic: OnceCell::new() }
     }
 
-    /// Makes all trials with all seeds, to show that hurrying changes no advice.
-    #[cfg(test)]
-    pub(super) fn without_hurry(self) -> Self {
+    /// Makes all trials with all seeds, even where the result is clear sooner.
+    pub(crate) fn without_hurry(self) -> Self {
         Self { hurries: false, ..self }
     }
 
@@ -111,7 +110,7 @@ impl Laboratory for Threads<'_> {
         self.run_all(seeds.end - seeds.start, |number| {
             let plan = Plan { seed: seeds.start + number, ..original.clone() };
             let mut observer = O::default();
-            let report = Run::new(&plan).observed_by(&mut observer).judge().report();
+            let report = Run::new(&plan).observed_by(&mut observer).without_digest().judge().report();
             Ok(figure(&report, observer))
         })
     }

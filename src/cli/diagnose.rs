@@ -102,8 +102,14 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
 }
 
 fn simulate(incident: &Incident<'_>, arguments: &Arguments) -> Result<Simulated, Failure> {
+    const USUAL_SEEDS: Range<u64> = 0..100;
+
+    // Seeds that the user has named are all run.
     let threads = Threads::new(&incident.plan, arguments.jobs.threads(), !arguments.quiet);
-    Simulated::new(incident, arguments.out.is_some(), arguments.seeds.as_ref(), &threads)
+    let threads = if arguments.seeds.is_some() { threads.without_hurry() } else { threads };
+    let seeds = arguments.seeds.as_ref().unwrap_or(&USUAL_SEEDS);
+
+    Simulated::new(incident, arguments.out.is_some(), seeds, &threads)
         .ok_or_else(|| threads.failure(Failure::Interrupted("not all runs were made, so there is no report")))
 }
 

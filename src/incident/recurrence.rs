@@ -95,12 +95,11 @@ impl Recurrence {
         !incident.faults.list.is_empty()
     }
 
-    /// Runs the scenario with these seeds; with `hurries`, only until the result is clear. `None` if the runs
-    /// were interrupted.
+    /// Runs the scenario with these seeds, or only until the result is clear if the laboratory hurries.
+    /// `None` if the runs were interrupted.
     pub(crate) fn new(
         incident: &Incident<'_>,
         seeds: &Range<u64>,
-        hurries: bool,
         laboratory: &impl Laboratory,
     ) -> Option<Self> {
         let (plan, real) = (&incident.plan, incident.faults.symptom());
@@ -111,7 +110,7 @@ impl Recurrence {
         // Most scenarios have the symptom in nearly every run, and the first seeds show that.
         let rest = seeds.start.saturating_add(FIRST_SEEDS).min(seeds.end)..seeds.end;
         let mut runs = laboratory.figures(seeds.start..rest.start, Symptom::of)?;
-        let is_decided = hurries && surely_comes_back(count_symptoms(&runs), runs.len() as u64);
+        let is_decided = laboratory.hurries() && surely_comes_back(count_symptoms(&runs), runs.len() as u64);
         if !is_decided && !rest.is_empty() {
             runs.extend(laboratory.figures(rest, Symptom::of)?);
         }
@@ -194,7 +193,7 @@ impl Recurrence {
     }
 }
 
-/// Whether so many of the first runs have the symptom that more runs would not change the verdict.
+/// Whether the symptom is frequent enough in the first runs that more runs would not change the verdict.
 fn surely_comes_back(with_symptom: u64, runs: u64) -> bool {
     Interval::of_rate(with_symptom, runs, BEYOND_DOUBT).low > 1.0 / ONE_IN as f64
 }

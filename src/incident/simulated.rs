@@ -7,9 +7,6 @@ use anstyle::Style;
 use serde::Serialize;
 use std::ops::Range;
 
-/// The seeds of the runs, unless the user names others.
-const USUAL_SEEDS: Range<u64> = 0..100;
-
 /// What runs of the cluster have shown.
 #[derive(Default, Serialize)]
 pub(crate) struct Simulated {
@@ -19,23 +16,19 @@ pub(crate) struct Simulated {
 
 impl Simulated {
     /// Forecasts elections if the metrics allow that. With `repeats_faults`, also tries whether the faults
-    /// bring the symptom back. Without `asked_seeds` that ends once the result is clear. None if not all
-    /// runs were made.
+    /// bring the symptom back. None if not all runs were made.
     pub(crate) fn new(
         incident: &Incident<'_>,
         repeats_faults: bool,
-        asked_seeds: Option<&Range<u64>>,
+        seeds: &Range<u64>,
         threads: &Threads<'_>,
     ) -> Option<Self> {
-        let seeds = asked_seeds.unwrap_or(&USUAL_SEEDS);
-        let hurries = asked_seeds.is_none();
-
         let mut simulated = Self::default();
         if Forecast::is_possible(incident) {
             simulated.forecast = Some(Forecast::new(incident, seeds, threads)?);
         }
         if repeats_faults && Recurrence::is_possible(incident) {
-            simulated.recurrence = Some(Recurrence::new(incident, seeds, hurries, threads)?);
+            simulated.recurrence = Some(Recurrence::new(incident, seeds, threads)?);
         }
         Some(simulated)
     }
