@@ -83,6 +83,9 @@ fn hand_over(case: &Case<'_>, proposals: &mut Proposals<'_>) {
 }
 
 /// The first time at which the suspect has led in trouble for long enough to be noticed, and still does.
+///
+/// If n1's disk is slow from 2 s on, n1 leads from 5 s on, and the longest election timeout is 300 ms, this
+/// returns 5.3 s.
 fn time_to_hand_over(case: &Case<'_>) -> Option<Time> {
     // A handover comes sooner than other steps if the election timeouts are short.
     let longest_timeout = case.plan.cluster.raft.election_timeout.1;
@@ -123,7 +126,7 @@ fn replace_disk(case: &Case<'_>, proposals: &mut Proposals<'_>) {
         FaultSource::Fault(place) if case.trouble_lasts(at + REACTION) => {
             proposals.add(kind, name, price, |plan| plan.faults[place as usize].end = End::Until(at));
         }
-        // New disks end a storm only if the storm never hits other nodes.
+        // A storm repeats its fault, perhaps on other nodes. New disks end it only if it always hits these.
         FaultSource::Storm(place) if case.always_hits_same_nodes() => {
             proposals.add(kind, name, price, |plan| {
                 let (_, storm_end) = &mut plan.storms[place as usize].during;

@@ -103,6 +103,8 @@ impl Case<'_> {
 
     /// The time at which the suspect is back from a planned restart that overlaps the beginning of its
     /// trouble; `None` if there is no such restart.
+    ///
+    /// If the operator stops n2 from 3 s to 8 s, and n2's disk fails at 5 s, this returns 8 s.
     pub(super) fn back_from_planned_restart(&self) -> Option<Time> {
         let reaction = self.reaction_time().nanos();
         let is_earlier_stop = |fault: &&FaultSpan| {

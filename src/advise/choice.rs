@@ -68,7 +68,7 @@ fn choice<'a>(tried: &'a [Tried], present: &Tried, ruled_out: &[RuledOut]) -> Op
         a.never().cmp(&b.never()).then_with(|| by_time(a, b)).then_with(|| a.setting.cmp(&b.setting))
     })?;
 
-    // Other seeds would make another of those that tie with it the best. So take the smallest change instead.
+    // Which of several nearly equal settings comes first is luck. So take the one closest to the present one.
     let ties = better.into_iter().filter(|other| other.setting == best.setting || other.is_like(best));
     let change = |candidate: &Tried| distance(candidate.setting, present.setting);
     ties.min_by(|a, b| change(a).total_cmp(&change(b)).then_with(|| a.setting.cmp(&b.setting)))
@@ -78,7 +78,8 @@ fn choice<'a>(tried: &'a [Tried], present: &Tried, ruled_out: &[RuledOut]) -> Op
 fn settings_that_beat<'a>(present: &Tried, tried: &'a [Tried], ruled_out: &[RuledOut]) -> Vec<&'a Tried> {
     let mut rivals: Vec<&Tried> = tried.iter().filter(|rival| rival.trials() == present.trials()).collect();
 
-    // Among many settings one would seem better by chance, so each gets only a part of the error.
+    // Among many settings one would seem better by chance. So the allowed probability of a false result is
+    // divided among them (Bonferroni's correction).
     let error = ERROR / rivals.len().max(1) as f64;
 
     rivals.retain(|rival| {

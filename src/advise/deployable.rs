@@ -224,6 +224,8 @@ fn tikv_values(timers: Setting) -> Values {
 }
 
 /// The longest tick of TiKV in which these timers can be counted, with at least two ticks to a heartbeat.
+///
+/// A heartbeat of 2 s with timeouts from 10 s to 20 s gives 1 s.
 fn tikv_tick(timers: Setting) -> Duration {
     let Millis { heartbeat, least, most } = Millis::of(timers);
     let longest = (heartbeat / 2).min(TIKV_LONGEST_TICK);
@@ -253,7 +255,8 @@ fn longest_tikv_lease(timers: Setting) -> Duration {
 
 /// For how long any leader of a plan may answer reads without having heard from a majority.
 ///
-/// The real system has its leases whatever the scenario says, which reads by index if timers differ.
+/// The scenario's way of reading is ignored. An imported scenario uses ReadIndex if its members' timers
+/// differ, but the real system still uses leases.
 pub(super) fn longest_lease(plan: &Plan, system: System) -> Duration {
     // These two confirm each read with a majority.
     if matches!(system, System::Etcd | System::Pd) {

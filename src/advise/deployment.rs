@@ -179,7 +179,8 @@ fn with_other_timers(plan: &Plan, system: System, stalls: Stalls<'_>) -> Vec<Pla
     let present = Setting::of(plan).least;
     let choices = deployable::choices(system);
 
-    // Go beyond the usual reach until timers stand the stalls with a margin. If none do, try all longer ones.
+    // Go beyond `REACH` if need be, up to the first timers with which stalls cause at most half the tolerated
+    // elections. If there are no such timers, try all longer ones.
     let longest = match choices.iter().find(|timers| stalls.estimate(system, **timers) <= TOLERATED / 2.0) {
         Some(sturdy) => sturdy.least.max(present.saturating_mul(REACH)),
         None => Duration::from_nanos(u64::MAX),

@@ -153,6 +153,9 @@ fn lightly_loaded(plan: &Plan) -> Plan {
 }
 
 /// The index of the choice to advise; `None` if no choice suits. `choices` has the shortest timers first.
+///
+/// Say all choices suit, none shortens the outages, and the present timers fail over in 1 s. They give way to
+/// timers that take 0.7 s, but not to timers that take 0.8 s.
 pub(super) fn best(choices: &[Choice]) -> Option<usize> {
     let suitable = || (0..choices.len()).filter(|&index| choices[index].suits());
     let fastest = suitable().min_by_key(|&index| choices[index].failover_ns)?;

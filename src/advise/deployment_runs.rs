@@ -71,7 +71,8 @@ pub(super) fn add_scenario_results(
     }
 }
 
-/// The longer timers that may be the shortest with which the leader rides out the scenario's faults.
+/// The choices with longer timers than the present ones in which the first leader often survives the
+/// scenario's faults. The list ends with the first choice in which it nearly always does.
 fn that_may_keep_leader(choices: &[Choice], present: usize) -> Vec<usize> {
     let longest = shortest_that_keeps_leader(choices).unwrap_or(choices.len() - 1);
     let may_keep = |choice: &Choice| choice.keeps_leader.is_some_and(|share| share >= MAY_KEEP_LEADER);

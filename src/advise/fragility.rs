@@ -95,6 +95,8 @@ impl Fragility {
     }
 
     /// The needless elections a day that these stalls cause.
+    ///
+    /// A band with 6 stalls a day, in which half of the trials had an election, adds 3.
     pub(crate) fn needless_per_day(&self, stalls: Stalls<'_>) -> f64 {
         let mut elections = 0.0;
         for (band, share) in self.shares.iter().enumerate() {

@@ -83,6 +83,9 @@ pub fn grid(plan: &Plan) -> Vec<Setting> {
 }
 
 /// The minimum election timeouts to try for a plan, in nanoseconds.
+///
+/// With 1 ms for a message and 1 ms for a flush, they are 3, 4, 6, 10, 20, 30 and 60 ms, and then the
+/// thesis's 10 and 20 ms.
 fn minimum_timeouts(plan: &Plan) -> Vec<u64> {
     // Each step of an election takes a message and a flush, so their time is the natural unit.
     let unit = one_way(plan).saturating_add(typical(&plan.cluster.flush)).nanos().max(FINEST);

@@ -15,7 +15,7 @@ use squall_core::trace::FaultSource;
 
 /// Proposes gentler ways to do the work that the suspect is blamed for.
 pub(super) fn propose(case: &Case<'_>, proposals: &mut Proposals<'_>) {
-    // Only scripted work can be changed, not that which a storm draws.
+    // Only work that the plan lists can be changed, not that of a storm, which draws its faults at random.
     let Culprit::Fault(FaultSource::Fault(place)) = case.suspect.culprit else { return };
     let place = place as usize;
     let node = case.suspect.node;
@@ -81,6 +81,8 @@ fn transfer_after_catching_up(case: &Case<'_>, place: usize, proposals: &mut Pro
 }
 
 /// If the work costs the suspect its leadership, proposes to transfer the leadership beforehand.
+///
+/// If the leader n1 is removed at 5 s and the minimum election timeout is 1 s, it hands over at 4 s.
 fn hand_over_before_work(case: &Case<'_>, place: usize, proposals: &mut Proposals<'_>) {
     // The transfer gets one election timeout to finish.
     let shortest_timeout = case.plan.cluster.raft.election_timeout.0;

@@ -101,6 +101,9 @@ fn operator_steps(report: &ExtendedReport) -> Vec<Step<'_>> {
 }
 
 /// Of the blamed faults that an operator would have waited for before this step, the one that ends last.
+///
+/// For example, the step stops n2 at 5 s, while n3 has been down since 2 s and catches up only at 9 s. This
+/// returns n3's crash, which is over at 9 s.
 fn longest_trouble_at<'a>(
     step: &Step<'_>,
     blamed: &[&'a FaultSpan],
@@ -160,6 +163,8 @@ fn awaits_repair(report: &ExtendedReport, fault: &FaultSpan, at: Time) -> bool {
 
 /// The plan in which these steps begin at `resume` or later. Steps for which the run is too short are left
 /// out; the result is `None` if that breaks another fault.
+///
+/// With `resume` at 10 s, restarts of 1 s each at 4 s and 7 s move to 10 s and 13 s.
 fn with_steps_put_off(plan: &Plan, steps: &[Step<'_>], mut resume: Time) -> Option<Plan> {
     let mut changed = plan.clone();
     let mut left_out = Vec::new();

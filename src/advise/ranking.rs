@@ -112,7 +112,7 @@ impl Trials {
         self.change_from(present, goal.loss()).may_fall(least_gain)
     }
 
-    /// Whether the remedy of these runs got all seeds of a race, and would get more.
+    /// Whether the remedy of these runs has run with as many seeds as `present`, and still may help.
     pub(crate) fn is_in_race(&self, present: &Self, goal: Goal) -> bool {
         self.0.len() == present.0.len() && self.may_help(present, goal)
     }
@@ -252,6 +252,9 @@ fn only_hides_lag(remedy: &Remedy) -> bool {
 
 /// Orders remedies by their loss. Among remedies whose losses are not clearly different, the cheapest is
 /// first.
+///
+/// If a new disk and a leadership transfer both leave about 1 s of loss, and pre-vote leaves 3 s, the order
+/// is transfer, disk, pre-vote.
 fn best_first(mut unranked: Vec<(Remedy, Trials)>, present: &Trials, goal: Goal) -> Vec<(Remedy, Trials)> {
     let loss = goal.loss();
     unranked.sort_shared_by(|(_, a), (_, b)| a.mean(loss).total_cmp(&b.mean(loss)));

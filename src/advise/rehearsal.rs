@@ -55,8 +55,8 @@ impl Rehearsal {
         self.verdicts.iter().filter(|verdict| **verdict != RunVerdict::Pass).count() as u64
     }
 
-    /// Whether the last run failed. A run that shows nothing doesn't count if it shows nothing with the
-    /// present setting either.
+    /// Whether the last run failed. A vacuous or undecided run is no failure if the same seed has that
+    /// verdict with the present setting too.
     pub fn has_failed(&self, present: &Self) -> bool {
         let Some(last) = self.verdicts.last() else { return false };
         let same_seed_at_present = present.verdicts.get(self.verdicts.len() - 1);

@@ -137,6 +137,9 @@ impl RollingRestart<'_> {
 
     /// Whether a leader with the old settings or the new could answer reads after voters with the other
     /// settings have timed out, and for longer than is possible today.
+    ///
+    /// For example, TiKV's timeout goes from 10 s to 2 s. An old leader that is cut off serves reads for its
+    /// lease of 9 s, while the restarted voters can elect another leader after 2 s.
     fn lets_lease_outlast_timeout(&self) -> bool {
         let old = self.before;
         let new = &self.after.put(old);
@@ -312,6 +315,8 @@ fn exceeds(mixed: &[u64], at_end: &[u64], margin: f64) -> bool {
 
 /// The scripts with one kind of upset, or without any. The leader is restarted first in half of them, and
 /// last in the others.
+///
+/// With three voters and an upset there are four. They restart n1; n1 and n2; n3; and n3 and n2.
 fn scripts(voters: u32, upset: Option<Upset>) -> Vec<Script> {
     let leader_first: Vec<NodeId> = (1..=voters).map(NodeId).collect();
     let leader_last: Vec<NodeId> = (1..=voters).rev().map(NodeId).collect();

@@ -142,6 +142,9 @@ impl Rollout {
 }
 
 /// The goal, and the stages that the system accepts on the way to it, in the order in which to try them.
+///
+/// For example, on the way to shorter timers for TiKV, one stage has the old timers with the new, shorter
+/// lease.
 fn stages_between(system: System, start: Stage, goal: Stage) -> Vec<Stage> {
     let old = start.timers;
     let new = goal.timers;

@@ -306,6 +306,9 @@ impl<'a> Search<'a> {
     }
 
     /// The trials that these candidates lack to have the wanted numbers. A batch is empty if none is lacking.
+    ///
+    /// If two candidates have 10 trials with a crash and should have 30, those batches get the numbers 0..20
+    /// and 20..40. Both begin with the eleventh seed.
     fn lacking_trials(&self, candidates: &[usize], wanted: Wanted) -> Vec<Batch> {
         let mut batches = Vec::new();
         let mut next_number: u64 = 0;

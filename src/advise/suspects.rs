@@ -52,9 +52,9 @@ pub(super) struct Suspects<'a> {
     settings: BTreeSet<Setting>,
     /// The clients whose operations failed while others were served.
     pub(super) clients: BTreeSet<ClientId>,
-    /// Whether an operation was awaited under a leader.
+    /// Whether in some trouble there was a leader, but a client's operation did not complete.
     pub(super) awaits_operations: bool,
-    /// Whether a leader's entries were awaited, and not only votes.
+    /// Whether some trouble was a wait for more than votes, so that faster replication might help.
     pub(super) awaits_entries: bool,
 }
 
@@ -276,6 +276,8 @@ fn is_link_of_client(channel: &Channel) -> bool {
 }
 
 /// The nodes that a fault hit. For a fault of links these are the nodes with the most bad links.
+///
+/// If the links from n1 to n2 and from n1 to n3 are cut, this returns n1.
 fn nodes_hit_by(fault: &FaultSpan) -> NodeSet {
     if fault.nodes.is_empty() {
         most_frequent(fault.directed.iter().flat_map(|(from, to)| [*from, *to]))

@@ -41,6 +41,10 @@ pub(crate) struct Thinning {
 
 impl Thinning {
     /// The thinnest load that still shows the trouble of this run; `None` if the run needs its full load.
+    ///
+    /// Say 4 clients each begin an operation every 10 ms, the mean wait for service is 5 s, and the minimum
+    /// election timeout is 1 s. The waits allow a pause of 200 ms and the timeout one of 400 ms, so the
+    /// divisor is 20.
     pub(crate) fn for_run(plan: &Plan, report: &Report, goal: Goal) -> Option<Self> {
         // A member lags by entries, so the load is a part of that trouble.
         if goal == Goal::Lag {

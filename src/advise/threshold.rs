@@ -34,6 +34,8 @@ pub(super) fn outcomes(
 }
 
 /// The places from the first harmful trial to the last harmless one, and `margin` more on either side.
+///
+/// If trials 0 and 4 were harmless and 8 and 12 harmful, a margin of 4 gives 4..9.
 fn in_doubt(known: &[Option<bool>], margin: usize) -> Range<usize> {
     let first_harmful = known.iter().position(|outcome| *outcome == Some(true)).unwrap_or(known.len());
     let after_last_harmless =

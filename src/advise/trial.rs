@@ -72,7 +72,7 @@ impl Trial {
         };
         let start = end_of_first_election.min(service.latest_start);
 
-        // All the time before that start was an outage.
+        // All the time before `start` was an outage, so it is subtracted in full, with its operations.
         let whole = Self::whole(report);
         let (done_before, begun_before) = service.before(start);
         Self {
@@ -136,6 +136,9 @@ fn total(times: impl Iterator<Item = Duration>) -> Duration {
 }
 
 /// The observer that [`Trial::counted`] needs for a run of `variant`, which is compared with `original`.
+///
+/// It sets the latest time at which counting starts. If the first election is due by 2 s in the original and
+/// by 10 s in the variant, and the first fault comes at 5 s, that time is 5 s.
 pub(crate) fn counted_service(original: &Plan, variant: &Plan) -> CountedService {
     let original_deadline = first_election_deadline(original);
     let later_deadline = original_deadline.max(first_election_deadline(variant));

@@ -21,7 +21,8 @@ pub(super) fn system(settings: &mut Settings) -> Result<System, Mistake> {
 
 /// Whether some setting names the system's program or is typical of it.
 fn is_shown(system: System, settings: &Settings) -> bool {
-    // PD shares some flags with the etcd that it embeds, so its parts are no sign of etcd.
+    // PD shares some flags with the etcd that it embeds. So a file, service or command that runs PD is no
+    // sign of etcd.
     let parts_of_pd = settings.parts_running(System::Pd);
     let counts = |setting: &&Setting| system != System::Etcd || !parts_of_pd.contains(&setting.part);
 
@@ -64,8 +65,8 @@ fn is_typical(system: System, setting: &Setting) -> bool {
     const VAULT: [&str; 4] = ["storage.raft", "ha-storage.raft", "listener.tcp", "api-addr"];
     const PD: [&str; 5] = ["initial-cluster", "tick-interval", "peer-urls", "replication", "schedule"];
 
-    // A system's own file may stand within a value of another file, so its keys are compared with `local`.
-    // The keys of charts and manifests are compared with the whole `name`.
+    // A system's own file may stand within a value of another file. For `api_addr` within the Helm value
+    // `server.config`, `name` is `server.config.api-addr` and `local` is `api-addr`.
     let name = setting.name.as_str();
     let local = setting.local.as_str();
     let syntax = setting.entry.syntax;

@@ -232,6 +232,9 @@ fn voters(servers: &[(Member, Server)], settings: &mut Settings) -> Value<u64> {
 }
 
 /// The field `nodes`, if some servers differ from the usual one.
+///
+/// `usual` is the server whose settings the whole cluster gets. If only the second server lacks pre-vote, the
+/// list has one item, with `node: 2` and `pre_vote: false`.
 fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &mut Settings) -> String {
     // If not every server gets a node, leave out those that are like the usual one.
     let mut servers: Vec<&(Member, Server)> = servers.iter().collect();
@@ -266,7 +269,8 @@ fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &m
     if items.is_empty() { items } else { format!("nodes: [\n{}],\n", prefixed("    ", &items)) }
 }
 
-/// What the scenario leaves out.
+/// The text of the comment above the scenario: warnings, settings that were not imported, and where the real
+/// cluster may differ.
 fn head(system: System, usual: &Server, settings: &Settings) -> String {
     let item = |text: &str| format!("- {}\n", wrap(text, ITEM_WIDTH).trim_end().replace('\n', "\n  "));
     let mut head = format!("Made by `squall from` of the settings of {}.\n", system.name());

@@ -36,7 +36,8 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
     settings.keep_only(system);
     let mut members = group_parts(settings, system)?;
 
-    // The parts of clients are reserved too. Otherwise the servers would share their settings.
+    // A part that is not reserved applies to all members. So reserve the parts of clients too, before the
+    // clients are dropped below.
     settings.reserve(members.iter().flat_map(|member| member.parts.clone()).collect());
 
     // Consul and Nomad run the same program on their clients. Only a switch tells a server from a client.

@@ -3,6 +3,9 @@
 //! The form matters: etcd ignores flags beside a file, and does not start with a flag beside its variable.
 //! So a setting that is there keeps its place, and one that is missing is written like its neighbours. If it
 //! has none, it goes where the tool that reads the file takes such settings.
+//!
+//! A *pattern* is a setting's text with a placeholder for its value, such as `--pre-vote=<pre-vote>`. A
+//! *frame* is the text that leads up to a setting: its sections in YAML, or `export ` in a script.
 
 use super::settings::{Setting, Settings, last};
 use super::spelling::{self, Key};
@@ -13,6 +16,9 @@ use squall_core::plan::System;
 const OF_ETCD: [&str; 6] = ["initial-", "listen-", "advertise-", "snapshot-count", "quota-", "data-dir"];
 
 /// The patterns for the member whose settings have just been taken.
+///
+/// A key that `overrules` the others, such as TiKV's `raft-min-election-timeout-ticks`, gets a pattern only
+/// if the user has set it.
 pub(super) fn of_member(system: System, settings: &Settings) -> Vec<String> {
     let keys = spelling::keys(system);
     let taken = |key: &Key| settings.taken(key.name.trim_start_matches("storage."));
@@ -44,6 +50,8 @@ pub(super) fn unusual(system: System, all: Vec<String>) -> Vec<String> {
 }
 
 /// The pattern for a key in the place and the style of a setting.
+///
+/// With the model `export ETCD_DATA_DIR=/data`, the key `pre-vote` gives `export ETCD_PRE_VOTE=<pre-vote>`.
 fn beside(model: &Setting, key: Key) -> String {
     let entry = &model.entry;
     let name = spelt_like(model, key.last());

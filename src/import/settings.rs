@@ -1,4 +1,8 @@
 //! The settings of all files as one list, and their values by type.
+//!
+//! A *part* is a file, or one document, service, host or command in it. The caller first passes the parts of
+//! all members to `reserve`. For each member it then calls `choose`, and *takes* values with `number`,
+//! `switch` and the like. Taking marks a setting as used, so that `left_over` can list the others.
 
 use super::Mistake;
 use super::members::Part;
@@ -44,7 +48,7 @@ pub(super) struct Setting {
     pub(super) part: Part,
     /// The key in lower case and with hyphens.
     pub(super) name: String,
-    /// Likewise, without the keys of the value that its text stands in.
+    /// The same within an embedded file: `api-addr`, where `name` is `server.config.api-addr`.
     pub(super) local: String,
     /// Whether its key, or one that looks like it, was asked for.
     is_taken: bool,
@@ -94,7 +98,7 @@ fn is_only_sections(prefix: &str) -> bool {
 }
 
 impl Setting {
-    /// Its key as the user wrote it, without the keys of the value that its text stands in.
+    /// Its key as the user wrote it. For a file that is embedded in another, the outer keys are left out.
     pub(super) fn written_key(&self) -> &str {
         &self.entry.key[self.entry.outer..]
     }
@@ -142,6 +146,8 @@ impl Setting {
     }
 
     /// Whether it has this normalised name, in whichever section, or is etcd's environment variable for it.
+    ///
+    /// `--pre-vote`, `etcd.preVote` and `ETCD_PRE_VOTE` are all named `pre-vote`, but `--no-pre-vote` is not.
     fn is_named(&self, name: &str) -> bool {
         // Command lines have no sections.
         let name = if self.entry.syntax == Syntax::Shell { last(name) } else { name };
@@ -166,6 +172,9 @@ impl Setting {
     }
 
     /// Whether the system reads it as this key, whose normalised form is `name`.
+    ///
+    /// `raftMultiplier` counts as `raft_multiplier` only where a tool with its own spelling reads it, as Helm
+    /// does.
     fn is_read_as(&self, key: &str, name: &str) -> bool {
         let is_exact = self.entry.key.to_lowercase().strip_suffix(key).is_some_and(is_only_sections);
         self.is_named(name) && (is_exact || self.if_misspelt == Misspelt::Taken)
@@ -479,8 +488,8 @@ impl Settings {
         Ok(found)
     }
 
-    /// Refuses a configuration within a value that could not be read: the default would silently take the
-    /// place of its setting.
+    /// Fails if the key is mentioned within the value of another setting, such as an embedded file that could
+    /// not be parsed. Otherwise the default would silently take the place of the user's value.
     fn refuse_embedded(&self, key: &str) -> Result<(), Mistake> {
         let name = normalised(last(key));
         for outer in self.own().filter(|setting| !setting.is_taken) {

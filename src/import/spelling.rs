@@ -98,6 +98,7 @@ impl Key {
         format!("{header}{} = {}", self.last(), self.placeholder())
     }
 
+    /// Its pattern in HCL, such as `server { raft_multiplier = <raft_multiplier> }`.
     pub(crate) fn as_hcl(self) -> String {
         let field = format!("{} = {}", self.last(), self.placeholder());
         match self.sections().collect::<Vec<_>>()[..] {
@@ -136,6 +137,9 @@ pub(crate) fn has_several_places(system: System, patterns: &[String]) -> bool {
 }
 
 /// The lines of several settings, with each section once.
+///
+/// Two texts that each begin with the line `[raftstore]` give that line once, and both settings below it.
+/// Flags are joined into one line while they fit.
 fn merged(mut texts: Vec<String>) -> Vec<String> {
     // Settings with the same sections have to follow each other.
     let sections = |text: &str| {

@@ -3,6 +3,9 @@
 use super::{Entry, Form, Style, Syntax, frame_below, indentation};
 
 /// The settings within the value of an entry, or else the entry itself.
+///
+/// If the YAML key `tikv.config` holds a TOML text with `prevote = true` below `[raftstore]`, the result has
+/// an entry with the key `tikv.config.raftstore.prevote`.
 pub(super) fn opened(outer: Entry) -> Vec<Entry> {
     let text = match outer.syntax {
         // Escapes are as they were written.
@@ -33,7 +36,8 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
     let name = outer.key.rsplit('.').next().unwrap_or_default();
     let block = if is_block { frame_below(&outer.frame, name, " |") } else { String::new() };
 
-    // The inner entries get their frames, keys and lines in the outer file.
+    // Each inner entry gets its key and line in the outer file. Its frame, the text that leads up to it, gets
+    // the outer sections and their indentation.
     let placed = |entry: Entry| Entry {
         frame: format!("{block}{}", entry.frame.replace('\n', &format!("\n{}", indentation(&block)))),
         key: format!("{}.{}", outer.key, entry.key),

@@ -200,6 +200,8 @@ fn joined(section: &str, key: &str) -> String {
 }
 
 /// The frame of what stands below this key of YAML. `mark` follows the key, as `|` does above a text.
+///
+/// The empty frame with the key `config` and the mark `" |"` gives `"config: |\n  "`.
 fn frame_below(frame: &str, key: &str, mark: &str) -> String {
     format!("{frame}{}:{mark}\n{}  ", key.escape_debug(), indentation(frame))
 }

@@ -50,7 +50,8 @@ fn simplified(line: &str) -> String {
     if is_one_variable { text.replace("= ", "=") } else { text }
 }
 
-/// The settings in a script. The flags of each server that it starts are a part of their own.
+/// The settings in a script. The flags of the first server that it starts get `part` 1, those of the second
+/// `part` 2, and so on. A variable keeps a leading `export ` or `Environment=` as its `frame`.
 pub(super) fn script(text: &str) -> Vec<Entry> {
     let lines: Vec<&str> = text.lines().map(str::trim_start).collect();
     let mut entries = entries(&words(text, 1));
@@ -130,6 +131,8 @@ fn is_value_of(flag: &str, word: &str) -> bool {
 }
 
 /// A setting that k3s writes into the configuration file of its etcd.
+///
+/// `election-timeout=5000` gives the key `etcd-arg.election-timeout` with the value `5000`.
 pub(super) fn etcd_argument(text: &str, line: usize) -> Entry {
     let text = text.trim_start_matches('-');
     // k3s drops an argument without a value (`ToConfigFile`), and an empty value is never taken.

@@ -144,7 +144,7 @@ impl Loader<'_> {
 struct Place {
     key: String,
     part: usize,
-    /// It ends before the last name of the key.
+    /// The YAML text that leads up to the last name of the key: `"etcd:\n  "` for `etcd.image`.
     frame: String,
     style: Style,
     /// Whether the frame ends with the dash of an item, so that no name follows.
@@ -196,6 +196,7 @@ struct List {
 }
 
 impl List {
+    /// A fresh number for a *part*: the entries of one document, one service of Compose or one host of TiUP.
     fn new_part(&mut self) -> usize {
         self.parts += 1;
         self.parts
@@ -266,6 +267,9 @@ impl List {
     }
 
     /// Adds the flags and variables in a text, or in a list of texts.
+    ///
+    /// `command: [etcd, --name=a]` and `command: etcd --name=a` both add the program `etcd` and the flag
+    /// `name`.
     fn add_words(&mut self, node: &Node, place: &Place) -> Result<(), Malformed> {
         let part = place.part;
         let texts = node.texts();

@@ -20,6 +20,7 @@ impl Advice {
     }
 }
 
+/// The advice that the table of known log messages has in this row, if any.
 pub(super) fn of_row(history: &History, row: &Row) -> Option<Advice> {
     Some(Advice::new(history, &row.advice(history.system_of_commands())?, row.can_lose_data))
 }
@@ -47,7 +48,7 @@ pub(super) fn of_cause(history: &History, cause: Cause, goes_on: bool) -> Option
     Some(Advice::new(history, &format!("{first} {otherwise}, {rewrite}. {BACK_UP_FIRST}"), true))
 }
 
-/// The advice that can't lose data.
+/// The advice for a cause whose cure can't lose data; `None` if there is nothing to advise.
 fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
     let system = history.system_of_commands();
     let (timeout, transfer) = match system {
@@ -99,6 +100,7 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
     })
 }
 
+/// The advice for a cluster in which a member deposed a working leader with a higher term.
 fn against_disruption(history: &History) -> &'static str {
     match (history.settings.pre_vote, history.system_of_commands()) {
         (Some(true), _) => "Find out why the member stopped hearing the leader.",

@@ -1,4 +1,7 @@
 //! Members that campaigned while the others had a leader, and why they did not hear it.
+//!
+//! A *row* is a series of campaigns by one member. A *refusal* is a line in which another member denies it a
+//! vote because that member still has a leader. So a refusal proves that the request arrived.
 
 use super::causes::Verdict;
 use super::history::History;
@@ -14,6 +17,8 @@ use crate::time::{Span, Time};
 const MOST_ROWS: usize = 2_000;
 
 /// The rows of campaigns outside all periods without a leader, in order.
+///
+/// If n3 campaigns five times in succession while n1 goes on leading n2, that is one row with a count of 5.
 pub(super) fn in_vain(history: &History, office: &Office<'_>) -> Vec<Campaigns> {
     let reigns = office.reigns;
     let is_in_outage = |time: Time| office.lacks_leader(time - history.slack(), time);
@@ -89,6 +94,9 @@ impl<'a> Row<'a> {
     }
 
     /// Why the member did not hear the leader.
+    ///
+    /// Say n1 leads and n3 campaigns. If n1 or n2 keeps refusing n3, the link between n1 and n3 is to blame.
+    /// If n3 goes on campaigning and n2's log has no refusal, n3 was cut off from everybody.
     fn explain(&self) -> Explanation {
         let by_leader = self.refusals(|writer| writer == self.leader);
         let by_followers = self.refusals(|writer| writer != self.leader);
@@ -138,7 +146,8 @@ impl<'a> Row<'a> {
 
     /// The explanation if the member ran, and the logs of others lack its requests.
     fn reached_nobody(&self) -> Option<Explanation> {
-        // A member that was only paused campaigns once. This one must have gone on, or have missed a quorum.
+        // A member that was only paused campaigns once. It surely ran if it campaigned repeatedly, or had
+        // just stepped down as leader for lack of a quorum.
         let gave_up = self.just_before(Fact::NoQuorum).is_some();
         let ran = self.is_lasting() || gave_up;
 

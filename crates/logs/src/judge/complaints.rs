@@ -6,6 +6,8 @@
 //! A report leaves out the complaints that healthy clusters log too, and the last lines of a member that is
 //! retired. It quotes a line that breaks off only after the whole lines, and it quotes a panic with the
 //! function in which the panic happened.
+//!
+//! A `Run` is a burst of such lines. A *row* is an entry in the table of known complaints.
 
 use super::history::History;
 use crate::cause::Cause;
@@ -113,11 +115,15 @@ impl<'a> Group<'a> {
         self.runs.get(later).is_some_and(|run| run.first <= until)
     }
 
-    /// Whether a line says that an alarm was cleared after them. etcd 3.6 has no such line.
+    /// Whether a line says that an alarm of etcd was cleared after these complaints. etcd 3.6 has no such
+    /// line.
     pub(super) fn is_cleared(&self, history: &History) -> bool {
         history.between(self.last - SECOND, Time::LAST).iter().any(|event| event.fact == Fact::Disarmed)
     }
 
+    /// Whether the trouble behind these complaints is still there when the logs end.
+    ///
+    /// For example, a warning that came every 10 s goes on if the last one is at most 30 s before the end.
     fn lasts_to_the_end(&self, history: &History) -> bool {
         if !history.has_times() {
             return true;

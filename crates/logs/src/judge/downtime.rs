@@ -96,8 +96,9 @@ fn bound_of_length(gap: &Gap<'_>, cause: Cause, from: Time, is_start_marked: boo
     }
 }
 
-/// An etcd leader that runs steps down one to two timeouts after it has lost its quorum. A follower that
-/// campaigned earlier than that was alone.
+/// Corrects the estimated start of an outage to one to two timeouts before an etcd leader stepped down for
+/// lack of a quorum. A running leader takes that long to notice, so an earlier campaign was one follower's
+/// own trouble.
 fn bounded_by_quorum_check(gap: &Gap<'_>, cause: Cause, estimate: Time) -> Time {
     let history = gap.history;
     let has_run = history.system == System::Etcd && matches!(cause, Cause::Unknown | Cause::Isolation);
@@ -145,7 +146,7 @@ impl<'a> Quorum<'a, '_> {
             for outage in &mut outages[first..first + overlapping] {
                 let is_quick = outage.new_leader.is_some() && outage.length <= self.history.timeout;
                 if outage.why.cause != Cause::Start && !is_quick {
-                    self.complete(outage, shortage);
+                    self.revise_outage(outage, shortage);
                 }
             }
         }
@@ -154,8 +155,10 @@ impl<'a> Quorum<'a, '_> {
         outages.sort_by_key(|outage| outage.from);
     }
 
-    /// The voters that were away at a time. One that runs and reaches nobody may be the only one that is
-    /// sound, and a peer that it can't reach may be sound too. So those don't count.
+    /// The spells of the voters that were surely away at a time.
+    ///
+    /// A voter that is cut off does not count, and neither does a silent one whose log is missing. If n1
+    /// can't reach n2, either of the two may be sound.
     pub(super) fn away(&self, time: Time) -> Vec<Spell<'a>> {
         let mut spells = self.states.absent_voters(self.voters, time);
         spells.retain(|spell| {
@@ -186,8 +189,12 @@ impl<'a> Quorum<'a, '_> {
         shortages
     }
 
-    /// Adds to an outage what a shortage in it explains.
-    fn complete(&self, outage: &mut Outage, shortage: Shortage) {
+    /// Revises an outage that overlaps a shortage: the shortage may have begun it, or have kept it going.
+    ///
+    /// If n2 and n3 crash and the leader n1 then steps down, the shortage becomes the cause. If n1 crashes
+    /// while n2 is down and both stay away, the crash stays the cause, and the shortage goes into
+    /// `kept_going_by`.
+    fn revise_outage(&self, outage: &mut Outage, shortage: Shortage) {
         let history = self.history;
         let election = history.timeout * TIMEOUTS_TO_CAMPAIGN;
         let is_open = shortage.is_open && outage.new_leader.is_none();
@@ -244,6 +251,9 @@ impl<'a> Quorum<'a, '_> {
     }
 
     /// The outage of a shortage in which no leader was lost.
+    ///
+    /// For example, n1 stays leader, but can't commit because the disks of n2 and n3 are full. Returns `None`
+    /// if the logs leave in doubt that writes were held up.
     fn outage_without_election(&self, shortage: Shortage) -> Option<Outage> {
         let history = self.history;
         let Shortage { from, until, is_open } = shortage;
@@ -419,6 +429,8 @@ impl<'a> Quorum<'a, '_> {
     }
 
     /// The explanation if the quorum grew by a voter that never answered.
+    ///
+    /// For example, n2 is added to a cluster of only n1 and is never started. The quorum is then 2.
     fn added_in_vain(&self, away: &[Spell<'a>]) -> Option<Explanation> {
         let history = self.history;
 

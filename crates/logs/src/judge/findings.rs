@@ -1,6 +1,10 @@
 //! One finding for each cause, however often it struck. The one that best explains the trouble comes first.
 //!
 //! Trouble that still goes on comes before trouble that is over.
+//!
+//! The caller adds each outage, complaint and absence to `Cases`, and then calls `findings`. A `Charge` is a
+//! group of like complaints, and a `Spell` is a period in which a member was not serving. The higher the
+//! `Rank` of a case, the better it explains the trouble.
 
 use super::advice::{self, Advice};
 use super::causes::Verdict;
@@ -214,6 +218,8 @@ impl<'a> Cases<'a> {
     }
 
     /// Drops the cases that a better one accounts for.
+    ///
+    /// For example, "connection refused" is a mere effect, and is dropped if another case is a crash.
     fn drop_what_adds_nothing(&mut self) {
         let best = self.list.iter().map(|case| case.rank).max().unwrap_or(Rank::Nothing);
         let first_effect = self.list.iter().find(|case| case.rank == Rank::Effect).map(|case| case.why.cause);
@@ -394,8 +400,10 @@ fn quotes(best: &Case, cases: &[&Case]) -> Vec<Evidence> {
 }
 
 /// The names of the members that these cases happened to. The most important case is first.
+///
+/// If n1 and n2 both complain of n3, or n3 complains of both, this returns only n3.
 fn concerned<'a>(cases: &[&'a Case]) -> BTreeSet<&'a String> {
-    // Beside a cause that always does harm, lesser complaints are of those that suffer from it.
+    // If one member logs the harm itself, lesser complaints come from members that only feel its effects.
     let mut cases = cases.to_vec();
     if cases[0].rank == Rank::Harm {
         cases.retain(|case| !case.is_complaint || case.rank == Rank::Harm);

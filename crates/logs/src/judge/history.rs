@@ -159,7 +159,8 @@ impl History {
         restarts
     }
 
-    /// Computes what follows from the events, which are sorted.
+    /// Computes the runs, the index, the judged period and the election timeout. Call it with sorted events,
+    /// and again after `begin_at`.
     pub(super) fn prepare(&mut self) {
         self.take_runs();
         self.index();
@@ -181,7 +182,8 @@ impl History {
         (from, until.max(from))
     }
 
-    /// Notes where the events of each member are.
+    /// Notes where the events of each member are. `of`, `by` and `last_of` need this after any change of
+    /// `events`.
     pub(super) fn index(&mut self) {
         self.positions = vec![Vec::new(); self.members.len()];
         for (at, event) in self.events.iter().enumerate() {
@@ -191,7 +193,9 @@ impl History {
         }
     }
 
-    /// Runs of complaints travel as events, to get their member and the right time. Here they part again.
+    /// Moves the bursts of complaints from `events` to `runs`. Each was kept as one `Complained` event, so
+    /// that it got its member and its clock correction like any other line. Its other times shift with that
+    /// event.
     fn take_runs(&mut self) {
         for event in &self.events {
             let Fact::Complained(number) = event.fact else { continue };
@@ -265,7 +269,7 @@ impl History {
         later.iter().map(|at| &self.events[*at])
     }
 
-    /// A member's events in a period.
+    /// The events that a member logged from one time up to and including another; at most `NEAR` of them.
     pub(super) fn by(&self, member: Id, from: Time, until: Time) -> impl Iterator<Item = &Event> + Clone {
         self.of(member, from).take(NEAR).take_while(move |event| event.time <= until)
     }
@@ -278,6 +282,9 @@ impl History {
     }
 
     /// The slow sync of a member that kept it from its work up to about `time`, with its length.
+    ///
+    /// With a timeout of 1 s, a sync from 8 s to 11 s fits a campaign at 9.5 s. One that begins at 9.4 s does
+    /// not.
     pub(super) fn slow_sync(&self, member: Id, time: Time) -> Option<(&Event, Span)> {
         // Only a sync of most of a timeout, which began well before, lets a follower's timer run out.
         let shortest = self.timeout * 3 / 4;

@@ -1,6 +1,8 @@
 //! The processes of a member, and the spells that its own log shows between and in them.
 //!
 //! A *life* is the events of one process. A *spell* is a period in which a member was not serving.
+//!
+//! A line shows *work* (`is_cooperation`) if its member wins an election or knows a leader.
 
 use super::history::History;
 use super::states::{Source, Spell};
@@ -31,7 +33,9 @@ pub(super) fn find(history: &History, member: Id) -> Vec<Life<'_>> {
     let mut lives: Vec<Life<'_>> = Vec::new();
     for event in history.of(member, Time::FIRST) {
         match lives.last_mut() {
-            Some(life) if event.fact != Fact::Started || life.goes_on_with(event) => life.events.push(event),
+            Some(life) if event.fact != Fact::Started || life.includes_start_line(event) => {
+                life.events.push(event)
+            }
             Some(ended) => {
                 ended.drop_preamble_of(event);
                 if ended.events.is_empty() {
@@ -78,7 +82,7 @@ impl<'a> Life<'a> {
 
     /// Whether a line about a start is of this process. A start has several such lines, each of which comes
     /// once. Vault has one more whenever it is unsealed.
-    fn goes_on_with(&self, start: &Event) -> bool {
+    fn includes_start_line(&self, start: &Event) -> bool {
         let mut is_starting = self.start().is_some();
         let mut is_sealed = false;
         for event in &self.events {
@@ -136,7 +140,8 @@ impl<'a> Life<'a> {
     /// Whether a process that ended with this line has failed to start. `follows_crash` says whether the
     /// process before it ended without a shutdown.
     fn has_failed_to_start(&self, end: &Event, follows_crash: bool) -> bool {
-        // A refusal to start may be all that the next process prints, so it says nothing of a longer life.
+        // A process that refuses to start may log no start, so its error lands in the life before it. An
+        // error long after this life began is therefore that of the next process.
         let is_of_next = end.fact == Fact::StartFailed && end.time - self.first().time > LONGEST_REFUSAL;
         if end.fact == Fact::Stopping || is_of_next {
             return false;
@@ -191,6 +196,9 @@ pub(super) fn start_without_leader(history: &History, member: Id) -> Option<Time
 }
 
 /// The spells in which a member was down, failing to start, sealed, removed or in another cluster.
+///
+/// If n1 shuts down at 10 s and starts at 25 s, it is down between these times. If that process ends with a
+/// fatal error at 26 s, n1 is failing to start from 25 s until its next start.
 pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
     let lives = find(history, member);
     let mut spells = Vec::new();
@@ -199,7 +207,7 @@ pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
         // A spell lasts until the next process starts, or else until the logs end.
         let next = lives.get(at + 1).map(|next| next.first().time);
         let spell = |state, line| Spell::new(history, member, state, line).until(next);
-        within(life, at == 0, &spell, &mut spells);
+        add_spells_while_running(life, at == 0, &spell, &mut spells);
 
         // A process without last words is known to have ended only if another follows it.
         let Some(end) = life.end() else {
@@ -216,7 +224,8 @@ pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
             Fact::Stopping => Spell { is_routine: true, ..spell(State::Down, end) },
             Fact::Fatal => spell(State::Down, end),
             fact => {
-                // The line has no time, so the others have to tell when the process was gone.
+                // A panic or a refusal to start is printed without a time. So the failed connections of other
+                // members have to tell when the process was gone.
                 let state = if fact == Fact::StartFailed { State::FailingToStart } else { State::Down };
                 let gone = unexplained_end(history, member, life, next.unwrap_or(history.end()));
                 let stop = life.events.iter().find(|event| event.fact == Fact::Stopping);
@@ -230,7 +239,7 @@ pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
 
 /// Adds the spells in which a process ran without being a member that works. `spell` makes one that lasts as
 /// long as the process.
-fn within<'a>(
+fn add_spells_while_running<'a>(
     life: &Life<'a>,
     is_first: bool,
     spell: &dyn Fn(State, &'a Event) -> Spell<'a>,

@@ -1,4 +1,6 @@
 //! Who was in office at a time, and who could vote.
+//!
+//! A `Reign` is the time in office of one leader.
 
 use super::history::History;
 use super::reigns::Reign;
@@ -29,6 +31,8 @@ impl Office<'_> {
     }
 
     /// The last leader up to a time, whether it was still in office or not.
+    ///
+    /// If the logs lack the first leader's election, that leader also counts for all earlier times.
     pub(super) fn last_reign(&self, time: Time) -> Option<&Reign> {
         let begun = self.reigns.partition_point(|reign| reign.from <= time);
         let led_earlier = self.reigns.first().filter(|first| !first.election_seen);

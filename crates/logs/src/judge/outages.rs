@@ -2,6 +2,8 @@
 //!
 //! One member's campaign is no outage: the others may still hear the leader. An outage begins when the leader
 //! steps down, or when the followers whose logs there are give up on it.
+//!
+//! A `Reign` is the time in office of one leader. `history.slack()` allows for clocks that differ a little.
 
 use super::history::{History, NEAR};
 use super::reigns::Reign;
@@ -54,7 +56,8 @@ fn before_first(history: &History, new: Option<Reign>) -> Option<Gap<'_>> {
     let first = signs.next()?;
     let last = signs.next_back().unwrap_or(first);
 
-    // A leader that is first named by the campaign against it, or by those who refuse it, led before.
+    // There was a leader all along if one is named right at the first sign, without an election. The same
+    // holds if a member refuses the last campaign because it still has a leader.
     let had_leader = match new {
         Some(new) => !new.election_seen && new.from - first.time <= history.timeout,
         None => history.near(last.time, last.time + history.timeout).any(|event| event.fact == Fact::Refused),
@@ -162,7 +165,10 @@ impl<'a> Ending<'a> {
         self.history.timeout * 2 + self.history.timeout / 2 + self.history.slack()
     }
 
-    /// The first such line of a follower that has lost the leader for good, together with the others.
+    /// The first line that `is_sought` accepts, of a follower that had lost the leader for good by then.
+    ///
+    /// Say the timeout is 1 s, n3 has campaigned since 10 s, and n2 gives up on the leader only at 60 s. Then
+    /// n3's lines count only from about 57.5 s on.
     fn first_while_lost(&self, is_sought: impl Fn(&Event) -> bool) -> Option<&'a Event> {
         // Lines from long before the last follower gave up are about one member's own trouble.
         let running = self.losses.values().filter(|loss| !loss.restarted);
@@ -189,6 +195,8 @@ impl<'a> Ending<'a> {
     }
 
     /// Whether the last leader stayed in office, although a follower gave up on it at `noticed`.
+    ///
+    /// For example, n3 campaigns, but the leader n1 goes on logging and never steps down.
     fn is_false_alarm(&self, noticed: Time) -> bool {
         let Self { history, old, .. } = *self;
         let Some(last_campaign) = self.events.iter().rfind(|event| event.fact.is_campaign()) else {
@@ -247,7 +255,8 @@ fn step_down(history: &History, reign: Reign, from: Time, event_count: usize) ->
         Fact::Campaigned(term) | Fact::Follows(term) => reign.term.is_some_and(|own| term > own),
         Fact::Follower(term) => term > reign.term,
         Fact::Lost => event.is_about(reign.leader),
-        // Gossip is weaker than the member's own word.
+        // "No leader" is weak evidence. It counts only if neither the term nor the win of this leader is
+        // logged.
         Fact::Leaderless => reign.term.is_none() && won.is_none() && event.time > surely_won,
         _ => false,
     })
@@ -272,6 +281,8 @@ fn is_loss(event: &Event, reign: Reign) -> bool {
 }
 
 /// The followers that are without the leader at the end of these events.
+///
+/// If n2 and n3 both campaign, and n2 then follows the same leader in the same term again, only n3 is left.
 fn losses(events: &[Event], reign: Reign) -> BTreeMap<Id, Loss<'_>> {
     let mut losses = BTreeMap::new();
     let mut restarted = BTreeSet::new();

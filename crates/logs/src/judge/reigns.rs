@@ -140,6 +140,9 @@ impl Stated {
 }
 
 /// The stated reigns, and between them those of leaders that lines only mention.
+///
+/// Say the logs state only that n1 won term 2, and n2's log is missing. If n3 later gives up on its leader n2
+/// and campaigns for term 4, a reign of n2 in term 3 is added.
 fn with_inferred(history: &History, stated: Vec<Reign>) -> Vec<Reign> {
     let mut stated = stated.into_iter().peekable();
     let mut reigns: Vec<Reign> = Vec::new();
@@ -207,7 +210,8 @@ struct Mention<'a> {
 }
 
 impl Mention<'_> {
-    /// Whether the next stated reign already accounts for this mention.
+    /// Whether the next stated reign accounts for this mention: it is that leader's win a moment later, or
+    /// its term is no higher than the mentioned one.
     fn is_covered_by(&self, next: &Reign) -> bool {
         let is_same_win = next.leader == self.leader
             && next.from - self.line.time <= SAME_WIN
@@ -216,7 +220,8 @@ impl Mention<'_> {
         is_same_win || has_reached_term
     }
 
-    /// Whether it is about a later reign than the current one.
+    /// Whether the mentioned leader came to office after `current`, the latest reign that is known at this
+    /// line.
     fn begins_reign(&self, history: &History, current: Option<Reign>) -> bool {
         let is_other = current.is_none_or(|current| current.leader != self.leader);
         match (self.line.fact, current) {

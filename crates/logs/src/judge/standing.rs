@@ -33,6 +33,7 @@ impl Answer {
         Self { can_write: Some(false), reason }
     }
 
+    /// The logs don't tell whether clients can write.
     const fn open(reason: String) -> Self {
         Self { can_write: None, reason }
     }
@@ -78,7 +79,8 @@ impl Quorum<'_, '_> {
         listed(&names)
     }
 
-    /// The answer by leaders and states alone. `open` is the outage that goes on.
+    /// Whether clients can write when the logs end, judged only by who leads and which members serve. `open`
+    /// is the outage that lasts until then, if there is one.
     pub(super) fn answer(&self, open: Option<&Outage>) -> Answer {
         let history = self.history;
         let end = history.end();
@@ -132,6 +134,9 @@ impl Quorum<'_, '_> {
     }
 
     /// The answer if an outage goes on. The members whose logs are missing may have a leader among them.
+    ///
+    /// Of three voters, one that campaigns in the only log leaves the answer open. If the logs of two show
+    /// them campaigning for long, the answer is no.
     fn without_leader(&self, outage: &Outage) -> Answer {
         let end = self.history.end();
         let away = self.away(end);
@@ -171,7 +176,8 @@ impl Quorum<'_, '_> {
         }
     }
 
-    /// The whole standing, with what complaints add to the answer.
+    /// The state of the cluster when the logs end. It takes the result of `answer`, and corrects that by the
+    /// ranked groups of complaints in `charges` and by the periods of `failed` writes.
     pub(super) fn standing(
         &self,
         answer: Answer,

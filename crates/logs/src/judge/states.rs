@@ -224,7 +224,8 @@ impl<'a> Sources<'a, '_> {
         spells
     }
 
-    /// The spell that known complaints show.
+    /// The spell that a group of like complaints shows, if the table of known complaints gives their cause.
+    /// For example, a member that complains of a full disk is out of space while it does so.
     fn spell_of_complaints(&self, group: &Group<'a>) -> Option<Spell<'a>> {
         let row = group.known?.row;
 
@@ -272,6 +273,8 @@ impl<'a> Sources<'a, '_> {
 
     /// The leader, if it can't have run during a member's campaigns: it needed that member for a quorum, and
     /// yet neither stepped down nor logged anything.
+    ///
+    /// For example, n1 leads, n2 is down and n3 campaigns. A running n1 would step down for lack of a quorum.
     fn stalled_leader(&self, member: Id, row: &Campaigns, states: &States<'a>) -> Option<Id> {
         let history = self.history;
         let last = row.from + row.length;
@@ -289,6 +292,9 @@ impl<'a> Sources<'a, '_> {
     }
 
     /// The states of a member that has these spells.
+    ///
+    /// A follower that is silent from 10 s to 40 s and down from 20 s to 30 s has five steps: serving,
+    /// silent, down, silent, serving.
     fn steps(&self, member: Id, spells: &[Spell<'a>]) -> Vec<Step<'a>> {
         assert!(spells.iter().all(|spell| spell.member == member), "the spells are the member's own");
         let unfinished_start = lives::start_without_leader(self.history, member);
@@ -361,8 +367,8 @@ impl<'a> Sources<'a, '_> {
         let begun = &self.office.reigns[..self.office.reigns.partition_point(|reign| reign.from <= time)];
         let Some(reign) = self.office.last_reign(time) else { return false };
 
-        // A follower without a leader would campaign. But the silence of a leader that was lost shows
-        // nothing.
+        // A member with a log follows, or else it would have logged a campaign. The previous leader is an
+        // exception: it may be dead, so it has to log something again.
         let was_lost = begun.iter().rev().nth(1).is_some_and(|before| before.leader == member);
         let logs_again = history.of(member, reign.from - history.timeout).next().is_some();
         if has_log && (!was_lost || logs_again) {

@@ -27,6 +27,9 @@ struct Win {
 
 impl Win {
     /// Whether this leader has a cluster of its own beside that of another leader.
+    ///
+    /// For example, n3 starts without its data and elects itself as the only voter, while n1 still leads n1,
+    /// n2 and n3. Then n3 strays from n1.
     fn strays_from(&self, other: &Self) -> bool {
         let are_side_by_side = self.won.max(other.won) + SIDE_BY_SIDE < self.until.min(other.until);
         let excludes_other = !self.members.is_empty() && !self.members.contains(&other.member);

@@ -15,6 +15,7 @@ const STEP: Span = SECOND;
 /// No timeout that is guessed from campaigns is shorter than this.
 const SHORTEST_GUESS: Span = Span(100 * MILLISECOND.0);
 
+/// The cluster's election timeout, and whether it is logged, estimated or the default.
 pub(super) fn election_timeout(history: &History) -> (Span, Origin) {
     if let Some(logged) = history.settings.election_timeout.filter(|timeout| *timeout >= MILLISECOND) {
         return (logged, Origin::Logged);
@@ -31,6 +32,9 @@ pub(super) fn election_timeout(history: &History) -> (Span, Origin) {
 }
 
 /// The timeout that a leader's lease shows, if several lines rule the default out.
+///
+/// A default of 5 s means a lease of 2.5 s. If the leader reports followers as unheard after 510 ms and after
+/// 530 ms, its lease is 500 ms, and this returns 1 s.
 fn by_lease(history: &History, default: Span) -> Option<Span> {
     // HashiCorp's leader complains of a follower as soon as its lease is over, and never earlier.
     let default_lease = default / 2;
@@ -54,6 +58,8 @@ fn by_lease(history: &History, default: Span) -> Option<Span> {
 }
 
 /// The timeout that repeated campaigns show, if they agree on it and rule the default out.
+///
+/// With a default of 1 s, waits of 3.5 s, 4.5 s and 5.5 s between campaigns give 3 s.
 fn by_campaigns(history: &History, default: Span) -> Option<Span> {
     let waits = waits_between_campaigns(history);
     if !history.has_times() || waits.len() < AGREEING {

@@ -104,7 +104,8 @@ impl<'a> Troubles<'a> {
             });
         }
 
-        // Complaints must not be weighed against a spell that rests on themselves.
+        // A spell that was inferred from complaints is left out, or those complaints would seem to explain
+        // it.
         for spell in self.spells.iter().filter(|spell| spell.source != Source::Complaint) {
             let is_explained = !matches!(spell.state, State::CutOff | State::Silent | State::Sealed);
             let Spell { from, until, is_open, .. } = *spell;
@@ -132,6 +133,9 @@ impl<'a> Troubles<'a> {
     }
 
     /// Replaces the cause of an outage with the first charge that explains it better.
+    ///
+    /// `at` is the outage's index, and `stated` has the charges that may name a cause, the weightiest first.
+    /// For example, "n1 crashed" gives way to n1's fatal error about a full disk.
     fn explain_start_of_outage(&mut self, at: usize, stated: &[&Charge<'_, '_>]) {
         let history = self.history;
         let outage = &self.outages[at];
@@ -221,7 +225,10 @@ impl<'a> Troubles<'a> {
 
         // An absence is a case of its own only if none of the above accounts for it.
         for spell in &self.spells {
-            if self.is_in_outage(spell) || self.has_complaint(spell, charges) || self.has_campaigns(spell) {
+            if self.is_in_outage(spell)
+                || self.is_explained_by_complaint(spell, charges)
+                || self.has_campaigns(spell)
+            {
                 continue;
             }
             let is_part_of_crash = spell.is_open && cases.prolong_crash(spell);
@@ -255,7 +262,7 @@ impl<'a> Troubles<'a> {
     }
 
     /// Whether a complaint at about that time accounts for the absence of a member.
-    fn has_complaint(&self, spell: &Spell<'_>, charges: &[Charge<'_, '_>]) -> bool {
+    fn is_explained_by_complaint(&self, spell: &Spell<'_>, charges: &[Charge<'_, '_>]) -> bool {
         let margin = self.election_time();
         for charge in charges.iter().take(MOST_TRIED) {
             // Any stated cause says more than a guess. Other states give way only to the gravest complaints
@@ -272,7 +279,8 @@ impl<'a> Troubles<'a> {
         false
     }
 
-    /// Whether a member's campaigns in vain account for its absence.
+    /// Whether a member that seems cut off or silent campaigned in vain at that time. Those campaigns are
+    /// reported, so the absence needs no finding of its own.
     fn has_campaigns(&self, spell: &Spell<'_>) -> bool {
         if !is_guessed(spell.state) {
             return false;

@@ -156,7 +156,8 @@ impl<'a> Scales<'a, '_> {
             None => self.rank_without_row(group, &relevance)?,
         };
 
-        // The words of a row without a cause would make light of a line that a process has ended with.
+        // A row without a cause describes a mere symptom. If the group ranks higher than that, as a fatal
+        // error does, the row's description would play it down.
         let row = row.filter(|row| row.cause != Cause::Unknown || rank <= Rank::Effect);
         let advice = row.and_then(|row| advice::of_row(self.history, row));
 
@@ -168,6 +169,8 @@ impl<'a> Scales<'a, '_> {
         Some(Charge { group, rank, goes_on, why: self.explain(group, row, rank), advice })
     }
 
+    /// Judges a group by its times alone. For example, errors that cease within seconds of a start are
+    /// passing if the cluster then works. Errors during an outage matter.
     fn relevance(&self, group: &Group<'_>) -> Relevance {
         let bearing = self.bearing(group);
 
@@ -182,7 +185,8 @@ impl<'a> Scales<'a, '_> {
 
     /// The rank of known complaints that ended no process, if they are worth showing.
     fn rank_with_row(&self, group: &Group<'_>, row: &Row, relevance: &Relevance) -> Option<Rank> {
-        // A mere remark counts only if the table knows it as an obstacle, or worse.
+        // A remark is a line with neither a level nor a word of trouble. It counts only if its row names a
+        // cause.
         if group.runs[0].is_remark && row.weight < Weight::Obstacle {
             return None;
         }
@@ -268,7 +272,8 @@ impl<'a> Scales<'a, '_> {
         addresses.all(|address| host(address) != host(called))
     }
 
-    /// Whether a process ended with these lines. One without a level only looks so if the process goes on.
+    /// Whether a process ended with these lines. A line that looks fatal counts only if its member's own log
+    /// shows an absence then or later, or if its member is unknown. A warning counts if it was printed last.
     fn is_fatal(&self, group: &Group<'_>) -> bool {
         let has_ended = |own: Id| {
             let steps = self.states.steps.get(own).map_or(&[][..], Vec::as_slice);
@@ -282,8 +287,8 @@ impl<'a> Scales<'a, '_> {
         }
     }
 
-    /// Whether a member that is gone has printed these lines beside its log, after all that it logged. That
-    /// is where programs say why they don't start, in any words.
+    /// Whether these lines have no timestamps in a log that has them, and their member is gone and has not
+    /// worked since. Programs print in this way why they don't start.
     fn is_printed_last(&self, group: &Group<'_>) -> bool {
         let history = self.history;
         let Some(own) = group.own else { return false };
@@ -315,7 +320,8 @@ impl<'a> Scales<'a, '_> {
         group.goes_on && group.first < since && !recent.any(|event| event.fact == Fact::Started)
     }
 
-    /// A name does not resolve and a handshake fails if the peer is down, which its own log shows better.
+    /// Whether the complaints are about a peer that was not running, by its own log. A failed lookup or
+    /// handshake is then only an effect.
     fn is_about_absent_peer(&self, group: &Group<'_>) -> bool {
         let spell = group.peer.and_then(|peer| self.states.absence(peer, group.last));
         spell.is_some_and(|spell| {
@@ -326,6 +332,9 @@ impl<'a> Scales<'a, '_> {
     }
 
     /// How a group relates to the latest troubles.
+    ///
+    /// Say the timeout is 1 s, and an outage that is blamed on n1 begins at 100 s. Complaints of n1 that
+    /// begin at 98 s precede its own trouble. Complaints that have gone on since 20 s are chronic.
     fn bearing(&self, group: &Group<'_>) -> Bearing {
         let lead = self.history.timeout * LEAD_TIMEOUTS;
         let mut bearing = Bearing::default();
@@ -392,7 +401,9 @@ impl<'a> Scales<'a, '_> {
         })
     }
 
-    /// A member that waits for a quorum is slow too, so slowness counts only where nothing else explains.
+    /// The rank of complaints of slowness, such as slow syncs, if they are worth showing. A member that waits
+    /// for a quorum is slow too. So only severe slowness is a suspect: that of maintenance, or that of a disk
+    /// unless the trouble at that time is explained already.
     fn strain_rank(&self, group: &Group<'_>, bearing: &Bearing) -> Option<Rank> {
         let is_severe = group.slowest >= VERY_SLOW || (group.slowest >= SECOND && group.count >= OFTEN_SLOW);
         let is_warning = group.level > Level::Info;
@@ -464,6 +475,8 @@ impl<'a> Scales<'a, '_> {
     }
 
     /// The explanation if a member is called at an address that it has no more.
+    ///
+    /// For example, n2 has restarted at `10.0.0.9:8300`, and n1 still dials it at `10.0.0.2:8300`.
     fn old_address(&self, group: &Group<'_>) -> Option<(Explanation, Option<Advice>)> {
         let history = self.history;
         let peer = group.peer?;

@@ -35,6 +35,9 @@ const STALE_PROBES: Span = Span(10 * SECOND.0);
 const TIMEOUTS_TO_REPLACE: i64 = 2 * SHORTEST_TIMEOUTS;
 
 /// The spells of all members that witnesses show.
+///
+/// If the leader n1 logs "connection refused" for n3 from 10 s on, and reaches n3 at 40 s, then n3 was down
+/// between these times.
 pub(super) fn spells<'a>(sources: &Sources<'a, '_>) -> Vec<Spell<'a>> {
     let history = sources.history;
     let mut spells = Vec::new();
@@ -149,8 +152,10 @@ impl<'a> Missed<'a> {
         is_probe && self.reached.is_some_and(|reached| sign.time - reached < STALE_PROBES)
     }
 
-    /// The spell if no line says that the member is back, and nobody misses it again until `now`. Nothing is
-    /// logged when a slow member answers again, but complaints go on about one that is gone.
+    /// The spell of a member that no line shows to be back, given that there is no further sign until `now`.
+    ///
+    /// Witnesses keep complaining of a member that is gone, but log nothing when a slow one answers again. So
+    /// the spell has ended if the signs have ceased for long enough.
     fn spell_until_silence(&self, history: &'a History, member: Id, now: Time) -> Option<Spell<'a>> {
         let last_sign = self.signs.last()?.time;
         let next_own_line = history.of(member, last_sign).next().map(|event| event.time);

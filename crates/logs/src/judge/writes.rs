@@ -26,7 +26,8 @@ const LONGEST_PAUSE: Span = MINUTE;
 /// Writes still fail if the last one timed out less than this long before the logs end.
 const RECENT: Span = Span(PATIENCE.0 / 3);
 
-/// The periods of both kinds, in order.
+/// The periods in which writes timed out in the leader's queue or were refused for an alarm, in order.
+/// `office` tells who led when, and `charges` has the groups of complaints, the weightiest first.
 pub(super) fn failed(
     history: &History,
     office: &Office<'_>,
@@ -48,6 +49,8 @@ pub(super) fn failed(
 }
 
 /// The period of writes that timed out in the leader's queue.
+///
+/// `lines` has at least one such timeout. Timeouts at 100 s and 120 s give the period from 70 s to 120 s.
 fn in_queue(history: &History, office: &Office<'_>, lines: &[&Event]) -> FailedWrites {
     let first = lines[0];
     let last = lines[lines.len() - 1];

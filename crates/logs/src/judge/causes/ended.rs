@@ -1,4 +1,8 @@
 //! The rules for a leader that handed over, or whose process ended.
+//!
+//! Each rule returns `None` if the lines don't fit it. `gap` is the period without a leader: a member first
+//! reacted to it at `gap.noticed`, it ended at `gap.until`, and lines before `gap.floor` are too old to bear
+//! on it. `history.slack()` allows for clocks that differ a little.
 
 use super::{Answer, Case, Verdict};
 use crate::cause::Cause;
@@ -16,14 +20,18 @@ const EXIT_AFTER_TRANSFER: Span = Span(15 * SECOND.0);
 /// A process logs for up to this long before the line that is taken for its start.
 const START_UP: Span = Span(3 * SECOND.0);
 
-/// The rule for a leader that handed over to its successor.
+/// The rule for a leader that transferred its leadership to the next leader, its *heir*.
+///
+/// Say n2 logs that it takes over from n1, and wins. If n1 had just logged that it is stopping, the cause is
+/// a shutdown. If nothing shows that n1 ended, it is a plain transfer.
 pub(super) fn handed_over(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, leader, name } = *case;
     let heir = gap.new?.leader;
 
     // A leader abandons a transfer after one timeout, so older lines are about another one.
     let since = gap.noticed - history.timeout - history.slack();
-    let offer = case.said(since, |fact| fact == Fact::Transfers).filter(|offer| offer.is_about(heir));
+    let offer =
+        case.leader_logged(since, |fact| fact == Fact::Transfers).filter(|offer| offer.is_about(heir));
     let taken = history.by(heir, since.max(gap.floor), gap.until).find(|event| event.fact == Fact::TakesOver);
 
     // An offer that the heir's log does not confirm came to nothing.
@@ -79,6 +87,8 @@ pub(super) fn shut_down(case: &Case<'_>) -> Option<Answer> {
 }
 
 /// The rule for a leader whose process ended without saying why.
+///
+/// For example, n2 logs "connection refused" for the leader n1, and n1's next line is that of a new start.
 pub(super) fn crashed(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, leader, name } = *case;
     let closed = case.closed();
@@ -98,7 +108,7 @@ pub(super) fn crashed(case: &Case<'_>) -> Option<Answer> {
         return None;
     }
 
-    // Whatever the verdict, the evidence that would settle it is that of a crash.
+    // If the cause is uncertain, point the user to what confirms a crash, even if the verdict is "unknown".
     let mut why = case.explain(crash_verdict(case, gone), &[closed, restart]);
     why.to_decide = why.to_decide.and(advice::to_decide(history, Cause::Crash, Some(name)));
 
@@ -144,7 +154,7 @@ fn crash_verdict(case: &Case<'_>, gone: Time) -> Verdict {
 
 impl<'a> Case<'a> {
     /// The leader's first line with such a fact, from a time until the outage was noticed.
-    fn said(&self, from: Time, is_sought: impl Fn(Fact) -> bool) -> Option<&'a Event> {
+    fn leader_logged(&self, from: Time, is_sought: impl Fn(Fact) -> bool) -> Option<&'a Event> {
         let until = self.gap.noticed + self.history.slack();
         self.history.by(self.leader, from.max(self.gap.floor), until).find(|event| is_sought(event.fact))
     }
@@ -173,7 +183,7 @@ impl<'a> Case<'a> {
         // What follows a restart is said by another process, such as one that fails to start.
         let restart = self.restart().map(|restart| restart.time);
         let is_of_leader = |line: &&Event| restart.is_none_or(|restart| line.time < restart);
-        let recent = self.said(self.earliest().min(gap.noticed - LONGEST_SHUTDOWN), is_end);
+        let recent = self.leader_logged(self.earliest().min(gap.noticed - LONGEST_SHUTDOWN), is_end);
         if let Some(line) = recent.filter(is_of_leader) {
             return Some(line);
         }

@@ -91,7 +91,8 @@ pub(super) fn explain(gap: &Gap<'_>) -> Answer {
     RULES.iter().find_map(|rule| rule(&case)).unwrap_or_else(|| went_silent(&case))
 }
 
-/// For how long from `from` on a leader that had ended or was paused stayed away, if its log goes on.
+/// For how long the old leader stayed away, counted from `from`: until its restart after a crash or a
+/// shutdown, or until it stepped down after a pause. `None` for other causes, or if its log lacks that line.
 pub(super) fn absence(gap: &Gap<'_>, cause: Cause, from: Time) -> Option<Span> {
     let mut later = gap.history.of(gap.old?.leader, from).take(NEAR);
     let back = match cause {
@@ -140,7 +141,7 @@ impl Verdict {
         self.citing(history, member, &lines)
     }
 
-    /// The same with the lines in the order in which they are given.
+    /// The explanation that blames a member, with these lines as its evidence, in the given order.
     pub(super) fn citing(self, history: &History, member: Option<Id>, lines: &[&Event]) -> Explanation {
         let Self { cause, certainty, summary } = self;
         let member = member.map(|member| history.name(member).to_owned());
@@ -159,7 +160,8 @@ struct Case<'a> {
 }
 
 impl<'a> Case<'a> {
-    /// The earliest time at which the fault can have begun.
+    /// The earliest time at which the fault can have begun. After an earlier fault, the followers would have
+    /// campaigned sooner than they did.
     fn earliest(&self) -> Time {
         let Self { gap, history, .. } = *self;
         (gap.noticed - history.timeout * TIMEOUTS_TO_CAMPAIGN - history.slack()).max(gap.floor)
@@ -216,6 +218,9 @@ impl Unheard<'_> {
 }
 
 /// The rule for a working leader that a member with a higher term deposed.
+///
+/// For example, n3 is cut off and raises its term with each campaign, while n1 leads n2. When n3 is back, n1
+/// sees that term and steps down. The answer blames n3, the *rival*.
 fn deposed(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, leader, name } = *case;
     let line = gap.deposed?;

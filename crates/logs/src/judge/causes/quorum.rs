@@ -1,5 +1,8 @@
 //! Why a member found no quorum, by its own lines. If the states of the others show that too many of them
 //! were away, `downtime` puts that in place of these answers.
+//!
+//! `gap` is the period without a leader between the leaders `gap.old` and `gap.new`. A member first reacted
+//! to it at `gap.noticed`. A verdict is *shown* if no other cause leaves the same lines.
 
 use super::{Answer, Case, Unheard, Verdict};
 use crate::cause::Cause;
@@ -48,7 +51,8 @@ pub(super) fn lost(case: &Case<'_>) -> Option<Answer> {
         return None;
     }
 
-    // The follower that it heard last decides, and is the one with the shortest time.
+    // The leader logs for how long it has not heard each follower. The shortest of these times tells when the
+    // quorum was lost.
     let complaints = case.unheard(gave_up.time - history.slack(), gave_up.time);
     let unheard = complaints.min_by_key(|unheard| unheard.length);
     Some(Answer { why: why_lost(case, gave_up, unheard), start: unheard.map(Unheard::since) })
@@ -66,8 +70,9 @@ fn why_lost<'a>(case: &Case<'a>, gave_up: &'a Event, unheard: Option<Unheard<'a>
         return case.explain(verdict, &[Some(gave_up), complaint, rival, apart]);
     }
 
-    // HashiCorp's leader checks as soon as its lease ends. If it checked later, it was held up, but only a
-    // delay of a whole timeout explains the loss.
+    // HashiCorp's leader checks as soon as its lease ends, so it reports a silence just over the lease, such
+    // as 2.51 s. A silence of 2.8 s means that the leader itself was held up. That explains the loss only if
+    // the silence lasted a whole timeout.
     let is_past_lease = |length: &Span| Span(length.0 % LEASE_STEP.0) > PUNCTUAL;
     if let Some(length) = unheard.map(|unheard| unheard.length).filter(is_past_lease) {
         let summary = format!("{name} was held up, and then found that it had heard no quorum for {length}");
@@ -100,6 +105,10 @@ struct Cut<'a> {
     apart: Option<&'a Event>,
 }
 
+/// Looks for signs that the leader, which stepped down in the line `gave_up`, was cut off from the others.
+///
+/// For example, n1 steps down, n2 campaigns (`rival`) and wins, and n1 still campaigns after that (`apart`).
+/// Meanwhile no member logs a reaction to n1's requests.
 fn signs_of_a_cut<'a>(case: &Case<'a>, gave_up: &Event) -> Cut<'a> {
     let Case { gap, history, leader, .. } = *case;
     let timeout = history.timeout;
@@ -182,7 +191,8 @@ fn asked_in_vain(gap: &Gap<'_>, member: Id) -> Vec<String> {
         lines.filter_map(|event| event.peer).collect()
     };
 
-    // etcd's request for a vote is a sign of life that names a peer.
+    // etcd's line about sending a request for a vote is read as `Alive` with a peer. `Counted` is a vote that
+    // was received.
     let asked = peers(|fact| fact == Fact::Alive || fact.is_failed_connection());
     let answered = peers(|fact| matches!(fact, Fact::Counted(_)));
     asked.difference(&answered).map(|peer| history.name(*peer).to_owned()).collect()

@@ -1,4 +1,7 @@
 //! The rules for a leader whose process lived on, but was held up by its disk, a pause or overload.
+//!
+//! Each rule returns `None` if the lines don't fit it. `gap.noticed` is when a member first reacted to the
+//! loss of the leader. A line with only whole seconds is `coarse`, and may be as late as its `latest()`.
 
 use super::{Answer, Case, Verdict};
 use crate::cause::Cause;
@@ -22,6 +25,9 @@ const HEARTBEATS_PER_TIMEOUT: i64 = 10;
 const INTERVALS_UNTIL_LATE: i64 = 2;
 
 /// The rule for a leader that logged a sync long enough to cost it its office.
+///
+/// Say n1 logs at 10.0 s that a sync took 3 s. Another line of n1 at 8.5 s shows that only its disk was slow.
+/// If n2 campaigns at 8.5 s and n1 logs nothing until it reacts at 10.0 s, n1 was probably paused.
 pub(super) fn slow_sync(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, leader, name } = *case;
     let lost_at = gap.deposed.map_or(gap.noticed, |line| line.time);
@@ -70,6 +76,9 @@ fn margin_of_sync(took: Span) -> Span {
 }
 
 /// The rule for a leader that logged a heartbeat late enough to cost it its office.
+///
+/// The cause is overload if the leader logged other lines during the delay, or went on leading until a higher
+/// term deposed it. Otherwise the cause is a pause.
 pub(super) fn late_heartbeat(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, leader, name } = *case;
 
@@ -110,6 +119,9 @@ fn fatal_lateness(case: &Case<'_>, line: &Event) -> Option<Span> {
 }
 
 /// The rule for a leader that logged nothing during the election, and stepped down when its log goes on.
+///
+/// For example, n1 leads and falls silent at 10 s, n2 campaigns at 11 s, and n1's next line is its step down
+/// at 30 s.
 pub(super) fn froze(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, leader, name } = *case;
     let stepped_down = gap.stepped_down.filter(|event| event.fact != Fact::Started)?;

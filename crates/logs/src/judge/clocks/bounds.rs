@@ -62,11 +62,16 @@ impl Limits {
         *known = most.min(*known);
     }
 
+    /// Whether a new limit conflicts with the known one in the other direction, as when each of two clocks
+    /// would have to be behind the other.
     fn contradicts(&self, pair: Pair, most: Span) -> bool {
         self.get(pair.to, pair.from).is_some_and(|back| back + most < Span(0))
     }
 
     /// Adds a limit, and all that follow from chains through it.
+    ///
+    /// If n2 is at most 1 s ahead of n1, the new limit "n3 is at most 2 s ahead of n2" also puts n3 at most 3
+    /// s ahead of n1.
     fn add_with_chains(&mut self, pair: Pair, most: Span, members: &[Id]) {
         let mut starts = Vec::new();
         let mut ends = Vec::new();
@@ -138,6 +143,9 @@ impl Bounds {
     }
 
     /// Adds the limit that follows from one event having happened before another.
+    ///
+    /// If n1 campaigns at 10 s by its clock and n2 votes for it at 7 s by its own, n2's clock is at most -3 s
+    /// ahead. So it is at least 3 s behind.
     fn add_order(&mut self, before: &Event, after: &Event) {
         if let (Some(from), Some(to)) = (before.own, after.own) {
             self.certain.add(Pair { from, to }, after.latest() - before.time);
@@ -182,6 +190,9 @@ impl Bounds {
     }
 
     /// Guesses that a follower's clock is ahead, from the delays with which it learned of a leader's wins.
+    ///
+    /// `route` goes from the leader to the follower, and `delays` is not empty. If n2 logs three wins of n1
+    /// each 5 s after n1 does, n2's clock is taken to be at least 5 s ahead.
     fn add_late_news(&mut self, route: Pair, mut delays: Vec<Span>) {
         delays.sort();
         let shortest = delays[0];
@@ -234,6 +245,9 @@ impl Bounds {
     }
 
     /// Adds the limits from the possible delays of gossip from a leader to a follower.
+    ///
+    /// Say n1 wins at 0 s and 100 s, and n2 logs announcements at 30 s and 130 s. The possible delays are
+    /// -70, 30, 30 and 130 s. Only 30 s repeats, so n2's clock is about that far ahead.
     fn add_gossip(&mut self, route: Pair, mut delays: Vec<Span>) {
         delays.sort();
 

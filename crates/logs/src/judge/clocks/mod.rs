@@ -89,7 +89,10 @@ impl Range {
             && self.most.is_none_or(|most| ahead <= most + TOLERANCE)
     }
 
-    /// The likeliest place of the clock, or `None` if the bounds contradict each other.
+    /// How far the clock is most likely ahead, or `None` if the bounds contradict each other.
+    ///
+    /// With one placed clock at 0, a range from -1 s to 2 s gives 0, and one from 5 s to 7 s gives 5 s. A
+    /// range from 3,599 s to 3,602 s gives an hour, as for another time zone.
     fn likeliest(&self, placed: &[Clock]) -> Option<Span> {
         // Most messages are prompt, so of the clocks that it may share, the one nearest to a bound is
         // likeliest. Among equals, the clock that the most members share wins.

@@ -2,6 +2,9 @@
 //!
 //! `streams` settles the system and the times of each stream. `identities` joins the ids, names and addresses
 //! of one member. `owners` gives each line its member. Here the members are split into clusters and named.
+//!
+//! A *stream* is the lines of one file with the same prefix, and a *word* is an id, a name or an address. An
+//! event's `own` (its writer) and `peer` are numbers of words until `enrol` makes them numbers of members.
 
 mod identities;
 mod owners;
@@ -128,6 +131,9 @@ fn fill(history: &mut History, mut events: Vec<Event>, owners: &Owners<'_>, runs
 }
 
 /// Marks the members that may be another under a different word. `numbers` is what [`enrol`] returns.
+///
+/// For example, lines mention both `server-2` and `10.0.0.2:8300`, and none tells whether they are one
+/// server. Then `server-2` is marked, so that it does not count as a further voter.
 fn mark_possible_doubles(members: &mut [Known], numbers: &BTreeMap<Id, Id>, owners: &Owners<'_>) {
     for (&word, &number) in numbers.iter().take(MOST_MEMBERS) {
         for (&other_word, &other) in numbers.iter().take(MOST_MEMBERS) {
@@ -171,7 +177,8 @@ fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BT
         // What a member calls itself is no further member.
         let claimed = if event.fact == Fact::Named { event.peer.take() } else { None };
 
-        // The log of a nameless member may be that of any which is only listed. Both would be too many.
+        // A log that never names its writer may belong to a member that is only listed in a configuration.
+        // Such members are dropped, so that no server counts twice.
         if has_nameless {
             event.peer = event.peer.filter(|peer| active.contains(peer));
         }

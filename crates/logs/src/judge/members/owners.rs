@@ -100,8 +100,10 @@ impl<'a> Owners<'a> {
         self.identities.words_like(member).iter().any(|word| self.identities.kind(*word) == kind)
     }
 
-    /// Whether a member may be another that is known better: nothing tells them apart, and no line could,
-    /// since they have different kinds of words.
+    /// Whether `member` may be the same server as `better`, which is known by a more useful kind of word.
+    ///
+    /// A member that is known only as `server-2` may be the one that is known only as `10.0.0.2:8300`. Two
+    /// members that both have an address are taken to be different.
     pub(super) fn may_stand_for(&self, member: Id, better: Id) -> bool {
         // Raft's own lines have addresses, so those count most.
         const BEST_FIRST: [Kind; 3] = [Kind::Address, Kind::Id, Kind::Name];
@@ -184,6 +186,9 @@ impl<'a> Owners<'a> {
     }
 
     /// Joins names and addresses that no line pairs: a member gives up on the leader that was announced last.
+    ///
+    /// If a log announces `server-1` as the new leader, and next gives up on its leader `10.0.0.1:8300`,
+    /// these two words are one member's.
     fn join_by_gossip(&mut self, events: &[Event]) {
         // Campaigns stay in the list to part the two lines, since the leader may have changed there.
         let is_relevant =
@@ -285,6 +290,8 @@ impl<'a> Owners<'a> {
     }
 
     /// A stream's prefix if that says more than the program, or else its file without the marks of rotation.
+    ///
+    /// Without a prefix, `etcd-1.log` and `etcd-1.log.2.gz` both give `etcd-1`.
     fn source(&self, stream: usize) -> String {
         let stream = &self.logs.streams[stream];
         if !stream.source.is_empty() && Program::called(&stream.source).is_none() {
@@ -351,6 +358,9 @@ impl<'a> Owners<'a> {
     }
 
     /// The nameless member that won a term is the one that others name as the leader of that term.
+    ///
+    /// If a nameless log wins term 4, and n2 gives up on its leader n1 and campaigns for term 5, that log is
+    /// n1's.
     fn join_by_terms(&mut self, events: &[Event]) {
         // Both maps go from a term to its leader: by the leader's own line, and by the lines of followers.
         let mut winners = BTreeMap::new();
@@ -388,8 +398,11 @@ impl<'a> Owners<'a> {
         }
     }
 
-    /// A member that no configuration has under its word is the one listed member that has no log, and that
-    /// it never calls. That tells nameless members, and those whose address has changed.
+    /// Identifies the writers that no configuration lists: nameless ones, and those whose address has
+    /// changed.
+    ///
+    /// Say the configuration lists n1, n2 and n3, and n1's log is known. A nameless log that calls n2 is
+    /// n3's.
     fn join_by_elimination(&mut self, events: &[Event]) {
         let mut writers = BTreeSet::new();
         let mut campaigners = BTreeSet::new();
@@ -487,7 +500,8 @@ fn jumps_back(pair: &[Event]) -> bool {
     pair[1].time + SECOND < pair[0].time
 }
 
-/// Whether time starts again about as often as the member changes, but not all the time.
+/// Whether a stream is whole logs one after the other, as from `cat n1.log n2.log`. Then time jumps back at
+/// least as often as the writer changes, and the `blocks` of lines with one writer are long.
 fn are_concatenated(stream: &[Event], blocks: usize) -> bool {
     let jumps = stream.windows(2).filter(|pair| jumps_back(pair)).count();
     blocks <= jumps + 1 && blocks * SHORTEST_BLOCK <= stream.len()
