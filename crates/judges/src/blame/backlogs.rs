@@ -38,7 +38,8 @@ impl<'a> History<'a> {
         let recent = self.stretches(Period::new(before(backlog.from, memory), at));
         let faults = recent.filter(|stretch| matches!(stretch.by, Origin::Fault(_)));
 
-        // Of equally close faults take the one that hinders most, and then the one that lasted until latest.
+        // Of equally close faults take the one with the strongest `grip`, so a cut before a delay before a
+        // loss. Of those, take the one that lasted until latest.
         let ranked = faults.filter_map(|fault| {
             let closeness = self.closeness(fault, backlog, setting, at)?;
             Some(((closeness, fault.grip, fault.to.min(at)), fault))
@@ -98,6 +99,7 @@ impl<'a> History<'a> {
             return Some(if still_lasts { Closeness::StillStopsNode } else { Closeness::HadStoppedNode });
         }
 
+        // `Grip::Changes` marks a fault that stops no message by itself, such as a slow host.
         let slows_node = fault.channel == Channel::Inbox(node) && fault.grip == Grip::Changes;
         if slows_node {
             return Some(if still_lasts { Closeness::StillSlowsNode } else { Closeness::SamePlace });

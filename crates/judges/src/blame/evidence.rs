@@ -5,7 +5,9 @@ use crate::measure::ledger::{ALL, Grip, OPEN, Stretch};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Origin};
 
-/// A stretch that stood in a way, and the stretch whose fault or setting answers for it.
+/// A hindrance of something that was awaited, and its cause. Each is a `Stretch`: a time in which one fault
+/// or setting hindered one channel. If the inbox of n2 is full because n2 was paused, `stretch` is the full
+/// inbox and `root` is the pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Evidence {
     pub(super) stretch: Stretch,
@@ -14,7 +16,7 @@ pub(super) struct Evidence {
 }
 
 impl Evidence {
-    /// A stretch that answers for itself.
+    /// A stretch that is its own root.
     pub(super) const fn direct(stretch: Stretch) -> Self {
         Self { stretch, root: stretch }
     }
@@ -52,7 +54,7 @@ pub(super) struct EvidenceRef<'a> {
 }
 
 impl<'a> EvidenceRef<'a> {
-    /// A stretch that answers for itself.
+    /// A stretch that is its own root.
     pub(super) const fn direct(stretch: &'a Stretch) -> Self {
         Self { stretch, root: stretch }
     }

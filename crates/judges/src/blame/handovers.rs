@@ -23,7 +23,8 @@ pub(super) struct FailedHandover {
 impl Inquiry<'_> {
     /// The source that made this leader hand over; none if it is not handing over at this time.
     pub(super) fn behind_handover(&self, leader: NodeId, at: Time) -> Option<Sources> {
-        // The ledger notes a handover as a stretch on the role of the leader.
+        // A handover is recorded as a stretch of time on the leader's `Role`. Admitting that stretch keeps it
+        // as evidence, and returns the fault or setting behind it.
         let mut stretches = self.history.stretches(Period::instant(at));
         let handover = stretches.find(|stretch| stretch.channel == Channel::Role(leader))?;
         Some(self.admit_stretch(handover))
@@ -34,7 +35,7 @@ impl Inquiry<'_> {
         let timeout = self.history.min_election_timeout();
         let Some(successor) = self.history.successor(election.from) else { return Sources::NONE };
 
-        // Every handover leaves a short gap between the two leaders.
+        // Every handover leaves a short time without a leader (`vacant`), for which nothing is to blame.
         if election.vacant < quarter(timeout) {
             return Sources::NONE;
         }
@@ -46,6 +47,9 @@ impl Inquiry<'_> {
     }
 
     /// The first handover of this leader in a period that failed because something hindered its successor.
+    ///
+    /// Say that n1 is told to hand over to n2, but the link to n2 is cut, so n1 goes on leading. The result
+    /// names n2 and the cut.
     pub(super) fn failed_handover(&self, leader: NodeId, period: Period) -> Option<FailedHandover> {
         let timeout = self.history.min_election_timeout();
 

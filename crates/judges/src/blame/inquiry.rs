@@ -85,7 +85,8 @@ impl<'a> Inquiry<'a> {
         Sources::single(number)
     }
 
-    /// Like [`Self::admit`], for a stretch that answers for itself.
+    /// Like [`Self::admit`], for a stretch that is blamed on its own fault or setting, and not on an earlier
+    /// one.
     pub(super) fn admit_stretch(&self, stretch: &Stretch) -> Sources {
         self.admit(Evidence::direct(*stretch))
     }
@@ -107,6 +108,9 @@ impl<'a> Inquiry<'a> {
     ///
     /// The choice is greedy: each round takes the source that best explains the ways in which no chosen
     /// source stands yet. It ends when no further source explains a trigger, or enough of the samples.
+    ///
+    /// Say that every sample has the ways `{crash}` and `{cut, loss}`. This chooses the crash and the cut.
+    /// The cut outranks the loss, which then has no way left to explain.
     pub(super) fn choose(&self, triggers: &[Ways], samples: &[Ways]) -> Sources {
         let sources = self.sources.borrow();
         let whole_period = samples.len().max(1);

@@ -110,8 +110,9 @@ impl<'a> Moment<'a> {
         self.sources_at(node, |stretch| self.history.stops(stretch, node))
     }
 
-    /// The sources of the stretches that meet a condition and hinder enough. The condition may hold only for
-    /// stretches at this node, since those of other nodes may be skipped.
+    /// The sources of the stretches at this node for which `matters` is true, and that hinder enough.
+    ///
+    /// `matters` has to check the node itself: it may be given the stretches of other nodes too.
     pub(super) fn sources_at(&self, node: NodeId, matters: impl Fn(&Stretch) -> bool) -> Sources {
         self.sources_among(self.in_force.listed_at(node.into()), matters)
     }
@@ -153,8 +154,8 @@ impl<'a> Moment<'a> {
     /// Adds to `sources` the severe faults between two nodes: those that delay for long or drop most
     /// messages. An empty set stays empty.
     ///
-    /// Such a fault leaves no stretch while other sources keep all messages from reaching it. But it would
-    /// hinder the messages if these sources were gone.
+    /// Say that a link is both cut and very slow. No message gets as far as being delayed, so only the cut
+    /// leaves a stretch. But healing the cut would not be enough, so `{cut}` becomes `{cut, delay}`.
     pub(super) fn with_hidden_faults(&self, mut sources: Sources, caller: NodeId, callee: NodeId) -> Sources {
         if sources.is_empty() {
             return sources;
@@ -169,6 +170,8 @@ impl<'a> Moment<'a> {
     }
 
     /// Of the sources that any view of this moment has returned, those that close a channel completely.
+    ///
+    /// The set grows with each question to the moment, so call this after finding the ways.
     pub(super) fn blocking_sources_found(&self) -> Sources {
         self.in_force.blocking.get()
     }
@@ -283,7 +286,7 @@ impl<'a> CachedEvidence<'a> {
         Self { evidence, source: Cell::new(Sources::NONE) }
     }
 
-    /// Like [`Self::new`], but a backlog gets as its root the fault that explains it at this time.
+    /// Like [`Self::new`], but a backlog, such as a full inbox, is blamed on the fault that built it up.
     fn traced_to_root(history: &History<'a>, evidence: EvidenceRef<'a>, at: Time) -> Self {
         let root = history.fault_behind_backlog(evidence.root, at).unwrap_or(evidence.root);
         Self::new(EvidenceRef { root, ..evidence })

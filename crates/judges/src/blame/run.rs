@@ -114,7 +114,7 @@ impl Run<'_> {
             let past = Past { outages: &outages, lags };
             outages.push(self.outage_without_leader(history, election, past));
 
-            // The standstills up to the next election happened under a leader.
+            // A standstill is an outage under a leader. Take those that began before the next election.
             let Some((elected, _)) = election.leader else { continue };
             let next_election = self.elections.get(place + 1);
             let comes_first = |stall: &Standstill| next_election.is_none_or(|next| stall.from < next.from);

@@ -30,8 +30,8 @@ pub(super) struct Sample {
 }
 
 impl Inquiry<'_> {
-    /// The sources that blocked some ways for a good part of a short period. Delays below `min_delay` don't
-    /// count.
+    /// The sources to blame in a short period. Each stands in the ways that `ways_at` returns in at least a
+    /// quarter of the sampled moments. Delays below `min_delay` don't count.
     pub(super) fn blamed_during(
         &self,
         period: Period,
@@ -102,13 +102,16 @@ fn next_change(history: &History<'_>, stretches: &Stretches<'_>, turning_point: 
     later_edges.fold(history.next_change(at), Time::min)
 }
 
-/// For each sample, the ways that answer for its time: its own if they are blocked, or else the last that
-/// were. `earlier` are the last blocked ways before the first sample.
+/// For each sample, the ways that are blamed for its time: its own if they are blocked, or else earlier ones.
+/// `earlier` are the last blocked ways before the first sample.
 ///
-/// While nothing is in the way, timers run and clients back off because of what was in the way before. But a
-/// brief hindrance must not get all the time after it. An election goes on by its timers in any case, and a
-/// member has to make up for all that it missed since the `earlier` hindrance. In these two cases a hindrance
-/// answers for at most as long again as it lasted, and the rest goes to the `earlier` ways.
+/// Write a sample as `C` if a cut blocks it and as `.` if nothing does, and write `earlier` as `E`.
+///
+/// While clients wait, `.CC....` becomes `ECCCCCC`: they back off because of the last hindrance.
+///
+/// In an election it becomes `ECCCCEE`: the cut is blamed for at most as long again as it lasted, since the
+/// timers have to run in any case. A lag has the same limit if `earlier` is blocked, since the member has to
+/// make up for all that it has missed since then.
 pub(super) fn carry_forward(samples: &[Sample], earlier: &Ways, awaited: Awaited) -> Vec<Ways> {
     let is_lag = matches!(awaited, Awaited::Entries(_));
     let is_limited = awaited == Awaited::Votes || (is_lag && earlier.are_blocked());

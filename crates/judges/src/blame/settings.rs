@@ -25,8 +25,8 @@ impl Inquiry<'_> {
         self.admit(Evidence::inferred(Origin::Setting(setting), channel, from))
     }
 
-    /// A way in which the range of election timeouts stands, if votes were split because that range is too
-    /// narrow. Otherwise no way.
+    /// Blames the range of election timeouts if votes were split because that range is too narrow, such as
+    /// 150 to 155 ms where a call takes 10 ms. Returns one way with that setting, or else `Ways::NONE`.
     pub(super) fn narrow_timeout_range(&self, election: &Election) -> Ways {
         if election.why.cause != Cause::SplitVote {
             return Ways::NONE;
@@ -42,10 +42,11 @@ impl Inquiry<'_> {
         Ways::one(self.admit_setting(Setting::TimeoutRange, Channel::Timer(candidate), election.from))
     }
 
-    /// A way in which compaction stands, if a lagging member needed one snapshot after another, or one that
-    /// may have taken half of its lag. Otherwise no way.
+    /// Blames log compaction if a lagging member needed one snapshot after another, or one that may have
+    /// taken half of its lag. Returns one way with that setting, or else `Ways::NONE`.
     pub(super) fn costly_compaction(&self, lag: &Lag, period: Period) -> Ways {
-        // Not every run records the snapshots that are sent, and the first one may never arrive.
+        // Not every run records the snapshots that are sent, and the first one may never arrive. But a member
+        // needed one if it was outrun: the leader compacted entries that the member lacked.
         let needed_one = self.history.headway.was_outrun(lag.node, period.into());
         let snapshots = lag.snapshots.max(lag.snapshots_sent).max(u64::from(needed_one));
 
@@ -65,6 +66,9 @@ impl Inquiry<'_> {
 impl Moment<'_> {
     /// The fault or setting that has given a node so long an election timeout that it has yet to campaign in
     /// this outage, although the cluster's timeout is over.
+    ///
+    /// Say that the cluster's timeout is at most 300 ms, and that of n2 at most 5 s. The timeout of n2 counts
+    /// from 300 ms into the outage until n2 campaigns, or until the 5 s are over.
     pub(super) fn delaying_candidacy(&self, node: NodeId, outage: Period) -> Sources {
         let history = self.history;
         if !history.timers_vary {
@@ -117,6 +121,9 @@ impl Moment<'_> {
 
     /// The ways in which this leader could have committed faster: over shorter links, or with nearer voters
     /// that faults keep from it. No way if the outage is too long for distance to explain it.
+    ///
+    /// Say that n1 leads, with round trips of 2 ms to n2 and 140 ms to n3, and that n2 has crashed. For an
+    /// outage of up to 560 ms, the ways are `{crash}` and `{distance}`.
     pub(super) fn ways_to_commit_faster(&self, leader: NodeId, outage_length: Duration) -> Ways {
         let members = self.history.members(self.at);
         let round_trip = |voter| {

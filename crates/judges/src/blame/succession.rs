@@ -101,6 +101,9 @@ impl Succession<'_> {
     }
 
     /// Whether the blamed `faults` hurt this `leader` in a way that might have spared the previous one.
+    ///
+    /// Say that n2 took over from n1. This is true for a disk stall that names n2. It is false for a later
+    /// stall that aims at "the leader", since that would have hit n1 just as well.
     fn might_have_spared(&self, previous: &Leadership, leader: NodeId, faults: &[&FaultSpan]) -> bool {
         // A cut hurts a leader or not, depending on its side.
         let depends_on_leader = |fault: &FaultSpan| {
@@ -139,16 +142,17 @@ impl Succession<'_> {
     /// Whether a piece of evidence from an earlier election still explains why this leader is in office.
     fn still_explains(&self, piece: &Evidence, leader: NodeId) -> bool {
         let history = self.inquiry.history;
+        // The root says where and when the fault itself acted, as opposed to a backlog that it left.
         let root = &piece.root;
 
         // The fault has to last until about the period, or be an order such as a handover.
         let is_recent = root.to >= before(self.period.from, history.max_election_timeout());
         let is_order = matches!(root.channel, Channel::Role(_));
 
-        // Without a fault that came while this leader was in office, it would have stayed there.
+        // A fault that began while this same node led can't be the reason why it leads.
         let came_under_leader = history.last_leader(root.from) == Some(leader);
 
-        // The mark of a forged message never ends, although the message has its effect only once.
+        // A forged message is recorded without an end, so it always looks recent. But it acts only once.
         let is_forgery = deceived_node(root).is_some();
 
         (is_recent || is_order) && !came_under_leader && !is_forgery
@@ -173,7 +177,7 @@ impl Succession<'_> {
     }
 }
 
-/// Whether a fault hits this node, or only links of it.
+/// Whether a fault hits this node, or hits links that all begin or end at this node.
 fn hits(fault: &FaultSpan, node: NodeId) -> bool {
     let hits_only_its_links =
         || fault.links > 0 && fault.directed.iter().all(|&(from, to)| from == node || to == node);

@@ -34,8 +34,11 @@ struct Deposal {
 }
 
 impl Inquiry<'_> {
-    /// The triggers of the outage that began when this leader lost its office. Each trigger is a set of ways
-    /// in which the leader could have stayed.
+    /// The triggers of the outage that began when this leader lost its office.
+    ///
+    /// Each trigger lists alternative sets of sources, without which the leader could have stayed. If the
+    /// leader crashed, the only set is `{crash}`. If one of its two followers crashed and the other was cut
+    /// off, one trigger has the two sets `{crash}` and `{cut}`.
     pub(super) fn triggers(&self, leader: NodeId, election: &Election) -> Vec<Ways> {
         let at = election.from;
         if election.why.lost == Cause::HandedOver {
@@ -131,10 +134,14 @@ impl Inquiry<'_> {
 
     /// The sources that drove the rival into a later term, and so deposed the leader. `false_term` is the
     /// fault that is known to have made that term up, if any.
+    ///
+    /// Say that a partition cuts n3 off, so that n3 times out and raises its term. The partition heals, and
+    /// that term deposes n1. This returns the partition.
     fn behind_deposal(&self, deposal: &Deposal, false_term: Sources) -> Sources {
         let &Deposal { leader, rival, term_began, .. } = deposal;
 
-        // The term was imposed on the rival, or the rival heard no leader, or the cluster was split by force.
+        // Take the first that applies: a fault imposed the term, the rival's timer ran out, or a membership
+        // was once forced on some node, which can split the cluster.
         let behind_term = (false_term | self.imposing_term(deposal))
             .or_else(|| self.behind_timeout(deposal))
             .or_else(|| self.last_mark(Period::until(term_began), |mark| self.forced_node(mark).is_some()));
@@ -197,6 +204,9 @@ impl Inquiry<'_> {
 
     /// The source that kept the rival and the leader apart until shortly before the deposal, and so decided
     /// when the later term arrived. None if one of the `known` sources did that.
+    ///
+    /// Say that n3 raised its term because of lost heartbeats, and was then cut off for a minute. The loss is
+    /// `known`, and this returns the cut.
     fn holding_term_back(&self, deposal: &Deposal, known: Sources) -> Sources {
         let &Deposal { leader, rival, at, .. } = deposal;
 

@@ -61,6 +61,9 @@ pub(super) enum Lapse {
 
 impl History<'_> {
     /// The longest wait of the software in an outage without a leader.
+    ///
+    /// Say that n1 of three voters is down for a minute, and nobody campaigns. That is `NoCampaign(n2)`. If
+    /// n3 is down too, n2 could not have won, and there is no wait.
     pub(super) fn wait_for_votes(&self, outage: Period) -> Option<Wait> {
         let inquiry = Inquiry::new(self);
         let allowance = self.allowance(Awaited::Votes, outage.to);
@@ -162,6 +165,9 @@ impl History<'_> {
     }
 
     /// The longest steady parts of these periods that are longer than the `allowance`, the longest first.
+    ///
+    /// Say that a link is cut from 300 to 400 ms in a period from 0 to 1,000 ms. With an allowance of 100 ms,
+    /// this returns 400 to 1,000 ms and 0 to 300 ms.
     fn steady_times(&self, periods: Vec<Period>, allowance: Duration) -> Vec<Period> {
         // Cut each period wherever something changed. A short period has no long parts, and is skipped.
         let mut steady: Vec<Period> = Vec::new();
@@ -265,7 +271,10 @@ impl History<'_> {
 }
 
 impl Inquiry<'_> {
-    /// Whether one of these ways was clear nearly all the time, even of whatever only may hinder.
+    /// Whether the software could have reached a goal for nearly all of this time. `ways_at` returns the
+    /// routes to the goal at one moment, such as the quorums for an election, and one of them has to be free
+    /// of faults and settings. In the software's favour even a short delay or a wrong clock counts as a
+    /// hindrance.
     fn has_clear_way(&self, time: Period, ways_at: impl Fn(&Moment<'_>) -> Ways) -> bool {
         let stretches = Stretches::without_client_waits(self.history, time);
 

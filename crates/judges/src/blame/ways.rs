@@ -63,6 +63,8 @@ impl Ways {
     }
 
     /// The sources that stand in those ways in which no `known` source stands.
+    ///
+    /// For the ways `{a, b}` and `{c}`, with `a` known, this is `{c}`.
     pub(super) fn sources_unexplained_by(&self, known: Sources) -> Sources {
         self.0.iter().copied().filter(|way| !way.intersects(known)).collect()
     }
@@ -99,6 +101,8 @@ impl Ways {
     }
 
     /// The ways to reach both goals: each of these ways combined with each of the others.
+    ///
+    /// The ways `{a}` or `{b}`, combined with the way `{c}`, give `{a, c}` or `{b, c}`.
     pub(super) fn and(&self, others: &Self) -> Self {
         let mut both = Self::NONE;
         for way in &self.0 {
@@ -143,7 +147,9 @@ impl Ways {
 
     /// The ways to gain at least `missing` voters from these groups.
     ///
-    /// This is a knapsack problem: a group is gained as a whole, at the price of its sources.
+    /// This is a knapsack problem: a group is gained as a whole, at the price of its sources. Say that two
+    /// voters are missing, that a cut hinders two, and that a crash and a pause hinder one each. The ways are
+    /// `{cut}` and `{crash, pause}`.
     fn to_gain_voters(missing: usize, groups: &[HinderedVoters]) -> Self {
         // At index N, the ways to gain at least N voters from the groups that have been seen.
         let mut table = vec![Self::NONE; missing + 1];

@@ -45,6 +45,9 @@ impl<'a> History<'a> {
     }
 
     /// The last [`RECENT_CHANGES`] requests that changed the voters by this time, the latest first.
+    ///
+    /// If n4 was added to n1, n2 and n3, and then n1 was removed, this returns the removal with the four
+    /// voters before it, and then the addition with the three.
     pub(crate) fn recent_voter_changes(&self, at: Time) -> Vec<VoterChange<'a>> {
         let mut changes: Vec<VoterChange<'a>> = Vec::new();
         for pair in self.memberships_by(at).windows(2).rev() {
@@ -74,6 +77,7 @@ impl<'a> History<'a> {
         }
 
         let request = self.last_membership_request(at)?;
+        // The target is the learner for `Promote`, but the voter that leaves for `Replace`.
         let target = request.channel.node()?;
         let learner = match fault_sources::action(self.plan, self.fault(request.by)?.source)? {
             Action::Promote(_) => target,

@@ -133,7 +133,8 @@ impl<'a> History<'a> {
         has_begun && !has_ended
     }
 
-    /// Whether a stretch keeps the process of this node from working.
+    /// Whether a stretch keeps the process of this node from working: a crash or a pause, say, or a stalled
+    /// disk if the node stands still while it flushes.
     pub(super) fn stops(&self, stretch: &Stretch, node: NodeId) -> bool {
         let holds_up_every_write = stretch.channel == Channel::Disk(node) && stretch.functions == ALL;
         stretch.channel == Channel::Process(node) || (holds_up_every_write && self.has_blocking_disk(node))

@@ -87,7 +87,7 @@ impl History<'_> {
 
     /// The only nodes that a client asks; none if it may ask any.
     pub(crate) fn endpoints(&self, client: ClientId) -> Option<NodeSet> {
-        // The groups take the clients in order, from number 1 on.
+        // The groups take the clients in order: groups of 2 and 3 have the clients 1 to 2 and 3 to 5.
         let mut last_of_group = 0;
         for group in &self.plan.extras.groups {
             last_of_group += group.count;

@@ -20,8 +20,8 @@ use squall_core::trace::{Channel, Setting};
 
 /// A client asks for an operation.
 ///
-/// The answer to a client has no function. It gets a bit that no function has, so that only a hindrance of
-/// all messages affects it.
+/// A `Function` is a kind of message, and the answer to a client is none of these kinds. It gets a bit that
+/// no kind has, so that only a hindrance of all messages affects it.
 const REQUESTS: Call = Call { request: functions(&[Function::Propose]), answer: 1 << (Functions::BITS - 1) };
 
 /// A request is taken to be under way for the minimum election timeout divided by this number.
@@ -30,14 +30,17 @@ const TRANSITS_PER_TIMEOUT: u64 = 8;
 impl Moment<'_> {
     /// The ways for one of these clients to get an operation done by this leader. The clients are sorted.
     /// Without clients, only the leader's work is awaited.
+    ///
+    /// Say that the leader's state machine is stalled, and that client 1 is cut off. For client 1 alone the
+    /// way is `{stall, cut}`. With a client 2 that reaches the leader, it is only `{stall}`.
     pub(crate) fn ways_to_serve(&self, leader: NodeId, clients: &[ClientId]) -> Ways {
         let work = self.ways_to_do_operation(leader);
         if clients.is_empty() {
             return work;
         }
 
-        // A client that can reach the leader is no way out: it would have ended the outage, had it asked for
-        // anything. But if the leader's work is hindered, such a client shows that only the work matters.
+        // Collect what stops the clients that can't reach the leader. A client that can reach it adds no way,
+        // since it was not served either. If the leader's work is hindered, that alone explains why.
         let mut requests = Ways::NONE;
         for client in clients {
             let to_leader = self.ways_to_reach_leader(*client, leader);
@@ -82,7 +85,7 @@ impl Moment<'_> {
             at_leader |= self.hindering(Channel::Log(leader));
         }
 
-        // A leader that is on its way out of the voters may take no commands. The last change did that.
+        // A leader that was removed or demoted may refuse commands. Blame the latest change of the voters.
         if !self.history.members(self.at).voters.contains(leader)
             && let Some(change) = self.history.recent_voter_changes(self.at).first()
         {
@@ -95,6 +98,7 @@ impl Moment<'_> {
     /// The ways for clients not to be held up by a handover of this leader: nobody asks for one, or the
     /// successor takes over.
     fn ways_past_handover(&self, leader: NodeId) -> Ways {
+        // A leadership transfer is recorded on the leader's `Role`, with the source that asked for it.
         let mut ways = Ways::one(self.hindering(Channel::Role(leader)));
         if !ways.are_blocked() {
             return ways;
@@ -132,6 +136,9 @@ impl Moment<'_> {
 
     /// The blocked ways in which a client could have got the answer for which it waits in vain; no way if
     /// nothing explains the wait. `wait` is on the link from the client to the node that it asked.
+    ///
+    /// Say that a cut swallowed a request to n2 and has healed, while the client still waits for its timeout.
+    /// This returns `{cut}`.
     fn ways_to_end_wait(&self, wait: &Stretch) -> Ways {
         let Channel::Link(client, to) = wait.channel else { return Ways::NONE };
         let Some(node) = to.as_node() else { return Ways::NONE };

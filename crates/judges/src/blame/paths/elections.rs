@@ -23,7 +23,8 @@ const VOTES: Call = Call {
 struct Candidate {
     node: NodeId,
     outage: Period,
-    /// The voters that have refused it in the outage for its log or its priority, and have a right to.
+    /// The voters that have refused it in the outage for its log or its priority, except those that it has
+    /// refused in turn.
     refused_by: NodeSet,
     /// The voters that have refused it because their priorities are higher.
     outranked_by: NodeSet,
@@ -46,6 +47,9 @@ impl Moment<'_> {
     }
 
     /// The ways for this node to be elected in an outage, without the voters that are loyal to their leader.
+    ///
+    /// Say that n1 campaigns among three voters, n2 has crashed, and the link to n3 is cut. The ways are
+    /// `{crash}` and `{cut}`. If n3 is loyal, it would refuse anyway, and only `{crash}` is left.
     pub(crate) fn ways_to_elect_despite(
         &self,
         node: NodeId,
@@ -56,6 +60,7 @@ impl Moment<'_> {
         let at_candidate = self.hindering_candidacy(node, outage);
         let candidate = self.candidate(node, outage);
 
+        // The sources that keep one vote away; `None` if the voter would refuse even without any source.
         let hindering_vote = |voter: NodeId| {
             if voter == node {
                 return Some(at_candidate);
@@ -107,9 +112,10 @@ impl Moment<'_> {
         Candidate { node, outage, refused_by: one_sided.collect(), outranked_by }
     }
 
-    /// The sources that make a voter refuse a candidate; an empty set if it does not refuse.
+    /// The sources that make a voter refuse a candidate: the priority setting, or whatever left the
+    /// candidate's log behind, such as an earlier partition. An empty set if the voter does not refuse.
     ///
-    /// None if it refuses for a log that no source has held back. The candidate can't get that vote at all.
+    /// None if the voter refuses for the log and no source explains that. That vote is then out of reach.
     fn behind_refusal(&self, candidate: &Candidate, voter: NodeId) -> Option<Sources> {
         if !candidate.refused_by.contains(voter) {
             return Some(Sources::NONE);

@@ -40,6 +40,8 @@ impl Moment<'_> {
 
     /// The ways in which a node that heard nothing could have heard this leader: by its heartbeats, or by its
     /// entries. Each way is the set of sources that hinder these messages.
+    ///
+    /// If one fault drops the heartbeats and another the entries, there are two ways with one fault each.
     pub(crate) fn ways_to_hear_leader(&self, leader: NodeId, node: NodeId) -> Ways {
         let mut ways = Ways::NONE;
         for kinds in [HEARTBEATS.request, ENTRIES.request] {

@@ -58,7 +58,8 @@ impl Moment<'_> {
         self.sources_between(caller, callee, |stretch| self.hinders_call(stretch, caller, callee, call))
     }
 
-    /// Whether a stretch hinders the request or the answer of a call.
+    /// Whether a stretch hinders the request or the answer of a call. A stretch is a time in which one source
+    /// hindered one channel, such as a link or a disk.
     fn hinders_call(&self, stretch: &Stretch, caller: Address, callee: Address, call: Call) -> bool {
         self.hinders_message(stretch, caller, callee, call.request)
             || self.hinders_message(stretch, callee, caller, call.answer)
@@ -78,8 +79,9 @@ impl Moment<'_> {
 
     /// The kinds of messages whose loss may hinder the `awaited` kinds.
     ///
-    /// Software may send no entries while its heartbeats or snapshots go unanswered. So a lenient view counts
-    /// all traffic between a leader and a follower that goes in the same direction.
+    /// Normally these are just the `awaited` kinds. But software may send no entries while its heartbeats or
+    /// snapshots go unanswered. So a lenient view, which counts whatever might hinder, takes all traffic
+    /// between a leader and a follower that goes in the same direction.
     fn kinds_that_count(&self, awaited: Functions) -> Functions {
         if self.is_lenient() && awaited & FROM_LEADER != 0 {
             FROM_LEADER
@@ -92,8 +94,9 @@ impl Moment<'_> {
 
     /// The ways to a goal that needs a quorum. `ways_with` returns these ways for one membership.
     ///
-    /// If the present members have no clear way, the memberships that the cluster might have had count too.
-    /// That is how a change of the members gets blamed.
+    /// If no quorum of the present members is unhindered, the memberships that the cluster might have had
+    /// count too. Say that n3 was removed from n1, n2 and n3, and then n2 crashed. The ways of n1 are
+    /// `{crash}` and `{removal}`, since n1 and n3 were a quorum before.
     fn ways_with_any_members(&self, ways_with: impl Fn(&Members) -> Ways) -> Ways {
         let mut ways = ways_with(self.history.members(self.at));
         if ways.has_clear() {

@@ -24,6 +24,9 @@ const HANDOVER: Call =
 
 impl Moment<'_> {
     /// The ways for this leader to commit an entry.
+    ///
+    /// Say that n1 leads three voters, n2 has crashed, and the disk of n3 is stalled. Either follower would
+    /// make a quorum, so the ways are `{crash}` and `{stall}`.
     pub(crate) fn ways_to_commit(&self, leader: NodeId) -> Ways {
         // Without clients there is nothing to store, and the leader only has to be answered.
         let plan = self.history.plan;
@@ -31,7 +34,8 @@ impl Moment<'_> {
             return self.ways_to_get_heartbeats_answered(leader);
         }
 
-        // Whatever stops the leader stands in every way. Its disk does so only if commits wait for that disk.
+        // Whatever stops the leader stands in every way. Its disk does so only if commits wait for that disk,
+        // or if the view is lenient: it counts whatever might hinder.
         let mut at_leader = self.stopping(leader);
         if plan.extras.raft.wait_for_own_disk || self.is_lenient() {
             at_leader |= self.hindering(Channel::Disk(leader));
@@ -57,10 +61,13 @@ impl Moment<'_> {
         if direct.is_empty() {
             return self.hindering(Channel::Log(voter));
         }
+
+        // A cut can hide a long delay on the same link, which would hinder once the cut was gone.
         self.with_hidden_faults(direct, leader, voter)
     }
 
-    /// The ways for this leader to hear from a quorum: by its heartbeats, or if these pass, by its entries.
+    /// The ways for this leader to get answers from a quorum. These are the ways of its heartbeats if they
+    /// are blocked, and otherwise the ways to commit an entry.
     pub(crate) fn ways_to_hear_quorum(&self, leader: NodeId) -> Ways {
         let by_heartbeats = self.ways_to_get_heartbeats_answered(leader);
         if by_heartbeats.are_blocked() { by_heartbeats } else { self.ways_to_commit(leader) }

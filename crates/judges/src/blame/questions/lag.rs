@@ -22,6 +22,9 @@ const USUAL_TIMEOUTS: u64 = 4;
 
 impl History<'_> {
     /// The blame for a lag, in a run that ended at `end`.
+    ///
+    /// Say that n3 is down for 5 s, and then needs 2 s to catch up. The crash is the trigger of the lag, and
+    /// is blamed for those 2 s as well.
     pub(crate) fn blame_lag(&self, lag: &Lag, end: Time) -> Blame {
         let inquiry = Inquiry::new(self);
         let member = lag.node;
@@ -64,7 +67,8 @@ impl History<'_> {
         half(self.min_election_timeout())
     }
 
-    /// The last blocked way to the member around the beginning of its lag; no way if there is none.
+    /// What made the member fall behind: the sources that last kept an entry from it around the beginning of
+    /// its lag, as one way. `Ways::NONE` if nothing did.
     fn ways_at_onset(&self, inquiry: &Inquiry<'_>, lag: &Lag) -> Ways {
         // A lag begins when others commit an entry. The member may have missed it before, or only just after.
         let onset = Period::new(
@@ -103,6 +107,9 @@ fn may_affect(stretch: &Stretch, member: NodeId) -> bool {
 
 /// The evidence that a member's log was behind, for the inquiries into the outages meanwhile: one piece for
 /// each source that is blamed for the lag.
+///
+/// Say that a partition left n3 behind and has healed. If a commit then has to wait for n3, this evidence
+/// leads back to the partition.
 pub(crate) fn lag_as_evidence<'a>(lag: &'a Lag, blame: &'a Blame) -> impl Iterator<Item = Evidence> + 'a {
     blame.shares.iter().filter_map(|share| {
         // A member that only fails to apply entries stores them all the same.

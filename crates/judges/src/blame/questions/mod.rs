@@ -69,17 +69,19 @@ struct Question<'a> {
     past: Past<'a>,
     /// The stretches of time in which a source hindered something that may matter.
     stretches: Stretches<'a>,
-    /// The ways in which the period could have been avoided at its beginning.
+    /// What began the period, such as the crash of the leader.
     triggers: Vec<Ways>,
     /// The last blocked ways before the period; no way if there were none.
     earlier: Ways,
-    /// A time from which the ways are found differently, so that no sample from before it may be reused.
+    /// A time from which something else is awaited, such as votes from the first candidacy on. No sample from
+    /// before it may be reused after it.
     turning_point: Time,
     /// For how long timers and clients usually take while nothing is in the way.
     usual_wait: Duration,
     /// The evidence that the software itself waited, if there is any.
     software_wait: Option<Wait>,
-    /// Finds the ways in which settings stand that only cost time, at a moment at which nothing else does.
+    /// Finds the settings that cost time although they block nothing, such as the distance between voters. It
+    /// is called only for moments that are not blocked.
     costly_settings: &'a dyn Fn(&Moment<'_>) -> Ways,
     /// Whether it may matter which node led.
     depends_on_leader: bool,
@@ -104,8 +106,9 @@ impl Question<'_> {
             }
         }
 
-        // An unhindered moment goes to what was in the way last. If there are still too many such moments,
-        // and the software is not at fault, they also go to the settings that only cost time.
+        // `answering` has, for each sample, the ways that are blamed for its time. An unhindered sample is
+        // blamed on an earlier hindrance. If there are still too many such samples, and the software is not
+        // at fault, they are also blamed on the settings that only cost time.
         let mut answering = carry_forward(&samples, &self.earlier, self.awaited);
         if self.is_unexplained(&samples) && self.software_wait.is_none() {
             self.add_costly_settings(&samples, &mut answering);
@@ -141,7 +144,8 @@ impl Question<'_> {
 
     /// The ways at this time. If nothing can be in the way, it skips the search and returns no way.
     fn look_at(&self, at: Time, strictness: Strictness, ways_at: impl FnOnce(&Moment<'_>) -> Ways) -> Ways {
-        // Clients that are tied to a follower need no hindrance, nor do nodes with settings of their own.
+        // Some settings hinder without leaving a stretch: clients that may ask only a follower, a node's own
+        // timeout, priorities.
         let plan = self.inquiry.history.plan;
         let has_own_settings = !plan.extras.groups.is_empty()
             || !plan.extras.nodes.is_empty()
@@ -172,7 +176,7 @@ impl Question<'_> {
         !may_be_usual || clear_time > self.usual_wait
     }
 
-    /// The time for which the samples stand whose ways are not blocked.
+    /// The part of the period in which the ways were not blocked: a quarter of it for 6 of 24 samples.
     fn clear_time(&self, samples: &[Sample]) -> Duration {
         let clear_samples = samples.iter().filter(|sample| !sample.ways.are_blocked()).count();
         divide(self.period.length(), SAMPLES).saturating_mul(clear_samples as u64)
@@ -196,8 +200,9 @@ impl Question<'_> {
         }
     }
 
-    /// The sources that stand in the triggers and in the ways that answer for the samples, together with the
-    /// faults that set the stage for these sources.
+    /// The sources to blame: a few that explain the triggers and the `answering` ways of the samples, and the
+    /// faults that let these do harm. Examples of the latter are the handover to a node whose disk then
+    /// stalled, and the restart of a node whose disk had rotted.
     fn blamed_sources(&self, answering: &[Ways]) -> Sources {
         let mut chosen = self.inquiry.choose(&self.triggers, answering);
 

@@ -34,6 +34,8 @@ impl NextLeader {
     }
 
     /// The ways to elect a leader at this moment. `sitting_leader` is the node in the role of leader, if any.
+    ///
+    /// Each call remembers the candidacies against the sitting leader that were blocked, for later calls.
     pub(super) fn ways_at(&mut self, moment: &Moment<'_>, sitting_leader: Option<NodeId>) -> Ways {
         // An election takes up to two round trips, which are four messages in a row, within one timeout.
         let moment = moment.ignoring_delays_below(quarter(moment.history.min_election_timeout()));
@@ -62,8 +64,10 @@ impl NextLeader {
         ways
     }
 
-    /// The ways of the nodes that campaign at this moment, as far as only losses and delays stand in them. A
-    /// clear way if there are no such ways.
+    /// What keeps the nodes that campaign at this moment from winning, if it is only losses and delays.
+    /// Otherwise a clear way, so that nothing is blamed.
+    ///
+    /// Say that n3 could win, but keeps voting for n2, whose incoming votes get lost. This returns `{loss}`.
     fn ways_of_actual_candidates(&self, moment: &Moment<'_>) -> Ways {
         let candidates = moment.history.nodes().filter(|node| moment.history.campaigns(*node, moment.at));
         let mut ways = Ways::NONE;
@@ -101,6 +105,9 @@ impl NextLeader {
     }
 
     /// The ways in which `node` could win an election against `leader`, which is still in office.
+    ///
+    /// Say that a partition cuts n3 off from the leader n1 and from n2. Then n3 has no way: with the
+    /// partition it gets no votes, and without it n3 would not campaign.
     fn ways_to_challenge(&self, moment: &Moment<'_>, node: NodeId, leader: NodeId) -> Ways {
         // With pre-vote or stickiness, a voter that hears the leader refuses everybody else.
         let raft = &moment.history.plan.cluster.raft;

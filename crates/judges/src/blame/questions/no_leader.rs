@@ -24,6 +24,9 @@ const USUAL_TIMEOUTS: u64 = 3;
 
 impl History<'_> {
     /// The blame for the outage that lasted until this election was over.
+    ///
+    /// Say that the leader n1 crashes while n2 and n3 are cut off from each other. The crash is the
+    /// *trigger*, which began the outage. The cut stands in the ways to the next leader.
     pub(crate) fn blame_no_leader(&self, election: &Election, past: Past<'_>) -> Blame {
         let inquiry = Inquiry::new(self);
         let period = Period::from(election.period());
@@ -36,12 +39,13 @@ impl History<'_> {
             earlier.add_all(ways);
         }
 
-        // If nothing did, this election may only be the end of the last outage.
+        // Without a trigger, this may be the aftermath of an outage that has just ended. Reuse its blame.
         if last_leader.is_some() && !earlier.are_blocked() {
             earlier = past.ways_of_last_outage(&inquiry, period.from, self.max_election_timeout());
         }
 
-        // A later term deposes any leader, so then it does not matter which node led.
+        // A later term deposes any leader, so then it does not matter which node led. `FrameBelieved` means
+        // that the term came in a forged or corrupted message.
         let was_deposed = election.why.deposed_by.is_some() || election.why.lost == Cause::FrameBelieved;
         let votes_awaited_from = self.votes_awaited_from(election);
         let question = Question {
@@ -84,7 +88,8 @@ impl History<'_> {
     }
 }
 
-/// The ways to have an effective leader at this moment: the old leader goes on, or a new one is elected.
+/// The ways to have a leader that a quorum follows at this moment: the old leader goes on, or a new one is
+/// elected. Before `votes_awaited_from`, an election needs only a voter whose timer runs.
 fn ways_to_a_leader(
     moment: &Moment<'_>,
     last_leader: Option<NodeId>,

@@ -114,7 +114,10 @@ impl<'a> Unserved<'a> {
         })
     }
 
-    /// The last blocked ways before the period, if clients may still feel them; otherwise no way.
+    /// What kept clients from being served shortly before the period; `Ways::NONE` if nothing did.
+    ///
+    /// Say that the leader crashed and a new one is elected, but the clients still back off. Nothing hinders
+    /// them in the period itself, so this returns `{crash}`.
     fn last_blocked_before(&self, inquiry: &Inquiry<'_>, past: Past<'_>) -> Ways {
         // Clients that were refused in the last outage still back off.
         let from = self.period.from;
@@ -153,8 +156,8 @@ impl<'a> Unserved<'a> {
             return ways;
         }
 
-        // Another leader would have ended the outage. But a clear way to an election does not excuse this
-        // leader.
+        // Another leader would have ended the outage, so what prevents an election counts too. An unhindered
+        // election is left out: it would replace all other ways, and nothing would be blamed.
         ways.add_all(&next_leader.ways_at(&moment, Some(leader)).only_if_blocked());
 
         // The handover would have ended it too, so what made it fail counts from then on.

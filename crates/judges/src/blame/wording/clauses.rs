@@ -84,6 +84,9 @@ impl History<'_> {
 
     /// Extends the `clause` of a fault by what the fault left behind, such as a backlog, if that is all that
     /// stood in the way for some time of the `period`.
+    ///
+    /// "n1 was paused" becomes "n1 was paused, and messages piled up" for a full inbox. "n3 was cut off"
+    /// becomes "n3 had yet to catch up after n3 was cut off" for a lag.
     fn with_aftermath(
         &self,
         clause: String,
@@ -97,7 +100,8 @@ impl History<'_> {
         };
         let is_all_indirect = described.evidence.iter().all(Evidence::is_indirect);
 
-        // Serial calls are always named. Without them nobody sees why one follower held up all others.
+        // Always say if the leader calls one follower at a time. Otherwise the reader can't see why one
+        // follower held up all others.
         let is_worth_naming = |piece: &&Evidence| {
             is_all_indirect
                 || outlasts_fault(piece)
@@ -107,7 +111,8 @@ impl History<'_> {
         let Evidence { stretch, root } = aftermath;
 
         match stretch.by {
-            // A flood or a slow host fills an inbox as a matter of course. Only a longer overload is news.
+            // It goes without saying that a flood or a slow host (`Grip::Changes`) fills an inbox. Mention
+            // the overload only if it outlasted the fault.
             Origin::Setting(Setting::Inbox) if root.grip == Grip::Changes => {
                 if outlasts_fault(aftermath) {
                     format!("{clause} until {}, and the overload outlasted that", moment(root.to))

@@ -43,7 +43,8 @@ impl History<'_> {
     pub(super) fn describe_on_nodes(&self, fault: &FaultSpan, evidence: &[Evidence], is_old: bool) -> String {
         let nodes = self.nodes_to_name(fault, evidence);
 
-        // A few predicates say more than the kind of the fault does.
+        // Take the most specific words: those for a special case ("was down"), then a clause with the fault's
+        // parameters ("n1 was told to hand over to n2"), then the usual ones ("crashed").
         let predicate = match self.special_predicate(fault, evidence, nodes, is_old) {
             Some(predicate) => predicate,
             None => match self.clause_with_parameters(fault, evidence, nodes) {
@@ -98,7 +99,7 @@ impl History<'_> {
                 "could not start after its disk was full",
                 "could not start after their disks were full",
             ),
-            // The only member of a cluster sends no heartbeats that could go on.
+            // The usual words are "hung while heartbeats went on", but a lone member sends no heartbeats.
             ActionKind::Hang if self.members(began).all().len() == 1 => Predicate::same("hung"),
             _ => return None,
         })

@@ -16,7 +16,8 @@ use squall_core::trace::{Channel, Origin, Setting};
 impl History<'_> {
     /// Why a member lagged; none if nothing hindered it, and the software did not wait either.
     pub(crate) fn why_behind(&self, lag: &Lag, blame: &Blame) -> Option<String> {
-        // A trigger may have begun up to an election timeout before the lag, and is still told as news.
+        // The fault that began the lag may be up to an election timeout older than the lag. From `onset` on
+        // it is worded as an event ("n3 crashed"), and before that as a state ("n3 was down").
         let onset = before(lag.from, self.max_election_timeout());
         let Parts { triggers, mut during, .. } = self.parts(blame);
         self.drop_repeats(&mut during, &triggers, onset);

@@ -53,7 +53,8 @@ impl History<'_> {
 
     /// Whether a source stood in no way during its period, or had done its harm before the period began.
     fn only_set_the_stage(&self, share: &Share) -> bool {
-        // The evidence of a removal never ends, so its age has to tell.
+        // The removal of a member is recorded without an end. It counts as over if it came more than an
+        // election timeout before the period.
         let long_ago = before(share.period.from, self.max_election_timeout());
         let is_old_removal = |piece: &Evidence| {
             self.ledger.action(piece.root.by) == Some(ActionKind::Remove) && piece.root.from < long_ago

@@ -29,7 +29,7 @@ struct Reason<'a> {
     triggers: Vec<&'a Share>,
     /// The shares that delayed the next leader.
     during: Vec<&'a Share>,
-    /// The shares that only set the stage.
+    /// The shares that did their harm before the outage. The reason names them last, after "before that".
     earlier: Vec<&'a Share>,
     /// When the node that deposed the leader reached its term, if that was long before the outage.
     old_term_since: Option<Time>,
@@ -50,7 +50,8 @@ impl<'a> Reason<'a> {
     fn new(history: &'a History<'a>, election: &'a Election, blame: &'a Blame) -> Self {
         let Parts { mut triggers, mut during, mut earlier } = history.parts(blame);
 
-        // A node may bring back a term that a fault drove it to long ago. That fault only set the stage.
+        // A node may depose the leader with a term that it reached long ago. Triggers that have long been
+        // over are then named under "before that".
         let long_ago = before(election.from, history.max_election_timeout());
         let term_since = election.why.deposed_by.map(|(_, since)| since);
         let old_term_since = term_since.filter(|since| *since < long_ago);
@@ -152,7 +153,7 @@ impl<'a> Reason<'a> {
     /// What delayed the next leader, with the punctuation that joins it to the text before; empty if only a
     /// timer had to run out.
     fn what_delayed(&self) -> String {
-        // An obstacle that also cost the leader its office has been named.
+        // `how_lost` has already named an obstacle that also cost the leader its office.
         let cause = self.election.why.cause;
         let new_obstacle = obstacle(cause).filter(|_| cause != self.election.why.lost);
         let named_shares = self.triggers.len() + self.during.len();

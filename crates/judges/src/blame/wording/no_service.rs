@@ -67,7 +67,8 @@ impl History<'_> {
 impl Reason<'_> {
     /// What the faults and settings did during the outage; none if none was in the way.
     fn hindrances(&self) -> Option<String> {
-        // Clients may still feel a fault that began a little earlier, so such a fault is told as news.
+        // Clients may still feel a fault that began a little earlier. So it is worded as an event ("n4
+        // crashed"), and only a fault from before `old_before` as a state ("n4 was down").
         let old_before = before(self.stall.from, self.history.client_return_time());
 
         list_with(&self.during, |share| match leader_that_handed_over(share) {
@@ -115,7 +116,7 @@ impl Reason<'_> {
             return format!("{hindrances}, but {leader} went on leading and took no commands");
         }
 
-        // Distance holds nothing up, and so also explains the unhindered time.
+        // Time on long links counts as unhindered. If distance is blamed, that time is explained already.
         if blame.blames(Setting::Distance) {
             return hindrances;
         }

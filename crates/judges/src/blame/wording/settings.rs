@@ -110,6 +110,9 @@ impl History<'_> {
 
     /// The longest delay in this evidence. With a period `within`, the longest delay in that period on the
     /// same channels and by the same setting, or none if that is not known.
+    ///
+    /// Say that a stretch from 0 to 1,000 ms had a delay of 300 ms. That delay must touch the period from 200
+    /// to 800 ms. It may have been over before the period from 300 to 800 ms, which therefore gets none.
     fn longest_delay(&self, evidence: &[Evidence], within: Option<Period>) -> Option<Duration> {
         let Some(period) = within else { return evidence.iter().map(|piece| piece.stretch.longest).max() };
 

@@ -8,6 +8,9 @@ use squall_core::time::Time;
 
 impl History<'_> {
     /// Why operations of these clients failed although there was no outage.
+    ///
+    /// It names what hindered them during the period, and then what came earlier, as in "n2 was slow; before
+    /// that, n1 crashed".
     pub(crate) fn why_slow(&self, clients: &[ClientId], blame: &Blame) -> String {
         let Parts { during, earlier, .. } = self.parts(blame);
 
