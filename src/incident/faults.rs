@@ -1,4 +1,5 @@
-//! From outages, campaigns and failed writes to the faults behind them.
+//! Infers faults from their *signs* in the logs of a real cluster: outages, campaigns in vain and failed
+//! writes. A *cut* is a fault of the network, and `timeout` is always the election timeout.
 //!
 //! One fault may leave several of these: a leader that is cut off is replaced, campaigns in vain, and deposes
 //! its successor when it is back. Faults name their target by its role, since the members of a run lead in
@@ -103,6 +104,7 @@ pub(super) struct Fault<'a> {
 }
 
 impl Fault<'_> {
+    /// Whether the kind of this fault is a guess, because the logs don't tell the cause.
     pub(super) fn is_assumed(&self) -> bool {
         self.why[0].cause == Cause::Unknown && self.kind != Kind::FollowerDown
     }
@@ -112,6 +114,8 @@ impl Fault<'_> {
     }
 
     /// Whether a later sign comes from this fault, and is no fault of its own.
+    ///
+    /// If n1 is cut off and loses its leadership, its campaigns during that cut are no second fault.
     fn explains(&self, sign: &Self, timeout: Duration) -> bool {
         if self.why[0].member != sign.why[0].member {
             return false;
@@ -153,7 +157,7 @@ pub(super) struct Faults<'a> {
     pub(super) left_out: usize,
     /// The causes that no simulation has, such as certificates.
     pub(super) beyond: Vec<Cause>,
-    /// Number of followers that take the quorum with them.
+    /// The fewest followers without which there is no quorum: 2 with three voters, 3 with five.
     pub(super) too_many: usize,
     /// Number of all followers.
     pub(super) followers: usize,
@@ -213,8 +217,8 @@ impl<'a> Faults<'a> {
     }
 }
 
-/// Whether a simulation has this cause, and shows more than the logs do. It has no certificates, names or
-/// quotas. And that a cluster without a majority takes no writes would only repeat the reading of the logs.
+/// Whether a fault of a scenario can stand for this cause. The simulator has no certificates, names or
+/// quotas. A majority that is down is left out too, since a run would only confirm that it takes no writes.
 const fn can_be_simulated(cause: Cause) -> bool {
     use Cause::{Crash, Disk, Disruption, Isolation, Link, Overload, Pause, Shutdown, Transfer, Unknown};
     matches!(
@@ -248,6 +252,9 @@ fn join<'a>(fault: &mut Fault<'a>, sign: Fault<'a>) {
 }
 
 /// Moves the faults to the time of a scenario, without the long calm between them.
+///
+/// With a timeout of 1 s, two crashes of 3 s that were an hour apart begin at 4 s and at 17 s. The faults
+/// must be in the order of time.
 fn schedule(faults: &mut [Fault<'_>], timeout: Duration) {
     /// When a fault begins.
     struct Start {
@@ -330,7 +337,7 @@ impl<'a> Reader<'a> {
         // Followers give up on a leader after two timeouts at the latest, and HashiCorp's after three.
         let patience = self.timeout.saturating_mul(if self.cluster.system == System::Etcd { 2 } else { 3 });
         let lead = match kind {
-            // The outage begins when the member is back.
+            // The follower deposes the leader only when it is back, so the cut lies before the outage.
             Kind::FollowerAlone => patience,
             Kind::FollowersStall => self.timeout,
             _ => Duration::ZERO,
@@ -353,7 +360,8 @@ impl<'a> Reader<'a> {
     fn kind_behind(&self, outage: &Outage) -> Option<Kind> {
         let why = &outage.why;
 
-        // Absent followers are simulated with the fault, so they may be what kept it going.
+        // A run can't repeat an outage that a second cause prolonged. The exception is a quorum that was
+        // down, because `followers_down` adds faults for those members.
         let is_kept_going = outage.kept_going_by.as_ref().is_some_and(|kept| kept.cause != Cause::QuorumDown);
         if !can_be_simulated(why.cause) || is_kept_going || outage.old_leader.is_none() {
             return None;
@@ -399,7 +407,8 @@ impl<'a> Reader<'a> {
         (writes.why.cause == Cause::Disk).then_some(fault)
     }
 
-    /// A fault for each other member that was not running when this one began. It lasts as long as that did.
+    /// A fault for each other member that was certainly down when `fault` was first seen. It lasts until that
+    /// member ran again, or to the end of the logs.
     fn followers_down(&self, fault: &Fault<'a>) -> Vec<Fault<'a>> {
         let why = fault.why[0];
         let mut faults = Vec::new();

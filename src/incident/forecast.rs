@@ -1,4 +1,5 @@
-//! The needless elections that the measured disks of a cluster cause in a day.
+//! Forecasts how often a day a slow disk sync costs a healthy leader its office: a *needless* election. The
+//! lengths of the syncs come from the metrics of the real cluster.
 
 use super::{Incident, measured};
 use crate::advise::{Fragility, Laboratory, Stalls};
@@ -57,7 +58,8 @@ impl Forecast {
         let plan = &incident.plan;
         let all = plan.extras.measured_flushes.as_ref()?;
 
-        // The trials are made once, and then weighted with the syncs of each member.
+        // Simulated trials show how likely a stall of each length deposes the leader. They are made once, and
+        // then weighted with how often each member's syncs take that long.
         let fragility = Fragility::measure(plan, Stalls::Measured(all), seeds, laboratory)?;
         let elections = |flushes: &MeasuredFlushes| Elections {
             needless_per_day: fragility.needless_per_day(Stalls::Measured(flushes)),
@@ -163,7 +165,7 @@ fn sync_cells(metrics: &Metrics) -> Option<[String; 4]> {
     let flushes = measured::flushes(&[metrics])?;
     let histogram = &flushes.histogram;
 
-    // The middle one of all random numbers draws the median.
+    // `sample` maps the range of `u64` to the quantiles, so the middle of that range gives the median.
     let median = histogram.sample(u64::MAX / 2);
 
     // The last bucket of the metrics has no upper bound, so only a lower one is known for its syncs.
@@ -186,7 +188,8 @@ fn sync_cells(metrics: &Metrics) -> Option<[String; 4]> {
     Some([count(histogram.total()), short(median), slowest, count(slow_syncs)])
 }
 
-/// Whether the period may be off by more than a twentieth, and by more than a header's rounding.
+/// Whether the time that the metrics cover may be off by more than 5 %, and by more than the one second to
+/// which an HTTP header rounds the time of a scrape.
 fn is_vague(metrics: &Metrics) -> bool {
     metrics.period_error.micros() > (metrics.period.micros() / 20).max(1_000_000)
 }

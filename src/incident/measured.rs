@@ -7,7 +7,7 @@ use squall_core::rng::Histogram;
 use squall_core::time::Duration;
 use squall_logs::Metrics;
 
-/// No sync is taken for longer than this.
+/// Upper bounds of buckets above this are ignored.
 const LONGEST: Duration = Duration::from_secs(3_600);
 
 /// Maximum number of upper bounds that are taken from the metrics.
@@ -36,7 +36,7 @@ pub(super) fn flushes(members: &[&Metrics]) -> Option<MeasuredFlushes> {
     }
     let buckets: Vec<(Duration, u64)> = bounds.into_iter().zip(counts).collect();
 
-    // One disk would have needed the periods of all members for these syncs.
+    // Three members that were each measured for an hour count as one disk that was measured for three.
     let all_seconds: f64 = members.iter().copied().map(seconds).sum();
     let period = Duration::from_secs(all_seconds.round().clamp(1.0, MOST_SECONDS) as u64);
     Some(MeasuredFlushes::new(period, Histogram::new(buckets)?))

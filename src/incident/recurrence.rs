@@ -56,19 +56,29 @@ impl Observer for Campaigns {
 impl Symptom {
     /// What a run shows after its first election.
     fn of(report: &Report, campaigns: Campaigns) -> Self {
-        let is_needed =
-            |time: &Time| report.elections.iter().any(|it| (it.from..=it.from + it.vacant).contains(time));
+        let is_leaderless_at = |time: &Time| {
+            report
+                .elections
+                .iter()
+                .any(|election| (election.from..=election.from + election.vacant).contains(time))
+        };
         let later = report.elections.get(1..).unwrap_or_default();
         Self {
             outages: report.counters.leader_changes.max(later.len() as u64),
-            without_leader_ns: later.iter().map(|it| it.vacant.nanos()).sum(),
-            campaigns_in_vain: !campaigns.0.iter().all(is_needed),
-            failed_writes: report.outages.iter().any(|it| it.leader.is_some() && it.from > Time::ZERO),
+            without_leader_ns: later.iter().map(|election| election.vacant.nanos()).sum(),
+            campaigns_in_vain: !campaigns.0.iter().all(is_leaderless_at),
+            failed_writes: report
+                .outages
+                .iter()
+                .any(|outage| outage.leader.is_some() && outage.from > Time::ZERO),
         }
     }
 
-    /// Whether a run lost its leader about as often as the real cluster, and for about as long: within a
-    /// factor of two, give or take an election timeout.
+    /// Whether a simulated `run` shows this symptom of the real cluster.
+    ///
+    /// The run has to lose its leader about as often and for about as long: within a factor of two, plus an
+    /// election timeout for the time. So 2 real outages match 1 to 4. Real failed writes have to show too,
+    /// and so do campaigns in vain if the real cluster had no outage.
     fn is_in(self, run: Self, timeout: Duration) -> bool {
         let is_near = |one: u64, other: u64, slack: u64| {
             one.max(other) <= one.min(other).saturating_mul(2).saturating_add(slack)
@@ -95,8 +105,9 @@ impl Recurrence {
         !incident.faults.list.is_empty()
     }
 
-    /// Runs the scenario with these seeds, or only until the result is clear if the laboratory hurries.
-    /// `None` if the runs were interrupted.
+    /// Runs the scenario with these seeds, and searches for better settings if the symptom comes back. The
+    /// `laboratory` makes the runs; if it hurries, they end once the result is clear. `None` if they were
+    /// interrupted.
     pub(crate) fn new(
         incident: &Incident<'_>,
         seeds: &Range<u64>,
@@ -117,7 +128,7 @@ impl Recurrence {
 
         let with_symptom = count_symptoms(&runs);
         let median = |figure: fn(&Symptom) -> u64| {
-            Summary::of(runs.iter().map(figure).collect()).map_or(0, |it| it.p50)
+            Summary::of(runs.iter().map(figure).collect()).map_or(0, |summary| summary.p50)
         };
         let comes_back = with_symptom * ONE_IN >= runs.len() as u64;
         let (mut deployment, mut hindsight) = (None, None);
@@ -135,10 +146,10 @@ impl Recurrence {
             runs_with_symptom: with_symptom,
             comes_back,
             median: Symptom {
-                outages: median(|it| it.outages),
-                without_leader_ns: median(|it| it.without_leader_ns),
-                campaigns_in_vain: median(|it| it.campaigns_in_vain.into()) > 0,
-                failed_writes: median(|it| it.failed_writes.into()) > 0,
+                outages: median(|run| run.outages),
+                without_leader_ns: median(|run| run.without_leader_ns),
+                campaigns_in_vain: median(|run| run.campaigns_in_vain.into()) > 0,
+                failed_writes: median(|run| run.failed_writes.into()) > 0,
             },
             deployment,
             hindsight,
@@ -167,7 +178,7 @@ impl Recurrence {
             let left_out = counted(faults.left_out as u64, "fault");
             page.paragraph(&format!("Both leave out {left_out} that did less harm."), Style::new());
         }
-        let assumed = faults.list.iter().filter(|it| it.is_assumed()).count();
+        let assumed = faults.list.iter().filter(|fault| fault.is_assumed()).count();
         if assumed > 0 {
             let text = format!(
                 "Assumed, since the logs don't tell the cause: {}. Other faults would have the same symptom, \

@@ -139,7 +139,8 @@ fn pre_vote(cluster: Option<&Cluster>, system: System) -> Sourced<bool> {
     }
 }
 
-/// A field at some depth of brackets, below a comment unless that is empty.
+/// The lines of one field, such as `voters: 3,`, indented by `depth` levels. `comment` stands above it,
+/// unless it is empty.
 fn field(depth: usize, comment: &str, text: &str) -> String {
     let indent = "    ".repeat(depth);
     let comment = wrap(comment, COMMENT_WIDTH - indent.len());
@@ -193,6 +194,7 @@ pub(super) fn write(settings: &Settings, metrics: &[&Metrics], faults: &Faults<'
     )
 }
 
+/// The field `disk`, with the measured histogram of syncs, or else with a fast disk.
 fn disk(metrics: &[&Metrics]) -> String {
     let Some(flushes) = measured::flushes(metrics) else {
         return field(2, "assumed", r#"disk: (flush: Uniform("500us", "2ms"))"#);
@@ -206,6 +208,7 @@ fn disk(metrics: &[&Metrics]) -> String {
     field(2, "etcd_disk_wal_fsync_duration_seconds of all members together", &text)
 }
 
+/// The field `network`. A round trip of 2 ms gives latencies from 0.5 to 1.5 ms.
 fn network(metrics: &[&Metrics]) -> String {
     let round_trip = match measured::round_trip(metrics) {
         Some(trip) => sourced(
@@ -301,7 +304,7 @@ fn actions(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> Vec<String>
     }
 }
 
-/// What a fault rests on.
+/// The comment above a fault in the scenario: its cause, how certain that is, and the log lines that show it.
 fn origin(fault: &Fault<'_>, members: &[&str]) -> String {
     let why = fault.why[0];
     let seen = format!("{} {}", fault.seen.day(), fault.seen.clock());

@@ -53,6 +53,8 @@ fn draw_arrival(streams: &Streams<'_>, ranges: &ClientRanges, count: u32) -> Arr
 
 /// The arrivals of each of `count` clients that together begin `rate_milli` operations in a thousand seconds,
 /// without waiting for answers.
+///
+/// For example, 4 clients with a `rate_milli` of 2,000 each begin an operation every 2 s on average.
 pub(crate) fn open_loop(count: u32, rate_milli: u32) -> Arrival {
     let total_per_second = f64::from(rate_milli) / 1000.0;
     let mean_gap_nanos = f64::from(count) * 1e9 / total_per_second;

@@ -215,7 +215,8 @@ fn draw_drift_limit(streams: &Streams<'_>, ranges: ClockRanges) -> Option<u32> {
     clocks_drift.then(|| streams.number("drift", ranges.drift_ppm))
 }
 
-/// A drift from `-limit` to `limit`. Half of all words give one of the two ends, because bugs show there.
+/// A drift from `-limit` to `limit`. Bugs show at the extremes, so with a limit of 100 a quarter of all
+/// clocks get -100, a quarter get 100, and the others lie evenly between.
 fn draw_drift(word: u64, limit: u32) -> i32 {
     // The range that is drawn from is twice as wide, so half of it is clamped.
     let choices = 4 * u64::from(limit) + 1;

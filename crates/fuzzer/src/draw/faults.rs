@@ -19,6 +19,8 @@ use squall_core::time::{Duration, Time};
 pub(crate) const LONGEST_GAP_IN_MEANS: u64 = 20;
 
 /// Draws the single faults for a cluster with this many voters.
+///
+/// Each of `kinds` is an item of the profile, such as "in half of the runs, crash the leader 1 to 3 times".
 pub(super) fn draw(streams: &Streams<'_>, kinds: &[FaultRanges], voters: u32) -> Vec<Fault> {
     let mut stream_names = Vec::new();
     let mut faults = Vec::new();
@@ -74,7 +76,8 @@ pub(super) fn add_storms(streams: &Streams<'_>, profile: &Profile, plan: &mut Pl
         }
     }
 
-    // A profile lists the storms that wait for events among its faults.
+    // Other storms wait for events, as in "crash a node soon after it votes". A profile lists these among its
+    // faults, with the start `On`.
     for kind in &profile.faults {
         let StartRanges::On { event, every, after } = kind.start else { continue };
         let FaultRanges { likely, least_voters, length, action, .. } = kind.clone();

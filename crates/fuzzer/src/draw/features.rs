@@ -186,7 +186,8 @@ impl Drawn {
         }
     }
 
-    /// Adds what the run owes once its faults are over, and whether they end for a core only.
+    /// Adds what is expected of the run once its faults are over, and whether they end only for a *core*: a
+    /// quorum that has to recover while the other nodes stay faulty.
     fn add_owed(plan: &Plan, features: &mut Vec<Self>) {
         if plan.settle.is_some_and(|settle| settle.core != Core::All) {
             features.push(Self::Core);

@@ -70,8 +70,8 @@ pub(super) fn draw(streams: &Streams<'_>, profile: &Profile, cluster: &mut Clust
         return Vec::new();
     }
 
-    // An even number of voters can split into halves, which is the hard case for single changes. So half of
-    // the runs get such a size, if the profile has one.
+    // An even number of voters can split into halves, which is the hard case for single-server changes. So
+    // half of the runs get such a size, if the profile has one.
     if even_word.is_multiple_of(2)
         && let Some(voters) = first_even_size(profile)
     {
@@ -216,7 +216,10 @@ impl Episode<'_> {
     }
 
     /// Lets two leaders in a row each change the membership, while each reaches few other nodes. This is how
-    /// the bug of 2015 in single-server changes shows.
+    /// the bug of 2015 in single-server changes shows: the two new memberships have disjoint majorities.
+    ///
+    /// With the voters n1 to n4, for example, n1 promotes n5 and is cut off together with it. Then n2 is
+    /// elected, removes one follower, and is cut off together with another.
     fn add_rival_changes(&mut self, newcomer: NodeId) {
         let election = 1 + below(self.words.start, AWAITED_ELECTIONS_OF_RIVALS);
 
@@ -325,6 +328,8 @@ impl Episode<'_> {
     }
 
     /// The number of followers that are a majority, or one less, together with the leader and a new voter.
+    ///
+    /// With 4 voters this is 1, which makes 3 of 5. With 5 voters it is 1 too, which makes 3 of 6.
     fn followers_for_bare_majority(&self) -> u32 {
         (self.cluster.voters / 2).saturating_sub(1)
     }

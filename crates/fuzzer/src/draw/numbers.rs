@@ -68,6 +68,8 @@ pub(super) fn draw_distribution(stream: &mut Stream, range: Between<Duration>) -
 }
 
 /// A [rounded] number from `least` to `most`, with all orders of magnitude equally likely.
+///
+/// From 1 to 1,000, a third of the results are below 10, and another third are from 10 to 99.
 pub(crate) fn draw_by_magnitude(word: u64, least: u64, most: u64) -> u64 {
     if least == most {
         return least;

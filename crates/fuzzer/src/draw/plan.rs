@@ -2,7 +2,8 @@
 //!
 //! That takes two steps. The first draws everything that the profile describes, for any implementation alike.
 //! The second [completes](complete) the plan: it removes what the implementation does not support, and adds
-//! what the run owes, as expectations.
+//! what the run *owes*: expectations such as "a leader within 3 s after the faults end". A run *settles* when
+//! its faults end.
 //!
 //! Each string that is passed to `streams` names the random stream of one field.
 
@@ -65,7 +66,8 @@ pub fn left_out(profile: &Profile, seed: u64) -> Vec<Unexpressed> {
 pub fn always_left_out(profile: &Profile) -> Vec<Unexpressed> {
     let runs: Vec<Vec<Unexpressed>> = (0..SAMPLE).map(|seed| left_out(profile, seed)).collect();
 
-    // Runs are compared by subject, since they may ask for different switches of the same field.
+    // Runs may ask for different unsupported values of one option. So they are compared by `about`, which
+    // names only the option or the fault.
     let mut always = Vec::new();
     for item in runs.iter().flatten() {
         let has_subject = |run: &Vec<Unexpressed>| run.iter().any(|other| other.about() == item.about());
@@ -79,7 +81,8 @@ pub fn always_left_out(profile: &Profile) -> Vec<Unexpressed> {
     always
 }
 
-/// What a plan has but its implementation does not support, each switch once.
+/// The options and faults of a plan that its implementation does not support. Each is listed once for its
+/// *switch*, which is the way that scenarios write it.
 pub(crate) fn unsupported(plan: &Plan) -> Vec<Unexpressed> {
     let mut items = adapters::unexpressed(plan);
     items.dedup_by_key(|item| item.switch);
@@ -91,7 +94,8 @@ pub(crate) fn unsupported(plan: &Plan) -> Vec<Unexpressed> {
 pub(crate) fn fit(mut plan: Plan, software: Option<SharedSoftware>) -> Plan {
     let Some(software) = software else { return plan };
 
-    // Software that does not offer an operator's order would be woken for it, and take that for its timer.
+    // An order, such as "step down", wakes its node. Software that does not know the order would act as if
+    // its timer had expired.
     let is_unknown_order =
         |action: &Action| order_name(action).is_some_and(|name| !software.offers().contains(&name));
 
@@ -132,8 +136,8 @@ pub(crate) fn complete(mut plan: Plan) -> Plan {
         return best;
     }
 
-    // A run owes only what fits into its length, so this takes the shortest length with the most
-    // expectations. Steps are whole milliseconds, like the bounds of expectations.
+    // A bound is expected only if it ends within the run. So a run of 20 s is also tried with 25, 30, 35 and
+    // 40 s, and the shortest with the most expectations wins. Steps are whole milliseconds, like bounds.
     let step_millis = plan.duration.nanos() / 1_000_000 / EXTENSION_STEPS;
     for steps in 1..=EXTENSION_STEPS {
         let extension = Duration::from_millis(step_millis * steps);

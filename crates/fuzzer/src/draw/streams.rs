@@ -17,8 +17,8 @@ pub(super) struct Streams<'s> {
 }
 
 impl<'s> Streams<'s> {
-    /// The streams of these seeds. A blind run has one seed. A hunt that learns has many, and replaces some
-    /// of them to draw only some fields anew.
+    /// The streams of these seeds. An ordinary random run has one seed. The fuzzer in `learn` passes many,
+    /// and varies a plan by replacing a few of them, which draws only some fields anew.
     pub(super) fn new(seeds: &'s [u64]) -> Self {
         assert!(!seeds.is_empty(), "a plan is drawn from at least one seed");
         Self { seeds }
@@ -31,6 +31,8 @@ impl<'s> Streams<'s> {
 
     /// The stream of an item of a list, in which several items may have the same name. `earlier` has the
     /// names of the items before it, and this adds its name.
+    ///
+    /// The items "crash", "pause", "crash" get stream 0 of "crash", 0 of "pause" and 1 of "crash".
     pub(super) fn stream_in_list(&self, name: String, earlier: &mut Vec<String>) -> Stream {
         // Only items of the same name are counted, so that removing any other item changes nothing.
         let namesakes = earlier.iter().filter(|other| **other == name).count();

@@ -70,7 +70,8 @@ impl Timers {
             Measurement { set: set_long.1, seen: seen_long.1 },
         );
 
-        // Timeouts without a spread are the software's mistake, so they must not lengthen any bound.
+        // Equal timeouts split votes again and again. That is the software's mistake and must not earn it
+        // more time for an election, so 700 to 700 ms count as 700 to 770 ms.
         let least_spread = Duration::from_nanos(shortest.nanos() / LEAST_SPREAD_ONE_IN);
         (shortest, longest.max(shortest + least_spread))
     }
@@ -116,6 +117,8 @@ struct Measurement {
 }
 
 /// The timeout that the software uses if `drawn` is set, estimated from a short and a long setting.
+///
+/// If software used 500 ms when 50 ms were set, and 10 s when 1 s was set, then 300 ms give 3 s.
 fn estimate_timeout(drawn: Duration, short: Measurement, long: Measurement) -> Duration {
     let nanos = |duration: Duration| duration.nanos() as f64;
 

@@ -1,8 +1,8 @@
 //! Aims faults at delicate moments: at each event of a kind, at other faults, or at one situation of an
 //! earlier run.
 //!
-//! Actions and lengths are those of the profile's storms, which may strike at any time. So an aimed fault is
-//! one that a blind run could have had by luck.
+//! A *storm* repeats one fault at random times. Aimed faults take their actions and lengths from the
+//! profile's storms, so each is one that a purely random run could have had by luck.
 //!
 //! A *word* is a random `u64`. An `Expansion` derives any number of words from one.
 
@@ -51,6 +51,8 @@ impl AimedFault {
 }
 
 /// For some words, adds a storm to the plan that strikes soon after each event of one kind.
+///
+/// For example, the profile's "crash a random node" becomes "crash a node within 5 ms of its election".
 pub(super) fn maybe_add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
     let mut words = Expansion::new(word);
     if !in_percent(words.word(), AIMED_STORM_PERCENT) {
@@ -143,7 +145,7 @@ fn suits(storm: &StormRanges, plan: &Plan) -> bool {
     // Nodes can't be slow if messages cost nothing.
     let is_useless = matches!(storm.action, Action::Slow { .. }) && !plan.cluster.cpu.costs();
 
-    // A lost disk would change what the run owes.
+    // A node that loses its disk may stay silent for good, so less could be expected of the run.
     has_enough_voters && !is_useless && !storm.action.takes_disks()
 }
 

@@ -284,8 +284,8 @@ impl Lean {
         }
     }
 
-    /// Makes a share of runs smaller or larger. Scaling its odds, unlike scaling the share itself, leaves 0
-    /// and 1 as they are.
+    /// Makes a share of runs smaller or larger: 50 % become 25 % or 75 %. Scaling its odds, unlike scaling
+    /// the share itself, leaves 0 and 1 as they are.
     fn shift_odds(self, share: &mut Rate) {
         let without = 1.0 - share.as_f64();
         let with = match self {

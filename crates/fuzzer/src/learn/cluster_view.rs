@@ -159,6 +159,9 @@ impl ClusterView {
     }
 
     /// The *constellation* around a node: how much all nodes disagree, and how many have this node's log.
+    ///
+    /// Say n1 still leads in term 2, n2 leads n3 in term 3, and only n2 and n3 have the latest entry, of
+    /// term 3. For n2 this gives: two terms, two logs, two leaders, and a majority with its log.
     pub(super) fn constellation(&self, node: &NodeView) -> Code {
         let different_terms = self.count_distinct(|other| other.term);
         let different_logs = self.count_distinct(|other| other.last_term);

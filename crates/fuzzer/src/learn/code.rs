@@ -10,7 +10,7 @@ impl Code {
     /// The code without any fact.
     pub(super) const EMPTY: Self = Self(0);
 
-    /// Appends a number that fits into this many bits.
+    /// Appends a number that fits into this many bits: `Code(0b1).and(0b01, 2)` is `Code(0b101)`.
     pub(super) const fn and(self, number: u64, bits: u32) -> Self {
         debug_assert!(number < 1 << bits, "a fact has to fit into its bits");
         Self((self.0 << bits) | number)

@@ -1,7 +1,10 @@
 //! The best runs of one profile, and the variations that are made of them.
 //!
-//! A run is worth more the [rarer](super::rarity) its situations are, the fewer events it took, and the fewer
-//! variations were made of it. The next [recipe](super::recipe) is one of three kinds:
+//! A *situation* is something that happened in a run, such as "a candidate crashed with unflushed writes". A
+//! run is worth more the [rarer](super::rarity) its situations are, the fewer events it took, and the fewer
+//! variations were made of it.
+//!
+//! A [recipe](super::recipe) holds the random numbers from which a run is drawn. It is one of three kinds:
 //!
 //! - A *fresh* recipe builds on no other.
 //! - A *cross* takes most settings from a kept run, its *parent*, and the others from a second recipe.
@@ -107,6 +110,9 @@ impl Corpus {
     }
 
     /// Counts a run that reached these situations in this many events, and charges the profile for it.
+    ///
+    /// A run without rare situations is charged its full cost. With 8 that no other run has reached it is
+    /// charged half, and with 56 or more an eighth.
     pub(super) fn count_run(&mut self, reached: &[Situation], events: u64) {
         self.runs += 1;
         self.visits.add_run(reached);
@@ -182,7 +188,7 @@ impl Corpus {
             return None;
         }
 
-        // If the parent has aimed a fault, that may have just missed.
+        // The parent may be a branch itself, whose added fault just missed its moment or its node.
         if one_in(stream.word(), ADJUSTED_ONE_IN)
             && let Some(adjusted) = parent.recipe.with_adjusted_aim(stream)
         {
@@ -200,8 +206,8 @@ impl Corpus {
             return Some(parent.recipe.aimed_at(situation, stream));
         }
 
-        // The others give the storms other luck from then on. That luck depends on the time of the branch, so
-        // a random delay makes two branches at the same situation differ.
+        // The others draw all random faults anew from then on. These draws are seeded with the time of the
+        // branch, so a random delay makes two branches at the same situation differ.
         let longest_delay = settles.since(situation.time).min(LONGEST_BRANCH_DELAY);
         let delay = Duration::from_nanos(below(stream.word(), longest_delay.nanos()));
         Some(parent.recipe.with_other_storms_from(situation.time + delay, &parent.faults, &self.profile))

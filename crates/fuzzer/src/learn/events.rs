@@ -31,14 +31,19 @@ pub(super) enum Kind {
     Commit,
     Read,
     ReadRound,
+    /// A node refuses a request because it is busy.
     Refusal,
     VoteRefusal,
     LateReply,
+    /// An applied command is not executed, for example because its session shows that it was before.
     Repetition,
     Rejection,
+    /// A message asks for something that its sender has no right to.
     Denial,
+    /// A corrupted or forged message passes all checks.
     Deception,
     Breaker,
+    /// A message has waited in an inbox.
     Wait,
 
     // Events that `situations` derives from the state of several nodes.
@@ -67,17 +72,21 @@ impl Kind {
 }
 
 /// The code of the routine event in a record of `node`; `None` if it is no such event.
+///
+/// For example, "got a request for votes from a node in a later term" has one code, whatever the nodes and
+/// terms. `cluster` and `node` are the state just before the record.
 pub(super) fn routine_event(cluster: &ClusterView, node: &NodeView, record: &Record) -> Option<Code> {
     let event = match record.body {
-        // A message from a node counts with its type, and with whether its sender is in an earlier, the same
-        // or a later term.
+        // The detail of a message is its type, and whether its sender is in an earlier, the same or a later
+        // term.
         Body::Delivered { from, kind, .. } => {
             let sender = cluster.nodes.get(from.as_node()?.slot())?;
             let detail = Code(u64::from(kind)).and(ordinal(sender.term.cmp(&node.term)), 2);
             Kind::Message.with(detail.0)
         }
 
-        // A read counts with the time since the node last heard another, and with its right to answer.
+        // The detail of a read is the time since the node last heard another, and what entitled it to answer,
+        // such as a lease.
         Body::Served { right, .. } => {
             let silence = cluster.magnitude(record.time.since(node.heard_at));
             let detail = Code(silence.0).and(right as u64, 4);
@@ -108,7 +117,7 @@ pub(super) fn routine_event(cluster: &ClusterView, node: &NodeView, record: &Rec
 /// The code of the turning point in a record; `None` if it is no such event.
 pub(super) fn turning_point(body: &Body) -> Option<Code> {
     let event = match *body {
-        // Elections. A new role counts with whether the node knows a leader.
+        // Elections. The detail of a new role includes whether the node knows a leader.
         Body::RoleChanged { role, leader, .. } => {
             let detail = Code(role as u64).and_flag(leader.is_some());
             Kind::Role.with(detail.0)

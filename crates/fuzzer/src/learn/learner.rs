@@ -79,6 +79,8 @@ impl Learner {
 
     /// Adds a corpus for a profile and for each profile in its mixture, which together have this share of the
     /// runs. All of them run the same implementation.
+    ///
+    /// If A mixes in B at 20 %, and B mixes in C at 50 %, then A gets 80 % of `share`, and B and C 10 % each.
     fn add_corpora(&mut self, profile: &Profile, share: u128, implementation: Implementation) {
         let mut remaining = share;
         for (rate, other) in &profile.mixture {
@@ -97,6 +99,8 @@ impl Learner {
 
     /// Chooses the plan for a seed. Returns its origin, the plan, and what was left out of the plan because
     /// the implementation does not support it.
+    ///
+    /// The caller runs the plan, and then passes the origin to `learn`.
     pub(crate) fn choose(&mut self, seed: u64) -> (Choice, Plan, Vec<Unexpressed>) {
         if seed.is_multiple_of(SERIES) {
             self.recent_follow_ups = 0;
@@ -115,8 +119,8 @@ impl Learner {
             let choice = Choice { corpus, recipe: self.corpora[corpus].next_recipe(seed, &mut stream) };
             let (plan, left_out) = self.make_plan(&choice, seed);
 
-            // Overload costs many events and mostly harms liveness, so it is seldom worth a run that owes
-            // none.
+            // Overload costs many events and mostly harms liveness. A plan without expectations checks only
+            // safety, so it would not notice.
             let is_wasteful = plan.cluster.cpu.costs() && plan.expectations.is_empty();
             if !is_wasteful || one_in(stream.word(), WASTEFUL_ONE_IN) {
                 return (choice, plan, left_out);
@@ -165,7 +169,8 @@ impl Learner {
         (complete(plan), left_out)
     }
 
-    /// Makes a run the suspect if it had a very close call.
+    /// Makes a run the suspect if it had a very close call: a leader served a read by lease after its
+    /// successor was elected.
     fn note_if_suspect(&mut self, choice: &Choice, reached: &[Situation]) {
         // A follow-up is likely to have its suspect's close call again, and must not begin the count anew.
         let is_follow_up = self.suspect.as_ref().is_some_and(|suspect| suspect.follow_ups > 0);

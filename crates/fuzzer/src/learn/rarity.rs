@@ -31,6 +31,9 @@ impl Visits {
     }
 
     /// The rarity of a situation of a run that was [added](Self::add_run).
+    ///
+    /// If that run was there once and all others three times, this is a quarter of `UNIQUE`, times the
+    /// weight.
     pub(super) fn rarity(&self, situation: &Situation) -> u64 {
         let all_visits = self.by_id[usize::from(situation.id)];
         let share = counted_visits(situation) * UNIQUE as u32 / all_visits;

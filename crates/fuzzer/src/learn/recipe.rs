@@ -142,8 +142,11 @@ impl Recipe {
         Some(recipe)
     }
 
-    /// The same run up to the time `at`, with other luck in its storms from then on. `observed` has the
-    /// faults of this recipe's run.
+    /// The same run up to the time `at`, with other random faults from then on. `observed` has the faults of
+    /// this recipe's run.
+    ///
+    /// Say a storm crashed n2 at 1 s and n3 at 4 s, and `at` is 2 s. The new recipe has the crash of n2 as a
+    /// fixed fault, and the storm begins at 2 s.
     pub(super) fn with_other_storms_from(&self, at: Time, observed: &Resolver, profile: &Profile) -> Self {
         let mut recipe = self.clone();
         let additions = &mut recipe.additions;
@@ -263,7 +266,7 @@ fn start_before(settles: Time, times_shorter: u64, faults: &mut FaultRanges) {
         StartRanges::On { after, .. } if Time::ZERO + after.most >= settles => faults.likely = Rate::ZERO,
         StartRanges::On { .. } => {}
 
-        // A shorter run has fewer elections to wait for.
+        // A shorter run has fewer elections to wait for: in half the time, "1 to 9" becomes "1 to 5".
         StartRanges::Elected { election, .. } => {
             election.most = election.least + (election.most - election.least) / times_shorter;
         }

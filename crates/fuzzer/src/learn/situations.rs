@@ -147,7 +147,7 @@ impl Situations {
         let standing = self.cluster.standing(node);
         let is_superseded = self.cluster.is_superseded(node);
 
-        // Such events are too many for any circumstances but the node's standing.
+        // These events are so frequent that only the node's own state is looked at, not that of all nodes.
         self.reach(place, event, standing, ORDINARY);
 
         // A read by lease after a successor's election is stale as soon as the successor writes that key.
@@ -158,6 +158,9 @@ impl Situations {
     }
 
     /// Notes the situations of an event that changes a node's course.
+    ///
+    /// One crash makes three, such as "a leader crashed with unflushed writes", "a node crashed right after
+    /// its election" and "a node crashed whose log only a minority has".
     fn note_turning_point(&mut self, place: Place, event: Code, body: &Body) {
         let slot = place.node.slot();
         let node = self.cluster.nodes[slot];
@@ -180,7 +183,8 @@ impl Situations {
         }
     }
 
-    /// Notes what the node that was just elected finds.
+    /// Notes the situations of an election: how the winner, which is the node of `place`, compares with the
+    /// other nodes.
     fn note_election(&mut self, place: Place) {
         self.note_recovery(place);
 
@@ -248,8 +252,8 @@ impl Situations {
         self.reach(place, Kind::Succession.with(since_answer.0), Code(since_contact.0), weight);
     }
 
-    /// Counts the situation of an event in these circumstances. Its place and weight are those of the first
-    /// time.
+    /// Counts that the run has reached the situation of this event in these circumstances. If it was there
+    /// before, the situation keeps its first place and weight.
     fn reach(&mut self, place: Place, event: Code, circumstances: Code, weight: u8) {
         // The first word of an expansion is a good hash. Two situations may share an id, which does no harm.
         let key = (event.0 << 32) ^ circumstances.0;

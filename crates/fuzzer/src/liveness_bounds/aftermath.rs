@@ -32,7 +32,9 @@ fn longest_delay(action: &Action) -> f64 {
     }
 }
 
-/// The most faults of a storm that may be in effect at once.
+/// The most faults of a storm that may be in effect at once. A storm repeats one fault at random times.
+///
+/// If its faults last up to 1 s and come every 2 s on average, this is 1 + 4 * 1 / 2 = 3.
 fn most_overlapping_faults(storm: &Storm) -> f64 {
     let length = seconds(storm.length.max());
     let longest_gap = seconds(storm.every.max()).max(SHORTEST_GAP);

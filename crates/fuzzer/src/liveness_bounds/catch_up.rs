@@ -39,6 +39,9 @@ pub(super) fn search_entry_by_entry(timing: &Timing, load: &Load) -> f64 {
 
 /// The time to bring an empty follower up to date if each batch takes a round trip and `pause` seconds;
 /// `None` if new commands may arrive faster than that.
+///
+/// A leader that sends 1,000 entries a second while clients add 400, or 500 in a burst, gains 500 a second.
+/// So a backlog of 5,000 entries takes 10 s, plus the snapshot and the search for where the logs differ.
 fn with_pause_between_batches(plan: &Plan, timing: &Timing, load: &Load, pause: f64) -> Option<f64> {
     let entry_bytes = longest_value(plan) + ENTRY_OVERHEAD;
 

@@ -81,6 +81,8 @@ impl DisarrayFinder {
     }
 
     /// Remembers this moment if the nodes differ more than at any earlier one.
+    ///
+    /// Nodes in the terms 3, 4 and 5, whose logs end in the terms 2, 2 and 4, have the degree 3 + 2 * 2 = 7.
     fn measure(&mut self, now: Time) {
         if now >= self.settles {
             return;

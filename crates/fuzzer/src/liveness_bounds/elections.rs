@@ -225,8 +225,9 @@ impl Timing {
         let patient_share = ((self.timeout.most - self.longest_campaign()) / self.spread).clamp(0.0, 1.0);
         let winner_first = self.winner_first * patient_share;
 
-        // Each round adds a random time to each timer. So in `k * k` rounds the timers spread `k` times as
-        // far, up to a whole timeout, and these rounds count as one with the wider spread.
+        // Each round adds a random time to each timer, so timers drift apart like a random walk: `k` times as
+        // far in `k * k` rounds, up to a whole timeout. For example, 16 rounds with a spread of 5 ms count as
+        // one round with a spread of 20 ms.
         let widenings: &[f64] = if self.timers_drift_apart { &WIDENINGS } else { &[1.0] };
         let widest_spread = self.timeout.least.max(self.spread);
         let mut bounds = Vec::new();
@@ -243,6 +244,9 @@ impl Timing {
 
     /// The time for enough rounds that one succeeds, by the module's formula; `None` if none can succeed.
     /// `winner_first` is the probability that a candidate without a rival wins.
+    ///
+    /// With five nodes, timeouts of 150 to 300 ms, a window of 7 ms and no pre-vote, 83 % of all rounds
+    /// succeed. Eight in a row fail less than once in a million, so nine rounds are allowed.
     fn bound(&self, window: f64, spread: f64, winner_first: f64) -> Option<f64> {
         // A single node has no rival, and wins its first campaign.
         if self.nodes == 1 {
@@ -285,6 +289,8 @@ fn rounds_until_success(success: f64) -> f64 {
 ///
 /// By the paper's rules this does not matter, since other candidates don't reset that node's timer. But in
 /// etcd's and TiKV's Raft a node that sees a later term restarts its timer, so each round is a new race.
+///
+/// With five nodes and exact clocks this is 1/5. Drifting clocks make it less.
 fn best_log_first(plan: &Plan) -> f64 {
     let timeout = election_timeout(plan);
     let clocks = ClockRates::new(plan);

@@ -111,6 +111,8 @@ pub(super) fn may_lose_sessions(clients: &Clients, plan: &Plan) -> bool {
 }
 
 /// The most log entries for one request of a client: one for each copy that reaches a leader.
+///
+/// A client that retries every 300 ms until a timeout of 1 s sends 4 copies. Links that duplicate make it 8.
 fn entries_per_request(clients: &Clients, plan: &Plan) -> f64 {
     let retries = match clients.retry_after {
         Some(wait) => libm::floor(seconds(clients.timeout) / seconds(wait)),

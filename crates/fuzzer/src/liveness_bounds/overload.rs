@@ -76,8 +76,8 @@ impl Serving {
         let longest_bytes = cluster.raft.max_batch_bytes.max(cluster.raft.snapshot_chunk.get());
         let longest_cost = cost_of_message(cpu, f64::from(longest_bytes) + requests.value_bytes);
 
-        // A message waits for a burst, and for clients if they share its lane. Long messages and flushes come
-        // one at a time, so at most one is in progress and one is next.
+        // A message waits for a burst, and for clients too if the inbox has only one queue, or *lane*. Long
+        // messages and flushes come one at a time, so at most one is in progress and one is next.
         let requests_ahead = if cpu.lanes == Lanes::One { requests.open.min(inbox) } else { 0.0 };
         let queue =
             (work.burst + requests_ahead) * work.usual_cost + 2.0 * longest_cost + 2.0 * work.blocking_flush;
@@ -152,8 +152,8 @@ impl Requests {
             Arrival::ClosedLoop { think } => (count / seconds(think).max(SHORTEST_THINKING), count),
         };
 
-        // A limit on attempts holds for operations, but not for the registrations of sessions. So if the
-        // limit saves any requests, each client may send all of them for a registration besides.
+        // A limit on attempts holds for operations, but not for registering a session. If 10 requests fit
+        // into the timeout and the limit is 3, each operation counts as 3 requests, and each client adds 10.
         let unlimited = requests_until_timeout(clients);
         let per_operation = match clients.backoff.attempts {
             Some(limit) => unlimited.min(f64::from(limit.get())),
@@ -176,7 +176,8 @@ fn requests_until_timeout(clients: &Clients) -> f64 {
     let timeout = seconds(clients.timeout);
     let backoff = &clients.backoff;
 
-    // Without a backoff the client retries at a fixed interval. A decorrelated backoff may stay short.
+    // A client that backs off only after refusals retries at a fixed interval here: every 250 ms for 1 s
+    // counts as 5 requests. Waits with decorrelated jitter may stay short, so they are ignored.
     if !backoff.after_silence || backoff.jitter == Jitter::Decorrelated {
         return 1.0 + timeout / retry_after;
     }

@@ -19,6 +19,9 @@ use squall_core::rng::Rate;
 const SPARE_ATTEMPTS: u32 = 4;
 
 /// Adds to a plan what its core owes, as far as the bounds fit into the run. Does nothing without a core.
+///
+/// Say n1 to n3 are healed, and n4 and n5 stay faulty. The three owe a leader (`LeaderWithin`), and in a run
+/// that is long enough also normal work (`Settled`).
 pub(crate) fn add_expectations(plan: &mut Plan) {
     let has_core = plan.settle.is_some_and(|settle| settle.core != Core::All);
     if !has_core || !is_core_protected(plan) || may_stay_leaderless(plan) || may_accept_forgeries(plan) {

@@ -1,4 +1,5 @@
-//! What leaders owe in random runs whose storms wait for events, besides what all runs owe
+//! What is expected of leaders in random runs with storms that wait for events, such as "crash each new
+//! leader". It adds to what all runs owe after settling, when their faults have ended
 //! (`owed_after_settling`).
 //!
 //! They have to step down without a quorum, to complete undisturbed transfers, and to bring every member up

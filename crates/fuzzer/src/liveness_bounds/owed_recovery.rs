@@ -71,6 +71,8 @@ impl Goal {
 
 impl Recovery {
     /// Decides what a drawn plan owes, and gives it the expectations for its first attempt.
+    ///
+    /// The caller then runs the plan and passes the report to `goes_on`, until that returns false.
     pub(crate) fn begin(plan: &mut Plan, tested: Tested) -> Self {
         // The drawn bounds don't hold for software with other timers, and a bound of the user replaces them.
         if tested.timers != Timers::Drawn || tested.bound.is_some() {
@@ -176,7 +178,8 @@ impl Recovery {
                 Goal::Leader => Expectation::LeaderWithin { bound, after: Moment::Settle },
                 Goal::Progress => Expectation::Progress { during: Span::Settle },
                 Goal::Service => {
-                    // Even an outage that begins at the end of the watched time can exceed this in time.
+                    // An outage that begins at the end of the watched time must be able to exceed the limit
+                    // before the run ends. So with a bound of 20 s and 5 s watched, it may last 15 s.
                     let at_most = Duration::from_nanos(bound.nanos().saturating_sub(self.watched.nanos()));
                     Expectation::Downtime {
                         clients: None,
@@ -202,7 +205,8 @@ pub(crate) fn catching_up(plan: &Plan, tested: Tested) -> Option<Duration> {
     Some(duration(bound).min(longest_possible_calm(plan)))
 }
 
-/// The calm of the attempt after one with this calm. It grows until it reaches the full bound.
+/// The calm of the attempt after one with this calm. With a full bound of 120 s, 5 s are followed by 20 s and
+/// then by 120 s. An attempt with 80 s is skipped, since it is too close to the last.
 fn next_calm(calm: Duration, full_bound: Duration) -> Duration {
     let grown = calm.saturating_mul(GROWTH);
     if grown.saturating_mul(SMALLEST_LAST_STEP) < full_bound { grown } else { full_bound }

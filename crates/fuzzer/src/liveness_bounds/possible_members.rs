@@ -102,6 +102,9 @@ impl PossibleMembers {
     }
 
     /// Notes that an entry is committed. If it holds a membership, this forgets those that it rules out.
+    ///
+    /// Say the memberships at 0 and 5 are committed, and those at 9 and 12 are not. The commit of 9 leaves 5,
+    /// 9 and 12.
     fn note_commit(&mut self, index: Index, term: Term) {
         let is_newly_committed =
             |entry: &&MembersEntry| entry.index == index && entry.term == term && !entry.is_committed;
@@ -128,8 +131,8 @@ pub(super) fn bare_quorums(memberships: &[Members], turn: u64) -> Vec<NodeSet> {
     let count = voters.len();
     let first_start = (turn % count.max(1) as u64) as usize;
 
-    // Each order in which voters are left out gives a quorum. Going around the voters in strides of one and
-    // of two, from each start, leaves out every pair of five.
+    // Each order in which voters are left out gives a quorum. Of five voters, starting at n1, a stride of one
+    // leaves out n1 and n2, and a stride of two n1 and n3. All starts together give all ten pairs.
     let mut quorums = Vec::new();
     for stride in [1, 2] {
         for start in first_start..first_start + count {

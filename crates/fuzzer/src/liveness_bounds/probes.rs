@@ -51,8 +51,8 @@ impl Probes {
         let healed_at = healed.settle?.from;
         let within = catching_up(&healed, tested)?;
 
-        // New commands could free the follower, so clients are quiet. In a valid scenario they have to go on
-        // before it ends.
+        // New commands could end the stall by luck, so clients send nothing. They resume just before the end
+        // of the run, because a scenario is invalid otherwise.
         let quiet = Duration::from_nanos(within.nanos().saturating_sub(MOMENT.nanos()));
 
         Some(Plan {

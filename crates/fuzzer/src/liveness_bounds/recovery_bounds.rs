@@ -155,6 +155,8 @@ impl<'a> Estimator<'a> {
     }
 
     /// Turns the estimate for an election into its bound; `None` if the election is not worth waiting for.
+    ///
+    /// Usually an estimate of 3 s gives `USUAL_BOUND`, and one of 200 s gives 200 s plus the aftermath.
     fn election_bound(&self, estimate: Option<f64>) -> Option<f64> {
         let estimate = estimate.filter(|estimate| *estimate <= self.longest_wait)?;
 

@@ -76,7 +76,8 @@ impl Stalls {
             // The follower has moved on by itself, so its stall is forgotten.
             Body::Applied { index, .. } => *node = Follower { applied: index, stall: None },
 
-            // A snapshot is luck only if it is newer than all that the follower lacked at first.
+            // If 10 entries were committed when the stall began, a snapshot up to 10 is ordinary catching up.
+            // One up to 15 is luck: it exists only because more was committed meanwhile.
             Body::Restored { index, .. } => {
                 node.applied = index;
                 let ended_by_luck = node.stall.take().filter(|stall| stall.committed < index);

@@ -12,6 +12,9 @@
 //! - **A quorum**, in the period and in the whole run, if the original had one.
 //!
 //! Each run is compared with the original, so that small differences don't add up.
+//!
+//! A `Shortfall` says how an expectation failed: in which *period*, and by which *amounts*, such as the
+//! nanoseconds of an outage. It is an *absence* if something that was expected never happened.
 
 use super::remove_for_expectations::TOLERANT;
 use squall_core::collections::SortedMap;
@@ -122,8 +125,9 @@ impl Likeness {
         self.active.is_subset(&original.active)
     }
 
-    /// The same for the faults whose effects may last into the period. A failure that set in with a fault
-    /// still does.
+    /// Whether the faults in or just before its period are among the original's, and so are those that began
+    /// well before it. If the original failed right after a partition began, a run that fails only long into
+    /// that partition does not match.
     pub(crate) fn has_recent_faults_of(&self, original: &Self) -> bool {
         self.recent.is_subset(&original.recent) && self.older.is_subset(&original.older)
     }
@@ -134,6 +138,9 @@ impl Likeness {
     }
 
     /// Whether it has each kind of fault that should have caused the event that the original missed.
+    ///
+    /// If the original failed because n4 never became a voter, a run without the request to promote it fails
+    /// too, but shows nothing.
     pub(crate) fn has_attempts_of(&self, original: &Self) -> bool {
         let Shortfall { is_absence, members, .. } = original.shortfall;
         if !is_absence {
@@ -145,7 +152,10 @@ impl Likeness {
         original.all_faults.iter().filter(is_attempt).all(|fault| self.all_faults.contains(fault))
     }
 
-    /// Whether another run has the cause of this one in its period, under enough load to tell.
+    /// Whether another run lacks a leader for the same main cause as this one, and for a similar share of its
+    /// period, under enough load to tell. Two runs that nearly always have a leader are alike too.
+    ///
+    /// `own` has the causes of this run, and `other` those of the other run.
     pub(crate) fn is_explained_alike(&self, own: &Causes, other: &Causes) -> bool {
         let loses_quorum = other.lacks_quorum && !own.lacks_quorum;
         if loses_quorum || !self.has_enough_load(own, other) {
@@ -216,7 +226,8 @@ const fn lacks_quorum(cause: Cause) -> bool {
     matches!(cause, Cause::NoQuorumUp | Cause::NoConnectedQuorum)
 }
 
-/// The faults that were active in a period or began at its very end, and had begun by some time.
+/// The kinds of the faults that were active in `period` or began at its very end, without those that began
+/// after `begun_by`. `nodes` is the size of the cluster.
 fn faults(report: &Report, nodes: u32, period: Range<Time>, begun_by: Time) -> Faults {
     let from = period.start.nanos();
     let latest_begin = period.end.min(begun_by).nanos();
@@ -286,7 +297,7 @@ impl Probe {
         Self { metrics: Metrics::new(plan), period: period.into(), totals: Vec::new() }
     }
 
-    /// Takes the totals that are due by this time.
+    /// Takes the totals at the beginning of the period and at its end, each once `now` has reached it.
     fn pass(&mut self, now: Time) {
         while let Some(&due) = self.period.get(self.totals.len())
             && due <= now

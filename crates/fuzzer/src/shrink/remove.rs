@@ -1,4 +1,8 @@
-//! Cuts: each pass proposes plans with something removed, the largest cuts first.
+//! Proposes smaller versions of a plan that fails. Each *pass* returns copies of the plan with something cut
+//! out, the largest cuts first. `search` runs them, and keeps the first that still fails in the same way.
+//!
+//! All faults here are *scripted*: they have fixed times and nodes. A run *settles* when its faults end so
+//! that it can recover, either for all nodes or only for a quorum, its *core*.
 
 use super::round::STEPS;
 use crate::draw::plan::PERFECT_LINK;
@@ -50,12 +54,12 @@ pub(crate) fn edited(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Plan {
     plan
 }
 
-/// The same, if the change has an effect.
+/// A copy of the plan with a change; `None` if the change has no effect.
 pub(crate) fn changed(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Option<Plan> {
     Some(edited(plan, change)).filter(|other| other != plan)
 }
 
-/// The plans that result from these changes, without those that change nothing.
+/// One copy of the plan for each of these changes, except for those that have no effect.
 pub(crate) fn with(plan: &Plan, changes: &[&dyn Fn(&mut Plan)]) -> Vec<Plan> {
     changes.iter().filter_map(|change| changed(plan, change)).collect()
 }
@@ -79,7 +83,7 @@ fn to_the_failure(plan: &Plan, at: Time) -> Vec<Plan> {
 fn end_after(plan: &mut Plan, at: Time) {
     drop_recovery(plan);
 
-    // The end is rounded up to a second later if possible, so a smaller cut is not worth it.
+    // `round` later tries to move the end up to a whole second, which would undo a smaller cut.
     let end = at.since(Time::ZERO) + Duration::from_millis(1);
     if end.nanos().next_multiple_of(STEPS[0]) < plan.duration.nanos() {
         plan.duration = end;
@@ -200,7 +204,8 @@ pub(crate) fn without_groups(mut plan: Plan) -> Plan {
     plan
 }
 
-/// Reduces the number of voters. Learners and spare nodes are renumbered to follow them.
+/// Reduces the number of voters. Learners and spare nodes are renumbered to follow them: from five voters to
+/// three, n4 and n5 go, and the learner n6 becomes n4.
 pub(crate) fn with_voters(plan: &Plan, voters: u32) -> Plan {
     let before = plan.cluster.voters;
     let mut plan = plan.clone();
@@ -268,7 +273,8 @@ fn renumber_node(node: &mut NodeId, number: Numbering<'_>) -> bool {
     true
 }
 
-/// Renumbers the targets of an action. Returns whether any is left.
+/// Renumbers the targets of an action. Returns false if the fault has to be dropped, such as a crash of a
+/// removed node, or a partition with only one side left.
 fn renumber_targets(action: &mut Action, number: Numbering<'_>) -> bool {
     // These actions need a second node besides their target.
     if let Action::Replace { new: other, .. } | Action::CopyDisk { from: other, .. } = action
@@ -534,7 +540,8 @@ fn free(plan: &mut Plan) {
 /// The usual size of snapshot chunks.
 const USUAL_CHUNK: NonZeroU32 = NonZeroU32::new(65_536).expect("not 0");
 
-/// The distributions before this one in the order, so that proposals can't alternate for ever.
+/// The distributions before `this` in `order`, or all of them if it is not there. Later ones are never
+/// proposed, so shrinking can't alternate between two for ever.
 fn plainer_than(this: Distribution, order: &[Distribution]) -> Vec<Distribution> {
     order.iter().copied().take_while(|plainer| *plainer != this).collect()
 }
@@ -599,6 +606,8 @@ fn plainer(action: &Action) -> Vec<Action> {
 }
 
 /// The same action on fewer links or nodes, if it lists them.
+///
+/// A crash of n1, n2 and n3 gives three crashes, each of two of these nodes.
 fn narrower(action: &Action) -> Vec<Action> {
     let mut copy = action.clone();
     let mut all = Vec::new();
@@ -663,6 +672,9 @@ pub(crate) fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 }
 
 /// Halves long times without a new fault: first all of them, then each one.
+///
+/// Faults at 4 s and 10 s give three plans, with the faults at 2 s and 5 s, at 2 s and 8 s, and at 4 s and
+/// 7 s.
 pub(crate) fn earlier_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let calms = long_calms(plan);
     let mut smaller = Vec::new();
@@ -710,7 +722,8 @@ fn long_calms(plan: &Plan) -> Vec<Calm> {
 /// Minimum time without a new fault that is worth halving.
 pub(crate) const LONG_CALM: Duration = Duration::from_millis(40);
 
-/// Moves everything from this time on forward by `by`.
+/// Shortens the run by `by`. Faults begin and end that much earlier from the time `from` on, and so does
+/// settling. `by` must not exceed the time before `from`.
 pub(crate) fn sooner(plan: &Plan, from: Time, by: Duration) -> Plan {
     let mut plan = plan.clone();
     let shift = |time: Time| {

@@ -1,4 +1,7 @@
-//! Cuts for a failed expectation. The expectation itself stays as it is, and a fault that ends keeps an end.
+//! Proposes smaller versions of a plan that fails an expectation, such as "a leader within 2 s".
+//!
+//! The expectation stays as it is, and a fault that ends keeps an end: an endless fault could fail the
+//! expectation on its own. A run *settles* when its faults are ended so that it can recover.
 
 use super::remove::{
     LONG_CALM, Passes, begin, changed, earlier_faults, fewer_faults, fewer_nodes, finish, less_load,
@@ -67,7 +70,8 @@ fn plainer_settling(plan: &Plan, _: Time) -> Vec<Plan> {
     }
     smaller.extend(with(plan, &[&settle_for_all, &settle_without_pause]));
 
-    // Settle sooner: by half of the calm before it, or at a round time within that calm.
+    // Settle sooner: half way from the last start or end of a fault, or at a round time after that. If the
+    // last fault ends at 3.5 s, settling at 7.3 s moves to 5.4 s or to 7 s.
     let calm = calm_before(plan, settle.from);
     if calm > LONG_CALM {
         smaller.push(sooner(plan, settle.from, Duration::from_nanos(calm.nanos() / 2)));

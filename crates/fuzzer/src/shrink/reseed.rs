@@ -1,7 +1,8 @@
-//! Rerolls: a plan with random faults, made shorter and thinner, with other luck.
+//! Rerolls: a plan with random faults is run again with another seed, fewer faults and mostly less time.
 //!
-//! In a script, faults no longer follow their targets, such as each new leader. So a late failure is often
-//! easier to find again early in another run than to cut down.
+//! Shrinking works on a *script*, in which "crash each new leader" has become "crash n2 at 3.1 s". Once an
+//! earlier fault is removed, n2 may no longer lead then. So a late failure is often easier to find again
+//! early in another run than to cut down.
 
 use super::remove::{drop_events_after_end, drop_recovery};
 use super::subset::lighten_load;
@@ -12,7 +13,8 @@ use squall_core::time::{Duration, Time};
 /// A reroll drops one storm in N, and one other fault in 2N. N is drawn from these numbers.
 const DROPPED_ONE_IN: [u64; 3] = [2, 4, 16];
 
-/// Whether a plan has faults that depend on luck, and none that depend on each other.
+/// Whether another seed gives a plan other faults: it has storms, which repeat a fault at random, or faults
+/// that wait for a milestone such as an election. No fault may wait for another, which a reroll could drop.
 pub(crate) fn can_reroll(plan: &Plan) -> bool {
     let milestones = || plan.faults.iter().flat_map(Fault::milestones);
     let is_random = !plan.storms.is_empty() || milestones().next().is_some();

@@ -102,7 +102,8 @@ impl Resolver {
         of_storms.map(|observed| self.fault(observed, plan)).collect()
     }
 
-    /// An observed fault as a scripted one.
+    /// An observed fault with fixed times and targets: "crash the leader after the second election" becomes
+    /// "crash n3 from 1.2 s until 1.9 s".
     fn fault(&self, observed: &ObservedFault, plan: &Plan) -> Fault {
         let planned = match observed.source {
             FaultSource::Fault(place) => &plan.faults[place as usize].action,
@@ -125,7 +126,8 @@ impl Resolver {
             FaultSource::Fault(_) | FaultSource::Storm(_) => None,
         };
 
-        // A fault that lasts until the run settles ends then only within the core.
+        // If settling heals only a quorum, the core, a fault goes on at the other nodes. A fixed end would
+        // heal those too, so the fault gets none.
         let is_ended_for_core =
             |to| plan.settle.is_some_and(|settle| settle.core != Core::All && settle.from <= to);
         let end = match observed.to {
@@ -141,17 +143,18 @@ impl Resolver {
         self.faults.iter().filter(move |observed| observed.source == source)
     }
 
-    /// When a scripted fault first began.
+    /// When the fault at this place in `plan.faults` first began.
     fn began(&self, place: u32) -> Option<Time> {
         Some(self.faults_of(FaultSource::Fault(place)).next()?.from)
     }
 
-    /// When a scripted fault ended for good.
+    /// When the fault at this place in `plan.faults` ended for good.
     fn ended(&self, place: u32) -> Option<Time> {
         self.faults_of(FaultSource::Fault(place)).last()?.to
     }
 
-    /// An expectation that refers to times instead of faults.
+    /// The expectation with times in place of faults: "progress during the partition" becomes "progress from
+    /// 2 s to 5 s". `None` if it needs a start or an end that never came, or is about skipped faults.
     fn with_times(&self, mut expectation: Expectation, plan: &Plan) -> Option<Expectation> {
         let moment = |moment| match moment {
             Moment::Fault(place) => self.began(place).map(Moment::At),

@@ -52,7 +52,8 @@ fn to_steps(plan: &Plan, round: &dyn Fn(&mut Plan, u64)) -> Vec<Plan> {
     STEPS.iter().filter_map(|step| changed(plan, |plan| round(plan, *step))).collect()
 }
 
-/// Lets the run end at a round time after its failure.
+/// Plans that end at a round time after the failure at `at`: after 3.27 s at 4 s, at 3.5 s, at 3.3 s and so
+/// on.
 fn ends(plan: &Plan, at: Time) -> Vec<Plan> {
     let mut rounder = Vec::new();
     for step in STEPS {
@@ -66,7 +67,8 @@ fn ends(plan: &Plan, at: Time) -> Vec<Plan> {
     rounder
 }
 
-/// Rounds to this many significant digits, unless the number is round enough.
+/// Rounds to this many significant digits, unless the number is round enough. With one digit 48,371 becomes
+/// 50,000, but 48,000 stays.
 fn significant(number: f64, digits: usize) -> f64 {
     let with = |digits: usize| format!("{number:.*e}", digits - 1).parse().unwrap_or(number);
     if with(ROUND_ENOUGH) == number { number } else { with(digits) }
@@ -118,6 +120,7 @@ fn round_operations(plan: &mut Plan, digits: usize) {
     }
 }
 
+/// Moves the start of a fault to the nearest multiple of `step` nanoseconds, if that is before its end.
 fn round_begin(plan: &mut Plan, place: usize, step: u64) {
     let fault = &mut plan.faults[place];
     let start = near(begin(fault), step);
@@ -126,6 +129,8 @@ fn round_begin(plan: &mut Plan, place: usize, step: u64) {
     }
 }
 
+/// Moves the end of a fault to the nearest multiple of `step` nanoseconds, if that is after its start and
+/// within the run.
 fn round_end(plan: &mut Plan, place: usize, step: u64) {
     let end = Time::ZERO + plan.duration;
     let fault = &mut plan.faults[place];

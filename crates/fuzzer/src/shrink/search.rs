@@ -1,7 +1,8 @@
 //! Shrinks a plan that fails to the smallest one that fails in the same way.
 //!
-//! The script of a random run gets a few quick cuts first, so that a smaller plan is there at once. If many
-//! faults are left, [rerolls](super::reseed) look for a run that fails sooner.
+//! Shrinking begins with a *script*: the failed run, written down with fixed times and nodes for its faults.
+//! It gets a few quick cuts first, so that a smaller plan is there at once. If many faults are left,
+//! [rerolls](super::reseed) run the random plan with other seeds, to find a run that fails sooner.
 //!
 //! Two steps alternate until neither finds a smaller plan:
 //!
@@ -202,8 +203,8 @@ impl<'a> Shrink<'a> {
         if self.is_timeless()
             && let Some((failure, _)) = (self.run)(&self.plan).failed
         {
-            // Trials end at the first violation. The checks at the end of a run may then name another rule
-            // first.
+            // The original run may have gone on after its first violation, but trials stop there, and may
+            // then name another rule. So trials are compared with a trial of the unchanged plan.
             self.failure = failure;
         }
 
@@ -235,7 +236,8 @@ impl<'a> Shrink<'a> {
         any
     }
 
-    /// Whether the failure may move to another time. Expectations refer to times.
+    /// Whether the failure is the same whenever it happens, like two leaders in one term or a panic. A failed
+    /// expectation, such as "progress from 2 s to 5 s", is tied to its times.
     const fn is_timeless(&self) -> bool {
         !matches!(self.failure.signature, Signature::Expectation(_))
     }
@@ -277,7 +279,7 @@ impl<'a> Shrink<'a> {
         while self.events < give_up_at && !self.is_exhausted() {
             let smaller = leap(&base.plan, base.fails_at, keep, number);
             number += 1;
-            // A leap that is no smaller costs time too.
+            // Drawing a leap is charged too, so that the loop ends even if none is small enough to run.
             self.events += RUN_EVENTS;
 
             // Cuts need fixed times and targets, so the leap's script is kept in its place.
@@ -291,7 +293,7 @@ impl<'a> Shrink<'a> {
         false
     }
 
-    /// Tries cuts until no pass finds a smaller plan. Returns whether any was kept.
+    /// Repeats each pass in turn until it finds no smaller plan. Returns whether any was kept.
     fn cut(&mut self, passes: &[Pass]) -> bool {
         let mut any = false;
         for pass in passes {

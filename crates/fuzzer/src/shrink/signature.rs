@@ -146,7 +146,8 @@ fn failed_step(signature: &str) -> Option<&str> {
     signature.rsplit_once("): ").map(|(_, step)| step)
 }
 
-/// The first violation. If there are several at one record, the first in the order of properties.
+/// The first violation that fails the run, which an expected or waived one does not. If there are several at
+/// one record, the first in the order of properties.
 fn first_violation(report: &Report) -> Option<(&Violation, Signature)> {
     let violated = report.checks.iter().filter_map(|check| match &check.verdict {
         Verdict::Violated(violation) if report.excuse(check).is_none() => {
@@ -170,7 +171,8 @@ fn without_numbers(message: &str) -> String {
     text
 }
 
-/// Removes the bound from an expectation.
+/// Blanks the bound in the text of an expectation: `LeaderWithin(bound: "4.188s", after: Settle)` becomes
+/// `LeaderWithin(bound: "..", after: Settle)`.
 fn without_bounds(expectation: &str) -> String {
     // The members of a random run are drawn too.
     if expectation.starts_with("Members(") {

@@ -126,6 +126,9 @@ impl Choices {
 
 /// Gives the faults new starts and ends, in the same order. Returns when the last one begins, or would begin
 /// if it did not wait for an election.
+///
+/// Faults at 7 s and 7.5 s move to 2 s and 2.5 s, or sooner with `new_times`. With `after_elections` they
+/// follow, say, the first and the second election instead.
 fn reschedule(faults: &mut [Fault], choices: &Choices, stream: &mut Stream) -> Time {
     let mut previous_old_start = Time::ZERO;
     let mut new_start = Time::ZERO;
@@ -203,6 +206,8 @@ fn aim_at_leader(action: &mut Action) {
 }
 
 /// If all links are one-way and share their sender or their receiver: a cut with the leader in that place.
+///
+/// For example, "n2 can't send to n1 and n3" becomes "the leader can't send to any other node".
 fn one_way_at_leader(edges: &[Edge]) -> Option<Shape> {
     if !edges.iter().all(|edge| edge.one_way) {
         return None;
