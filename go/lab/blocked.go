@@ -44,6 +44,8 @@ func (n *node) within(name string, call func()) {
 }
 
 // Reports a deadlock, once, if the oldest open call has waited too long and nothing can still wake it.
+//
+// Without a deadlock it passes an empty complaint to [node.judge], which records that the rule held.
 func (n *node) checkForDeadlock() {
 	if n.blocked.isReported {
 		return
@@ -89,8 +91,9 @@ func (recent *recentCalls) add(told *exchange, now time.Duration) {
 	recent.previous, recent.last = recent.last, told
 }
 
-// Returns the last call, and before it at most one more that adds something: a recent call from another
-// place, or else the previous call if it differs.
+// Returns the one or two calls that a report shows, oldest first. The last call is always among them. Before
+// it comes a recent call from other code, such as an InstallSnapshot between heartbeats, or else the previous
+// call if that differs.
 func (recent *recentCalls) worthTelling(now time.Duration) []*exchange {
 	switch {
 	case recent.last == nil:

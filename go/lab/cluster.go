@@ -1,7 +1,8 @@
 package lab
 
-// This file has the three servers of a survey, with a simple network and a service for each. The script in
-// survey.go leads them. The solution may block for ever, so the script calls it through [inTime].
+// This file has the three servers of the survey, a trial run that finds out which of the solution's fields
+// hold term, vote and log. They get a simple network, and a service each. The script in survey.go leads them.
+// The solution may block for ever, so the script calls it through [inTime].
 
 import (
 	"reflect"

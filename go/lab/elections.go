@@ -32,6 +32,8 @@ type serverInTerm struct{ term, server int }
 
 // Counts the vote or the acknowledgement in the reply to a request that this server has sent. agrees says
 // whether the reply grants the vote or accepts the entries.
+//
+// If S1 accepts two entries after index 4 in term 3, it has acknowledged index 6 in that term.
 func (n *node) noteReply(from int, layout *callLayout, sent request, agrees bool, reply *envelope) {
 	elections := &n.elections
 	if elections.voters == nil {

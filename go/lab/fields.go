@@ -145,7 +145,8 @@ func parseIndexFromZero(text string) path {
 	return steps
 }
 
-// Returns the field in this value; invalid if it is not there.
+// Returns the field in this value, such as rf.state.term for the path "state.term"; invalid if it is not
+// there.
 func (steps path) in(value reflect.Value) reflect.Value {
 	if steps == nil {
 		return reflect.Value{}

@@ -81,7 +81,8 @@ func (n *node) watchIndexes() {
 			&watchedIndex{name: "len(" + log.String() + ")", path: log, read: length})
 	}
 
-	// The base is among the plain indexes, unless the log's first entry holds it.
+	// The base tells where the log begins after a snapshot. One like log[0].Index is added here, and one like
+	// lastIncludedIndex is in layout.Indexes.
 	if base := n.layout.Base; base.IsInEntry && n.layout.showsLog() {
 		n.indexes = append(n.indexes, n.elementIndex(peerField{n.layout.Log.Slice, base.Path}, 0))
 	}
@@ -189,8 +190,8 @@ func (index *watchedIndex) historyOf(value int) string {
 // Stands before and after a state among the solution's prints. crates/guests/src/lab/prints.rs reads it.
 const stateMark = "\x1e"
 
-// Prints each new state shortly before a panic that Squall knows of from an earlier run. The remarks of a
-// step are lost with its panic, but its prints are not.
+// Prints each new state shortly before panicAt, the time at which an earlier run of the same plan has
+// panicked. The state can't be an ordinary event: a panic loses the events of its step, but not the prints.
 func (n *node) printStateBeforePanic() {
 	if n.now+pollEvery < n.panicAt {
 		return

@@ -1,11 +1,11 @@
 package lab
 
-// The inference takes the samples of a survey, and finds the fields that behaved like those of figure 2.
+// The survey is a trial run of three servers, and a sample is a copy of a server's fields at one moment of
+// it. The inference takes these samples, and finds the fields that behaved like those of figure 2.
 //
-// A field that fits every sample is the best proof, but a bug breaks just the laws by which its field is
-// known. So a misfit is read in one of two ways. If the solution has done all that the survey asked for, the
-// misfit is another design, and Squall would accuse correct code by reading the field. If the solution has
-// misbehaved, the misfit is taken for its bug, and the best fit wins.
+// Say a field equals the term in most samples, but not in all. If the solution has done all that the survey
+// asked for, the field probably means something else, and reading it would accuse correct code. If the
+// solution has misbehaved (isFaulty), the difference is taken for its bug, and the best fit wins.
 //
 // A field is known by its path, such as "state.term"; the empty path means none. Each sample is labelled with
 // truths, such as the term that GetState has returned. A sample is a hit for a field that equals the truth.
@@ -105,8 +105,8 @@ func (in *inference) missUnless(what stateField, why, condition string) {
 	}
 }
 
-// Returns the numbers and lists at or within the field that the user has named. isNamed is false if the
-// choice is left to the inference.
+// Returns the paths of the numbers and lists that the user has named: `--field log=store` may give
+// store.entries and store.offset. isNamed is false if the choice is left to the inference.
 func (in *inference) named(what stateField) (paths []string, isNamed bool) {
 	wanted := in.given.field(what)
 	switch wanted {
@@ -157,6 +157,9 @@ func (in *inference) describeType(what stateField) string {
 
 // Returns the field that equals a truth in this share of the samples; empty if there is none. A field with
 // one of the usual names is preferred.
+//
+// Say epoch equals the term in all samples, and currentTerm only in some. This returns epoch for a sound
+// solution, and currentTerm for a faulty one.
 func (in *inference) bestFit(all sampleList, truth truth, share float64, usualNames []string) string {
 	fitting := all.equalTo(truth, 0, share)
 
@@ -189,8 +192,8 @@ func (in *inference) inferTerm() {
 	}
 }
 
-// Finds the field that holds the candidate, be it in a voter or in the candidate itself. A faulty solution
-// may lose one of these two votes at once, and still pass the survey.
+// Finds votedFor: the field that is 2 in a server that has just voted for S2, or in S2 when it campaigns.
+// Either is enough, since a faulty solution may lose one of these votes at once and still pass the survey.
 func (in *inference) inferVote() {
 	paths := in.servers.paths()
 	wanted, isNamed := in.namedNumber(voteField)
@@ -233,7 +236,8 @@ func (in *inference) scoreVote(path string, offset int) (score int, hasVoteName 
 		return hits, false
 	}
 
-	// The leader's number may fit better than a vote that gets lost, so the name outweighs all hits.
+	// A field like leaderId may have more hits than a votedFor that a bug erases, so the name outweighs all
+	// hits.
 	return hits + len(votes), true
 }
 
@@ -273,6 +277,9 @@ func (in *inference) likelyCommit() string {
 // Returns the fields that behave like the commit index. Such a field equals the last applied index at rest,
 // and runs ahead of all others like it while the service does not read applyCh. The offset is -1 for a
 // solution that counts its entries from 0, and else 0.
+//
+// Say commitIndex and lastApplied are both 5 at rest. The service stops reading, and the leader commits three
+// more entries. commitIndex reaches 8 while lastApplied stays behind, so this returns commitIndex.
 func (in *inference) aheadOfTheService(offset int) []string {
 	// At rest, the commit index, lastApplied and the last index of the log are all the same.
 	var atRest []string

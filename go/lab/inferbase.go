@@ -51,6 +51,9 @@ type baseFit struct {
 }
 
 // Returns the offset and the dummies that would explain the field in one sample of a compacted log.
+//
+// After Snapshot(5), say lastIncludedIndex is 5. If log[0] is a dummy for index 5, the offset is 0, with one
+// dummy. If log[0] is entry 6, the offset is 1, with none.
 func (field baseCandidate) fitIn(server *sample) baseFit {
 	firstIndex := server.truths[firstLogIndex]
 	return baseFit{
@@ -164,6 +167,8 @@ func (in *inference) firstEntriesOf(log entryList) (all, afterSnapshots sampleLi
 
 // Returns the first field that keeps its value in all samples of whole logs, and moves with the beginning of
 // the log in all samples of compacted ones.
+//
+// lastIncludedIndex fits if it is 0 at first, 5 when log[0] is entry 6, and 9 when log[0] is entry 10.
 func exactBase(fields []baseCandidate, whole, compacted sampleList) (fit baseFit, isFound bool) {
 	if len(whole) == 0 || len(compacted) == 0 {
 		return baseFit{}, false
@@ -205,19 +210,20 @@ func (in *inference) likelyBase(fields []baseCandidate, isNamed bool, log entryL
 		return baseFit{}, false
 	}
 
-	// In a sound solution only a lack of snapshots excuses a field that they did not move.
+	// A name counts only if a bug, or a lack of snapshots, may be why Snapshot never set the field.
 	trustsNames := in.isFaulty || len(in.samples.compactions) == 0
 
 	var best baseFit
 	bestScore := 0
 	for _, field := range fields {
-		// An index in a wrong entry would hide that the entry is wrong.
+		// If the log is cut at the wrong entry, log[0].Index is off by as much, and would hide the bug.
 		if field.isInEntry() && isOffByOne {
 			continue
 		}
 		hasBaseName := isNamed || (!field.isInEntry() && hasName(field.path, baseNames))
 
-		// The field may hold the last index of the snapshot, or a neighbour. A name counts half a snapshot.
+		// After Snapshot(5) the field may be 5, 6 or 4. Each call that set it so scores 2, and the name
+		// scores 1.
 		for _, distance := range []int{0, 1, -1} {
 			score := 2 * in.timesSetBySnapshot(field, distance)
 			if distance == 0 && hasBaseName && trustsNames {
@@ -238,6 +244,8 @@ func (in *inference) likelyBase(fields []baseCandidate, isNamed bool, log entryL
 
 // Returns how many elements the first snapshot has left in the log before the entries that it does not
 // cover. Without a snapshot it assumes that the log keeps its dummy, if it has one.
+//
+// If entries 1 to 8 become four elements after Snapshot(5), three are entries 6 to 8, so this returns 1.
 func (in *inference) keptOfSnapshot(log entryList) int {
 	if len(in.samples.compactions) == 0 {
 		return in.dummiesOf(log)

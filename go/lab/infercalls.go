@@ -72,7 +72,8 @@ func (calls *callSamples) function() squall.Function {
 	return squall.Heartbeat
 }
 
-// Returns the field of a reply that grants the vote or accepts the entries, and its value if it does.
+// Returns the field of a reply that grants the vote or accepts the entries, and its value if it does:
+// ("Success", 1) for a bool, or ("Status", 0) where 0 means OK. The path is empty if there is none.
 func (calls *callSamples) agreement(function squall.Function) (path string, value int) {
 	// The best proof is a bool that tells all agreements from all refusals of stale requests.
 	if path, value = calls.replies.flagFor(isAgreeing, onlyBools); path != "" {
@@ -88,7 +89,7 @@ func (calls *callSamples) agreement(function squall.Function) (path string, valu
 		}
 	}
 
-	// A number needs more proof, since a hint for the leader may be set only in some refusals. So it also
+	// A number needs more proof, since a hint like ConflictIndex may be set only in some refusals. So it also
 	// has to fit the refusals of entries that did not match.
 	if function == squall.RequestVote || len(calls.mismatches) > 0 {
 		return slices.Concat(calls.replies, calls.mismatches).flagFor(isAgreeing, anyNumber)
@@ -142,7 +143,10 @@ func (in *inference) inferPrevious(requests sampleList) path {
 	return nil
 }
 
-// Marks each request with the term of its previous entry, if that is a command and no other had its index.
+// Labels each request with the prevLogTerm that it should have, where the survey can know that.
+//
+// Say a request's entries follow index 4. If Start has returned index 4 just once, in term 2, and that
+// command was applied, the label is 2.
 func (in *inference) markPreviousTerms(requests sampleList) {
 	applied := in.members[0].entries
 	for _, request := range requests.with(previousIndex) {

@@ -1,8 +1,8 @@
 package lab
 
-// Finds the indexes that reports show. They stand there under their own names, so a field that is taken by
-// mistake accuses nobody, and either the name or the behaviour is enough. That matters if the solution panics
-// early in the survey.
+// This file finds fields like lastApplied and nextIndex in the samples of the survey, a trial run of three
+// servers. Reports only print these fields, and no rule is judged by them. So a wrong choice does no harm,
+// and either the name or the behaviour is enough. That matters if the solution panics early in the survey.
 
 import (
 	"reflect"
@@ -60,6 +60,8 @@ func (c *cluster) samplePeerFields(self *member, last int) {
 }
 
 // Notes one value of a field for a peer, and whether it follows a log that ends at index last.
+//
+// For progress[1].next, list is "progress" and number is "next". For nextIndex[1], number is empty.
 func (all *samples) notePeerField(list, number string, value reflect.Value, last int) {
 	// A nested path within an element mostly leads back to the Raft.
 	isNested := strings.Contains(strings.TrimSuffix(number, atomicValue), ".")

@@ -116,8 +116,10 @@ func (in *inference) chooseLogByType(paths []string, isNamed bool) (log entryLis
 	return entryList{}, false
 }
 
-// Counts the survey's commands in a list, over all samples before a snapshot. keepsApplied says that in at
-// least half of those that matter, the list has as many commands as the server has applied.
+// Counts the survey's commands in a list, over all samples before a snapshot.
+//
+// keepsApplied tells a log from a queue: a server that has applied three commands still has three in its log.
+// That has to hold in at least half of the samples in which the server has applied any.
 func (in *inference) countCommands(list entryList) (total int, keepsApplied bool) {
 	var complete, incomplete int
 	for _, server := range in.servers.where(compactedIndex, 0) {
@@ -136,6 +138,9 @@ func (in *inference) countCommands(list entryList) (total int, keepsApplied bool
 
 // Finds command and term in the elements of a list by their values. The holders are samples of servers or of
 // requests, which have the list at this path.
+//
+// If Start has taken command 1001 in term 3, the element {T: 3, Op: 1001} suggests Op as command and T as
+// term.
 func (in *inference) entriesIn(holders sampleList, path string) (list entryList, holdsEntries bool) {
 	list.path = path
 
@@ -217,6 +222,8 @@ func (in *inference) positionsIn(holder *sample, list entryList) map[int]int {
 
 // Returns the index of a list's first element, going by the index that Start returned for its first
 // command.
+//
+// If that command is in log[1], and Start returned 6 for it, the list begins at index 5.
 func (in *inference) firstIndexOf(holder *sample, list entryList) (index int, isKnown bool) {
 	for at, element := range holder.lists[list.path] {
 		if known := in.commands[element.numbers[list.command]]; known.index > 0 {
@@ -228,6 +235,8 @@ func (in *inference) firstIndexOf(holder *sample, list entryList) (index int, is
 
 // Whether a leader's log has entries of its own before a command, and Start has left them out of the index.
 // That is a design, and no fault. Positions in such a log are not the indexes of applyCh.
+//
+// For example, the log is [dummy, no-op, command], and Start has returned index 1 for the command.
 func (in *inference) hasUncountedEntries(log entryList, dummies int) bool {
 	for _, leader := range in.servers.where(compactedIndex, 0).where(isLeading, 1) {
 		// The entries without a command so far. The dummies have none either, but are no entries.

@@ -328,7 +328,7 @@ func decodeSnapshot(data []byte) []entry {
 // Returns the snapshot in these bytes, which may have the solution's own data around it; nil if there is
 // none.
 func findSnapshot(data []byte) []entry {
-	// A snapshot begins with the length of an encoded number, in four bytes. That is a tag and a varint.
+	// A snapshot begins with its last index. labgob writes that as four bytes of length, a tag and a varint.
 	const lengthBytes = 4
 	const longestNumber = 1 + binary.MaxVarintLen64
 

@@ -2,7 +2,9 @@ package lab
 
 // This file compares a server's state before and after a change: its term, vote, role, log and snapshot.
 //
-// In a state, -1 stands for a term, vote or index that is absent or not known.
+// In a state, -1 stands for a term, vote or index that is absent or not known. Its log begins at index 1 even
+// after a snapshot, and base is the last compacted index. [node.depart] records a step that the paper does
+// not allow, with site as the solution's code that took it.
 
 import (
 	"slices"
@@ -72,6 +74,8 @@ func (n *node) judgeRole(before, now *state, site *shim.Site) {
 }
 
 // Whether two logs with the same base end with the same entry at the same index, but differ before it.
+//
+// For example, the terms 1 1 1 become 1 2 1: entry 2 was overwritten, and entry 3 should have gone with it.
 func isReplacedInTheMiddle(before, now *state) bool {
 	last := len(before.log)
 	hasSameEnd := last > 0 && last == len(now.log) && before.log[last-1] == now.log[last-1]

@@ -2,7 +2,9 @@ package lab
 
 // This file judges how a server answers a leader, by the steps of AppendEntries in figure 2.
 //
-// In a state or a request, -1 stands for a term, vote or index that is absent or not known.
+// In a state or a request, -1 stands for a term, vote or index that is absent or not known. A state's log
+// begins at index 1 even after a snapshot, and base is the last compacted index. [node.depart] records a step
+// that the paper does not allow.
 
 import (
 	"reflect"
@@ -54,7 +56,8 @@ func (n *node) noteAcknowledgement(rpc *handled) {
 }
 
 // Judges what a leader's request has done to the log, by the steps of AppendEntries in figure 2. Only the
-// first fault is told. The handler must have run alone.
+// first fault is reported. Call it only if rpc.ranAlone(): otherwise other code may have changed the log
+// during the handler, and rpc.before and rpc.after are nil.
 func (n *node) judgeLog(rpc *handled) {
 	before, after := rpc.before, rpc.after
 	first, last := rpc.previous+1, rpc.lastIndex()

@@ -2,7 +2,8 @@ package lab
 
 // This file judges a leader: how it has won its term, and what it removes and commits in that term.
 //
-// In a state, -1 stands for a term, vote or index that is absent or not known.
+// In a state, -1 stands for a term, vote or index that is absent or not known. [node.depart] records a step
+// that the paper does not allow, with site as the solution's code that took it.
 
 import (
 	"cmp"
@@ -39,6 +40,9 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 }
 
 // Checks that the new leader of a term has voted only for itself, and has recorded and saved that vote.
+//
+// It compares three views: n.memory has the solution's fields now, stored.atSave has them at its last save,
+// and stored.Vote is the harness's own note of the last vote, given in stored.VoteTerm.
 func (n *node) judgeOwnVote(term int, site *shim.Site) {
 	stored := &n.storage
 	if stored.VoteTerm == term && stored.Vote != n.me {

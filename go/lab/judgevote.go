@@ -2,7 +2,9 @@ package lab
 
 // This file judges how a server answers a candidate, by the steps of RequestVote in figure 2.
 //
-// In a state, -1 stands for a term, vote or index that is absent or not known.
+// In a state, -1 stands for a term, vote or index that is absent or not known. The voter's states before and
+// after a handler are known only if it ran alone, with no other code in between. [node.depart] records a step
+// that the paper does not allow.
 
 import (
 	"fmt"

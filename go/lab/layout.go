@@ -90,6 +90,9 @@ func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry 
 
 // Returns the log's slice, the index of the last compacted entry (the base), and the position in the slice of
 // the entry after the base. The base is -1 if the log does not tell it.
+//
+// After Snapshot(5) the base is 5. The position is 0 if log[0] is entry 6, and 1 if log[0] is a dummy that
+// stands for the snapshot.
 func (l *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, position int) {
 	slice = l.Log.Slice.in(raft)
 	if slice.Kind() != reflect.Slice {

@@ -119,8 +119,11 @@ func (n *node) look(site *shim.Site, how scrutiny) {
 	}
 }
 
-// Reads the solution's memory, and mirrors and tells what has changed. It judges nothing, since the state may
-// be half changed. Returns the state as it is in memory, even if its log is held back.
+// Reads the solution's memory, writes changes of the log to Squall's disk, and adds events for the report. It
+// judges nothing, since the state may be half changed.
+//
+// A log in the middle of a compaction is held back: n.memory keeps the old one. The result has the new log in
+// any case.
 func (n *node) glance(site *shim.Site, how scrutiny) state {
 	memory, stored := &n.memory, &n.storage
 	if !memory.isReadable {
@@ -171,6 +174,8 @@ func (s *state) hasSameLogAs(other *state) bool {
 }
 
 // Whether only one of the two steps of a compaction shows: the base has moved, or the first entry has gone.
+//
+// If Snapshot(5) has set lastIncludedIndex = 5 but not yet cut the slice, entry 1 seems to have index 6.
 func (seen *memory) mayBeHalfCompacted(before *state, earlier outline) bool {
 	// A snapshot that the service has taken over explains the change, and an empty log has nothing to cut.
 	oldBase := before.base
@@ -245,7 +250,7 @@ func (n *node) readLog(now *state, how scrutiny) {
 		compacted = memory.log
 	}
 	if base > len(compacted) {
-		// The snapshot has yet to show.
+		// The harness has not seen the compacted entries yet, so the state keeps its old log.
 		return
 	}
 	log := append(make([]entry, 0, base+seen.length), compacted[:base]...)

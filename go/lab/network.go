@@ -171,7 +171,8 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	site := shim.Here(harnessFrames)
 	network, layout := &n.network, n.layoutOf(method)
 
-	// What the server has changed before the call belongs before the request in its story.
+	// Other goroutines may overtake a caller that holds no lock. Then read the server's state, so that the
+	// report lists its changes before this request.
 	if shim.Guards.Holders == 0 {
 		shim.Preempt(false)
 	}

@@ -148,7 +148,8 @@ func (n *node) start(isRestart bool) {
 	n.printStateBeforePanic()
 	n.within("Make", func() { n.make(n.me, n.servers, n.call) })
 
-	// The state is whole whenever the Raft holds none of its locks, so the harness looks then.
+	// The state is consistent whenever the Raft holds none of its locks. Unguarded is called at each such
+	// moment, with the code that had taken the lock.
 	eachLock(n.value, (*shim.Lock).Guard)
 	n.watchIndexes()
 	shim.Unguarded = func(site *shim.Site) {
@@ -197,6 +198,9 @@ func (n *node) judgeGetState() {
 
 // Puts the running goroutine to sleep for up to 16 ms, with a chance of one in odds, unless its grace
 // protects it. That lets other goroutines and messages overtake it.
+//
+// isBeforeLock says that the goroutine is about to take a lock. An RPC handler is safe until it asks for its
+// second lock, and GetState is always safe.
 func (n *node) preempt(odds int, isBeforeLock bool) {
 	if isBeforeLock && n.grace == beforeFirstLock {
 		n.grace = beforeSecondLock

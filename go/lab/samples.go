@@ -222,6 +222,8 @@ func (all sampleList) byHits(truth truth, offset int) []string {
 
 // Returns the paths whose number is the truth plus this offset in at least this share of the samples that
 // know the truth. The path with the most hits comes first.
+//
+// For example, equalTo(trueTerm, 1, 0.9) returns the fields that were the term plus 1 in 90 % of the samples.
 func (all sampleList) equalTo(truth truth, offset int, share float64) (fitting []string) {
 	// Many fields are always 0, 1 or 2, so hits with only one such value prove nothing.
 	const largestUsual = 2
@@ -256,6 +258,8 @@ const (
 
 // Returns the first path that has one value wherever the truth is 1, and never that value where it is 0. The
 // path is empty if there is none.
+//
+// For isLeading it returns ("role", 2) if role is 2 in all leaders, and in no other server.
 func (all sampleList) flagFor(truth truth, allowed flagTypes) (path string, value int) {
 	// It takes samples of both kinds to tell a flag from a constant.
 	set, unset := all.where(truth, 1), all.where(truth, 0)

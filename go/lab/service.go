@@ -2,6 +2,9 @@ package lab
 
 // This file plays the service above the solution's Raft. It checks each message on applyCh against the log
 // and against the messages before it, takes snapshots, and hands the applied entries to Squall.
+//
+// [node.look] reads the solution's fields into n.memory. [node.judge] fails the run unless its text is empty,
+// while [node.depart] only records a step that the paper does not allow.
 
 import (
 	"bytes"
@@ -121,6 +124,8 @@ func (n *node) judgeRepeat(message applyMessage) {
 
 // Moves the service towards this index, over the entries that the solution has added by itself. Those have
 // no command, and need not come on applyCh.
+//
+// If the service is at index 3, entry 4 is a leader's no-op, and index 5 comes, it moves to index 4.
 func (n *node) skipOwnEntries(index int) {
 	service, log := &n.service, n.memory.log
 	for service.index+1 < index && service.index < len(log) {

@@ -166,7 +166,8 @@ func (n *node) promiseEntries(index int) {
 // Takes the first look at a solution whose Make has returned. After a restart it checks that the server has
 // kept its promises. stored is what was saved before Make.
 func (n *node) recover(isRestart bool, stored *saved) {
-	// The first state is no change, so it is mirrored but not judged.
+	// Squall's disk still has the log from before a crash, so bring it up to date. The first state counts as
+	// judged: a shorter log after a restart is no deletion by the solution.
 	mirrored := n.memory.log
 	n.memory.isReadable = true
 	n.memory.state = n.read(thoroughly)

@@ -90,6 +90,8 @@ func (s *story) lastEvent() *event {
 }
 
 // Extends an event by the next one with the same cause.
+//
+// The text becomes, say, "moves to term 3; grants its vote to S1 in term 3".
 func (told *event) absorb(next *event) {
 	told.text += "; " + next.text
 	told.term = next.term
@@ -114,8 +116,8 @@ func (s *story) count(what string, number int, place string) {
 	s.counts = append(s.counts, event{kind: eventKind("count " + what), first: number, place: place})
 }
 
-// Appends words to the last event, unless it already ends with them. They are worth telling only together
-// with a change of state, so they are dropped if the last event is none.
+// Appends words such as "saves" to the last event, unless it already ends with them. They are dropped if this
+// step has no event yet, or if the last one is a departure from the paper or a message on applyCh.
 func (s *story) addToLast(text string) {
 	last := s.lastEvent()
 	if last == nil || last.isDeparture() || last.isOnApplyCh() {

@@ -64,7 +64,8 @@ func survey(solution Solution, given settings) *findings {
 
 // Tries the parts that Squall asks for, up to the first that is not written.
 func (c *cluster) runScript(given settings, found *findings) {
-	// Code that should save and never does is a fault, which only the source tells from an unwritten part.
+	// If nothing was saved, the part still counts as written when Squall has found code for saving in the
+	// source. The setting `persists` says so.
 	persists := func() bool {
 		found.neverSaves = !c.hasSaved()
 		return !found.neverSaves || given.has("persists")
@@ -142,7 +143,8 @@ func (c *cluster) elect() bool {
 		c.start(me, nil, nil)
 	}
 
-	// If only one server ever leads, these samples tell its role from its number.
+	// Sample before any election. If only S0 ever led, `me == 0` would otherwise look like the mark of a
+	// leader.
 	c.sampleAll()
 
 	isolated := len(c.members) - 1

@@ -1,7 +1,8 @@
-//! Faults around a departure from the paper that did no harm, to bring the harm about.
+//! Adds faults to a run in which a server broke a rule of the paper without harm, so that the harm shows.
 //!
-//! Mostly the leader repairs such a departure with its next request, or the other servers outvote it. A chase
-//! is the same run with faults that keep them from that.
+//! Such a step is a *departure*: say, a follower acknowledges an entry that it has not stored. Mostly the
+//! leader repairs that with its next request, or the other servers outvote it. A *chase* is the same run with
+//! faults that prevent this.
 
 use super::event::{Area, Event, Kind};
 use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
@@ -26,7 +27,7 @@ const AFTERMATH: Duration = Duration::from_secs(3);
 /// The most runs that try to elect a second leader of a term.
 const MOST_RIVAL_ELECTIONS: usize = 5;
 
-/// The chases of a departure in a run.
+/// Variants of `run`, each with other faults around the time of `departure`.
 pub(super) fn chases(run: &Run, departure: &Event, part: Part) -> Vec<Plan> {
     let server = Target::Node(departure.node);
     let at_once = departure.time + INSTANT;
@@ -73,7 +74,8 @@ fn making_it_count(run: &Run, departure: &Event) -> Option<Plan> {
         return Some(with_fault(run, departure, start, mute(Target::Node(departure.node))));
     }
 
-    // With the largest minority away, the leader commits by this server's word.
+    // Cut off as many others as the cluster can bear: two of five, say. The leader then needs this server's
+    // acknowledgement for each commit.
     let election =
         run.events.iter().rfind(|event| event.kind == Kind::Leader && event.time <= departure.time)?;
     let servers = run.script.cluster.voters;
@@ -87,8 +89,8 @@ fn making_it_count(run: &Run, departure: &Event) -> Option<Plan> {
 
 /// For a leader with too few votes: runs in which the others may elect their own leader of that term.
 ///
-/// They have only one try at that term, which a split vote or a late reply spoils. So one run begins with
-/// each server's part in that election, and in the one before it.
+/// The others have only one try at that term, which a split vote or a late reply spoils. So there are several
+/// runs. Each cuts the candidate off just before another of the last votes and campaigns.
 fn rival_elections(run: &Run, departure: &Event) -> Vec<Plan> {
     if departure.departure() != Some("vote/few-votes") {
         return Vec::new();

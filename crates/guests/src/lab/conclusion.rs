@@ -38,7 +38,8 @@ impl Outcome {
         Self { name: name_of(part), result: Standing::NotTested, text: why.into(), runs: 0 }
     }
 
-    /// A part after its hunt, in which it has missed `missed` demands of the course.
+    /// The outcome of a part whose seeds have been tried. `missed` counts the course's limits that the
+    /// solution has exceeded, such as that on RPCs.
     pub(super) fn of_hunt(part: Part, hunted: &Hunted, missed: u64) -> Self {
         let runs = counted(hunted.runs, "run");
 

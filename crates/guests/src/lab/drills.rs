@@ -73,7 +73,7 @@ impl Drill {
         }
     }
 
-    /// Whether it has to run to its end, although the cluster has done what it owes.
+    /// Whether it counts elections, RPCs or bytes, and so must not end early once the servers agree.
     pub(super) const fn is_measured(self) -> bool {
         matches!(self, Self::Counted | Self::LongLog)
     }
@@ -188,7 +188,10 @@ fn add_backlog(plan: &mut Plan, commands: u64, part: Part) {
     give_steadily(plan, Time::ZERO);
 }
 
-/// The run of a script in which nothing changes after this period, so that its deadlines can pass.
+/// A copy of `script` in which the faults of `period` never end, so that the course's deadlines can pass.
+///
+/// Say n1 was cut off from 5 s to 7.5 s, and the others committed nothing in that time. In the copy n1 stays
+/// cut off, and the run ends at 15 s.
 pub(super) fn prolonged(script: &Plan, period: &Range<Time>) -> Plan {
     let mut plan = script.clone();
     plan.duration = (period.start + AGREEMENT_WITHIN).since(Time::ZERO);

@@ -152,7 +152,8 @@ impl Event {
         self.first_index
     }
 
-    /// The solution's function in which it happened, with its callers.
+    /// The solution's code in which it happened: `ticker (raft.go:12)` for the detail
+    /// `in ticker (raft.go:12)`. An innermost helper such as `lock` is left out.
     pub(super) fn place(&self) -> Option<String> {
         let calls = self.detail_after("in ").or_else(|| self.detail_after("sent in "))?;
 

@@ -160,8 +160,10 @@ impl Finding<'_> {
         self.own_rule() == Some(OwnRule::PersistentState) || self.restart_before_apply().is_some()
     }
 
-    /// The term that a leader has just taken without stepping down, if the checkers count that as a second
-    /// vote.
+    /// The term that a leader has just taken without stepping down, if that is behind a failure of two votes.
+    ///
+    /// Say the leader of term 2 votes for another server in term 3, and stays leader. The checkers count
+    /// leading term 3 as a vote for itself, and so as a second vote. This returns 3.
     fn term_kept_in_office(&self) -> Option<u64> {
         if self.property() != Some(Property::OneVote) {
             return None;

@@ -61,7 +61,8 @@ pub(super) struct Flood {
     pub(super) place: String,
 }
 
-/// The demands that a solution has missed in this run of a drill.
+/// The demands that a solution has missed in this run of a drill. Each check that is called here returns
+/// `None` if its demand is met.
 pub(super) fn missed(drill: Drill, run: &Run, year: Year) -> Vec<Missed> {
     let elections: Vec<&Event> = run.events.iter().filter(|event| event.kind == Kind::Leader).collect();
     let has_commands = run.script.clients.is_some();
@@ -121,7 +122,7 @@ fn term_zero(first: &Event) -> Option<Missed> {
 
 /// The demand on the RPCs up to this first election.
 fn too_many_to_elect(run: &Run, election: &Event) -> Option<Missed> {
-    // The tester counts on until its next look.
+    // The tester counts RPCs until it sees the leader: up to 1 s for an election at 0.7 s.
     let looks = election.time.nanos().div_ceil(BETWEEN_LOOKS.nanos());
     let seen = Time::ZERO + BETWEEN_LOOKS.saturating_mul(looks);
 
@@ -273,7 +274,7 @@ pub(super) fn flood_before(run: &Run, end: Time) -> Option<Flood> {
     Some(Flood { rpcs: requests.len(), place: usual_place(&requests)? })
 }
 
-/// The RPCs that were sent in this span. The number of each is that of the commands in it.
+/// The RPCs that were sent in this span. `number()` of each is the number of commands that it carries.
 fn requests(run: &Run, span: Range<Time>) -> Vec<&Event> {
     counts(run, Count::Sent).filter(|request| span.contains(&request.time)).collect()
 }

@@ -113,6 +113,9 @@ impl Progress {
     }
 
     /// The stall, if a deadline of the present period has passed by this time.
+    ///
+    /// Say a drill cuts off the leader n1 at 3 s. If neither n2 nor n3 has led by 8 s, that is a stall. If
+    /// one has, both have until 13 s to apply a new command.
     pub(super) fn stall(&self, now: Time) -> Option<Stall> {
         // Nothing is owed without a majority.
         let period = self.period.as_ref()?;
@@ -139,6 +142,9 @@ impl Progress {
 
     /// Since when a server has been without a majority, if its whole candidacy for this term fell in that
     /// time.
+    ///
+    /// Say n1 is cut off at 3 s, when the highest term is 2. This returns 3 s for term 3, which n1 can't have
+    /// won. For term 2 it returns `None`, since the votes may have come before the cut.
     pub(super) fn in_minority_since(&self, node: NodeId, term: u64) -> Option<Time> {
         // The periods of a storm don't follow its faults.
         if !self.is_drill {
@@ -238,7 +244,8 @@ impl Progress {
         }
     }
 
-    /// A majority whose members all reach each other, if the servers that one of them reaches are such.
+    /// A majority whose members all reach each other. Only one set is tried for each server: all that it
+    /// reaches.
     fn majority(&self) -> Option<NodeSet> {
         for node in self.nodes() {
             let group = self.reached_by(node);

@@ -91,7 +91,7 @@ impl Failure {
         matches!(record.body, Body::Panicked { message } if message.contains("units of fuel"))
     }
 
-    /// The failure as shrinking tells it from others.
+    /// The failure in the shrinker's form, whose signature tells whether a smaller run fails in the same way.
     pub(super) fn for_shrinking(&self, faults: usize) -> fuzz::Failure {
         let signature = match self {
             Self::Broken { name, .. } => Signature::of_rule(name),
@@ -293,7 +293,8 @@ impl Watch {
     fn is_binding(&self, check: &Check) -> bool {
         let events = &self.run.events;
         match property_named(check.name) {
-            // Two habits of solutions make logs differ, and may still do no harm.
+            // Logs may differ without harm if a server has kept stale entries after a snapshot, or has gone
+            // on leading after a restart.
             Some(Property::LogMatching) => {
                 let has_kept_suffix = events.iter().any(|event| event.departure() == Some(SUFFIX_KEPT));
                 !has_kept_suffix && !has_resumed_leadership(events)

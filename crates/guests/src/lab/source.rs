@@ -103,7 +103,8 @@ impl<'a> Source<'a> {
     /// Whether its method `Snapshot` uses none of its parameters, as in the course's skeleton; `None` if it
     /// declares no such method.
     pub(super) fn has_empty_snapshot(&self) -> Option<bool> {
-        // Outside of all brackets, only the receiver of a method ends right before a name.
+        // Find `) Snapshot(` in `func (rf *Raft) Snapshot(index int, snapshot []byte)`. The parameters'
+        // names, here `index` and `snapshot`, each follow a `(` or a comma.
         let is_head = |[receiver_end, name, opening]: &[Token<'_>; 3]| {
             receiver_end.text == ")" && name.text == "Snapshot" && name.depth == 0 && opening.text == "("
         };
@@ -128,8 +129,9 @@ impl<'a> Source<'a> {
         Some(!body.any(|token| parameters.contains(&token.text)))
     }
 
-    /// A file with only the constants, and the functions of a wanted name that need no tester; `None` if
-    /// there are none.
+    /// Cuts a file of the course's tester down to what a solution may borrow: its constants, and the
+    /// functions for which `is_wanted` holds. Declarations that use one of `TESTER_PACKAGES` are left out.
+    /// Returns the text of the new file; `None` if nothing is left.
     pub(super) fn helpers(&self, is_wanted: impl Fn(&str) -> bool) -> Option<String> {
         let mut kept = Vec::new();
         for declaration in self.declarations() {
@@ -164,7 +166,7 @@ impl<'a> Source<'a> {
         Some(file)
     }
 
-    /// The names that it uses of the package with this name.
+    /// The names that it uses of a package: for `os`, `Getenv` if the file has `os.Getenv("HOME")`.
     pub(super) fn selected(&self, package: &str) -> impl Iterator<Item = &'a str> {
         self.uses(package).into_iter().map(|used| used.member)
     }
@@ -187,7 +189,8 @@ impl<'a> Source<'a> {
         names
     }
 
-    /// The lines that send on a channel whose name suggests applyCh.
+    /// The lines that send on a channel whose name suggests applyCh: `rf.applyCh <- msg`, but not
+    /// `rf.applySignal <- true`.
     pub(super) fn apply_lines(&self) -> impl Iterator<Item = usize> {
         self.tokens.array_windows().filter_map(|[channel, less, minus, value]| {
             // An arrow at the beginning of the next line would receive from another channel.

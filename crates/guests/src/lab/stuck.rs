@@ -182,6 +182,9 @@ impl<'a> Stuck<'a> {
 
     /// The states of all servers, then the last calls that should have helped, and then the goroutines of the
     /// server that should have acted.
+    ///
+    /// Say n1 leads, and only n3 lags. This returns all states, the last calls from n1 to n3, and the
+    /// goroutines of n3.
     pub(super) fn final_states(&self) -> Vec<&'a Event> {
         // The calls that should have helped go to a server that lags, or else to any other of the group.
         let caller = self.caller();

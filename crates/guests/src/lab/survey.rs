@@ -199,7 +199,8 @@ fn variables_of_user(solution: &Solution) -> Vec<String> {
 
 /// The number of parts that the survey tries: all, or all but the last, which is `snapshots`.
 fn parts_to_survey(solution: &Solution) -> usize {
-    // The survey can call `Snapshot` only in a solution that commits, but the source tells in any.
+    // Skip snapshots if `Snapshot` is still the course's empty stub. The source shows that even for a
+    // solution that never commits, in which the survey would not get to call it.
     let is_each_empty: Vec<bool> =
         solution.files.iter().filter_map(|file| Source::new(&file.text).has_empty_snapshot()).collect();
     let has_only_empty_snapshots = is_each_empty.contains(&true) && !is_each_empty.contains(&false);
@@ -222,8 +223,10 @@ fn settings(solution: &Solution, named: &Named, parts: usize, steps: Option<u32>
     settings
 }
 
-/// Makes the survey, or as many of its steps as the solution survives. Its panic is left to the test, whose
-/// report needs the fields more than any other. `attempt` makes this many steps, or all for `None`.
+/// Makes the survey, or as many of its steps as the solution survives. A panic is not reported here but by
+/// the test, whose report needs the fields that were found before it.
+///
+/// `attempt` runs the survey from its start for this many steps, or all for `None`.
 fn longest_survey(attempt: impl Fn(Option<u32>) -> Result<Loaded>) -> Result<Loaded> {
     if let Ok(whole) = attempt(None) {
         return Ok(whole);

@@ -75,6 +75,8 @@ impl Trials {
     }
 
     /// The drill of a seed; `None` if the seed is a storm. The drills of the part take turns.
+    ///
+    /// Seeds 0 to 7 are drills, and then 10, 15, 20 and so on.
     fn drill(&self, seed: u64) -> Option<Drill> {
         let turn = if seed < FIRST_DRILLS {
             seed

@@ -61,7 +61,7 @@ impl Finding<'_> {
         match subject {
             Subject::Node(node) => departure.node == node,
             Subject::Term(term) => {
-                // What other servers do with their votes makes nobody vote twice.
+                // If a server has voted twice, only its own departures can explain that.
                 if self.property() == Some(Property::OneVote) && departure.node != self.node() {
                     return false;
                 }

@@ -80,7 +80,7 @@ impl Finding<'_> {
 
         self.write_violation(message, record, text);
 
-        // Without a story of its log, the message is all that shows what the server was doing.
+        // For a panic or a wrongly applied entry, only the last RPC may show what the server was doing.
         let may_lack_story =
             matches!(self.property(), Some(Property::SoundImplementation | Property::CommittedChain));
         if may_lack_story && let Some(Received { from, message, .. }) = self.received_at_failure() {

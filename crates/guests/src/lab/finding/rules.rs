@@ -84,6 +84,8 @@ const fn harm(property: Property) -> &'static str {
 }
 
 /// A message of Squall's checkers about a server, as a sentence in the lab's terms.
+///
+/// For example, "S0 voted for S0 in term 3" becomes "S0 became leader of term 3".
 pub(super) fn sentence(message: &str, server: &str) -> String {
     // The course speaks of majorities and of stored entries.
     let message = in_lab_terms(message);

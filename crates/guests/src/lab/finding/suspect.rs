@@ -80,6 +80,9 @@ impl Finding<'_> {
 
     /// The field that a departure is about, and the lines that may have set it. The harness sees only where
     /// the lock was taken, which is often some calls above.
+    ///
+    /// Say `AppendEntries` takes the lock, and its helper `stepDown` erases the vote. This returns the field
+    /// `votedFor` with `stepDown (raft.go:80)`.
     pub(super) fn assignments_behind(&self, departure: &Event) -> Option<Assignments<'_>> {
         let state = match departure.departure()? {
             "vote/term-back" => "term",
@@ -98,7 +101,8 @@ impl Finding<'_> {
         (!places.is_empty()).then_some(Assignments { field, places })
     }
 
-    /// The code behind a departure.
+    /// The code behind a departure. For a wrong commit that may begin with the helper that set the index, as
+    /// in `advance (raft.go:90), from replicate (raft.go:60)`.
     fn place_of(&self, departure: &Event) -> Option<String> {
         let place = departure.place()?;
 

@@ -74,6 +74,8 @@ impl Places {
 
     /// A place without its first function, if that only wraps labrpc's `Call`, as the course's
     /// `sendRequestVote` does.
+    ///
+    /// So `sendRequestVote (raft.go:30), from elect (raft.go:12)` becomes `elect (raft.go:12)`.
     pub(in crate::lab) fn without_wrapper<'a>(&self, place: &'a str) -> &'a str {
         let callees = self.callees.get(function_of(place));
         let is_wrapper = callees.is_some_and(|names| names.iter().all(|name| name == "Call"));

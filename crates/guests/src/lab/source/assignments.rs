@@ -32,8 +32,8 @@ impl<'a> Source<'a> {
         for line in self.tokens.chunk_by(|token, next| token.line == next.line) {
             let Some(left_side) = self.left_side(line) else { continue };
 
-            // Two words in a row begin a declaration, or the head of an `if` or a `for`. No statement can be
-            // added after these.
+            // Two words in a row, as in `var x = 1` or `if rf.term = t; ok {`, begin a declaration or the
+            // head of a block. No statement can be added after these.
             let has_two_words = left_side
                 .array_windows()
                 .any(|[token, next]| token.kind == Kind::Word && next.kind == Kind::Word);
@@ -73,6 +73,9 @@ impl<'a> Source<'a> {
 
     /// The offset after the statement that begins with this token. It is `None` unless the statement has its
     /// lines to itself.
+    ///
+    /// `rf.log = append(rf.log, entry)` ends after its `)`, even if that is on a later line.
+    /// `rf.a = 1; rf.b = 2` gives `None`.
     fn end_of_statement(&self, first: &Token<'_>) -> Option<usize> {
         let position = self.tokens.partition_point(|token| token.start < first.start);
         for [token, next] in self.tokens[position..].array_windows() {

@@ -125,7 +125,7 @@ impl Source<'_> {
         edits
     }
 
-    /// The offset of the body of each function literal that a `go` statement starts, unless it has results.
+    /// The offset after the `{` of each `go func(peer int) {`. Function literals with results are left out.
     fn goroutine_bodies(&self) -> Vec<usize> {
         let mut bodies = Vec::new();
         for (position, [keyword, next]) in self.tokens.array_windows().enumerate() {
@@ -145,7 +145,8 @@ impl Source<'_> {
         bodies
     }
 
-    /// The offset of the body of each loop that has at most a condition. Only such loops are used to wait.
+    /// The offset after the `{` of each loop like `for {` or `for !rf.killed() {`. Only such loops are used
+    /// to wait, so those with `range` or with three clauses are left out.
     fn plain_loop_bodies(&self) -> Vec<usize> {
         let mut bodies = Vec::new();
         for (position, keyword) in self.tokens.iter().enumerate() {
