@@ -49,7 +49,7 @@ func (n *node) judgeOwnVote(term int, site *shim.Site) {
 		n.depart(secondVote, site, "leads term %d, in which it has voted for %s", term, server(stored.Vote))
 	}
 
-	// A lost vote is told once in a term.
+	// A lost vote is reported once in a term.
 	lacksVote := n.layout.Vote != nil && n.memory.term == term && n.memory.vote < 0
 	if lacksVote && stored.ErasedIn < term {
 		n.noteErasedVote(term)
@@ -78,7 +78,7 @@ func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 	}
 }
 
-// Judges the commit index that a leader has just raised. Only the first fault that applies is told.
+// Judges the commit index that a leader has just raised. Only the first fault is reported.
 func (n *node) judgeCommit(now *state, site *shim.Site) {
 	majority := n.servers/2 + 1
 	holders := n.holdersOf(now.commit, now.term)

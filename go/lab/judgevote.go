@@ -52,7 +52,7 @@ func (n *node) judgeVote(rpc *handled) bool {
 	return true
 }
 
-// Judges a granted vote by the voter's state before and after the handler. Only the first fault is told.
+// Judges a granted vote by the voter's state before and after the handler. Reports only the first fault.
 func (n *node) judgeVoter(rpc *handled) {
 	before, after, saved := rpc.before, rpc.after, &n.storage.atSave
 	candidate := rpc.envelope
