@@ -393,6 +393,20 @@ fn studies_that_cannot_be_compared_are_told() {
 }
 
 #[test]
+fn a_study_without_figures_is_refused_as_damaged() {
+    let bench = Bench::new();
+    let file = bench.write(
+        "empty",
+        r#"{"format": 1, "version": "1", "each": {"seeds": 1, "cells": [[]]}, "study": {"name": "x",
+            "first_seed": "0", "axes": [], "cells": [{"values": [], "trials": 1, "figures": []}]}}"#,
+    );
+
+    let output = diff(&file, &file, &[]);
+    exits(&output, 2);
+    assert!(stderr(&output).contains("damaged: its first cell has no figures"), "{}", stderr(&output));
+}
+
+#[test]
 fn what_cannot_be_compared_is_told() {
     let bench = Bench::new();
     let good = bench.runs("good", &scenario("x", (150, 300), ""), "0..3");

@@ -98,6 +98,10 @@ impl Study {
         // A comparison looks values up by cell, quantity and seed, so none of them may be missing.
         let quantities = study.cells.first().map(|cell| cell.figures.clone());
         let quantities = quantities.ok_or_else(|| format!("no cell of this study is finished\n{HELP}"))?;
+        if quantities.is_empty() {
+            return Err(damaged("its first cell has no figures"));
+        }
+
         let is_alike = |cell: &OfCell| cell.figures == quantities && cell.values.len() == study.axes.len();
         let is_whole = |columns: &Columns| {
             columns.len() == quantities.len() && columns.iter().all(|column| column.len() as u64 == seeds)
