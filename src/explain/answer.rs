@@ -4,6 +4,7 @@ use super::failures::{self, Failed};
 use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
 use super::stories::{self, Story};
+use super::words;
 use crate::render::page::{Form, NO_KINDS, Page};
 use crate::scene::Inspection;
 use squall_core::collections::{SharedSort, SortedSet};
@@ -54,13 +55,15 @@ pub(super) struct Answer<'a> {
 }
 
 impl<'a> Answer<'a> {
-    /// The answer about the whole run, or about the outage that the question names.
+    /// The answer about the whole run, or about the outage that the question names. If the proofs are slow,
+    /// `hint` gets a first answer before them.
     pub(super) fn new(
         plan: &'a Plan,
         report: &'a ExtendedReport,
         broken: &'a BrokenRules,
         inspection: &'a Inspection,
         question: Question,
+        hint: &dyn Fn(&str),
     ) -> Self {
         let periods = periods::all(report);
         let failed = failures::all(plan, report, &periods);
@@ -83,6 +86,12 @@ impl<'a> Answer<'a> {
             Some(place) => periods.get(place).copied().map(Story::single).into_iter().collect(),
             None => answer.choose(stories::all(plan, &periods)),
         };
+
+        if proofs::are_slow(plan, report)
+            && let Some(line) = shown.first().and_then(first_answer)
+        {
+            hint(&line);
+        }
         let proofs = proofs::all(plan, report, &shown, question.proves_all);
         answer.stories = shown.into_iter().zip(proofs).collect();
 
@@ -162,6 +171,12 @@ impl<'a> Answer<'a> {
         };
         story.periods().map(cost).sum()
     }
+}
+
+/// The reason that the run itself gives for a story, which the proofs may still correct.
+fn first_answer(story: &Story<'_>) -> Option<String> {
+    let why = story.main().why?;
+    Some(format!("first answer for {}, not yet proved: {why}", words::periods(story.longest())))
 }
 
 /// Some periods, by their ids.

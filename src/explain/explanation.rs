@@ -41,23 +41,24 @@ impl<'a> Explanation<'a> {
         Self { plan, report, question, spans, broken, inspection }
     }
 
-    /// The explanation as JSON. `hint` gets a line for the user if the trials would take too long.
+    /// The explanation as JSON. `hint` gets lines for the user: a first answer if the proofs are slow, and
+    /// help if the trials would take too long.
     pub(crate) fn document(&self, hint: &dyn Fn(&str)) -> String {
-        let answer = self.answer();
+        let answer = self.answer(hint);
         let help = self.help(&answer, hint);
         document::document(&answer, help.as_ref(), &self.spans, self.likelihood().as_ref())
     }
 
     /// Gives the explanation to `print` in two parts: the causes, and then what would have helped. The
-    /// trials for the second part take seconds, in which the first can be read. `hint` gets a line for the
-    /// user if they would take too long.
+    /// trials for the second part take seconds, in which the first can be read. `hint` gets the same
+    /// lines as for a [`document`](Self::document).
     pub(crate) fn tell(
         &self,
         form: &Form<'_>,
         print: &dyn Fn(&str) -> anyhow::Result<()>,
         hint: &dyn Fn(&str),
     ) -> anyhow::Result<()> {
-        let answer = self.answer();
+        let answer = self.answer(hint);
         let mut page = Page::new(form);
         if self.question.outage.is_some() {
             page.run_title(&answer);
@@ -80,8 +81,8 @@ impl<'a> Explanation<'a> {
     }
 
     /// Chooses the stories, and proves their blame.
-    fn answer(&self) -> Answer<'_> {
-        Answer::new(self.plan, self.report, &self.broken, &self.inspection, self.question)
+    fn answer(&self, hint: &dyn Fn(&str)) -> Answer<'_> {
+        Answer::new(self.plan, self.report, &self.broken, &self.inspection, self.question, hint)
     }
 
     /// Tries what an operator could have done, if that makes sense for this run.

@@ -15,6 +15,9 @@ use std::cmp::Reverse;
 /// same on every machine.
 const EVENTS: u64 = 15_000_000;
 
+/// This many events take about a second.
+const NOTICEABLE_EVENTS: u64 = 3_000_000;
+
 /// An event takes about this many times as long with a module or openraft as with Squall's Raft.
 const GUEST_COST: u64 = 30;
 
@@ -97,6 +100,11 @@ pub(super) fn cost_of_run(plan: &Plan, report: &Report) -> u64 {
         _ => false,
     };
     report.events.max(1).saturating_mul(if is_slow { GUEST_COST } else { 1 })
+}
+
+/// Whether the proof of a single fault in this run can keep the user waiting.
+pub(super) fn are_slow(plan: &Plan, report: &Report) -> bool {
+    cost_of_run(plan, report).saturating_mul(RUNS_ALONE) > NOTICEABLE_EVENTS
 }
 
 /// The proofs for these stories, the most important first. `is_unlimited` is whether they may take any time.

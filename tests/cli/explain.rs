@@ -1,6 +1,6 @@
 //! `squall explain`.
 
-use super::{squall, stderr, stdout};
+use super::{printed_until, squall, stderr, stdout};
 use crate::common::path;
 use std::fs;
 
@@ -147,4 +147,27 @@ fn outages_are_numbered_as_the_report_lists_them() {
     assert!(third.contains("Outage 3  while n2 led") && !third.contains("Outage 2"), "{third}");
     assert_eq!(stdout(&explain("--span", "2")), stdout(&explain("--outage", "2")));
     assert!(stderr(&explain("--span", "3")).contains("the run has 2 outages without a leader"));
+}
+
+#[test]
+fn the_causes_are_printed_before_measures_are_tried() {
+    let early = printed_until("--outage K", &["explain", "leader-crash", "--trials", "200", "--jobs", "1"]);
+    assert!(early.contains(": confirmed.") && !early.contains("What would have helped"), "{early}");
+}
+
+#[test]
+fn only_a_long_run_gets_a_first_answer_before_its_proofs() {
+    let first_answer = |duration: &str| {
+        let (_folder, file) = super::written(format!(
+            r#"(format: 1, name: "crash", duration: "{duration}", cluster: (voters: 5, first_leader: 2),
+                clients: (count: 4, arrival: OpenLoop(rate: 500)), faults: [(at: "1s", do: Crash(Leader))])"#
+        ));
+        let output = squall(["explain", &file, "--trials", "0", "--json"]);
+        serde_json::from_str::<serde_json::Value>(&stdout(&output)).expect("nothing but JSON");
+        stderr(&output)
+    };
+
+    assert_eq!(first_answer("3s"), "");
+    let line = first_answer("60s");
+    assert!(line.starts_with("first answer for outage") && line.contains("n2 crashed"), "{line}");
 }

@@ -39,6 +39,7 @@ use crate::common;
 use common::path;
 use std::ffi::OsStr;
 use std::fs;
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
@@ -49,6 +50,25 @@ fn squall<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
         .stdin(Stdio::null())
         .output()
         .expect("the program runs")
+}
+
+/// Stops the program as soon as it prints a line with `part`, and returns all that it has printed by then.
+fn printed_until(part: &str, arguments: &[&str]) -> String {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+    command.current_dir(path("")).args(arguments).stdin(Stdio::null()).stdout(Stdio::piped());
+    let mut child = command.spawn().expect("the program runs");
+
+    let mut printed = String::new();
+    for line in BufReader::new(child.stdout.take().expect("a pipe")).lines() {
+        let line = line.expect("text") + "\n";
+        if line.contains(part) {
+            child.kill().expect("the program stops");
+        }
+        printed += &line;
+    }
+
+    child.wait().expect("an end");
+    printed
 }
 
 fn stdout(output: &Output) -> String {
