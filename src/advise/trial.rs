@@ -84,6 +84,12 @@ impl Trial {
         }
     }
 
+    /// The figures of a run whose clients were held back for this long. Failed operations then weigh as much
+    /// as if the clients had been served during that time.
+    pub(crate) fn without_idle(self, idle: Duration) -> Self {
+        Self { length: self.length.saturating_sub(idle.nanos()), ..self }
+    }
+
     /// The failed operations as a time. If a tenth of the operations failed, it is a tenth of the run.
     pub(super) fn failing(&self) -> u64 {
         let failed = self.begun.saturating_sub(self.done);

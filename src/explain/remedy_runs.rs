@@ -4,7 +4,8 @@
 //! by that run's blame. Where it finds nothing to act on, the run stays as it is.
 //!
 //! A remedy can gain only where there is trouble. So if the trouble is over early, runs that end there sort
-//! out the useless remedies. The others get whole runs, which also show any harm that they do later.
+//! out the useless remedies. Their clients begin only shortly before the trouble, unless that changes the
+//! loss. The other remedies get whole runs, which also show any harm that they do earlier or later.
 //!
 //! If outages are long, the runs may have a thin load instead. The first seed then also runs under the full
 //! load: as it stands before all other runs, and afterwards with the remedies that matter. If the two loads
@@ -60,10 +61,18 @@ struct Baseline {
     /// The scenario with this seed, and with its full load.
     plan: Plan,
     thinning: Option<Thinning>,
-    /// The length of the runs, if they end before the scenario does.
-    cut_to: Option<Duration>,
+    cut_to: Option<Cut>,
     trial: Trial,
     report: ExtendedReport,
+}
+
+/// The part of a scenario that a short run has.
+#[derive(Clone, Copy)]
+struct Cut {
+    /// For how much longer than in the scenario the clients wait before their first operation.
+    idle: Duration,
+    /// The length of the run, with that idle time.
+    length: Duration,
 }
 
 impl<'a> RemedyRuns<'a> {
@@ -104,15 +113,15 @@ impl<'a> RemedyRuns<'a> {
         }
 
         let mut promising = all;
-        if let Some(short_runs) = self.until_end_of_trouble() {
+        if let Some(short_runs) = self.around_trouble() {
             let short = short_runs.race(remedies, &promising, usual)?;
             promising.retain(|&place| short.with_remedy[place].is_in_race(&short.present, self.request.goal));
         }
         self.race(remedies, &promising, usual)
     }
 
-    /// The first few runs, cut short after their trouble. `None` if that saves too little, or hides a loss.
-    fn until_end_of_trouble(&self) -> Option<Self> {
+    /// The first few runs, cut down to their trouble. `None` if that saves too little, or hides a loss.
+    fn around_trouble(&self) -> Option<Self> {
         let Request { plan, goal, hurries, .. } = self.request;
         let length = self.first.iter().map(Baseline::time_for_trouble).max()?;
 
@@ -122,8 +131,19 @@ impl<'a> RemedyRuns<'a> {
             return None;
         }
 
-        // Single operations may fail later on, outside of any outage.
-        let first: Vec<Baseline> = self.first.iter().map(|whole| whole.cut(length)).collect();
+        // An idle cluster costs little. But the trouble may need the earlier load, such as for a long log.
+        let idle = self.first.iter().map(Baseline::time_before_trouble).min()?;
+        let is_mostly_idle = idle.saturating_mul(2) >= length;
+        if is_mostly_idle && let Some(runs) = self.cut(Cut { idle, length }) {
+            return Some(runs);
+        }
+        self.cut(Cut { idle: Duration::ZERO, length })
+    }
+
+    /// The first few runs with this cut; `None` if it changes their loss. For example, single operations may
+    /// fail outside of any outage.
+    fn cut(&self, cut: Cut) -> Option<Self> {
+        let first: Vec<Baseline> = self.first.iter().map(|whole| whole.cut(cut)).collect();
         let trials = |runs: &[Baseline]| Trials(runs.iter().map(|run| run.trial.clone()).collect());
         if !trials(&first).lose_as_much_as(&trials(&self.first)) {
             return None;
@@ -232,15 +252,26 @@ impl Baseline {
         let outages = self.report.outages.iter().map(|outage| outage.from + outage.length);
         let slow_periods = self.report.slow_periods.iter().map(|slow| slow.to);
         let end = outages.chain(slow_periods).max().unwrap_or_default();
-
-        let client_timeout = self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
-        let margin = self.plan.cluster.raft.election_timeout.1.saturating_add(client_timeout);
-        end.since(Time::ZERO).saturating_add(margin)
+        end.since(Time::ZERO).saturating_add(self.time_to_find_leader())
     }
 
-    /// The same for runs of this length. Remedies are still aimed by the report of the whole run.
-    fn cut(&self, length: Duration) -> Self {
-        let mut short = Self { cut_to: Some(length), ..self.clone() };
+    /// How much later the clients of this run could begin, and still be at work when its first fault comes.
+    fn time_before_trouble(&self) -> Duration {
+        let first_fault = self.report.faults.iter().filter_map(|fault| fault.from_ns).min().unwrap_or(0);
+        let at_work =
+            self.plan.extras.clients_start.nanos().saturating_add(self.time_to_find_leader().nanos());
+        Duration::from_nanos(first_fault.saturating_sub(at_work))
+    }
+
+    /// The time for an election, and for a request to the wrong node.
+    fn time_to_find_leader(&self) -> Duration {
+        let client_timeout = self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
+        self.plan.cluster.raft.election_timeout.1.saturating_add(client_timeout)
+    }
+
+    /// The same for runs with this cut. Remedies are still aimed by the report of the whole run.
+    fn cut(&self, cut: Cut) -> Self {
+        let mut short = Self { cut_to: Some(cut), ..self.clone() };
         short.trial = short.trial_of(&self.plan);
         short
     }
@@ -267,15 +298,17 @@ impl Baseline {
     /// Runs a variant with the seed, the load and the length of this run.
     fn trial_of(&self, variant: &Plan) -> Trial {
         let mut variant = with_load(Plan { seed: self.plan.seed, ..variant.clone() }, self.thinning);
-        if let Some(length) = self.cut_to {
+        if let Some(cut) = self.cut_to {
+            variant.extras.clients_start += cut.idle;
+            variant.duration = cut.length;
+
             // Expectations are about the whole run.
-            variant.duration = length;
             variant.expectations.clear();
         }
 
         let judges = Judges::new(&variant).without_causes();
         let (trial, ..) = run(judges, &self.plan, &variant, outage_threshold(&self.plan));
-        trial
+        trial.without_idle(self.cut_to.map_or(Duration::ZERO, |cut| cut.idle))
     }
 }
 

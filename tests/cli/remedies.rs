@@ -200,7 +200,12 @@ fn work_is_not_left_undone_for_trouble_that_nobody_would_repair() {
 
 /// The `help` of a scenario with these fields as it is by default, and with as many seeds of full runs.
 fn quick_and_full_help(fields: &str) -> (Value, Value) {
-    let (_folder, file) = written(scenario(fields));
+    quick_and_full_help_for(&scenario(fields))
+}
+
+/// The same for the text of a whole scenario.
+fn quick_and_full_help_for(scenario: &str) -> (Value, Value) {
+    let (_folder, file) = written(scenario);
     let help = |flag: &str, value: &str| {
         let output = squall(["explain", &file, "--json", flag, value]);
         exits(&output, 0);
@@ -255,6 +260,16 @@ fn runs_that_end_after_early_trouble_keep_the_measures_that_whole_runs_find() {
     let (quick, full) = quick_and_full_help(
         r#"cluster: (voters: 3, first_leader: 2), clients: (count: 2, arrival: OpenLoop(rate: 200)),
         faults: [(at: "1s", for: "3s", do: Crash(Leader))]"#,
+    );
+    helping(&quick, "clients that ask another node");
+    assert_eq!(quick, full);
+}
+
+#[test]
+fn runs_whose_load_begins_near_the_fault_keep_the_measures_that_whole_runs_find() {
+    let (quick, full) = quick_and_full_help_for(
+        r#"(format: 1, name: "trouble", duration: "10s", cluster: (voters: 3, first_leader: 2),
+            clients: (count: 2, arrival: OpenLoop(rate: 200)), faults: [(at: "3500ms", do: Crash(Leader))])"#,
     );
     helping(&quick, "clients that ask another node");
     assert_eq!(quick, full);
