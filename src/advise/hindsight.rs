@@ -24,8 +24,6 @@ pub(crate) struct Hindsight {
     /// The lines of configuration that turn pre-vote on, if pre-vote helps.
     pre_vote: Option<Vec<String>>,
     timers: Vec<OtherTimers>,
-    /// Whether longer timers are proposed although the present ones suit in the long run.
-    is_only_for_such_stalls: bool,
 }
 
 /// Timers that would have helped.
@@ -33,6 +31,8 @@ pub(crate) struct Hindsight {
 struct OtherTimers {
     /// What they do, in words.
     effect: String,
+    /// Whether they only ride out stalls, while the present timers suit in the long run.
+    is_only_for_such_stalls: bool,
     rollout: Rollout,
 }
 
@@ -61,7 +61,11 @@ impl Hindsight {
                 "These timers keep the leader in office, although clients wait while it stalls. {}",
                 effect_on_failover(choice, present)
             );
-            timers.push(OtherTimers { effect, rollout: rollout_to(choice)? });
+            timers.push(OtherTimers {
+                effect,
+                is_only_for_such_stalls: present.is_advised,
+                rollout: rollout_to(choice)?,
+            });
         }
 
         // The timers with the shortest outages are proposed too, unless they are the same.
@@ -75,15 +79,10 @@ impl Hindsight {
                 daily(choice.needless_per_day),
                 daily(present.needless_per_day)
             );
-            timers.push(OtherTimers { effect, rollout: rollout_to(choice)? });
+            timers.push(OtherTimers { effect, is_only_for_such_stalls: false, rollout: rollout_to(choice)? });
         }
 
-        Some(Self {
-            system,
-            pre_vote: deployment.adds_pre_vote.then(|| deployment.pre_vote.clone()),
-            timers,
-            is_only_for_such_stalls: sturdy.is_some() && present.is_advised,
-        })
+        Some(Self { system, pre_vote: deployment.adds_pre_vote.then(|| deployment.pre_vote.clone()), timers })
     }
 
     /// Adds the proposals to a page, each with its settings.
@@ -101,11 +100,14 @@ impl Hindsight {
 
         for timers in &self.timers {
             page.paragraph(&timers.effect, GOOD);
+
+            // The reader has to know this before following the steps.
+            if timers.is_only_for_such_stalls {
+                let text =
+                    "If such stalls are rare, keep your timers: an election ends the wait sooner. Otherwise:";
+                page.paragraph(text, Style::new());
+            }
             timers.rollout.fill(page);
-        }
-        if self.is_only_for_such_stalls {
-            let text = "If such stalls are rare, keep your timers: an election ends the wait sooner.";
-            page.paragraph(text, Style::new());
         }
     }
 }

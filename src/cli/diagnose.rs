@@ -86,6 +86,11 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
     if let Some((out, incident)) = arguments.out.as_ref().zip(incident.as_ref()) {
         write_file(out, &incident.scenario)?;
     }
+
+    // The runs take seconds, in which the user can read what the logs show.
+    if !arguments.json {
+        output.print(diagnosis::text(&found, output.page()))?;
+    }
     let simulated = incident.as_ref().map(|it| simulate(it, arguments)).transpose()?.unwrap_or_default();
 
     let file = arguments.out.as_ref().map(|out| printable(&out.to_string_lossy()));
@@ -93,7 +98,9 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
     if arguments.json {
         output.print_json(&Document { found: &found, simulated: &simulated })?;
     } else {
-        output.print(diagnosis::text(&found, &fill, output.page()))?;
+        let mut page = output.page();
+        fill(&mut page);
+        output.print(page.text)?;
     }
     if let Some(page) = &arguments.page {
         write_file(page, &html::diagnosis::render(&found, &fill))?;
@@ -109,8 +116,9 @@ fn simulate(incident: &Incident<'_>, arguments: &Arguments) -> Result<Simulated,
     let threads = if arguments.seeds.is_some() { threads.without_hurry() } else { threads };
     let seeds = arguments.seeds.as_ref().unwrap_or(&USUAL_SEEDS);
 
-    Simulated::new(incident, arguments.out.is_some(), seeds, &threads)
-        .ok_or_else(|| threads.failure(Failure::Interrupted("not all runs were made, so there is no report")))
+    Simulated::new(incident, arguments.out.is_some(), seeds, &threads).ok_or_else(|| {
+        threads.failure(Failure::Interrupted("not all runs were made, so they have no result"))
+    })
 }
 
 fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure> {

@@ -1,6 +1,6 @@
 //! `squall diagnose` with metrics and with `--out`.
 
-use super::{exits, path, squall, stderr, stdout, written};
+use super::{exits, path, printed_until, squall, stderr, stdout, written};
 use serde_json::Value;
 use std::fs;
 
@@ -66,6 +66,23 @@ fn the_advice_is_the_one_in_the_guide() {
     let check = squall(["check", out]);
     exits(&check, 0);
     assert!(!stderr(&check).contains("warning"), "{}", stderr(&check));
+}
+
+#[test]
+fn what_the_logs_show_is_printed_before_the_runs() {
+    let (_folder, file) = written("");
+    let out = format!("{file}.ron");
+    let early =
+        printed_until("  Read ", &["diagnose", LOGS, "--out", &out, "--seeds", "0..5000", "--jobs", "1"]);
+    assert_eq!(early, stdout(&squall(["diagnose", LOGS])));
+}
+
+#[test]
+fn the_reason_to_keep_the_timers_comes_before_the_steps_that_change_them() {
+    let (_folder, file) = written("");
+    let report = stdout(&squall(["diagnose", LOGS, "--out", &format!("{file}.ron"), "--seeds", "0..10"]));
+    let (_, after) = report.split_once("keep your timers").expect("the reason");
+    assert!(after.contains("--election-timeout=") && after.contains("Restart one server"), "{report}");
 }
 
 #[test]

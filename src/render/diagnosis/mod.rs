@@ -23,8 +23,8 @@ pub(super) const PAGE_ROWS: usize = 1_000;
 /// Maximum number of members that are listed.
 const MOST_MEMBERS: usize = 18;
 
-/// The report for a terminal. `simulated` adds what follows from runs.
-pub(crate) fn text(found: &Diagnosis, simulated: &dyn Fn(&mut Page<'_>), mut page: Page<'_>) -> String {
+/// The report for a terminal, without the results of any runs.
+pub(crate) fn text(found: &Diagnosis, mut page: Page<'_>) -> String {
     if found.clusters.is_empty() {
         page.title("etcd", "(metrics only)");
         page.gap();
@@ -50,7 +50,6 @@ pub(crate) fn text(found: &Diagnosis, simulated: &dyn Fn(&mut Page<'_>), mut pag
     }
 
     page.paragraph(&read(found), FAINT);
-    simulated(&mut page);
     page.text
 }
 
