@@ -11,7 +11,7 @@ use squall_logs::{Cluster, Evidence, Metrics, Origin};
 use std::ops::RangeInclusive;
 
 /// The most operations of clients in one election timeout. More would only take time.
-const MOST_OPERATIONS: f64 = 100.0;
+const MOST_OPERATIONS: f64 = 50.0;
 
 /// A number of members or a logged election timeout is taken only within these ranges.
 const USUAL_VOTERS: RangeInclusive<usize> = 3..=9;
@@ -252,7 +252,7 @@ impl Load {
     fn new(metrics: &[&Metrics], voters: usize, highest_rate: f64) -> Self {
         let Some((writes, reads)) = measured::load(metrics, voters).filter(|(writes, _)| *writes > 0.0)
         else {
-            return Self { rate: highest_rate / 4.0, put_percent: 100.0, origin: "assumed".into() };
+            return Self { rate: highest_rate / 2.0, put_percent: 100.0, origin: "assumed".into() };
         };
 
         let rate = writes + reads;
