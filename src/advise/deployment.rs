@@ -13,8 +13,8 @@
 //! A [`Laboratory`] makes the runs. Functions that take one return `None` if its runs were interrupted.
 
 use super::deployable::{self, Stage, has_pre_vote, with_pre_vote, with_timers};
-use super::deployment_choice::{Choice, best};
-use super::deployment_runs::add_scenario_results;
+use super::deployment_choice::{Choice, best, lack_of_margin};
+use super::deployment_runs::{add_scenario_results, first_and_later};
 use super::rollout::Rollout;
 use super::stalls::{Stalls, TOLERATED};
 use super::{Laboratory, SEARCH_SEEDS, Setting};
@@ -36,6 +36,15 @@ pub(crate) struct Conditions<'a> {
     pub(crate) stalls: Stalls<'a>,
     /// Whether the scenario's own faults are left out.
     pub(crate) is_calm: bool,
+}
+
+/// How much of a [`Deployment`] its reader gets to see.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Scope {
+    Whole,
+    /// Only the choices that may be proposed. There is no rollout, and timers are left out if they are too
+    /// short whatever trials show.
+    Proposals,
 }
 
 /// What to deploy, and why.
@@ -77,6 +86,7 @@ impl Deployment {
         original: &Plan,
         system: System,
         conditions: Conditions<'_>,
+        scope: Scope,
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
         first_answer: impl FnOnce(Setting),
@@ -88,8 +98,14 @@ impl Deployment {
         let adds_pre_vote = has_faults && pre_vote_helps(original, system, seeds, laboratory)?;
         let plan = if adds_pre_vote { with_pre_vote(original.clone()) } else { original.clone() };
 
+        // Timers that are left out still share the chance of error, so the scope changes no verdict.
+        let mut variants = with_other_timers(&plan, system, stalls);
+        let candidates = variants.len();
+        if scope == Scope::Proposals {
+            variants.retain(|variant| lack_of_margin(variant, &plan, system, stalls).is_none());
+        }
+
         // Try each choice of timers, first in calm trials and then in the whole scenario.
-        let variants = with_other_timers(&plan, system, stalls);
         let mut choices = Vec::new();
         for variant in &variants {
             choices.push(Choice::measure(variant, &plan, system, stalls, seeds, laboratory)?);
@@ -98,7 +114,7 @@ impl Deployment {
             if let Some(best) = best(&choices) {
                 first_answer(choices[best].setting);
             }
-            add_scenario_results(&mut choices, &variants, scenario_seeds(seeds), laboratory)?;
+            add_scenario_results(&mut choices, &variants, candidates, scenario_seeds(seeds), laboratory)?;
         }
 
         // If no timers suit, the present ones stay, and the advice is at most to turn pre-vote on.
@@ -112,7 +128,7 @@ impl Deployment {
         }
 
         let mut rollout = None;
-        if advised != original {
+        if advised != original && scope == Scope::Whole {
             rollout =
                 Some(Rollout::find(original, system, Stage::of(advised, system), seeds.start, laboratory)?);
         }
@@ -161,9 +177,22 @@ fn pre_vote_helps(
         return Some(false);
     }
 
-    let runs = laboratory.runs(&[plan, &with_pre_vote(plan.clone())], scenario_seeds(seeds))?;
-    let [without, with] = runs.as_slice() else { unreachable!("two variants were run") };
-    Some(with.helps(without, 1) && !with.fail_more_than(without))
+    let variant = with_pre_vote(plan.clone());
+    let run = |plan: &Plan, seeds: &Range<u64>| laboratory.runs(&[plan], seeds.clone())?.pop();
+
+    // Against most faults pre-vote does nothing, and the first seeds show that.
+    let (first_seeds, later_seeds) = first_and_later(scenario_seeds(seeds), laboratory);
+    let mut without = run(plan, &first_seeds)?;
+    let mut with = run(&variant, &first_seeds)?;
+    if !later_seeds.is_empty() {
+        if with.mean_unserved() >= without.mean_unserved() {
+            return Some(false);
+        }
+        without.extend(run(plan, &later_seeds)?);
+        with.extend(run(&variant, &later_seeds)?);
+    }
+
+    Some(with.helps(&without, 1) && !with.fail_more_than(&without))
 }
 
 /// The lines of configuration that turn pre-vote on, and change nothing else.
@@ -215,28 +244,52 @@ mod tests {
                 clients: (count: 2, arrival: OpenLoop(rate: 5), timeout: "2s"))"#
         );
         let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-        let search = |threads: Threads<'_>| {
+        let search = |scope, threads: Threads<'_>| {
             let conditions = Conditions { stalls: Stalls::Assumed(1.0), is_calm: false };
-            Deployment::search(&plan, system, conditions, &(0..100), &threads, |_| {}).expect("advice")
+            Deployment::search(&plan, system, conditions, scope, &(0..100), &threads, |_| {}).expect("advice")
         };
-        let quick = search(Threads::new(&plan, 1, false));
-        let whole = search(Threads::new(&plan, 1, false).without_hurry());
+        let quick = search(Scope::Whole, Threads::new(&plan, 1, false));
+        let whole = search(Scope::Whole, Threads::new(&plan, 1, false).without_hurry());
 
         assert_eq!(quick.settings, whole.settings);
         assert_eq!(shortest_that_keeps_leader(&quick.choices), shortest_that_keeps_leader(&whole.choices));
         let outages = |deployment: &Deployment| deployment.advised().expect("timers suit").outages_ns;
-        assert_eq!(outages(&quick), outages(&whole), "the advised timers have had all seeds");
+        if !quick.present().is_advised {
+            assert_eq!(outages(&quick), outages(&whole), "new timers have had all seeds");
+        }
 
         // Other seeds change this figure by about a tenth.
         for (quick, whole) in quick.choices.iter().zip(&whole.choices) {
             let ratio = quick.needless_per_day / whole.needless_per_day;
             assert!((0.95..1.05).contains(&ratio), "{quick:?} instead of {whole:?}");
         }
+
+        // The narrow scope lacks only the shortest timers, none of which suit.
+        let narrow = search(Scope::Proposals, Threads::new(&plan, 1, false));
+        let (left_out, kept) = quick.choices.split_at(quick.choices.len() - narrow.choices.len());
+        assert!(!left_out.is_empty() && !left_out.iter().any(Choice::suits), "{left_out:?}");
+        assert_eq!(format!("{:?}", narrow.choices), format!("{kept:?}"));
     }
 
     #[test]
     fn advice_against_a_pause_agrees_with_all_runs() {
         agrees_with_all_runs(System::Consul, "", r#"for: "2s", do: Pause(Leader)"#);
+    }
+
+    #[test]
+    fn the_verdict_on_pre_vote_agrees_with_all_runs() {
+        for (fault, helps) in [("Clog(isolate: Follower(1))", true), ("Crash(Leader)", false)] {
+            let text = format!(
+                r#"(format: 1, name: "cluster", duration: "15s", faults: [(at: "4s", for: "6s", do: {fault})],
+                    cluster: (like: Etcd, voters: 3, raft: (pre_vote: false)),
+                    clients: (count: 2, arrival: OpenLoop(rate: 10), timeout: "1s"))"#
+            );
+            let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
+
+            for threads in [Threads::new(&plan, 1, false), Threads::new(&plan, 1, false).without_hurry()] {
+                assert_eq!(pre_vote_helps(&plan, System::Etcd, &(0..100), &threads), Some(helps), "{fault}");
+            }
+        }
     }
 
     #[test]

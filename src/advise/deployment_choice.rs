@@ -12,9 +12,9 @@ use super::stalls::{Stalls, TOLERATED};
 use super::validity::new_warning;
 use super::{Laboratory, Setting};
 use serde::Serialize;
-use squall_core::plan::{Arrival, Plan, System};
+use squall_core::plan::{Arrival, Clients, Plan, System};
 use squall_core::statistics::Interval;
-use squall_core::time::Duration;
+use squall_core::time::{Duration, Time};
 use squall_judges::report::Summary;
 use std::ops::Range;
 
@@ -23,6 +23,9 @@ const WORTH_A_CHANGE: f64 = 0.75;
 
 /// The most operations in one minimum election timeout of a trial. More would only take time.
 pub(super) const MOST_OPERATIONS: u64 = 50;
+
+/// Each client has time for at least this many operations before the fault of a trial, to find the leader.
+const OPERATIONS_BEFORE_FAULT: u64 = 3;
 
 /// A choice of timers with its results.
 #[derive(Clone, Debug, Serialize)]
@@ -62,7 +65,7 @@ impl Choice {
         laboratory: &impl Laboratory,
     ) -> Option<Self> {
         let setting = Setting::of(variant);
-        let plan = lightly_loaded(variant);
+        let plan = with_late_load(lightly_loaded(variant));
 
         // Crash the leader. A trial that ends without a new one counts with the whole time that it waited.
         let horizon = horizon(&plan, &[setting]);
@@ -97,9 +100,8 @@ impl Choice {
             shorter_outages_ns: None,
         };
 
-        // Near the limit luck would decide, so a change that only brings speed needs a margin.
-        if choice.suits() && setting.least < Setting::of(present).least {
-            choice.ruled_out = lack_of_margin(setting, system, stalls);
+        if choice.suits() {
+            choice.ruled_out = lack_of_margin(variant, present, system, stalls);
         }
         Some(choice)
     }
@@ -120,8 +122,19 @@ fn objection_to_settings(variant: &Plan, present: &Plan, system: System) -> Opti
     new_warning(present, variant)
 }
 
-/// An objection to timers that cause too many needless elections by a cautious estimate; `None` for others.
-fn lack_of_margin(setting: Setting, system: System, stalls: Stalls<'_>) -> Option<String> {
+/// An objection to timers that are shorter than the `present` ones, and cause too many needless elections by
+/// a cautious estimate. Near the limit luck would decide, so a change that only brings speed needs a margin.
+pub(super) fn lack_of_margin(
+    variant: &Plan,
+    present: &Plan,
+    system: System,
+    stalls: Stalls<'_>,
+) -> Option<String> {
+    let setting = Setting::of(variant);
+    if setting.least >= Setting::of(present).least {
+        return None;
+    }
+
     let why = match stalls {
         Stalls::Assumed(_) => "it is too close to one needless election a day",
         Stalls::Measured(_) => {
@@ -152,6 +165,19 @@ fn lightly_loaded(plan: &Plan) -> Plan {
     plan
 }
 
+/// A [lightly loaded](lightly_loaded) plan whose clients begin only shortly before the fault of a trial.
+///
+/// That fault waits for more than a maximum election timeout, so that the timers of all nodes have settled.
+/// They settle in an idle cluster too, which takes far less time to simulate.
+fn with_late_load(mut plan: Plan) -> Plan {
+    let Some(Clients { arrival: Arrival::ClosedLoop { think }, .. }) = plan.clients else { return plan };
+
+    let warm_up = think.saturating_mul(OPERATIONS_BEFORE_FAULT);
+    let start = Time::from_nanos(Setting::of(&plan).most.nanos().saturating_sub(warm_up.nanos()));
+    plan.extras.clients_start = plan.extras.clients_start.max(start);
+    plan
+}
+
 /// The index of the choice to advise; `None` if no choice suits. `choices` has the shortest timers first.
 ///
 /// Say all choices suit, none shortens the outages, and the present timers fail over in 1 s. They give way to
@@ -177,6 +203,42 @@ pub(super) fn best(choices: &[Choice]) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::advise::Threads;
+    use crate::render::paired::Pairs;
+
+    #[test]
+    fn a_load_that_begins_near_the_fault_gives_the_same_failover_and_elections() {
+        for cluster in ["like: Etcd, first_leader: 1", "like: Consul"] {
+            let text = format!(
+                r#"(format: 1, name: "cluster", duration: "30s", cluster: ({cluster}, voters: 3),
+                    clients: (count: 4, arrival: OpenLoop(rate: 50), timeout: "1s"))"#
+            );
+            let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
+            let whole = lightly_loaded(&plan);
+            let late = with_late_load(whole.clone());
+            assert!(late.extras.clients_start > Time::ZERO);
+
+            let laboratory = Threads::new(&plan, 1, false);
+            let setting = Setting::of(&plan);
+            let failovers = |plan: &Plan| {
+                let cell = crash(plan, setting, horizon(plan, &[setting]));
+                let trials = laboratory.repeat(&cell, &(0..100)).expect("trials");
+                Vec::from_iter(trials.iter().map(|trial| failover_time(trial).expect("a leader")))
+            };
+            let change = Pairs::new(&failovers(&whole), &failovers(&late)).interval().expect("an interval");
+            assert!(change.holds(0.0), "{cluster}: {change:?}");
+
+            // Other seeds change this figure by about a tenth.
+            let stalls = Stalls::Assumed(1.0);
+            let needless = |plan: &Plan| {
+                Fragility::measure(plan, stalls, &(0..100), &laboratory)
+                    .expect("trials")
+                    .needless_per_day(stalls)
+            };
+            let ratio = needless(&late) / needless(&whole);
+            assert!((0.9..1.1).contains(&ratio), "{cluster}: {ratio}");
+        }
+    }
 
     /// A choice that suits, with this time to fail over.
     fn choice(failover_ns: u64) -> Choice {

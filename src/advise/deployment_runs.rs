@@ -1,8 +1,8 @@
 //! Runs the whole scenario with each [`Choice`] of timers for a real system.
 //!
 //! These runs take far longer than calm trials. So every choice gets a few seeds, and the other seeds go only
-//! to the *contenders*: the choices that `squall advise` or `squall diagnose` may still propose. **No timers
-//! are proposed on the first seeds alone.**
+//! to the *contenders*: the choices that `squall advise` or `squall diagnose` may still propose. **No new
+//! timers are proposed on the first seeds alone.**
 //!
 //! Choices are named by their index. They are in order, the shortest timers first.
 
@@ -21,25 +21,30 @@ const FIRST_SEEDS: u64 = FEWEST_PAIRS as u64;
 const MAY_KEEP_LEADER: f64 = 0.6;
 
 /// Notes in each choice how it does in the whole scenario. `variants` has the scenario with the timers of
-/// each choice. Returns `None` if the runs were interrupted.
+/// each choice, and `candidates` is the number of timers that share the chance of error. Returns `None` if
+/// the runs were interrupted.
 pub(super) fn add_scenario_results(
     choices: &mut [Choice],
     variants: &[Plan],
+    candidates: usize,
     seeds: Range<u64>,
     laboratory: &impl Laboratory,
 ) -> Option<()> {
     assert_eq!(choices.len(), variants.len(), "each choice has its plan");
     let present = choices.iter().position(|choice| choice.is_present).expect("the present timers are tried");
     let after_calm_trials = choices.to_vec();
-    let judged = |index: usize, runs: &[Runs]| with_results(&after_calm_trials, runs, index, present);
+    let judged =
+        |index: usize, runs: &[Runs]| with_results(&after_calm_trials, runs, index, present, candidates);
 
     // All choices get the first seeds.
-    let first_count = if laboratory.hurries() { FIRST_SEEDS } else { u64::MAX };
-    let later_seeds = seeds.start.saturating_add(first_count).min(seeds.end)..seeds.end;
+    let (first_seeds, later_seeds) = first_and_later(seeds, laboratory);
     let all: Vec<&Plan> = variants.iter().collect();
-    let mut runs = laboratory.runs(&all, seeds.start..later_seeds.start)?;
+    let mut runs = laboratory.runs(&all, first_seeds)?;
     for (index, choice) in choices.iter_mut().enumerate() {
         *choice = judged(index, &runs);
+    }
+    if later_seeds.is_empty() {
+        return Some(());
     }
 
     // Shorter timers that suit fail over faster, and only all seeds can tell whether they do harm. Longer
@@ -52,13 +57,14 @@ pub(super) fn add_scenario_results(
     }
 
     // The further seeds may show that a contender is no good, and so put another choice in its place.
+    // If the present timers have no rival, further seeds would decide nothing.
     let mut unfinished: Vec<usize> = (0..choices.len()).collect();
     loop {
         contenders.extend(best(choices));
-        contenders.extend(that_may_keep_leader(choices, present));
+        let has_rival = contenders.iter().any(|&index| index != present);
         let next: Vec<usize> = unfinished.extract_if(.., |index| contenders.contains(index)).collect();
-        if next.is_empty() || later_seeds.is_empty() {
-            return Some(());
+        if !has_rival || next.is_empty() {
+            break;
         }
 
         let plans: Vec<&Plan> = next.iter().map(|&index| &variants[index]).collect();
@@ -69,18 +75,40 @@ pub(super) fn add_scenario_results(
             choices[index] = judged(index, &runs);
         }
     }
+
+    // Find the shortest timers that keep the leader. That takes no comparison with the present ones.
+    for index in present + 1..choices.len() {
+        let is_found = shortest_that_keeps_leader(choices).is_some_and(|shortest| shortest < index);
+        let may_keep_leader = share_with_one_leader(&runs[index]) >= MAY_KEEP_LEADER;
+        if !is_found && may_keep_leader && unfinished.contains(&index) {
+            runs[index].extend(laboratory.runs(&[&variants[index]], later_seeds.clone())?.pop()?);
+            choices[index].keeps_leader = Some(share_with_one_leader(&runs[index]));
+        }
+    }
+    Some(())
 }
 
-/// The choices with longer timers than the present ones in which the first leader often survives the
-/// scenario's faults. The list ends with the first choice in which it nearly always does.
-fn that_may_keep_leader(choices: &[Choice], present: usize) -> Vec<usize> {
-    let longest = shortest_that_keeps_leader(choices).unwrap_or(choices.len() - 1);
-    let may_keep = |choice: &Choice| choice.keeps_leader.is_some_and(|share| share >= MAY_KEEP_LEADER);
-    (present + 1..=longest).filter(|&index| may_keep(&choices[index])).collect()
+/// Divides seeds into those that every change gets, and those that only a promising one gets.
+pub(super) fn first_and_later(seeds: Range<u64>, laboratory: &impl Laboratory) -> (Range<u64>, Range<u64>) {
+    let first_count = if laboratory.hurries() { FIRST_SEEDS } else { u64::MAX };
+    let border = seeds.start.saturating_add(first_count).min(seeds.end);
+    (seeds.start..border, border..seeds.end)
+}
+
+/// The share of runs in which the first leader has stayed: its election was the only one.
+fn share_with_one_leader(runs: &Runs) -> f64 {
+    let with_one_leader = runs.elections.iter().filter(|elections| **elections == 1).count();
+    with_one_leader as f64 / runs.elections.len() as f64
 }
 
 /// The choice at `index`, with what its runs show against those of the `present` choice.
-fn with_results(choices: &[Choice], all_runs: &[Runs], index: usize, present: usize) -> Choice {
+fn with_results(
+    choices: &[Choice],
+    all_runs: &[Runs],
+    index: usize,
+    present: usize,
+    candidates: usize,
+) -> Choice {
     let mut choice = choices[index].clone();
     let runs = &all_runs[index];
     let present_runs = &all_runs[present];
@@ -96,12 +124,10 @@ fn with_results(choices: &[Choice], all_runs: &[Runs], index: usize, present: us
         }
     }
 
-    // The first leader has stayed if its election was the only one.
-    let runs_with_one_leader = runs.elections.iter().filter(|elections| **elections == 1).count();
-    choice.keeps_leader = Some(runs_with_one_leader as f64 / runs.elections.len() as f64);
+    choice.keeps_leader = Some(share_with_one_leader(runs));
 
     let outages_ns = runs.mean_unserved().nanos();
-    let helps = !fails_more && runs.helps(present_runs, choices.len());
+    let helps = !fails_more && runs.helps(present_runs, candidates);
     choice.outages_ns = Some(outages_ns);
     choice.shorter_outages_ns = helps.then_some(outages_ns);
     choice

@@ -10,7 +10,7 @@ use squall_core::plan::{Cell, Plan};
 use squall_core::trace::Observer;
 use squall_fuzzer::runner::{self, Progress, Run};
 use squall_fuzzer::study::Trial;
-use squall_judges::report::Report;
+use squall_judges::report::{Judges, Report};
 use std::cell::OnceCell;
 use std::ops::Range;
 
@@ -24,6 +24,7 @@ pub(crate) trait Laboratory {
     fn runs(&self, variants: &[&Plan], seeds: Range<u64>) -> Option<Vec<Runs>>;
 
     /// Runs the scenario itself with these seeds, and keeps a figure of each run's report and observer.
+    /// The reports name no causes.
     fn figures<O: Observer + Default, T: Send>(
         &self,
         seeds: Range<u64>,
@@ -110,7 +111,9 @@ impl Laboratory for Threads<'_> {
         self.run_all(seeds.end - seeds.start, |number| {
             let plan = Plan { seed: seeds.start + number, ..original.clone() };
             let mut observer = O::default();
-            let report = Run::new(&plan).observed_by(&mut observer).without_digest().judge().report();
+            let judges = Judges::new(&plan).without_causes();
+            let report =
+                Run::new(&plan).observed_by(&mut observer).without_digest().judge_with(judges).report();
             Ok(figure(&report, observer))
         })
     }

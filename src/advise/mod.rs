@@ -88,7 +88,7 @@ mod validity;
 pub use advice::{Advice, AsItStands, OfSetting, Versus};
 pub use calm_trials::{crash, horizon, quiet};
 pub use choice::{FIRST, better, promising};
-pub(crate) use deployment::{Conditions, Deployment};
+pub(crate) use deployment::{Conditions, Deployment, Scope};
 pub(crate) use fragility::Fragility;
 pub use grid::{Setting, grid, one_way, thesis_rule};
 pub(crate) use hindsight::Hindsight;

@@ -7,8 +7,8 @@ use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status};
 use crate::advise::{
-    Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Search, Setting, Stalls, Threads, USUAL_STALLS,
-    run_trial,
+    Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search, Setting, Stalls, Threads,
+    USUAL_STALLS, run_trial,
 };
 use crate::files;
 use crate::files::create_folder;
@@ -154,7 +154,8 @@ fn advise_for_system(
     files::report_when_interrupted();
     let watch = Stopwatch::start();
     let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
-    let found = Deployment::search(plan, system, conditions, &arguments.seeds, &threads, first_answer);
+    let found =
+        Deployment::search(plan, system, conditions, Scope::Whole, &arguments.seeds, &threads, first_answer);
     let Some(deployment) = found else {
         return Err(threads.failure(INTERRUPTED));
     };

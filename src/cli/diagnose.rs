@@ -4,7 +4,7 @@
 use super::numbers::seeds;
 use super::options::Jobs;
 use super::{Failure, Output, Status};
-use crate::advise::{FIRST, Threads};
+use crate::advise::{FIRST, Scope, Threads};
 use crate::files::logs::{files_below, read};
 use crate::files::{is_same_file, write_file};
 use crate::incident::{Incident, Simulated};
@@ -116,7 +116,10 @@ fn simulate(incident: &Incident<'_>, arguments: &Arguments) -> Result<Simulated,
     let threads = if arguments.seeds.is_some() { threads.without_hurry() } else { threads };
     let seeds = arguments.seeds.as_ref().unwrap_or(&USUAL_SEEDS);
 
-    Simulated::new(incident, arguments.out.is_some(), seeds, &threads).ok_or_else(|| {
+    // Only JSON lists all timers, and the way to those that suit in the long run.
+    let scope = if arguments.json { Scope::Whole } else { Scope::Proposals };
+
+    Simulated::new(incident, arguments.out.is_some(), scope, seeds, &threads).ok_or_else(|| {
         threads.failure(Failure::Interrupted("not all runs were made, so they have no result"))
     })
 }

@@ -2,7 +2,7 @@
 
 use super::Incident;
 use super::faults::{Fault, Symptom};
-use crate::advise::{Conditions, Deployment, Hindsight, Laboratory, Stalls};
+use crate::advise::{Conditions, Deployment, Hindsight, Laboratory, Scope, Stalls};
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;
@@ -110,6 +110,7 @@ impl Recurrence {
     /// interrupted.
     pub(crate) fn new(
         incident: &Incident<'_>,
+        scope: Scope,
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
     ) -> Option<Self> {
@@ -134,7 +135,8 @@ impl Recurrence {
         let (mut deployment, mut hindsight) = (None, None);
         if comes_back {
             let conditions = Conditions { stalls: Stalls::of(plan, None), is_calm: false };
-            let found = Deployment::search(plan, incident.system, conditions, seeds, laboratory, |_| {})?;
+            let found =
+                Deployment::search(plan, incident.system, conditions, scope, seeds, laboratory, |_| {})?;
             let is_known_stall = |fault: &Fault<'_>| fault.kind.is_stall() && fault.has_length;
             let are_stalls = real.outages > 0 && incident.faults.list.iter().all(is_known_stall);
             hindsight = Some(Hindsight::new(plan, &found, are_stalls, laboratory)?);

@@ -1,7 +1,7 @@
 //! Makes the runs that an incident allows, and adds their results to a diagnosis.
 
 use super::{Forecast, Incident, Recurrence};
-use crate::advise::Threads;
+use crate::advise::{Scope, Threads};
 use crate::render::page::Page;
 use anstyle::Style;
 use serde::Serialize;
@@ -16,10 +16,11 @@ pub(crate) struct Simulated {
 
 impl Simulated {
     /// Forecasts elections if the metrics allow that. With `repeats_faults`, also tries whether the faults
-    /// bring the symptom back. None if not all runs were made.
+    /// bring the symptom back, and searches for advice of this `scope`. None if not all runs were made.
     pub(crate) fn new(
         incident: &Incident<'_>,
         repeats_faults: bool,
+        scope: Scope,
         seeds: &Range<u64>,
         threads: &Threads<'_>,
     ) -> Option<Self> {
@@ -28,7 +29,7 @@ impl Simulated {
             simulated.forecast = Some(Forecast::new(incident, seeds, threads)?);
         }
         if repeats_faults && Recurrence::is_possible(incident) {
-            simulated.recurrence = Some(Recurrence::new(incident, seeds, threads)?);
+            simulated.recurrence = Some(Recurrence::new(incident, scope, seeds, threads)?);
         }
         Some(simulated)
     }
