@@ -47,20 +47,12 @@ pub(super) fn add_scenario_results(
         return Some(());
     }
 
-    // Shorter timers that suit fail over faster, and only all seeds can tell whether they do harm. Longer
-    // ones have to shorten the outages. The present timers are what all others are compared with.
-    let mut contenders = vec![present];
-    for (index, choice) in after_calm_trials.iter().enumerate() {
-        if choice.suits() && (index < present || runs[index].may_help(&runs[present])) {
-            contenders.push(index);
-        }
-    }
-
     // The further seeds may show that a contender is no good, and so put another choice in its place.
     // If the present timers have no rival, further seeds would decide nothing.
     let mut unfinished: Vec<usize> = (0..choices.len()).collect();
     loop {
-        contenders.extend(best(choices));
+        let favourite = best(choices).unwrap_or(present);
+        let contenders = contenders(&after_calm_trials, &runs, present, favourite);
         let has_rival = contenders.iter().any(|&index| index != present);
         let next: Vec<usize> = unfinished.extract_if(.., |index| contenders.contains(index)).collect();
         if !has_rival || next.is_empty() {
@@ -86,6 +78,22 @@ pub(super) fn add_scenario_results(
         }
     }
     Some(())
+}
+
+/// The choices that need all seeds: the `present` one, the `favourite` by the runs so far, and those that may
+/// still replace it.
+fn contenders(after_calm_trials: &[Choice], runs: &[Runs], present: usize, favourite: usize) -> Vec<usize> {
+    let to_beat = favourite.min(present);
+
+    // Shorter timers that suit fail over faster, and only all seeds can tell whether they do harm. Longer
+    // ones have to shorten the outages.
+    let mut contenders = vec![present, favourite];
+    for (index, choice) in after_calm_trials.iter().enumerate() {
+        if choice.suits() && (index < to_beat || runs[index].may_help(&runs[to_beat])) {
+            contenders.push(index);
+        }
+    }
+    contenders
 }
 
 /// Divides seeds into those that every change gets, and those that only a promising one gets.
