@@ -19,7 +19,7 @@
 // node.go is the life of a server. The harness stands in for everything around the solution: the network
 // (network.go), the disk (storage.go) and the service (service.go). It reads the solution's state whenever
 // that is whole (memory.go), judges it, and tells what has happened (story.go). blocked.go and indexes.go
-// explain a server that is stuck or panics.
+// explain a server that is stuck or panics. warm.go prepares the memory from which all servers start.
 //
 // rules.go lists the rules and the departures. The harness looks for departures in each change of the state
 // (judgechanges.go), in the steps of a leader (judgeleader.go), and in the answers to candidates
@@ -152,4 +152,5 @@ func Serve(solution Solution) {
 		DelaysMessages:    true,
 		Rules:             rules,
 	})
+	warmUp()
 }
