@@ -1,8 +1,8 @@
 package lab
 
 // This file reaches into the solution's structs by reflection, since the harness knows none of their types.
-// [walk] visits all fields, for the survey. A [path] leads to one field, and is fast enough for every step of
-// a run.
+// [walk] visits all fields, for the survey. A [path] leads to one field. A [boundField] is that field in
+// one Raft, and is fast enough to be read whenever a lock is released.
 
 import (
 	"hash/fnv"
@@ -27,6 +27,11 @@ func follow(value reflect.Value) reflect.Value {
 // Returns an integer, a bool or a text as a number: true is 1, and a text is its hash. Some solutions keep
 // their role as a text. The second result is false for all other values.
 func leaf(value reflect.Value) (int, bool) {
+	// Nearly all are plain numbers.
+	if value.Kind() == reflect.Int {
+		return int(value.Int()), true
+	}
+
 	value = follow(value)
 	switch {
 	case value.CanInt():
@@ -153,30 +158,80 @@ func (steps path) in(value reflect.Value) reflect.Value {
 	}
 
 	for at := range steps {
-		step := &steps[at]
 		value = follow(value)
 		if value.Kind() != reflect.Struct {
 			return reflect.Value{}
 		}
-
-		// A search by name is slow, so the step remembers its result until it meets another type.
-		if value.Type() != step.kind {
-			field, exists := value.Type().FieldByName(step.Name)
-			isPromoted := len(field.Index) > 1
-			if !exists || isPromoted {
-				return reflect.Value{}
-			}
-			step.kind, step.index = value.Type(), field.Index[0]
-		}
-		value = value.Field(step.index)
+		value = steps[at].in(value)
 	}
 	return follow(value)
+}
+
+// Returns the field of this name in a struct; invalid if the struct has none.
+func (step *pathStep) in(value reflect.Value) reflect.Value {
+	// A search by name is slow, so the step remembers its result until it meets another type.
+	if value.Type() != step.kind {
+		field, exists := value.Type().FieldByName(step.Name)
+		isPromoted := len(field.Index) > 1
+		if !exists || isPromoted {
+			return reflect.Value{}
+		}
+		step.kind, step.index = value.Type(), field.Index[0]
+	}
+	return value.Field(step.index)
 }
 
 // Returns the field as a number, or -1 if it is not there.
 func (steps path) number(value reflect.Value) int {
 	if number, ok := leaf(steps.in(value)); ok {
 		return number + steps[len(steps)-1].Shift
+	}
+	return -1
+}
+
+// A field of one Raft. Its path is followed once, up to the first pointer or interface. The solution may
+// replace these, so the rest of the path is followed at each read.
+type boundField struct {
+	start reflect.Value
+	rest  path
+	// What is added to its number.
+	shift int
+}
+
+// Returns the field at this path in a Raft.
+func (steps path) bind(raft reflect.Value) boundField {
+	if steps == nil {
+		return boundField{}
+	}
+
+	field := boundField{start: follow(raft), rest: steps, shift: steps[len(steps)-1].Shift}
+	for len(field.rest) > 0 && field.start.Kind() == reflect.Struct {
+		field.start = field.rest[0].in(field.start)
+		field.rest = field.rest[1:]
+	}
+	return field
+}
+
+// Returns the present value of the field; invalid if it is not there.
+func (field *boundField) value() reflect.Value {
+	if len(field.rest) > 0 {
+		return field.rest.in(field.start)
+	}
+	return follow(field.start)
+}
+
+// Returns the field as [leaf] does, without the shift.
+func (field *boundField) leaf() (int, bool) {
+	if len(field.rest) > 0 {
+		return leaf(field.value())
+	}
+	return leaf(field.start)
+}
+
+// Returns the field as a number, or -1 if it is not there.
+func (field *boundField) number() int {
+	if number, ok := field.leaf(); ok {
+		return number + field.shift
 	}
 	return -1
 }

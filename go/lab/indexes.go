@@ -19,7 +19,12 @@ type peerField struct{ List, Number path }
 
 // Returns the number that a Raft has for a server.
 func (field peerField) read(raft reflect.Value, peer int) (number int, exists bool) {
-	element := elementOf(field.List.in(raft), peer)
+	return field.readIn(field.List.in(raft), peer)
+}
+
+// The same, given the Raft's list.
+func (field peerField) readIn(list reflect.Value, peer int) (number int, exists bool) {
+	element := elementOf(list, peer)
 	if field.Number != nil {
 		element = field.Number.in(element)
 	}
@@ -71,8 +76,9 @@ const (
 func (n *node) watchIndexes() {
 	// Of a list only the length is shown.
 	for _, log := range n.layout.Lists {
+		list := log.bind(n.value)
 		length := func() (int, bool) {
-			if slice := log.in(n.value); slice.Kind() == reflect.Slice {
+			if slice := list.value(); slice.Kind() == reflect.Slice {
 				return slice.Len(), true
 			}
 			return 0, false
@@ -87,8 +93,8 @@ func (n *node) watchIndexes() {
 		n.indexes = append(n.indexes, n.elementIndex(peerField{n.layout.Log.Slice, base.Path}, 0))
 	}
 	for _, field := range n.layout.Indexes {
-		read := func() (int, bool) { return leaf(field.in(n.value)) }
-		n.indexes = append(n.indexes, &watchedIndex{name: field.String(), path: field, read: read})
+		bound := field.bind(n.value)
+		n.indexes = append(n.indexes, &watchedIndex{name: field.String(), path: field, read: bound.leaf})
 	}
 
 	for _, field := range n.layout.PeerIndexes {
@@ -107,10 +113,11 @@ func (n *node) watchIndexes() {
 
 // Returns the index that watches one element of a list, such as nextIndex[2] or log[0].Index.
 func (n *node) elementIndex(field peerField, at int) *watchedIndex {
+	list := field.List.bind(n.value)
 	return &watchedIndex{
 		name: strings.TrimSuffix(fmt.Sprintf("%s[%d].%s", field.List, at, field.Number), "."),
 		path: slices.Concat(field.List, field.Number),
-		read: func() (int, bool) { return field.read(n.value, at) },
+		read: func() (int, bool) { return field.readIn(list.value(), at) },
 	}
 }
 

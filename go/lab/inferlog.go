@@ -23,7 +23,11 @@ var (
 type entryList struct{ path, term, command string }
 
 func (list entryList) layout() entriesLayout {
-	return entriesLayout{parsePath(list.path), parsePath(list.term), parsePath(list.command)}
+	return entriesLayout{
+		Slice:   parsePath(list.path),
+		Term:    parsePath(list.term),
+		Command: parsePath(list.command),
+	}
 }
 
 // Finds the log, and then the field that tells where it begins after a compaction.

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
+	"unsafe"
 
 	"example.org/squall/go"
 )
@@ -35,7 +36,30 @@ type flag struct {
 }
 
 // Where a slice of entries is, and where each has its term and command.
-type entriesLayout struct{ Slice, Term, Command path }
+type entriesLayout struct {
+	Slice, Term, Command path
+	// The type of the slice that was read last, and the offsets in its entries if these are plain.
+	kind  reflect.Type
+	plain *plainEntry
+}
+
+// The size and the offsets, in bytes, of the usual entry: a struct with an int as its term and an empty
+// interface as its command.
+type plainEntry struct{ size, term, command uintptr }
+
+// The fields of a [layout] in one Raft.
+type boundLayout struct{ term, vote, commit, leads, log, base boundField }
+
+func (l *layout) bind(raft reflect.Value) boundLayout {
+	return boundLayout{
+		term:   l.Term.bind(raft),
+		vote:   l.Vote.bind(raft),
+		commit: l.Commit.bind(raft),
+		leads:  l.Leads.Path.bind(raft),
+		log:    l.Log.Slice.bind(raft),
+		base:   l.Base.Path.bind(raft),
+	}
+}
 
 // Tells the index of the first element of a compacted log.
 type baseLayout struct {
@@ -80,10 +104,53 @@ func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry 
 		return to
 	}
 
+	// The whole log is read at each change, so the usual entries are read without reflection.
+	if kind := slice.Type(); kind != l.kind {
+		l.kind, l.plain = kind, l.asPlain(kind.Elem())
+	}
+	if l.plain != nil && from >= 0 {
+		return l.plain.read(to, slice, from)
+	}
+
 	for at := from; at < slice.Len(); at++ {
 		element := slice.Index(at)
 		term := max(0, l.Term.number(element))
 		to = append(to, entry{term: term, command: commandIn(l.Command.in(element))})
+	}
+	return to
+}
+
+// Returns the offsets in this type of entry; nil if it is not plain.
+func (l *entriesLayout) asPlain(kind reflect.Type) *plainEntry {
+	if kind.Kind() != reflect.Struct || len(l.Term) != 1 || len(l.Command) != 1 {
+		return nil
+	}
+
+	// A missing field has no index, and a promoted one has several.
+	term, _ := kind.FieldByName(l.Term[0].Name)
+	command, _ := kind.FieldByName(l.Command[0].Name)
+	if len(term.Index) != 1 || len(command.Index) != 1 {
+		return nil
+	}
+	if term.Type.Kind() != reflect.Int || command.Type != reflect.TypeFor[any]() {
+		return nil
+	}
+	return &plainEntry{size: kind.Size(), term: term.Offset, command: command.Offset}
+}
+
+// Does the work of [entriesLayout.read] for a slice of plain entries.
+func (plain *plainEntry) read(to []entry, slice reflect.Value, from int) []entry {
+	first, length := slice.UnsafePointer(), slice.Len()
+	for at := from; at < length; at++ {
+		element := unsafe.Add(first, uintptr(at)*plain.size)
+		term := *(*int)(unsafe.Add(element, plain.term))
+		held := *(*any)(unsafe.Add(element, plain.command))
+
+		command, isInt := held.(int)
+		if !isInt {
+			command = commandIn(reflect.ValueOf(held))
+		}
+		to = append(to, entry{term: max(0, term), command: max(0, command)})
 	}
 	return to
 }
@@ -93,8 +160,8 @@ func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry 
 //
 // After Snapshot(5) the base is 5. The position is 0 if log[0] is entry 6, and 1 if log[0] is a dummy that
 // stands for the snapshot.
-func (l *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, position int) {
-	slice = l.Log.Slice.in(raft)
+func (l *layout) locateLog(raft *boundLayout) (slice reflect.Value, base, position int) {
+	slice = raft.log.value()
 	if slice.Kind() != reflect.Slice {
 		return slice, -1, 0
 	}
@@ -105,7 +172,7 @@ func (l *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, posit
 	case l.Base.Path == nil:
 		value = l.Base.Initial
 	case !l.Base.IsInEntry:
-		value = l.Base.Path.number(raft)
+		value = raft.base.number()
 	case slice.Len() > 0:
 		value = l.Base.Path.number(slice.Index(0))
 	default:

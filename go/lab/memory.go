@@ -203,16 +203,16 @@ func (s *state) equals(other *state) bool {
 func (n *node) read(how scrutiny) state {
 	layout, memory := n.layout, &n.memory
 	now := state{
-		term:   layout.Term.number(n.value),
+		term:   n.fields.term.number(),
 		vote:   -1,
-		commit: layout.Commit.number(n.value),
-		leads:  layout.Leads.holds(n.value),
+		commit: n.fields.commit.number(),
+		leads:  layout.Leads.Path != nil && n.fields.leads.number() == layout.Leads.Value,
 		log:    memory.log,
 		base:   memory.base,
 	}
 
 	// Any number that is no server's means no vote. In term 0 the field may just have its zero value.
-	vote, hasVote := leaf(layout.Vote.in(n.value))
+	vote, hasVote := n.fields.vote.leaf()
 	candidate := vote - layout.FirstVote
 	if hasVote && now.term != 0 && 0 <= candidate && candidate < n.servers {
 		now.vote = candidate
@@ -227,7 +227,7 @@ func (n *node) read(how scrutiny) state {
 // Brings the log and the base of a state up to date, and notes the log's outline.
 func (n *node) readLog(now *state, how scrutiny) {
 	layout, memory := n.layout, &n.memory
-	slice, base, position := layout.locateLog(n.value)
+	slice, base, position := layout.locateLog(&n.fields)
 	if base < 0 {
 		// The log does not tell where it begins, so the snapshot in the persister has to.
 		base = max(memory.base, len(n.storedSnapshot()))

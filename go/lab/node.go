@@ -30,6 +30,7 @@ type node struct {
 	me, servers int
 	now         time.Duration
 
+	fields    boundLayout
 	memory    memory
 	storage   storage
 	service   service
@@ -147,6 +148,7 @@ func (n *node) start(isRestart bool) {
 	beforeMake := n.storage.saved
 	n.printStateBeforePanic()
 	n.within("Make", func() { n.make(n.me, n.servers, n.call) })
+	n.fields = n.layout.bind(n.value)
 
 	// The state is consistent whenever the Raft holds none of its locks. Unguarded is called at each such
 	// moment, with the code that had taken the lock.

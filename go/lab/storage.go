@@ -110,10 +110,14 @@ func (n *node) noticeSave() {
 		n.memory.learn(n.storedSnapshot())
 	}
 
-	// This function, Lock.Released, Mutex.Unlock and the persister's method stand above the code that saves.
-	const harnessFrames = 4
-	site := shim.Here(harnessFrames)
-	store.Place = site.String()
+	// Finding the code that saves is slow. Only the parts with crashes need it, or a save without a lock.
+	var site shim.Site
+	if n.crashes || shim.Guards.Holders == 0 {
+		// This function, Lock.Released, Mutex.Unlock and the persister's method stand above that code.
+		const harnessFrames = 4
+		site = shim.Here(harnessFrames)
+		store.Place = site.String()
+	}
 	if isNewSnapshot {
 		store.SnapshotPlace = store.Place
 	}
@@ -285,7 +289,7 @@ func (n *node) forgottenEntries() string {
 	}
 
 	snapshotEnd := len(n.service.applied)
-	if _, base, _ := n.layout.locateLog(n.value); base > snapshotEnd {
+	if _, base, _ := n.layout.locateLog(&n.fields); base > snapshotEnd {
 		return fmt.Sprintf("restarted with a log that begins after index %d, but %s",
 			base, describeSnapshot(snapshotEnd))
 	}
