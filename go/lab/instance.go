@@ -19,6 +19,13 @@ import (
 // What every year's Raft has, besides Start.
 type raft interface{ GetState() (int, bool) }
 
+// Rafts whose methods have exactly the course's signatures. These are called without reflection, which is
+// slow.
+type (
+	starter     interface{ Start(any) (int, int, bool) }
+	snapshotter interface{ Snapshot(int, []byte) }
+)
+
 // A Raft whose service asks before it takes over a snapshot. The arguments are its term, index and bytes.
 type conditionalInstaller interface {
 	CondInstallSnapshot(int, int, []byte) bool
@@ -79,6 +86,10 @@ func hasStart(kind reflect.Type) bool {
 
 // Calls Start. Its parameter may have an interface type with a name of its own.
 func (server *instance) callStart(command int) (index, term int, leads bool) {
+	if usual, ok := server.raft.(starter); ok {
+		return usual.Start(command)
+	}
+
 	results := server.value.MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(command)})
 	return int(results[0].Int()), int(results[1].Int()), results[2].Bool()
 }
@@ -88,6 +99,10 @@ func (server *instance) hasSnapshot() bool {
 	if server.raft == nil {
 		return false
 	}
+	if _, isUsual := server.raft.(snapshotter); isUsual {
+		return true
+	}
+
 	method := server.value.MethodByName("Snapshot")
 	if !method.IsValid() {
 		return false
@@ -113,6 +128,11 @@ func (server *instance) hasOwnSnapshotAPI() bool {
 }
 
 func (server *instance) callSnapshot(index int, snapshot []byte) {
+	if usual, ok := server.raft.(snapshotter); ok {
+		usual.Snapshot(index, snapshot)
+		return
+	}
+
 	arguments := []reflect.Value{reflect.ValueOf(index), reflect.ValueOf(snapshot)}
 	server.value.MethodByName("Snapshot").Call(arguments)
 }

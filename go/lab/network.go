@@ -31,6 +31,9 @@ const (
 // The number of bytes at the end of a message that hold its delay.
 const delayLength = 4
 
+// Most of a solution's requests and replies fit into this many bytes.
+const usualBodyBytes = 64
+
 // A call does not return while its handler is blocked. The caller can't see that, so it gets notices: the
 // first soon after the request has arrived, and then at this interval.
 const (
@@ -125,7 +128,11 @@ func (n *node) layoutOf(method string) *callLayout {
 
 // Sends a letter, which the network delays by this many milliseconds.
 func (n *node) send(to int, message squall.Message, content *letter, lateness int) {
-	message.Data = encode(append([]byte(content.description), '\n'), reflect.ValueOf(&content.envelope))
+	// With room for the envelope's small fields too, the bytes need not grow.
+	const smallFieldBytes = 96
+	data := make([]byte, 0, len(content.description)+len(content.Body)+len(content.Snapshot)+smallFieldBytes)
+	data = append(append(data, content.description...), '\n')
+	message.Data = encode(data, reflect.ValueOf(&content.envelope))
 	message.Data = binary.LittleEndian.AppendUint32(message.Data, uint32(lateness))
 	n.hasTalked = true
 
@@ -238,7 +245,7 @@ func (n *node) newRequest(method string, args reflect.Value) *letter {
 	request.envelope = envelope{
 		Call:     n.network.lastCall,
 		Method:   method,
-		Body:     encode(nil, args),
+		Body:     encode(make([]byte, 0, usualBodyBytes), args),
 		Snapshot: described.snapshot,
 	}
 	request.Lateness = n.drawLateness()
@@ -408,7 +415,7 @@ func (n *node) handle(from int, content *letter) {
 
 	answer := envelope{
 		Call:      content.Call,
-		Body:      encode(nil, reply),
+		Body:      encode(make([]byte, 0, usualBodyBytes), reply),
 		HasLast:   n.layout.showsLog(),
 		LastIndex: len(n.memory.log),
 		LastTerm:  n.memory.lastTerm(),

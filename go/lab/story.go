@@ -6,6 +6,7 @@ package lab
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"example.org/squall/go"
@@ -150,19 +151,31 @@ func (s *story) publish(out *squall.Effects) {
 
 // Returns the event in the form that [story] describes. Its details are its RPC, its place and its notes.
 func (told *event) remark() string {
-	lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s",
-		told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
+	const usualBytes = 512
+
+	// A run has thousands of remarks, and fmt is slow.
+	text := append(make([]byte, 0, usualBytes), told.kind...)
+	for _, number := range [...]int{max(0, told.term), told.first, told.last} {
+		text = strconv.AppendInt(append(text, '\t'), int64(number), 10)
+	}
+	add := func(before string, parts ...string) {
+		for _, part := range parts {
+			text = append(append(text, before...), part...)
+		}
+	}
+	add("\t", told.rule, told.text)
 
 	// An event without a place of its own gets that of its RPC.
 	place := told.place
 	if cause := told.cause; cause != nil {
-		lines = append(lines, cause.lines()...)
+		add("\n", cause.lines()...)
 		place = cmp.Or(place, cause.place)
 	}
 	if place != "" {
-		lines = append(lines, "in "+place)
+		add("\nin ", place)
 	}
-	return strings.Join(append(lines, told.notes...), "\n")
+	add("\n", told.notes...)
+	return string(text)
 }
 
 // Returns a line for the request and, if there is one yet, a line for the reply.
@@ -244,7 +257,7 @@ func firstDifference(one, other []entry, index int) int {
 }
 
 // The name of a server, by its number in the lab.
-func server(number int) string { return fmt.Sprint("S", number) }
+func server(number int) string { return "S" + strconv.Itoa(number) }
 
 func describeVote(vote int) string {
 	if vote < 0 {

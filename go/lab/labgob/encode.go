@@ -91,8 +91,19 @@ func encodeStruct(bytes []byte, plan *plan, value reflect.Value) []byte {
 	}
 
 	for _, field := range plan.fields {
-		member := follow(value.Field(field.index))
-		if !isLeftOut(member, field.plan) {
+		// A solution encodes its whole log at each save, so terms and commands take the shortest way.
+		switch member := follow(value.Field(field.index)); {
+		case field.plan.tag == tagInt && member.IsValid():
+			if number := member.Int(); number != 0 {
+				bytes = append(binary.AppendUvarint(bytes, field.name), tagInt)
+				bytes = binary.AppendVarint(bytes, number)
+			}
+		case field.plan.tag == tagInterface && member.IsValid():
+			if held := member.Elem(); held.IsValid() {
+				bytes = append(binary.AppendUvarint(bytes, field.name), tagInterface)
+				bytes = encodeInterface(bytes, held)
+			}
+		case !isLeftOut(member, field.plan):
 			bytes = binary.AppendUvarint(bytes, field.name)
 			bytes = encode(bytes, field.plan, member)
 		}
