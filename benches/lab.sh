@@ -35,8 +35,8 @@ echo "|---|--:|---|--:|--:|"
 for solution in "${@:2}"; do
     rm -rf "$folder/lab"
     cp -r "$solution" "$folder/lab"
-    # This also fills the cache of the optimising compiler, as the first seconds of a hunt do.
-    measure --seeds "0..$((seeds + 1))" --jobs 1 >/dev/null
+    # This also fills the cache of the optimising compiler, which a long hunt starts at once.
+    measure --for 60m --seeds "0..$((2 * seeds))" --jobs 1 >/dev/null
     part=$(awk '$2 == "holds" { part = $1 } END { print part }' "$folder/report")
     read -r -a repeat < <(awk '$2 == "FAILS" { print "--part", $1, "--seed", $5 }' "$folder/report") || repeat=()
     speed='' shrunk=''

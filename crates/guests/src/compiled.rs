@@ -1,15 +1,15 @@
 //! Which compiler a module gets, and when.
 //!
 //! The quick compiler, Winch, takes a fifth of the time of the optimising one, Cranelift, and its code takes
-//! three times as long. So only a module that is used for long is worth optimising. It gets a mark in the
-//! cache, and later processes wait for its optimised code, which they mostly find there.
+//! two or three times as long. So only a module that is used for long is worth optimising. It gets a mark in
+//! the cache, and later processes wait for its optimised code, which they mostly find there.
 
 use crate::machine_code::{MachineCode, cache};
 use crate::prepare::{Prepared, prepare};
 use std::fs::File;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use wasmtime::{Result, Strategy};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -23,6 +23,13 @@ const LONG_USE: Duration = Duration::from_secs(3);
 
 /// After this many times [`LONG_USE`] it gets optimised in any case, for the sake of the next process.
 const MOST_WAITS: usize = 10;
+
+/// Optimising pays if a module is used for this many times as long as its quick compilation has taken. That
+/// measure takes in the size of the module, and the number and the load of the cores.
+///
+/// The optimising compiler takes about six such times, and twelve while it shares the cores with runs. Its
+/// code then needs eight more to make up for the runs that were lost.
+const PAYS_AFTER: u32 = 20;
 
 /// A module that instances can be made of.
 #[derive(Clone)]
@@ -64,12 +71,20 @@ impl Compiled {
         })
     }
 
-    /// Compiles a module with the quick compiler. The optimising one follows in the background at once.
+    /// Compiles a module with the quick compiler. The optimising one follows in the background: at once if
+    /// that pays within `planned_use`, and otherwise only if the module stays in use for longer.
     ///
     /// # Errors
     /// As for [`new`](Self::new).
-    pub(super) fn quickly(bytes: &[u8]) -> Result<Self> {
-        Self::in_two_steps(Arc::new(prepare(bytes)?), |_| ())
+    #[expect(clippy::disallowed_methods, reason = "it chooses a compiler, and both give the same runs")]
+    pub(super) fn quickly(bytes: &[u8], planned_use: Duration) -> Result<Self> {
+        let start = Instant::now();
+        Self::in_two_steps(Arc::new(prepare(bytes)?), move |_| {
+            let paying_use = start.elapsed() * PAYS_AFTER;
+            if planned_use < paying_use {
+                std::thread::sleep(paying_use);
+            }
+        })
     }
 
     /// The optimising compiler begins after `wait`, which sees the number of instances.

@@ -89,7 +89,7 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
     let go = Go::find()?;
     let solution = Solution::read(folder, &go).map_err(Trouble::BadInput)?;
     let module = go.build(&solution)?;
-    let survey = Survey::new(&module, &solution, &named_fields)?;
+    let survey = Survey::new(&module, &solution, &named_fields, planned_use(arguments))?;
 
     let lab = Lab { arguments, terminal, solution, survey };
     if arguments.play.is_some() {
@@ -101,6 +101,14 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
     let conclusion = lab.test_parts()?;
     lab.print_conclusion(&conclusion)?;
     Ok(conclusion.verdict())
+}
+
+/// The real time for which the solution is expected to run. Chosen seeds count as a usual test.
+fn planned_use(arguments: &Arguments) -> std::time::Duration {
+    if arguments.play.is_some() {
+        return std::time::Duration::MAX;
+    }
+    std::time::Duration::from_nanos(arguments.time.unwrap_or(USUAL_TIME).nanos())
 }
 
 impl Lab<'_> {

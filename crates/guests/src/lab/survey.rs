@@ -53,11 +53,18 @@ pub(super) enum Absence<'a> {
 
 impl Survey {
     /// Compiles a module, and lets it make its survey with the fields that the user has named.
+    /// `planned_use` is the real time for which the module is expected to run.
     ///
     /// # Errors
     /// If the solution can't even be initialised, or a named field can't be used.
-    pub(super) fn new(module: &[u8], solution: &Solution, named: &Named) -> Result<Self, Trouble> {
-        let compiled = Compiled::quickly(module).map_err(|error| Trouble::Failed(format!("{error:#}")))?;
+    pub(super) fn new(
+        module: &[u8],
+        solution: &Solution,
+        named: &Named,
+        planned_use: std::time::Duration,
+    ) -> Result<Self, Trouble> {
+        let compiled =
+            Compiled::quickly(module, planned_use).map_err(|error| Trouble::Failed(format!("{error:#}")))?;
         let variables = variables_of_user(solution);
 
         let parts = parts_to_survey(solution);
