@@ -10,6 +10,9 @@ use crate::trace::Operation;
 
 /// Something that a client requests until it gets an answer or gives up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+// With a whole word for the tag both numbers have one place. Otherwise each timer is copied in odd pieces,
+// on which the processor stalls.
+#[repr(u64)]
 pub enum Errand {
     /// An operation.
     Operation(OperationId),

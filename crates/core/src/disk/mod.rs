@@ -382,8 +382,7 @@ impl Disk {
         let Ok((read, _)) = recovery::replay(durable, self.durable, self.intact) else {
             return; // The image is broken, which the next start will find.
         };
-        // The image will grow to the same length until the next compaction.
-        let mut image = Vec::with_capacity(self.image.capacity());
+        let mut image = Vec::with_capacity(self.durable);
         if let Some(members) = &read.genesis {
             put_genesis(members, &mut image);
         }
@@ -406,7 +405,9 @@ impl Disk {
         }
         let (before, after) = (self.durable, image.len());
         image.extend_from_slice(&self.image[before..]);
-        self.image = image;
+
+        // The old buffer is kept: it has room until the next compaction, and it is in the cache.
+        self.image.clone_from(&image);
         self.seal_from(0);
         self.durable = after;
         for waiting in &mut self.waiting {

@@ -122,6 +122,14 @@ impl Process {
 
     fn send_released<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         let durable = self.durable;
+        while let Some(held) = self.held.pop_front_if(|held| held.after <= durable) {
+            self.hand_over(held.frame, held.class, Some(held.held), setup, wire);
+        }
+
+        // Seldom does a later message wait for an earlier write. Only then do all have to be moved.
+        if self.held.iter().all(|held| held.after > durable) {
+            return;
+        }
         for _ in 0..self.held.len() {
             let held = self.held.pop_front().expect("one for each turn");
             if held.after <= durable {

@@ -57,7 +57,7 @@ impl StateMachine {
         self.sessions = sessions;
         let older = std::mem::replace(&mut self.store, Store::read_from(rest));
         if self.bug == Some(Bug::SnapshotMerged) {
-            self.store.merge(older);
+            self.store.merge(&older);
         }
     }
 

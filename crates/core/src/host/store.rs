@@ -1,14 +1,15 @@
 //! A key-value store that remembers which log entry wrote each value.
 
+use crate::collections::IdMap;
 use crate::ids::Index;
 use crate::rpc::store::value_id;
 use crate::trace::{Digest, Operation, Outcome, digest};
-use std::collections::BTreeMap;
 
 /// The keys with their values.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Store {
-    values: BTreeMap<u32, Value>,
+    /// Not a tree: the processor mispredicts its way through one for each random key, on each node.
+    values: IdMap<u32, Value>,
     /// The last entry that deleted any key. It stands for the writer of all absent keys, so that the version
     /// of a key never goes back although a deleted one leaves no trace.
     last_delete: Index,
@@ -63,7 +64,7 @@ impl Store {
     /// Appends the encoded values to `buffer`, ordered by key, and the index of the last delete if there was
     /// one.
     pub(super) fn write_to(&self, buffer: &mut Vec<u8>) {
-        for (key, value) in &self.values {
+        for (key, value) in self.values.sorted() {
             let length = u32::try_from(value.bytes.len()).expect("a value fits into a frame");
             buffer.extend_from_slice(&key.to_le_bytes());
             buffer.extend_from_slice(&value.written_by.0.to_le_bytes());
@@ -87,16 +88,17 @@ impl Store {
     }
 
     /// Adds the keys of another store that this one lacks.
-    pub(super) fn merge(&mut self, mut older: Self) {
-        older.values.append(&mut self.values);
-        self.values = older.values;
+    pub(super) fn merge(&mut self, older: &Self) {
+        for (key, value) in older.values.sorted() {
+            self.values.entry(key).or_insert_with(|| value.clone());
+        }
     }
 
     /// The hash of all keys and values.
     pub(super) fn hash(&self) -> u64 {
         let mut all = Digest::default();
-        for (key, value) in &self.values {
-            all.fold(&[u64::from(*key), value.written_by.0, digest::content(&value.bytes)]);
+        for (key, value) in self.values.sorted() {
+            all.fold(&[u64::from(key), value.written_by.0, digest::content(&value.bytes)]);
         }
         if self.last_delete > Index::ZERO {
             all.fold(&[self.last_delete.0]);

@@ -440,20 +440,18 @@ impl<'p, O: Observer> World<'p, O> {
     #[cold]
     fn can_stop_waiting(&self, place: u32) -> bool {
         let action = &self.plan.faults[place as usize].action;
-        if self.bind(action, self.faults.scripted[place as usize].choice).is_none() {
-            return false;
-        }
-        if !action.changes_members() {
-            return true;
-        }
+        let has_turn = !action.changes_members() || self.may_ask_for_change();
+        has_turn && self.bind(action, self.faults.scripted[place as usize].choice).is_some()
+    }
 
+    /// Whether the leader is not busy, and no other request to it is about to begin.
+    fn may_ask_for_change(&self) -> bool {
         let is_due_request = |(scripted, fault): (&Scripted, &Fault)| {
-            let asks_leader = fault.action.changes_members() || matches!(fault.action, Action::Transfer(_));
-            scripted.state == State::Due && asks_leader
+            scripted.state == State::Due
+                && (fault.action.changes_members() || matches!(fault.action, Action::Transfer(_)))
         };
-        let another_is_due = self.faults.scripted.iter().zip(&self.plan.faults).any(is_due_request);
         let is_busy = self.operator_endpoint().is_some_and(|node| self.hosts[node.slot()].is_busy_leader());
-        !another_is_due && !is_busy
+        !is_busy && !self.faults.scripted.iter().zip(&self.plan.faults).any(is_due_request)
     }
 
     fn reach_milestone(&mut self, reached: Milestone) {
