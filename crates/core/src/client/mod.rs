@@ -93,6 +93,9 @@ pub struct Client<'p> {
     silent: Option<NodeId>,
     last_call: CallId,
     open: VecDeque<OpenOperation>,
+    /// Where in `open` an operation was last found. An event looks for the same one several times, and in an
+    /// outage there are many to search.
+    last_found: usize,
     calls: IdMap<CallId, (Errand, NodeId)>,
     session: SessionState,
     /// The last value seen of each key, to expect in a compare-and-set.
@@ -132,6 +135,7 @@ impl<'p> Client<'p> {
             silent: None,
             last_call: CallId::ZERO,
             open: VecDeque::new(),
+            last_found: 0,
             calls: IdMap::default(),
             session: SessionState::default(),
             seen: IdMap::default(),
@@ -476,8 +480,8 @@ impl<'p> Client<'p> {
     fn state(&mut self, errand: Errand) -> Option<&mut RequestState> {
         match errand {
             Errand::Operation(operation) => {
-                let at = self.position(operation)?;
-                Some(&mut self.open[at].state)
+                self.last_found = self.position(operation)?;
+                Some(&mut self.open[self.last_found].state)
             }
             Errand::Registration(number) => self.session.registration(number),
         }
@@ -601,6 +605,10 @@ impl<'p> Client<'p> {
 
     #[inline]
     fn position(&self, operation: OperationId) -> Option<usize> {
+        if self.open.get(self.last_found).is_some_and(|open| open.operation == operation) {
+            return Some(self.last_found);
+        }
+
         // Mostly it is the oldest, one that has ended before that, or the newest.
         let oldest = self.open.front()?.operation;
         if operation <= oldest {

@@ -168,24 +168,19 @@ impl<O: Observer> World<'_, O> {
         if !holders.is_empty() {
             self.hosts.iter().for_each(|host| facts.update(host));
         }
+        let mut are_members_new = self.clients.first().is_some_and(|client| client.members.is_none());
         if let Some(leader) = self.highest_leader() {
-            facts.compacted = Index(
-                facts.nodes[leader.slot()].last.0.saturating_sub(self.hosts[leader.slot()].log_length()),
-            );
-            facts.members = self.members();
-        }
-        if self.plan.extras.discover_members {
-            // etcd's learners serve no clients.
-            let only_voters = self.plan.extras.system.is_some_and(System::spreads_requests);
-            let serves = |id: &NodeId| {
-                if only_voters { facts.members.votes(*id) } else { facts.members.contains(*id) }
-            };
-            // A forged entry may name nodes that don't exist.
-            let members = Some(self.hosts.iter().map(Host::id).filter(serves).collect());
-            if self.clients.first().is_some_and(|client| client.members != members) {
-                self.clients.iter_mut().for_each(|client| client.members = members);
+            let host = &self.hosts[leader.slot()];
+            facts.compacted = Index(facts.nodes[leader.slot()].last.0.saturating_sub(host.log_length()));
+            if let Some(members) = host.members().filter(|members| *members != facts.members) {
+                facts.members = members;
+                are_members_new = true;
             }
         }
+        if are_members_new && self.plan.extras.discover_members {
+            self.tell_clients(&facts.members);
+        }
+
         for (&state, holders) in holders.iter_mut() {
             let after = self.hosts.iter().filter(|host| facts.holds(state, host)).map(Host::id).collect();
             let before = std::mem::replace(holders, after);
@@ -203,6 +198,17 @@ impl<O: Observer> World<'_, O> {
             }
         }
         self.states = Some(states);
+    }
+
+    /// Lets all clients ask these members from now on.
+    fn tell_clients(&mut self, members: &Members) {
+        // etcd's learners serve no clients.
+        let only_voters = self.plan.extras.system.is_some_and(System::spreads_requests);
+        let serves = |id: &NodeId| if only_voters { members.votes(*id) } else { members.contains(*id) };
+
+        // A forged entry may name nodes that don't exist.
+        let serving = self.hosts.iter().map(Host::id).filter(serves).collect();
+        self.clients.iter_mut().for_each(|client| client.members = Some(serving));
     }
 
     /// The watched states that a node was in after the last event.
