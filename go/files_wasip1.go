@@ -28,10 +28,18 @@ func syncFile(file int32) syscall.Errno {
 
 // Whether this goroutine is the one that takes inputs, and so can't wait for one.
 func isInStep() bool {
-	for depth := 0; ; depth++ {
-		place, _, _, ok := runtime.Caller(depth)
-		if !ok || runtime.FuncForPC(place).Name() == "example.org/squall/go.step" {
-			return ok
+	// Each call of runtime.Callers walks the stack from its top, so it gets many frames at once.
+	var callers [64]uintptr
+	for depth := 0; ; depth += len(callers) {
+		count := runtime.Callers(depth, callers[:])
+		for _, caller := range callers[:count] {
+			// This is where the call returns to, so the call itself lies before it.
+			if runtime.FuncForPC(caller-1).Name() == "example.org/squall/go.step" {
+				return true
+			}
+		}
+		if count < len(callers) {
+			return false
 		}
 	}
 }

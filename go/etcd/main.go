@@ -6,6 +6,7 @@ package main
 import (
 	"example.org/squall/go"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 // Whether a power cut loses each commit index that the library does not ask to sync, as if the HardState had a file of its own.
@@ -26,6 +27,18 @@ func init() {
 			"priorities":                        "it has no priorities",
 		},
 	}, boot)
+	prepareProtobuf()
+}
+
+// Protobuf analyses each type of message at its first use. All servers start from the memory that init
+// leaves, so doing that here saves it at every restart.
+func prepareProtobuf() {
+	for _, message := range []proto.Message{
+		&pb.Message{}, &pb.Entry{}, &pb.HardState{}, &pb.Snapshot{}, &pb.SnapshotMetadata{},
+		&pb.ConfState{}, &pb.ConfChange{}, &pb.ConfChangeSingle{}, &pb.ConfChangeV2{},
+	} {
+		proto.Size(message)
+	}
 }
 
 // The kinds of message are the library's types, but for appends without entries.
