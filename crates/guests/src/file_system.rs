@@ -28,6 +28,9 @@ const CAPACITY: u64 = 256 * MIB;
 /// Maximum number of names in all folders together.
 const MOST_NAMES: u64 = 1 << 14;
 
+/// So few files and folders are not worth a search for unused ones.
+const FEW_ITEMS: usize = 16;
+
 /// What makes the name of a file durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Naming {
@@ -106,13 +109,15 @@ pub(super) type Path<'a> = (Inode, &'a str);
 /// Files and folders.
 ///
 /// - `items` has all that a current or synced folder or a descriptor names. Others are freed when space is
-///   short.
+///   short, or when the number of items has doubled.
 /// - `used` is the sum of their spaces.
 #[derive(Clone, Debug)]
 pub(super) struct FileSystem {
     naming: Naming,
     items: BTreeMap<Inode, Item>,
     used: Space,
+    /// The number of items that were in use when unused ones were last freed.
+    items_in_use: usize,
     last_serial: u64,
     /// What each sync of this step has to write. Syncs that change nothing share it with the one before.
     writes: VecDeque<Arc<Vec<u8>>>,
@@ -292,7 +297,10 @@ impl FileSystem {
             more.bytes <= CAPACITY.saturating_sub(used.bytes)
                 && more.names <= MOST_NAMES.saturating_sub(used.names)
         };
-        if !fits(self.used) || self.items.len() as u64 > 4 * MOST_NAMES {
+
+        // Each sync looks at all items, so deleted ones would make a server ever slower.
+        let has_doubled = self.items.len() > 2 * self.items_in_use.max(FEW_ITEMS);
+        if !fits(self.used) || has_doubled {
             self.free_unused();
         }
         if fits(self.used) { Ok(()) } else { Err(Errno::NoSpace) }
@@ -303,6 +311,7 @@ impl FileSystem {
         let open = self.items.iter().filter(|(_, item)| item.opened > 0).map(|(inode, _)| *inode);
         let used = self.reachable(open.chain([ROOT]).collect(), |item| [&item.current, &item.synced]);
         self.items.retain(|inode, _| used.contains(inode));
+        self.items_in_use = self.items.len();
         self.count_space();
     }
 

@@ -33,9 +33,17 @@ impl FileSystem {
             let item = items.get_mut(inode)?;
             (item.links, item.parent) = (item.links + 1, *folder);
         }
-        let (used, last_serial, writes) = (Space::default(), links.len() as u64, VecDeque::new());
-        let mut files =
-            Self { naming, items, used, last_serial, writes, waiting: 0, work: Cell::new(0), now: 0 };
+        let mut files = Self {
+            naming,
+            items_in_use: items.len(),
+            items,
+            used: Space::default(),
+            last_serial: links.len() as u64,
+            writes: VecDeque::new(),
+            waiting: 0,
+            work: Cell::new(0),
+            now: 0,
+        };
         files.count_space();
         Some(files)
     }

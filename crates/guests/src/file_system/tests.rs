@@ -20,6 +20,24 @@ fn after_a_restart(files: &FileSystem, path: &str) -> Result<Vec<u8>, Errno> {
 }
 
 #[test]
+fn a_sync_does_not_cost_more_for_each_folder_that_was_ever_deleted() {
+    let mut files = FileSystem::decode(Naming::Journaled, &[]).unwrap();
+    let kept = write(&mut files, "kept", b"kept");
+    let mut work_of_100_folders = || {
+        for _ in 0..100 {
+            files.create((ROOT, "snapshot"), Content::Folder(Names::new())).unwrap();
+            files.sync(kept);
+            files.remove((ROOT, "snapshot"), true).unwrap();
+        }
+        files.take_work()
+    };
+
+    let work: Vec<u64> = (0..10).map(|_| work_of_100_folders()).collect();
+    assert!(work[9] < 2 * work[0], "{work:?}");
+    assert_eq!(after_a_restart(&files, "kept").unwrap(), b"kept");
+}
+
+#[test]
 fn a_journal_keeps_all_names_and_only_synced_bytes() {
     let mut files = FileSystem::decode(Naming::Journaled, &[]).unwrap();
     let inode = write(&mut files, "a", b"synced");
