@@ -84,7 +84,8 @@ pub(super) fn take_snapshot(script: &mut Script<'_>) -> Demand {
 /// A member returns after a long absence, and catches up although that is interrupted.
 pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
     let member = script.needless_member()?;
-    if script.conditions.is_squalls_raft() && script.one_in(3) {
+    let has_slow_snapshot = script.conditions.is_squalls_raft() && script.one_in(3);
+    if has_slow_snapshot {
         begin_slow_snapshot(script, member);
     }
     go_away(script, member)?;
@@ -104,7 +105,9 @@ pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
     script.now += length;
 
     // A slow snapshot may have begun late.
-    script.wait(ABSENCE);
+    if has_slow_snapshot {
+        script.wait(ABSENCE);
+    }
     script.recover();
     Some("a member that was away has to catch up, also if that is interrupted")
 }

@@ -98,19 +98,20 @@ pub(crate) fn missed(
                 duty(&mut script).map(|demand| script.finish(demand))
             };
             let (duty, brief) = choose_duty(&conditions, seed, |duty| demanding(duty, USUAL_PATIENCE))?;
-            if !fails(&brief, &options) {
-                return None;
-            }
-            demanding(duty, FULL_PATIENCE)?
+
+            // More time can't excuse a broken rule, and would only make its scenario long.
+            let has_broken_rule = failure(&brief, &options)?.signature.rule().is_some();
+            if has_broken_rule { brief } else { demanding(duty, FULL_PATIENCE)? }
         }
         None if may_be_disturbed(&beginning) => return None,
         None => rest::demanded(beginning, &conditions),
     };
 
-    fails(&plan, &options).then(|| {
-        let report = Run::new(&plan).with_options(&options).judge().with_evidence().report();
-        (plan, report)
-    })
+    // This run may be long, so it is made only once, with all that a finding needs.
+    let run = Run::new(&plan).with_options(&options).judge();
+    Failure::of(&run.bare_report())?;
+    let report = run.with_evidence().report();
+    Some((plan, report))
 }
 
 /// A random duty among those that the cluster owes, with its scenario. `demanding` writes that, if it is
@@ -135,7 +136,9 @@ fn choose_duty(
     }
 }
 
-fn fails(plan: &Plan, options: &Options) -> bool {
-    let run = Run::new(plan).with_options(options).judge_with(Judges::new(plan).without_causes());
-    Failure::of(&run.bare_report()).is_some()
+/// How a plan fails, found out as cheaply as possible.
+fn failure(plan: &Plan, options: &Options) -> Option<Failure> {
+    let run =
+        Run::new(plan).with_options(options).without_digest().judge_with(Judges::new(plan).without_causes());
+    Failure::of(&run.bare_report())
 }

@@ -3,7 +3,7 @@
 use super::FULL_PATIENCE;
 use super::conditions::Conditions;
 use crate::liveness_bounds::event_limit::event_limit;
-use crate::run::one::{Options, watch};
+use crate::run::one::{Options, watch_without_digest};
 use crate::shrink::resolve::Resolver;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::plan::{Expectation, Moment, Plan, Settle, Span};
@@ -38,7 +38,7 @@ pub(super) fn wait_for(conditions: &Conditions, options: &Options) -> (Plan, Opt
     let mut waiting = Waiting::new(conditions);
 
     // After a panic there is no rest, and the run that demands it shows the panic.
-    let end = watch(&plan, plan.seed, &mut waiting, options).ok();
+    let end = watch_without_digest(&plan, &mut waiting, options).ok();
     let rest = waiting.rest.zip(end).map(|(rest, end)| Rest { events: end.events, ..rest });
     (waiting.faults.script(&plan, plan.seed), rest)
 }

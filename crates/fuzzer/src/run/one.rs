@@ -98,6 +98,15 @@ pub fn watch(
     simulate(plan, seed, observer, options)
 }
 
+/// [`watch`] with the plan's seed, for a run whose digest nobody reads.
+pub(crate) fn watch_without_digest(
+    plan: &Plan,
+    observer: &mut dyn Observer,
+    options: &Options,
+) -> Result<End, Panicked> {
+    run(plan, (plan.seed, false), observer, options)
+}
+
 /// Runs a plan and judges it. `others` observe the records too. Returns what a report needs to know about the
 /// end of the run.
 pub fn judge(
