@@ -355,6 +355,7 @@ fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
         assert_eq!(probes.len(), 3, "{strategy:?}");
         for RandomRun { plan, report, .. } in probes {
             assert!(report.expectations[0].why.contains("n2"), "{:?}", report.expectations);
+            assert!((Duration::from_secs(30)..Duration::from_secs(120)).contains(&plan.duration), "{plan:?}");
             let again = replayed(&plan, wrong);
             assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)));
             assert_eq!(replayed(&plan, right).verdict, RunVerdict::Pass);
@@ -395,4 +396,37 @@ fn a_voter_that_the_others_can_do_without_is_caught_by_a_bare_quorum() {
 fn a_follower_that_no_client_asks_is_asked_by_a_probe() {
     let plan = found_by_probe(Deadlock::DropsReads, |plan| !plan.extras.requests.is_empty());
     assert_eq!(plan.extras.requests.len(), 6);
+}
+
+#[test]
+fn a_run_of_other_software_ends_once_it_has_recovered_but_each_eighth_is_whole() {
+    let profile = shipped("handovers");
+    let correct = software(Timers::Drawn, true, None);
+    let mut hunter = hunt(&profile, Strategy::Blind, correct).hunter();
+
+    for seed in 0..16 {
+        let RandomRun { plan, report, .. } = hunter.run(seed);
+        let whole = replayed(&plan, correct);
+        let settles = plan.settle.expect("it settles").from;
+
+        assert_eq!((report.verdict, whole.verdict), (RunVerdict::Pass, RunVerdict::Pass), "seed {seed}");
+        assert!(report.simulated.nanos() > settles.nanos(), "seed {seed} has all its faults");
+        assert_eq!(report.events < whole.events, seed % 8 != 0, "seed {seed}");
+    }
+}
+
+#[test]
+fn an_early_end_hides_no_deadlock() {
+    let profile = shipped("candidacies");
+    for deadlock in [Deadlock::NoCampaign, Deadlock::NoCommit, Deadlock::AfterRestart] {
+        let wrong = software(Timers::Drawn, true, Some(deadlock));
+        let mut hunter = hunt(&profile, Strategy::Blind, wrong).hunter();
+
+        // These seeds may end early, and have no duty that could fail in their place.
+        let runs = [2, 4, 6, 10, 12, 14].map(|seed| hunter.run(seed));
+        assert!(runs.iter().any(|run| run.report.failed()), "{deadlock:?}");
+        for RandomRun { plan, report, .. } in runs {
+            assert_eq!(report.verdict, replayed(&plan, wrong).verdict, "{deadlock:?}, seed {}", plan.seed);
+        }
+    }
 }

@@ -28,6 +28,13 @@ const GROWTH: u64 = 4;
 /// whole run, so a small last step would cost nearly twice the time.
 const SMALLEST_LAST_STEP: u64 = 3;
 
+/// A probe waits for this many of the longest election timeouts, as a duty does, up to the usual bound.
+const TIMEOUTS_OF_PROBE: u64 = 200;
+
+/// It waits this long in any case, for delays that ignore the timers. HashiCorp's Raft may wait 10 s for an
+/// answer, and back off for 10 s more.
+const SHORTEST_PROBE: Duration = Duration::from_secs(30);
+
 /// What a run owes beyond the expectations that were drawn with it.
 #[derive(Clone, Debug)]
 pub(crate) struct Recovery {
@@ -195,7 +202,8 @@ impl Recovery {
 
 /// The bound for every member to catch up after settling; `None` if the run owes no progress.
 pub(crate) fn catching_up(plan: &Plan, tested: Tested) -> Option<Duration> {
-    let bounds = Bounds::new(plan, tested).ok()?;
+    let bound = tested.bound.or_else(|| least_bound_of_probe(plan, tested.timers));
+    let bounds = Bounds::new(plan, Tested { bound, ..tested }).ok()?;
     let progress = bounds.progress.ok()?;
 
     // Progress needs only a quorum. Another member may still wait for a lost chunk of a snapshot.
@@ -203,6 +211,15 @@ pub(crate) fn catching_up(plan: &Plan, tested: Tested) -> Option<Duration> {
     let bound = progress + HEARTBEATS_UNTIL_RESEND * seconds(heartbeat);
 
     Some(duration(bound).min(longest_possible_calm(plan)))
+}
+
+/// What takes the place of [`USUAL_BOUND`] in a probe; `None` if the software does not use the drawn timers.
+///
+/// A probe that fails lasts for its whole bound, and its cluster may be busy all that time, say with one
+/// snapshot after the other. With timeouts of 100 ms, two minutes of that would be most of a hunt.
+fn least_bound_of_probe(plan: &Plan, timers: Timers) -> Option<Duration> {
+    let patience = plan.cluster.raft.election_timeout.1.saturating_mul(TIMEOUTS_OF_PROBE);
+    (timers == Timers::Drawn).then(|| patience.clamp(SHORTEST_PROBE, USUAL_BOUND))
 }
 
 /// The calm of the attempt after one with this calm. With a full bound of 120 s, 5 s are followed by 20 s and

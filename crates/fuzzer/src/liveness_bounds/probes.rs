@@ -43,6 +43,11 @@ impl Probes {
         Self { faults: Resolver::default(), stalls: Stalls::new(plan), disarray: DisarrayFinder::new(plan) }
     }
 
+    /// Whether a follower lacks committed entries, and has answered several times without applying any.
+    pub(crate) fn is_follower_behind(&self) -> bool {
+        self.stalls.is_under_way()
+    }
+
     /// The probe from the longest stall in the observed run of this plan. `None` if no follower stalled, or
     /// if members need not catch up.
     pub(crate) fn of_stall(&self, plan: &Plan, tested: Tested) -> Option<Plan> {

@@ -67,6 +67,11 @@ impl Stalls {
         (longest.answers >= FEWEST_ANSWERS).then_some(longest.from)
     }
 
+    /// Whether a follower stalls now, or is half way there.
+    pub(super) fn is_under_way(&self) -> bool {
+        self.nodes.iter().filter_map(|node| node.stall).any(|stall| stall.answers >= FEWEST_ANSWERS / 2)
+    }
+
     /// Begins, extends or ends stalls by a record of the node `id`.
     fn observe_node(&mut self, id: NodeId, record: &Record) {
         let Some(node) = self.nodes.get_mut(id.slot()) else { return };

@@ -7,21 +7,20 @@
 use super::judged::{JudgedRun, Run};
 use super::one::{Options, watch};
 use super::pool::{in_order, in_turns};
+use super::scout::{Scout, is_service};
 use super::{quiet_probe, timeout_probe};
 use crate::draw::plan::{SAMPLE, draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
-use crate::learn::learner::{Learner, SERIES, Strategy};
+use crate::learn::learner::{Choice, Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::{FIRST_LIMIT, HALF_OF_FIRST_LIMIT, event_limit, is_flood};
 use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
 use crate::{claims, duties};
-use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Implementation, Plan, Profile};
-use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{self, ActionKind, Body, Observer, Record};
+use squall_core::trace::ActionKind;
 use squall_judges::report::format::short;
 use squall_judges::report::{Coverage, Feature, Judges, Livelock, Point, Report, RunVerdict};
 use squall_language::adapters::{SharedSoftware, Unexpressed};
@@ -33,7 +32,7 @@ use std::ops::ControlFlow;
 const SERVICE_EVERY: u64 = 8;
 
 /// One blind run of Squall's Raft out of this many is probed, because watching for probes slows these fast
-/// runs down. Of any software, one in this many runs may have its quorums probed.
+/// runs down. Of any software, one in this many runs may have its quorums probed, and lasts to its end.
 const PROBES_EVERY: u64 = 8;
 
 /// One seed out of this many also tests a duty.
@@ -79,7 +78,8 @@ pub struct Hunter<'a> {
 pub struct RandomRun {
     /// Its plan. If it was learned, it may have the seed of the run that it varies.
     pub plan: Plan,
-    /// Its report. If the run failed, the plan as a scenario gives the same run.
+    /// Its report. If the run failed, the plan as a scenario gives the same run. One that passed may have
+    /// ended before its plan does.
     pub report: Report,
     /// What was drawn, but the implementation does not support.
     pub left_out: Vec<Unexpressed>,
@@ -169,7 +169,7 @@ impl<'a> Hunt<'a> {
             return None;
         }
         let what = if leaders == 0 { "liveness" } else { "progress" };
-        let exemption = self.drawn(seed).1.exemption;
+        let exemption = Recovery::begin(&mut self.draw(seed), self.tested()).exemption;
         let (why, help) = exemption.map_or(("no run owed it", "run more seeds"), Exemption::explanation);
         let place = if exemption.is_some() { "run more seeds, or in the profile " } else { "" };
         Some(format!("{what} not judged: {why}\nhelp: {place}{help}"))
@@ -204,12 +204,9 @@ impl<'a> Hunt<'a> {
         }
     }
 
-    /// The first attempt at the blind run of a seed.
-    fn drawn(&self, seed: u64) -> (Plan, Recovery) {
-        let tested = self.tested();
-        let mut plan = fit(draw(&tested.timers.stretched(self.profile), seed), self.software);
-        let recovery = Recovery::begin(&mut plan, tested);
-        (plan, recovery)
+    /// The plan that a seed draws for this software.
+    fn draw(&self, seed: u64) -> Plan {
+        fit(draw(&self.tested().timers.stretched(self.profile), seed), self.software)
     }
 
     /// Makes a run again and again with a later end, until it has recovered or failed.
@@ -279,11 +276,20 @@ impl<'a> Hunt<'a> {
 
     /// Makes the blind run of a seed.
     fn run_blind(&self, seed: u64) -> RandomRun {
-        let (plan, recovery) = self.drawn(seed);
-        let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
+        let mut plan = self.draw(seed);
+        let left_out = left_out(self.profile, seed);
         let turn = seed.is_multiple_of(PROBES_EVERY).then_some(seed / PROBES_EVERY);
+
+        // A user's software may take dozens of times as long for an event as Squall's Raft, above all as a
+        // module. So most of its runs leave out the calm after their recovery.
+        if self.tested().is_foreign && turn.is_none() {
+            return self.run_briefly(plan, left_out, None, None);
+        }
+
+        let recovery = Recovery::begin(&mut plan, self.tested());
+        let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
         let mut probes = (!is_own || turn.is_some()).then(|| Probes::new(&plan));
-        let run = self.run_watched(self.first_attempt(plan), left_out(self.profile, seed), probes.as_mut());
+        let run = self.run_watched(self.first_attempt(plan), left_out, probes.as_mut());
         if self.needs_more_events(&run.plan, &run.report) {
             return self.until_recovered(self.run_whole(run.plan, run.left_out), &recovery);
         }
@@ -328,13 +334,27 @@ impl<'a> Hunt<'a> {
     /// Runs the plan that the learner chooses, and lets it learn from the run.
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
         let (choice, plan, left_out) = learner.choose(seed);
-        let mut plan = self.first_attempt(fit(plan, self.software));
         let turn = (seed % SERVICE_EVERY == SERVICE_EVERY - 1).then_some(seed / SERVICE_EVERY);
+        self.run_briefly(fit(plan, self.software), left_out, turn, Some((learner, choice)))
+    }
+
+    /// Runs a plan until it has recovered or broken a rule. Only a run with a `turn` owes service for every
+    /// operation. If a learner has chosen the plan, it learns from the run.
+    fn run_briefly(
+        &self,
+        plan: Plan,
+        left_out: Vec<Unexpressed>,
+        turn: Option<u64>,
+        chosen_by: Option<(&mut Learner, Choice)>,
+    ) -> RandomRun {
+        let mut plan = self.first_attempt(plan);
         if turn.is_none() {
-            plan.expectations.retain(|it| !is_service(it));
+            plan.expectations.retain(|expectation| !is_service(expectation));
         }
         let recovery = Recovery::begin(&mut plan, self.tested());
+
         let mut scout = Scout::new(&plan, self.judges(&plan), self.coverage(&plan));
+        scout.situations = chosen_by.is_some().then(|| Situations::new(&plan));
         let options = Options::over(self.software);
         let ended = watch(&plan, plan.seed, &mut scout, &options);
         let mut judged = JudgedRun::new(&plan, scout.judges, ended, &options);
@@ -344,7 +364,10 @@ impl<'a> Hunt<'a> {
         judged.outcome.cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
         let report = self.report(&judged);
-        learner.learn(choice, scout.situations, scout.probes.faults.clone(), &report);
+        if let Some(((learner, choice), situations)) = chosen_by.zip(scout.situations) {
+            learner.learn(choice, situations, scout.probes.faults.clone(), &report);
+        }
+
         if judged.judges.accuse() {
             return self.run_broken(plan, report.simulated, left_out);
         }
@@ -401,98 +424,5 @@ impl Hunter<'_> {
     /// recovered.
     pub fn plan(&mut self, seed: u64) -> Plan {
         self.run(seed).plan
-    }
-}
-
-const fn is_service(expectation: &Expectation) -> bool {
-    matches!(expectation, Expectation::Returns { .. })
-}
-
-/// Observes a learned run, and ends it when a rule is broken, or once the faults are over and all that it
-/// owes has held.
-struct Scout {
-    judges: Judges,
-    situations: Situations,
-    probes: Probes,
-    coverage: Option<Coverage>,
-    /// When to look next whether the run may end; `None` if it may not.
-    next_look: Option<Time>,
-    /// The time until the look after that.
-    wait: Duration,
-    /// The index that each node has applied, if all have to catch up.
-    applied: Vec<Index>,
-    /// The highest of these at the last look.
-    goal: Option<Index>,
-    /// When the run settles, while it owes an operation that succeeds later.
-    unserved_since: Option<Time>,
-    has_recovered: bool,
-}
-
-impl Scout {
-    fn new(plan: &Plan, judges: Judges, coverage: Option<Coverage>) -> Self {
-        let wait = plan.cluster.raft.election_timeout.1;
-        let all_catch_up = plan.expectations.iter().any(|it| matches!(it, Expectation::NoLaggards { .. }));
-        let may_end = !plan.expectations.iter().any(is_service);
-        let next_look = plan.settle.filter(|_| may_end).map(|settle| settle.loaded() + wait);
-        let owes_success = plan.expectations.iter().any(|it| matches!(it, Expectation::Downtime { .. }));
-        Self {
-            unserved_since: plan.settle.filter(|_| owes_success).map(|settle| settle.from),
-            judges: judges.stopping_at_violation(true),
-            situations: Situations::new(plan),
-            probes: Probes::new(plan),
-            coverage,
-            next_look,
-            wait,
-            applied: vec![Index::ZERO; if all_catch_up { plan.cluster.nodes() as usize } else { 0 }],
-            goal: None,
-            has_recovered: false,
-        }
-    }
-}
-
-impl Observer for Scout {
-    fn begins(&mut self, software: &dyn Software) {
-        self.judges.begins(software);
-        self.coverage.iter_mut().for_each(|coverage| coverage.begins(software));
-    }
-
-    fn observe(&mut self, record: &Record) {
-        self.judges.observe(record);
-        self.situations.observe(record);
-        self.probes.observe(record);
-        self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
-        if let Body::Applied { index, .. } | Body::Restored { index, .. } = record.body
-            && let Some(applied) = record.node.as_node().and_then(|node| self.applied.get_mut(node.slot()))
-        {
-            *applied = index;
-        }
-        if let Body::Returned { outcome: trace::Outcome::Done { .. }, .. } = record.body {
-            self.unserved_since.take_if(|settles| *settles <= record.time);
-        }
-        if self.next_look.is_some_and(|look| look <= record.time) {
-            let have_caught_up = self.applied.iter().all(|index| self.goal.is_some_and(|goal| *index > goal));
-            self.goal = self.applied.iter().copied().max();
-            self.has_recovered = have_caught_up
-                && self.unserved_since.is_none()
-                && self.judges.have_seen_recovery(record.time);
-            self.next_look = Some(record.time + self.wait);
-            self.wait = self.wait.saturating_mul(2);
-        }
-    }
-
-    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        self.judges.payload(software, kind, payload);
-    }
-
-    fn hindered(&mut self, hindrance: &trace::Hindrance) {
-        self.judges.hindered(hindrance);
-    }
-
-    fn noted(&mut self, note: &trace::Note<'_>) {
-        self.judges.noted(note);
-    }
-
-    fn is_done(&self) -> bool {
-        self.has_recovered || self.judges.is_done()
     }
 }

@@ -14,6 +14,7 @@ pub(crate) mod pool;
 pub(crate) mod progress;
 pub(crate) mod quiet_probe;
 pub(crate) mod repeat;
+mod scout;
 pub(crate) mod shrink_attempts;
 pub mod shrunk;
 pub(crate) mod text_files;

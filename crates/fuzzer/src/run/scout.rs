@@ -1,0 +1,122 @@
+//! Ends a random run as soon as its outcome is known.
+//!
+//! The calm after the faults has to be long enough for the unluckiest recovery, and it is when a cluster
+//! serves most operations. So it takes about half of a run's events, though most clusters recover within an
+//! election timeout or two. A [`Scout`] observes a run in place of its judges, and ends it then.
+
+use crate::learn::situations::Situations;
+use crate::liveness_bounds::probes::Probes;
+use squall_core::ids::Index;
+use squall_core::plan::{Expectation, Plan};
+use squall_core::replica::Software;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{self, Body, Observer, Record};
+use squall_judges::report::{Coverage, Judges};
+
+/// Whether an expectation asks that every operation succeeds. Only the whole calm can show that.
+pub(super) const fn is_service(expectation: &Expectation) -> bool {
+    matches!(expectation, Expectation::Returns { .. })
+}
+
+/// Observes a run, and ends it when a rule is broken, or once the faults are over and all that it owes has
+/// held.
+pub(super) struct Scout {
+    pub(super) judges: Judges,
+    /// What the run reaches, if a hunt learns from it.
+    pub(super) situations: Option<Situations>,
+    pub(super) probes: Probes,
+    pub(super) coverage: Option<Coverage>,
+    /// When to look next whether the run may end; `None` if it may not.
+    next_look: Option<Time>,
+    /// The time until the look after that.
+    wait: Duration,
+    /// The index that each node has applied, if all have to catch up.
+    applied: Vec<Index>,
+    /// The highest of these at the last look.
+    goal: Option<Index>,
+    /// The time after which an operation has yet to succeed.
+    unserved_since: Option<Time>,
+    pub(super) has_recovered: bool,
+}
+
+impl Scout {
+    pub(super) fn new(plan: &Plan, judges: Judges, coverage: Option<Coverage>) -> Self {
+        let wait = plan.cluster.raft.election_timeout.1;
+        let all_catch_up = plan.expectations.iter().any(|it| matches!(it, Expectation::NoLaggards { .. }));
+        let may_end = !plan.expectations.iter().any(is_service);
+        let next_look = plan.settle.filter(|_| may_end).map(|settle| settle.loaded() + wait);
+
+        // A run that has served no client at all is no evidence, even if it owes none. It gets all its time.
+        let owes_success = plan.expectations.iter().any(|it| matches!(it, Expectation::Downtime { .. }));
+        let owed_from = plan.settle.filter(|_| owes_success).map_or(Time::ZERO, |settle| settle.from);
+
+        Self {
+            unserved_since: plan.clients.is_some().then_some(owed_from),
+            judges: judges.stopping_at_violation(true),
+            situations: None,
+            probes: Probes::new(plan),
+            coverage,
+            next_look,
+            wait,
+            applied: vec![Index::ZERO; if all_catch_up { plan.cluster.nodes() as usize } else { 0 }],
+            goal: None,
+            has_recovered: false,
+        }
+    }
+
+    /// Decides whether the cluster has recovered. That takes time, so each look waits twice as long.
+    fn look(&mut self, now: Time) {
+        let have_caught_up = self.applied.iter().all(|index| self.goal.is_some_and(|goal| *index > goal));
+        self.goal = self.applied.iter().copied().max();
+
+        // Even if a follower need not catch up, its repair may break a rule or deserve a probe.
+        self.has_recovered = have_caught_up
+            && !self.probes.is_follower_behind()
+            && self.unserved_since.is_none()
+            && self.judges.have_seen_recovery(now);
+
+        self.next_look = Some(now + self.wait);
+        self.wait = self.wait.saturating_mul(2);
+    }
+}
+
+impl Observer for Scout {
+    fn begins(&mut self, software: &dyn Software) {
+        self.judges.begins(software);
+        self.coverage.iter_mut().for_each(|coverage| coverage.begins(software));
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.judges.observe(record);
+        self.situations.iter_mut().for_each(|situations| situations.observe(record));
+        self.probes.observe(record);
+        self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
+        if let Body::Applied { index, .. } | Body::Restored { index, .. } = record.body
+            && let Some(applied) = record.node.as_node().and_then(|node| self.applied.get_mut(node.slot()))
+        {
+            *applied = index;
+        }
+        if let Body::Returned { outcome: trace::Outcome::Done { .. }, .. } = record.body {
+            self.unserved_since.take_if(|since| *since <= record.time);
+        }
+        if self.next_look.is_some_and(|look| look <= record.time) {
+            self.look(record.time);
+        }
+    }
+
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        self.judges.payload(software, kind, payload);
+    }
+
+    fn hindered(&mut self, hindrance: &trace::Hindrance) {
+        self.judges.hindered(hindrance);
+    }
+
+    fn noted(&mut self, note: &trace::Note<'_>) {
+        self.judges.noted(note);
+    }
+
+    fn is_done(&self) -> bool {
+        self.has_recovered || self.judges.is_done()
+    }
+}
