@@ -11,6 +11,7 @@ use squall::runner::{Hunt, RandomRun};
 use squall::scenario::shipped::profiles;
 use squall::testing::Storm;
 use squall::time::{Duration, Time};
+use squall::trace::Body;
 
 #[test]
 fn learned_plans_are_scenarios_and_accuse_nobody() {
@@ -130,12 +131,45 @@ fn a_branch_repeats_an_earlier_run_up_to_its_time_and_differs_after_it() {
     let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
     let plans: Vec<Plan> = (0..200).map(|seed| hunter.plan(seed)).collect();
     let branches_at = |plan: &Plan| plan.storms[0].during.0;
-    let place =
-        plans.iter().position(|it| branches_at(it) > Time::ZERO + Duration::from_secs(1)).expect("a branch");
-    let times =
-        |plan: &Plan| crate::common::records(plan, plan.seed).iter().map(|it| it.time).collect::<Vec<_>>();
-    let branch = times(&plans[place]);
-    let shared = &branch[..branch.partition_point(|time| *time <= branches_at(&plans[place]))];
-    let mut relatives = plans[..place].iter().filter(|it| it.seed == plans[place].seed).map(times);
-    assert!(relatives.any(|parent| parent.starts_with(shared) && parent != branch));
+    let places: Vec<usize> = (0..plans.len()).filter(|it| branches_at(&plans[*it]) > Time::ZERO).collect();
+    assert!(places.len() >= 3, "{places:?}");
+
+    // A fault that found no target did nothing, so a branch does not repeat it.
+    let times = |plan: &Plan| {
+        let mut records = crate::common::records(plan, plan.seed);
+        records.retain(|record| !matches!(record.body, Body::FaultSkipped { .. }));
+        records.iter().map(|record| record.time).collect::<Vec<_>>()
+    };
+    for place in places {
+        let branch = times(&plans[place]);
+        let shared = &branch[..branch.partition_point(|time| *time <= branches_at(&plans[place]))];
+        let mut relatives = plans[..place].iter().filter(|it| it.seed == plans[place].seed).map(times);
+        assert!(relatives.any(|parent| parent.starts_with(shared) && parent != branch), "seed {place}");
+    }
+}
+
+#[test]
+fn a_series_begins_with_short_runs_and_goes_on_to_long_ones() {
+    let profile = profile(
+        r#"(format: 1, name: "crashes", duration: "20s", settle: "16s", cluster: (voters: [(3, 1)]),
+            storm: [(likely: 1, every: ("1s", "2s"), for: ("30ms", "1s"), do: Crash(Random))])"#,
+    );
+    let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
+    let mut longest_faults = |seeds: std::ops::Range<u64>| {
+        let ends = seeds.filter_map(|seed| hunter.plan(seed).settle).map(|settle| settle.from);
+        ends.max().expect("runs settle").since(Time::ZERO)
+    };
+
+    assert!(longest_faults(0..10) < Duration::from_secs(4));
+    assert!(longest_faults(10..300) > Duration::from_secs(12));
+}
+
+#[test]
+fn every_profile_of_a_mixture_runs_before_any_runs_twice() {
+    let profile = shipped("default");
+    let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
+    let names: Vec<String> = (0..=profile.mixture.len() as u64).map(|seed| hunter.plan(seed).name).collect();
+
+    assert_eq!(names[0], "default", "the largest share comes first");
+    assert!(profile.mixture.iter().all(|(_, other)| names.contains(&other.name)), "{names:?}");
 }

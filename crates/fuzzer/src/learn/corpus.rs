@@ -32,6 +32,9 @@ const OVERHEAD_EVENTS: u64 = 1_000;
 /// No more events of a run count as its cost, since a flood of messages may be the first sign of a bug.
 const MOST_COUNTED_EVENTS: u64 = 30_000;
 
+/// The shares of profiles count only once each has been charged this many events, for some dozen runs.
+const EQUAL_CHARGE: u64 = 30_000;
+
 /// A run with this many new situations is charged half of its cost.
 const NEWS_FOR_HALF_PRICE: u64 = 8;
 
@@ -42,7 +45,7 @@ const GREATEST_DISCOUNT: u64 = 8;
 const HALVED_AFTER: u64 = 4;
 
 /// Number of runs of a profile before any is varied.
-const FIRST_RUNS: u64 = 6;
+const FIRST_RUNS: u64 = 12;
 
 /// The least share of fresh recipes.
 const FRESH_PERCENT: u64 = 15;
@@ -64,7 +67,7 @@ pub(super) struct Corpus {
     /// The profile, which is no mixture.
     profile: Profile,
     /// Its share of the runs of a blind hunt, in parts of 2^32; above 0.
-    share: u64,
+    pub(super) share: u64,
     /// Number of its runs.
     runs: u64,
     /// The cost that was charged for its runs, in events.
@@ -102,11 +105,11 @@ impl Corpus {
     /// How much of the hunt this profile has used, relative to its share. The profile with the lowest usage
     /// runs next.
     pub(super) fn usage(&self) -> u64 {
-        // Each profile begins with a small charge, so that the largest runs first.
-        let charged = self.charged + 2 * OVERHEAD_EVENTS;
+        // The first runs of a profile find most, however small its share. So all begin on equal terms.
+        let beyond_equal = self.charged.saturating_sub(EQUAL_CHARGE);
 
         // The square root gives small profiles more than their share, because they find what others can't.
-        charged * PRECISION / self.share.isqrt()
+        self.charged.min(EQUAL_CHARGE) + beyond_equal * PRECISION / self.share.isqrt()
     }
 
     /// Counts a run that reached these situations in this many events, and charges the profile for it.
@@ -144,7 +147,7 @@ impl Corpus {
 
     /// Draws the recipe for the run of a seed: a fresh one, a branch or a cross.
     pub(super) fn next_recipe(&mut self, seed: u64, stream: &mut Stream) -> Recipe {
-        let fresh = Recipe::fresh(seed, stream);
+        let fresh = Recipe::fresh(seed, self.runs, stream);
         let [parent_word, mate_word] = stream.words();
         let Some(parent) = self.choose_by_worth(parent_word) else { return fresh };
         let Some(mate) = self.choose_by_worth(mate_word) else { return fresh };

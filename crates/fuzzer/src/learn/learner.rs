@@ -19,6 +19,7 @@ use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::rng::Stream;
 use squall_judges::report::Report;
 use squall_language::adapters::Unexpressed;
+use std::cmp::Reverse;
 
 /// The usual number of consecutive seeds whose runs learn from each other.
 pub const SERIES: u64 = 1000;
@@ -152,10 +153,11 @@ impl Learner {
         self.corpora[place].keep_only_the_best();
     }
 
-    /// The place of the corpus that has used the least of its share. Of several it is the first.
+    /// The place of the corpus that has used the least of its share. Of several it is the largest.
     fn next_corpus(&self) -> usize {
         let places = 0..self.corpora.len();
-        places.min_by_key(|place| self.corpora[*place].usage()).expect("shares add up to all")
+        let rank = |corpus: &Corpus| (corpus.usage(), Reverse(corpus.share));
+        places.min_by_key(|place| rank(&self.corpora[*place])).expect("shares add up to all")
     }
 
     /// The complete plan of a choice, and what was left out of it.

@@ -32,8 +32,12 @@ const FULL_LENGTH: u64 = 1000;
 /// The shortest part of that time that a recipe keeps.
 const SHORTEST_LENGTH: u64 = FULL_LENGTH / 8;
 
+/// With each run of a profile, its fresh recipes may keep this much more of that time. Most mistakes show
+/// within a few elections if the settings suit them, so at first many short runs beat a few long ones.
+const LENGTH_PER_RUN: u64 = 10;
+
 /// No run is made to settle before this time.
-const EARLIEST_SETTLING: Time = Time::from_nanos(3_000_000_000);
+const EARLIEST_SETTLING: Time = Time::from_nanos(2_000_000_000);
 
 /// How a plan is made from a profile.
 #[derive(Clone, Debug)]
@@ -74,15 +78,16 @@ impl Additions {
 }
 
 impl Recipe {
-    /// A recipe that builds on no other, for a run with this seed.
-    pub(super) fn fresh(seed: u64, stream: &mut Stream) -> Self {
+    /// A recipe that builds on no other, for a run with this seed. Its profile has had `earlier_runs`.
+    pub(super) fn fresh(seed: u64, earlier_runs: u64, stream: &mut Stream) -> Self {
+        let longest = FULL_LENGTH.min(SHORTEST_LENGTH + earlier_runs * LENGTH_PER_RUN);
         Self {
             run_seed: seed,
             // One seed is enough for all groups at first. Crosses then mix the seeds of different recipes.
             field_seeds: [stream.word(); FIELD_GROUPS],
             bias_words: stream.words(),
             storm_words: stream.words(),
-            length_permille: draw_by_magnitude(stream.word(), SHORTEST_LENGTH, FULL_LENGTH),
+            length_permille: draw_by_magnitude(stream.word(), SHORTEST_LENGTH, longest),
             pair_word: stream.word(),
             additions: Additions::NONE,
         }
