@@ -195,12 +195,18 @@ impl Campaign {
         let wants = [
             (Drawn::OwesLeader, "to elect a leader"),
             (Drawn::OwesProgress, "to commit"),
-            (Drawn::OwesService, "to serve every client"),
+            (Drawn::OwesService, "to serve every request"),
             (Drawn::OwesSettled, "within a healthy quorum"),
         ];
-        let owed = wants.iter().filter_map(|(drawn, what)| Some((*what, *self.drawn.get(drawn)?)));
-        let owed: Vec<String> = owed.map(|(what, runs)| format!("{} {what}", count(runs))).collect();
-        (!owed.is_empty()).then(|| format!("runs required to recover: {}", owed.join(", ")))
+        let runs = |drawn: &Drawn| self.drawn.get(drawn).copied().unwrap_or(0);
+        if wants.iter().all(|(drawn, _)| runs(drawn) == 0) {
+            return None;
+        }
+
+        // A zero shows what a pass says nothing about. But most profiles never heal only a quorum.
+        let shown = wants.iter().filter(|(drawn, _)| *drawn != Drawn::OwesSettled || runs(drawn) > 0);
+        let owed: Vec<String> = shown.map(|(drawn, what)| format!("{} {what}", count(runs(drawn)))).collect();
+        Some(format!("runs required to recover: {}", owed.join(", ")))
     }
 
     /// The line about features that a pass says nothing about; none if all took effect.
@@ -313,7 +319,7 @@ const fn label(drawn: Drawn) -> &'static str {
         Drawn::ClosedLoop => "closed-loop clients",
         Drawn::OwesLeader => "must elect a leader",
         Drawn::OwesProgress => "must commit",
-        Drawn::OwesService => "must serve clients",
+        Drawn::OwesService => "no request may fail",
         Drawn::Core => "only a quorum heals",
         Drawn::OwesSettled => "quorum must recover",
         _ => drawn.name(),

@@ -13,6 +13,14 @@ fn fuzz(arguments: &[&str]) -> (tempfile::TempDir, std::process::Output) {
 }
 
 #[test]
+fn a_hunt_whose_runs_may_all_end_early_says_that_none_had_to_serve_every_request() {
+    let (_folder, output) = fuzz(&["quick", "--learn", "--seeds", "0..7"]);
+    exits(&output, 0);
+    let text = stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(text.contains("to commit, 0 to serve every request"), "{text}");
+}
+
+#[test]
 fn the_canary_is_found_whatever_the_number_of_jobs() {
     let run = |jobs| {
         let (folder, output) = fuzz(&["canary", "--seeds", "0..12", "--jobs", jobs]);
