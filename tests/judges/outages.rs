@@ -82,6 +82,23 @@ fn a_leader_under_which_nothing_is_done_has_a_cause_too() {
 }
 
 #[test]
+fn a_change_that_a_crash_has_lost_adds_no_member() {
+    let lost = plan(
+        r#"(format: 1, name: "lost", duration: "5s", cluster: (voters: 3, spares: 1, first_leader: 1),
+            clients: (count: 1),
+            faults: [
+                (at: "1s", until: "2s", do: DiskStall(All)),
+                (at: "1010ms", do: AddLearner(Node(4))),
+                (at: "1050ms", until: "2s", do: Crash(All)),
+            ],
+            expect: [NoLaggards(within: "1s"), Members(voters: [1, 2, 3])])"#,
+    );
+    for expected in report(&lost, 1).expectations {
+        assert_eq!(expected.verdict, Judgement::Held, "{}", expected.why);
+    }
+}
+
+#[test]
 fn a_lag_at_the_end_is_reported_and_can_be_forbidden() {
     let lost =
         r#"(at: "1s", until: "5s", do: LoseFlush(Node(3))), (at: "4s", for: "1s", do: Crash(Node(3)))"#;

@@ -96,13 +96,16 @@ fn committed(twin: &Twin<'_>, by: Time) -> Index {
 /// The members at that time, according to the last leader.
 pub fn members(twin: &Twin<'_>, by: Time) -> Members {
     let led = twin.turns.iter().filter(|turn| turn.at <= by && turn.now.0 == Role::Leader);
-    let last: Option<(Term, NodeId)> = led.map(|turn| (turn.now.1, turn.node)).max();
+    let last: Option<(Term, NodeId, Time)> = led.map(|turn| (turn.now.1, turn.node, turn.at)).max();
     let (mut members, mut told) = (twin.plan.cluster.members(), Members::default());
     for record in twin.notable.iter().take_while(|record| record.time <= by) {
-        if last.is_none_or(|(_, node)| record.node != node.into()) {
+        if last.is_none_or(|(_, node, _)| record.node != node.into()) {
             continue;
         }
         match record.body {
+            Body::Booted { .. } if last.is_some_and(|(.., elected)| record.time <= elected) => {
+                members = twin.plan.cluster.members();
+            }
             Body::Membership { part: MembersPart::Learners, nodes, .. } => told.learners = nodes,
             Body::Membership { part: MembersPart::Outgoing, nodes, .. } => told.outgoing = nodes,
             Body::Membership { part: MembersPart::Voters, nodes, .. } => {

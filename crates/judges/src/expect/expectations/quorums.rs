@@ -64,10 +64,7 @@ impl Quorums {
                 *leader =
                     (role == Role::Leader).then(|| Leader { heard: vec![now; nodes], is_overdue: false });
             }
-            (Body::Booted { .. }, leader) => {
-                *leader = None;
-                self.roster.forget(node);
-            }
+            (Body::Booted { .. }, leader) => *leader = None,
             (Body::Resumed | Body::Membership { .. }, Some(leader)) => leader.heard.fill(now),
             (Body::Delivered { from, .. }, Some(leader)) => {
                 if let Some(heard) = from.as_node().and_then(|from| leader.heard.get_mut(from.slot())) {

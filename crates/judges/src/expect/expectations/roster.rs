@@ -12,18 +12,20 @@ use squall_core::trace::{Body, MembersPart, Record};
 pub(super) struct Roster {
     /// The initial members.
     initial: Members,
-    /// The members according to each node that has reported them.
+    /// The members according to each node that has reported them since it started.
     told: SortedMap<NodeId, Members>,
     /// The parts of a membership that are reported before its voters.
     part: Members,
     /// The leader of the highest term.
     leader: Option<(Term, NodeId)>,
+    /// The members according to that leader. They remain if it restarts and reports none.
+    members: Members,
 }
 
 impl Roster {
     pub(super) fn new(plan: &Plan) -> Self {
         let initial = plan.cluster.members();
-        Self { initial, told: SortedMap::default(), part: Members::default(), leader: None }
+        Self { initial, told: SortedMap::default(), part: Members::default(), leader: None, members: initial }
     }
 
     pub(super) fn take(&mut self, record: &Record) {
@@ -34,9 +36,18 @@ impl Roster {
             Body::Membership { part: MembersPart::Voters, nodes, .. } => {
                 let members = Members { voters: nodes, ..std::mem::take(&mut self.part) };
                 self.told.insert(node, members);
+                if self.leader.is_some_and(|(_, leader)| leader == node) {
+                    self.members = members;
+                }
             }
-            Body::RoleChanged { role: Role::Leader, term, .. } => {
-                self.leader = self.leader.max(Some((term, node)));
+            Body::RoleChanged { role: Role::Leader, term, .. } if self.leader < Some((term, node)) => {
+                self.leader = Some((term, node));
+                self.members = self.members_for(node);
+            }
+            // A crash may have lost a change. The node reports its members anew, unless they are the initial
+            // ones.
+            Body::Booted { .. } => {
+                self.told.remove(&node);
             }
             _ => {}
         }
@@ -45,12 +56,6 @@ impl Roster {
     /// The members according to this node.
     pub(super) fn members_for(&self, node: NodeId) -> Members {
         *self.told.get(&node).unwrap_or(&self.initial)
-    }
-
-    /// Forgets what a node has reported. After a start it reports its members, unless they are the initial
-    /// ones.
-    pub(super) fn forget(&mut self, node: NodeId) {
-        self.told.remove(&node);
     }
 
     /// Whether these are the members.
@@ -69,7 +74,7 @@ impl Roster {
     }
 
     /// The members.
-    pub(super) fn members(&self) -> Members {
-        self.leader.map_or(self.initial, |(_, leader)| self.members_for(leader))
+    pub(super) const fn members(&self) -> Members {
+        self.members
     }
 }
