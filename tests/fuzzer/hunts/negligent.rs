@@ -1,6 +1,6 @@
 //! Squall's Raft with a feature that does nothing, or with a step that does far too much.
 
-use squall::ids::NodeId;
+use squall::ids::{Index, NodeId};
 use squall::raft::RaftSoftware;
 use squall::replica::*;
 use squall::time::{Duration, LocalTime};
@@ -39,6 +39,16 @@ pub(crate) enum Negligent {
 
 impl Software for Negligent {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        self.boot_with_commit(boot, Index::ZERO, out)
+    }
+
+    // With `membership_when_applied`, a node that forgets its commit index goes back to old members.
+    fn boot_with_commit(
+        &self,
+        boot: Boot<'_>,
+        commit: Index,
+        out: &mut Effects,
+    ) -> Result<Box<dyn Replica>, Unrecoverable> {
         let id = boot.id;
         let mut options = boot.options.clone();
         match self {
@@ -51,7 +61,7 @@ impl Software for Negligent {
             Self::ReadsOnlyAtLeaders => options.reads.at_followers = false,
             _ => {}
         }
-        let raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
+        let raft = RaftSoftware.boot_with_commit(Boot { options: &options, ..boot }, commit, out)?;
         Ok(Box::new(Node { id, raft, negligent: *self }))
     }
 
