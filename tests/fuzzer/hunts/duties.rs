@@ -67,6 +67,28 @@ fn an_option_that_is_ignored_breaks_its_rule_at_the_first_step() {
 }
 
 #[test]
+fn a_limit_is_tested_although_the_drawn_load_never_reaches_it() {
+    for limit in ["inflight", "inflight_bytes", "uncommitted_bytes"] {
+        let profile = profile(&format!(
+            r#"(format: 1, name: "light", duration: "3s", settle: "1s",
+                cluster: (voters: [(3, 1)], heartbeat: ("50ms", "50ms"), election_timeout: (3, 3),
+                    timeout_spread: (2, 2), max_batch_bytes: (1000, 1000),
+                    flow: ({limit}: (likely: 1.0, most: (4000, 4000)))),
+                network: (latency: ("1ms", "2ms")),
+                clients: (count: (1, 1), rate: (10, 10), keys: (1, 1), value_bytes: (8, 8),
+                    timeout: ("1s", "1s")))"#
+        ));
+        let failure = |software| {
+            let mut hunter = hunt(&profile, software).hunter();
+            (0..60).find_map(|seed| Failure::of(&hunter.run(seed).report))
+        };
+        let found = failure(&Negligent::IgnoresFlowLimits).unwrap_or_else(|| panic!("{limit} is untested"));
+        assert_eq!(found.signature.rule(), Some("flow limits"), "{limit}");
+        assert_eq!(failure(&Negligent::Never), None, "{limit}");
+    }
+}
+
+#[test]
 fn a_correct_raft_does_its_duties() {
     for profile in ["changes", "handovers", "compaction", "new-voters"] {
         let failed = first_failure(profile, &Negligent::Never, some_of(0..100).end);

@@ -7,13 +7,14 @@
 //!    clients undemanding.
 //! 2. `rest` waits until the faults are over and the cluster is at rest, and notes who leads and who votes.
 //! 3. One duty adds its faults and expectations to a `script`. The duties are in `service`, `leaders`,
-//!    `logs`, `members` and `hindered_changes`.
+//!    `logs`, `limits`, `members` and `hindered_changes`.
 //!
 //! The result is a plain scenario, so a missed duty is replayed, explained and shrunk like any finding.
 
 mod conditions;
 mod hindered_changes;
 mod leaders;
+mod limits;
 mod logs;
 mod members;
 mod rest;
@@ -47,7 +48,7 @@ type Duty = fn(&mut Script<'_>) -> Demand;
 const OWED_BY_ALL: [(Duty, u64); 3] = [(service::serve, 8), (service::outlive_fault, 3), (logs::catch_up, 4)];
 
 /// The duties of software that claims its features. Those with more forms are chosen more often.
-const OWED_FOR_FEATURES: [(Duty, u64); 29] = [
+const OWED_FOR_FEATURES: [(Duty, u64); 30] = [
     (members::change_members, 16),
     (members::replace_dead_voter, 5),
     (members::change_and_fall_silent, 8),
@@ -69,6 +70,7 @@ const OWED_FOR_FEATURES: [(Duty, u64); 29] = [
     (leaders::change_timers, 3),
     (leaders::hasten_election, 1),
     (leaders::lead_first, 1),
+    (limits::keep_limit, 4),
     (logs::compact, 4),
     (logs::catch_up_slowly, 3),
     (logs::take_snapshot, 1),
