@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Adds the API of a commit to `tests/api/released`, and writes `tests/api/Cargo.toml` for it."""
+"""Adds the new API of a commit to `tests/api/released`, and writes `tests/api/Cargo.toml` for it."""
 
 import argparse
 import json
@@ -11,6 +11,7 @@ from pathlib import Path
 
 import program
 from claims import Claims
+from earlier import without_held
 from rustdoc import FLAGS, Api, FormatError, Json, UnsupportedError
 
 PACKAGE = Path(__file__).resolve().parent.parent
@@ -61,6 +62,11 @@ def document(source: Path, packages: list[Json], features: str) -> list[Path]:
     return list(folder.glob("*.json"))
 
 
+def is_before(other: str, commit: str) -> bool:
+    """Whether another release is in the history of this one."""
+    return other != commit and not output("git", "rev-list", "--max-count=1", f"{commit}..{other}")
+
+
 def generate(revision: str, work: Path) -> None:
     commit = output("git", "rev-parse", "--short=8", f"{revision}^{{commit}}").decode().strip()
     source = work.resolve() / commit / "source"
@@ -71,9 +77,10 @@ def generate(revision: str, work: Path) -> None:
     shutil.rmtree(released / commit, ignore_errors=True)
     (released / commit).mkdir()
     commits = sorted(folder.name for folder in released.iterdir() if folder.is_dir())
+    added = without_held(lines, [released / other for other in commits if is_before(other, commit)])
 
     mark = f"@generated from commit {commit}. Don't edit it: see tests/api/README.md."
-    files = {released / commit / name: [f"// {mark}", *text] for name, text in program.modules(lines).items()}
+    files = {released / commit / name: [f"// {mark}", *text] for name, text in program.modules(added).items()}
     files[released / "mod.rs"] = [f"// {mark}", *program.releases(commits)]
     files[PACKAGE / "Cargo.toml"] = [f"# {mark}", *program.manifest(lines, packages, str(source.resolve()))]
     for file, text in files.items():

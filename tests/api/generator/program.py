@@ -23,6 +23,11 @@ RESERVED = {"Check", "Hidden", "PhantomData", "Theirs", "This", "Unknown"}
 Lines = dict[str, dict[str, set[str]]]
 
 
+def written(claim: str, short: dict[str, str]) -> str:
+    """A claim as Rust, with these short names in place of their paths."""
+    return MARKED.sub(lambda found: short.get(found[1], found[1]), claim)
+
+
 def shortened(claims: Iterable[str]) -> list[str]:
     """Imports the types whose names are unique among these claims, and writes the claims with those names."""
     paths: dict[str, set[str]] = defaultdict(set)
@@ -33,9 +38,7 @@ def shortened(claims: Iterable[str]) -> list[str]:
     for path, name in sorted(short.items()):
         modules[path.rpartition("::")[0]].append(name)
     imports = [f"use {module}::{{{', '.join(names)}}};" for module, names in sorted(modules.items())]
-    return imports + sorted(
-        MARKED.sub(lambda found: short.get(found[1], found[1]), claim) for claim in claims
-    )
+    return imports + sorted(written(claim, short) for claim in claims)
 
 
 def condition(sets: tuple[str, ...]) -> str:
@@ -65,11 +68,17 @@ def module(crate: str, lines: Lines) -> list[str]:
     return text
 
 
+def module_name(crate: str) -> str:
+    return crate.removeprefix("squall_") + "_crate"
+
+
 def modules(lines: Lines) -> dict[str, list[str]]:
     """The lines of each file in the folder of a release."""
     files: dict[str, list[str]] = {"mod.rs": []}
     for crate in sorted(lines["all"]):
-        name = crate.removeprefix("squall_") + "_crate"
+        if not any(crates.get(crate) for crates in lines.values()):
+            continue
+        name = module_name(crate)
         if crate not in lines["none"]:
             files["mod.rs"].append(f"#[cfg({CONDITIONS['all']})]")
         files["mod.rs"].append(f"mod {name};")

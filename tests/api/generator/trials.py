@@ -8,8 +8,10 @@ import unittest
 from pathlib import Path
 
 from claims import Claims
-from program import shortened
+from earlier import without_held
+from program import modules, shortened
 from rustdoc import FLAGS, Api
+from syntax import CLOSE, OPEN
 
 HERE = Path(__file__).resolve().parent
 SPECIMEN = (HERE / "specimen.rs").read_text()
@@ -151,6 +153,23 @@ class Trials(unittest.TestCase):
             with self.subTest(name):
                 errors = self.errors_after(text, replacement)
                 self.assertFalse(errors, errors)
+
+
+class LaterRelease(unittest.TestCase):
+    def test_only_the_same_claim_with_the_same_features_is_left_out(self) -> None:
+        kept, widened, namesake = (
+            f"fields!(struct {OPEN}{path}{CLOSE} {{}});" for path in ("one::A", "one::B", "other::A")
+        )
+        every = {kept, widened, namesake}
+        first = {"none": {"c": {kept}}, "defaults": {"c": {kept}}, "all": {"c": {kept, widened}}}
+
+        with tempfile.TemporaryDirectory() as folder:
+            for name, text in modules(first).items():
+                Path(folder, name).write_text("\n".join(text))
+            added = without_held({features: {"c": every} for features in first}, [Path(folder)])
+
+        self.assertEqual(added["none"]["c"], {widened, namesake})
+        self.assertEqual(added["all"]["c"], {namesake})
 
 
 if __name__ == "__main__":

@@ -1,0 +1,25 @@
+// @generated from commit dd24dbea. Don't edit it: see tests/api/README.md.
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{ClientGroup, Extras, MeasuredFlushes, Overrides, Request, StormTrigger, Strict, System};
+use squall_core::replica::{Quirks, Software};
+use squall_core::rng::{Rate};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Setting};
+use std::clone::{Clone};
+use std::cmp::{Eq, PartialEq};
+use std::collections::btree_map::{BTreeMap};
+use std::default::{Default};
+use std::fmt::{Debug};
+use std::marker::{Copy, Send, Sync, Unpin};
+use std::option::{Option};
+use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::string::{String};
+use std::vec::{Vec};
+fields!(struct Extras {nodes: BTreeMap<NodeId, Overrides>, storm_triggers: BTreeMap<u32, StormTrigger>, deletes: Rate, leave_busy: bool, raft: Quirks, serial_calls: bool, clients_start: Time, groups: Vec<ClientGroup>, forwards: bool, joiners: NodeSet, send_queue: Option<u32>, refuse_when_down: bool, reconnect_backoff: Option<(Duration, Duration)>, discover_members: bool, torn_when_full: bool, refuse_torn_tail: bool, skip_role_checks: bool, system: Option<System>, requests: Vec<Request>, only_requests: bool, measured_flushes: Option<MeasuredFlushes>, written_as: Vec<String>, strict: Strict} ..);
+fields!(struct Quirks {candidate_timeout: Option<(Duration, Duration)>, wait_for_own_disk: bool, resend_lost_entries: bool, quorum_timeout: Option<Duration>, trailing_bytes: Option<u32>, unchecked_changes: bool, leader_not_sticky: bool, sticky_against_transfers: bool, pre_vote_ignores_logs: bool, only_voters_campaign: bool, ignore_unknown_candidates: bool, unchecked_transfers: bool, snapshot_transfer: Option<Duration>, snapshot_timeout: Option<Duration>, max_learners: Option<u32>, keep_log_for_followers: bool, compact_during_transfers: bool, max_snapshots_sent: Option<u32>, snapshot_bytes: Option<u64>, demote_old_voters: bool, refuse_early_promotion: bool, max_lease: Option<Duration>} ..);
+fields!(struct Strict {steps: bool, options: bool} ..);
+function!([This: Software + ?Sized] fn <This as Software>::delay, (&This, u8, &[u8]) -> Duration);
+function!([This: Software + ?Sized] fn <This as Software>::delays_messages, (&This) -> bool);
+implements!(for Strict: [Clone + Eq + PartialEq + Default + Debug + Copy + Send + Sync + Unpin + RefUnwindSafe + UnwindSafe]);
+numbers!(Setting: Loss 0, Latency 1, Bandwidth 2, Flush 3, Inbox 4, Breaker 5, SendQueue 6, SerialCalls 7, ReconnectBackoff 8, ClientWait 9, Endpoints 10, Software 11, Distance 12, Witness 13, Priority 14, ElectionTimeout 15, TimeoutRange 16, Compaction 17);
+variants!(enum Setting {Loss, Latency, Bandwidth, Flush, Inbox, Breaker, SendQueue, SerialCalls, ReconnectBackoff, ClientWait, Endpoints, Software, Distance, Witness, Priority, ElectionTimeout, TimeoutRange, Compaction; _});
