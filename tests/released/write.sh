@@ -29,8 +29,10 @@ if has from; then
     squall from --system etcd --out imported.ron
 fi
 
+# Together these logs bring out the keys of a diagnosis.
+troubles=(failed-writes campaigns-in-vain etcd-follower-down-leader-killed format-pd)
 if has diagnose; then
-    cp -r "$tests/fixtures/logs" "$tests"/fixtures/troubles/* .
+    cp -r "$tests/fixtures/logs" "${troubles[@]/#/$tests/fixtures/troubles/}" .
     cp "$tests/real/etcd-slow-tail.prom" metrics.prom
     squall diagnose logs --out incident.ron --seeds 0..10 --quiet >/dev/null
 fi
@@ -57,12 +59,13 @@ done
 find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete
 
 # Every command with its flags, and their values where they are listed.
-for command in $(squall -h | sed -n '/^Commands:/,/^$/s/^  \([a-z-]\+\) .*/\1/p' | grep -vx help); do
+for command in $(squall -h | sed -n '1,/^Options:/s/^  \([a-z-]\+\) .*/\1/p' | grep -vx help); do
     echo "$command" $(squall "$command" --help | awk '
         /^  (-[a-z], |    )--[a-z]/ { if ($1 ~ /,$/) { print substr($1, 1, 2); flag = $2 } else flag = $1; print flag }
         /^          - [a-z-]+:/ && flag { print flag "=" substr($2, 1, length($2) - 1) }
-        /^          \[possible values:/ && flag { gsub(/[],]/, ""); for (at = 3; at <= NF; at++) print flag "=" $at }')
+        flag && sub(/.*\[possible values:/, "") { gsub(/[],]/, ""); for (at = 1; at <= NF; at++) print flag "=" $at }')
 done >flags.txt
+[ -s flags.txt ] || { echo "error: found no command in the help" >&2; exit 1; }
 
 # Commands, each followed by the keys of its JSON with their types. Left out are keys that depend on what happened in a run.
 cp -r . "$scratch"
@@ -93,8 +96,9 @@ keys() {
     keys access --json
     if has diagnose; then
         keys diagnose logs --out new-incident.ron --seeds 0..10 --json
-        keys diagnose failed-writes --json
-        keys diagnose campaigns-in-vain --json
+        for trouble in "${troubles[@]}"; do
+            keys diagnose "$trouble" --json
+        done
         keys diagnose metrics.prom --seeds 0..10 --json
     fi
     if has score; then

@@ -354,6 +354,16 @@ fn the_result_can_be_read_as_json() {
     assert_eq!(result["parts"][1]["result"], "not tested");
     assert_eq!(result["failure"]["suspect"]["file"], "raft.go");
     assert!(Path::new(result["failure"]["page"].as_str().expect("a file")).exists());
+
+    // These keys are released. `tests/released` can't hold them, since its program has no lab.
+    for (object, keys) in [
+        (&result, "format version verdict parts failure missed warnings"),
+        (&result["parts"][0], "part result text runs"),
+        (&result["failure"], "part seed title suspect report page prints command"),
+        (&result["failure"]["suspect"], "function file line"),
+    ] {
+        assert_eq!(keys.split(' ').find(|key| object.get(*key).is_none()), None);
+    }
 }
 
 #[test]
