@@ -2,6 +2,7 @@
 //! run with a report.
 
 use super::{Campaign, Group, Smallest};
+use crate::files::kinds::Kind;
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
 use crate::render::page::{FILED, Form};
@@ -15,7 +16,7 @@ use squall_fuzzer::runner;
 use squall_judges::report::format::counted;
 use squall_judges::report::{ExtendedReport, Host, Report, shell_word};
 use squall_language::scenario;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The plans of the smallest runs, by seed.
@@ -113,24 +114,16 @@ impl<'a> Findings<'a> {
     }
 
     /// Writes each run's scenario, its report as text and JSON, and the page to move through it. Returns how
-    /// many reports were left out because `limit` bytes were reached. Files that the command has read are
-    /// never replaced.
+    /// many reports were left out because `limit` bytes were reached.
     pub(crate) fn write(&mut self, folder: &Path, known: &Files, limit: u64) -> anyhow::Result<u64> {
         let campaign = self.campaign;
-        let is_known = |name: &str| FORMS.iter().any(|form| known.has(&path(folder, name, form)));
-        let mut taken = BTreeSet::new();
         let mut files = BTreeMap::new();
         let mut bytes = 0;
         let mut left_out = 0;
 
-        for (signature, group) in &campaign.groups {
+        for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
             let Some(plan) = self.plans.get(&group.seed).cloned() else { continue };
             create_folder(folder)?;
-
-            // Two panic messages may begin alike, so a name that is taken gets a number.
-            let base = base_name(campaign, signature);
-            let mut names = (1..).map(|n| if n == 1 { base.clone() } else { format!("{base}-{n}") });
-            let name = names.find(|name| !is_known(name) && taken.insert(name.clone())).unwrap_or(base);
             let file = path(folder, &name, "ron").display().to_string();
 
             // The scenario is written even beyond the limit: all else can be made from it.
@@ -158,7 +151,7 @@ impl<'a> Findings<'a> {
         let version = self.campaign.implementation.version();
         plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
         [
-            head(self.campaign, signature, group, &report) + &scenario::write(&plan),
+            head(self.campaign, signature, group, Some(&report.report)) + &scenario::write(&plan),
             text::full(&report, None, &FILED),
             json::document_of_run(&report, &Host::default()) + "\n",
             run_page::of_run(&plan, &report, recorder),
@@ -166,11 +159,58 @@ impl<'a> Findings<'a> {
     }
 }
 
+/// Writes the scenarios of a campaign that is under way, so that they outlast a kill. This takes no run, and
+/// so does not hold up the hunt. [`Findings::write`] replaces them at the end, and adds their reports.
+pub(crate) fn keep_scenarios(
+    campaign: &Campaign,
+    plans: &Plans,
+    folder: &Path,
+    known: &Files,
+) -> anyhow::Result<()> {
+    create_folder(folder)?;
+    for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
+        let Some(mut plan) = plans.get(&group.seed).cloned() else { continue };
+
+        let version = campaign.implementation.version();
+        plan.found = Some(Found { version, seed: group.seed, digest: group.digest });
+        let text = head(campaign, signature, group, None) + &scenario::write(&plan);
+        write_file(&path(folder, &name, "ron"), &text)?;
+
+        // The reports of an earlier hunt would show another run. There may be none.
+        for form in FORMS.into_iter().filter(|form| *form != "ron") {
+            let _ = std::fs::remove_file(path(folder, &name, form));
+        }
+    }
+    Ok(())
+}
+
 /// The extensions of a finding's files.
 const FORMS: [&str; 4] = ["ron", "txt", "json", run_page::FORM];
 
 fn path(folder: &Path, name: &str, form: &str) -> PathBuf {
     folder.join(name).with_added_extension(form)
+}
+
+/// The name of each finding's files, in the order of the campaign's groups.
+///
+/// A name that is taken gets a number. Two panic messages may begin alike, and a file of that name may be an
+/// input or have content of another kind. Refusing such a file would lose the finding.
+fn names(campaign: &Campaign, folder: &Path, known: &Files) -> Vec<String> {
+    let is_free =
+        |name: &str| FORMS.iter().all(|form| known.is_free(&path(folder, name, form), Kind::of_form(form)));
+
+    let mut names = Vec::new();
+    for signature in campaign.groups.keys() {
+        let base = base_name(campaign, signature);
+        let mut name = base.clone();
+        let mut number = 1;
+        while names.contains(&name) || !is_free(&name) {
+            number += 1;
+            name = format!("{base}-{number}");
+        }
+        names.push(name);
+    }
+    names
 }
 
 /// The name of a finding's files. It contains the shard, since all shards may share a folder.
@@ -186,14 +226,14 @@ fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
         && Failure::of(&report).is_some_and(|failure| failure.signature == *signature)
 }
 
-/// The comment above a scenario that was found.
-fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: &Report) -> String {
+/// The comment above a scenario that was found. With the report of its run, it also says what broke.
+fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: Option<&Report>) -> String {
     let made = if campaign.learns() { "Learned" } else { "Drawn" };
     let mut lines = vec![
         format!("{made} from the profile {} with seed {}.", campaign.profile, group.seed),
         format!("It fails by: {signature}."),
     ];
-    for check in &report.checks {
+    for check in report.iter().flat_map(|report| &report.checks) {
         if let Verdict::Violated(violation) = &check.verdict
             && check.name == signature.to_string()
         {
@@ -201,6 +241,6 @@ fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: &Repo
         }
     }
     lines.push(format!("replay: {}", campaign.replay(group.seed)));
-    lines.push(format!("digest: {}", report.digest));
+    lines.push(format!("digest: {:032x}", report.map_or(group.digest, |report| report.digest.value())));
     lines.iter().flat_map(|text| text.lines()).map(|line| format!("// {line}\n")).collect()
 }

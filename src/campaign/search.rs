@@ -108,15 +108,22 @@ impl Search {
         })
     }
 
-    /// Takes new runs until there are enough, or the time is over.
-    pub(crate) fn take_all(&mut self, mut runs: Runs) {
+    /// Takes new runs until there are enough, or the time is over. Calls `found` after each run that is
+    /// the first or the smallest of its way of failing.
+    pub(crate) fn take_all(&mut self, mut runs: Runs, found: impl Fn(&Campaign, &Plans)) {
         let why_none = loop {
             let is_over = self.limits.time.is_some().then_some(|| self.is_late());
             let run = match runs.next(is_over) {
                 Ok(run) => run,
                 Err(why_none) => break why_none,
             };
-            if self.take_new(run).is_break() {
+
+            let seed = run.sample.seed;
+            let next = self.take_new(run);
+            if self.plans.contains_key(&seed) {
+                found(&self.campaign, &self.plans);
+            }
+            if next.is_break() {
                 return;
             }
         };

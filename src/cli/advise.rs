@@ -97,8 +97,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     refuse_small_cluster(&scenario)?;
     refuse_few_seeds(&arguments.seeds)?;
     if let Some(out) = &arguments.out {
-        let names = Form::FILES.map(|(extension, _)| format!("{FILE_STEM}.{extension}"));
-        output.files.writes_into("--out", out, names)?;
+        output.files.writes_forms("--out", &out.join(FILE_STEM), Form::FILES.map(|(form, _)| form))?;
         refuse_unwritable("--out", out)?;
     }
 

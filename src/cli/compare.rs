@@ -58,7 +58,7 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     let scenarios =
         Scenario::read_all(&arguments.files, Some(Implementation::Squall), false, output)?.scenarios;
     if let Some(out) = &arguments.out {
-        output.files.writes_into("--out", out, Form::FILES.map(|(form, _)| format!("comparison.{form}")))?;
+        output.files.writes_forms("--out", &out.join("comparison"), Form::FILES.map(|(form, _)| form))?;
     }
     files::report_when_interrupted();
     arguments.out.as_deref().map_or(Ok(()), create_folder)?;

@@ -5,6 +5,7 @@ use super::numbers::seeds;
 use super::options::Jobs;
 use super::{Failure, Output, Status};
 use crate::advise::{FIRST, Scope, Threads};
+use crate::files::kinds::Kind;
 use crate::files::logs::{files_below, read};
 use crate::files::{is_same_file, write_file};
 use crate::incident::{Incident, Simulated};
@@ -125,16 +126,12 @@ fn simulate(incident: &Incident<'_>, arguments: &Arguments) -> Result<Simulated,
 }
 
 fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure> {
-    let results = [("--page", &arguments.page, "html"), ("--out", &arguments.out, "ron")];
-    let results =
-        || results.iter().filter_map(|(flag, path, extension)| Some((*flag, path.as_deref()?, *extension)));
+    let results = [("--page", &arguments.page, Kind::Page), ("--out", &arguments.out, Kind::Incident)];
+    let results = || results.iter().filter_map(|(flag, path, kind)| Some((*flag, path.as_deref()?, *kind)));
+
     // The results of an earlier call, and this call's own output, are no logs.
-    let is_result = |file: &Path| {
-        let is_it = |(_, path, extension)| {
-            is_same_file(path, file) && file.extension().is_some_and(|it| it == extension)
-        };
-        output.files.has(file) || results().any(is_it)
-    };
+    let is_result =
+        |file: &Path| output.files.has(file) || results().any(|(_, path, _)| is_same_file(path, file));
 
     let mut inputs = Vec::new();
     for path in &arguments.logs {
@@ -148,7 +145,7 @@ fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure
     for (path, _) in &inputs {
         output.files.reads(path).map_err(Failure::bad_input)?;
     }
-    results().try_for_each(|(flag, path, _)| output.files.writes(flag, path))?;
+    results().try_for_each(|(flag, path, kind)| output.files.writes(flag, path, kind))?;
 
     let mut logs = Logs::default();
     for (path, is_named) in &inputs {

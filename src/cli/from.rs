@@ -1,6 +1,7 @@
 //! `squall from`: a scenario with the settings of a real cluster.
 
 use super::{Failure, Output, Status};
+use crate::files::kinds::Kind;
 use crate::import::{self, SYSTEMS};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use squall_core::plan::System;
@@ -49,7 +50,7 @@ pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     if !arguments.command.is_empty() {
         files.push(("the command line".into(), arguments.command.join(" ")));
     }
-    arguments.out.iter().try_for_each(|out| output.files.writes("--out", out))?;
+    arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Imported))?;
     let (scenario, warnings) = import::scenario(&files, arguments.system).map_err(Failure::bad_input)?;
     for warning in warnings {
         output.diagnose(&wrap(&format!("warning: {warning}"), output.width_of_diagnostics()));

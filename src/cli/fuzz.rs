@@ -8,11 +8,12 @@ use super::{Failure, Output, Status, junit};
 use crate::campaign::scheduler::{self, Share};
 use crate::campaign::{
     Campaign, Covered, Findings, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
-    first_seed_of_commit, long_series,
+    first_seed_of_commit, keep_scenarios, long_series,
 };
 use crate::ci::{Cases, Invalid};
 use crate::files;
 use crate::files::create_folder;
+use crate::files::kinds::Kind;
 use crate::files::results::ResultsFile;
 use crate::files::uses::refuse_unwritable;
 use squall_core::plan::{Implementation, Profile};
@@ -142,7 +143,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     };
     refuse_unwritable("--out", &arguments.out)?;
     junit::refuse_unwritable(junit)?;
-    arguments.junit.iter().try_for_each(|file| output.files.writes("--junit", file))?;
+    arguments.junit.iter().try_for_each(|file| output.files.writes("--junit", file, Kind::Junit))?;
 
     let header = arguments.header(&profile, own, &text, &seeds);
     let (results, held) = arguments.results(&header, &seeds, output)?;
@@ -170,7 +171,10 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let regressions: Vec<_> = regressions.iter().map(|scenario| (scenario.name(), &scenario.plan)).collect();
     search.run_regressions(&regressions, jobs);
     if search.resume(held).is_continue() {
-        search.take_all(Runs::begin(hunt, seeds, done, jobs));
+        search.take_all(Runs::begin(hunt, seeds, done, jobs), |campaign, plans| {
+            // The findings are written again at the end, and an error that lasts is reported then.
+            let _ = keep_scenarios(campaign, plans, &arguments.out, &output.files);
+        });
     }
     let mut searched = search.end(&profile);
 
@@ -246,7 +250,7 @@ impl Arguments {
         create_folder(&self.out)?;
         let name = format!("results-{}.jsonl", seeds.shard.slug());
         let path = self.out.join(name);
-        output.files.writes("--out", &path)?;
+        output.files.writes("--out", &path, Kind::Results)?;
         ResultsFile::refuse_strangers(&path, header).map_err(|error| {
             Failure::bad_input(format!("{error}\nhelp: name another folder for these with `--out DIR`"))
         })?;

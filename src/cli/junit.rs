@@ -3,6 +3,7 @@
 use super::{Failure, Output};
 use crate::ci::Cases;
 use crate::files;
+use crate::files::kinds::Kind;
 use std::path::Path;
 
 /// Fails if the JUnit file can't be written. To be called before the first run.
@@ -22,7 +23,7 @@ pub(super) fn refuse_input(
     let Some(file) = junit else { return failure };
     let write = || -> Result<(), Failure> {
         refuse_unwritable(junit)?;
-        output.files.writes("--junit", file)?;
+        output.files.writes("--junit", file, Kind::Junit)?;
 
         let mut cases = Cases::default();
         cases.add_invalid(&failure.of_input(Path::new(input)));

@@ -4,8 +4,11 @@ use super::hand_over::hand_over;
 use super::numbers::{seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status, play};
-use crate::files::{create_folder, write_file};
+use crate::files::kinds::Kind;
+use crate::files::uses::refuse_other_kind;
+use crate::files::{create_folder, files_in, write_file};
 use crate::render::run_page;
+use clap::ValueEnum;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
 use squall_judges::report::RunVerdict;
@@ -140,8 +143,9 @@ impl Terminal<'_> {
     /// Writes a file, and the folders that it needs.
     ///
     /// # Errors
-    /// If that fails.
+    /// If that fails, or if the file has content of another kind.
     pub fn write(&self, file: &Path, text: &str) -> Result<(), Trouble> {
+        refuse_other_kind("--out", file, kind_of(file)).map_err(failed)?;
         file.parent().map_or(Ok(()), create_folder).map_err(failed)?;
         write_file(file, text).map_err(failed)
     }
@@ -193,6 +197,10 @@ pub fn offer(lab: Lab) {
 }
 
 pub(super) fn lab(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    if arguments.play.is_none() {
+        note_outputs(&arguments.out, output)?;
+    }
+
     let Some(lab) = LAB.get() else {
         let (message, help) = hand_over("lab");
         return Err(Failure::bad_input(format!("{message}\nhelp: {help}")));
@@ -201,4 +209,29 @@ pub(super) fn lab(arguments: &Arguments, output: &Output) -> Result<Status, Fail
         Trouble::BadInput(message) => Failure::bad_input(message),
         Trouble::Failed(message) => Failure::Other(anyhow::Error::msg(message)),
     })
+}
+
+/// Registers each file in the folder that the test may replace. Which ones it writes depends on its runs.
+fn note_outputs(folder: &Path, output: &Output) -> Result<(), Failure> {
+    for extension in ["html", "txt"] {
+        let files = files_in(folder, extension).unwrap_or_default();
+        for file in files.iter().filter(|file| is_named_after_run(file)) {
+            output.files.writes("--out", file, kind_of(file))?;
+        }
+    }
+    Ok(())
+}
+
+/// Whether the name of a file begins with a part and a seed, as `log-17.html` does.
+fn is_named_after_run(file: &Path) -> bool {
+    let stem = file.file_stem().unwrap_or_default().to_string_lossy();
+    let mut words = stem.split('-');
+    let (Some(name), Some(seed)) = (words.next(), words.next()) else { return false };
+
+    let mut parts = Part::value_variants().iter().filter_map(Part::to_possible_value);
+    parts.any(|part| part.get_name() == name) && seed.parse::<u64>().is_ok()
+}
+
+fn kind_of(file: &Path) -> Kind {
+    if file.extension().is_some_and(|extension| extension == "html") { Kind::Page } else { Kind::LabPrints }
 }

@@ -2,6 +2,7 @@
 
 use super::{Failure, Output, Status};
 use crate::catalogue::lessons;
+use crate::files::kinds::Kind;
 use crate::files::page::PageFile;
 use std::path::PathBuf;
 
@@ -14,7 +15,7 @@ pub(super) struct Arguments {
 }
 
 pub(super) fn learn(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    output.files.writes("--out", &arguments.out)?;
+    output.files.writes("--out", &arguments.out, Kind::Page)?;
     let file = PageFile::begin(&arguments.out)?;
     file.end(&lessons::page()?)?;
     output.print(format_args!("written: {}\nOpen it in a browser.\n", arguments.out.display()))?;

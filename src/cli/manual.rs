@@ -1,6 +1,8 @@
 //! `squall completions` and `squall man`: shell completions and manual pages.
 
 use super::{Arguments, Failure, Output, Status};
+use crate::files::kinds::Kind;
+use crate::files::{create_folder, write_file};
 use anyhow::Context;
 use clap::CommandFactory;
 use clap_complete::Shell;
@@ -32,17 +34,29 @@ pub(super) fn completions(arguments: &CompletionArguments, output: &Output) -> R
 
 pub(super) fn man(arguments: &ManArguments, output: &Output) -> Result<Status, Failure> {
     let command = Arguments::command();
-    match &arguments.out {
-        None => {
-            let mut page = Vec::new();
-            Man::new(command).render(&mut page).context("the page can't be made")?;
-            output.print(String::from_utf8_lossy(&page))?;
-        }
-        Some(folder) => {
-            let unwritable = || format!("{} can't be written", folder.display());
-            std::fs::create_dir_all(folder).with_context(unwritable)?;
-            clap_mangen::generate_to(command, folder).with_context(unwritable)?;
-        }
+    let Some(folder) = &arguments.out else {
+        output.print(rendered(&Man::new(command))?)?;
+        return Ok(Status::Held);
+    };
+
+    // Building gives each command its full name, such as squall-run.
+    let mut program = command.disable_help_subcommand(true);
+    program.build();
+    let commands = program.get_subcommands().filter(|command| !command.is_hide_set()).chain([&program]);
+    let pages: Vec<Man> = commands.cloned().map(Man::new).collect();
+    for page in &pages {
+        output.files.writes("--out", &folder.join(page.get_filename()), Kind::Manual)?;
+    }
+
+    create_folder(folder)?;
+    for page in &pages {
+        write_file(&folder.join(page.get_filename()), &rendered(page)?)?;
     }
     Ok(Status::Held)
+}
+
+fn rendered(page: &Man) -> anyhow::Result<String> {
+    let mut bytes = Vec::new();
+    page.render(&mut bytes).context("the page can't be made")?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }

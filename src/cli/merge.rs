@@ -4,6 +4,7 @@ use super::fuzz::print_findings;
 use super::implementation::implementation;
 use super::{Failure, Output, Status};
 use crate::campaign::{Campaign, Findings, Merger, Missing, Plans, Shard, help_for_missing, joined_header};
+use crate::files::kinds::Kind;
 use crate::files::results::ResultsReader;
 use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
@@ -52,9 +53,8 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     let target = arguments.out.as_ref().map(|out| out.join(MERGED));
     let mut files = files(&arguments.inputs)?;
     // Earlier results in the folder are merged, too, unless they are of another campaign, which is an error.
-    files.extend(
-        target.clone().filter(|target| target.exists() && !files.iter().any(|it| is_same_file(it, target))),
-    );
+    let earlier = target.as_ref().filter(|target| target.metadata().is_ok_and(|file| file.len() > 0));
+    files.extend(earlier.filter(|earlier| !files.iter().any(|file| is_same_file(file, earlier))).cloned());
     for path in &files {
         output.files.reads(path).map_err(Failure::bad_input)?;
         readers.push(ResultsReader::open(path).map_err(Failure::bad_input)?);
@@ -78,8 +78,10 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
 
     if let Some(out) = &arguments.out {
         // The earlier merged file is an input, and part of the file that replaces it.
-        let new = [MERGED, PAGE].into_iter().filter(|name| *name != MERGED || !out.join(name).exists());
-        output.files.writes_into("--out", out, new)?;
+        if earlier.is_none() {
+            output.files.writes("--out", &out.join(MERGED), Kind::Results)?;
+        }
+        output.files.writes("--out", &out.join(PAGE), Kind::Page)?;
         files::writable_folder(out).map_err(Failure::bad_input)?;
         create_folder(out)?;
     }

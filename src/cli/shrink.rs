@@ -7,6 +7,7 @@ use super::numbers::{seed, whole};
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
+use crate::files::kinds::Kind;
 use crate::scripts::{self, Failing, NoScript};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::Plan;
@@ -86,7 +87,7 @@ pub(super) struct ShrinkArguments {
 
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
     let plan = read(&arguments.given, output)?;
-    arguments.out.iter().try_for_each(|out| output.files.writes("--out", out))?;
+    arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Script))?;
     let from = arguments.given.file.display().to_string();
     let text = scripts::resolved_text(&plan, &from).map_err(Failure::bad_input)?;
     output.print_or_write(&text, arguments.out.as_deref())?;
@@ -98,7 +99,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     if let Some(out) =
         arguments.out.as_ref().filter(|out| !is_gone_on_with(&arguments.given.file, out, output))
     {
-        output.files.writes("--out", out)?;
+        output.files.writes("--out", out, Kind::Script)?;
     }
 
     let from = arguments.given.file.display().to_string();

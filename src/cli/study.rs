@@ -7,6 +7,7 @@ use super::options::Jobs;
 use super::{Failure, Output, Status};
 use crate::campaign::Group;
 use crate::files;
+use crate::files::kinds::Kind;
 use crate::files::reports::FORMS;
 use crate::files::uses::refuse_unwritable;
 use crate::stopwatch::Stopwatch;
@@ -96,11 +97,8 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         let name = Group::slug_of(&format!("{} {other}", study.name));
         Path::new("target/squall/study").join(if name.is_empty() { "unnamed" } else { &name })
     });
-    let results = FORMS
-        .map(|form| format!("results.{form}"))
-        .into_iter()
-        .chain(["results.csv".into(), folder::FILE.into()]);
-    output.files.writes_into("--out", &out, results)?;
+    output.files.writes_forms("--out", &out.join("results"), FORMS.into_iter().chain(["csv"]))?;
+    output.files.writes("--out", &out.join(folder::FILE), Kind::StudyLabel)?;
     refuse_unwritable("--out", &out.join("cells"))?;
 
     files::report_when_interrupted();

@@ -1,5 +1,6 @@
 //! Reads files named by users, and writes files completely or not at all.
 
+pub(crate) mod kinds;
 pub(crate) mod logs;
 pub(crate) mod page;
 pub(crate) mod reports;

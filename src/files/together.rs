@@ -23,7 +23,7 @@ pub fn write_together(folder: &Path, name: &Path, forms: &[(&str, String)]) -> R
     Ok(())
 }
 
-/// [`write_together`] for results that always have the same forms: it removes nothing.
+/// [`write_together`] without removing anything.
 pub(crate) fn write_forms(folder: &Path, name: &Path, forms: &[(&str, String)]) -> Result<(), FileError> {
     let mut files = Vec::new();
     for (form, content) in forms {

@@ -1,5 +1,8 @@
-//! The files that a command reads and writes. No output may replace an input or another output.
+//! The files that a command reads and writes. A command registers each output here before its work.
+//!
+//! No output may replace an input, another output, or a file with content of another [`Kind`].
 
+use super::kinds::Kind;
 use super::{is_stream, writable_folder};
 use squall_fuzzer::runner::{self, TextError, is_standard_input};
 use squall_language::scenario;
@@ -99,11 +102,14 @@ impl Files {
     /// of outputs.
     ///
     /// # Errors
-    /// If the command reads the file, or writes it for another option.
-    pub(crate) fn writes(&self, option: &str, path: &Path) -> Result<(), Refusal> {
+    /// If the command reads the file, writes it for another option, or if it has content of another kind.
+    pub(crate) fn writes(&self, option: &str, path: &Path, kind: Kind) -> Result<(), Refusal> {
         let name = path.display();
         let (message, help) = match self.note(path, Use::Writes(option.to_owned())) {
-            None => return self.is_no_folder(option, path),
+            None => {
+                self.is_no_folder(option, path)?;
+                return refuse_other_kind(option, path, kind);
+            }
             Some(Use::Reads(input)) => {
                 let input = if *input == name.to_string() { "it".to_owned() } else { input };
                 (
@@ -118,17 +124,25 @@ impl Files {
         Err(Refusal(format!("{message}\nhelp: {help}")))
     }
 
-    /// Registers files of these names that are written into a folder for an option.
+    /// Registers the forms of a report. Each is a file with the path `stem`, and the form as its extension.
     ///
     /// # Errors
     /// As of [`Files::writes`].
-    pub(crate) fn writes_into(
+    pub(crate) fn writes_forms(
         &self,
         option: &str,
-        folder: &Path,
-        names: impl IntoIterator<Item = impl AsRef<Path>>,
+        stem: &Path,
+        forms: impl IntoIterator<Item = &'static str>,
     ) -> Result<(), Refusal> {
-        names.into_iter().try_for_each(|name| self.writes(option, &folder.join(name)))
+        for form in forms {
+            self.writes(option, &stem.with_added_extension(form), Kind::of_form(form))?;
+        }
+        Ok(())
+    }
+
+    /// Whether an output of this kind may go to this path. For outputs that can take another name.
+    pub(crate) fn is_free(&self, path: &Path, kind: Kind) -> bool {
+        !self.has(path) && may_replace(path, kind).unwrap_or(false)
     }
 
     /// Whether the command reads or writes this file.
@@ -172,6 +186,29 @@ impl Files {
             place.display()
         )))
     }
+}
+
+/// Fails if the output of this option would destroy content of another kind.
+pub(crate) fn refuse_other_kind(option: &str, path: &Path, kind: Kind) -> Result<(), Refusal> {
+    let reason = match may_replace(path, kind) {
+        Ok(true) => return Ok(()),
+        Ok(false) => format!("does not look like {}", kind.description()),
+        Err(error) => format!("can't be read to see what it contains: {error}"),
+    };
+    Err(Refusal(format!(
+        "{option} would replace {}\nnote: this file {reason}\n\
+         help: write another name after {option}, or remove the file first",
+        path.display()
+    )))
+}
+
+fn may_replace(path: &Path, kind: Kind) -> io::Result<bool> {
+    if is_stream(path) {
+        return Ok(true);
+    }
+
+    // `new/../old` leads to a file only once the command has created the folder `new`.
+    kind.may_replace(resolved(path).as_deref().unwrap_or(path))
 }
 
 /// Fails if nothing can be written to the folder of this option. To be called before the runs, which may take

@@ -150,8 +150,15 @@ pub(crate) fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> 
         ("html", html(results)),
         ("json", json(results, None)),
     ];
+    let has_picture = picture.is_some();
     forms.extend(picture.map(|picture| ("svg", picture)));
-    Ok(together::write_together(folder, Path::new("results"), &forms)?)
+    together::write_forms(folder, Path::new("results"), &forms)?;
+
+    if !has_picture {
+        // A picture would be one of earlier results. There may be none.
+        let _ = fs::remove_file(folder.join("results.svg"));
+    }
+    Ok(())
 }
 
 /// Removes the results and cells in a folder. Files that can't be removed are overwritten later.

@@ -25,6 +25,7 @@ mod list;
 mod many;
 #[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
 mod others;
+mod outputs;
 mod play;
 mod released;
 mod remedies;

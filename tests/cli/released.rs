@@ -158,6 +158,30 @@ fn findings_still_fail_and_can_be_shrunk() {
 }
 
 #[test]
+fn the_outputs_of_a_release_are_replaced_by_those_of_today() {
+    for release in releases() {
+        for (command, file) in [
+            ("resolve cold-start.ron --out resolved-1.ron", "resolved-1.ron"),
+            ("resolve cold-start.ron --out shrunk.ron", "shrunk.ron"),
+            ("from --system consul --out imported.ron", "imported.ron"),
+            ("run scenario.ron --until 400ms --history history.jsonl", "history.jsonl"),
+        ] {
+            let old = fs::read_to_string(release.path(file)).unwrap_or_default();
+            let output = release.squall(command);
+            assert_ne!(release.read(file), old, "{}", stderr(&output));
+        }
+
+        release.write("new/cold-start.json", &release.read("report.json"));
+        exits(&release.squall("run cold-start.ron --report new"), 0);
+
+        let finding = "new/canary-durable-commit.ron";
+        release.write(finding, &release.read("failed/canary-durable-commit-1-of-2.ron"));
+        let hunt = stdout(&release.squall("fuzz canary.ron --seeds 0..1 --quiet --out new"));
+        assert!(hunt.contains(&format!("written: {finding}\n")), "{hunt}");
+    }
+}
+
+#[test]
 fn a_finding_of_another_version_says_if_its_run_differs() {
     for release in earlier() {
         let text = release.read("failed/canary-durable-commit-1-of-2.ron");

@@ -166,9 +166,9 @@ fn results_of_something_else_are_left_as_they_are() {
     refused(&["default", "--seeds", "5..35"], "one has the profile quick, the other default");
     refused(&["quick", "--seeds", "5..35", "--coverage"], "--coverage");
     fs::write(&file, "my shopping list").expect("written");
-    refused(&RUNS, "this is not a results file of `squall fuzz`");
+    refused(&RUNS, "does not look like a results file of `squall fuzz`");
     fs::write(&file, "my shopping list\n").expect("written");
-    refused(&RUNS, "line 1: this is not a results file of `squall fuzz`");
+    refused(&RUNS, "does not look like a results file of `squall fuzz`");
 }
 
 #[test]

@@ -9,6 +9,7 @@ use super::inputs::{Inputs, Scenario};
 use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status, junit};
+use crate::files::kinds::Kind;
 use crate::files::reports::{FORMS, name_of_not_run};
 use crate::files::uses::refuse_unwritable;
 use crate::files::{create_folder, trace};
@@ -173,16 +174,17 @@ fn look(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, 
     }
 }
 
-/// Registers all output files, so that none replaces an input or another output.
+/// Registers all output files, so that none replaces an input, another output or a file of the user.
 fn note_outputs(work: &Work, arguments: &Arguments, output: &Output) -> Result<(), Failure> {
     let (files, closer) = (&output.files, &arguments.closer);
-    for (option, file) in [
-        ("--junit", &arguments.junit),
-        ("--page", &closer.page),
-        ("--trace", &closer.trace),
-        ("--history", &closer.history),
+    let is_printed = closer.trace_format == Some(trace::Format::Printed);
+    for (option, file, kind) in [
+        ("--junit", &arguments.junit, Kind::Junit),
+        ("--page", &closer.page, Kind::Page),
+        ("--trace", &closer.trace, if is_printed { Kind::ModulePrints } else { Kind::Trace }),
+        ("--history", &closer.history, Kind::History),
     ] {
-        file.iter().try_for_each(|file| files.writes(option, file))?;
+        file.iter().try_for_each(|file| files.writes(option, file, kind))?;
     }
     let Some(folder) = &arguments.report else { return Ok(()) };
     let mut names: BTreeMap<PathBuf, String> = BTreeMap::new();
@@ -194,7 +196,7 @@ fn note_outputs(work: &Work, arguments: &Arguments, output: &Output) -> Result<(
             )));
         }
         let forms = FORMS.into_iter().chain([run_page::FORM]);
-        files.writes_into("--report", folder, forms.map(|form| name.with_added_extension(form)))?;
+        files.writes_forms("--report", &folder.join(name), forms)?;
     }
     Ok(())
 }

@@ -1,0 +1,305 @@
+//! No output destroys a file of another kind, and a hunt that is killed keeps its findings.
+
+use super::{exits, path, stderr, stdout};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+use std::time::Duration;
+
+const SCENARIO: &str =
+    r#"(format: 1, name: "mine", duration: "500ms", cluster: (voters: 3), clients: (count: 1))"#;
+const STUDY: &str = r#"(format: 1, name: "few", seeds: (0, 2), measure: FirstLeader, scenario: "mine.ron",
+    grid: [(field: "cluster.voters", values: [3, 5])])"#;
+
+/// Commands that end with an output flag. Each refuses a file that is in its way.
+const REFUSING: &[&str] = &[
+    "run mine.ron --junit",
+    "run missing.ron --junit",
+    "run mine.ron --page",
+    "run mine.ron --history",
+    "run mine.ron --trace",
+    "run mine.ron --trace-format text --trace",
+    "run mine.ron --trace-format chrome --trace",
+    "run mine.ron --trace-format shiviz --trace",
+    "run mine.ron --report",
+    "run failing.ron --report",
+    "run failing.ron --seeds 0..2 --report",
+    "run mine.ron --seeds 0..2 --report",
+    "run mine.ron failing.ron --implementation RaftRs --report",
+    "fuzz quick --seeds 0..1 --junit",
+    "fuzz missing.ron --junit",
+    "fuzz quick --seeds 0..1 --shard 1/1 --out",
+    "merge results.jsonl --out",
+    "resolve mine.ron --out",
+    "shrink failing.ron --runs 1 --out",
+    "study few.ron --out",
+    "study few.ron --fresh --out",
+    "advise idle.ron --calm --seeds 0..10 --out",
+    "advise etcd.ron --calm --seeds 0..10 --out",
+    "compare mine.ron --implementations Squall,RaftRs --out",
+    "learn --out",
+    "from --system etcd --out",
+    "diagnose m1.log --page",
+    "diagnose m1.log --seeds 0..10 --out",
+    "man --out",
+];
+
+/// What users have in their files, by extension. Most of it is in a format that Squall writes too.
+const FOREIGN: [(&str, &str); 9] = [
+    ("txt", "#1 buy milk\nverdict: urgent\n"),
+    ("md", "# Notes\n\nOn mine.ron\n"),
+    ("ron", SCENARIO),
+    ("json", "{\n  \"name\": \"mine\",\n  \"version\": \"1\"\n}\n"),
+    ("jsonl", "{\"id\":1,\"process\":0,\"type\":\"invoke\",\"f\":\"read\"}\n"),
+    ("html", "<!DOCTYPE html><html lang=\"en\"><head><title>mine</title></head></html>\n"),
+    ("svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"></svg>\n"),
+    ("xml", "<?xml version=\"1.0\"?>\n<testsuites name=\"mine\" />\n"),
+    ("csv", "quantity,price\n1,2\n"),
+];
+
+/// A folder with the inputs of the commands. Their output is the file or folder `out` in it.
+struct Desk(tempfile::TempDir);
+
+impl Desk {
+    fn new() -> Self {
+        let desk = Self(tempfile::tempdir().expect("a folder"));
+        let idle = SCENARIO.replace(", clients: (count: 1)", "");
+        for (name, text) in [("mine.ron", SCENARIO), ("idle.ron", &idle), ("few.ron", STUDY)] {
+            fs::write(desk.path(name), text).expect("written");
+        }
+        for (name, source) in [
+            ("failing.ron", "tests/released/dd24dbea/shrunk.ron"),
+            ("etcd.ron", "tests/released/dd24dbea/imported.ron"),
+            ("results.jsonl", "tests/released/dd24dbea/passed/results-1-of-1.jsonl"),
+            ("m1.log", "tests/fixtures/troubles/etcd-healthy/m1.log"),
+        ] {
+            fs::copy(path(source), desk.path(name)).expect("copied");
+        }
+        desk
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn command(&self, line: &str) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        command.current_dir(self.0.path()).args(line.split(' ')).stdin(Stdio::null());
+        command
+    }
+
+    fn squall(&self, line: &str) -> Output {
+        println!("squall {line}");
+        self.command(line).output().expect("the program runs")
+    }
+
+    /// The content of each output file. Subfolders are left out: they hold only the cells of a study.
+    fn outputs(&self) -> BTreeMap<PathBuf, Vec<u8>> {
+        let inside = fs::read_dir(self.path("out")).into_iter().flatten().flatten();
+        let files = inside.map(|entry| entry.path()).chain([self.path("out")]);
+        files.filter_map(|file| Some((file.clone(), fs::read(file).ok()?))).collect()
+    }
+
+    /// Puts a text into a file, and checks that the command then stops before it prints or writes anything.
+    fn assert_refuses(&self, line: &str, file: &Path, text: &str) {
+        fs::write(file, text).expect("written");
+        let before = self.outputs();
+        let output = self.squall(line);
+
+        exits(&output, 2);
+        let name = file.strip_prefix(self.0.path()).expect("inside").display().to_string();
+        assert!(stderr(&output).contains(&format!(" {name}")), "{name}: {}", stderr(&output));
+        assert_eq!(stdout(&output), "");
+        assert!(self.outputs() == before, "{name} is in the way, but files have changed");
+    }
+}
+
+/// The texts to put in the way of a file: the one in its format, or all if the user chooses its name.
+fn foreign_texts(file: &Path) -> Vec<&'static str> {
+    let Some(extension) = file.extension() else { return FOREIGN.map(|(_, text)| text).to_vec() };
+    vec![FOREIGN.iter().find(|(form, _)| extension == *form).map_or("my notes\n", |(_, text)| text)]
+}
+
+#[test]
+fn each_output_replaces_its_own_kind_and_nothing_else() {
+    for command in REFUSING.iter().filter(|line| cfg!(feature = "raft-rs") || !line.contains("RaftRs")) {
+        let (desk, line) = (Desk::new(), format!("{command} out"));
+        let first = desk.squall(&line);
+        let outputs = desk.outputs();
+        assert!(!outputs.is_empty(), "{}", stderr(&first));
+
+        for (file, content) in &outputs {
+            for text in foreign_texts(file) {
+                desk.assert_refuses(&line, file, text);
+            }
+            fs::write(file, content).expect("restored");
+        }
+
+        let again = desk.squall(&line);
+        assert!(!stderr(&again).contains("would replace"), "{}", stderr(&again));
+        assert_eq!(again.status, first.status, "{}", stderr(&again));
+    }
+}
+
+#[test]
+fn each_flag_that_takes_a_path_is_tested() {
+    let desk = Desk::new();
+    let flag = regex::Regex::new(r"(?m)^ +(?:-\w, )?(--[\w-]+) \[?<[^>]*(?:FILE|DIR|FOLDER|PATH|OUT)");
+    let flag = flag.expect("a pattern");
+    let command = regex::Regex::new(r"(?m)^  ([a-z][a-z-]+)  ").expect("a pattern");
+
+    let mut offered = BTreeSet::new();
+    for command in command.captures_iter(&stdout(&desk.squall("-h"))) {
+        let help = stdout(&desk.squall(&format!("{} -h", &command[1])));
+        offered.extend(flag.captures_iter(&help).map(|flag| format!("{} {}", &command[1], &flag[1])));
+    }
+
+    // The first has a test of its own, and the others name inputs.
+    let mut known = BTreeSet::from(["lab --out", "lab --play", "gallery --profile"].map(String::from));
+    for line in REFUSING {
+        let words: Vec<&str> = line.split(' ').collect();
+        known.insert(format!("{} {}", words[0], words[words.len() - 1]));
+    }
+    assert_eq!(offered, known, "a new output needs a row in REFUSING");
+}
+
+#[test]
+fn no_output_replaces_one_of_another_kind() {
+    let desk = Desk::new();
+    let commands = [
+        "run mine.ron --junit out",
+        "run mine.ron --page out",
+        "run mine.ron --trace out",
+        "run mine.ron --history out",
+        "resolve mine.ron --out out",
+        "from --system etcd --out out",
+    ];
+    for first in commands {
+        fs::write(desk.path("out"), "").expect("emptied");
+        exits(&desk.squall(first), 0);
+        let text = fs::read_to_string(desk.path("out")).expect("an output");
+        for second in commands.into_iter().filter(|second| *second != first) {
+            desk.assert_refuses(second, &desk.path("out"), &text);
+        }
+    }
+}
+
+#[test]
+fn a_file_is_kept_however_the_command_comes_to_it() {
+    let desk = Desk::new();
+    for (line, file) in [
+        ("run --junit new/../idle.ron mine.ron", "idle.ron"),
+        ("run --trace-format printed --trace idle.ron mine.ron", "idle.ron"),
+        ("diagnose . --page m1.log", "m1.log"),
+    ] {
+        let before = fs::read(desk.path(file)).expect("an input");
+        let output = desk.squall(line);
+        exits(&output, 2);
+        assert!(stderr(&output).contains(&format!("{file}\nnote: this file ")), "{}", stderr(&output));
+        assert_eq!(fs::read(desk.path(file)).expect("still there"), before);
+    }
+}
+
+#[test]
+fn a_report_is_known_without_its_other_forms_and_with_a_wrapped_title() {
+    let (desk, name) = (Desk::new(), "long".repeat(40));
+    fs::write(desk.path(&format!("{name}.ron")), SCENARIO).expect("written");
+    for seeds in ["--seed 1", "--seeds 0..2", "--seed 1"] {
+        exits(&desk.squall(&format!("run {name}.ron {seeds} --report out")), 0);
+        for form in ["json", "html"] {
+            fs::remove_file(desk.path(&format!("out/{name}.{form}"))).expect("removed");
+        }
+    }
+}
+
+#[test]
+fn empty_files_in_a_folder_are_replaced() {
+    for line in ["run mine.ron --report out", "merge results.jsonl --out out", "study few.ron --out out"] {
+        let desk = Desk::new();
+        exits(&desk.squall(line), 0);
+        let outputs = desk.outputs();
+
+        outputs.keys().for_each(|file| fs::write(file, "").expect("emptied"));
+        exits(&desk.squall(line), 0);
+        assert!(desk.outputs() == outputs);
+    }
+}
+
+#[cfg(unix)]
+#[test]
+fn pipes_and_streams_are_not_read() {
+    let desk = Desk::new();
+    let script = "echo notes > all; \"$0\" resolve mine.ron --out /dev/stdout >> all; \
+                  \"$0\" resolve mine.ron --out /dev/fd/3 3>&1 | cat >> all; cat all";
+    let mut shell = Command::new("sh");
+    shell.current_dir(desk.path("")).args(["-c", script, env!("CARGO_BIN_EXE_squall")]);
+
+    let scenario = stdout(&desk.squall("resolve mine.ron"));
+    assert_eq!(stdout(&shell.output().expect("a shell")), format!("notes\n{scenario}{scenario}"));
+}
+
+/// The lab looks at its folder before it needs Go or a solution.
+#[test]
+fn the_lab_refuses_only_foreign_files_that_it_may_write() {
+    let (desk, line) = (Desk::new(), "lab no-solution --out out");
+    fs::create_dir(desk.path("out")).expect("made");
+    for name in ["out/log-17.txt", "out/elections-0.html", "out/snapshots-3-stale-reply.html"] {
+        desk.assert_refuses(line, &desk.path(name), "my notes\n");
+        fs::rename(desk.path(name), desk.path("out/log-notes.txt")).expect("moved");
+    }
+
+    exits(&desk.squall("run mine.ron --page out/log-17.html"), 0);
+    fs::write(desk.path("out/log-17.txt"), "   0.250s S1 elected\n").expect("written");
+    assert!(!stderr(&desk.squall(line)).contains("would replace"));
+}
+
+#[test]
+fn a_finding_takes_another_name_if_a_foreign_file_has_its_own() {
+    let (desk, line) = (Desk::new(), "fuzz canary --seeds 0..1 --quiet --out out");
+    exits(&desk.squall(line), 1);
+    let outputs = desk.outputs();
+    assert_eq!(outputs.len(), 4);
+    exits(&desk.squall(line), 1);
+    assert!(desk.outputs() == outputs, "a hunt replaces its own findings");
+
+    for (file, content) in &outputs {
+        let text = foreign_texts(file)[0];
+        fs::write(file, text).expect("written");
+        assert!(stdout(&desk.squall(line)).contains("-2.ron\n"), "{}", file.display());
+        assert_eq!(fs::read_to_string(file).expect("still there"), text);
+        fs::write(file, content).expect("restored");
+    }
+}
+
+#[test]
+fn a_killed_hunt_keeps_its_findings() {
+    for line in
+        ["fuzz canary --for 10m --jobs 2 --out out", "fuzz canary --learn --for 10m --jobs 2 --out out"]
+    {
+        let (desk, finding) = (Desk::new(), "out/canary-durable-commit.ron");
+        let mut hunt = desk.command(line).stderr(Stdio::null()).spawn().expect("the program runs");
+        for _ in (0..6000).take_while(|_| !desk.path(finding).exists()) {
+            std::thread::sleep(Duration::from_millis(10));
+        }
+        hunt.kill().expect("it was still running");
+        hunt.wait().expect("an end");
+
+        let text = fs::read_to_string(desk.path(finding)).expect("a finding");
+        let run = desk.squall(&format!("run {finding}"));
+        exits(&run, 1);
+        assert!(text.contains(&format!("// digest: {}\n", super::digest(&stdout(&run)))), "{text}");
+    }
+}
+
+#[test]
+fn the_files_of_a_hunt_do_not_depend_on_its_jobs() {
+    let desk = Desk::new();
+    let files = |jobs: u32| {
+        exits(&desk.squall(&format!("fuzz canary --seeds 0..8 --quiet --jobs {jobs} --out out")), 1);
+        let outputs = desk.outputs();
+        fs::remove_dir_all(desk.path("out")).expect("removed");
+        outputs
+    };
+    assert!(files(1) == files(3));
+}
