@@ -222,13 +222,17 @@ impl<O: Observer> Binder<'_, '_, O> {
         pairs.filter(|&(from, to)| from != to && !is_kept((from, to))).collect()
     }
 
-    /// The links of these edges, sorted.
+    /// The links of these edges, sorted. An end may be the name of several nodes, such as a site.
     fn links_of(&mut self, edges: &[Edge]) -> Option<Links> {
         let mut links = Links::new();
         for edge in edges {
-            let (from, to) = (self.node(edge.from)?, self.node(edge.to)?);
-            let both = [(from, to), (to, from)];
-            links.extend(&both[..if edge.one_way { 1 } else { 2 }]);
+            let (senders, receivers) = (self.nodes(edge.from)?, self.nodes(edge.to)?);
+            for from in senders.iter() {
+                for to in receivers.iter() {
+                    let both = [(from, to), (to, from)];
+                    links.extend(&both[..if edge.one_way { 1 } else { 2 }]);
+                }
+            }
         }
         links.sort_shared();
         links.dedup();

@@ -3,7 +3,6 @@
 
 use super::help::Help;
 use super::path::{Step, display};
-use squall_core::collections::SortedSet;
 use std::borrow::Cow;
 use std::ops::Range;
 
@@ -93,29 +92,6 @@ impl<'t> Value<'t> {
     pub(super) fn field(&self, name: &str) -> Option<&Self> {
         let own = self.items().iter().find(|item| item.key.as_deref() == Some(name));
         own.or_else(|| self.wrapped()?.field(name))
-    }
-
-    /// The sites of a scenario.
-    pub(super) fn sites(&self) -> &[Self] {
-        self.field("network").and_then(|network| network.field("sites")).map_or(&[], Self::items)
-    }
-
-    /// The names of a scenario's sites that it uses as `Named(..)`, in the order of the sites.
-    pub(super) fn sites_as_targets(&self) -> Vec<&str> {
-        let sites = self.sites();
-        let mut used = SortedSet::new();
-        let mut open = if sites.is_empty() { Vec::new() } else { vec![self] };
-        while let Some(value) = open.pop() {
-            if let Some(name) = value.items().first().filter(|_| value.word == "Named").and_then(Self::text) {
-                used.insert(name);
-            }
-            open.extend(value.items());
-        }
-        sites
-            .iter()
-            .filter_map(|site| site.field("name")?.text())
-            .filter(|name| used.contains(name))
-            .collect()
     }
 
     /// What it says, if it is a text in quotes.

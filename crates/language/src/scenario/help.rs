@@ -102,11 +102,7 @@ impl From<&str> for Help {
 /// A new text on one line. Of a long one only the surroundings of its first and last change, with `..` for
 /// the rest.
 fn abridged(old: &str, new: &str) -> String {
-    let line = |text: &str| -> Vec<char> {
-        let lines = text.lines().map(|line| without_comment(line).trim()).filter(|line| !line.is_empty());
-        lines.collect::<Vec<_>>().join(" ").chars().collect()
-    };
-    let (old, new) = (line(old), line(new));
+    let [old, new]: [Vec<char>; 2] = [old, new].map(|text| on_one_line(text).chars().collect());
     if new.len() <= LONGEST_SHOWN {
         return new.into_iter().collect();
     }
@@ -122,6 +118,12 @@ fn abridged(old: &str, new: &str) -> String {
         }
     }
     shown.trim().to_string()
+}
+
+/// A part of a file on one line, without its comments.
+pub(super) fn on_one_line(text: &str) -> String {
+    let lines = text.lines().map(|line| without_comment(line).trim()).filter(|line| !line.is_empty());
+    lines.collect::<Vec<_>>().join(" ")
 }
 
 /// A line without the comment at its end.

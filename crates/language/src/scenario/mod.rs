@@ -21,8 +21,10 @@
 //! assert!(shown.contains("did you mean `voters`?"));
 //! ```
 
+mod defined_names;
 mod described;
 mod document;
+mod everyday_words;
 mod help;
 mod language;
 mod nearest;

@@ -11,6 +11,9 @@ const LONGEST_LINE: usize = 1_000;
 /// The most characters of a path or a message that are kept.
 const LONGEST_TEXT: usize = 400;
 
+/// The most characters of a help that are kept. It may list several choices.
+const LONGEST_HELP: usize = 1_000;
+
 /// The most characters of a name that a message quotes.
 const LONGEST_EXCERPT: usize = 40;
 
@@ -51,7 +54,8 @@ impl Problem {
         help: impl Into<Help>,
     ) -> Self {
         let Help { words, replacement } = help.into();
-        let [path, message, help] = [path, message, words].map(|text| shortened(&text, LONGEST_TEXT));
+        let [path, message] = [path, message].map(|text| shortened(&text, LONGEST_TEXT));
+        let help = shortened(&words, LONGEST_HELP);
         Self { path, message, help, place, beside: None, change: replacement }
     }
 
@@ -93,7 +97,7 @@ impl Problem {
 
     /// Replaces the help.
     pub(super) fn set_help(&mut self, help: Help) {
-        (self.help, self.change) = (shortened(&help.words, LONGEST_TEXT), help.replacement);
+        (self.help, self.change) = (shortened(&help.words, LONGEST_HELP), help.replacement);
     }
 
     /// Where it is, in bytes of the text.
@@ -170,16 +174,23 @@ fn line_around(text: &str, at: usize) -> Range<usize> {
     start..start + text[start..end].trim_end_matches('\r').len()
 }
 
-/// A text broken between words, so that it fits behind the bar of a problem.
+/// A text broken between words, so that it fits behind the bar of a problem. Its lines keep their indents.
 fn folded(text: &str, width: usize) -> String {
     let most = width.saturating_sub(BAR).max(NARROWEST);
-    // Text in backquotes is not split.
-    let mut quoted = false;
-    let mut words = text.split(|c: char| {
-        quoted ^= c == '`';
-        c == ' ' && !quoted
-    });
-    squall_core::text::wrap(&mut words, most, (0, 0)).join("\n")
+    let mut lines = Vec::new();
+    for line in text.lines() {
+        let content = line.trim_start_matches(' ');
+        let indent = line.len() - content.len();
+
+        // Text in backquotes is not split.
+        let mut quoted = false;
+        let mut words = content.split(|c: char| {
+            quoted ^= c == '`';
+            c == ' ' && !quoted
+        });
+        lines.extend(squall_core::text::wrap(&mut words, most, (indent, indent)));
+    }
+    lines.join("\n")
 }
 
 /// The first part of a text that is quoted from a scenario.

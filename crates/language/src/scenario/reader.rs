@@ -7,6 +7,7 @@
 //! Generic functions here are compiled for more than a hundred types, so they leave the work to functions
 //! that are not generic.
 
+use super::defined_names;
 use super::described::Shape;
 use super::document::{Content, Document, Value};
 use super::help::Help;
@@ -43,7 +44,7 @@ pub(super) struct Reader<'t> {
 pub(super) struct References<'t> {
     /// The faults that have an id.
     pub(super) ids: SortedMap<&'t str, usize>,
-    /// The names for targets.
+    /// The names of targets and sites.
     pub(super) names: SortedMap<&'t str, usize>,
     /// Whether one of them can't be read, so that any unknown one may be meant.
     pub(super) are_in_part: bool,
@@ -64,7 +65,9 @@ impl<'t> References<'t> {
         for (place, name) in names.map_or(&[][..], Value::items).iter().enumerate() {
             references.names.get_or_insert(name.key.as_deref().unwrap_or_default(), place);
         }
-        for (place, site) in (names.map_or(0, |it| it.items().len())..).zip(file.sites_as_targets()) {
+        // The plan has names only for the sites that are used. The others follow, for remedies to propose.
+        let sites = [defined_names::sites_as_targets(file), defined_names::sites(file)].concat();
+        for (place, site) in (names.map_or(0, |names| names.items().len())..).zip(sites) {
             references.names.get_or_insert(site, place);
         }
         for (place, fault) in file.field("faults").map_or(&[][..], Value::items).iter().enumerate() {

@@ -14,9 +14,11 @@
 //! Whatever needs a guess, such as a misspelt name or a time without a unit, remains an error, for which
 //! `rewrite` finds the remedy. So does a time without quotes, which is no RON.
 
+use super::defined_names;
 use super::described::Shape;
 use super::document::{Content, Document, Value};
 use super::reader::position;
+use super::schema::NodeOrSite;
 use super::vocabulary::{Default, Entry, Kind, Section};
 use squall_core::collections::SortedSet;
 use squall_core::ids::NodeId;
@@ -30,7 +32,7 @@ const SINGLE_NODES: [&str; 6] = ["Node", "Leader", "Follower", "Random", "EventN
 impl Document<'_> {
     /// The document with its short forms spelt out. It has to hold a value of the type `S`.
     pub(super) fn spelt_out<S: Shape>(mut self) -> Self {
-        let speller = Speller { names: defined_names(&self.root) };
+        let speller = Speller { names: defined_names::all(&self.root).map(str::to_string).collect() };
         if let Some(section) = S::SECTION {
             speller.value(&mut self.root, section);
         }
@@ -54,17 +56,6 @@ impl Document<'_> {
         }
         text
     }
-}
-
-/// The names of a scenario's targets and sites.
-fn defined_names(file: &Value<'_>) -> SortedSet<String> {
-    let targets = file.field("names").map_or(&[][..], Value::items).iter().map(|name| name.key.as_deref());
-    let sites = file.sites().iter().map(|site| site.field("name")?.text());
-    let mut names = SortedSet::new();
-    for name in targets.chain(sites).flatten() {
-        names.insert(name.to_string());
-    }
-    names
 }
 
 /// Walks through the values of a file along the vocabulary.
@@ -111,7 +102,7 @@ impl Speller {
             return self.field(&mut value.items_mut()[0], entry);
         }
 
-        if entry.form == NodeId::FORM && value.word == "Node" {
+        if [NodeId::FORM, NodeOrSite::FORM].contains(&entry.form) && value.word == "Node" {
             if let Some(number) = value.wrapped().filter(|inner| is_number(inner)) {
                 (value.word, value.content) = (number.word, Content::Word);
             }

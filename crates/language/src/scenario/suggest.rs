@@ -15,9 +15,15 @@ const SHORTEST_WORD: usize = 4;
 /// The fields that say which nodes a fault hits; each fault has one of them.
 const WHOM: &[&str] = &["links", "isolate", "nodes", "target", "to", "old"];
 
+/// What people call that field.
+const WORDS_FOR_WHOM: &[&str] = &[
+    "links", "link", "isolate", "nodes", "node", "peer", "peers", "server", "target", "targets", "to", "on",
+    "whom", "who",
+];
+
 /// Other words for the fields of faults, and the fields that may be meant by them.
 const IN_FAULTS: &[(&[&str], &[&str])] = &[
-    (&["links", "link", "isolate", "nodes", "node", "target", "targets", "to", "on", "whom", "who"], WHOM),
+    (WORDS_FOR_WHOM, WHOM),
     (&["by", "offset"], &["ahead", "back", "ppm", "factor", "new"]),
     (&["forward"], &["ahead"]),
     (&["backward", "backwards", "behind"], &["back"]),
@@ -43,6 +49,11 @@ pub(super) fn meant<'a>(found: &str, expected: &[&'a str], is_of_fault: bool) ->
     row.map_or(Vec::new(), |(_, names)| names.iter().filter_map(known).collect())
 }
 
+/// Whether a field of this name would say which nodes a fault hits.
+pub(super) fn says_whom(field: &str) -> bool {
+    WORDS_FOR_WHOM.contains(&field)
+}
+
 /// How to give single nodes their own value of this field or struct, if they can have one.
 pub(super) fn for_single_nodes(field: &str) -> Option<String> {
     let example = match field {
@@ -56,12 +67,12 @@ pub(super) fn for_single_nodes(field: &str) -> Option<String> {
 }
 
 /// Which names are possible where `found` stands; of many the most likely ones. Those that were `meant` come
-/// first.
-pub(super) fn candidates(found: &str, expected: &[&str], meant: &[&str]) -> String {
+/// first. `section` is the part of the vocabulary that has them all.
+pub(super) fn candidates(found: &str, expected: &[&str], meant: &[&str], section: &str) -> String {
     let all = quoted(expected, ", ");
     let is_long = all.chars().count() > LONGEST_LIST;
     let rest = match is_long {
-        true => "`squall list --vocabulary` prints all".to_string(),
+        true => format!("`squall list --vocabulary {section}` prints all"),
         false => format!("There are {all}"),
     };
     match meant {
@@ -81,23 +92,27 @@ fn quoted(names: &[&str], between: &str) -> String {
 fn alike<'a>(found: &str, expected: &[&'a str]) -> Vec<&'a str> {
     let wanted = words(found);
     let is_alike = |name: &&str| {
-        let same = |a: &String, b: &String| a.starts_with(b.as_str()) || b.starts_with(a.as_str());
+        let begins = |word: &str, stem: &str| stem.chars().count() >= SHORTEST_WORD && word.starts_with(stem);
+        let same = |a: &str, b: &str| begins(a, b) || begins(b, a);
         words(name).iter().any(|word| wanted.iter().any(|other| same(word, other)))
     };
     let alike: Vec<&str> = expected.iter().copied().filter(is_alike).take(MOST_NAMED).collect();
     if alike.is_empty() { expected.iter().copied().take(MOST_NAMED).collect() } else { alike }
 }
 
-/// The longer words in a name like `InboxFull`, in small letters.
-fn words(name: &str) -> Vec<String> {
+/// The words in a name like `InboxFull` or `circuit_breaker`, in small letters.
+pub(super) fn words(name: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
+    let mut previous = ' ';
     for letter in name.chars().take(64) {
+        let begins_word = !previous.is_alphanumeric() || letter.is_uppercase() && !previous.is_uppercase();
+        previous = letter;
         match words.last_mut() {
-            Some(word) if !letter.is_uppercase() => word.push(letter),
+            _ if !letter.is_alphanumeric() => {}
+            Some(word) if !begins_word => word.extend(letter.to_lowercase()),
             _ => words.push(letter.to_lowercase().collect()),
         }
     }
-    words.retain(|word| word.chars().count() >= SHORTEST_WORD);
     words
 }
 
@@ -117,8 +132,8 @@ mod tests {
         let names: Vec<String> = (0..60).map(|i| format!("Event{i}Happened")).collect();
         let mut names: Vec<&str> = names.iter().map(String::as_str).collect();
         names.push("InboxOverflowed");
-        let help = candidates("InboxFull", &names, &[]);
-        assert_eq!(help, "there are `InboxOverflowed`, ..; `squall list --vocabulary` prints all");
-        assert!(candidates("Elephant", &names, &[]).starts_with("there are `Event0Happened`, "));
+        let help = candidates("InboxFull", &names, &[], "Event");
+        assert_eq!(help, "there are `InboxOverflowed`, ..; `squall list --vocabulary Event` prints all");
+        assert!(candidates("Elephant", &names, &[], "Event").starts_with("there are `Event0Happened`, "));
     }
 }

@@ -4,7 +4,7 @@
 use super::described::{Names, Shape};
 use super::schema::{
     Arrival, Beginning, Clients, Clock, Cluster, DirectedLink, Disk, Ending, Fault, Integrity, Link, Network,
-    Node, Raft, Rpc, Scenario, Storm, Strict, Targets, per_second,
+    Node, NodeOrSite, Raft, Rpc, Scenario, Storm, Strict, Targets, per_second,
 };
 use super::validate::{overlapping, refused};
 use squall_core::plan::{self, Cpu, Extras, Plan};
@@ -112,8 +112,8 @@ fn network(network: &plan::Network) -> Network {
     };
     // Without a bandwidth a link would have that of `default`.
     let directed = |(from, to, it): &(_, _, plan::Link)| DirectedLink {
-        from: *from,
-        to: *to,
+        from: NodeOrSite::Node(*from),
+        to: NodeOrSite::Node(*to),
         link: Link { bandwidth: it.bandwidth.or(NonZeroU64::new(Link::ANY_BANDWIDTH)), ..link(it) },
     };
     let links = network.links.iter().map(directed).collect();

@@ -3,6 +3,7 @@
 use super::{bare, quoted};
 use crate::scenario::described::Shape;
 use crate::scenario::document::{Content, Value};
+use crate::scenario::everyday_words::Defence;
 use crate::scenario::help::Help;
 use crate::scenario::problem::excerpt;
 use crate::scenario::reader::{Reader, position};
@@ -57,13 +58,14 @@ impl Reader<'_> {
             }
         }
         let single = self.single_nodes(self.entry.name).filter(|_| matches!(found, "node" | "nodes"));
+        let section = self.entry.rules.inner.map_or(self.language.name(), |section| section.name);
         let help = match (single, &meant[..], home, &near[..]) {
             (Some(words), ..) | (None, [], Some(words), _) => words.into(),
             (None, [], None, [name]) => format!("did you mean `{name}`, which is given already?").into(),
             (None, [name], ..) => {
-                Help::replace(candidates(found, &names, &meant), item.key_place.clone(), *name)
+                Help::replace(candidates(found, &names, &meant, section), item.key_place.clone(), *name)
             }
-            (None, ..) => candidates(found, &names, &meant).into(),
+            (None, ..) => candidates(found, &names, &meant, section).into(),
         };
         self.mistake(item.key_place.clone(), message, help);
         meant.first().copied()
@@ -135,8 +137,14 @@ impl Reader<'_> {
         })
     }
 
-    /// Where a field of this name belongs, if that is in a few places.
+    /// Where a field of this name belongs, if that is in a few places. For a defence, how to turn it on.
     pub(in crate::scenario) fn home(&self, field: &str) -> Option<String> {
+        let field = match Defence::named(field) {
+            Some(defence) if self.language == Language::Scenario => return Some(defence.help()),
+            // The examples are for scenarios, so a profile gets only the places.
+            Some(defence) => defence.field,
+            None => field,
+        };
         let homes = homes(self.language, field);
         (1..=4).contains(&homes.len()).then(|| format!("`{field}` belongs {}", homes.join(", or ")))
     }

@@ -8,6 +8,7 @@
 //! shown as an example.
 
 mod brackets;
+mod failures;
 mod fields;
 mod naming;
 mod numbers;

@@ -1,7 +1,7 @@
 //! Proposals for structs: which fields the values are meant for that stand without a name.
 
 use super::numbers::without_commas;
-use super::{Rewrite, bare};
+use super::{Rewrite, bare, switch};
 use crate::scenario::document::{Document, Value};
 use crate::scenario::problem::Problem;
 use crate::scenario::reader::Reader;
@@ -18,6 +18,12 @@ const MOST_MENDED: usize = 8;
 impl Reader<'_> {
     /// Proposals for a struct, for a value that has no round brackets.
     pub(in crate::scenario) fn as_struct(&self, value: &Value<'_>) -> Vec<Rewrite> {
+        // `breaker: true` is about the whole struct, and no value for one of its fields.
+        if let Some(is_on) = bare(value).filter(|word| word.starts_with(char::is_alphabetic)).and_then(switch)
+        {
+            return vec![if is_on { Rewrite::guess(self.entry.example) } else { Rewrite::certain("None") }];
+        }
+
         let mut proposals = self.peeled(value);
         proposals
             .extend(self.inside(value).map(|inside| Rewrite::certain(format!("{}({inside})", value.word))));

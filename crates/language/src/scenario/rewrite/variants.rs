@@ -22,18 +22,27 @@ impl Reader<'_> {
         let rest = self.text(value).split_once(value.word).map_or("", |(_, rest)| rest);
         let renamed: Vec<String> = meant.iter().map(|name| format!("{name}{rest}")).collect();
         let rewrite = self.variant_for(value, section, &renamed);
+
+        // The name of a failure says more than a guess from its spelling.
+        if !rewrite.as_ref().is_some_and(|rewrite| rewrite.is_certain)
+            && let Some(help) = self.help_with_failure(value, section)
+        {
+            return help;
+        }
+
         let is_renamed = rewrite.as_ref().and_then(|it| renamed.iter().position(|text| *text == it.text));
         let with_values = section.entries.iter().find(|it| meant == [it.name] && it.form != it.name);
         match (rewrite, is_renamed, with_values) {
             (Some(rewrite), Some(chosen), _) => {
                 let meant = if rewrite.is_certain { &meant[chosen..=chosen] } else { &meant[..] };
-                self.help(value, Some(rewrite)).reworded(|_| candidates(value.word, &names, meant))
+                self.help(value, Some(rewrite))
+                    .reworded(|_| candidates(value.word, &names, meant, section.name))
             }
             (Some(rewrite), ..) => self.help(value, Some(rewrite)),
             (None, _, Some(entry)) => {
                 format!("did you mean `{}`? For example: `{}`", entry.name, entry.example).into()
             }
-            (None, ..) if is_word => candidates(value.word, &names, &meant).into(),
+            (None, ..) if is_word => candidates(value.word, &names, &meant, section.name).into(),
             (None, ..) => format!("write one such as `{}`", section.entries[0].example).into(),
         }
     }

@@ -53,7 +53,7 @@ pub(super) use network::{DirectedLink, Link, Network};
 pub(super) use nodes::Node;
 pub(super) use profile::{Other, Profile};
 pub(super) use raft::Raft;
-pub(super) use references::Targets;
+pub(super) use references::{NodeOrSite, Targets};
 pub(super) use sites::{Between, Site};
 pub(super) use study::{Axis, Measure, Part, Study};
 pub(super) use triggers::Storm;

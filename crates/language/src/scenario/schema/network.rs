@@ -1,7 +1,6 @@
 //! The links between the nodes, and those to clients.
 
-use super::{Between, Site};
-use squall_core::ids::NodeId;
+use super::{Between, NodeOrSite, Site};
 use squall_core::rng::{self, Rate};
 use squall_core::time::Duration;
 use squall_describe::describe;
@@ -54,15 +53,15 @@ impl Link {
     pub(in crate::scenario) const ANY_BANDWIDTH: u64 = 1 << 40;
 }
 
-/// A directed link between two nodes. What it leaves out is as in `network.default`.
+/// A directed link between two nodes or sites. What it leaves out is as in `network.default`.
 #[describe("links")]
 pub(in crate::scenario) struct DirectedLink {
     /// The sender.
-    #[value(example = 1, limit = "a node of the cluster")]
-    pub from: NodeId,
+    #[value(example = 1, limit = "a node of the cluster, or a name in `sites`")]
+    pub from: NodeOrSite,
     /// The receiver.
-    #[value(example = 3, limit = "another node of the cluster")]
-    pub to: NodeId,
+    #[value(example = 3, limit = "another node, or a name in `sites`")]
+    pub to: NodeOrSite,
     #[value(flat)]
     pub link: Link,
 }

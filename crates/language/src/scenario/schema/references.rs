@@ -1,6 +1,7 @@
 //! Values that stand for something else in the file: the id of a fault, the name of a target, an end of a
 //! link.
 
+use crate::scenario::defined_names::possible_ends;
 use crate::scenario::described::{Names, Reader, Section, Shape, Text, Value};
 use crate::scenario::document::Content;
 use crate::scenario::help::Help;
@@ -18,10 +19,8 @@ const MOST_COMPARED: usize = 50;
 const LINKS: &str = "for example, \"1-2\" is both directions and \"1>2\" is one";
 
 /// How the ends of a link are written.
-const ENDS: &str = "an end is a node's number, `leader`, `follower1` and so on, `random`, or one of `names`";
-
-/// How many hyphens of a link are tried. A name has fewer.
-const MOST_JOINTS: usize = 100;
+const ENDS: &str =
+    "an end is a node's number, `leader`, `follower1` and so on, `random`, a site, or one of `names`";
 
 /// The place of a fault, which is written by its id.
 pub(super) struct FaultId(u32);
@@ -78,7 +77,7 @@ impl Shape for TargetName {
                 excerpt(&name)
             )
             .into(),
-            _ => format!("`names` has {}", in_quotes(&known)).into(),
+            _ => format!("there are {}", in_quotes(&known)).into(),
         });
         if !reader.references.are_in_part {
             reader.mistake(value.place.clone(), format!("nothing has the name `{}`", excerpt(&name)), help);
@@ -163,10 +162,7 @@ impl Shape for Edge {
             return None;
         };
 
-        // Names may have hyphens, so each hyphen is tried as the one between the ends.
-        let one_way = text.contains('>');
-        let joints = text.match_indices(if one_way { '>' } else { '-' }).take(MOST_JOINTS);
-        let splits: Vec<(&str, &str)> = joints.map(|(at, _)| (&text[..at], &text[at + 1..])).collect();
+        let (splits, one_way) = (possible_ends(text), text.contains('>'));
         let link = |(from, to): &(&str, &str)| {
             Some(Self { from: link_end(from, reader)?, to: link_end(to, reader)?, one_way })
         };
@@ -207,7 +203,7 @@ impl Shape for Edge {
     }
 }
 
-/// One end of a link: a node's number, `leader`, `follower1`, `random` or a name.
+/// One end of a link: a node's number, `leader`, `follower1`, `random`, a site or a name.
 fn link_end(text: &str, reader: &Reader<'_>) -> Option<Target> {
     let number = |digits: &str| match digits.bytes().all(|byte| byte.is_ascii_digit()) {
         true => digits.parse::<u32>().ok(),
@@ -245,6 +241,40 @@ fn no_link(value: &Value<'_>, message: &str, help: &str, reader: &mut Reader<'_>
         rewrite => reader.help(value, rewrite),
     };
     reader.mistake(value.place.clone(), message, help);
+}
+
+/// An end of a link in `network.links`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::scenario) enum NodeOrSite {
+    Node(NodeId),
+    Site(String),
+}
+
+impl Shape for NodeOrSite {
+    const FORM: &'static str = "node number or site";
+
+    fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
+        // A text that resembles no name, such as "n1", gets the remedies for a number.
+        let names = &reader.references.names;
+        let known: Vec<&str> = names.keys().copied().take(MOST_COMPARED).collect();
+        let is_like_a_name =
+            |text: &&str| names.get(*text).is_some() || !all_nearest(text, &known).is_empty();
+        match value.text().filter(is_like_a_name) {
+            Some(site) => Some(Self::Site(site.to_string())),
+            None => NodeId::read(value, reader).map(Self::Node),
+        }
+    }
+
+    fn stand_in() -> Self {
+        Self::Node(NodeId::stand_in())
+    }
+
+    fn write(&self, names: &Names<'_>) -> Text {
+        match self {
+            Self::Node(node) => node.write(names),
+            Self::Site(site) => Text::quoted(site),
+        }
+    }
 }
 
 /// The digest of a run, in hexadecimal digits.

@@ -33,7 +33,10 @@ pub(super) fn check_links(path: &Path<'_>, links: &Shape, setting: &Setting<'_>,
                 left_alone(path, given, setting, notes);
             }
         }
-        Shape::Keep(links) => edges(path, links, setting, notes),
+        Shape::Keep(links) => {
+            edges(path, links, setting, notes);
+            cut_within_sites(path, links, setting, notes);
+        }
         Shape::Cut(links) => {
             if links.is_empty() {
                 notes.error(path, "no link is cut", "name at least one, for example \"1-2\"");
@@ -72,10 +75,37 @@ fn at_least(least: u32, why: &str, path: &Path<'_>, setting: &Setting<'_>, notes
 fn edges(path: &Path<'_>, links: &[Edge], setting: &Setting<'_>, notes: &mut Notes<'_>) {
     for (i, Edge { from, to, .. }) in links.iter().enumerate() {
         let path = path.item(i);
-        let are_there = single(&path, *from, setting, notes) && single(&path, *to, setting, notes);
-        if are_there && same(*from, *to, setting) {
+        let mut is_end = |end: Target| is_site(end, setting) || single(&path, end, setting, notes);
+        let are_there = is_end(*from) && is_end(*to);
+        // "east-east" means the links within that site.
+        if are_there && same(*from, *to, setting) && setting.size(*from) == 1 {
             notes.error(&path, "a link leads from one node to another", "name two different nodes");
         }
+    }
+}
+
+/// Whether an end of a link is a site, or another name for a list of nodes: plans don't tell these apart.
+fn is_site(end: Target, setting: &Setting<'_>) -> bool {
+    matches!(setting.unnamed(end), Target::Nodes(_))
+}
+
+/// Warns of a site that keeps links to others, but none between its own nodes. That is rarely meant.
+fn cut_within_sites(path: &Path<'_>, kept: &[Edge], setting: &Setting<'_>, notes: &mut Notes<'_>) {
+    let mut missing = Vec::new();
+    let mut seen = SortedSet::new();
+    for end in kept.iter().flat_map(|edge| [edge.from, edge.to]) {
+        let (Target::Named(place), Target::Nodes(site)) = (end, setting.unnamed(end)) else { continue };
+        let is_inside =
+            |end| setting.numbered(end).is_some_and(|nodes| nodes.iter().any(|node| site.contains(node)));
+        let is_inner = |edge: &Edge| is_inside(edge.from) && is_inside(edge.to);
+        if site.len() > 1 && seen.insert(place) && !kept.iter().any(is_inner) {
+            missing.push(format!("\"{0}-{0}\"", setting.names[place as usize].name));
+        }
+    }
+
+    if !missing.is_empty() {
+        let help = format!("to keep them, add {}", missing.join(", "));
+        notes.warn(path, "`keep` also cuts the links within a site", help);
     }
 }
 

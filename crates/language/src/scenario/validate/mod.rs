@@ -67,7 +67,7 @@ pub(super) fn plan(
     cluster.implementation = implementation.unwrap_or(cluster.implementation);
     let mut names = names::names(&scenario.names, &cluster, notes);
     names.extend(sites::names(&scenario.network.sites, notes));
-    let network = network::network(scenario.network, cluster.nodes(), notes);
+    let network = network::network(&scenario.network, cluster.nodes(), notes);
     cluster::election_margin(&cluster, &network, notes);
     let clients = scenario.clients.map(|clients| load::clients(clients, notes));
     network::duplicates(&network, clients.as_ref(), notes);

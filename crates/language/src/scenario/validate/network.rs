@@ -2,16 +2,19 @@
 
 use super::{node, sites};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::NETWORK;
-use crate::scenario::schema;
-use squall_core::collections::SortedMap;
-use squall_core::ids::NodeId;
+use crate::scenario::path::{NETWORK, Path};
+use crate::scenario::schema::{self, NodeOrSite, Site};
+use squall_core::collections::{SortedMap, SortedSet};
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Clients, Link, Network};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 
+/// A sender, a receiver, and what the scenario says of the link between them.
+type Directed<'a> = (NodeId, NodeId, &'a schema::Link);
+
 /// The links of a cluster of this size.
-pub(super) fn network(network: schema::Network, nodes: u32, notes: &mut Notes<'_>) -> Network {
+pub(super) fn network(network: &schema::Network, nodes: u32, notes: &mut Notes<'_>) -> Network {
     let usual = Link {
         latency: Distribution::Uniform(Duration::from_millis(1), Duration::from_millis(5)),
         loss: Rate::ZERO,
@@ -20,33 +23,79 @@ pub(super) fn network(network: schema::Network, nodes: u32, notes: &mut Notes<'_
     };
     let at_once = Link { latency: Distribution::Constant(Duration::ZERO), ..usual.clone() };
     let default = link(&network.default, &usual);
-    let between = sites::links(&network.sites, &network.between, notes).into_iter();
-    let is_usual = |from: NodeId, to: NodeId| {
-        from != to
-            && from.max(to) <= NodeId(nodes)
-            && !network.links.iter().any(|it| (it.from, it.to) == (from, to))
+
+    let between = sites::links(&network.sites, &network.between, notes);
+    let exceptions = exceptions(network, nodes, notes);
+    let excepted: SortedSet<(NodeId, NodeId)> = exceptions.iter().map(|(from, to, _)| (*from, *to)).collect();
+    let is_usual = |&(from, to, _): &Directed<'_>| {
+        from != to && from.max(to) <= NodeId(nodes) && !excepted.contains(&(from, to))
     };
-    let mut links: Vec<_> = between
-        .filter(|(from, to, _)| is_usual(*from, *to))
-        .map(|(from, to, own)| (from, to, link(own, &default)))
-        .collect();
+
+    let links = between.into_iter().filter(is_usual).chain(exceptions);
+    let links = links.map(|(from, to, own)| (from, to, link(own, &default))).collect();
+    Network { links, clients: link(&network.clients, &at_once), default }
+}
+
+/// The links between nodes that `network.links` describes. An item for two nodes overrides one for a site.
+fn exceptions<'a>(network: &'a schema::Network, nodes: u32, notes: &mut Notes<'_>) -> Vec<Directed<'a>> {
+    let (mut of_nodes, mut of_sites) = (Vec::new(), Vec::new());
     let mut seen = SortedMap::new();
     let list = NETWORK.field("links");
-    for (i, schema::DirectedLink { from, to, link: own }) in network.links.into_iter().enumerate() {
+    for (i, schema::DirectedLink { from, to, link }) in network.links.iter().enumerate() {
         let path = list.item(i);
-        let are_there =
-            [("from", from), ("to", to)].map(|(end, it)| node(&path.field(end), it, nodes, notes));
-        if from == to {
+        let senders = nodes_at(&path.field("from"), from, &network.sites, nodes, notes);
+        let receivers = nodes_at(&path.field("to"), to, &network.sites, nodes, notes);
+        let (Some(senders), Some(receivers)) = (senders, receivers) else { continue };
+
+        if senders.union(receivers).len() == 1 {
             let help = "give `from` and `to` different numbers";
             notes.error(&path, "a link leads from one node to another", help);
-        } else if let Some(first) = seen.insert((from, to), i).filter(|_| are_there == [true, true]) {
-            let message = format!("the link from node {} to node {} is given twice", from.0, to.0);
+        } else if let Some(first) = seen.insert((from, to), i) {
+            let message = format!("the link from {} to {} is given twice", in_words(from), in_words(to));
             let help = "only the last one counts; remove the others";
             notes.warn_beside(&path, message, help, (&list.item(first), "given here first"));
         }
-        links.push((from, to, link(&own, &default)));
+
+        match (from, to) {
+            (NodeOrSite::Node(from), NodeOrSite::Node(to)) => of_nodes.push((*from, *to, link)),
+            _ => of_sites.push((senders, receivers, link)),
+        }
     }
-    Network { links, clients: link(&network.clients, &at_once), default }
+
+    // The items for sites describe the links that are left. Where two overlap, the later one counts.
+    let mut links = of_nodes;
+    let mut described: SortedSet<(NodeId, NodeId)> = links.iter().map(|(from, to, _)| (*from, *to)).collect();
+    for (senders, receivers, link) in of_sites.into_iter().rev() {
+        for from in senders.iter() {
+            for to in receivers.iter() {
+                if from != to && from.max(to) <= NodeId(nodes) && described.insert((from, to)) {
+                    links.push((from, to, link));
+                }
+            }
+        }
+    }
+    links
+}
+
+/// The nodes at an end of a link. If there is no such node or site, notes an error.
+fn nodes_at(
+    path: &Path<'_>,
+    end: &NodeOrSite,
+    sites: &[Site],
+    nodes: u32,
+    notes: &mut Notes<'_>,
+) -> Option<NodeSet> {
+    match end {
+        NodeOrSite::Node(number) => node(path, *number, nodes, notes).then(|| NodeSet::from_iter([*number])),
+        NodeOrSite::Site(name) => sites::find(path, name, sites, notes).map(|place| sites[place].nodes),
+    }
+}
+
+fn in_words(end: &NodeOrSite) -> String {
+    match end {
+        NodeOrSite::Node(node) => format!("node {}", node.0),
+        NodeOrSite::Site(name) => format!("`{name}`"),
+    }
 }
 
 /// A link; what it leaves out is as in `usual`.

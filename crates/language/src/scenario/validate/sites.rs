@@ -1,6 +1,7 @@
 //! Sites stand for three things that a plan has: links that differ, groups of clients, and names for targets.
 
 use super::{names, node_set};
+use crate::scenario::defined_names::sites_as_targets;
 use crate::scenario::nearest;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLIENTS, NETWORK, Path};
@@ -97,7 +98,7 @@ pub(super) fn links<'a>(
 }
 
 /// The place of the site with this name. If there is none, notes an error.
-fn find(path: &Path<'_>, name: &str, sites: &[Site], notes: &mut Notes<'_>) -> Option<usize> {
+pub(super) fn find(path: &Path<'_>, name: &str, sites: &[Site], notes: &mut Notes<'_>) -> Option<usize> {
     let known: Vec<&str> = sites.iter().map(|site| site.name.as_str()).collect();
     let place = known.iter().position(|it| *it == name);
     if place.is_none() {
@@ -113,5 +114,5 @@ pub(super) fn names(sites: &[Site], notes: &Notes<'_>) -> Vec<Name> {
         let site = sites.iter().find(|site| site.name.as_str() == name);
         Name { name: name.into(), target: site.map_or(Target::Random, |site| Target::Nodes(site.nodes)) }
     };
-    notes.document.root.sites_as_targets().into_iter().map(name).collect()
+    sites_as_targets(&notes.document.root).into_iter().map(name).collect()
 }

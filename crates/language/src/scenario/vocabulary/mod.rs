@@ -5,12 +5,15 @@
 //! what `squall list --vocabulary` prints, and the hints and examples in errors.
 
 mod entry;
+mod look_up;
 mod render;
 #[cfg(test)]
 mod tests;
 
 pub(in crate::scenario) use entry::Rules;
 pub use entry::{Default, Entry, Kind, Range, Section};
+#[doc(hidden)]
+pub use look_up::look_up;
 pub use render::{markdown, text};
 
 use super::described::Shape;

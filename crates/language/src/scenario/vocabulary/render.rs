@@ -14,20 +14,20 @@ const FEWEST_SHARED: usize = 5;
 /// The vocabulary of a language as plain text whose lines have at most `width` characters, where words allow
 /// it; of a width below 40 as for 40.
 pub fn text(language: Language, width: usize) -> String {
+    let sections = language.own_sections().map(|section| section_as_text(section, width));
+    sections.collect::<Vec<_>>().join("\n")
+}
+
+/// One section, as [`text`] has it.
+pub(super) fn section_as_text(section: &Section, width: usize) -> String {
     let width = width.max(NARROWEST);
-    let mut lines = Vec::new();
-    for section in language.own_sections() {
-        if !lines.is_empty() {
-            lines.push(String::new());
-        }
-        lines.extend(paragraph(&title(section), 0, width));
-        lines.extend(paragraph(section.about, 2, width));
-        for entry in section.entries {
-            lines.extend(paragraph(&head(section, entry), 2, width));
-            lines.extend(paragraph(entry.about, 6, width));
-            if entry.example != entry.name {
-                lines.extend(paragraph(&format!("example: {}", entry.written()), 6, width));
-            }
+    let mut lines = paragraph(&title(section), 0, width);
+    lines.extend(paragraph(section.about, 2, width));
+    for entry in section.entries {
+        lines.extend(paragraph(&head(section, entry), 2, width));
+        lines.extend(paragraph(entry.about, 6, width));
+        if entry.example != entry.name {
+            lines.extend(paragraph(&format!("example: {}", entry.written()), 6, width));
         }
     }
     lines.join("\n") + "\n"
