@@ -4,6 +4,7 @@
 //! the first gives the cause, then the lines `Symptoms:`, `Source:` and `Address:`. The comment of the second
 //! gives the cure.
 
+use super::summary::{comment, heading};
 use crate::render::page::{FAINT, Form, Grid, Page};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
@@ -118,14 +119,4 @@ pub(crate) fn all() -> Vec<Incident> {
         })
     };
     files.iter().filter_map(incident).collect()
-}
-
-/// The lines of the comment at the top of a file.
-fn comment(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().map_while(|line| line.strip_prefix("//")).map(str::trim)
-}
-
-/// The first paragraph of that comment.
-fn heading(text: &str) -> String {
-    comment(text).take_while(|line| !line.is_empty()).collect::<Vec<_>>().join(" ")
 }

@@ -1,6 +1,8 @@
 //! The list of the scenarios, profiles and studies that come with Squall, as text and as JSON.
 
 use super::names::ANY;
+use super::summary::summary;
+use super::topics::{TOPICS, files_in};
 use crate::render::page::{FAINT, Form, Grid, Page, TITLE};
 use serde::Serialize;
 use squall_core::collections::SharedSort;
@@ -11,9 +13,6 @@ use squall_language::scenario;
 use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;
 use std::num::NonZeroU32;
-
-/// Minimum width of the descriptions, in characters.
-const LEAST_ABOUT: usize = 40;
 
 /// A file that comes with Squall.
 #[derive(Serialize)]
@@ -50,14 +49,76 @@ pub(crate) fn document() -> Document {
     Document { scenarios, profiles, studies }
 }
 
-/// The list for people: a table for each folder.
-pub(crate) fn text(form: &Form<'_>) -> String {
-    table(&all(), form)
+/// The folders and their topics, on one screen of a terminal.
+pub(crate) fn overview(form: &Form<'_>) -> String {
+    let mut grid = Grid::default();
+    for (folders, title) in TOPICS {
+        grid.push_styled(vec![folders.join("/ ") + "/", (*title).to_owned()], [(0, TITLE)]);
+    }
+
+    let mut page = Page::new(form);
+    page.grid(grid);
+    let (first_folders, _) = TOPICS[0];
+    commands(
+        &mut page,
+        &[
+            (&format!("list {}/", first_folders[0]), "lists the scenarios in a folder"),
+            ("list | grep WORD", "searches all folders"),
+            ("list --vocabulary WORD", "explains a fault or a setting"),
+        ],
+    );
+    page.text
 }
 
-/// All shipped files: scenarios, then profiles, then studies.
-fn all() -> Vec<Entry> {
-    ANY.into_iter().flat_map(entries).collect()
+/// The files of one folder, for a terminal.
+pub(crate) fn table(folder: &str, form: &Form<'_>) -> String {
+    let files = files_in(folder);
+    let mut page = Page::new(form);
+
+    // Only the sentences are wrapped, so that names can be copied.
+    let widest = files.iter().map(|file| file.name().len()).max().unwrap_or(0);
+    let room = page.room().saturating_sub(widest + 2);
+    let mut grid = Grid::default();
+    for file in &files {
+        grid.push_styled(vec![file.name().to_owned(), wrap(&summary(file), room)], [(0, TITLE)]);
+    }
+    page.grid(grid);
+
+    if let Some(first) = files.first() {
+        let command = match first.language {
+            Language::Scenario => "run",
+            Language::Profile => "fuzz",
+            Language::Study => "study",
+        };
+        let name = first.full_name();
+        commands(
+            &mut page,
+            &[(&format!("{command} {name}"), "runs one"), (&format!("list {name}"), "prints its file")],
+        );
+    }
+    page.text
+}
+
+/// Adds the commands to try next, each with what it does.
+fn commands(page: &mut Page<'_>, commands: &[(&str, &str)]) {
+    let mut grid = Grid::default();
+    for (command, effect) in commands {
+        grid.push_styled(vec![format!("squall {command}"), (*effect).to_owned()], [(1, FAINT)]);
+    }
+    page.gap();
+    page.grid(grid);
+}
+
+/// The files of these folders, for a pipe: a line for each, with its path and what it shows.
+pub(crate) fn lines(folders: impl IntoIterator<Item = &'static str>) -> String {
+    let mut text = String::new();
+    for files in folders.into_iter().map(files_in) {
+        let width = files.iter().map(|file| file.path.len()).max().unwrap_or(0);
+        for file in &files {
+            text += &format!("scenarios/{:width$}  {}\n", file.path, summary(file));
+        }
+    }
+    text
 }
 
 /// All shipped files in this language, by path; those in no folder first.
@@ -89,79 +150,36 @@ fn folder(shipped: &Entry) -> &str {
     shipped.path.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 
-fn file(shipped: &Entry) -> &str {
-    shipped.path.rsplit_once('/').map_or(&shipped.path, |(_, file)| file)
-}
-
-fn table(all: &[Entry], form: &Form<'_>) -> String {
-    let mut page = Page::new(form);
-    let widest =
-        |name: fn(&Entry) -> &str| all.iter().map(|entry| name(entry).chars().count()).max().unwrap_or(0);
-    // In a narrow terminal only the heading shows the folder.
-    let is_narrow = page.room() < widest(|shipped| &shipped.path) + 2 + LEAST_ABOUT;
-    let name: fn(&Entry) -> &str = if is_narrow { file } else { |shipped| &shipped.path };
-
-    // The descriptions of all folders are aligned.
-    let width = widest(name);
-    let room = page.room().min(120).saturating_sub(width + 2).max(LEAST_ABOUT);
-
-    for group in all.chunk_by(|a, b| folder(a) == folder(b)) {
-        if !page.text.is_empty() {
-            page.gap();
-        }
-        page.text += &format!("{}\n", page.styled(TITLE, folder(&group[0])));
-        let mut grid = Grid::default();
-        for shipped in group {
-            grid.rows
-                .push(vec![format!("{:width$}", name(shipped)), wrap(first_sentence(&shipped.about), room)]);
-        }
-        page.grid(grid);
-    }
-
-    page.gap();
-    page.paragraph("`squall list NAME` prints one, `squall run FILE` runs a scenario, `squall fuzz NAME` runs of a profile, `squall study FILE` a study.", FAINT);
-    page.text
-}
-
-/// The first sentence of a text. Dots in numbers and abbreviations don't end it.
-fn first_sentence(text: &str) -> &str {
-    let ends = |(at, mark): (usize, char)| {
-        let rest = &text[at + mark.len_utf8()..];
-        let next = rest.trim_start();
-        (".!?".contains(mark) && rest.len() > next.len() && next.starts_with(|c: char| !c.is_lowercase()))
-            .then_some(at + mark.len_utf8())
-    };
-    &text[..text.char_indices().find_map(ends).unwrap_or(text.len())]
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::catalogue::topics::{folder_named, folders};
+    use crate::render::page::FILED;
 
-    #[test]
-    fn a_sentence_ends_where_another_begins() {
-        for (text, sentence) in [
-            ("The leader is gone. The rest wait.", "The leader is gone."),
-            ("It takes 1.5 s, e.g. with a slow disk. Then", "It takes 1.5 s, e.g. with a slow disk."),
-            ("Who leads? Nobody.", "Who leads?"),
-            ("No end", "No end"),
-            ("", ""),
-        ] {
-            assert_eq!(first_sentence(text), sentence);
-        }
+    const NARROW: Form<'static> = Form { width: 80, ..FILED };
+
+    fn fits(text: &str) -> bool {
+        text.lines().all(|line| line.chars().count() <= NARROW.width)
     }
 
     #[test]
-    fn the_list_fits_into_its_width_and_names_each() {
-        let all = all();
-        for width in [80, 100, 120] {
-            let form = Form { width, colour: false, kind: &|_| String::new() };
-            let text = table(&all, &form);
-            for line in text.lines() {
-                assert!(line.chars().count() <= width, "longer than {width}: {line}");
-            }
-            for it in &all {
-                assert!(text.contains(file(it)), "{} is not in the list", it.path);
+    fn one_screen_names_every_folder_as_it_can_be_asked_for() {
+        let text = overview(&NARROW);
+        // The prompt needs the last of 24 lines.
+        assert!(fits(&text) && text.lines().count() < 24, "{text}");
+
+        let named: Vec<&str> =
+            text.split(' ').filter(|word| word.ends_with('/')).filter_map(folder_named).collect();
+        assert!(folders().all(|folder| named.contains(&folder)), "{text}");
+    }
+
+    #[test]
+    fn the_table_of_a_folder_fits_and_breaks_no_name() {
+        for folder in folders() {
+            let text = table(folder, &NARROW);
+            assert!(fits(&text), "{text}");
+            for file in files_in(folder) {
+                assert!(text.contains(&format!("  {}  ", file.name())), "{} is not in {text}", file.path);
             }
         }
     }

@@ -2,7 +2,7 @@
 //!
 //! A file of the user always wins over a shipped file of the same name.
 
-use super::built_in;
+use super::{built_in, topics};
 use squall_fuzzer::runner::is_standard_input;
 use squall_language::scenario::nearest;
 use squall_language::scenario::shipped::{self, Shipped};
@@ -44,11 +44,18 @@ pub(crate) fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>
     if all.iter().any(is_wanted) {
         all.retain(is_wanted);
     }
-    match all[..] {
+    match preferring_profiles(all)[..] {
         [] => Ok(None),
         [one] => Ok(Some(one)),
         ref some => Err(ambiguous(name, some)),
     }
+}
+
+/// Of files with one name only the profile, if there is one. Scripts call profiles by their bare names, which
+/// a new scenario must not make ambiguous.
+fn preferring_profiles(files: Vec<Shipped>) -> Vec<Shipped> {
+    let profile = files.iter().copied().find(|file| file.language == Language::Profile);
+    profile.map_or(files, |profile| vec![profile])
 }
 
 /// Adds `.ron` to a path into the folder `scenarios` that is a built-in name without it, unless such a file
@@ -99,10 +106,13 @@ pub(crate) fn find(name: &str) -> Result<Shipped, Unread> {
     if let Some(file) = built_in::inside(name.as_ref()).and_then(|inner| built_in::at(&inner)) {
         return Ok(file);
     }
-    match shipped::find(name)[..] {
+    match preferring_profiles(shipped::find(name))[..] {
         [one] => Ok(one),
         [] => {
-            let help = match meant(name, &ANY) {
+            let folders: Vec<&str> = topics::folders().collect();
+            let folder = nearest(shipped::bare(name).trim_end_matches('/'), &folders);
+            let folder = folder.map(|folder| format!("{folder}/"));
+            let help = match folder.as_deref().or(meant(name, &ANY)) {
                 Some(similar) => format!("did you mean `{similar}`?"),
                 None => "`squall list` shows all".into(),
             };
@@ -131,6 +141,15 @@ fn ambiguous(name: &str, all: &[Shipped]) -> Unread {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_bare_name_of_a_profile_means_the_profile() {
+        for name in shipped::profiles() {
+            let text = shipped::profile(name);
+            assert_eq!(find(name).ok().map(|file| file.text), text, "{name}");
+            assert_eq!(called(name.as_ref(), &ANY).ok().flatten().map(|file| file.text), text, "{name}");
+        }
+    }
 
     #[test]
     fn two_scenarios_of_one_name_are_told_apart_by_their_paths() {

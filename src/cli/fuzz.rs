@@ -31,8 +31,8 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
-    /// Profile from which runs are drawn: a file, or a name such as quick, default or cruel; `squall list`
-    /// shows all.
+    /// Profile from which runs are drawn: a file, or a name such as quick, default or cruel;
+    /// `squall list profiles/` shows all.
     #[arg(value_name = "PROFILE", default_value = "default")]
     profile: String,
     /// Seeds from A to B, B excluded; by default 0..1000, 0..10000 with --learn, or endless with --for.

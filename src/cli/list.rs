@@ -1,24 +1,27 @@
 //! `squall list`: the scenarios, profiles and studies that come with Squall.
 
 use super::{Failure, Output, Status};
-use crate::catalogue;
 use crate::catalogue::incidents::{self, Incident};
 use crate::catalogue::names::{self, ANY};
+use crate::catalogue::{self, topics};
 use serde::Serialize;
 use squall_judges::report::format::wrap;
-use squall_language::scenario::vocabulary;
+use squall_language::scenario::{shipped, vocabulary};
+use std::io::{self, IsTerminal};
 
 /// Arguments of `squall list`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// Print this scenario, profile or study: a path, or a name such as leader-crash.
+    /// A folder to list, such as partition/, or a scenario, profile or study to print, such as leader-crash.
+    /// Without it, a terminal shows the folders, and a pipe gets a line for each file.
     #[arg(value_name = "NAME")]
     name: Option<String>,
     /// Print the list as one JSON document.
     #[arg(long, conflicts_with = "name")]
     json: bool,
-    /// Print the reference of the scenario language instead: every field and variant, with an example.
-    #[arg(long, conflicts_with_all = ["name", "json"])]
+    /// Explain the fault, field or other word NAME of the scenario language instead, such as Pause or
+    /// breaker. Without NAME, print the whole reference.
+    #[arg(long, conflicts_with = "json")]
     vocabulary: bool,
     /// List the incidents of real clusters instead, or those with these words: a symptom such as "leader
     /// flaps", a cause, or a system.
@@ -30,15 +33,44 @@ pub(super) fn list(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     if let Some(words) = &arguments.incidents {
         list_incidents(&words.join(" "), arguments.json, output)?;
     } else if arguments.vocabulary {
-        output.print(ANY.map(|language| vocabulary::text(language, output.width())).join("\n\n"))?;
+        print_vocabulary(arguments.name.as_deref(), output)?;
     } else if let Some(name) = &arguments.name {
-        output.print(names::find(name).map_err(Failure::bad_input)?.text)?;
+        print_folder_or_file(name, output)?;
     } else if arguments.json {
         output.print_json(&catalogue::list::document())?;
+    } else if io::stdout().is_terminal() {
+        output.print(catalogue::list::overview(&output.form()))?;
     } else {
-        output.print(catalogue::list::text(&output.form()))?;
+        output.print(catalogue::list::lines(topics::folders()))?;
     }
     Ok(Status::Held)
+}
+
+/// Lists the folder of this name, or prints the file.
+fn print_folder_or_file(name: &str, output: &Output) -> Result<(), Failure> {
+    match (topics::folder_named(name), shipped::profile(name)) {
+        (None, _) => output.print(names::find(name).map_err(Failure::bad_input)?.text)?,
+        (Some(folder), Some(profile)) => {
+            output.print(profile)?;
+            output.diagnose(&format!("note: this is a profile; `squall list {folder}/` lists the folder"));
+        }
+        (Some(folder), None) if io::stdout().is_terminal() => {
+            output.print(catalogue::list::table(folder, &output.form()))?;
+        }
+        (Some(folder), None) => output.print(catalogue::list::lines([folder]))?,
+    }
+    Ok(())
+}
+
+/// Prints what the reference says of a word, or the whole reference.
+fn print_vocabulary(word: Option<&str>, output: &Output) -> Result<(), Failure> {
+    let text = match word {
+        None => ANY.map(|language| vocabulary::text(language, output.width())).join("\n\n"),
+        Some(word) => vocabulary::look_up(word, output.width()).map_err(|help| {
+            Failure::bad_input(format!("the scenario language has no word {word:?}\nhelp: {help}"))
+        })?,
+    };
+    Ok(output.print(text)?)
 }
 
 /// Prints the incidents that have all words of the query.

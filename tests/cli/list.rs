@@ -40,17 +40,56 @@ fn all_shipped_scenarios_are_listed_with_what_they_show() {
     let grow = grow.expect("a scenario with spares");
     assert_eq!((grow["voters"].as_u64(), grow["spares"].as_u64()), (Some(3), Some(2)));
     assert!(grow.get("learners").is_none(), "{grow}");
-    assert!(text.starts_with("scenarios\n"));
-    assert!(
-        text.contains("\nscenarios/profiles\n") && document["profiles"][0]["name"] == "breakers",
-        "{text}"
-    );
+    assert_eq!(document["profiles"][0]["name"], "breakers");
     let profile = fs::read_to_string(path("scenarios/profiles/cruel.ron")).expect("a profile");
     assert_eq!(stdout(&squall(["list", "cruel"])), profile);
-    assert!(text.lines().all(|line| line.chars().count() <= 100), "{text}");
-    let words: Vec<&str> = text.split_whitespace().collect();
-    let line = "scenarios/leader-crash.ron The leader crashes after five seconds, and the others elect a new one. scenarios/";
-    assert!(words.join(" ").contains(line), "{text}");
+
+    let counts =
+        ["scenarios", "profiles", "studies"].map(|kind| document[kind].as_array().expect("a list").len());
+    assert_eq!(text.lines().count(), counts.iter().sum::<usize>(), "a pipe gets one line for each file");
+    let line = text.lines().find_map(|line| line.strip_prefix("scenarios/network/lossy.ron"));
+    assert_eq!(line.map(str::trim), Some("Every tenth message is lost."));
+}
+
+#[test]
+fn a_folder_is_listed_on_request() {
+    let all = stdout(&squall(["list"]));
+    for (name, folder) in
+        [("partition", "partition"), ("./scenarios/disk", "disk"), ("overload/", "overload")]
+    {
+        let start = format!("scenarios/{folder}/");
+        let expected: String = all.split_inclusive('\n').filter(|line| line.starts_with(&start)).collect();
+        let output = squall(["list", name]);
+        exits(&output, 0);
+        assert_eq!(stdout(&output), expected);
+    }
+
+    // Without the slash, this is also the name of a profile.
+    let output = squall(["list", "overload"]);
+    assert_eq!(
+        stdout(&output),
+        fs::read_to_string(path("scenarios/profiles/overload.ron")).expect("a profile")
+    );
+    assert!(stderr(&output).contains("`squall list overload/`"), "{}", stderr(&output));
+
+    let output = squall(["list", "overlaod/"]);
+    exits(&output, 2);
+    assert!(stderr(&output).contains("did you mean `overload/`?"), "{}", stderr(&output));
+}
+
+#[test]
+fn the_vocabulary_explains_a_single_word() {
+    for (word, expected) in [("pause", "Processes stop"), ("breaker", "cool_down: time"), ("Clog", "oneway:")]
+    {
+        let text = stdout(&squall(["list", "--vocabulary", word]));
+        assert!(text.contains(expected) && text.lines().count() < 60, "{text}");
+    }
+    for (word, meant) in [("circuit_breaker", "`breaker`"), ("Frozen", "`Hang`"), ("hartbeat", "`heartbeat`")]
+    {
+        let output = squall(["list", "--vocabulary", word]);
+        exits(&output, 2);
+        assert!(stderr(&output).contains(meant), "{}", stderr(&output));
+    }
 }
 
 #[test]

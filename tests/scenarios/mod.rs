@@ -1,6 +1,5 @@
 //! The scenario language, and the scenarios and studies that come with Squall.
 
-mod catalogue;
 mod language;
 mod regressions;
 mod shipped;
