@@ -33,7 +33,9 @@ impl<'a> History<'a> {
     /// or if the setting holds things up without any fault.
     pub(super) fn fault_behind_backlog(&self, backlog: &Stretch, at: Time) -> Option<&'a Stretch> {
         let Origin::Setting(setting) = backlog.by else { return None };
-        let memory = self.backlog_memory(setting)?;
+
+        // Whatever holds up a commit can open the breaker of a client, so `paths` finds the cause of that.
+        let memory = self.backlog_memory(setting).filter(|_| !backlog.is_client_breaker())?;
 
         let recent = self.stretches(Period::new(before(backlog.from, memory), at));
         let faults = recent.filter(|stretch| matches!(stretch.by, Origin::Fault(_)));

@@ -144,6 +144,15 @@ impl<'a> Moment<'a> {
         listed.chain(self.unlisted_between(one, other)).any(|piece| meets(piece.stretch))
     }
 
+    /// The stretch in which a client's breaker for this node is open, if it is. It does not become evidence.
+    pub(super) fn open_breaker(&self, client: Address, node: NodeId) -> Option<&Stretch> {
+        let link = Channel::Link(client, node.into());
+        let listed = self.in_force.listed.iter().map(|cached| cached.evidence);
+        let mut stretches =
+            listed.chain(self.unlisted_between(client, node.into())).map(|piece| piece.stretch);
+        stretches.find(|stretch| stretch.is_client_breaker() && stretch.channel == link)
+    }
+
     /// The stretches in which a client waits for an answer that does not come.
     pub(super) fn client_waits(&self) -> impl Iterator<Item = &Stretch> {
         let listed = self.in_force.listed.iter().map(|cached| cached.evidence);

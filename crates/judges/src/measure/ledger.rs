@@ -5,7 +5,9 @@ use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{ChangeStep, Function, Role, TransferStep, VoteRefusal};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, Body, Channel, Hindrance, Impact, Origin, Record, Setting, StopReason};
+use squall_core::trace::{
+    ActionKind, Body, BreakerState, Channel, Hindrance, Impact, Origin, Record, Setting, StopReason,
+};
 
 /// The end of a stretch that has none yet.
 pub(crate) const OPEN: Time = Time::from_nanos(u64::MAX);
@@ -58,6 +60,12 @@ impl Stretch {
     /// Whether it is the wait of a client, which hinders no message.
     pub(crate) fn is_wait(&self) -> bool {
         self.by == Origin::Setting(Setting::ClientWait)
+    }
+
+    /// Whether it is the open breaker of a client, which hinders only the requests that are not sent yet.
+    pub(crate) fn is_client_breaker(&self) -> bool {
+        self.by == Origin::Setting(Setting::Breaker)
+            && matches!(self.channel, Channel::Link(from, _) if from.as_client().is_some())
     }
 
     /// Its channel, origin and grip as two numbers, which are quick to hash.
@@ -148,11 +156,14 @@ pub(crate) struct Ledger {
     memory: Duration,
     /// For how long a drop counts if other kinds of message may pass.
     moment: Duration,
+    /// For how long the breaker of a client stays open.
+    client_cool_down: Duration,
 }
 
 impl Ledger {
     pub(crate) fn new(plan: &Plan) -> Self {
         let raft = &plan.cluster.raft;
+        let client_breaker = plan.clients.as_ref().and_then(|clients| clients.breaker);
         Self {
             stretches: Vec::new(),
             marks: Vec::new(),
@@ -171,6 +182,7 @@ impl Ledger {
                 sum.saturating_add(it.timeout).saturating_add(it.backoff.cap)
             }),
             memory: raft.election_timeout.1,
+            client_cool_down: client_breaker.map_or(Duration::ZERO, |breaker| breaker.cool_down),
             moment: raft
                 .heartbeat
                 .saturating_mul(2)
@@ -335,10 +347,26 @@ impl Ledger {
                 self.close(now, |it| it.by == Origin::Fault(fault) && !outlasts(it.channel, Some(action)));
             }
             (Body::SettledFor { nodes }, _) => self.settle(now, nodes),
+            (Body::Breaker { to, is: BreakerState::Open, .. }, None) => self.open_client_breaker(record, to),
             (Body::Forged { .. }, _) => self.forger = self.fault_behind(record),
             (_, Some(node)) if node.slot() < self.turns.len() => self.take_of_node(record, node),
             _ => {}
         }
+    }
+
+    /// Notes that a client sends nothing to a node until its breaker has cooled down. The record of the next
+    /// state would not do as the end: it comes only when the client turns to that node again.
+    fn open_client_breaker(&mut self, record: &Record, node: Address) {
+        self.merge(Stretch {
+            channel: Channel::Link(record.node, node),
+            by: Origin::Setting(Setting::Breaker),
+            grip: Grip::Drops,
+            functions: functions(&[Function::Propose]),
+            from: record.time,
+            to: record.time + self.client_cool_down,
+            longest: Duration::ZERO,
+            record: Some(record.id),
+        });
     }
 
     fn take_of_node(&mut self, record: &Record, node: NodeId) {

@@ -8,7 +8,7 @@
 
 use super::Call;
 use crate::blame::moment::Moment;
-use crate::blame::period::{Period, before, divide};
+use crate::blame::period::{Period, before, divide, half, quarter};
 use crate::blame::sources::Sources;
 use crate::blame::stretches::Stretches;
 use crate::blame::ways::Ways;
@@ -118,17 +118,49 @@ impl Moment<'_> {
     fn ways_to_reach_leader(&self, client: ClientId, leader: NodeId) -> Ways {
         let address = Address::from(client);
         let Some(endpoints) = self.history.endpoints(client).filter(|nodes| !nodes.contains(leader)) else {
-            return Ways::one(self.hindering_request(address, leader));
+            return self.ways_past_breaker(address, leader, self.hindering_request(address, leader));
         };
 
         // The client may ask only followers. Unless these forward requests, that setting is in its way.
         let mut ways = Ways::NONE;
         for follower in endpoints.iter() {
             if self.history.plan.extras.forwards {
-                ways.add(self.hindering_forwarded_request(address, follower, leader));
+                let under_way = self.hindering_forwarded_request(address, follower, leader);
+                ways.add_all(&self.ways_past_breaker(address, follower, under_way));
             } else {
                 let link = Channel::Link(address, follower.into());
                 ways.add(self.inquiry.admit_setting(Setting::Endpoints, link, Time::ZERO));
+            }
+        }
+        ways
+    }
+
+    /// The ways for a client to send a request to a node, if these sources would hinder it `under_way`.
+    ///
+    /// Say that a pause made calls fail and is over, but the client's breaker is still open. The client would
+    /// ask without the breaker, and also without the pause. So this returns `{breaker}` and `{pause}`.
+    fn ways_past_breaker(&self, client: Address, node: NodeId, under_way: Sources) -> Ways {
+        // A breaker does no harm while the request would fail anyway.
+        let model = self
+            .history
+            .plan
+            .clients
+            .as_ref()
+            .filter(|model| model.breaker.is_some() && under_way.is_empty());
+        let Some((model, open)) = model.and_then(|model| Some((model, self.open_breaker(client, node)?)))
+        else {
+            return Ways::one(under_way);
+        };
+        let mut ways = Ways::one(self.inquiry.admit_stretch(open));
+
+        // Look at the call that opened it: when it was sent, while the client waited, and when it failed.
+        let patience = model.retry_after.unwrap_or(model.timeout);
+        let view = self.ignoring_delays_below(quarter(patience));
+        for earlier in [before(open.from, patience), before(open.from, half(patience)), open.from] {
+            let then = view.ways_to_get_answer_at(earlier, client, node);
+            if then.are_blocked() {
+                ways.add_all(&then);
+                break;
             }
         }
         ways

@@ -69,8 +69,8 @@ impl Moment<'_> {
     fn hinders_message(&self, stretch: &Stretch, from: Address, to: Address, kinds: Functions) -> bool {
         let hits_kind = stretch.functions & self.kinds_that_count(kinds) != 0;
         match stretch.channel {
-            // The wait of a client is noted on its link, but holds no message up.
-            Channel::Link(..) if stretch.is_wait() => false,
+            // The wait and the breaker of a client are noted on its link, but hold up no message under way.
+            Channel::Link(..) if stretch.is_wait() || stretch.is_client_breaker() => false,
             Channel::Link(sender, receiver) => sender == from && receiver == to && hits_kind,
             Channel::Inbox(node) => to == node.into() && hits_kind,
             _ => to.as_node().is_some_and(|node| self.history.stops(stretch, node)),

@@ -195,7 +195,8 @@ impl Reason<'_> {
         let waits = stretches.filter(|stretch| stretch.by == Origin::Setting(Setting::ClientWait));
         let awaited = nodes_of(waits.map(|wait| wait.channel));
 
-        let had_no_choice = self.nodes_that_clients_are_tied_to().is_some();
+        let had_no_choice =
+            self.nodes_that_clients_are_tied_to().is_some() || self.blame.blames(Setting::Breaker);
         if awaited.contains(self.leader) || had_no_choice { NodeSet::EMPTY } else { awaited }
     }
 

@@ -47,6 +47,9 @@ impl History<'_> {
                 None => format!("flushes of {nodes} were slow"),
             },
             Setting::Inbox => self.describe_overload(nodes, evidence, within),
+            Setting::Breaker if first.is_client_breaker() => {
+                format!("open circuit breakers kept clients from {node}")
+            }
             Setting::Breaker => format!("the circuit breaker of {sender} held messages back"),
             Setting::SendQueue => format!("the send queue of {sender} was full"),
             Setting::SerialCalls => format!("{sender} served nobody else while it waited for a follower"),
