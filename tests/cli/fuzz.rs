@@ -355,7 +355,7 @@ fn a_run_tells_what_it_reached() {
 #[test]
 fn a_pass_without_a_demand_for_liveness_says_so() {
     const LINE: &str = "liveness not judged: a cluster that hangs would pass too;\n  \
-                        add `Downtime(at_most: \"5s\")` to `expect`\n";
+                        add `Downtime(of: Writes, at_most: \"5s\")` to `expect`\n";
     let (_folder, file) =
         written(r#"(format: 1, name: "x", duration: "2s", cluster: (voters: 3), clients: (count: 1))"#);
     for (options, next) in

@@ -117,3 +117,64 @@ fn a_client_in_no_group_is_reported_if_it_alone_is_cut_off() {
     assert_eq!(with("count: 6", ""), []);
     assert_eq!(with("count: 6", r#"(at: "2s", for: "3s", do: Crash(All))"#), [], "nobody was served");
 }
+
+#[test]
+fn a_downtime_of_writes_is_that_of_the_clients_who_write() {
+    let rest = r#"duration: "3s", cluster: (voters: 3, first_leader: 1),
+        clients: (count: 2, groups: [(name: "w", mix: (put: 0.5, cas: 0.5)), (name: "r", mix: (get: 1.0), local_reads: true)]),
+        faults: [(at: "1s", for: "1s", do: DiskStall(All))],
+        expect: [Downtime(clients: "w", at_most: "500ms"), Downtime(of: Writes, at_most: "500ms"),
+                 Downtime(of: Writes, clients: "w", at_most: "500ms"), Downtime(clients: "r", at_most: "500ms")]"#;
+    let report = run(rest, 0);
+    let of_writers = report.shortfall(0).expect("writes stall");
+    assert_eq!([report.shortfall(1), report.shortfall(2)], [Some(of_writers); 2]);
+    assert_says(&report, 3, "these clients only read");
+
+    // Shrinking writes plans as text.
+    let read = plan(&format!(r#"(format: 1, name: "test", {rest})"#));
+    assert_eq!(plan(&squall::scenario::write(&read)).expectations, read.expectations);
+}
+
+#[test]
+fn a_met_downtime_says_why_a_longer_outage_does_not_count() {
+    for (clients, during, reason) in [
+        ("", r#"Between("0s", "900ms")"#, "lies outside `during`"),
+        ("", r#"Between("0s", "1100ms")"#, "only 100ms of the outage"),
+        (r#"start: "2500ms""#, "Run", "began before the first operation"),
+        (
+            r#"arrival: ClosedLoop(think: "950ms")"#,
+            "Run",
+            "begins only with the first operation after a success",
+        ),
+    ] {
+        let rest = format!(
+            r#"duration: "3s", cluster: (voters: 3, first_leader: 1), clients: (count: 1, mix: (put: 1.0), {clients}),
+            faults: [(at: "1s", for: "600ms", do: Crash(All))],
+            expect: [Downtime(at_most: "500ms", during: {during}), Downtime(at_most: "2s")]"#
+        );
+        let report = run(&rest, 0);
+        assert_says(&report, 0, reason);
+        assert_eq!(report.met_despite_outage().count(), 1);
+        assert!(!report.expectations[1].why.contains("outage"));
+    }
+}
+
+#[test]
+fn breakers_of_clients_are_blamed_only_if_they_bar_the_leader() {
+    let blamed = |fault: &str| {
+        let rest = format!(
+            r#"duration: "4s", cluster: (voters: 3, first_leader: 1, host: (cost_per_frame: "100us")),
+            clients: (count: 2, retry_after: "50ms", sessions: true, breaker: (window: 2, cool_down: "2s")),
+            faults: [(id: "f", at: "1s", for: "300ms", do: {fault})]"#
+        );
+        let report = run(&rest, 0);
+        assert!(report.counters.breakers.opened > 0, "{fault}");
+        let outage =
+            report.outages.iter().find(|outage| outage.why.contains("breakers kept clients from n1"));
+        outage.map(|outage| outage.fault.clone())
+    };
+    for fault in ["ApplyStall(Leader)", "Slow(Leader, 200)", "DiskStall(Nodes([2, 3]))"] {
+        assert_eq!(blamed(fault), Some(Some("f".into())), "{fault}");
+    }
+    assert_eq!(blamed("Crash(Leader)"), None, "another node leads");
+}

@@ -182,6 +182,7 @@ impl Page<'_> {
         if !report.expectations.is_empty() {
             let held = report.expectations.iter().filter(|it| it.verdict == Judgement::Held).count();
             row("expected", format!("{held} of {} met", report.expectations.len()));
+            report.met_despite_outage().for_each(|met| row("", format!("{}: {}", met.text, met.why)));
         }
         self.grid(grid);
     }

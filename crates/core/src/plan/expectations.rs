@@ -106,7 +106,7 @@ pub enum Expectation {
     },
     /// The longest time in the span in which clients asked and no operation succeeded.
     Downtime {
-        /// The group of clients; `None` for all.
+        /// The operations that count; `None` for all. [`group`](Self::group) gives their group of clients.
         clients: Option<GroupName>,
         /// At least this time.
         at_least: Option<Duration>,
@@ -178,10 +178,17 @@ impl Expectation {
     /// The group of clients that it is restricted to, if any.
     pub const fn group(self) -> Option<GroupName> {
         match self {
-            Self::Latency { clients, .. } | Self::Downtime { clients, .. } => clients,
+            Self::Latency { clients, .. } => clients,
+            Self::Downtime { clients: Some(clients), .. } => clients.whole_group(),
             Self::AvailabilityFor { clients, .. } => Some(clients),
             _ => None,
         }
+    }
+
+    /// Whether it leaves reads out.
+    #[doc(hidden)]
+    pub const fn counts_only_writes(self) -> bool {
+        matches!(self, Self::Downtime { clients: Some(clients), .. } if clients.is_only_writes())
     }
 
     /// The event that it is about, if any.

@@ -163,17 +163,55 @@ pub struct ClientGroup {
 
 /// The name of a group of clients. It is interned, so that expectations can be copied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct GroupName(&'static str);
+pub struct GroupName {
+    name: &'static str,
+    selects: Selection,
+}
+
+/// The operations that a [`GroupName`] stands for in an expectation.
+///
+/// `Downtime` is released and can't get a field for this. A list beside the expectations would go wrong
+/// whenever a program moves or removes one of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Selection {
+    Group,
+    WritesOfGroup,
+    WritesOfAll,
+}
 
 impl GroupName {
     /// Interns a name.
     pub fn new(name: &str) -> Self {
-        Self(crate::ids::intern::kept(name.as_bytes()))
+        Self { name: crate::ids::intern::kept(name.as_bytes()), selects: Selection::Group }
     }
 
     /// The name.
     pub const fn as_str(self) -> &'static str {
-        self.0
+        self.name
+    }
+
+    /// The `clients` of a `Downtime` that counts only the writes of this group, or else of all clients.
+    #[doc(hidden)]
+    pub const fn writes_of(group: Option<Self>) -> Self {
+        match group {
+            Some(Self { name, .. }) => Self { name, selects: Selection::WritesOfGroup },
+            None => Self { name: "", selects: Selection::WritesOfAll },
+        }
+    }
+
+    /// Whether it stands only for writes.
+    #[doc(hidden)]
+    pub const fn is_only_writes(self) -> bool {
+        !matches!(self.selects, Selection::Group)
+    }
+
+    /// The group with all its operations; `None` for all clients.
+    #[doc(hidden)]
+    pub const fn whole_group(self) -> Option<Self> {
+        match self.selects {
+            Selection::WritesOfAll => None,
+            _ => Some(Self { selects: Selection::Group, ..self }),
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, S
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::counted_service::CountedService;
+use crate::measure::downtime::Window;
 use crate::measure::metrics::Metrics;
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::RecordId;
@@ -149,6 +150,15 @@ impl Judges {
         };
         let all = self.expectations.as_ref().filter(|_| expected.iter().any(has_figures));
         all.map_or(Vec::new(), |it| it.measured(end, &self.metrics.settled().reigns, checks))
+    }
+
+    /// Adds to the evidence for each met `Downtime` why a longer outage did not count.
+    pub(crate) fn explain_met_downtimes(&self, results: &mut [Expected], plan: &Plan, end: Time) {
+        let Some(expectations) = &self.expectations else { return };
+        expectations.explain_met_downtimes(results, end, || {
+            let [outages, _] = self.metrics.downtimes(plan, end);
+            outages.into_iter().map(|(from, to)| Window { from, to }).collect()
+        });
     }
 
     /// The record that showed the first violation of safety, if there was one.

@@ -2,6 +2,7 @@
 
 use super::run_report::Report;
 use super::verdict::RunVerdict;
+use crate::expect::expectations::{Expected, Judgement};
 use squall_core::plan::{Event, Expectation, NodeState, Span};
 use squall_core::time::Duration;
 
@@ -14,10 +15,20 @@ impl Report {
             0 => "a cluster that hangs would pass too; add `LeaderWithin` to `expect`",
             // The threshold is the shortest election timeout.
             _ if self.service.threshold > Duration::from_secs(1) => {
-                "a cluster that hangs would pass too; add a `Downtime` of at most ten election timeouts \
-                 to `expect`"
+                "a cluster that hangs would pass too; expect a `Downtime(of: Writes)` of at most ten election \
+                 timeouts"
             }
-            _ => "a cluster that hangs would pass too; add `Downtime(at_most: \"5s\")` to `expect`",
+            _ => "a cluster that hangs would pass too; add `Downtime(of: Writes, at_most: \"5s\")` to `expect`",
+        })
+    }
+
+    /// Each `Downtime` that was met although an outage is longer than its limit. Its evidence says why.
+    #[doc(hidden)]
+    pub fn met_despite_outage(&self) -> impl Iterator<Item = &Expected> {
+        let longest = self.outages.iter().map(|outage| outage.length).max().unwrap_or_default();
+        self.expectations.iter().filter(move |expected| {
+            expected.verdict == Judgement::Held
+                && matches!(expected.expectation, Expectation::Downtime { at_most: Some(limit), .. } if limit < longest)
         })
     }
 }

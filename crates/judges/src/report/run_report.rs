@@ -116,8 +116,9 @@ pub struct Host {
 }
 
 /// The results of the expectations that apply to a run.
-fn expectations_of(judges: &Judges, checks: &[Check], outcome: &Outcome) -> Vec<Expected> {
+fn expectations_of(plan: &Plan, judges: &Judges, checks: &[Check], outcome: &Outcome) -> Vec<Expected> {
     let mut all = judges.expected(outcome.end, checks);
+    judges.explain_met_downtimes(&mut all, plan, outcome.end);
     if outcome.cut {
         // Expectations are about the whole run. Keep only those that excuse a violation.
         all.retain(|it| matches!(it.expectation, Expectation::Violates(_)) && it.verdict == Judgement::Held);
@@ -141,7 +142,7 @@ impl Report {
         let (metrics, end) = (judges.metrics(), outcome.end);
         let checks = judges.verdicts();
         let counters = metrics.counters();
-        let expectations = expectations_of(judges, &checks, &outcome);
+        let expectations = expectations_of(plan, judges, &checks, &outcome);
         let faults = metrics.faults();
         let believed = metrics.first_believed();
         let waivers = waivers::waivers(plan, &faults, believed, metrics.clocks.apart());

@@ -46,6 +46,7 @@ mod tests;
 mod transfers;
 mod words;
 
+use crate::measure::downtime::Window;
 use crate::measure::elections::Reign;
 use downtime::Downtime;
 pub(crate) use event_stream::{Happening, Happenings, What};
@@ -172,7 +173,7 @@ enum Watch {
     Transfers(Transfers),
     Quorums(Box<Quorums>),
     Latency(Latency),
-    Downtime(Downtime),
+    Downtime(Box<Downtime>),
     Lag(Box<Lag>),
     InState(Box<InState>),
     Members(Box<Roster>, Members),
@@ -246,6 +247,23 @@ impl Expectations {
             Expected { expectation: *expectation, text: text.clone(), verdict, why }
         };
         settled.watches.iter().map(judged).collect()
+    }
+
+    /// Adds to the evidence for each met `Downtime` why a longer outage did not count. `results` are those of
+    /// [`judged`](Self::judged).
+    pub(crate) fn explain_met_downtimes(
+        &self,
+        results: &mut [Expected],
+        end: Time,
+        outages: impl Fn() -> Vec<Window>,
+    ) {
+        for ((.., watch), result) in self.watches.iter().zip(results) {
+            if let (Watch::Downtime(downtime), Judgement::Held) = (watch, result.verdict)
+                && let Some(why) = downtime.why_met_despite(&outages(), end, &self.moments)
+            {
+                result.why += &format!("; {why}");
+            }
+        }
     }
 
     #[inline(never)]
@@ -344,7 +362,8 @@ impl Watch {
                 Self::Latency(Latency::new(thousandths, Limits { at_least, at_most, during }))
             }
             Expectation::Downtime { at_least, at_most, during, .. } => {
-                Self::Downtime(Downtime::new(Limits { at_least, at_most, during }))
+                let limits = Limits { at_least, at_most, during };
+                Self::Downtime(Box::new(Downtime::new(limits, expectation.counts_only_writes())))
             }
             Expectation::Lag { node, at_least, at_most, during } => {
                 Self::Lag(Box::new(Lag::new(node, Limits { at_least, at_most, during }, plan)))

@@ -40,7 +40,12 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
             format!("Latency({group}percentile: {percentile}, {limits}during: {})", span(during))
         }
         Expectation::Downtime { at_least, at_most, during, .. } => {
-            format!("Downtime({group}{}during: {})", limits(quoted(at_least), quoted(at_most)), span(during))
+            let of = bound("of", expectation.counts_only_writes().then_some("Writes"));
+            format!(
+                "Downtime({of}{group}{}during: {})",
+                limits(quoted(at_least), quoted(at_most)),
+                span(during)
+            )
         }
         Expectation::Lag { node, at_least, at_most, during } => {
             let node = bound("node", node.map(|node| node.0));

@@ -115,9 +115,8 @@ enum Expected {
     /// both.
     #[value(example = Downtime(at_most: "2s"))]
     Downtime {
-        /// For which group of clients.
-        #[value(without = "all clients", example = "east")]
-        clients: Option<GroupName>,
+        #[value(flat)]
+        clients: Awaited,
         /// At least this long.
         #[value(example = "1s")]
         at_least: Option<Duration>,
@@ -243,6 +242,48 @@ enum Expected {
     /// This safety property is violated. For scenarios that show a bug.
     #[value(example = Violates(AcknowledgedWrites))]
     Violates(plan::Property),
+}
+
+/// The operations that a `Downtime` counts, as the plan has them.
+struct Awaited(Option<GroupName>);
+wraps!(Awaited, Option<GroupName>);
+
+/// The operations that a `Downtime` counts.
+#[describe]
+struct AwaitedFields {
+    /// For which operations.
+    #[value(off = All, example = Writes)]
+    of: Operations,
+    /// For which group of clients.
+    #[value(without = "all clients", example = "east")]
+    clients: Option<GroupName>,
+}
+
+/// Which operations count.
+#[describe]
+enum Operations {
+    /// Reads and writes. A successful read ends a downtime, even if no write succeeds.
+    All,
+    /// Puts, deletes and compare-and-sets.
+    Writes,
+}
+
+impl Group for Awaited {
+    const ENTRIES: &'static [Entry] = AwaitedFields::ENTRIES;
+
+    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
+        let AwaitedFields { of, clients } = <AwaitedFields as Group>::read(fields, reader);
+        Self(match of {
+            Operations::All => clients,
+            Operations::Writes => Some(GroupName::writes_of(clients)),
+        })
+    }
+
+    fn write(&self, names: &Names<'_>) -> Vec<(&'static str, Text)> {
+        let of =
+            if self.0.is_some_and(GroupName::is_only_writes) { Operations::Writes } else { Operations::All };
+        Group::write(&AwaitedFields { of, clients: self.0.and_then(GroupName::whole_group) }, names)
+    }
 }
 
 /// How much service has to return.
