@@ -178,10 +178,7 @@ impl Page<'_> {
         let most = of.scenarios.iter().map(|scenario| scenario.seeds).max().unwrap_or(0) as usize;
 
         let means = if most < statistics::FEWEST {
-            format!(
-                "Means, with the 95 % confidence interval of the median; that of a mean needs {} seeds.",
-                statistics::FEWEST
-            )
+            format!("Means; their 95 % confidence intervals need {} seeds.", statistics::FEWEST)
         } else {
             "Means with 95 % confidence intervals.".to_owned()
         };
@@ -208,15 +205,7 @@ fn push_figure(grid: &mut Grid, all: &Comparison, scenario: &OfScenario, figure:
         |interval: Interval| plain(format!("{} - {}", figure.text(interval.low), figure.text(interval.high)));
 
     push_known(grid, figure.name(), &results, "-", |result| Some(plain(figure.text(result.mean))));
-
-    // The interval of a median needs fewer seeds, so it stands in if no mean has one.
-    if results.iter().flatten().any(|result| result.interval.is_some()) {
-        push_known(grid, "  95 %", &results, "", |result| result.interval.map(bounds));
-    } else {
-        push_known(grid, "  median, 95 %", &results, "", |result| {
-            result.median_interval.filter(has_width).map(bounds)
-        });
-    }
+    push_known(grid, "  95 %", &results, "", |result| result.interval.map(bounds));
 
     let against_first = format!("  against {}", all.implementations.first().unwrap_or(&""));
     push_known(grid, &against_first, &results, "", |result| Some(versus(figure, result.against?)));

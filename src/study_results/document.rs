@@ -126,9 +126,12 @@ pub(super) fn head(results: &Results, kind: Kind) -> Vec<String> {
     match kind {
         Kind::YesNo => head.extend(["yes", "rate", "95 % interval"].map(str::to_string)),
         _ => {
-            let interval = if results.have_medians_alone() { "p50, 95 %" } else { "95 % interval" };
-            head.extend(["mean", interval].map(str::to_string));
-            head.extend(PERCENTILES.iter().map(|(name, _)| (*name).to_string()));
+            head.push("mean".into());
+            head.extend((!results.have_medians_alone()).then(|| "95 % interval".into()));
+            for (name, _) in PERCENTILES {
+                head.push(name.into());
+                head.extend(has_interval(results, name).then(|| "p50, 95 %".into()));
+            }
             head.push("max".to_string());
         }
     }
@@ -147,13 +150,23 @@ pub(super) fn row(results: &Results, cell: &CellResult, place: usize) -> Vec<Str
     }
     let at_least = figures.mean_at_least.map(|mean| format!("≥ {}", shown(kind, mean)));
     row.push(figures.mean.map(|mean| shown(kind, mean)).or(at_least).unwrap_or(NONE.to_string()));
-    let is_median = results.have_medians_alone() && kind != Kind::YesNo;
-    row.push(if is_median { of_median(figures) } else { interval(figures) });
+    if kind == Kind::YesNo || !results.have_medians_alone() {
+        row.push(interval(figures));
+    }
     if kind != Kind::YesNo {
-        let numbers = figures.percentiles.iter().copied().chain([figures.max]);
-        row.extend(numbers.map(|value| value.map_or(NONE.into(), |it| whole(kind, it))));
+        let text = |value: Option<u64>| value.map_or(NONE.into(), |value| whole(kind, value));
+        for ((name, _), value) in PERCENTILES.iter().zip(&figures.percentiles) {
+            row.push(text(*value));
+            row.extend(has_interval(results, name).then(|| of_median(figures)));
+        }
+        row.push(text(figures.max));
     }
     row
+}
+
+/// Whether an interval stands beside this percentile. The median has one if the mean can't.
+fn has_interval(results: &Results, percentile: &str) -> bool {
+    percentile == "p50" && results.have_medians_alone()
 }
 
 fn interval(figures: &Figures) -> String {
