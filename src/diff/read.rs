@@ -2,6 +2,7 @@
 
 use super::figure::{Figure, available, share};
 use super::study::Study;
+use crate::render::recovery::Recovery;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use squall_core::plan::Implementation;
@@ -48,7 +49,7 @@ pub struct OfRun {
     pub judged: BTreeMap<String, String>,
     /// Parameters of the run; empty in a summary.
     pub parameters: BTreeMap<String, String>,
-    /// Counters, with dots in the names of groups; empty in a summary.
+    /// Counters, with dots in the names of groups. A summary has only those that show waste.
     pub counters: BTreeMap<String, u64>,
 }
 
@@ -150,6 +151,9 @@ struct OfSeed {
     done: u64,
     latency_mean_ns: Option<u64>,
     latency_p99_ns: Option<u64>,
+    #[serde(default)]
+    counters: BTreeMap<String, u64>,
+    recovery: Option<Recovery>,
 }
 
 /// Whole reports.
@@ -173,6 +177,7 @@ struct Run {
     counters: BTreeMap<String, Count>,
     simulated_ns: u64,
     events: u64,
+    recovery: Option<Recovery>,
 }
 
 #[derive(Deserialize)]
@@ -249,7 +254,7 @@ impl From<OfSeed> for OfRun {
             figures: known(figures),
             judged: BTreeMap::new(),
             parameters: BTreeMap::new(),
-            counters: BTreeMap::new(),
+            counters: with_waste(run.counters, run.invoked, run.recovery),
         }
     }
 }
@@ -283,9 +288,25 @@ impl From<Run> for OfRun {
             figures: known(figures),
             judged: judged.map(|it| (it.name, it.verdict)).collect(),
             parameters: run.parameters,
-            counters,
+            counters: with_waste(counters, invoked, run.recovery),
         }
     }
+}
+
+/// The counters of a run with this many operations, and those that follow from them and from its recovery.
+fn with_waste(
+    mut counters: BTreeMap<String, u64>,
+    invoked: u64,
+    recovery: Option<Recovery>,
+) -> BTreeMap<String, u64> {
+    if let Some(sent) = counters.get("requests_sent") {
+        counters.insert("requests_repeated".into(), sent.saturating_sub(invoked));
+    }
+    if let Some(Recovery { time_ns, unfinished }) = recovery {
+        counters.insert("ms_to_recover".into(), time_ns / 1_000_000);
+        counters.insert("not_recovered".into(), unfinished.into());
+    }
+    counters
 }
 
 fn known(figures: [(Figure, Option<u64>); 8]) -> BTreeMap<Figure, u64> {

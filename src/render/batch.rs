@@ -4,10 +4,12 @@
 //! one that failed.
 
 mod clients;
+mod columns;
 mod document;
 mod each;
 mod intervals;
 mod not_run;
+mod periods;
 mod shares;
 mod side_by_side;
 mod summary;
@@ -17,16 +19,21 @@ pub(crate) use not_run::lacking;
 pub use not_run::{Lacking, NotRun, not_run};
 pub(crate) use side_by_side::SideBySide;
 
+use super::figures::failovers;
 use super::page::{FAINT, Form, Grid, Page, WIDE};
+use super::recovery::Recovery;
 use super::text::verdict_style;
+use super::times::short_ns;
 use clients::{Groups, Lost};
+use each::{Effort, Traffic};
 use intervals::Intervals;
+use periods::Periods;
 use serde::Serialize;
-use shares::{Share, Shares, Standstills, Waived, greatest};
+use shares::{MetDespiteOutage, Share, Shares, Standstills, Waived, greatest};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
-use squall_judges::report::format::{count, short};
+use squall_judges::report::format::count;
 use squall_judges::report::{
     Cause, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict, StandstillSums,
     Summary, with_other,
@@ -57,8 +64,15 @@ pub struct Figures {
     pub digest: Digest,
     simulated: Duration,
     leaderless: Duration,
-    vacant: Vec<Duration>,
+    /// The time until the first leader, in nanoseconds; none if there was one at once.
+    cold_start: Option<u64>,
+    /// The lengths of the later periods without a leader, in nanoseconds.
+    failovers: Vec<u64>,
+    /// The longest outage, apart from a cold start that came to an end.
     longest_outage: Duration,
+    effort: Effort,
+    /// Each `Downtime` that was met beside a longer outage, with the reason.
+    met_despite_outage: Vec<String>,
     invoked: u64,
     done: u64,
     elections: u64,
@@ -81,6 +95,10 @@ pub struct Figures {
 impl Figures {
     /// The figures of a run.
     pub fn of(report: &Report) -> Self {
+        let cold_start = report.elections.first().filter(|election| !election.is_failover());
+        let has_started = cold_start.is_some_and(|election| election.leader.is_some());
+        let later_outages = report.outages.iter().skip(usize::from(has_started));
+
         Self {
             scenario: report.scenario.clone(),
             seed: report.seed,
@@ -91,8 +109,14 @@ impl Figures {
             digest: report.digest,
             simulated: report.simulated,
             leaderless: report.leaderless(),
-            vacant: report.elections.iter().map(|election| election.vacant).collect(),
-            longest_outage: report.outages.iter().map(|outage| outage.length).max().unwrap_or_default(),
+            cold_start: cold_start.map(|election| election.vacant.nanos()),
+            failovers: failovers(report),
+            longest_outage: later_outages.map(|outage| outage.length).max().unwrap_or_default(),
+            effort: Effort { counters: Traffic::of(&report.counters), recovery: Recovery::of(report, &[]) },
+            met_despite_outage: report
+                .met_despite_outage()
+                .map(|met| format!("{}: {}", met.text, met.why))
+                .collect(),
             invoked: report.service.invoked,
             done: report.service.done,
             elections: report.counters.elections,
@@ -109,14 +133,21 @@ impl Figures {
         }
     }
 
-    /// The figures of a run, with its lost writes and groups of clients.
+    /// The figures of a run, with its lost writes, groups of clients and slow periods.
     pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
-        Self { lost_writes: report.lost_writes, groups: report.groups.clone(), ..Self::of(report) }
+        let mut figures = Self::of(report);
+        figures.effort.recovery = Recovery::of(report, &report.slow_periods);
+        Self { lost_writes: report.lost_writes, groups: report.groups.clone(), ..figures }
     }
 
     /// Whether the run did not pass.
     pub fn failed(&self) -> bool {
         self.verdict != RunVerdict::Pass
+    }
+
+    /// The lengths of all periods without a leader, in nanoseconds.
+    fn vacant(&self) -> impl Iterator<Item = u64> {
+        self.cold_start.into_iter().chain(self.failovers.iter().copied())
     }
 
     fn with_leader(&self) -> Share {
@@ -190,9 +221,11 @@ pub struct Batch {
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     leader: Shares,
     clients: Shares,
-    /// The lengths of all periods without a leader, in nanoseconds.
-    pub(super) vacant: Vec<u64>,
-    longest: Option<(Duration, u64)>,
+    cold_starts: Periods,
+    failovers: Periods,
+    /// Both kinds together, for JSON.
+    vacant: Periods,
+    met_despite_outage: Option<MetDespiteOutage>,
     elections: u64,
     most_elections: Option<(u64, u64)>,
     terms: Option<(u64, u64)>,
@@ -205,6 +238,8 @@ pub struct Batch {
     first: Option<Box<ExtendedReport>>,
     causes: BTreeMap<Cause, CauseSum>,
     each: Vec<OfSeed>,
+    /// In the order of `each`.
+    efforts: Vec<Effort>,
     /// Computed once, for all forms.
     intervals: OnceCell<Intervals>,
 }
@@ -239,9 +274,12 @@ impl Batch {
         *self.verdicts.entry(run.verdict).or_default() += 1;
         self.leader.add(run.with_leader(), seed);
         self.clients.add(run.served(), seed);
-        for vacant in &run.vacant {
-            self.vacant.push(vacant.nanos());
-            greatest(&mut self.longest, *vacant, seed);
+        self.cold_starts.add(run.cold_start, seed);
+        self.failovers.add(run.failovers.iter().copied(), seed);
+        self.vacant.add(run.vacant(), seed);
+        if !run.met_despite_outage.is_empty() {
+            let first = || MetDespiteOutage { runs: 0, seed, why: run.met_despite_outage.clone() };
+            self.met_despite_outage.get_or_insert_with(first).runs += 1;
         }
         self.elections += run.elections;
         greatest(&mut self.most_elections, run.elections, seed);
@@ -260,6 +298,7 @@ impl Batch {
             self.causes.entry(*cause).or_default().spans += 1;
         }
         self.each.push(OfSeed::new(run));
+        self.efforts.push(run.effort);
         self.intervals.take();
         if run.failed() {
             if self.failing.len() < LISTED {
@@ -318,7 +357,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     let wide = form.width >= WIDE + 12;
     let names =
-        ["scenario", "with", "seed", "verdict", "elections", "no leader", "leader", "clients", "digest"];
+        ["scenario", "with", "seed", "verdict", "elections", "failover", "leader", "clients", "digest"];
     let mut grid = Grid::with_head(names).numbers([2, 4, 5, 6, 7]);
     for run in runs {
         let digest = run.digest.to_string();
@@ -328,7 +367,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
             run.seed.to_string(),
             run.verdict.to_string(),
             count(run.elections),
-            run.vacant.iter().max().map_or("-".into(), |longest| short(*longest)),
+            run.failovers.iter().max().map_or("-".into(), |longest| short_ns(*longest)),
             run.with_leader().text(),
             run.served().text(),
             if wide { digest } else { digest[..8].to_owned() },
@@ -339,7 +378,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
     page.grid(if has_others { grid } else { grid.without(&[1]) });
     page.paragraph(
         &format!(
-            "elections: number of elections won. no leader: longest period without one. leader: share of \
+            "elections: number of elections won. failover: longest time to replace a leader. leader: share of \
              the run with a leader. clients: share of operations that completed. digest: \
              of all records{}.",
             if wide { "" } else { ", its first 8 digits" }

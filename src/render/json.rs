@@ -6,6 +6,7 @@
 use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};
 use super::over_time_json::OverTime;
+use super::recovery::Recovery;
 use super::text::share_done;
 use super::without_further_facts;
 use serde::{Serialize, Serializer};
@@ -145,6 +146,10 @@ struct Run<'a> {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rivals: Vec<Rival>,
     election_summary: Phases,
+    /// The same without the cold start.
+    failover_summary: Phases,
+    /// None if no fault began.
+    recovery: Option<Recovery>,
     /// The distribution of periods without a leader: for each length the number of longer ones.
     vacant_longer: Vec<Longer>,
     liveness: Liveness,
@@ -350,13 +355,9 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         laggards: &report.laggards,
         lags: blame_json::lags(report),
         rivals: report.rivals.iter().map(rival).collect(),
-        election_summary: Phases {
-            vacant_ns: report.summary(|election| Some(election.vacant)),
-            detect_ns: report.summary(|election| election.detect),
-            elect_ns: report.summary(|election| election.elect),
-            announce_ns: report.summary(|election| election.announce),
-            recover_ns: report.summary(|election| election.recover),
-        },
+        election_summary: phases(report, |_| true),
+        failover_summary: phases(report, Election::is_failover),
+        recovery: Recovery::of(report, &report.slow_periods),
         vacant_longer: longer(report),
         liveness: liveness(report),
         client_groups: client_groups(report),
@@ -424,6 +425,11 @@ fn expected(expected: &Expected) -> Wanted<'_> {
         Judgement::Vacuous | Judgement::Waived => None,
     };
     Wanted { expect: &expected.text, held, verdict: expected.verdict, why: &expected.why }
+}
+
+fn phases(report: &Report, is_chosen: fn(&Election) -> bool) -> Phases {
+    let [vacant_ns, detect_ns, elect_ns, announce_ns, recover_ns] = super::figures::phases(report, is_chosen);
+    Phases { vacant_ns, detect_ns, elect_ns, announce_ns, recover_ns }
 }
 
 fn span(election: &Election) -> Span<'_> {

@@ -15,6 +15,7 @@ mod over_time_json;
 pub(crate) mod page;
 pub(crate) mod paired;
 pub(crate) mod problems;
+pub(crate) mod recovery;
 pub(crate) mod run_page;
 mod terminal;
 #[cfg(test)]

@@ -180,7 +180,9 @@ impl Page<'_> {
 
     fn elections(&mut self, report: &Report) {
         let spans = report.elections.len();
-        self.heading("Elections", &format!("{} without a leader", counted(spans as u64, "outage")));
+        let failovers = report.elections.iter().filter(|election| election.is_failover()).count();
+        let cold_start = if failovers < spans { "the cold start and " } else { "" };
+        self.heading("Elections", &format!("{cold_start}{}", counted(failovers as u64, "failover")));
         if spans == 0 {
             return;
         }
@@ -189,7 +191,7 @@ impl Page<'_> {
         let names = times.into_iter().chain(["terms", "split", "leader", "term", "cause"]);
         let mut grid = Grid::with_head(names).numbers(0..10);
         grid.rows.extend(shown.iter().copied().map(election_row));
-        if spans > 1 {
+        if failovers > 1 {
             grid.rules.push(grid.rows.len());
             summaries(report, &mut grid);
         }
@@ -204,7 +206,8 @@ impl Page<'_> {
             Style::new(),
         );
         self.paragraph(
-            "from: start of the period. vacant: its length. detect: until the first node started an election. elect: from there until a node \
+            "from: when the leader was lost; start: the cold start, which no statistic includes. vacant: time without a leader. \
+             detect: until the first node started an election. elect: from there until a node \
              won. announce: from there until every member that the leader could reach had heard from it. recover: from the election until a \
              new client command was committed. terms: number of terms with an election. split: those without a winner. leader, term: who won; none \
              if the run ended first. cause (if there is room): the main cause; `squall explain` shows the evidence. A node counts as leader if \
@@ -382,7 +385,7 @@ fn election_row(election: &Election) -> Vec<String> {
         .leader
         .map_or(("none".into(), "-".into()), |(leader, term)| (leader.to_string(), term.to_string()));
     vec![
-        moment(election.from),
+        if election.is_failover() { moment(election.from) } else { "start".into() },
         short(election.vacant),
         phase(election.detect),
         phase(election.elect),
@@ -396,15 +399,9 @@ fn election_row(election: &Election) -> Vec<String> {
     ]
 }
 
-/// Adds statistics over all periods.
+/// Adds statistics over the failovers.
 fn summaries(report: &Report, grid: &mut Grid) {
-    let phases = [
-        report.summary(|election| Some(election.vacant)),
-        report.summary(|election| election.detect),
-        report.summary(|election| election.elect),
-        report.summary(|election| election.announce),
-        report.summary(|election| election.recover),
-    ];
+    let phases = figures::phases(report, Election::is_failover);
     let mut row = |name: &str, figure: &dyn Fn(&squall_judges::report::Summary) -> String| {
         let figures = phases.iter().map(|phase| phase.as_ref().map_or("-".into(), figure));
         grid.faint_first(std::iter::once(name.to_string()).chain(figures).collect());

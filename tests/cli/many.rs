@@ -51,7 +51,8 @@ fn many_seeds_are_summed_up() {
     for line in [
         "leader-crash  scenarios/leader-crash.ron, seeds 0..20\n",
         "pass: 20",
-        "Outages without a leader  40 in all runs\n",
+        "Cold starts  20 in all runs",
+        "Failovers  20 in all runs",
     ] {
         assert!(text.contains(line), "{line} is not in {text}");
     }
@@ -145,8 +146,8 @@ fn several_files_with_many_seeds_end_side_by_side() {
 
     let table = end(&[&slow, &fast, &same], "0..20").expect("a table");
     assert!(table.starts_with("medians of 20 seeds, with 95 % intervals"), "{table}");
-    assert!(table.contains("slow 20 2.00 1.") && table.contains("fast 0 2.00 "), "{table}");
-    assert!(table.contains("Compared with slow, fast has a shorter outage"), "{table}");
+    assert!(table.contains("slow 20 1.") && table.contains("fast 2.00 "), "{table}");
+    assert!(table.contains("Compared with slow, fast lowers the longest outage from 1."), "{table}");
     assert!(table.contains("no clear difference between slow and same. runs: 60"), "{table}");
 
     let few = end(&[&slow, &fast], "0..3").expect("a table");

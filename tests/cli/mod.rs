@@ -23,6 +23,7 @@ mod inputs;
 mod learning;
 mod list;
 mod many;
+mod meaning;
 #[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
 mod others;
 mod outputs;

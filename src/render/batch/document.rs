@@ -1,13 +1,14 @@
 //! The summary of many runs as JSON.
 
 use super::clients::{Element, Lost};
-use super::intervals::{Known, PERCENTILES};
-use super::{Batch, CauseSum, OfSeed, Shares, Standstills, Waived};
+use super::intervals::Estimate;
+use super::periods::Statistics;
+use super::{Batch, CauseSum, Effort, MetDespiteOutage, OfSeed, Shares, Standstills, Waived};
 use crate::render::json::versioned;
 use serde::Serialize;
-use squall_core::statistics::{Interval, Missing, mean};
+use squall_core::statistics::{Interval, Missing};
 use squall_core::trace::Digest;
-use squall_judges::report::{Cause, Interruption, RunVerdict, Summary};
+use squall_judges::report::{Cause, Interruption, RunVerdict};
 use std::collections::BTreeMap;
 
 impl Batch {
@@ -20,8 +21,7 @@ impl Batch {
             reason: run.reason.as_deref(),
             replay: run.replay.as_deref(),
         });
-        let percentiles = PERCENTILES.into_iter().map(|(name, _)| name);
-        let per_run = |of: fn(&OfSeed) -> u64| mean(&self.each.iter().map(of).collect::<Vec<_>>());
+        let each = self.each.iter().zip(&self.efforts).map(|(figures, effort)| Run { figures, effort });
         versioned(&Document {
             scenario: &self.scenario,
             file: &self.file,
@@ -40,22 +40,24 @@ impl Batch {
             leader_availability: Availability::new(&self.leader, intervals.leader),
             client_availability: Availability::new(&self.clients, intervals.clients),
             client_groups: self.groups.elements(),
-            vacant_ns: Summary::of(self.vacant.clone()),
-            vacant_mean_interval_ns: intervals.span.ok(),
-            vacant_intervals_ns: percentiles.zip(intervals.spans.iter().copied()).collect(),
-            leaderless_ns_per_run: Mean::new(per_run(|run| run.leaderless_ns), intervals.leaderless),
-            elections_per_run: Mean::new(per_run(|run| run.elections), intervals.elections),
-            failed_share: Mean::new(
-                per_run(|run| u64::from(run.verdict != RunVerdict::Pass)),
-                Known { mean: Ok(intervals.failed), median: None },
-            ),
+            vacant: self.vacant.statistics(),
+            cold_starts: self.cold_starts.statistics(),
+            failovers: self.failovers.statistics(),
+            met_despite_outage: self.met_despite_outage.as_ref(),
+            leaderless_ns_per_run: Mean::new(intervals.leaderless),
+            elections_per_run: Mean::new(intervals.elections),
+            failed_share: Mean {
+                mean: (self.total.runs > 0).then(|| self.total.failed as f64 / self.total.runs as f64),
+                interval: Some(intervals.failed),
+                ..Mean::default()
+            },
             causes: self.causes.clone(),
             no_progress: &self.standstills,
             elections: self.elections,
             highest_term: self.terms.map_or(0, |(terms, _)| terms),
             waived: &self.waived,
             first_failing: failing.collect(),
-            each: &self.each,
+            each: each.collect(),
         })
     }
 }
@@ -88,11 +90,13 @@ struct Document<'a> {
     /// Left out if the scenario names no group and no client was cut off.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     client_groups: Vec<Element>,
-    vacant_ns: Option<Summary>,
-    /// 95 % confidence interval of the mean.
-    vacant_mean_interval_ns: Option<Interval>,
-    /// 95 % confidence intervals of percentiles.
-    vacant_intervals_ns: BTreeMap<&'static str, Option<Interval>>,
+    /// Cold starts and failovers together.
+    #[serde(flatten)]
+    vacant: Statistics,
+    cold_starts: Statistics,
+    failovers: Statistics,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    met_despite_outage: Option<&'a MetDespiteOutage>,
     leaderless_ns_per_run: Mean,
     elections_per_run: Mean,
     failed_share: Mean,
@@ -103,25 +107,35 @@ struct Document<'a> {
     waived: &'a Waived,
     first_failing: Vec<FailedRun<'a>>,
     /// Every run, in order.
-    each: &'a [OfSeed],
+    each: Vec<Run<'a>>,
+}
+
+#[derive(Serialize)]
+struct Run<'a> {
+    #[serde(flatten)]
+    figures: &'a OfSeed,
+    #[serde(flatten)]
+    effort: &'a Effort,
 }
 
 /// A mean over runs.
-#[derive(Serialize)]
+#[derive(Default, Serialize)]
 struct Mean {
     mean: Option<f64>,
     interval: Option<Interval>,
     /// Why there is no interval.
     #[serde(skip_serializing_if = "Option::is_none")]
     no_interval: Option<Missing>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    median: Option<f64>,
     /// 95 % confidence interval of the median over runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     median_interval: Option<Interval>,
 }
 
 impl Mean {
-    fn new(mean: Option<f64>, known: Known) -> Self {
-        Self { mean, interval: known.mean.ok(), no_interval: known.mean.err(), median_interval: known.median }
+    fn new(Estimate { mean, mean_interval, median, median_interval }: Estimate) -> Self {
+        Self { mean, interval: mean_interval.ok(), no_interval: mean_interval.err(), median, median_interval }
     }
 }
 
@@ -142,9 +156,9 @@ struct FailedRun<'a> {
 }
 
 impl Availability {
-    fn new(shares: &Shares, interval: Known) -> Self {
+    fn new(shares: &Shares, estimate: Estimate) -> Self {
         Self {
-            mean: Mean::new(shares.all.float(), interval),
+            mean: Mean::new(estimate),
             least: shares.least.and_then(|(share, _)| share.float()),
             seed: shares.least.map(|(_, seed)| seed.to_string()),
         }

@@ -1,18 +1,66 @@
 //! Confidence intervals of the figures of a summary.
 
 use super::{Batch, OfSeed};
-use squall_core::statistics::{Interval, Missing, Z_95};
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
 
-/// Percentiles of the periods without a leader, in tenths of a percent.
-pub(super) const PERCENTILES: [(&str, u64); 4] = [("p50", 500), ("p90", 900), ("p99", 990), ("p99.9", 999)];
-
-/// Intervals of a figure.
+/// The mean and the median of a figure over runs, each with its own 95 % interval.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Known {
-    /// The interval of its mean, or why there is none.
-    pub(super) mean: Result<Interval, Missing>,
-    /// The interval of its median, which needs fewer runs.
-    pub(super) median: Option<Interval>,
+pub(super) struct Estimate {
+    /// None if no run has the figure.
+    pub(super) mean: Option<f64>,
+    pub(super) mean_interval: Result<Interval, Missing>,
+    pub(super) median: Option<f64>,
+    pub(super) median_interval: Option<Interval>,
+}
+
+/// The statistic that a table shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Average {
+    Mean,
+    Median,
+}
+
+impl Average {
+    /// The mean, which shows rare bad runs, unless only the median of this many runs has an interval.
+    pub(super) fn for_runs(runs: usize) -> Self {
+        if (FEWEST_FOR_MEDIAN..FEWEST).contains(&runs) { Self::Median } else { Self::Mean }
+    }
+
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Mean => "mean",
+            Self::Median => "median",
+        }
+    }
+}
+
+impl Estimate {
+    /// From a part and a whole for each run; the whole of a plain number is 1. Runs whose whole is 0, such as
+    /// those without operations, are left out.
+    pub(super) fn of_ratios(runs: impl Iterator<Item = (u64, u64)>) -> Self {
+        let runs: Vec<_> = runs.filter(|(_, whole)| *whole > 0).collect();
+        let parts: u128 = runs.iter().map(|(part, _)| u128::from(*part)).sum();
+        let wholes: u128 = runs.iter().map(|(_, whole)| u128::from(*whole)).sum();
+
+        let mut sorted: Vec<f64> = runs.iter().map(|(part, whole)| *part as f64 / *whole as f64).collect();
+        sorted.sort_by(f64::total_cmp);
+        let upper_middle = sorted.get(sorted.len() / 2);
+
+        Self {
+            mean: (wholes > 0).then(|| parts as f64 / wholes as f64),
+            mean_interval: Interval::of_ratio(&runs).ok_or(Missing::of(runs.len())),
+            median: upper_middle.map(|upper| upper.midpoint(sorted[(sorted.len() - 1) / 2])),
+            median_interval: Interval::of_median(&sorted),
+        }
+    }
+
+    /// A statistic and the interval of that same statistic.
+    pub(super) fn get(&self, average: Average) -> (Option<f64>, Result<Interval, Missing>) {
+        match average {
+            Average::Mean => (self.mean, self.mean_interval),
+            Average::Median => (self.median, self.median_interval.ok_or(Missing::TooFew)),
+        }
+    }
 }
 
 /// 95 % confidence intervals over seeds.
@@ -21,45 +69,40 @@ pub(super) struct Intervals {
     /// Share of runs that fail.
     pub(super) failed: Interval,
     /// Share of time with a leader.
-    pub(super) leader: Known,
+    pub(super) leader: Estimate,
     /// Share of operations that complete.
-    pub(super) clients: Known,
+    pub(super) clients: Estimate,
     /// Elections won in a run.
-    pub(super) elections: Known,
+    pub(super) elections: Estimate,
     /// Time without a leader in a run.
-    pub(super) leaderless: Known,
-    /// Mean length of periods without a leader.
-    pub(super) span: Result<Interval, Missing>,
-    /// Percentiles of these lengths; none if there are too few periods or runs.
-    pub(super) spans: Vec<Option<Interval>>,
+    pub(super) leaderless: Estimate,
 }
 
 impl Intervals {
     pub(super) fn new(batch: &Batch) -> Self {
-        let each = &batch.each;
-        // Runs without any operations, for example, have no share.
-        let ratio = |of: &dyn Fn(&OfSeed) -> (u64, u64)| {
-            let all: Vec<_> = each.iter().map(of).filter(|(_, whole)| *whole > 0).collect();
-            let medians: Vec<f64> = all.iter().map(|(part, whole)| *part as f64 / *whole as f64).collect();
-            Known {
-                mean: Interval::of_ratio(&all).ok_or(Missing::of(all.len())),
-                median: Interval::of_median(&medians),
-            }
+        let ratio = |of: fn(&OfSeed) -> (u64, u64)| Estimate::of_ratios(batch.each.iter().map(of));
+        let share = |of: fn(&OfSeed) -> (u64, u64)| {
+            let estimate = ratio(of);
+            let up_to_one = |Interval { low, high }| Interval { low: low.min(1.0), high: high.min(1.0) };
+            Estimate { mean_interval: estimate.mean_interval.map(up_to_one), ..estimate }
         };
-        let share = |of: &dyn Fn(&OfSeed) -> (u64, u64)| {
-            let Known { mean, median } = ratio(of);
-            let mean = mean.map(|it| Interval { low: it.low.min(1.0), high: it.high.min(1.0) });
-            Known { mean, median }
-        };
-        let sizes: Vec<u32> = each.iter().map(|run| run.spans).collect();
         Self {
             failed: Interval::of_rate(batch.total.failed, batch.total.runs, Z_95),
-            leader: share(&OfSeed::with_leader),
-            clients: share(&|run| (run.done, run.invoked)),
-            elections: ratio(&|run| (run.elections, 1)),
-            leaderless: ratio(&|run| (run.leaderless_ns, 1)),
-            span: ratio(&|run| (run.leaderless_ns, u64::from(run.spans))).mean,
-            spans: Interval::of_percentiles(&sizes, &batch.vacant, &PERCENTILES.map(|(_, tenths)| tenths)),
+            leader: share(OfSeed::with_leader),
+            clients: share(|run| (run.done, run.invoked)),
+            elections: ratio(|run| (run.elections, 1)),
+            leaderless: ratio(|run| (run.leaderless_ns, 1)),
         }
     }
+}
+
+/// An interval as text; one number if its ends are the same.
+pub(super) fn range(interval: Interval, text: &dyn Fn(f64) -> String) -> String {
+    let (low, high) = (text(interval.low), text(interval.high));
+    if low == high { low } else { format!("{low} - {high}") }
+}
+
+/// An interval as text, or why there is none.
+pub(super) fn range_or_why(interval: Result<Interval, Missing>, text: &dyn Fn(f64) -> String) -> String {
+    interval.map_or_else(|why| why.text().into(), |known| range(known, text))
 }

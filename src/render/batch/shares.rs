@@ -4,7 +4,7 @@ use super::Figures;
 use crate::render::times::short_ns;
 use serde::Serialize;
 use squall_judges::report::StandstillSums;
-use squall_judges::report::format::{count, percent};
+use squall_judges::report::format::{count, counted, percent};
 use std::collections::BTreeMap;
 
 /// A share as two integers.
@@ -71,6 +71,24 @@ impl Waived {
         let rules = self.rules.iter().map(|(rule, runs)| format!("{rule} in {}", count(*runs)));
         let rules = rules.collect::<Vec<_>>().join(", ");
         format!("runs that broke waived safety rules, which is no failure: {rules}")
+    }
+}
+
+/// The runs that met a `Downtime` beside a longer outage.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct MetDespiteOutage {
+    pub(super) runs: u64,
+    /// The first of them.
+    #[serde(serialize_with = "crate::render::json::as_text")]
+    pub(super) seed: u64,
+    /// Each such expectation of that run, with the reason.
+    pub(super) why: Vec<String>,
+}
+
+impl MetDespiteOutage {
+    pub(super) fn text(&self) -> String {
+        let (runs, why) = (counted(self.runs, "run"), self.why.join(". "));
+        format!("{runs} met a Downtime despite a longer outage. With seed {}, {why}.", self.seed)
     }
 }
 

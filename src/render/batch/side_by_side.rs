@@ -1,68 +1,20 @@
 //! Several scenarios in one table, each with the same seeds: the answer to "does this setting help?".
 
 use super::Figures;
+use super::columns::{COLUMNS, Table};
+use super::intervals::{Average, Estimate};
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
 use crate::render::paired::{ERROR, Pairs};
-use crate::render::times::short_mean;
 use anstyle::Style;
-use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, FEWEST_PAIRS, Interval, mean};
-use squall_judges::report::format::{count, counted, percent};
+use squall_core::statistics::{FEWEST_FOR_MEDIAN, FEWEST_PAIRS};
+use squall_judges::report::format::{count, counted};
 
-/// More scenarios than this are taken for a test suite. They are not compared with the first one.
+/// More scenarios than this are taken for a test suite. Only their service is shown, and they are not
+/// compared with the first one.
 const MOST_COMPARED: usize = 5;
 
 /// A difference of less than this share of the first scenario's figure is not worth a mention.
 const NOTABLE: f64 = 0.05;
-
-/// Shares are kept as whole numbers, in parts per million.
-const MILLION: u64 = 1_000_000;
-
-/// A figure of a run. Less is better.
-struct Column {
-    head: &'static str,
-    meaning: &'static str,
-    /// Its value; none if the run has none, such as a latency without clients.
-    of: fn(&Figures) -> Option<u64>,
-    text: fn(f64) -> String,
-    /// What a scenario has if the figure is lower, and if it is higher.
-    less: &'static str,
-    more: &'static str,
-}
-
-const COLUMNS: [Column; 4] = [
-    Column {
-        head: "elections",
-        meaning: "elections won",
-        of: |run| Some(run.elections),
-        text: |elections| format!("{elections:.2}"),
-        less: "fewer elections",
-        more: "more elections",
-    },
-    Column {
-        head: "outage",
-        meaning: "the longest time in which no write was served",
-        of: |run| Some(run.longest_outage.nanos()),
-        text: short_mean,
-        less: "a shorter outage",
-        more: "a longer outage",
-    },
-    Column {
-        head: "not done",
-        meaning: "share of operations that did not complete",
-        of: |run| (run.invoked.saturating_sub(run.done) * MILLION).checked_div(run.invoked),
-        text: |parts| percent(parts / MILLION as f64),
-        less: "fewer operations not done",
-        more: "more operations not done",
-    },
-    Column {
-        head: "p99",
-        meaning: "99th percentile of the latency of those that did",
-        of: |run| run.latency.map(|latency| latency.p99),
-        text: short_mean,
-        less: "a lower p99",
-        more: "a higher p99",
-    },
-];
 
 /// The runs of several scenarios.
 #[derive(Default)]
@@ -71,16 +23,39 @@ pub(crate) struct SideBySide {
 }
 
 /// The runs of one scenario.
+#[derive(Default)]
 struct Row {
     name: String,
     failed: u64,
     /// The value of each column, for each seed in order.
     runs: Vec<[Option<u64>; COLUMNS.len()]>,
+    /// For each column, whether any of its values is only a lower bound.
+    has_lower_bound: [bool; COLUMNS.len()],
 }
 
 impl Row {
     fn values(&self, column: usize) -> impl Iterator<Item = Option<u64>> {
         self.runs.iter().map(move |run| run[column])
+    }
+
+    fn estimate(&self, column: usize) -> Estimate {
+        Estimate::of_ratios(self.values(column).flatten().map(|value| (value, 1)))
+    }
+
+    /// An average of a column as text.
+    fn text(&self, column: usize, value: f64) -> String {
+        format!("{}{}", if self.has_lower_bound[column] { "≥" } else { "" }, (COLUMNS[column].text)(value))
+    }
+
+    /// The average of a column, and its interval unless both ends read the same.
+    fn cells(&self, column: usize, average: Average) -> (String, Option<String>) {
+        let (Some(value), interval) = self.estimate(column).get(average) else { return ("-".into(), None) };
+
+        // Lower bounds give an interval no upper end.
+        let interval = interval.ok().filter(|_| !self.has_lower_bound[column]);
+        let ends = interval.map(|interval| [interval.low, interval.high].map(COLUMNS[column].text));
+        let range = ends.filter(|[low, high]| low != high).map(|[low, high]| narrow_range(&low, &high));
+        (self.text(column, value), range)
     }
 }
 
@@ -88,51 +63,74 @@ impl SideBySide {
     /// Adds the next run. Those of a scenario come together, and its name is that of no other scenario.
     pub(crate) fn add(&mut self, name: &str, run: &Figures) {
         if self.rows.last().is_none_or(|row| row.name != name) {
-            self.rows.push(Row { name: name.into(), failed: 0, runs: Vec::new() });
+            self.rows.push(Row { name: name.into(), ..Row::default() });
         }
         let row = self.rows.last_mut().expect("it was just added");
         row.failed += u64::from(run.failed());
         row.runs.push(COLUMNS.each_ref().map(|column| (column.of)(run)));
+        for (has_lower_bound, column) in row.has_lower_bound.iter_mut().zip(&COLUMNS) {
+            *has_lower_bound |= (column.is_lower_bound)(run);
+        }
     }
 
-    /// The table, and how the scenarios differ from the first; empty unless there are several.
+    /// The tables, and how the scenarios differ from the first; empty unless there are several.
     pub(crate) fn render(&self, form: &Form<'_>) -> String {
         let [first, others @ ..] = &self.rows[..] else { return String::new() };
         if others.is_empty() {
             return String::new();
         }
 
-        // A mean shows rare bad runs, but its interval needs many runs. After an interrupt the last scenario
-        // has the fewest.
+        // After an interrupt the last scenario has the fewest runs.
         let fewest = self.rows.iter().map(|row| row.runs.len()).min().unwrap_or(0);
-        let shows_means = fewest >= FEWEST;
-        let has_values =
-            |column: &usize| self.rows.iter().any(|row| row.values(*column).any(|it| it.is_some()));
-        let columns: Vec<usize> = (0..COLUMNS.len()).filter(has_values).collect();
+        let average = Average::for_runs(fewest);
+        let is_comparison = self.rows.len() <= MOST_COMPARED;
 
         let mut page = Page::new(form);
-        let average = if shows_means { "means" } else { "medians" };
+        let seeds = counted(first.runs.len() as u64, "seed");
         let intervals = if fewest >= FEWEST_FOR_MEDIAN { ", with 95 % intervals below them" } else { "" };
-        page.title(
-            "Side by side",
-            &format!("{average} of {}{intervals}", counted(first.runs.len() as u64, "seed")),
-        );
-        page.grid(self.grid(&columns, shows_means));
-        let legend = columns.iter().map(|at| format!(" {}: {}.", COLUMNS[*at].head, COLUMNS[*at].meaning));
-        page.paragraph(&format!("failed: runs that did not pass.{}", legend.collect::<String>()), FAINT);
+        page.title("Side by side", &format!("{}s of {seeds}{intervals}", average.name()));
+        self.table(Table::Service, average, &mut page);
+        if is_comparison {
+            for table in [Table::Elections, Table::Waste] {
+                page.gap();
+                self.table(table, average, &mut page);
+            }
+        }
 
         if fewest < FEWEST_PAIRS {
             page.paragraph(&format!("Intervals need at least {FEWEST_PAIRS} seeds."), FAINT);
-        } else if self.rows.len() <= MOST_COMPARED {
-            page.gap();
+        } else if is_comparison {
             for other in others {
-                page.paragraph(&comparison(first, other), Style::new());
+                page.gap();
+                page.paragraph(&comparison(first, other, average), Style::new());
             }
         }
         page.text
     }
 
-    fn grid(&self, columns: &[usize], shows_means: bool) -> Grid {
+    /// Adds a table and its legend, without the columns for which no run has a value.
+    fn table(&self, table: Table, average: Average, page: &mut Page<'_>) {
+        let has_values = |column| self.rows.iter().any(|row| row.values(column).any(|value| value.is_some()));
+        let columns: Vec<usize> =
+            (0..COLUMNS.len()).filter(|at| COLUMNS[*at].table == table && has_values(*at)).collect();
+
+        let mut grid = self.grid(&columns, average);
+        let mut legend = Vec::new();
+        if table == Table::Service {
+            legend.push("failed: runs that did not pass.".to_owned());
+        } else {
+            grid = grid.without(&[1]);
+        }
+        legend.extend(columns.iter().map(|at| format!("{}: {}.", COLUMNS[*at].head, COLUMNS[*at].meaning)));
+        if self.rows.iter().any(|row| columns.iter().any(|at| row.has_lower_bound[*at])) {
+            legend.push("≥: some runs ended before they had recovered.".into());
+        }
+
+        page.grid(grid);
+        page.paragraph(&legend.join(" "), FAINT);
+    }
+
+    fn grid(&self, columns: &[usize], average: Average) -> Grid {
         let heads = ["scenario", "failed"].into_iter().chain(columns.iter().map(|at| COLUMNS[*at].head));
         let mut grid = Grid::with_head(heads).numbers(1..2 + columns.len());
         for row in &self.rows {
@@ -142,35 +140,20 @@ impl SideBySide {
             let mut cells = vec![row.name.clone(), count(row.failed) + &of_all];
             let mut intervals = vec![String::new(); cells.len()];
             for at in columns {
-                let values = row.values(*at).flatten().collect();
-                let (average, interval) = estimate(values, COLUMNS[*at].text, shows_means);
-                cells.push(average);
+                let (value, interval) = row.cells(*at, average);
+                cells.push(value);
                 intervals.push(interval.unwrap_or_default());
             }
 
             grid.push_styled(cells, (row.failed > 0).then_some((1, BAD)));
-            if intervals.iter().any(|interval| !interval.is_empty()) {
-                grid.push_styled(intervals, (2..2 + columns.len()).map(|column| (column, FAINT)));
+            let filled = (0..intervals.len()).filter(|column| !intervals[*column].is_empty());
+            let styles: Vec<_> = filled.map(|column| (column, FAINT)).collect();
+            if !styles.is_empty() {
+                grid.push_styled(intervals, styles);
             }
         }
         grid
     }
-}
-
-/// The mean or the median of some values, and its interval unless both ends read the same.
-fn estimate(mut values: Vec<u64>, text: fn(f64) -> String, shows_mean: bool) -> (String, Option<String>) {
-    let Some(mean) = mean(&values) else { return ("-".into(), None) };
-    let (average, interval) = if shows_mean {
-        (mean, Interval::of_mean(&values))
-    } else {
-        values.sort_unstable();
-        let sorted: Vec<f64> = values.iter().map(|value| *value as f64).collect();
-        let median = sorted[(sorted.len() - 1) / 2].midpoint(sorted[sorted.len() / 2]);
-        (median, Interval::of_median(&sorted))
-    };
-
-    let ends = interval.map(|interval| (text(interval.low), text(interval.high)));
-    (text(average), ends.filter(|(low, high)| low != high).map(|(low, high)| narrow_range(&low, &high)))
 }
 
 /// A range such as `180-195ms`. A unit that both ends have is written once, so that 80 columns suffice.
@@ -181,27 +164,48 @@ fn narrow_range(low: &str, high: &str) -> String {
     format!("{low}-{high}")
 }
 
-/// A sentence on the figures in which a scenario differs from the first one by more than chance.
-fn comparison(first: &Row, other: &Row) -> String {
+/// Says in which figures a scenario differs from the first one by more than chance, and by how much.
+fn comparison(first: &Row, other: &Row, average: Average) -> String {
     // Each column is tested in both directions.
     let error = ERROR / (2 * COLUMNS.len()) as f64;
-    let mut differences = Vec::new();
-    for (at, column) in COLUMNS.iter().enumerate() {
-        let pairs = Pairs::known(first.values(at).zip(other.values(at)));
+    let (mut lower, mut higher) = (Vec::new(), Vec::new());
+    for column in 0..COLUMNS.len() {
+        let pairs = Pairs::known(first.values(column).zip(other.values(column)));
         let notable = NOTABLE * pairs.means()[0];
-        if pairs.fell(notable, error) {
-            differences.push(column.less);
-        } else if pairs.rose(notable, error) {
-            differences.push(column.more);
+
+        // A lower bound can't show that a figure is the smaller one.
+        if pairs.fell(notable, error) && !other.has_lower_bound[column] {
+            lower.push(change([first, other], column, &pairs, average));
+        } else if pairs.rose(notable, error) && !first.has_lower_bound[column] {
+            higher.push(change([first, other], column, &pairs, average));
         }
     }
 
     let (first, other) = (&first.name, &other.name);
-    match &differences[..] {
-        [] => format!("These seeds show no clear difference between {first} and {other}."),
-        [only] => format!("Compared with {first}, {other} has {only} on average."),
-        [some @ .., last] => {
-            format!("Compared with {first}, {other} has {} and {last} on average.", some.join(", "))
+    match (listed(&lower), listed(&higher)) {
+        (None, None) => format!("These seeds show no clear difference between {first} and {other}."),
+        (Some(lower), None) => format!("Compared with {first}, {other} lowers {lower}."),
+        (None, Some(higher)) => format!("Compared with {first}, {other} raises {higher}."),
+        (Some(lower), Some(higher)) => {
+            format!("Compared with {first}, {other} lowers {lower}. It raises {higher}.")
         }
     }
+}
+
+/// A change that these pairs have shown, such as "failed calls from 2,206 to 231".
+fn change([first, other]: [&Row; 2], column: usize, pairs: &Pairs, average: Average) -> String {
+    let words = |[old, new]: [f64; 2]| {
+        format!("{} from {} to {}", COLUMNS[column].name, first.text(column, old), other.text(column, new))
+    };
+
+    // Quote the table, unless its medians hide a change that only some runs have.
+    let [old, new] = [first, other].map(|row| row.estimate(column).get(average).0.unwrap_or(0.0));
+    let table_shows_it = (new - old) * pairs.difference().signum() > NOTABLE * old;
+    if table_shows_it { words([old, new]) } else { words(pairs.means()) + " (means)" }
+}
+
+/// "a, b and c"; none without items.
+fn listed(items: &[String]) -> Option<String> {
+    let (last, others) = items.split_last()?;
+    Some(if others.is_empty() { last.clone() } else { format!("{} and {last}", others.join(", ")) })
 }

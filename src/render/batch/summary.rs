@@ -1,16 +1,19 @@
 //! The summary of many runs as text, and as blocks for the other forms.
 
-use super::intervals::{Intervals, Known, PERCENTILES};
-use super::{Batch, CauseSum, Figures, LISTED};
+use super::intervals::{Average, Estimate, Intervals, range_or_why};
+use super::{Batch, CauseSum, Figures, LISTED, Periods};
 use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::render::text;
 use crate::render::times::{short_mean, short_ns};
 use anstyle::Style;
 use squall_core::collections::SharedSort;
-use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, has_percentile};
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
 use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_of_other, shell_word};
 use std::ops::Range;
+
+const COLD_STARTS: &str = "Cold starts";
+const FAILOVERS: &str = "Failovers";
 
 /// The parts of the summary.
 pub(in crate::render) struct Parts {
@@ -107,10 +110,8 @@ impl Batch {
         let has = |why: Missing| grid.rows.iter().any(|row| row[2] == why.text());
         let (has_too_few, has_all_the_same) = (has(Missing::TooFew), has(Missing::AllTheSame));
         page.grid(grid);
-        if self.has_medians_alone() {
-            let note = format!(
-                "median, 95 %: confidence interval of the median. The interval of a mean needs {FEWEST} runs."
-            );
+        if Average::for_runs(self.each.len()) == Average::Median {
+            let note = format!("Medians are shown, because the interval of a mean needs {FEWEST} runs.");
             page.paragraph(&note, FAINT);
         }
         if has_too_few {
@@ -124,6 +125,9 @@ impl Batch {
             page.paragraph(note, FAINT);
         }
         page.paragraph(&format!("Conclusion: {}.", self.statement()), Style::new());
+        if let Some(met) = &self.met_despite_outage {
+            page.paragraph(&met.text(), Style::new());
+        }
         self.groups.show(page);
     }
 
@@ -131,47 +135,44 @@ impl Batch {
     fn figures(&self, room: usize) -> Grid {
         let runs = self.total.runs;
         let intervals = self.intervals();
-        let interval = if self.has_medians_alone() { "median, 95 %" } else { "95 % interval" };
-        let mut grid = Grid::with_head(["figure", "value", interval, "what it is"]).numbers([1]);
-        let known = |it: Known, text: &dyn Fn(f64) -> String| match it.median {
-            Some(median) if self.has_medians_alone() => range(median, text),
-            _ => range_or_why(it.mean, text),
+        let average = Average::for_runs(self.each.len());
+        let statistic = average.name();
+        let estimated = |estimate: Estimate, text: &dyn Fn(f64) -> String| {
+            let (value, interval) = estimate.get(average);
+            [value.map_or("-".into(), text), range_or_why(interval, text)]
         };
-        let mut row = |name: &str, value: String, interval: String, meaning: String| {
+        let exact = |number: u64| [count(number), String::new()];
+
+        let mut grid = Grid::with_head(["figure", "value", "95 % interval", "what it is"]).numbers([1]);
+        let mut row = |name: &str, [value, interval]: [String; 2], meaning: String| {
             grid.push_styled(vec![name.into(), value, interval, wrap(&meaning, room)], [(3, FAINT)]);
         };
-        row("runs", count(runs), String::new(), self.ended());
-        let meaning = format!("share of time with a leader{}", self.leader.least_text());
-        row("leader availability", self.leader.all.text(), known(intervals.leader, &percent), meaning);
+        row("runs", exact(runs), self.ended());
+
+        let meaning = format!("{statistic} share of time with a leader{}", self.leader.least_text());
+        row("leader availability", estimated(intervals.leader, &percent), meaning);
         if self.clients.all.whole > 0 {
-            let meaning = format!("share of operations that completed{}", self.clients.least_text());
-            row("client availability", self.clients.all.text(), known(intervals.clients, &percent), meaning);
-            let standstills = &self.standstills;
-            row("leader, no progress", count(standstills.count), String::new(), standstills.text());
+            let meaning =
+                format!("{statistic} share of operations that completed{}", self.clients.least_text());
+            row("client availability", estimated(intervals.clients, &percent), meaning);
+            row("leader, no progress", exact(self.standstills.count), self.standstills.text());
         }
-        let leaderless: u128 = self.each.iter().map(|run| u128::from(run.leaderless_ns)).sum();
-        let leaderless = (leaderless / u128::from(runs.max(1))) as u64;
-        let meaning = "mean time without a leader in a run".into();
-        row("without leader", short_ns(leaderless), known(intervals.leaderless, &short_mean), meaning);
+        let meaning = format!("{statistic} time in a run, with the cold start");
+        row("without leader", estimated(intervals.leaderless, &short_mean), meaning);
+
         let most = self.most_elections.filter(|(most, _)| most * runs != self.elections);
         let most =
             most.map_or(String::new(), |(most, seed)| format!("; most {}, with seed {seed}", count(most)));
-        let mean = self.elections as f64 / runs.max(1) as f64;
-        let interval = known(intervals.elections, &|value| format!("{value:.2}"));
-        let meaning = format!("elections won{most}");
-        row("elections per run", format!("{mean:.2}"), interval, meaning);
-        if self.waived.runs > 0 {
-            row("waived violations", count(self.waived.runs), String::new(), self.waived.text());
-        }
-        let highest = self.terms.map_or("-".into(), |(terms, _)| count(terms));
-        let seed = self.terms.map_or(String::new(), |(_, seed)| format!(", with seed {seed}"));
-        row("highest term", highest, String::new(), format!("of any node{seed}"));
-        grid
-    }
+        let meaning = format!("{statistic} number won{most}");
+        row("elections per run", estimated(intervals.elections, &|value| format!("{value:.2}")), meaning);
 
-    /// Whether there are enough runs for intervals of medians, but not of means.
-    fn has_medians_alone(&self) -> bool {
-        (FEWEST_FOR_MEDIAN..FEWEST).contains(&self.each.len())
+        if self.waived.runs > 0 {
+            row("waived violations", exact(self.waived.runs), self.waived.text());
+        }
+        if let Some((term, seed)) = self.terms {
+            row("highest term", exact(term), format!("of any node, with seed {seed}"));
+        }
+        grid
     }
 
     /// The verdicts, and why runs are missing.
@@ -187,30 +188,14 @@ impl Batch {
     }
 
     fn spans(&self, page: &mut Page<'_>) {
-        let spans = self.vacant.len() as u64;
-        page.heading("Outages without a leader", &format!("{} in all runs", count(spans)));
-        if spans == 0 {
+        self.cold_starts.show(COLD_STARTS, "until the first leader", page);
+        self.failovers.show(FAILOVERS, "from the loss of a leader until the next", page);
+        if self.vacant.lengths.is_empty() {
             return;
         }
-        let mut grid = Grid::with_head(["figure", "length", "95 % interval"]).numbers([1]);
-        let mut sorted = self.vacant.clone();
-        sorted.sort_unstable();
-        let mean = sorted.iter().map(|length| u128::from(*length)).sum::<u128>() / u128::from(spans);
-        let interval = range_or_why(self.intervals().span, &short_mean);
-        grid.rows.push(vec!["mean".into(), short_ns(mean as u64), interval]);
-        for ((name, tenths), interval) in PERCENTILES.iter().zip(&self.intervals().spans) {
-            let rank = (u128::from(spans) * u128::from(*tenths)).div_ceil(1_000) as usize;
-            let length = has_percentile(spans, *tenths).then(|| short_ns(sorted[rank - 1]));
-            let why = if length.is_some() { Missing::TooFew.text() } else { "" };
-            let interval = interval.map_or(why.into(), |it| range(it, &short_mean));
-            grid.rows.push(vec![(*name).into(), length.unwrap_or("-".into()), interval]);
-        }
-        let longest = self.longest.map_or("max".into(), |(_, seed)| format!("max, with seed {seed}"));
-        grid.rows.push(vec![longest, short_ns(sorted[sorted.len() - 1]), String::new()]);
-        page.grid(grid);
         let text = format!(
-            "Lengths over all runs; percentiles by nearest rank, without a number if no period is longer. too few: the interval of a percentile \
-             needs 20 runs with a period and ten longer ones, that of the mean {FEWEST} runs."
+            "A period ends with its run at the latest. Percentiles by nearest rank. too few: the interval of a \
+             percentile needs 20 runs with a period and ten longer ones, that of the mean {FEWEST} runs."
         );
         page.paragraph(&text, FAINT);
     }
@@ -253,13 +238,13 @@ impl Batch {
         }
     }
 
-    /// Confidence intervals of the percentiles: the share of longer periods, and the interval in nanoseconds.
-    pub(in crate::render) fn marks(&self) -> Vec<(f64, (u64, u64))> {
-        let marks = PERCENTILES.iter().zip(&self.intervals().spans).filter_map(|((_, tenths), interval)| {
-            let Interval { low, high } = (*interval)?;
-            Some((1.0 - *tenths as f64 / 1_000.0, (low.max(0.0) as u64, high.max(0.0) as u64)))
-        });
-        marks.collect()
+    /// The periods for a chart, and their name: the failovers, or the cold starts if no leader was lost.
+    pub(in crate::render) fn charted_periods(&self) -> (&'static str, &Periods) {
+        if self.failovers.lengths.is_empty() {
+            (COLD_STARTS, &self.cold_starts)
+        } else {
+            (FAILOVERS, &self.failovers)
+        }
     }
 
     /// The command that repeats all runs.
@@ -280,17 +265,6 @@ impl Batch {
     pub(super) fn intervals(&self) -> &Intervals {
         self.intervals.get_or_init(|| Intervals::new(self))
     }
-}
-
-/// An interval as text; one number if its ends are the same.
-fn range(interval: Interval, text: &dyn Fn(f64) -> String) -> String {
-    let (low, high) = (text(interval.low), text(interval.high));
-    if low == high { low } else { format!("{low} - {high}") }
-}
-
-/// An interval as text, or why there is none.
-fn range_or_why(interval: Result<Interval, Missing>, text: &dyn Fn(f64) -> String) -> String {
-    interval.map_or_else(|why| why.text().into(), |it| range(it, text))
 }
 
 /// A line for each failed run. If it is too long the command goes below it, unbroken, so that it can be

@@ -1,6 +1,5 @@
 //! The summary of many runs as an HTML page.
 
-use super::charts::VACANCIES;
 use super::tables::blocks;
 use super::{charts, class, page};
 use crate::render::batch::Batch;
@@ -11,6 +10,7 @@ use squall_judges::report::format::count;
 /// The summary as a self-contained page. `kind` names kinds of message.
 pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
     let parts = batch.parts(kind);
+    let (name, periods) = batch.charted_periods();
     let body = html! {
         h1 { (batch.scenario) }
         (blocks(&parts.lost_writes))
@@ -19,17 +19,18 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
         (outcomes(batch))
         (blocks(&parts.failed))
         (blocks(&parts.spans))
-        @if let Some(chart) = charts::vacancies(VACANCIES, batch.vacant.clone(), batch.marks()) { (chart.captioned()) }
+        @if let Some(chart) = charts::vacancies(name, periods.lengths.clone(), periods.marks()) { (chart.captioned()) }
         (blocks(&parts.causes))
         (causes(batch))
     };
     page(&format!("{}: {}", title(batch), batch.total().verdict), &body)
 }
 
-/// The distribution of periods without a leader as an SVG file; none if there are too few.
+/// The distribution of failovers, or else of cold starts, as an SVG file; none if there are too few.
 pub fn picture(batch: &Batch) -> Option<String> {
-    let title = format!("{VACANCIES}: {}", title(batch));
-    charts::vacancies(&title, batch.vacant.clone(), batch.marks()).map(|chart| chart.file())
+    let (name, periods) = batch.charted_periods();
+    let title = format!("{name}: {}", title(batch));
+    charts::vacancies(&title, periods.lengths.clone(), periods.marks()).map(|chart| chart.file())
 }
 
 fn title(batch: &Batch) -> String {

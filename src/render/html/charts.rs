@@ -9,8 +9,6 @@ use maud::{Markup, PreEscaped, html};
 use squall_judges::report::format::{count, short};
 use squall_judges::report::{Bucket, Report, Timelines};
 
-/// The title of the distribution of periods without a leader.
-pub(super) const VACANCIES: &str = "Outages without a leader";
 /// A distribution needs this many periods.
 const LEAST: usize = 2;
 /// Top and bottom of a plot.
@@ -124,7 +122,7 @@ fn distribution(frame: Frame, lengths: &[u64], marks: &[(f64, (u64, u64))]) -> D
         @if !whiskers.is_empty() { path.lead d=(whiskers) {} }
     };
     let key = (!marks.is_empty()).then(|| (line_symbol("lead"), "95 % interval of a percentile"));
-    let caption = "share of outages without a leader that lasted longer (logarithmic)";
+    let caption = "share of these periods that lasted longer (logarithmic)";
     stack([frame.legend(caption, key.as_slice()), (HEIGHT, content)])
 }
 

@@ -37,7 +37,7 @@ pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
 /// The same with links to the files beside it.
 pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
     let parts = text::parts(report, kind);
-    let lengths = report.elections.iter().map(|election| election.vacant.nanos()).collect();
+    let lengths = super::figures::failovers(report);
     let body = html! {
         h1 { (report.scenario) }
         (blocks(&parts.harm))
@@ -52,8 +52,8 @@ pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String
         }
         (blocks(&parts.failures))
         (blocks(&parts.events))
-        @if let Some(chart) = charts::vacancies(charts::VACANCIES, lengths, Vec::new()) {
-            h3 { (charts::VACANCIES) }
+        @if let Some(chart) = charts::vacancies("Failovers", lengths, Vec::new()) {
+            h3 { "Failovers" }
             (chart.captioned())
         }
         (charts::service(report))

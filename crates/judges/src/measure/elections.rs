@@ -37,6 +37,12 @@ pub struct Election {
 }
 
 impl Election {
+    /// Whether a leader was lost at its beginning. If not, it is the cold start of the run.
+    #[doc(hidden)]
+    pub const fn is_failover(&self) -> bool {
+        self.why.before.is_some()
+    }
+
     /// Its beginning and its end.
     pub(crate) fn period(&self) -> (Time, Time) {
         (self.from, self.end())

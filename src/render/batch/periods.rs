@@ -1,0 +1,107 @@
+//! The lengths of one kind of period without a leader, such as failovers, in many runs.
+
+use super::intervals::{range, range_or_why};
+use super::shares::greatest;
+use crate::render::page::{Grid, Page};
+use crate::render::times::{short_mean, short_ns};
+use serde::Serialize;
+use squall_core::statistics::{Interval, Missing, has_percentile};
+use squall_judges::report::Summary;
+use squall_judges::report::format::count;
+use std::collections::BTreeMap;
+
+/// The percentiles that are shown, in tenths of a percent.
+const PERCENTILES: [(&str, u64); 4] = [("p50", 500), ("p90", 900), ("p99", 990), ("p99.9", 999)];
+
+/// The periods of all runs. Times are in nanoseconds.
+#[derive(Clone, Debug, Default)]
+pub(in crate::render) struct Periods {
+    /// In the order of the runs.
+    pub(in crate::render) lengths: Vec<u64>,
+    /// How many each run had. Intervals need that, because the periods of one run are not independent.
+    counts: Vec<u32>,
+    /// The longest, and its seed.
+    longest: Option<(u64, u64)>,
+}
+
+/// The periods in JSON, with the 95 % intervals of their mean and percentiles.
+#[derive(Serialize)]
+pub(super) struct Statistics {
+    vacant_ns: Option<Summary>,
+    vacant_mean_interval_ns: Option<Interval>,
+    vacant_intervals_ns: BTreeMap<&'static str, Option<Interval>>,
+}
+
+impl Periods {
+    /// Adds those of the next run.
+    pub(super) fn add(&mut self, lengths: impl IntoIterator<Item = u64>, seed: u64) {
+        let mut periods = 0;
+        for length in lengths {
+            self.lengths.push(length);
+            greatest(&mut self.longest, length, seed);
+            periods += 1;
+        }
+        self.counts.push(periods);
+    }
+
+    /// A heading and a table, if there are any periods.
+    pub(super) fn show(&self, title: &str, meaning: &str, page: &mut Page<'_>) {
+        let periods = self.lengths.len() as u64;
+        let Some((longest, seed)) = self.longest else { return };
+        page.heading(title, &format!("{} in all runs: {meaning}", count(periods)));
+
+        let mut grid = Grid::with_head(["figure", "length", "95 % interval"]).numbers([1]);
+        let mean = self.lengths.iter().map(|length| u128::from(*length)).sum::<u128>() / u128::from(periods);
+        grid.rows.push(vec![
+            "mean".into(),
+            short_ns(mean as u64),
+            range_or_why(self.mean_interval(), &short_mean),
+        ]);
+
+        let mut sorted = self.lengths.clone();
+        sorted.sort_unstable();
+        for ((name, tenths), interval) in self.percentile_intervals() {
+            if has_percentile(periods, tenths) {
+                let rank = (periods * tenths).div_ceil(1_000) as usize;
+                let interval =
+                    interval.map_or(Missing::TooFew.text().into(), |known| range(known, &short_mean));
+                grid.rows.push(vec![name.into(), short_ns(sorted[rank - 1]), interval]);
+            }
+        }
+
+        grid.rows.push(vec![format!("max, with seed {seed}"), short_ns(longest), String::new()]);
+        page.grid(grid);
+    }
+
+    pub(super) fn statistics(&self) -> Statistics {
+        Statistics {
+            vacant_ns: Summary::of(self.lengths.clone()),
+            vacant_mean_interval_ns: self.mean_interval().ok(),
+            vacant_intervals_ns: self.percentile_intervals().map(|((name, _), ends)| (name, ends)).collect(),
+        }
+    }
+
+    /// The intervals of the percentiles for a chart: the share of longer periods, and the two ends.
+    pub(in crate::render) fn marks(&self) -> Vec<(f64, (u64, u64))> {
+        let marks = self.percentile_intervals().filter_map(|((_, tenths), interval)| {
+            let Interval { low, high } = interval?;
+            Some((1.0 - tenths as f64 / 1_000.0, (low.max(0.0) as u64, high.max(0.0) as u64)))
+        });
+        marks.collect()
+    }
+
+    fn mean_interval(&self) -> Result<Interval, Missing> {
+        let mut lengths = self.lengths.iter();
+        let mut sums = Vec::new();
+        for &periods in self.counts.iter().filter(|periods| **periods > 0) {
+            sums.push((lengths.by_ref().take(periods as usize).sum(), u64::from(periods)));
+        }
+        Interval::of_ratio(&sums).ok_or(Missing::of(sums.len()))
+    }
+
+    /// Each of [`PERCENTILES`] with its interval; none if there are too few periods or runs.
+    fn percentile_intervals(&self) -> impl Iterator<Item = ((&'static str, u64), Option<Interval>)> {
+        let tenths = PERCENTILES.map(|(_, tenths)| tenths);
+        PERCENTILES.into_iter().zip(Interval::of_percentiles(&self.counts, &self.lengths, &tenths))
+    }
+}
