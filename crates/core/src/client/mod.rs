@@ -26,7 +26,7 @@ use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::{Duration, Time};
-use crate::trace::{Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
+use crate::trace::{Backlog, Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
 use request::{OpenOperation, RequestState};
 use retries::RetryPolicy;
 use session::SessionState;
@@ -538,6 +538,9 @@ impl<'p> Client<'p> {
         if let Some(state) = self.state(errand) {
             let since = state.waits_since;
             wire.trace.event(wire.now, self.address(), since, Body::Woke);
+            if let Errand::Operation(operation) = errand {
+                wire.trace.backlog(wire.now, Backlog::Retries(operation));
+            }
             self.send_request(errand, wire);
         }
     }

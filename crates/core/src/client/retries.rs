@@ -13,7 +13,7 @@ use crate::replica::Bug;
 use crate::rpc::breaker::{Breaker, Limits};
 use crate::rpc::frame::CLIENT_REQUEST;
 use crate::time::{Duration, Time};
-use crate::trace::{Body, Forgone, Observer, Outcome};
+use crate::trace::{Backlog, Body, Forgone, Observer, Outcome};
 
 /// When a client may retry.
 #[derive(Clone, Debug)]
@@ -80,6 +80,9 @@ impl Client<'_> {
             let wait = backoff(&rules, state.refusals, state.waited, word);
             state.waited = wait;
             self.timers.push((wire.now + wait, Timer::Retry(errand)));
+            if let Errand::Operation(operation) = errand {
+                wire.trace.backlog(wire.now, Backlog::BacksOff(operation));
+            }
         }
     }
 

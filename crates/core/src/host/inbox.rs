@@ -17,7 +17,7 @@ use crate::replica::{Function, Role};
 use crate::rpc::frame::{self, CLIENT_REQUEST, FIRST_CLIENT_KIND};
 use crate::rpc::store::Reply;
 use crate::time::{Duration, Time};
-use crate::trace::{Body, Channel, Impact, Loss, Observer, Setting};
+use crate::trace::{Backlog, Body, Channel, Impact, Loss, Observer, Setting};
 
 impl Host {
     /// Whether messages wait in an inbox before the process sees them.
@@ -133,10 +133,14 @@ impl Host {
             } else {
                 let Some(cpu) = &mut self.cpu else { return };
                 // A service that takes time is ended by the world.
-                let Some(due) = cpu.begin(wire.now).filter(|due| *due <= wire.now) else { return };
+                let Some(due) = cpu.begin(wire.now).filter(|due| *due <= wire.now) else { break };
                 let served = cpu.end(due).expect("a service without cost ends at once");
                 self.process_served(served, setup, wire);
             }
+        }
+
+        if let Some(cpu) = &self.cpu {
+            wire.trace.backlog(wire.now, Backlog::Inbox(self.id, cpu.waiting()));
         }
     }
 

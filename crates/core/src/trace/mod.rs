@@ -4,6 +4,7 @@
 //! depend on the observer. An observer can end the run ([`Observer::is_done`]), for example at the first
 //! violation. The crate `squall-traces` writes traces to files.
 
+mod backlog;
 mod body;
 mod cause_chain;
 pub mod digest;
@@ -19,6 +20,8 @@ mod text;
 
 pub use crate::action_kind::ActionKind;
 pub use crate::ids::intern::kept;
+#[doc(hidden)]
+pub use backlog::Backlog;
 pub use body::Body;
 pub use cause_chain::{Causes, Story};
 pub use digest::Digest;
@@ -45,6 +48,11 @@ pub trait Observer {
 
     /// Takes the next record.
     fn observe(&mut self, record: &Record);
+
+    /// More or less work waits at a node or a client.
+    #[doc(hidden)]
+    #[inline(always)]
+    fn backlog(&mut self, _time: Time, _backlog: Backlog) {}
 
     /// A replica has made a message. Its records follow; they have the [hash](digest::content) of this
     /// payload.
@@ -84,6 +92,11 @@ impl<O: Observer + ?Sized> Observer for &mut O {
     #[inline(always)]
     fn observe(&mut self, record: &Record) {
         (**self).observe(record);
+    }
+
+    #[inline(always)]
+    fn backlog(&mut self, time: Time, backlog: Backlog) {
+        (**self).backlog(time, backlog);
     }
 
     #[inline(always)]
@@ -210,6 +223,12 @@ impl<O: Observer> Trace<O> {
     #[inline(always)]
     pub fn observer(&self) -> &O {
         &self.observer
+    }
+
+    /// Shows the observer a change of the work that waits.
+    #[inline(always)]
+    pub(crate) fn backlog(&mut self, time: Time, backlog: Backlog) {
+        self.observer.backlog(time, backlog);
     }
 
     /// Shows the observer the payload of a replica's message.

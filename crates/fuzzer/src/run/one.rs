@@ -7,7 +7,7 @@ use crate::study::{Trial, Watch};
 use squall_core::plan::{Cell, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stretch};
+use squall_core::trace::{Backlog, Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stretch};
 use squall_core::world::{End, View, World};
 use squall_judges::report::{
     Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
@@ -204,6 +204,13 @@ impl Observer for Both<'_, '_> {
         self.0.observe(record);
         for observer in &mut *self.1 {
             observer.observe(record);
+        }
+    }
+
+    fn backlog(&mut self, time: Time, backlog: Backlog) {
+        self.0.backlog(time, backlog);
+        for observer in &mut *self.1 {
+            observer.backlog(time, backlog);
         }
     }
 
