@@ -161,7 +161,7 @@ test('captions say what the records say', async () => {
     [
       'leader-crash',
       '5500ms',
-      /A majority has entry 1 .*without a command.*answers the client It has applied entry 2,/,
+      /n4 commits entry 1 .*without a command.*answers the client It has applied entry 2,/,
     ],
     ['membership/grow', '3s', /Three voters and two spares start/],
     ['elections/split-votes', '1s', /Nobody won/],
@@ -236,11 +236,11 @@ test('it fits on a telephone, and the keyboard is enough', async () => {
   const page = await open(join(FOLDER, 'crash.html'), { width: 400 });
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 400));
   await page.focus('.track');
+  await page.keyboard.press('ArrowRight');
+  assert.match(await textOf(page, '.caption'), /n4 is a candidate for term 1/);
   await page.keyboard.down('Shift');
   await page.keyboard.press('ArrowRight');
   await page.keyboard.up('Shift');
-  assert.match(await textOf(page, '.caption'), /n4 is a candidate for term 1/);
-  await page.keyboard.press('ArrowRight');
   assert.match(await page.$eval('.track', (track) => track.ariaValueText), /^0\.189\d+ s: n4 /);
   await page.keyboard.press('Enter');
   assert.match(await textOf(page, '.why:focus'), /its timer runs out/);
@@ -272,6 +272,12 @@ test('a click tells what a cut link or an entry is', async () => {
     /Entry 2 of n3's log.*Term 2: on disk, not known to be committed.*n1 sends n3 log entries/,
   );
   assert.equal(await textOf(page, 'output'), '0.3000 s');
+
+  const entries = await page.$$eval('tr:not(.down) > td.has', (all) =>
+    all.map((cell) => [cell.title, getComputedStyle(cell).borderStyle]),
+  );
+  for (const [title, border] of entries)
+    assert.equal(border === 'dashed', title.includes('not known to be committed'), title);
   await page.close();
 });
 
@@ -332,7 +338,7 @@ test('each lesson starts at its beginning, tells its story, and has no label on 
   const stories = [
     /leads term 1/,
     /Nobody won/,
-    /A majority has entry/,
+    /commits entry/,
     /says no.*throws entr/,
     /commits an old entry/,
     /steps down/,
@@ -391,6 +397,7 @@ test('a long run is there to its end, and its excerpt agrees with the full recor
         servers: player.film.history
           .after((await import('state.js')).countUpTo(player.film.run, time))
           .servers.map((server) => ({ ...server, heardBy: 0, ballots: 0 })),
+        waiting: player.film.run.gauges.read('waiting', 0, time),
         served: player.timeline.answers
           .filter((answer) => answer.to <= time)
           .reduce((sum, answer) => sum + answer.done, 0),

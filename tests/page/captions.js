@@ -70,9 +70,10 @@ const CLAIMS = [
       record.what === 'acknowledged' && past.some((it) => it.what === 'accepted' && it.index === +index),
   ],
   [
-    /^A majority has entry (\d+)/,
+    /^n\d+ commits entry (\d+)/,
     ({ past, record }, index) =>
       record.what === 'committed' &&
+      record.term === last(past, record.node, 'role_changed').term &&
       nodesOf(past).filter((node) => logOf(past, node)[index] === record.term).length >= 2,
   ],
   [
@@ -104,6 +105,16 @@ const CLAIMS = [
   [/(n\d+) (?:was the leader|goes on as leader)/, ({ past }, node) => leads(past, node)],
   [/^(n\d+) loses power.*wait until a timer runs out/, ({ past }, node) => leads(past, node)],
   [/^Read x: x is (\d+)/, ({ record }, value) => JSON.stringify(record).includes(`"previous":${value},`)],
+  [/opens a circuit breaker for (n\d+)/, ({ record }, peer) => record.to === peer && record.is === 'open'],
+  [
+    /breakers for (n\d+) are all closed/,
+    ({ past }, peer) => {
+      const changes = past.filter(
+        ({ what, node, to }) => what === 'breaker' && to === peer && !/^n/.test(node),
+      );
+      return changes.every(({ node }) => last(changes, node, 'breaker').is === 'closed');
+    },
+  ],
   [/^(n\d+) takes over a snapshot/, ({ record }, node) => record.what === 'restored' && record.node === node],
 ];
 

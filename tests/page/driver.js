@@ -52,14 +52,16 @@ export class Driver {
   }
 
   /**
-   * Opens a live page in the window of a small laptop. An error there, or a request to another host, fails
+   * Opens a page in the window of a small laptop. An error there, or a request to another host, fails
    * the test.
    */
   static async open(browser, address, viewport = { width: 1366, height: 657 }) {
     const page = await browser.newPage();
     page.on('pageerror', (error) => assert.fail(error));
     page.on('console', (message) => assert.notEqual(message.type(), 'error', message.text()));
-    page.on('request', (request) => assert.match(request.url(), /^(blob:|data:|http:\/\/127\.0\.0\.1:)/));
+    page.on('request', (request) =>
+      assert.match(request.url(), /^(file:|blob:|data:|http:\/\/127\.0\.0\.1:)/),
+    );
     await page.setViewport(viewport);
     await page.goto(address);
     await page.waitForSelector('html[data-ready]');

@@ -133,6 +133,7 @@ test('the page says S0, and nothing about timers, disks and keys', async () => {
 test('the arrow keys pass over the workings of the simulator', async () => {
   const user = await open(scenarioOf(EVENTFUL));
   const lines = [];
+  await user.page.keyboard.down('Shift');
   for (let steps = 0; steps < 40; steps++) {
     await user.page.keyboard.press('ArrowRight');
     lines.push(await user.text('.event'));

@@ -29,7 +29,10 @@ function findFlaws(projects, scrolls) {
       flaws.push(`too long: ${box.className || box.tagName}`);
   }
 
-  const parts = all('h1, button, select, output, .panel p, .caption strong, td.has, .server > text, .disc')
+  const parts = all(
+    'h1, button, select, output, .panel p, .caption strong, td.has, .server > text, .disc, ' +
+      '.gauge, .breaker circle',
+  )
     .map((element) => ({
       element,
       name: element.textContent || element.parentNode.textContent,

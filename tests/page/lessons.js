@@ -73,16 +73,20 @@ test('each lesson is solved by its steps and no sooner, and each step fits each 
           [],
         );
 
+        // The card of a wrong answer needs more room. This changes only what is on show.
+        if (phase === 'result') await user.page.evaluate(() => (session.guide.guess = -1));
         for (const size of SIZES)
           assert.deepEqual(
             await flawsOf(user.page, size),
             [],
             `${await user.text('.steps h2')} on a ${size.name}`,
           );
-        await user.type(phase === 'question' ? 'a' : 'Enter');
+        const right = await user.page.evaluate(() => session.guide.step.ask?.right);
+        await user.type(phase === 'question' ? 'abc'[right] : 'Enter');
       }
 
       assert.match(await user.text('.lesson'), /Solved/);
+      assert.deepEqual(await flawsOf(user.page, SIZES[1]), [], 'the end of the lesson');
       assert.doesNotMatch(await user.text('.screen'), /vacuous|\bk0/);
       assert.ok((await checkCaptions(user.page, traceOf(await user.download(process.env.FOLDER)))) > 2);
     });
@@ -112,7 +116,9 @@ test('a step plays by itself, pauses at its point, and only then tells the answe
 });
 
 test('ticks and work are still there after another lesson and a reload', async () => {
-  const user = await newcomer('lesson=5&step=2');
+  const user = await newcomer('lesson=5');
+  await user.type('c');
+  await user.visit('lesson=5&step=2');
   await user.watch();
   await user.visit('lesson=6');
   await user.type('b', 'Enter', 'Enter');
@@ -139,7 +145,9 @@ test('ticks and work are still there after another lesson and a reload', async (
 });
 
 test('a solved lesson stays after a reload, and begins anew when it is chosen again', async () => {
-  const user = await newcomer('lesson=5&step=3');
+  const user = await newcomer('lesson=5');
+  await user.type('c');
+  await user.visit('lesson=5&step=3');
   await addressOf(user.page);
   await user.page.reload();
   await user.page.waitForSelector('.solved');
@@ -154,6 +162,60 @@ test('a solved lesson stays after a reload, and begins anew when it is chosen ag
   await user.page.waitForFunction(() => session.lesson === 5);
   assert.match(await user.text('.lesson'), /Step 1 of/);
   assert.ok(await isTicked(user));
+  await user.page.close();
+});
+
+test('a wrong answer earns no tick, and neither does none', async () => {
+  const user = await newcomer('lesson=5&step=3');
+  for (const answer of ['a', 'c']) {
+    assert.match(await user.text('.lesson'), /1 right answer missing/);
+    assert.equal(await isTicked(user), false);
+    await user.press('Try step 1 again');
+    await user.page.waitForSelector('[data-phase=question]');
+    await user.type(answer);
+    await user.visit('lesson=5&step=3');
+  }
+  assert.ok(await isTicked(user));
+  await user.page.close();
+});
+
+test('the lessons on defences show them at work', async () => {
+  const user = await newcomer();
+  const endOf = async (lesson, step) => {
+    await user.visit(`lesson=${lesson}&step=${step + 1}`);
+    return user.text('.stage > svg');
+  };
+  await endOf(9, 4);
+  assert.ok(await user.page.$('.verdict:not([hidden])'));
+  await endOf(9, 5);
+  assert.ok(await user.page.$('.verdict[hidden]'));
+
+  assert.match(await endOf(13, 3), /circuit breaker for n3 is (half )?open at n1/);
+  assert.doesNotMatch(await endOf(13, 4), /circuit breaker/);
+  assert.match(await endOf(14, 1), /inbox 1,02\d.* shed/);
+  assert.match(await endOf(15, 2), /1 rejected/);
+  assert.match(await endOf(16, 1), /^(?!.*backing off).*inbox 4\d/);
+  assert.equal(
+    await user.page.evaluate(() => session.current.version.answer.solved),
+    null,
+    'the storm never ends',
+  );
+  assert.match(await endOf(16, 2), /backing off/);
+  await user.page.close();
+});
+
+test('on a projector no answer hides its question, and the timeline shrinks no cluster', async () => {
+  const user = await newcomer('lesson=8&step=3&taken=3&guess=0');
+  await user.watch();
+  assert.deepEqual(await flawsOf(user.page, SIZES[1]), []);
+  assert.match(await user.page.$eval('.lesson', (card) => card.innerText), /still be lost\?\s+Not quite/);
+
+  const heightOfCluster = () => user.page.$eval('.stage', (stage) => stage.clientHeight);
+  const alone = await heightOfCluster();
+  await user.type('t');
+  assert.ok(await user.page.$('.track'));
+  assert.equal(await heightOfCluster(), alone);
+  assert.deepEqual(await flawsOf(user.page, SIZES[1]), []);
   await user.page.close();
 });
 

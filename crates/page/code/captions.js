@@ -1,7 +1,8 @@
-// The caption of the moment, and the list of all captions up to the horizon.
+// The caption of the moment, and the list of all captions and outages up to the horizon.
 
-import { button, labelled, make } from './elements.js';
-import { moment } from './words.js';
+import { button, labelled, make, setText } from './elements.js';
+import { countTimesUpTo } from './state.js';
+import { moment, troubleNote } from './words.js';
 
 /** @import { Player } from './player.js' */
 
@@ -21,7 +22,11 @@ export class Captions {
     this.current = player.film.story[0];
     /** The caption in the panel. @type {Caption | null} */
     this.shown = null;
-    /** Which captions the list has, and which of them it marks. */
+    /** All that the list may show, in order. */
+    this.lines = linesOf(player.film);
+    /** The counts in the list, each with the times that it counts. @type {Map<HTMLElement, number[]>} */
+    this.counts = new Map();
+    /** Which lines the list has, and which of them it marks. */
     this.listed = '';
     this.marked = -1;
 
@@ -37,7 +42,7 @@ export class Captions {
     const place = story.findLastIndex((caption) => this.player.order(caption) <= 0);
     const caption = story[place];
     this.current = caption;
-    if (this.listPanel.isConnected) this.showList(place);
+    if (this.listPanel.isConnected) this.showList();
     if (caption === this.shown) return;
 
     this.shown = caption;
@@ -50,20 +55,39 @@ export class Captions {
     this.whyButton.hidden = !caption.record;
   }
 
-  /** @param {number} place that of the current caption */
-  showList(place) {
-    const { film, horizon } = this.player;
-    const known = film.story.findLastIndex((caption) => caption.at <= horizon) + 1;
+  showList() {
+    const { horizon, time } = this.player;
+    // Only its end shows that something is an outage, and why.
+    const lines = this.lines.filter((line) => ('to' in line ? line.to : line.at) <= horizon);
+    const known = lines.length;
+
+    // An outage is marked if it has begun since the current caption.
+    const place = lines.findLastIndex((line) =>
+      'to' in line ? this.current.at < line.at && line.at <= time : line === this.current,
+    );
+
     // The list moves by half its length, so that it is seldom made anew.
     const half = LISTED / 2;
     const first = Math.max(0, Math.min(known - LISTED, (Math.round(place / half) - 1) * half));
     const end = Math.min(known, first + LISTED);
 
-    const listed = `${first} ${end}`;
-    if (listed !== this.listed)
-      this.list.replaceChildren(...film.story.slice(first, end).map((caption) => this.storyItem(caption)));
-    else if (place === this.marked) return;
-    this.listed = listed;
+    const listed = `${first} ${end} ${known}`;
+    if (listed !== this.listed) {
+      this.listed = listed;
+      this.marked = -1;
+      this.counts.clear();
+      const items = lines
+        .slice(first, end)
+        .map((line) => ('to' in line ? this.troubleItem(line) : this.storyItem(line)));
+      this.list.replaceChildren(...items);
+    }
+
+    for (const [count, repeats] of this.counts) {
+      const times = 1 + countTimesUpTo(repeats, horizon);
+      setText(count, times > 1 ? `${times} times` : '');
+    }
+
+    if (place === this.marked) return;
     this.marked = place;
 
     this.list.querySelector('[aria-current]')?.removeAttribute('aria-current');
@@ -84,7 +108,36 @@ export class Captions {
       },
       'plain',
     );
-    item.append(make('time', '', moment(caption.at)), make('span', '', caption.title));
+    const title = make('span', '', caption.title);
+    if (caption.repeats) this.counts.set(title.appendChild(make('small')), caption.repeats);
+    item.append(make('time', '', moment(caption.at)), title);
     return make('li', caption.kind, item);
   }
+
+  /** @param {Outage | SlowPeriod} period */
+  troubleItem(period) {
+    const note = troubleNote(period);
+    const show = () => {
+      this.player.jump(period.from);
+      this.player.choose(note);
+    };
+    const item = button('', show, 'plain');
+    item.append(
+      make('time', '', moment(period.from)),
+      make('span', '', note.title, make('small', '', period.why ?? '')),
+    );
+    return make('li', 'outage', item);
+  }
+}
+
+/**
+ * The captions, outages and slow periods of a run by their beginnings. At the same moment, captions go first.
+ * @param {Film} film
+ */
+function linesOf({ run, story }) {
+  const troubles = [...run.head.outages, ...run.head.slow_periods].map((period) => ({
+    ...period,
+    at: period.from,
+  }));
+  return [...story, ...troubles].sort((one, other) => one.at - other.at);
 }

@@ -5,7 +5,7 @@ import { sendingOf } from './flights.js';
 import { lab, timesOfMessage } from './lab.js';
 import { isDetailed } from './state.js';
 import { LONGEST_CHAIN, stepsOf } from './why.js';
-import { ROLES, brokenText, capital, fieldsOf, moment, nameOf, say, upTo } from './words.js';
+import { ROLES, brokenText, capital, counted, fieldsOf, moment, nameOf, say, upTo } from './words.js';
 
 /** The facts that a node has only in its memory, and so loses in a crash. */
 const VOLATILE = ['leader it knows', 'log', 'committed', 'applied'];
@@ -163,6 +163,12 @@ export class Details {
         ['applied', upTo(server.applied)],
       );
       if (server.base) facts.push(['snapshot', upTo(server.base)]);
+
+      // A large cluster has no room for these on the stage.
+      for (const gauge of /** @type {const} */ (['inbox', 'shed', 'rejected'])) {
+        const messages = this.film.run.gauges.read(gauge, node, time);
+        if (messages > 0) facts.push([gauge, counted(messages, 'message')]);
+      }
     }
 
     const kept = facts.filter(([name]) => server.state !== 'down' || !VOLATILE.includes(name));

@@ -274,6 +274,7 @@ export class Diagram {
         end: Math.max(flight.start + flights.usual, horizon + flights.usual / 4),
         done: 0,
         isLost: false,
+        rejectedBy: 0,
       };
     });
   }

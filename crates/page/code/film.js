@@ -1,5 +1,6 @@
 // Works out all that the page shows of a packed run, and how much of that is known at a moment.
 
+import { breakerCaptions, collectBreakers } from './breakers.js';
 import { collectFlights } from './flights.js';
 import { LabStoryteller } from './lab-story.js';
 import { lab, setLab } from './lab.js';
@@ -16,12 +17,14 @@ export async function load(packed) {
   setLab(run.head.lab ?? null);
   const teller = lab ? new LabStoryteller(run) : new Storyteller(run);
   const history = new StateHistory(run, [(at, before) => teller.see(at, before)]);
+  const breakers = collectBreakers(run);
   return {
     run,
     history,
     flights: collectFlights(run, 'servers'),
     calls: collectFlights(run, 'clients'),
-    story: teller.finish(),
+    breakers,
+    story: teller.finish(breakerCaptions(breakers)),
   };
 }
 

@@ -50,6 +50,8 @@ class FlightTracker {
     this.open = new Uint32Array(run.count + 1);
     /** The further flights of messages that are on their way more than once. @type {Map<number, Flight[]>} */
     this.copies = new Map();
+    /** @type {Flight | undefined} */
+    this.lastEnded = undefined;
   }
 
   /** @param {number} at the place of the next record */
@@ -64,7 +66,11 @@ class FlightTracker {
         break;
       case Kind.delivered:
       case Kind.lost:
+      case Kind.turnedAway:
         this.end(at, cause);
+        break;
+      case Kind.rejected:
+        if (this.lastEnded?.done === cause) this.lastEnded.rejectedBy = at + 1;
         break;
       case Kind.altered: {
         const flight = this.openFlight(cause);
@@ -107,6 +113,7 @@ class FlightTracker {
       done: 0,
       isLost: false,
       isAltered: false,
+      rejectedBy: 0,
     };
 
     all.push(flight);
@@ -123,6 +130,7 @@ class FlightTracker {
     const flight = this.openFlight(sent);
     if (!flight) return;
 
+    this.lastEnded = flight;
     flight.end = run.time[at];
     flight.done = at + 1;
     flight.isLost = run.kind[at] === Kind.lost;
@@ -179,7 +187,9 @@ export function flightsBetween(flights, from, to, most) {
  * @param {number} record
  */
 export function sendingOf(run, record) {
-  const sent = [Kind.delivered, Kind.lost].includes(run.kind[record - 1]) ? run.cause[record - 1] : record;
+  const sent = [Kind.delivered, Kind.lost, Kind.turnedAway].includes(run.kind[record - 1])
+    ? run.cause[record - 1]
+    : record;
   return run.kind[sent - 1] === Kind.sent ? sent : 0;
 }
 
@@ -195,4 +205,15 @@ export function flightsAt({ flights, calls }, time) {
   return [flights, calls]
     .flatMap((some) => flightsBetween(some, time, time, MOST_AT_ONCE))
     .filter((flight) => flight.start < flight.end);
+}
+
+/**
+ * The messages that were rejected just before a moment. They stay on show for as long as a message flies.
+ * @param {Film} film
+ * @param {number} time
+ */
+export function rejectedAt({ flights, calls }, time) {
+  return [flights, calls]
+    .flatMap((some) => flightsBetween(some, time - flights.usual, time, MOST_AT_ONCE))
+    .filter((flight) => flight.rejectedBy && flight.end <= time);
 }

@@ -51,16 +51,16 @@ function isOfSimulator(run, at) {
     case Kind.flushed:
     case Kind.voted:
     case Kind.accepted:
+    case Kind.breaker:
       return true;
     case Kind.other:
     case Kind.rejected:
     case Kind.notable:
     case Kind.voteRefused:
-    case Kind.badChecksum:
+    case Kind.late:
     case Kind.believed:
     case Kind.callFailed:
-    case Kind.breakerOpened:
-    case Kind.breakerClosed:
+    case Kind.turnedAway:
     case Kind.shed:
     case Kind.unexecuted:
       return fill(run, at) === '';

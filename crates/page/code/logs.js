@@ -142,10 +142,11 @@ function joinReplacedEntries(row) {
  * @param {boolean} isLive
  */
 export function aboutLogs(isLive) {
-  if (isLive && !lab) return { title: '', key: 'Dashed: not committed, as far as that node knows.' };
+  const dashed = 'Dashed: not committed, as far as that node knows.';
+  if (isLive && !lab) return { title: '', key: dashed };
 
   const title = 'The logs, with the term of each entry';
-  if (!lab) return { title, key: 'Dashed: not on disk yet. Framed: committed. Underlined: applied.' };
+  if (!lab) return { title, key: `${dashed} Striped: not on disk. Underlined: applied.` };
   if (lab.shows_log) return { title, key: 'Underlined: applied. Entries in a snapshot are shown too.' };
   return { title: 'What each server has applied', key: "Squall can't read the log of this solution." };
 }
@@ -192,6 +193,7 @@ function entryCell(server, index, label, describe) {
   const applied = isDown ? 0 : server.applied;
   const reached = Object.entries({ durable, committed, applied }).filter(([, last]) => index <= last);
   const marks = reached.map(([mark]) => mark);
+  if (!lab && !isDown && index > committed) marks.push('uncommitted');
 
   const progress = lab ? '' : `${not(durable)}on disk, ${not(committed)}known to be committed, `;
   const isReplaced = index <= server.base;

@@ -499,13 +499,11 @@ export class Player {
     if (event.key === 'Enter' && target !== this.track.slider && target !== document.body) return;
 
     const record = this.stepped || this.captions.current.record;
-    // In the live page most events change nothing that is on show, so there the large step is the usual one.
-    const big = event.shiftKey !== this.isLive;
     /** @type {Record<string, () => void>} */
     const keys = {
       ' ': () => event.repeat || this.play(!this.isPlaying),
-      ArrowRight: () => (big ? this.next(1) : this.step(1)),
-      ArrowLeft: () => (big ? this.next(-1) : this.step(-1)),
+      ArrowRight: () => (event.shiftKey ? this.step(1) : this.next(1)),
+      ArrowLeft: () => (event.shiftKey ? this.step(-1) : this.next(-1)),
       Home: () => this.jump(0),
       End: () => this.jump(this.horizon),
       '+': () => this.zoom(0.5),

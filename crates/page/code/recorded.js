@@ -121,7 +121,7 @@ function headerOf(head) {
     make(
       'p',
       '',
-      'Keys: space plays; ← and → go from event to event, with Shift from caption to caption; Enter ' +
+      'Keys: space plays; ← and → go from caption to caption, with Shift from record to record; Enter ' +
         'on the timeline shows the causes; + and − zoom; Escape closes.',
     ),
   );

@@ -55,20 +55,21 @@ export const Kind = numbered([
   'newLearner',
   'promotion',
   'handover',
-  'badChecksum',
   'believed',
   'callFailed',
-  'breakerOpened',
-  'breakerClosed',
+  'breaker',
   'shed',
   'unexecuted',
   'afflicted',
   'rejected',
+  'late',
+  'turnedAway',
 ]);
 
 export const Role = numbered(['follower', 'preCandidate', 'candidate', 'leader']);
 export const Operation = numbered(['get', 'put', 'compareAndSet', 'delete']);
 export const Outcome = numbered(['done', 'refused', 'unknown']);
+export const BreakerState = numbered(['closed', 'open', 'halfOpen']);
 
 /** What a lost message ran into. */
 export const Obstacle = numbered(['other', 'cutLink', 'receiverDown']);
@@ -131,6 +132,7 @@ export function nameColumns([first, second, third, fourth], grantsVote) {
     voters: { count: first, isVoter: second },
     readRound: { reads: first },
     served: { applied: first, right: second },
+    breaker: { to: first, state: second },
     /** Any other kind: one of `head.texts`, and the numbers for its gaps. */
     worded: { text: first, first: second, second: third, third: fourth },
   };

@@ -1,7 +1,8 @@
 // The servers at a moment, in a ring, and the messages on their way between them.
 
+import { Defences, SWITCH, heightOfGauges } from './defences.js';
 import { ROLE_COLOURS, draw, pressable, setText } from './elements.js';
-import { SHORT_FLIGHT, flightsAt } from './flights.js';
+import { SHORT_FLIGHT, flightsAt, rejectedAt } from './flights.js';
 import { lab } from './lab.js';
 import { CLIENTS, Kind, Role } from './records.js';
 import {
@@ -20,6 +21,7 @@ export const SHAPES = {
   grant: 'M0-9L8 6H-8Z',
   gone: 'M-6-6L6 6M6-6L-6 6',
   altered: 'M3-9L-7 2H-1L-3 9L7-2H1Z',
+  rejected: 'M-5.5 5.5A7.8 7.8 0 1 1 5.5-5.5A7.8 7.8 0 1 1-5.5 5.5L5.5-5.5',
 };
 
 /**
@@ -38,11 +40,16 @@ function outline(family, isHeartbeat) {
 }
 
 /**
- * The class and the outline of a message on its way.
+ * The class and the outline of a message at a moment.
  * @param {Film} film
  * @param {Flight} flight
+ * @param {number} time
  */
-function lookOf(film, flight) {
+function lookOf(film, flight, time) {
+  // A lost message turns into a cross just before its end.
+  if (flight.isLost && flight.end - time < film.flights.usual * 0.12)
+    return { look: 'gone', shape: SHAPES.gone };
+  if (flight.rejectedBy && flight.end <= time) return { look: 'rejected', shape: SHAPES.rejected };
   if (flight.isAltered) return { look: 'altered', shape: SHAPES.altered };
   if (flight.grants) return { look: 'grant', shape: SHAPES.grant };
 
@@ -53,6 +60,9 @@ function lookOf(film, flight) {
 
 /** Half the width and height of a server's label. */
 const LABEL = { x: 46, y: 15 };
+
+/** The room above the clients for their gauges. */
+const CLIENTS_LINE = 16;
 
 /** With more servers there is no room for labels and links. */
 const MOST_LABELLED = 9;
@@ -65,6 +75,9 @@ const LARGE = { height: 256, margin: 58 };
 
 /** Messages begin and end this far from a server's centre: beyond its ring, or the plate for its x. */
 const CLEARANCE = { ring: 36, plate: 51 };
+
+/** The part of its way at which a message stops that its receiver does not take. */
+const FRONT_OF_QUEUE = 0.88;
 
 /** A term from this one on is too wide for its server. Corruption makes such terms. */
 const HUGE_TERM = 1000;
@@ -119,8 +132,10 @@ export class Stage {
 
     // A small ring with an odd number of servers has none at its bottom.
     const height = { 3: 305, 5: 345 }[nodes] ?? 360;
-    let viewBox = `-260 -180 520 ${height}`;
-    this.client = { x: -222, y: -158 };
+    const margin = nodes <= MOST_LABELLED ? heightOfGauges(film) : 0;
+    const top = -180 - margin - (clients > 0 ? CLIENTS_LINE : 0);
+    let viewBox = `-260 ${top} 520 ${height - 180 + margin - top}`;
+    this.client = { x: -222, y: top + 22 + CLIENTS_LINE };
 
     this.isLarge = film.commands !== undefined && nodes > 1 && nodes <= MOST_LARGE;
     if (this.isLarge) {
@@ -143,6 +158,8 @@ export class Stage {
     this.dots = draw('g', {}, this.svg);
     this.servers = Array.from({ length: nodes }, (_, place) => this.drawServer(place + 1));
     if (clients > 0) this.drawClient(clients);
+    /** A solution of the lab has none of Squall's. @type {Defences | null} */
+    this.defences = lab ? null : new Defences(this);
 
     /** What the links were drawn from. They are drawn again only when that changes. */
     this.shownWires = '';
@@ -209,9 +226,14 @@ export class Stage {
     const beside = { x: (away.x < -0.1 ? -1 : 1) * (edge + 52), y: away.y * 12 };
     const label = this.isLarge ? beside : { x: away.x * reach, y: away.y * reach };
 
+    // The gauges continue the label on the side that has room.
+    const isAbove = this.isLarge ? away.y > 0.4 : away.y < 0;
+    const gauges = { x: x + label.x, y: y + label.y + (isAbove ? -21 : 34), direction: isAbove ? -1 : 1 };
+
     const isLabelled = this.film.run.head.nodes <= MOST_LABELLED;
     const parts = {
       group,
+      gauges: isLabelled ? gauges : null,
       halo: draw('circle', { class: 'halo', r: 40 }, body),
       track: draw('circle', { class: 'dial', r: 33 }, body),
       timer: draw('circle', { class: 'timer', r: 33, transform: 'rotate(-90)', pathLength: 100 }, body),
@@ -238,6 +260,7 @@ export class Stage {
     state.servers.forEach((server, place) => this.showServer(server, place + 1, time));
     this.showWires(state, time);
     this.showDots(time);
+    this.defences?.show(state, time);
   }
 
   /**
@@ -337,6 +360,8 @@ export class Stage {
    * @param {number} time
    */
   progress(flight, all, time) {
+    if (time >= flight.end) return flight.rejectedBy ? FRONT_OF_QUEUE : 1;
+
     const even = (time - flight.start) / (flight.end - flight.start);
     const waits = this.backlogs.some(
       (fault) =>
@@ -347,7 +372,7 @@ export class Stage {
     const ahead = all.filter(
       (other) => other.from === flight.from && other.to === flight.to && other.sent < flight.sent,
     ).length;
-    const placeInQueue = Math.max(0.15, 0.88 - 0.08 * ahead);
+    const placeInQueue = Math.max(0.15, FRONT_OF_QUEUE - 0.08 * ahead);
     return Math.min(placeInQueue, Math.max(even, (time - flight.start) / this.film.flights.usual));
   }
 
@@ -423,21 +448,22 @@ export class Stage {
    * @param {number} time
    */
   showDots(time) {
-    const flights = flightsAt(this.film, time);
+    const flights = [...new Set([...flightsAt(this.film, time), ...rejectedAt(this.film, time)])];
     const scale = Math.max(this.size, 0.5);
     while (this.dots.childElementCount > flights.length) this.dots.lastElementChild?.remove();
 
     for (const [place, flight] of flights.entries()) {
-      // A lost message turns into a cross just before its end.
-      const isGone = flight.isLost && flight.end - time < this.film.flights.usual * 0.12;
-      const { look, shape } = isGone ? { look: 'gone', shape: SHAPES.gone } : lookOf(this.film, flight);
+      const { look, shape } = lookOf(this.film, flight, time);
       const { x, y } = this.positionOf(flight, this.progress(flight, flights, time));
 
       const dot = this.dots.children[place] ?? this.dot();
       dot.setAttribute('transform', `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${scale})`);
       dot.setAttribute('class', `dot ${look}`);
       dot.lastElementChild?.setAttribute('d', shape);
-      dot.setAttribute('data-record', String(flight.done || flight.sent));
+      dot.setAttribute(
+        'data-record',
+        String(look === 'rejected' ? flight.rejectedBy : flight.done || flight.sent),
+      );
     }
   }
 
@@ -521,11 +547,13 @@ export function legend(isBrief) {
     ['snapshot', outline('snapshot', false), 'InstallSnapshot'],
     ['gone', SHAPES.gone, 'lost'],
     ['altered', SHAPES.altered, 'corrupted'],
+    ['rejected', SHAPES.rejected, 'rejected'],
+    ['switch', SWITCH.open, 'open breaker'],
     ['wire cut', 'M-10 0H11', 'cut link'],
   ];
 
-  const absent = lab ? ['heartbeat', 'client', 'altered'] : [];
-  if (isBrief) absent.push('snapshot', 'altered', 'wire cut');
+  const absent = lab ? ['heartbeat', 'client', 'altered', 'rejected', 'switch'] : [];
+  if (isBrief) absent.push('snapshot', 'altered', 'rejected', 'switch', 'wire cut');
   for (const [look, path, text] of all.filter(([look]) => !absent.includes(look))) {
     const item = document.createElement('li');
     const svg = draw('svg', { viewBox: '-10 -10 20 20', 'aria-hidden': 'true' }, item);

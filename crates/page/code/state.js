@@ -173,7 +173,7 @@ function append(server, index, term) {
  */
 function isRejected(run, delivered) {
   for (let at = delivered + 1; run.cause[at] === delivered + 1; at++) {
-    if (run.kind[at] === Kind.badChecksum || run.kind[at] === Kind.rejected) return true;
+    if (run.kind[at] === Kind.late || run.kind[at] === Kind.rejected) return true;
   }
   return false;
 }
@@ -516,10 +516,19 @@ export class StateHistory {
  * @param {number} time
  */
 export function countUpTo(run, time) {
-  let [low, high] = [0, run.count];
+  return countTimesUpTo(run.time, time);
+}
+
+/**
+ * How many of some rising times are at or before a moment.
+ * @param {ArrayLike<number>} times
+ * @param {number} time
+ */
+export function countTimesUpTo(times, time) {
+  let [low, high] = [0, times.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (run.time[middle] <= time) low = middle + 1;
+    if (times[middle] <= time) low = middle + 1;
     else high = middle;
   }
   return low;

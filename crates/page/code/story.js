@@ -24,23 +24,6 @@ import {
   wishName,
 } from './words.js';
 
-/** Titles and texts, by the kind of record. @type {Record<number, [string, string] | undefined>} */
-const PROTECTIONS = {
-  [Kind.badChecksum]: [
-    'rejects a corrupted message',
-    'Its checksum is wrong. For Raft the message is simply lost.',
-  ],
-  [Kind.believed]: [
-    'believes a corrupted message',
-    'Nothing shows that the message is not what a member has sent.',
-  ],
-  [Kind.breakerOpened]: [
-    'opens a circuit breaker',
-    'Its calls to a node keep failing. An open breaker holds entries back, and lets heartbeats pass.',
-  ],
-  [Kind.breakerClosed]: ['closes its circuit breaker', 'The node answers again, so it gets entries again.'],
-};
-
 /**
  * The numbers of the servers that meet a condition.
  * @param {State} state
@@ -158,8 +141,18 @@ export class Storyteller {
         return this.notable(at, 'The leader lets another node lead, without waiting for a timer.');
       case Kind.notable:
         return this.notable(at, '');
-      default:
-        return this.protection(at);
+      case Kind.rejected:
+        return this.checked(
+          at,
+          'rejects a message',
+          `It ${fill(run, at)}. For Raft the message is simply lost.`,
+        );
+      case Kind.believed:
+        return this.checked(
+          at,
+          'believes a corrupted message',
+          'Nothing shows that the message is not what a member has sent.',
+        );
     }
   }
 
@@ -189,15 +182,14 @@ export class Storyteller {
   }
 
   /**
-   * Tells what checksums and circuit breakers do, once for each node and fault.
+   * Tells what a node makes of a bad message, once for each node and fault.
    * @param {number} at
+   * @param {string} deed
+   * @param {string} text
    */
-  protection(at) {
-    const texts = PROTECTIONS[this.run.kind[at]];
-    if (texts && this.isFirst(`protection ${this.run.kind[at]} ${this.run.node[at]} ${this.lastFault}`)) {
-      const [title, text] = texts;
-      this.add(at, 'fault', `${nameOf(this.run.node[at])} ${title}`, text);
-    }
+  checked(at, deed, text) {
+    const title = `${nameOf(this.run.node[at])} ${deed}`;
+    if (this.isFirst(`${title} ${this.lastFault}`)) this.add(at, 'fault', title, text);
   }
 
   /**
@@ -543,13 +535,13 @@ export class Storyteller {
       const appended = appendedBy(run, at, node, index);
       const cameWithElection = appended > elected && run.cause[appended - 1] === run.cause[elected - 1];
       const empty = cameWithElection
-        ? ' It is the no-op, an entry without a command, that a new leader adds.'
+        ? ' This is the no-op, an entry without a command, that a new leader adds.'
         : '';
       this.add(
         at,
         'log',
-        `A majority has entry ${index.toLocaleString('en')}`,
-        `So ${who} counts it as committed.${empty}${safe}`,
+        `${who} commits entry ${index.toLocaleString('en')}`,
+        `That takes an entry of its own term on a majority.${empty}${safe}`,
       );
     }
   }
@@ -722,8 +714,11 @@ export class Storyteller {
     return ['All nodes are followers', `${start} ${topic}`.trim()];
   }
 
-  /** The captions in order. */
-  finish() {
+  /**
+   * The captions in order.
+   * @param {Caption[]} others those that were made elsewhere
+   */
+  finish(others) {
     const { head } = this.run;
     const [title, text] = this.beginning();
     this.captions.unshift({ at: 0, record: 0, kind: 'start', title, text });
@@ -738,6 +733,6 @@ export class Storyteller {
         text,
       });
     }
-    return this.captions.sort((one, other) => one.at - other.at || one.record - other.record);
+    return this.captions.concat(others).sort((one, other) => one.at - other.at || one.record - other.record);
   }
 }

@@ -3,7 +3,17 @@
 import { ROLE_COLOURS, fit, style } from './elements.js';
 import { headUpTo } from './film.js';
 import { Kind, Outcome, Role } from './records.js';
-import { capital, counted, faultName, lasting, moment, nameOf, say } from './words.js';
+import {
+  capital,
+  counted,
+  faultName,
+  lasting,
+  moment,
+  nameOf,
+  outageName,
+  say,
+  troubleNote,
+} from './words.js';
 
 /** The pixels left of the run, for the names of the rows, and those right of it. */
 const GUTTER = 66;
@@ -34,14 +44,6 @@ export function roundStep(span, most) {
     for (const factor of [1, 2, 5]) if (span / (step * factor) <= most) return step * factor;
     step *= 10;
   }
-}
-
-/**
- * The end of a sentence that names these faults; empty if there are none.
- * @param {string[]} names
- */
-function blamed(names) {
-  return names.length === 0 ? '' : ` (${names.length === 1 ? 'fault' : 'faults'}: ${names.join(', ')})`;
 }
 
 /**
@@ -321,6 +323,11 @@ export class Timeline {
     return from > 0 || to < end;
   }
 
+  /** Whether a circuit breaker has opened up to the horizon. */
+  get hasBreakers() {
+    return this.film.breakers[0]?.from <= this.head.end;
+  }
+
   /** Stacks the parts that this run has. Returns the top of each, and the whole height. */
   layOut() {
     const { head } = this;
@@ -329,12 +336,13 @@ export class Timeline {
 
     const outages = HEIGHT.axis;
     const faults = outages + HEIGHT.row;
-    const lanes = faults + faultRows * HEIGHT.row + HEIGHT.gap;
+    const breakers = faults + faultRows * HEIGHT.row;
+    const lanes = breakers + (this.hasBreakers ? HEIGHT.row : 0) + HEIGHT.gap;
     const answers = lanes + head.nodes * this.laneHeight() + HEIGHT.gap;
     const curve = answers + (head.clients > 0 ? HEIGHT.answers : 0);
     const periods = curve + (head.likelihood ? HEIGHT.curve : 0);
     const height = periods + (this.isExcerpt ? HEIGHT.row : 0);
-    return { tops: { outages, faults, lanes, answers, curve, periods }, height };
+    return { tops: { outages, faults, breakers, lanes, answers, curve, periods }, height };
   }
 
   draw() {
@@ -362,6 +370,7 @@ export class Timeline {
 
     this.drawOutages(context, tops, bottomOfLanes);
     this.drawFaults(context, tops, lane);
+    this.drawBreakers(context, tops.breakers);
     for (const place of this.lanes.keys()) this.drawLane(context, place, tops.lanes + place * lane, lane);
     this.drawLags(context, tops.lanes, lane);
     if (clients > 0) this.drawAnswers(context, tops.answers);
@@ -398,6 +407,7 @@ export class Timeline {
     context.textAlign = 'right';
     context.fillText('outages', right, tops.outages + HEIGHT.row / 2);
     if (faults.length > 0) context.fillText('faults', right, tops.faults + HEIGHT.row / 2);
+    if (this.hasBreakers) context.fillText('breakers', right, tops.breakers + HEIGHT.row / 2);
     if (clients > 0) {
       context.fillText('served', right, tops.answers + 12);
       context.fillText('failed', right, tops.answers + 29);
@@ -507,10 +517,8 @@ export class Timeline {
         context.fillRect(x, tops.outages + 3, width, HEIGHT.row - 7);
       } else context.strokeRect(x, tops.outages + 3.5, width, HEIGHT.row - 8);
 
-      const title = `${isLeaderless ? 'no leader' : 'nobody served'} for ${lasting(outage.to - outage.from)}`;
-      const why = outage.why === null ? '' : `: ${outage.why}${blamed(outage.faults)}`;
-      const text = `From ${moment(outage.from)} to ${moment(outage.to)}${why}.`;
-      const choose = () => ({ title: capital(title), text, record: 0 });
+      const title = outageName(outage);
+      const choose = () => troubleNote(outage);
       this.targets.push({ x, y: tops.outages, width, height: HEIGHT.row, choose });
 
       // Only the first label of a group names the reason.
@@ -534,13 +542,13 @@ export class Timeline {
    * @param {{ outages: number }} tops
    */
   drawSlowPeriods(context, tops) {
-    for (const { from, to, failed, why, faults } of this.head.slow_periods) {
+    for (const period of this.head.slow_periods) {
+      const { from, to } = period;
       if (!this.isInView(from, to)) continue;
       const { x, width } = this.barOf(from, to);
       context.fillRect(x, tops.outages + HEIGHT.row - 6, width, 2);
 
-      const text = `From ${moment(from)} to ${moment(to)}: ${why}${blamed(faults)}.`;
-      const choose = () => ({ title: `${failed} operations failed`, text, record: 0 });
+      const choose = () => troubleNote(period);
       this.targets.push({ x, y: tops.outages, width, height: HEIGHT.row, choose });
     }
   }
@@ -592,6 +600,24 @@ export class Timeline {
       if (isInside || context.measureText(text).width < room)
         context.fillText(text, isInside ? x + 7 : x + width + 5, y + HEIGHT.row / 2);
     });
+  }
+
+  /**
+   * Shades the times in which circuit breakers were open: the more of them, the darker.
+   * @param {CanvasRenderingContext2D} context
+   * @param {number} top
+   */
+  drawBreakers(context, top) {
+    const { end } = this.head;
+    context.fillStyle = style('pre');
+    for (const { from, to, isHalfOpen, record } of this.film.breakers) {
+      if (from > end || !this.isInView(from, to)) continue;
+      const { x, width } = this.barOf(from, Math.min(to, end));
+      context.globalAlpha = isHalfOpen ? 0.1 : 0.35;
+      context.fillRect(x, top + 3, width, HEIGHT.row - 7);
+      this.targets.push({ x, y: top, width, height: HEIGHT.row, choose: () => ({ record }) });
+    }
+    context.globalAlpha = 1;
   }
 
   /**

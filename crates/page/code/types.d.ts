@@ -19,6 +19,8 @@ interface Head {
   voters: number;
   learners: number;
   clients: number;
+  /** For each node with an inbox: the number of messages that one lane of it holds. */
+  inboxes: (number | null)[];
   /** When the operations begin that the scenario lists. */
   requests: number[];
   election_timeout: [number, number];
@@ -116,6 +118,7 @@ interface Run extends Columns {
   /** What a record builds upon beside its cause. */
   upon: Map<number, number>;
   messages: MessageKind[];
+  gauges: import('./gauges.js').Gauges;
 }
 
 type Family = 'vote' | 'entries' | 'snapshot' | 'client' | 'other';
@@ -184,6 +187,8 @@ interface Flight {
   done: number;
   isLost: boolean;
   isAltered: boolean;
+  /** The record with which its receiver rejected it; else 0. */
+  rejectedBy: number;
 }
 
 interface Flights {
@@ -204,6 +209,21 @@ interface Stretch {
   record: number;
 }
 
+/** A time in which the circuit breaker of a node or client for a peer was open, or half open. */
+interface BreakerPeriod {
+  owner: number;
+  peer: number;
+  isHalfOpen: boolean;
+  /** Whether the breaker was closed before this period. */
+  wasClosed: boolean;
+  from: number;
+  /** Infinity if the run ended first. */
+  to: number;
+  record: number;
+  /** The record that closed the breaker at the end of this period; 0 if the period ended in another way. */
+  closedBy: number;
+}
+
 type CaptionKind = 'start' | 'election' | 'fault' | 'log' | 'change' | 'rule' | 'end';
 
 interface Caption {
@@ -212,6 +232,8 @@ interface Caption {
   kind: CaptionKind;
   title: string;
   text: string;
+  /** When the same happened again, without a caption of its own. */
+  repeats?: number[];
 }
 
 interface Step {
@@ -243,6 +265,7 @@ interface Film {
   flights: Flights;
   /** The messages from and to clients. */
   calls: Flights;
+  breakers: BreakerPeriod[];
   story: Caption[];
   /** Only in the live page. */
   commands?: import('./live/commands.js').Commands;

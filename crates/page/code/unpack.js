@@ -1,5 +1,6 @@
 // Unpacks the records of a run, as `packed.rs` and `recorder.rs` have packed them.
 
+import { Gauges } from './gauges.js';
 import { Kind, nameColumns } from './records.js';
 
 /** A stream of numbers, seven bits a byte and the lowest first. A byte below 128 ends its number. */
@@ -42,14 +43,24 @@ class Numbers {
   }
 }
 
-/** The streams that all kinds of record share. */
-const STREAM = { kind: 0, node: 1, time: 2, cause: 3, later: 4, earlier: 5 };
+/** The streams that all kinds of record share, and those of the gauges. */
+const STREAM = {
+  kind: 0,
+  node: 1,
+  time: 2,
+  cause: 3,
+  later: 4,
+  earlier: 5,
+  gauge: 6,
+  readingTime: 7,
+  reading: 8,
+};
 
 /**
  * The first stream of the fields of messages and their number; the same for the numbers of each kind of
  * record.
  */
-const FIRST_FIELD = 6;
+const FIRST_FIELD = 9;
 const FIELDS = 5;
 const FIRST_NUMBER = FIRST_FIELD + FIELDS;
 const NUMBERS = 4;
@@ -152,6 +163,7 @@ export async function unpack(text) {
     ...nameColumns(columns, new Uint8Array(count)),
     fields: Array.from({ length: FIELDS }, () => new Float64Array(count)),
     upon: new Map(),
+    gauges: readGauges(open),
     messages: head.message_kinds.map(messageKind),
   };
   readRecords(run, columns, open);
@@ -224,6 +236,21 @@ function readRecords(run, columns, open) {
       run.fields[place][at] = before[stream];
     }
   }
+}
+
+/** @param {(place: number) => Numbers} open opens a stream */
+function readGauges(open) {
+  const names = open(STREAM.gauge);
+  const times = open(STREAM.readingTime);
+  const values = open(STREAM.reading);
+
+  const gauges = new Gauges();
+  let time = 0;
+  while (!names.isOver) {
+    time += times.next();
+    gauges.add({ gauge: names.next(), owner: names.next(), time, value: values.next() });
+  }
+  return gauges;
 }
 
 /**

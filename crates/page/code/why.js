@@ -153,6 +153,9 @@ function causesOf(film, record) {
       return [upon || cause];
     case Kind.delivered:
       return [cause, run.kind[upon - 1] === Kind.booted ? 0 : upon];
+    case Kind.breaker:
+      // A node notices a failed call during some other event, which explains nothing.
+      return [run.kind[at - 1] === Kind.callFailed && run.node[at - 1] === node ? record - 1 : cause];
     case Kind.lost:
       return [causeOfLoss(film, record) || cause];
     default:

@@ -366,6 +366,10 @@ export function say(run, record) {
 function sayService(run, at) {
   const who = nameOf(run.node[at]);
   switch (run.kind[at]) {
+    case Kind.breaker: {
+      const state = ['closed', 'open', 'half open'][run.breaker.state[at]];
+      return `${capital(who)}'s circuit breaker for ${nameOf(run.breaker.to[at])} is ${state}`;
+    }
     case Kind.voters:
       return `${who} counts ${counted(run.voters.count[at], 'voter')}`;
     case Kind.readRound:
@@ -403,6 +407,26 @@ export function faultName(fault) {
   if (fault.action === 'configure') return `${fault.noun}${fault.strength ? ` (${fault.strength})` : ''}`;
   if (fault.nodes.length > 0) return `${fault.noun} of ${whom}`;
   return fault.between ? `${fault.noun} (${fault.between})` : fault.noun;
+}
+
+/** @param {Outage} outage */
+export function outageName({ leader, from, to }) {
+  return `${leader === null ? 'no leader' : 'nobody served'} for ${lasting(to - from)}`;
+}
+
+/**
+ * What a click on an outage or a slow period tells.
+ * @param {Outage | SlowPeriod} period
+ * @returns {Note}
+ */
+export function troubleNote(period) {
+  const { from, to, why, faults } = period;
+  const title =
+    'failed' in period ? `${counted(period.failed, 'operation')} failed` : capital(outageName(period));
+  const blamed =
+    faults.length === 0 ? '' : ` (${faults.length === 1 ? 'fault' : 'faults'}: ${faults.join(', ')})`;
+  const reason = why === null ? '' : `: ${why}${blamed}`;
+  return { title, text: `From ${moment(from)} to ${moment(to)}${reason}.`, record: 0 };
 }
 
 /**

@@ -1,9 +1,11 @@
 //! Chooses the records of a run that is too long for a page.
 //!
 //! The page gets **all records in some periods**: around broken rules, at the end, and around faults and
-//! elections. Between these periods it gets **an outline**: roles, votes, faults, and the latest routine
-//! records of each node. Those are enough to work out the exact state when the next period begins.
+//! elections. Between these periods it gets **an outline**: roles, votes, faults, circuit breakers, and the
+//! latest routine records of each node. Those are enough to work out the exact state when the next period
+//! begins.
 
+use super::gauges::Gauges;
 use super::recorder::{BLOCK, Recorder};
 use super::sheet::Proof;
 use serde::Serialize;
@@ -11,7 +13,8 @@ use squall_core::check::Verdict;
 use squall_core::collections::{SharedSort, SortedMap, SortedSet};
 use squall_core::ids::{Address, RecordId, Term, WriteId};
 use squall_core::replica::Software;
-use squall_core::trace::{Body, Observer, Outcome, Record};
+use squall_core::time::Time;
+use squall_core::trace::{Backlog, Body, Observer, Outcome, Record};
 use squall_judges::report::Report;
 use std::collections::{BTreeMap, VecDeque};
 use std::num::NonZeroU64;
@@ -104,6 +107,7 @@ fn is_outline(body: &Body) -> bool {
             | Body::Transfer { .. }
             | Body::FaultStarted { .. }
             | Body::FaultEnded { .. }
+            | Body::Breaker { .. }
             | Body::Crashed
             | Body::Wiped
             | Body::DiskReplaced { .. }
@@ -137,6 +141,8 @@ pub(super) struct Excerpt {
     is_in_period: bool,
     /// Gets the payloads at once, and the records at the end.
     recorder: Recorder,
+    /// These see all records, unlike those of the recorder.
+    gauges: Gauges,
 }
 
 /// Which part of a run a page has.
@@ -179,6 +185,7 @@ impl Excerpt {
             progress: SortedMap::default(),
             is_in_period: false,
             recorder: overflowed.without_limit(),
+            gauges: Gauges::default(),
         }
     }
 
@@ -193,7 +200,15 @@ impl Excerpt {
             let cause = record.cause.and_then(|cause| extent.number(cause));
             self.recorder.observe(&Record { id, cause, ..record });
         }
+        self.recorder.gauges = self.gauges;
         (self.recorder, extent)
+    }
+
+    /// The first moment from `time` on that lies in a period. All changes of a gauge between two periods
+    /// become one reading there.
+    fn next_shown(&self, time: Time) -> Time {
+        let next = self.periods.partition_point(|(_, to)| *to < time.nanos());
+        self.periods.get(next).map_or(time, |(from, _)| time.max(Time::from_nanos(*from)))
     }
 
     /// Of the entries that a node commits or applies in one step, keeps only the last. After a restart these
@@ -216,8 +231,9 @@ impl Excerpt {
     fn outline(&mut self, record: &Record, next: usize) -> bool {
         let time = record.time.nanos();
         // A message that the page shows must not fly for ever.
-        let ends_flight = matches!(record.body, Body::Delivered { .. } | Body::Lost { .. })
-            && record.cause.is_some_and(|sent| self.kept.contains_key(&sent));
+        let ends_flight =
+            matches!(record.body, Body::Delivered { .. } | Body::Lost { .. } | Body::TurnedAway { .. })
+                && record.cause.is_some_and(|sent| self.kept.contains_key(&sent));
         let pending = self.pending.get_or_default(record.node);
         if pending.note(record) || ends_flight || self.wanted.contains(&record.id) {
             self.kept.extend(pending.drain());
@@ -243,11 +259,17 @@ impl Observer for Excerpt {
         }
     }
 
+    fn backlog(&mut self, time: Time, backlog: Backlog) {
+        self.gauges.note_backlog(self.next_shown(time), backlog);
+    }
+
     fn observe(&mut self, record: &Record) {
         let time = record.time.nanos();
         if time > self.end || self.is_done() {
             return;
         }
+        self.gauges.note_record(self.next_shown(record.time), record);
+
         let next = self.periods.partition_point(|(_, to)| *to < time);
         self.is_in_period = self.periods.get(next).is_some_and(|(from, _)| *from <= time);
         if self.is_in_period {

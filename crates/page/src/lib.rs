@@ -14,6 +14,7 @@
 //! Rust to build Squall. `tests/page/check.sh` checks its types and tests it in a browser.
 
 mod excerpt;
+mod gauges;
 #[doc(hidden)]
 pub mod lab;
 mod modules;

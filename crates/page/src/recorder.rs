@@ -3,14 +3,17 @@
 //! **What the page draws is stored as numbers**, by kind. Any other record is a text whose numbers are taken
 //! out, so that a thousand records which say the same are one text.
 
+use super::gauges::Gauges;
 use super::lab;
 use super::origins::Origins;
 use super::packed::{Effort, Streams};
 use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::replica::{Change, Content, ReadRight, Role, Software, TransferStep};
+use squall_core::time::Time;
 use squall_core::trace::{
-    Body, BreakerState, Loss, MembersPart, Observer, Operation, Outcome, Record, Rejection, Trail, digest,
+    Backlog, Body, BreakerState, Loss, MembersPart, Observer, Operation, Outcome, Record, Rejection, Trail,
+    digest,
 };
 use squall_fuzzer::runner::kind_name;
 use std::collections::BTreeMap;
@@ -68,18 +71,18 @@ kinds! {
     NewLearner "newLearner"
     Promotion "promotion"
     Handover "handover"
-    BadChecksum "badChecksum"
     Believed "believed"
     CallFailed "callFailed"
-    BreakerOpened "breakerOpened"
-    BreakerClosed "breakerClosed"
+    Breaker "breaker"
     Shed "shed"
     Unexecuted "unexecuted"
     Afflicted "afflicted"
     Rejected "rejected"
+    Late "late"
+    TurnedAway "turnedAway"
 }
 
-/// Runs with more records get an excerpt. This many take less than 2 MB.
+/// Runs with more records get an excerpt. This many take 2 to 3 MB.
 pub(super) const MOST_RECORDS: u64 = 450_000;
 
 /// The time of one record in this many is noted, to choose an excerpt by.
@@ -95,15 +98,18 @@ const NUMBERS: usize = 4;
 /// How many numbers a [`Content`] has at most, with its kind.
 const FIELDS: usize = 5;
 
-/// Where the streams are: first those that every record has, then what else it builds upon, then the fields
-/// of each message sent, then the numbers of records by kind.
+/// Where the streams are: first those that every record has, then what else it builds upon, then the readings
+/// of gauges, then the fields of each message sent, then the numbers of records by kind.
 const KIND: usize = 0;
 const NODE: usize = 1;
 const TIME: usize = 2;
 const CAUSE: usize = 3;
 const LATER: usize = 4;
 const EARLIER: usize = 5;
-const FIRST_FIELD: usize = 6;
+const GAUGE: usize = 6;
+const READING_TIME: usize = 7;
+const READING: usize = 8;
+const FIRST_FIELD: usize = 9;
 const FIRST_NUMBER: usize = FIRST_FIELD + FIELDS;
 const STREAMS: usize = FIRST_NUMBER + KINDS.len() * NUMBERS;
 
@@ -123,6 +129,7 @@ pub struct Recorder {
     contents: BTreeMap<u64, String>,
     trail: Trail,
     origins: Origins,
+    pub(super) gauges: Gauges,
     most: u64,
     count: u64,
     block_times: Vec<u64>,
@@ -159,6 +166,7 @@ impl Recorder {
             descriptions: IdMap::default(),
             contents: BTreeMap::new(),
             origins: Origins::default(),
+            gauges: Gauges::default(),
             trail: Trail::of(RecordId(NonZeroU64::MAX)),
             most,
             count: 0,
@@ -197,6 +205,15 @@ impl Recorder {
             self.streams.push(LATER, later - before);
             self.streams.push(EARLIER, later - earlier);
             before = later;
+        }
+
+        let mut before = Time::ZERO;
+        for reading in self.gauges.readings() {
+            self.streams.push(GAUGE, reading.gauge as u64);
+            self.streams.push(GAUGE, reading.owner.into());
+            self.streams.push(READING_TIME, reading.time.since(before).nanos());
+            self.streams.push(READING, reading.value);
+            before = reading.time;
         }
         self.streams.pack(head, effort)
     }
@@ -247,6 +264,14 @@ impl Recorder {
                 (Kind::Became, [role, term.0, node(leader), 0])
             }
             Body::VoteRefused { .. } => self.as_text(record, Kind::VoteRefused),
+            Body::Breaker { to, is, .. } => {
+                let state = match is {
+                    BreakerState::Closed => 0,
+                    BreakerState::Open => 1,
+                    BreakerState::HalfOpen => 2,
+                };
+                (Kind::Breaker, [wire(to), state, 0, 0])
+            }
             Body::Crashed => (Kind::Crashed, [0; 4]),
             Body::Paused => (Kind::Paused, [0; 4]),
             Body::Resumed => (Kind::Resumed, [0; 4]),
@@ -342,6 +367,12 @@ impl Observer for Recorder {
         self.fields.extend(software.content(kind, payload).map(|content| ((kind, hash), content)));
     }
 
+    fn backlog(&mut self, time: Time, backlog: Backlog) {
+        if !self.has_overflowed() {
+            self.gauges.note_backlog(time, backlog);
+        }
+    }
+
     fn observe(&mut self, record: &Record) {
         if self.count.is_multiple_of(BLOCK) {
             self.block_times.push(record.time.nanos());
@@ -352,6 +383,7 @@ impl Observer for Recorder {
         }
         self.trail.observe(record);
         self.origins.observe(record);
+        self.gauges.note_record(record.time, record);
         if let Body::Sent { hash, .. } = record.body
             && let Some(text) = self.descriptions.get(&hash)
         {
@@ -403,12 +435,11 @@ const fn text_kind(body: &Body) -> Kind {
         | Body::Panicked { .. }
         | Body::Wiped
         | Body::DiskReplaced { .. } => Kind::Notable,
-        Body::Rejected { why: Rejection::Checksum, .. } => Kind::BadChecksum,
+        Body::Rejected { why: Rejection::Late, .. } => Kind::Late,
         Body::Rejected { .. } | Body::Denied { .. } => Kind::Rejected,
         Body::Believed { .. } => Kind::Believed,
         Body::CallFailed { .. } => Kind::CallFailed,
-        Body::Breaker { is: BreakerState::Open, was: BreakerState::Closed, .. } => Kind::BreakerOpened,
-        Body::Breaker { is: BreakerState::Closed, .. } => Kind::BreakerClosed,
+        Body::TurnedAway { .. } => Kind::TurnedAway,
         Body::Shed { .. } => Kind::Shed,
         Body::SessionOpened { .. } | Body::Repeated { .. } | Body::Disowned { .. } => Kind::Unexecuted,
         _ => Kind::Other,

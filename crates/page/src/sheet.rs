@@ -82,6 +82,8 @@ struct Head<'a> {
     voters: u32,
     learners: u32,
     clients: u32,
+    /// For each node with an inbox: the number of messages that one lane of it holds.
+    inboxes: Vec<Option<u32>>,
     /// When the operations begin that the scenario lists.
     requests: Vec<u64>,
     election_timeout: (u64, u64),
@@ -252,6 +254,7 @@ impl Sheet {
             voters: plan.cluster.voters,
             learners: plan.cluster.learners,
             clients: plan.clients.as_ref().map_or(0, |clients| clients.count),
+            inboxes: inboxes(plan),
             requests: plan.extras.requests.iter().map(|request| request.at.nanos()).collect(),
             election_timeout: (least.nanos(), most.nanos()),
             record_kinds: KINDS,
@@ -280,6 +283,12 @@ impl Sheet {
         let title = lesson.map_or(report.scenario.as_str(), |lesson| lesson.title).to_owned();
         Self { title, packed: recorder.pack(&head, effort) }
     }
+}
+
+fn inboxes(plan: &Plan) -> Vec<Option<u32>> {
+    plan.machines()
+        .map(|machine| (machine.cpu.costs() || machine.blocking).then_some(machine.cpu.inbox.get()))
+        .collect()
 }
 
 fn proofs(plan: &Plan, report: &Report) -> Vec<Proof> {

@@ -1,6 +1,7 @@
 // The card of a lesson: one step at a time, from its question to its result.
 
 import { button, make } from '../elements.js';
+import { counted } from '../words.js';
 import { keyed } from './keys.js';
 import { actionsOfLesson } from './lessons.js';
 import { chooseLesson } from './menus.js';
@@ -56,7 +57,7 @@ function stepCard(session, guide, step) {
         'ABC'[place],
         button(
           option,
-          advance(() => (guide.guess = place)),
+          advance(() => guide.answer(place)),
         ),
       ),
     );
@@ -100,7 +101,7 @@ function stepCard(session, guide, step) {
   });
   return [
     heading,
-    make('p', 'recap faint', ask?.question ?? step.say),
+    ask ? make('p', 'asked', ask.question) : make('p', 'recap faint', step.say),
     ...judgement(step, guide.guess),
     make('p', 'say', step.result),
 
@@ -141,10 +142,10 @@ function judgement({ ask }, guess) {
 function taskCard(session) {
   const { lesson, lessons } = session.current.version.answer;
   const number = session.lesson ?? 0;
-  const restart = () => (location.hash = `lesson=${number}&step=1`);
+  const goTo = (/** @type {number} */ step) => () => (location.hash = `lesson=${number}&step=${step}`);
   if (!lesson) return [];
 
-  if (!session.isSolved) {
+  if (!session.isFinished) {
     const offers = new Offers(session.current.version, session.current.player.time);
     const switches = actionsOfLesson(number)
       .filter((name) => name in SWITCHES)
@@ -153,7 +154,7 @@ function taskCard(session) {
       make('p', '', lesson.text),
       make('p', 'question', `Task: ${lesson.task}`),
       make('details', '', make('summary', '', 'Hint'), lesson.hint),
-      make('div', 'onward', ...offerButtons(session, switches), onward('Do it step by step', restart)),
+      make('div', 'onward', ...offerButtons(session, switches), onward('Do it step by step', goTo(1))),
     ];
   }
 
@@ -161,13 +162,17 @@ function taskCard(session) {
     number < lessons.length
       ? onward('Next lesson', () => (location.hash = `lesson=${number + 1}`))
       : onward('All lessons', () => chooseLesson(session));
+  const missed = session.guide?.missedSteps ?? [];
+  const missing = make('p', 'judgement odd', `${counted(missed.length, 'right answer')} missing`);
   return [
-    make('p', 'solved good', '✓ Solved'),
+    session.isSolved ? make('p', 'solved good', '✓ Solved') : missing,
     make('p', 'say', lesson.moral),
     make(
       'div',
       'onward',
-      button('Start again', restart),
+      session.isSolved
+        ? button('Start again', goTo(1))
+        : button(`Try step ${missed[0]} again`, goTo(missed[0])),
       button('Play freely', () => session.experiment()),
       next,
     ),

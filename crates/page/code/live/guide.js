@@ -5,6 +5,7 @@
 
 import { ask, justAfter } from './engine.js';
 import { SCRIPTS } from './lessons.js';
+import { keep, recall } from './memory.js';
 import { Offers } from './offers.js';
 
 /**
@@ -25,7 +26,7 @@ export class Guide {
       guide.next();
     }
     while (guide.action && guide.taken < taken) await guide.act();
-    if (guess !== null && guide.step?.ask?.options[guess]) guide.guess = guess;
+    if (guess !== null && guide.step?.ask?.options[guess]) guide.answer(guess);
     return guide;
   }
 
@@ -42,6 +43,8 @@ export class Guide {
     this.taken = 0;
     /** @type {number | null} */
     this.guess = null;
+    /** Whether an earlier step has reached the goal. A later one may replay the run with a cure. */
+    this.hasReachedGoal = false;
 
     /** Where the step stands: the moment of its next action, or the one from which it is watched. */
     this.start = begins?.(version.film, 0) ?? 0;
@@ -74,6 +77,19 @@ export class Guide {
     return horizon < this.end ? 'watching' : 'result';
   }
 
+  /** @param {number} guess the place of an option of the step's question */
+  answer(guess) {
+    this.guess = guess;
+    keep(`right ${this.lesson} ${this.place}`, guess === this.step?.ask?.right ? 'yes' : '');
+  }
+
+  /** The steps, from 1, whose questions have no answer, or a wrong one as their latest. */
+  get missedSteps() {
+    return this.steps.flatMap((step, place) =>
+      step.ask && !recall(`right ${this.lesson} ${place}`) ? [place + 1] : [],
+    );
+  }
+
   /** Takes the action that is due. */
   async act() {
     const { offer, lesson, step } = this;
@@ -91,6 +107,7 @@ export class Guide {
   }
 
   next() {
+    this.hasReachedGoal ||= (this.version.answer.solved ?? Infinity) <= this.end;
     this.starts.push(this.start);
     this.start = this.end;
     this.place++;

@@ -3,8 +3,18 @@
 // A text has one or two sentences. If a result names a node, a term or an entry, let `until` wait for just
 // that: then the tests notice when the run no longer agrees with the text.
 
-import { Kind, Outcome, Role, YES } from '../records.js';
-import { allOf, appends, applied, becomes, firstRecord, inTurn, passing, returns } from './moments.js';
+import { BreakerState, Kind, Outcome, Role, YES } from '../records.js';
+import {
+  allOf,
+  appends,
+  applied,
+  becomes,
+  firstRecord,
+  inTurn,
+  inboxOf,
+  passing,
+  returns,
+} from './moments.js';
 
 /**
  * @param {string} question
@@ -363,6 +373,27 @@ const STALE_READ = {
         'The client wrote 2, and then read 1: a stale read. That breaks linearizability, the rule ' +
         'that a read sees every write that was done before it.',
     },
+    {
+      say:
+        'With ReadIndex, a leader first asks a majority whether it still leads. ' +
+        'You will switch it on, and the same read will replay.',
+      ask: quiz('Which answer will n1 give now?', 'C', 'x is 1', 'x is 2', 'None at all'),
+      actions: [['read_index']],
+      replays: 1,
+      pace: 3,
+      until: returns(Outcome.unknown),
+      result:
+        'Nobody confirmed that n1 leads, so it kept its old x to itself. ' +
+        'The client gave up, and no rule is broken.',
+    },
+    {
+      say: 'The client tries the other side.',
+      actions: [['get', 2]],
+      until: firstRecord(Kind.returned, 0, (run, at) => run.returned.found[at] === 2),
+      result:
+        'A majority confirmed the new leader, which then answered that x is 2. ' +
+        'A safe read costs one more round trip.',
+    },
   ],
 };
 
@@ -448,9 +479,28 @@ const MEMBERS = {
       say: 'Now take n1 out of the cluster.',
       actions: [['remove', 1]],
       until: applied([2, 3, 4], 4),
+      result: 'Entry 4 names n2, n3 and n4 as the members. n1 no longer counts, but is not even told.',
+    },
+    {
+      say: 'n1 still runs, and gets no more heartbeats. Watch its timer.',
+      until: inTurn(becomes(1, Role.preCandidate), passing(30)),
       result:
-        'Entry 4 names n2, n3 and n4 as the members. n1 is not even told: ' +
-        'it no longer counts, and can be switched off.',
+        'n1 wants to be elected. ' +
+        'That is harmless only because this cluster uses pre-vote: nobody agrees, so no term changes.',
+    },
+    {
+      say: 'You will switch pre-vote off.',
+      ask: quiz(
+        'Can the removed node disturb the cluster?',
+        'B',
+        'No, it is no member',
+        'Yes, it deposes n4',
+      ),
+      actions: [['pre_vote']],
+      until: inTurn(becomes(1, Role.candidate), becomes(4, Role.follower)),
+      result:
+        'n1 began a new term, and that made n4 step down. ' +
+        'n1 cannot win, but it will try again until it is switched off.',
     },
   ],
 };
@@ -522,14 +572,17 @@ const UNRESPONSIVE = {
       replays: 2,
       until: inTurn(firstRecord(Kind.shed, 1), returns(Outcome.done)),
       result:
-        'After two failed calls the breaker opened: like an open switch, it lets no entry through. ' +
+        'After two failed calls the breaker opened: the switch on the link lets no entry through. ' +
         'Only small heartbeats still go to n3.',
     },
     {
       say: 'Now n3 wakes up.',
       ask: quiz('Will n3 get the entry?', 'A', 'Yes, once it answers again', 'No, it has missed it for good'),
       actions: [['resume', 3]],
-      until: allOf(firstRecord(Kind.breakerClosed, 1), applied([3], 2)),
+      until: allOf(
+        firstRecord(Kind.breaker, 1, (run, at) => run.breaker.state[at] === BreakerState.closed),
+        applied([3], 2),
+      ),
       result: 'n3 answered a heartbeat, so the breaker closed. Then n1 sent what n3 had missed.',
     },
   ],
@@ -599,7 +652,7 @@ const CORRUPTION = {
       ask: quiz('What will n3 do with the message?', 'B', 'Repair it', 'Throw it away', 'Shut down'),
       actions: [['checksums']],
       replays: 1,
-      until: allOf(appends(2, 2), firstRecord(Kind.badChecksum, 3)),
+      until: allOf(appends(2, 2), firstRecord(Kind.rejected, 3)),
       result: 'n3 rejected the message. Its log is one entry short, but nothing in it is wrong.',
     },
     {
@@ -607,6 +660,45 @@ const CORRUPTION = {
       actions: [['end_corruption', 1, 3]],
       until: applied([3], 2),
       result: 'n1 found that n3 lacks the entry, and sent it again. All three logs are the same.',
+    },
+  ],
+};
+
+/** @type {LessonScript} */
+const RETRY_STORM = {
+  begins: passing(1500),
+  steps: [
+    {
+      say:
+        'Four clients keep reading x, and repeat any request that has no answer after 120 ms. ' +
+        'You will flood the leader for half a second.',
+      ask: quiz('What will its inbox do after the flood?', 'B', 'Empty quickly', 'Stay crowded'),
+      actions: [['flood', 1]],
+      pace: 12,
+      until: inTurn(
+        firstRecord(Kind.faultEnded),
+        passing(4000),
+        inboxOf(1, (messages) => messages >= 40),
+      ),
+      result:
+        'The flood is long over, but the inbox is full of copies. ' +
+        'They make the answers late, and each late answer brings another copy.',
+    },
+    {
+      say:
+        'With backoff, a client waits for a random time before it repeats a request, ' +
+        'and longer if that fails too. The same flood will replay.',
+      ask: quiz('What does the waiting do?', 'A', 'It ends the overload', 'It only delays the answers'),
+      actions: [['backoff']],
+      replays: 1,
+      pace: 12,
+      until: inTurn(
+        firstRecord(Kind.faultEnded),
+        inboxOf(1, (messages) => messages === 0),
+      ),
+      result:
+        'While requests were backing off, n1 emptied its inbox. ' +
+        'Those that are left come back at different times, and not all at once.',
     },
   ],
 };
@@ -627,6 +719,7 @@ export const SCRIPTS = [
   UNRESPONSIVE,
   OVERLOAD,
   CORRUPTION,
+  RETRY_STORM,
 ];
 
 /**

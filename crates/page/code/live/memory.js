@@ -1,4 +1,4 @@
-// What the browser keeps for the user: the ticks, the place in each lesson, and the mode for projectors.
+// What the browser keeps for the user: ticks, right answers, the place in each lesson, and projector mode.
 
 /** Stands in for the storage of a browser that refuses it. @type {Map<string, string>} */
 const unsaved = new Map();

@@ -18,7 +18,7 @@ const TOPICS = [
 
 const KEYS = [
   ['Space', 'plays or pauses, always'],
-  ['← →', 'go back or skip to the next event; with Shift, in the smallest steps'],
+  ['← →', 'go back or skip to the next caption; with Shift, from record to record'],
   ['Enter, Page Down', 'go on in a lesson; Page Up goes back a step'],
   ['1 to 9', 'choose a node; then Shift and a number chooses its link'],
   ['N', 'chooses the next message on its way'],

@@ -56,6 +56,15 @@ export function returns(outcome) {
 }
 
 /**
+ * A node has served a message, and the length of its inbox meets a condition.
+ * @param {number} node
+ * @param {(messages: number) => boolean} fits
+ */
+export function inboxOf(node, fits) {
+  return firstRecord(Kind.delivered, node, (run, at) => fits(run.gauges.read('inbox', node, run.time[at])));
+}
+
+/**
  * @param {number} milliseconds
  * @returns {Moment}
  */

@@ -24,6 +24,8 @@ export const SWITCHES = {
   breaker: 'circuit breakers',
   priority: 'priority for Raft',
   checksums: 'checksums',
+  read_index: 'ReadIndex',
+  backoff: 'backoff',
 };
 
 export class Offers {

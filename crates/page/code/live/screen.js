@@ -34,6 +34,7 @@ export class LiveScreen {
     /** One of `VIEWS`; empty for the lesson or the welcome. */
     this.view = '';
     this.showsTimeline = false;
+    this.isProjecting = false;
     this.pace = 1;
     /**
      * What the panel and the actions were made from. They are kept while that stays, so that a click finds
@@ -62,7 +63,7 @@ export class LiveScreen {
     );
     this.projectorButton = keyed(
       'P',
-      button('Projector', () => this.project(!recall('projector')), 'project'),
+      button('Projector', () => this.project(!this.isProjecting), 'project'),
     );
     const tools = make('nav', 'tools', this.timelineButton, ...this.viewButtons, this.projectorButton);
 
@@ -127,7 +128,6 @@ export class LiveScreen {
     player.onShow = () => this.show(player);
     player.stagePanel.append(make('div', 'corner', this.verdict), this.detour);
     fillSlot(this.slots.stage, player.stagePanel);
-    fillSlot(this.slots.logs, player.logsPanel);
     this.shownPanel = '';
     this.shownActions = '';
 
@@ -174,7 +174,12 @@ export class LiveScreen {
     const end = player.time >= player.head.end ? 'The run ends here. Play shows it again.' : '';
     setText(this.notice, pending ? `${pending.text} …` : end);
     fillSlot(slots.caption, pending || end ? this.notice : player.captions.panel);
-    fillSlot(slots.timeline, this.showsTimeline ? player.track.panel : null);
+
+    // With a projector's large text, a timeline below the cluster would leave that no room.
+    const timeline = this.showsTimeline ? player.track.panel : null;
+    const replacesLogs = timeline !== null && this.isProjecting;
+    fillSlot(slots.timeline, replacesLogs ? null : timeline);
+    fillSlot(slots.logs, replacesLogs ? timeline : player.logsPanel);
 
     this.keepingFocus(() => this.showPanel(player));
   }
@@ -242,6 +247,7 @@ export class LiveScreen {
 
   /** @param {boolean} isOn */
   project(isOn) {
+    this.isProjecting = isOn;
     keep('projector', isOn ? 'on' : '');
     document.documentElement.classList.toggle('projector', isOn);
     this.projectorButton.ariaPressed = String(isOn);

@@ -61,12 +61,17 @@ export class Session {
   }
 
   /** Whether the point of the lesson has happened, and has been played together with all steps. */
-  get isSolved() {
+  get isFinished() {
     const { version, player } = this.current;
     const { guide } = this;
     const hasStepsLeft =
       guide !== null && (guide.place < guide.steps.length - 1 || player.horizon < guide.end);
-    return !hasStepsLeft && (version.answer.solved ?? Infinity) <= player.horizon;
+    return !hasStepsLeft && (guide?.hasReachedGoal || (version.answer.solved ?? Infinity) <= player.horizon);
+  }
+
+  /** Whether the lesson is finished, with a right answer to each of its questions. */
+  get isSolved() {
+    return this.isFinished && !this.guide?.missedSteps.length;
   }
 
   /**
@@ -239,8 +244,8 @@ export class Session {
     address.set('t', momentInAddress(this.player.time));
     address.delete('event');
 
-    // A solved lesson has no work left, and begins anew when it is chosen again.
-    if (this.lesson) keep(`lesson ${this.lesson}`, this.isSolved ? '' : String(address));
+    // A finished lesson has no work left, and begins anew when it is chosen again.
+    if (this.lesson) keep(`lesson ${this.lesson}`, this.isFinished ? '' : String(address));
     else keep('free play', `${location.pathname}#${address}`);
   }
 

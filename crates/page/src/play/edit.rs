@@ -6,7 +6,7 @@ use squall_core::plan::{
     Action, Breaker, Corruption, Edge, End, Fault, Integrity, Lanes, Milestone, Plan, Request, Shape, Start,
     Target, Tuning,
 };
-use squall_core::replica::Bug;
+use squall_core::replica::{Bug, ReadBy};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use squall_language::scenario;
@@ -86,7 +86,7 @@ enum Change {
         from: u8,
         to: u8,
     },
-    /// Switches circuit breakers. This and the next two hold for the whole run.
+    /// Switches circuit breakers. This and the next four hold for the whole run.
     Breaker {
         on: bool,
     },
@@ -95,6 +95,14 @@ enum Change {
         on: bool,
     },
     Checksums {
+        on: bool,
+    },
+    /// Lets a leader confirm that it leads before it answers a read, or else answer at once.
+    ReadIndex {
+        on: bool,
+    },
+    /// Lets clients wait before they repeat a request that got no answer.
+    Backoff {
         on: bool,
     },
     /// Plants a bug for the whole run, or none.
@@ -173,6 +181,11 @@ impl Edit {
                 plan.cluster.integrity = if on { Integrity::Crc32c } else { Integrity::Unchecked };
                 return Ok(());
             }
+            Change::ReadIndex { on } => {
+                plan.cluster.raft.reads.by = if on { ReadBy::Index } else { ReadBy::Local };
+                return Ok(());
+            }
+            Change::Backoff { on } => return switch_backoff(plan, on),
             Change::End { faults } => return faults.into_iter().try_for_each(|place| end(plan, place, at)),
             Change::Put { node } => return id(node).map(|node| request(plan, Request::put(at, node, 0))),
             Change::Get { node } => return id(node).map(|node| request(plan, Request::get(at, node, 0))),
@@ -239,6 +252,11 @@ fn switch_pre_vote(plan: &Plan, is_on: bool) -> Action {
     options.pre_vote = is_on;
     let raft = Box::new(Tuning { names: vec!["pre_vote"], options, variations: plan.extras.raft });
     Action::Configure { target: Target::All, raft }
+}
+
+fn switch_backoff(plan: &mut Plan, is_on: bool) -> Result<(), String> {
+    plan.clients.as_mut().ok_or("this scenario has no clients")?.backoff.after_silence = is_on;
+    Ok(())
 }
 
 fn request(plan: &mut Plan, request: Request) {

@@ -13,6 +13,12 @@ pub(super) const FREE_PLAY: &str = r#"(format: 1, name: "Play with Raft", seed: 
     network: (default: (latency: Uniform("10ms", "15ms")), clients: (latency: Constant("10ms"))),
     clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))"#;
 
+/// Clients that keep coming, and repeat a request at once if its answer is late. They ask only n1, because
+/// a refusal by a follower would make them back off in any case.
+const IMPATIENT_CLIENTS: &str = r#"count: 4, arrival: OpenLoop(rate: 40), mix: (get: 1), value_bytes: 8,
+    groups: [(name: "readers", count: 4, nodes: [1])],
+    retry_after: "120ms", timeout: "5s", backoff: (base: "1s")"#;
+
 #[derive(Debug, Serialize)]
 pub(super) struct Lesson {
     pub(super) title: &'static str,
@@ -34,12 +40,16 @@ pub(super) struct Lesson {
 impl Lesson {
     pub(super) fn scenario(&self) -> String {
         let Self { title, cluster, faults, .. } = self;
-        // In a message with a long value, a flipped bit mostly hits that value.
-        let value_bytes = if self.goal == Goal::CorruptionRepaired { 2_048 } else { 8 };
+        let clients = match self.goal {
+            // In a message with a long value, a flipped bit mostly hits that value.
+            Goal::CorruptionRepaired => "count: 1, arrival: Scripted, value_bytes: 2048",
+            Goal::InboxDrained => IMPATIENT_CLIENTS,
+            _ => "count: 1, arrival: Scripted, value_bytes: 8",
+        };
         format!(
             r#"(format: 1, name: "{title}", seed: 1, duration: "20s", cluster: ({cluster}), faults: [{faults}],
                 network: (default: (latency: Uniform("10ms", "12ms")), clients: (latency: Constant("10ms"))),
-                clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: {value_bytes}))"#
+                clients: (keys: 1, {clients}))"#
         )
     }
 }
@@ -161,7 +171,7 @@ pub(super) const LESSONS: &[Lesson] = &[
         task: "Make n4 the leader.",
         hint: "Once n1 has committed entry 1, click n4, and “Add”. Before that it refuses. When n4 has the log, click “Hand over”.",
         moral: "Members change through the log, like any other data. To replace a node, add the new one before \
-                you remove the old one.",
+                you remove the old one. Pre-vote keeps that one from deposing the leader.",
         goal: Goal::Leads(4),
         cluster: "voters: 3, spares: 1, first_leader: 1, raft: (pre_vote: true)",
         faults: "",
@@ -207,6 +217,18 @@ pub(super) const LESSONS: &[Lesson] = &[
                 into a lost one.",
         goal: Goal::CorruptionRepaired,
         cluster: "voters: 3, first_leader: 1, integrity: Unchecked",
+        faults: "",
+    },
+    Lesson {
+        title: "A retry storm",
+        text: "These clients repeat a request as soon as its answer is late. Each copy is more work for the leader.",
+        task: "Fill the inbox of the leader, and get it empty again.",
+        hint: "Switch on backoff. Once n1 leads, flood it, and play on.",
+        moral: "Retries can keep up an overload long after its cause is gone. With backoff, clients ask less \
+                often just when the cluster is slow.",
+        goal: Goal::InboxDrained,
+        cluster: r#"voters: 3, first_leader: 1, raft: (read: Index),
+            host: (cost_per_frame: "5ms", inbox: 40, lanes: Two)"#,
         faults: "",
     },
 ];

@@ -18,7 +18,7 @@ use lessons::{FREE_PLAY, LESSONS, Lesson};
 use serde::{Deserialize, Serialize};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Implementation, Integrity, Lanes, Plan, Start, Target};
-use squall_core::replica::Bug;
+use squall_core::replica::{Bug, ReadBy};
 use squall_fuzzer::runner::Run;
 use squall_judges::report::Report;
 use squall_language::{adapters, scenario};
@@ -220,6 +220,8 @@ impl Engine {
                 ("breaker", plan.cluster.breaker.is_some()),
                 ("priority", plan.cluster.cpu.lanes == Lanes::Two),
                 ("checksums", plan.cluster.integrity != Integrity::Unchecked),
+                ("read_index", plan.cluster.raft.reads.by == ReadBy::Index),
+                ("backoff", plan.clients.as_ref().is_some_and(|clients| clients.backoff.after_silence)),
             ]),
             has_costs: plan.cluster.cpu.cost_per_frame.nanos() > 0,
             requests: plan.extras.requests.iter().map(|it| (it.at.nanos(), it.node.0, it.reads)).collect(),

@@ -6,7 +6,9 @@ use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Role, VoteRefusal};
 use squall_core::time::Time;
-use squall_core::trace::{ActionKind, Body, BreakerState, Observer, Outcome, Record, Rejection};
+use squall_core::trace::{
+    ActionKind, Backlog, Body, BreakerState, Loss, Observer, Outcome, Record, Rejection,
+};
 use squall_judges::report::Report;
 use std::collections::BTreeSet;
 
@@ -41,6 +43,8 @@ pub(super) enum Goal {
     FloodWithstood,
     /// A node that has found a wrong checksum gets an entry after all.
     CorruptionRepaired,
+    /// A leader empties its inbox after that was full.
+    InboxDrained,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -49,6 +53,7 @@ struct Node {
     was_handed_over_to: bool,
     was_refused_for_its_log: bool,
     has_shed: bool,
+    has_had_full_inbox: bool,
     has_found_wrong_checksum: bool,
     /// The term in which it asks for pre-votes, if it does.
     asks_in: Option<Term>,
@@ -176,6 +181,14 @@ impl Examiner {
 }
 
 impl Observer for Examiner {
+    fn backlog(&mut self, time: Time, backlog: Backlog) {
+        let (Some(Goal::InboxDrained), Backlog::Inbox(id, 0)) = (self.goal, backlog) else { return };
+        let leads = self.leader.is_some_and(|(leader, _)| leader == id);
+        if leads && self.nodes[id.slot()].has_had_full_inbox {
+            self.solved.get_or_insert(time);
+        }
+    }
+
     fn observe(&mut self, record: &Record) {
         let Some(goal) = self.goal.filter(|_| self.solved.is_none()) else { return };
         let is_reached = match (record.node.as_node(), record.body, goal) {
@@ -185,6 +198,12 @@ impl Observer for Examiner {
             }
             (_, Body::FaultEnded { action: ActionKind::Flood, .. }, Goal::FloodWithstood) => {
                 self.withstands_flood
+            }
+            (_, Body::Lost { to, why: Loss::InboxFull, .. }, _) => {
+                if let Some(receiver) = to.as_node() {
+                    self.change(receiver, |node| node.has_had_full_inbox = true);
+                }
+                false
             }
             (Some(node), body, _) => self.reaches(goal, node, body),
             (

@@ -56,6 +56,7 @@ fn each_task_is_solved_by_its_solution_and_not_by_a_near_miss() {
         ("0 breaker 0, 100 pause 3, 300 put 1, 500 end 0", "100 pause 3, 300 put 1, 500 end 0"),
         ("0 priority 0, 100 flood 3", "100 flood 3"),
         ("0 checksums 0, 100 corrupt 3, 100 put 1, 150 end 0", "100 corrupt 3, 100 put 1, 150 end 0"),
+        ("0 backoff 0, 1500 flood 1", "1500 flood 1"),
     ];
     assert_eq!(attempts.len(), LESSONS.len());
     for (number, (solution, miss)) in (1..).zip(attempts) {
@@ -115,7 +116,7 @@ fn an_edit_changes_nothing_before_its_moment() {
 #[test]
 fn random_edits_give_an_error_or_a_file_with_the_digest_of_the_page() {
     let actions = "crash pause isolate stall_disk time_out cut end drop delay put get hand_over add add_new remove pre_vote plant \
-                   forget_fault forget_request flood corrupt breaker priority checksums";
+                   forget_fault forget_request flood corrupt breaker priority checksums read_index backoff";
     let actions: Vec<&str> = actions.split(' ').collect();
     let mut made = std::collections::BTreeSet::new();
     for seed in 0..8 {

@@ -1,0 +1,135 @@
+// Holds what the page of a run shows of inboxes, clients and circuit breakers against the run's trace.
+
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { checkCaptions, traceOf } from './captions.js';
+import { Driver, launch } from './driver.js';
+
+let browser;
+
+before(async () => {
+  browser = await launch();
+});
+after(() => browser.close());
+
+/** Runs a scenario with these fields. Returns a user of its page, and its records by their kind. */
+async function run(fields) {
+  const [scenario, page] = ['defences.ron', 'defences.html'].map((name) => join(process.env.FOLDER, name));
+  writeFileSync(scenario, `(format: 1, name: "test", ${fields})`);
+  const trace = traceOf(scenario, '--page', page);
+  const user = await Driver.open(browser, pathToFileURL(page).href);
+  const all = (kind, seconds = Infinity) =>
+    trace.filter(({ what, time_ns }) => what === kind && time_ns <= seconds * 1e9);
+  return { user, trace, all };
+}
+
+const textsOf = (user, selector) =>
+  user.page.$$eval(selector, (all) => all.map((element) => element.textContent));
+
+/** The sum of the numbers in the gauges that have this word. */
+async function shown(user, word) {
+  const parts = (await textsOf(user, '.gauge')).flatMap((text) => text.split(', '));
+  return parts
+    .filter((part) => part.includes(word))
+    .reduce((sum, part) => sum + Number(part.replace(/\D/g, '')), 0);
+}
+
+test('the list has each outage and each opening, and the stage each breaker of the clients', async () => {
+  const { user, trace, all } =
+    await run(`duration: "5s", cluster: (voters: 3, host: (cost_per_frame: "500us")),
+    clients: (count: 8, arrival: OpenLoop(rate: 300), retry_after: "50ms", sessions: true,
+      breaker: (window: 20)),
+    faults: [(at: "500ms", for: "1s", do: Slow(Leader, 10))]`);
+  await checkCaptions(user.page, trace);
+
+  const lines = await textsOf(user, '.story li span');
+  const outages = await user.page.evaluate(() => player.head.outages.length);
+  assert.ok(outages > 1);
+  assert.equal(lines.filter((line) => /^(No leader|Nobody served) for/.test(line)).length, outages);
+
+  const counts = await textsOf(user, '.story .fault small');
+  const openings = all('breaker').filter(({ was }) => was === 'closed');
+  assert.ok(openings.length > counts.length);
+  assert.equal(
+    counts.reduce((sum, text) => sum + (parseInt(text) || 1), 0),
+    openings.length,
+  );
+
+  for (let seconds = 0.25; seconds < 5; seconds += 0.25) {
+    await user.goTo(seconds);
+    const states = new Map(all('breaker', seconds).map(({ node, to, is }) => [`${node} ${to}`, is]));
+    const drawn = (await textsOf(user, '.breaker')).reduce(
+      (sum, text) => sum + Number(text.split('×')[1] ?? 1),
+      0,
+    );
+    assert.equal(drawn, [...states.values()].filter((state) => state !== 'closed').length);
+    assert.equal(
+      await shown(user, 'waiting'),
+      all('invoked', seconds).length - all('returned', seconds).length,
+    );
+  }
+
+  await user.page.$$eval('.story .outage button', (buttons) =>
+    buttons.find((button) => /Nobody/.test(button.textContent)).click(),
+  );
+  assert.match(await user.text('.why'), /Nobody served for.*From [\d.]+ s to [\d.]+ s: ./);
+  await user.page.close();
+});
+
+test("a leader's breaker leads to its failed call, and ends with its process", async () => {
+  const { user } = await run(`duration: "3s",
+    cluster: (voters: 3, first_leader: 1, rpc: (timeout: "80ms", breaker: (window: 2, cool_down: "5s"))),
+    faults: [(at: "100ms", for: "1s", do: Pause(Node(3))), (at: "1s", for: "10ms", do: Crash(Node(1))),
+      (at: "2s", do: Campaign(Node(1)))]`);
+  await user.goTo(0.9);
+  await user.page.click('.breaker');
+  assert.match(await user.text('.why'), /breaker for n3 is open at n1.*n1 sends n3 a heartbeat/);
+
+  await user.goTo(2.5);
+  assert.match(await user.server(1), /leader/);
+  assert.equal(await user.page.$('.breaker'), null);
+  await user.page.close();
+});
+
+test('an inbox holds what has arrived and is neither served nor shed, until a crash', async () => {
+  const { user, all } = await run(`duration: "1s", network: (clients: (latency: Constant("1ms"))),
+    cluster: (voters: 1, first_leader: 1, raft: (read: Local),
+      host: (cost_per_frame: "10ms", inbox: 20, when_full: Refuse)),
+    clients: (count: 1, arrival: OpenLoop(rate: 300), mix: (get: 1)),
+    faults: [(at: "900ms", do: Crash(Node(1)))]`);
+  for (const seconds of [0.05, 0.08, 0.3, 0.89]) {
+    await user.goTo(seconds);
+    const arrived = all('sent', seconds - 0.001).filter(({ to }) => to === 'n1').length;
+    const served = all('delivered', seconds).filter(({ node }) => node === 'n1').length;
+    const shed = all('turned_away', seconds).length;
+    const inService = 1;
+    assert.equal(await shown(user, 'inbox'), arrived - served - shed - inService);
+    assert.equal(await shown(user, 'shed'), shed);
+
+    // A local read waits for no disk. So it either backs off, or has one message on its way or at the node.
+    const messages = (await user.page.$$('.dot')).length;
+    assert.equal(await shown(user, 'backing off'), (await shown(user, 'waiting')) - messages);
+  }
+  assert.ok((await shown(user, 'backing off')) > 0);
+
+  await user.goTo(0.9);
+  assert.equal(await shown(user, 'inbox'), 0);
+  await user.page.close();
+});
+
+test('rejected messages are counted, and a click on one tells why', async () => {
+  const { user, all } = await run(`duration: "1s", cluster: (voters: 5, first_leader: 1),
+    faults: [(at: "100ms", for: "800ms", do: Corrupt(links: All, rate: 0.2, kind: BitFlip(1, 8)))]`);
+  const { time_ns } = all('rejected').find(({ why }) => why === 'checksum');
+  await user.goTo((time_ns + 1) / 1e9);
+  await user.page.click('.dot.rejected');
+  assert.match(await user.text('.why'), /rejected a message.*wrong checksum.*Fault: /);
+
+  await user.goTo(1);
+  assert.equal(await shown(user, 'rejected'), all('corrupted').length);
+  assert.equal(await user.page.$('.inbox, .dot.rejected'), null);
+  await user.page.close();
+});
