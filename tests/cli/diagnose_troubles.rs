@@ -2,7 +2,7 @@
 //!
 //! The folders in `tests/fixtures/troubles` are cut down to the lines that matter. Most are from real
 //! clusters of etcd, Consul, Nomad and Vault, checked against their status APIs and a writing client.
-//! Those dated March have the programs' own messages, in the situations of public bug reports.
+//! Those dated January or March have the programs' own messages, in the situations of public bug reports.
 
 use super::{exits, squall, stdout};
 use serde_json::Value;
@@ -49,7 +49,8 @@ const TRUTH: &str = "
     vault-seal-leader                yes      sealed,serving,serving             sealed        marked as sealed
     vault-wrong-permissions          yes      failing_to_start,serving,serving   access        permission denied";
 
-const HEALTHY: [&str; 6] = [
+const HEALTHY: [&str; 7] = [
+    "vault-bystander",
     "etcd-healthy",
     "nomad-healthy",
     "vault-healthy-step-down",
@@ -166,6 +167,9 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("etcd-one-log-corrupt-wal", "shut down"),
         ("etcd-other-cluster-id", "firewall"),
         ("etcd-second-never-starts", "There is no log"),
+        ("force-new-cluster", "mpty"),
+        ("join-times-out", "operator init"),
+        ("noise-as-cause", "landlock"),
         ("old-addresses-nomad", "firewall"),
     ] {
         let report = report(trouble, &[]).split_whitespace().collect::<Vec<_>>().join(" ");

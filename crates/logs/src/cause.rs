@@ -78,6 +78,8 @@ pub enum Cause {
     Configuration,
     /// A member complains of something that Squall does not know.
     Complaint,
+    /// Another process has a member's port.
+    Port,
 }
 
 /// How sure a cause is.
@@ -126,6 +128,7 @@ impl Cause {
             Self::Certificate => "Certificates or TLS",
             Self::Resolution => "Names do not resolve",
             Self::Address => "Wrong addresses",
+            Self::Port => "A port is in use",
             Self::ClusterId => "Members of different clusters",
             Self::Membership => "Membership",
             Self::Bootstrap => "The servers did not form one cluster",

@@ -3,7 +3,7 @@
 use super::history::History;
 use crate::cause::Cause;
 use crate::diagnosis::System;
-use crate::known::{BACK_UP_FIRST, Row};
+use crate::known::{BACK_UP_FIRST, Row, STEPS_TO_COMPARE};
 
 /// What to change.
 #[derive(Clone, Debug)]
@@ -28,13 +28,7 @@ pub(super) fn of_row(history: &History, row: &Row) -> Option<Advice> {
 /// The advice for a cause. `goes_on` tells whether its trouble is still there when the logs end.
 pub(super) fn of_cause(history: &History, cause: Cause, goes_on: bool) -> Option<Advice> {
     let system = history.system_of_commands();
-    let rewrite = match system {
-        Some(System::Etcd) => "start one member with `--force-new-cluster`, and add the others to it anew",
-        Some(System::Consul | System::Nomad | System::Vault) => {
-            "stop all servers, and give each a `peers.json` with the right members"
-        }
-        _ => "follow the program's guide on recovering from a lost quorum",
-    };
+
     let (first, otherwise) = match cause {
         Cause::Address => ("Give the members their old addresses back.", "If that can't be done"),
         Cause::Membership if goes_on => {
@@ -45,7 +39,16 @@ pub(super) fn of_cause(history: &History, cause: Cause, goes_on: bool) -> Option
         }
         _ => return Some(Advice::new(history, &harmless(history, cause, goes_on)?, false)),
     };
-    Some(Advice::new(history, &format!("{first} {otherwise}, {rewrite}. {BACK_UP_FIRST}"), true))
+
+    // No line shows which member has the newest data, and a recovery from another one loses writes.
+    let mut text = format!(
+        "{first} {otherwise}, find the member with the newest data, and follow the program's guide on a \
+         lost quorum with that one."
+    );
+    if let Some((_, step)) = STEPS_TO_COMPARE.iter().find(|(known, _)| Some(*known) == system) {
+        text.extend([" ", step]);
+    }
+    Some(Advice::new(history, &format!("{text} {BACK_UP_FIRST}"), true))
 }
 
 /// The advice for a cause whose cure can't lose data; `None` if there is nothing to advise.

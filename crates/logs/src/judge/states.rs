@@ -232,7 +232,7 @@ impl<'a> Sources<'a, '_> {
         // Where members disagree on who belongs to the cluster, the leader is taken to be right.
         let is_by_leader = group.own.is_some() && group.own == self.office.leader(group.last);
         let (member, state) = match row.cause {
-            Cause::DiskFull | Cause::Quota => (group.own?, State::OutOfSpace),
+            Cause::DiskFull | Cause::Quota if group.runs[0].is_of_store => (group.own?, State::OutOfSpace),
             Cause::Snapshot if group.goes_on => (group.peer.or(group.own)?, State::Behind),
             Cause::ClusterId if is_by_leader => (group.peer?, State::InAnotherCluster),
             Cause::Membership if row.weight == Weight::Harm => (group.own?, State::Removed),

@@ -17,7 +17,7 @@ use super::states::{Source, States};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, Level};
 use crate::event::{Event, Fact, Id};
-use crate::known::{Row, Weight};
+use crate::known::{Row, UNREADABLE, Weight};
 use crate::state::State;
 use crate::text::{dialled, host};
 use crate::time::{SECOND, Span, Time};
@@ -196,6 +196,8 @@ impl<'a> Scales<'a, '_> {
             Weight::Effect => self.effect_rank(group, relevance),
             Weight::Strain => self.strain_rank(group, &relevance.bearing),
             Weight::Obstacle => self.obstacle_rank(group, relevance),
+            // The rest of a program has files and ports that Raft can do without.
+            Weight::Harm if !group.runs[0].is_of_store => self.obstacle_rank(group, relevance),
             Weight::Harm | Weight::Alarm => Some(Rank::Harm),
         }
     }
@@ -251,6 +253,12 @@ impl<'a> Scales<'a, '_> {
     /// The row of a group, unless its words would mislead.
     fn row(&self, group: &Group<'_>) -> Option<&'static Row> {
         let row = group.known?.row;
+
+        // Sound data can look damaged to another version than the one that wrote it.
+        let is_damage = row.cause == Cause::DamagedData && row.weight == Weight::Harm;
+        if is_damage && self.history.settings.has_other_version {
+            return Some(&UNREADABLE);
+        }
 
         // A failed connection to something that is no member is no mere effect. Neither is a line with which
         // a process ended.

@@ -104,7 +104,7 @@ pub(super) const ROWS: &[Row] = &[
         ..Row::PLAIN
     },
     Row {
-        cause: Cause::Address,
+        cause: Cause::Port,
         weight: Harm,
         wordings: wordings!["address already in use" => "Go: syscall/zerrors_linux_amd64.go"],
         means: "Another process listens on the member's port",

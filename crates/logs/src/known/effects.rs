@@ -31,8 +31,8 @@ pub(super) const MISLEADING: &[Row] = &[
         ],
         cause: Cause::Bootstrap,
         means: "This server has no data yet: Vault was never initialised, or the server has not joined",
-        remedy: "If the cluster is new, initialise one server. Otherwise let this one join, or give it its \
-            old data back.",
+        remedy: "If any server has ever been initialised, let this one join it, or give this one its old \
+            data back. Only a new cluster needs `vault operator init`, on one server.",
         ..Row::PLAIN
     },
     Row {
@@ -111,8 +111,6 @@ pub(super) const ROWS: &[Row] = &[
             "failed to receive*request from grpc stream" => "etcd: server/etcdserver/api/v3rpc/lease.go",
             "required revision has been compacted" => "etcd: api/v3rpc/rpctypes/error.go",
             "requested lease not found" => "etcd: api/v3rpc/rpctypes/error.go",
-            "check is now critical" => "Consul: agent/checks/check.go",
-            "check is now warning" => "Consul: agent/checks/check.go",
         ],
         ..Row::PLAIN
     },

@@ -1,7 +1,7 @@
 //! Complaints about who belongs to the cluster, and about the settings, versions and seals of members.
 
 use super::Weight::Harm;
-use super::{Row, wordings};
+use super::{Row, STEPS_TO_COMPARE, wordings};
 use crate::cause::Cause;
 use crate::diagnosis::System::{Consul, Etcd, Nomad, Vault};
 
@@ -12,9 +12,10 @@ pub(super) const ROWS: &[Row] = &[
         wordings: wordings!["cluster id mismatch" => "etcd: server/etcdserver/api/rafthttp/http.go"],
         means: "Members belong to different clusters. One was started as a new cluster, was restored alone, \
             or has another list of first members or another token",
-        remedy: "Decide which cluster has the right data, and keep clients away from the other. Remove each \
-            stray member, empty its data directory, and add it again.",
-        steps: &[(Etcd, "After `etcdctl member add`, start it with `--initial-cluster-state=existing`.")],
+        remedy: "Check the peer addresses first: one may lead to a foreign cluster. Otherwise keep every \
+            data directory, since each side may have writes that the other lacks. Find out which side has \
+            the data that you need, and only then add the other members to it anew.",
+        steps: STEPS_TO_COMPARE,
         can_lose_data: true,
         ..Row::PLAIN
     },
@@ -26,8 +27,9 @@ pub(super) const ROWS: &[Row] = &[
             "data-dir used by this member must be removed" => "etcd: server/etcdserver/server.go",
         ],
         means: "The member was removed from the cluster, and can't come back with its old data",
-        remedy: "If it is to be a member, add it again and start it with an empty data directory.",
-        steps: &[(Etcd, "After `etcdctl member add`, start it with `--initial-cluster-state=existing`.")],
+        remedy: "Keep its data directory: if another member was forced to form a new cluster, this one may \
+            have newer data. If the cluster has all the data, add this member again with a new directory.",
+        steps: STEPS_TO_COMPARE,
         can_lose_data: true,
         ..Row::PLAIN
     },
@@ -39,8 +41,10 @@ pub(super) const ROWS: &[Row] = &[
             "forcing restart of member" => "etcd 3.3: etcdserver/raft.go",
         ],
         means: "The member was started with `--force-new-cluster`, which removes all other members",
-        remedy: "Take that flag away, and keep this member's data. Empty the data directories of the others, \
-            and add them again one at a time.",
+        remedy: "Take that flag away, stop the clients, and keep every data directory. This member may have \
+            been behind, and then the others have writes that it lacks. Find out which member had the \
+            newest data before that start, and rebuild the cluster from that one.",
+        steps: STEPS_TO_COMPARE,
         can_lose_data: true,
         ..Row::PLAIN
     },
@@ -88,8 +92,8 @@ pub(super) const ROWS: &[Row] = &[
         ],
         means: "The server was away for longer than `server_rejoin_age_max`, and refuses to come back with \
             its old data",
-        remedy: "If its data is to be kept, raise that setting for one start. Otherwise empty its data \
-            directory, and let it join anew.",
+        remedy: "If the other servers have a leader and take writes, move its data directory aside and let \
+            it join anew. Otherwise its data may be the newest: raise that setting for one start.",
         can_lose_data: true,
         ..Row::PLAIN
     },
@@ -98,7 +102,6 @@ pub(super) const ROWS: &[Row] = &[
         wordings: wordings![
             "peer urls already exists" => "etcd: api/v3rpc/rpctypes/error.go",
             "not enough started members" => "etcd: api/v3rpc/rpctypes/error.go",
-            "too many learner members" => "etcd: api/v3rpc/rpctypes/error.go",
             "etcdserver: unhealthy cluster" => "etcd: api/v3rpc/rpctypes/error.go",
         ],
         means: "The cluster refuses a change of its members, since one that it has is not running or has the \
@@ -127,7 +130,7 @@ pub(super) const ROWS: &[Row] = &[
         ],
         means: "The servers disagree on how to form the cluster, so they form none or several",
         remedy: "Give all servers the same `bootstrap_expect`, and none `bootstrap`. If several have led \
-            already, keep the data of one, and empty that of the others.",
+            already, each may have writes that the others lack: compare their data before you join them.",
         can_lose_data: true,
         ..Row::PLAIN
     },
@@ -161,8 +164,8 @@ pub(super) const ROWS: &[Row] = &[
         cause: Cause::MemberDown,
         wordings: wordings!["cannot fetch cluster info from peer urls" => "etcd: server/etcdserver/bootstrap.go"],
         means: "The member has no data and is to join a cluster, but none of the peers in its list answers",
-        remedy: "The lines above it say how each peer failed. If the cluster is new, start its members with \
-            `--initial-cluster-state=new`.",
+        remedy: "The lines above it say how each peer failed. Start the peers, or correct their addresses. \
+            Only a cluster that has never had data starts with `--initial-cluster-state=new`.",
         may_mislead: true,
         ..Row::PLAIN
     },
@@ -172,7 +175,6 @@ pub(super) const ROWS: &[Row] = &[
         wordings: wordings![
             "cluster cannot be downgraded" => "etcd 3.3: etcdserver/membership/cluster.go",
             "invalid downgrade" => "etcd: server/etcdserver/version/downgrade.go",
-            "incompatible with current running cluster" => "etcd: server/etcdserver/bootstrap.go",
             "server version incompatibility" => "etcd: server/etcdserver/api/rafthttp/stream.go",
             "unknown message type, upgrade to newer version" => "Consul: agent/consul/fsm/fsm.go",
             "failed to apply request: []byte" => "Nomad: nomad/fsm.go",
@@ -235,6 +237,37 @@ pub(super) const ROWS: &[Row] = &[
         means: "systemd could not start the program: its file, working directory or user is missing or may \
             not be used",
         remedy: "Check `ExecStart`, `WorkingDirectory` and `User` of the unit (`systemctl cat UNIT`).",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Membership,
+        wordings: wordings![
+            "too many learner members" => "etcd: api/v3rpc/rpctypes/error.go",
+        ],
+        means: "The cluster has as many learners as it allows, and refuses a further one",
+        remedy: "Add one member at a time, and promote each learner before you add the next.",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Version,
+        wordings: wordings![
+            "incompatible with current running cluster" => "etcd: server/etcdserver/bootstrap.go",
+        ],
+        means: "No peer told the member a version that fits its own: either none answered, or the versions \
+            differ",
+        remedy: "The lines above it say which. Ask each peer address for `/version` from this machine.",
+        may_mislead: true,
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Bootstrap,
+        wordings: wordings![
+            "failed to send answer to raft leader node" => "Vault: vault/raft.go",
+        ],
+        means: "The server has found a leader, but its answer to the leader's challenge fails, so it can't \
+            join",
+        remedy: "The end of the line and the leader's log say why. Check that both reach each other's API \
+            and cluster addresses, and use the same seal. Don't initialise this server.",
         ..Row::PLAIN
     },
     // This comes last, since a server is also removed for other trouble.

@@ -16,6 +16,7 @@ mod storage;
 
 use crate::cause::Cause;
 use crate::diagnosis::System;
+pub(crate) use storage::{STEPS_TO_COMPARE, UNREADABLE};
 
 /// A known complaint.
 #[derive(Debug)]
@@ -76,11 +77,14 @@ pub(crate) fn rows() -> impl Iterator<Item = &'static Row> {
         .flatten()
 }
 
-/// The first row that has a text of this line.
-pub(crate) fn look_up(line: &str) -> Option<Match> {
+/// The first row that has a text of this line. Only a line of Raft's own store can say that it is damaged.
+pub(crate) fn look_up(line: &str, is_of_store: bool) -> Option<Match> {
     let line = line.to_ascii_lowercase();
     let triples = Triples::of(&line);
     for (place, row) in rows().enumerate() {
+        if row.cause == Cause::DamagedData && !is_of_store {
+            continue;
+        }
         if let Some(wording) =
             row.wordings.iter().find(|wording| triples.may_have(wording) && is_in(wording.text, &line))
         {

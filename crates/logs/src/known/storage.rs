@@ -5,18 +5,45 @@ use super::{Row, wordings};
 use crate::cause::Cause;
 use crate::diagnosis::System::{self, Consul, Etcd, Nomad, Vault};
 
-const REPLACE_IN_ETCD: &str = "That is `etcdctl member remove`, `etcdctl member add`, and a start with \
-    `--initial-cluster-state=existing`; or `etcdutl snapshot restore`.";
-
-const REPLACE_OR_RESTORE: &str = "If a majority of the others is sound, remove the member, empty its data \
-    directory and add it again. Otherwise restore the cluster from a snapshot.";
+const REPLACE: &str = "If the other members have a leader and take writes without this one, remove it, move \
+    its data directory aside and add it again. Otherwise keep every directory, and first find out which \
+    member or snapshot has the newest data.";
 
 const STEPS_TO_REPLACE: &[(System, &str)] = &[
-    (Etcd, REPLACE_IN_ETCD),
-    (Consul, "See `consul operator raft remove-peer` and `consul snapshot restore`."),
-    (Nomad, "See `nomad operator raft remove-peer` and `nomad operator snapshot restore`."),
-    (Vault, "See `vault operator raft remove-peer` and `vault operator raft snapshot restore`."),
+    (Etcd, "See `etcdctl endpoint status`, `etcdctl member remove` and `etcdctl member add`."),
+    (Consul, "See `consul info` and `consul operator raft remove-peer`."),
+    (Nomad, "See `nomad agent-info` and `nomad operator raft remove-peer`."),
+    (Vault, "See `vault status` and `vault operator raft remove-peer`."),
 ];
+
+/// How to find the member with the newest data.
+pub(crate) const STEPS_TO_COMPARE: &[(System, &str)] = &[
+    (Etcd, "`etcdutl snapshot status` gives the revision of a copy of each `member/snap/db`."),
+    (Consul, "`consul info` gives each server's `last_log_term` and `last_log_index`."),
+    (Nomad, "`nomad agent-info` gives each server's `last_log_term` and `last_log_index`."),
+    (Vault, "`vault status` gives each server's committed index."),
+];
+
+/// The remedy if the data may be sound after all.
+const CHECK_FIRST: &str = "Keep the data directory. If the program's version was changed, start the one \
+    that wrote the data. Otherwise see what the kernel says of the disk (`journalctl -k`), and check a copy \
+    of the database with `bbolt check`.";
+
+/// Data that may be damaged, or only foreign to this version.
+pub(crate) const UNREADABLE: Row = Row {
+    cause: Cause::DamagedData,
+    weight: Harm,
+    wordings: wordings![
+        "invalid database" => "bbolt: errors/errors.go",
+        "checksum error" => "bbolt: errors/errors.go",
+        "failed to load any existing snapshots" => "hashicorp/raft: api.go",
+        "failed to get last log at index" => "hashicorp/raft: api.go",
+    ],
+    means: "The member can't use its data: another version wrote it, or it is damaged",
+    remedy: CHECK_FIRST,
+    may_mislead: true,
+    ..Row::PLAIN
+};
 
 pub(super) const ROWS: &[Row] = &[
     Row {
@@ -62,7 +89,9 @@ pub(super) const ROWS: &[Row] = &[
             "found data inconsistency with peers" => "etcd: server/etcdserver/corrupt.go",
         ],
         means: "The members have different data. While the alarm CORRUPT is raised, etcd refuses requests",
-        remedy: "Find the member whose hash differs from the others, and replace it with an empty one.",
+        remedy: "Compare the hashes at one revision. If a majority of the voters agree, replace the member \
+            that differs, and keep its data directory. Otherwise compare their keys before you change \
+            anything.",
         steps: &[(
             Etcd,
             "`etcdctl endpoint hashkv --cluster` has the hashes. End with `etcdctl alarm disarm`.",
@@ -79,9 +108,9 @@ pub(super) const ROWS: &[Row] = &[
         ],
         means: "The member has lost data that the cluster knows it had, as when its data directory was \
             emptied",
-        remedy: "If the old data directory still exists, start the member with it. Otherwise remove the \
-            member from the cluster, and add it again as a new one.",
-        steps: &[(Etcd, REPLACE_IN_ETCD)],
+        remedy: "If the old data directory still exists, start the member with it. Otherwise, once the \
+            other members take writes without it, remove it and add it again as a new one.",
+        steps: STEPS_TO_REPLACE,
         can_lose_data: true,
         ..Row::PLAIN
     },
@@ -106,13 +135,10 @@ pub(super) const ROWS: &[Row] = &[
             "already freed" => "bbolt: internal/freelist/shared.go",
             "page expected to be" => "bbolt: internal/common/page.go",
             "invalid page type" => "bbolt: cursor.go",
-            "invalid database" => "bbolt: errors/errors.go",
-            "checksum error" => "bbolt: errors/errors.go",
             "file size too small" => "bbolt: db.go",
-            "failed to get last log at index" => "hashicorp/raft: api.go",
         ],
         means: "The member's data is damaged or incomplete",
-        remedy: REPLACE_OR_RESTORE,
+        remedy: REPLACE,
         steps: STEPS_TO_REPLACE,
         can_lose_data: true,
         ..Row::PLAIN
@@ -198,30 +224,19 @@ pub(super) const ROWS: &[Row] = &[
         ],
         means: "The process crashed while it read its database, as it does if that file is damaged or cut \
             short",
-        remedy: REPLACE_OR_RESTORE,
-        steps: STEPS_TO_REPLACE,
-        can_lose_data: true,
+        remedy: CHECK_FIRST,
         may_mislead: true,
+        ..Row::PLAIN
     },
-    Row {
-        cause: Cause::DamagedData,
-        weight: Harm,
-        wordings: wordings!["failed to load any existing snapshots" => "hashicorp/raft: api.go"],
-        means: "The member can read none of its snapshots: they are damaged, or of another version",
-        remedy: REPLACE_OR_RESTORE,
-        steps: STEPS_TO_REPLACE,
-        can_lose_data: true,
-        may_mislead: true,
-    },
+    UNREADABLE,
     Row {
         cause: Cause::DamagedData,
         weight: Harm,
         wordings: wordings!["panic: log not found" => "hashicorp/raft: log.go"],
         means: "The member's log lacks entries between its snapshot and its end",
-        remedy: REPLACE_OR_RESTORE,
-        steps: STEPS_TO_REPLACE,
-        can_lose_data: true,
+        remedy: CHECK_FIRST,
         may_mislead: true,
+        ..Row::PLAIN
     },
     Row {
         cause: Cause::Limit,

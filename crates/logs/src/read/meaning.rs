@@ -62,6 +62,8 @@ pub(super) enum Banner {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Settings {
     pub(crate) version: Option<String>,
+    /// Whether another version was logged before that one.
+    pub(crate) has_other_version: bool,
     pub(crate) election_timeout: Option<Span>,
     pub(crate) heartbeat: Option<Span>,
     pub(crate) pre_vote: Option<bool>,
@@ -70,6 +72,8 @@ pub(crate) struct Settings {
 impl Settings {
     /// Takes over what `newer` knows.
     pub(crate) fn update(&mut self, newer: Self) {
+        let differs = self.version.as_ref().zip(newer.version.as_ref()).is_some_and(|(old, new)| old != new);
+        self.has_other_version |= differs || newer.has_other_version;
         self.version = newer.version.or(self.version.take());
         self.election_timeout = newer.election_timeout.or(self.election_timeout);
         self.heartbeat = newer.heartbeat.or(self.heartbeat);

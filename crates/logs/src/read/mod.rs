@@ -13,6 +13,7 @@ mod loggers;
 mod meaning;
 mod metrics;
 mod names;
+mod parts;
 mod plain;
 mod programs;
 mod query;
@@ -60,6 +61,8 @@ pub struct Logs {
     sources: BTreeMap<String, Vec<usize>>,
     /// Number of lines so far that had to do without any time.
     untimed_lines: u64,
+    /// Whether the last entry was a bystander's, and so are the lines that continue it.
+    is_bystander: bool,
 }
 
 /// Why a file can't be read as a log.
@@ -121,6 +124,7 @@ impl Logs {
     /// Not generic, so that it is compiled with this crate's optimisation and not with the caller's.
     fn read_lines(&mut self, name: &str, input: &mut dyn io::Read) -> Result<(), Unreadable> {
         self.sources.clear();
+        self.is_bystander = false;
         self.runs.begin_file();
         let mut file = File { name: printable(name), ..File::default() };
         let result = input::lines(input, |line, ended| self.read_line(line, ended, &mut file));
@@ -166,6 +170,9 @@ impl Logs {
         file: &mut File,
         ended: bool,
     ) -> Result<bool, Unreadable> {
+        if !entry.is_continuation {
+            self.is_bystander = parts::is_bystander(entry);
+        }
         let Some(mut meaning) = self.interpret(envelope, entry) else { return Ok(false) };
         // Nomad calls its client of Consul as old versions of Consul call themselves.
         if entry.module == "consul" && self.last_system(&envelope.source) == Some(System::Nomad) {
@@ -240,6 +247,9 @@ impl Logs {
             plain::add_to(&mut meaning, entry, program);
         }
         meaning.is_complaint |= meaning.level > Level::Info;
+        if self.is_bystander {
+            meaning = Meaning::new(meaning.system);
+        }
 
         // A program that embeds a Raft, as k3s does, has much else to complain of.
         if entry.style == Style::Other && meaning.system.is_none() {

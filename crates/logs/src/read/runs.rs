@@ -6,6 +6,7 @@
 use super::Line;
 use super::entry::Entry;
 use super::meaning::Meaning;
+use super::parts;
 use super::quote::{self, Quote};
 use crate::diagnosis::Level;
 use crate::event::{Event, Fact, Id};
@@ -52,6 +53,8 @@ pub(crate) struct Run {
     pub(crate) is_timed: bool,
     /// Whether its lines have neither a level nor a word of trouble.
     pub(crate) is_remark: bool,
+    /// Whether the files that its lines speak of may be Raft's own.
+    pub(crate) is_of_store: bool,
 }
 
 /// What the lines of a run have in common.
@@ -62,6 +65,7 @@ struct Kind {
     own: Option<Id>,
     about: Option<Id>,
     level: Level,
+    is_of_store: bool,
 }
 
 #[derive(Debug, Default)]
@@ -110,7 +114,8 @@ impl Runs {
         }
 
         let level = meaning.level;
-        let kind = Kind { pattern, stream: line.stream, own: line.own, about, level };
+        let is_of_store = parts::is_of_store(line.entry, level);
+        let kind = Kind { pattern, stream: line.stream, own: line.own, about, level, is_of_store };
         let time = line.moment.time;
 
         let latest = self.latest.get(&kind).copied();
@@ -125,7 +130,7 @@ impl Runs {
 
         // Looking a text up takes long, so it is done once for each kind.
         let text = quote::of_complaint(line.entry);
-        let known = latest.map_or_else(|| known::look_up(&text.text), |at| self.list[at].known);
+        let known = latest.map_or_else(|| known::look_up(&text.text, is_of_store), |at| self.list[at].known);
         let mut run = Run {
             quote: line.event(Fact::Alive, text.shortened()),
             first: time,
@@ -138,6 +143,7 @@ impl Runs {
             slowest: Span(0),
             is_timed: line.moment.is_own(),
             is_remark: meaning.is_remark,
+            is_of_store,
         };
         run.note_slowness(line);
         self.above = Some(Above { run: self.list.len(), line: line.number, is_open: true });
@@ -225,8 +231,8 @@ impl Run {
     }
 
     const fn kind(&self) -> Kind {
-        let Self { pattern, about, level, .. } = *self;
-        Kind { pattern, stream: self.quote.stream, own: self.quote.own, about, level }
+        let Self { pattern, about, level, is_of_store, .. } = *self;
+        Kind { pattern, stream: self.quote.stream, own: self.quote.own, about, level, is_of_store }
     }
 
     /// How much is lost with it. Later runs are nearer to the end, which matters most.
@@ -252,7 +258,7 @@ impl Run {
     /// Adds a further part to the quote.
     fn continue_with(&mut self, more: Quote) {
         let quote = more.after(&self.quote.text);
-        self.known = known::look_up(&quote.text);
+        self.known = known::look_up(&quote.text, self.is_of_store);
         self.quote.text = quote.shortened();
     }
 

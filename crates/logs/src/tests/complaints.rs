@@ -33,7 +33,7 @@ fn every_five_seconds(seconds: std::ops::Range<u32>, line: &str) -> String {
 fn each_wording_finds_its_own_row_and_has_a_place() {
     for row in known::rows() {
         for wording in row.wordings {
-            let found = known::look_up(&wording.text.replace('*', " … ")).unwrap();
+            let found = known::look_up(&wording.text.replace('*', " … "), true).unwrap();
             assert_eq!((found.row.cause, found.row.weight), (row.cause, row.weight), "{}", wording.text);
             assert_eq!(wording.text, wording.text.to_ascii_lowercase());
             assert!(wording.source.contains(": "), "{}", wording.text);
@@ -45,8 +45,11 @@ fn each_wording_finds_its_own_row_and_has_a_place() {
 fn each_cause_in_the_table_has_a_remedy_and_a_loss_of_data_asks_for_a_backup() {
     for row in known::rows().filter(|row| row.weight >= Weight::Strain) {
         let advice = row.advice(Some(System::Etcd)).unwrap();
-        let destroys = ["empty", "restore", "drop old"].iter().any(|words| advice.contains(words));
+        let destroys = ["empty", "restore", "drop old", "aside", "anew", "rebuild"]
+            .iter()
+            .any(|words| advice.contains(words));
         assert!(row.can_lose_data || !destroys, "{advice}");
+        assert!(!(row.can_lose_data && row.may_mislead), "a guess must lose no data: {advice}");
         assert_eq!(row.can_lose_data, advice.contains("take a backup first"), "{advice}");
     }
 }
@@ -170,7 +173,7 @@ fn the_lines_of_both_libraries_are_read_in_the_wrappers_of_other_programs() {
 fn a_remedy_has_the_commands_of_its_own_program_only() {
     let advice = |line: &str| pasted(line).findings.remove(0).advice.unwrap();
     assert!(
-        advice("Jan  5 10:00:00 h bao[1]: [ERROR] storage.raft: checksum error")
+        advice("Jan  5 10:00:00 h bao[1]: [ERROR] storage.raft: invalid freelist page")
             .contains("`bao operator raft")
     );
     assert!(
@@ -431,4 +434,30 @@ fn the_suffrage_of_a_server_is_no_member() {
         "2026-01-05T10:00:00.000Z [ERROR] nomad.raft: failed to make requestVote RPC: target=\"{Voter [2001:db8",
     );
     assert!(cluster.members.iter().all(|member| member.name != "Voter"), "{:?}", cluster.members);
+}
+
+#[test]
+fn no_known_text_counts_in_the_line_of_a_bystander() {
+    let mut all = files(&lines(CONSUL_BEGINS, address), "ABC", Line::hclog);
+    for wording in known::rows().flat_map(|row| row.wordings) {
+        for part in ["agent: Check socket connection failed", "agent.envoy.xds: failed"] {
+            let text = wording.text;
+            all[0].1 += &format!("2026-01-05T10:01:00.000Z [ERROR] {part}: {text}\n  | {text}\n");
+        }
+    }
+    let cluster = only(&all);
+    assert!(cluster.standing.is_healthy && cluster.complaints.is_empty(), "{:#?}", cluster.findings);
+}
+
+#[test]
+fn data_is_given_up_only_if_the_store_of_raft_is_shown_to_be_damaged() {
+    let loses_data = |text: &str| pasted(text).findings.iter().any(|finding| finding.can_lose_data);
+    assert!(loses_data("[ERROR] storage.raft: failed: invalid page type"));
+    assert!(!loses_data("[ERROR] core: failed to mount: invalid page type"));
+    assert!(!loses_data("[ERROR] storage.raft: failed: checksum error"));
+
+    for (before, is_shown) in [("3.3.0", true), ("3.4.0", false)] {
+        let starts = format!("I | etcdmain: etcd Version: {before}\nI | etcdmain: etcd Version: 3.3.0\n");
+        assert_eq!(loses_data(&(starts + "C | etcdserver: walpb: crc mismatch")), is_shown);
+    }
 }
