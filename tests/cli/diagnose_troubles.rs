@@ -17,6 +17,7 @@ const TRUTH: &str = "
     corrupt-data-at-start            no       waiting,failing_to_start,failing_to_start damaged_data
     dns-vault                        no       cut_off,cut_off,cut_off            resolution    no such host
     elections-denied                 unknown  cut_off,cut_off,waiting            certificate   bad certificate
+    etcd-all-disks-hang              no       stuck,stuck,stuck                  disk          response size=0
     etcd-all-power-cut               yes      serving,serving,serving            all_down
     etcd-cert-expired                no       cut_off,cut_off,cut_off            certificate   has expired
     etcd-changed-address             no       cut_off,cut_off,waiting            address       dial tcp 127.0.1.
@@ -24,14 +25,17 @@ const TRUTH: &str = "
     etcd-defrag-leader               yes      serving,serving,serving            maintenance   defragmenting
     etcd-disk-full                   yes      failing_to_start,serving,serving   disk_full     no space left
     etcd-firewall                    yes      serving,serving,serving            isolation
+    etcd-follower-disk-hangs         yes      serving,stuck,serving              disk
     etcd-follower-down-leader-killed yes      serving,serving,serving            quorum_down
     etcd-follower-down-leader-paused yes      serving,serving,serving            quorum_down
+    etcd-follower-hangs-then-restart no       waiting,stuck,down                 quorum_down   response size=0
     etcd-nospace                     no       out_of_space,out_of_space,out_of_space quota     no space
     etcd-one-log-corrupt-wal         unknown  failing_to_start,unknown,unknown   damaged_data  crc mismatch
     etcd-other-cluster-id            yes      serving,in_another_cluster,serving cluster_id    ID mismatch
     etcd-remove-leader               yes      serving,removed,serving            shutdown      removed
     etcd-rolling-too-fast            yes      serving,serving,serving            quorum_down
     etcd-second-never-starts         no       down,waiting                       membership    configuration
+    etcd-slow-link                   no       stuck,stuck,stuck                  link
     format-pd                        unknown  unknown,serving                    unknown
     late-heartbeat-blames-follower   unknown  serving,serving                    overload      870.5ms
     never-bootstrapped               no       waiting,waiting,waiting            resolution    no such host
@@ -44,12 +48,15 @@ const TRUTH: &str = "
     phantom-member                   yes      serving,serving,removed            membership    RemoveServer
     quorum-refused-vault             no       waiting,down                       quorum_down   connection refused
     slow-disk-no-election            unknown  serving                            disk          slow fdatasync
+    vault-audit-blocked              no       stuck,serving,serving              disk_full     audit
     vault-kills-with-init            yes      serving,serving,serving            crash
+    vault-leader-disk-hangs          no       stuck,stuck,stuck                  disk          forwarded
     vault-restart-sealed             yes      serving,serving,serving            sealed
     vault-seal-leader                yes      sealed,serving,serving             sealed        marked as sealed
     vault-wrong-permissions          yes      failing_to_start,serving,serving   access        permission denied";
 
-const HEALTHY: [&str; 7] = [
+const HEALTHY: [&str; 8] = [
+    "tally-ignored",
     "vault-bystander",
     "etcd-healthy",
     "nomad-healthy",

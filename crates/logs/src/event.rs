@@ -8,7 +8,7 @@ pub(crate) type Id = usize;
 /// What a member logged. "The peer" is [`Event::peer`]. The facts of one line happen in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fact {
-    /// It wrote some line, so its process ran. A peer is another member that the line names.
+    /// It wrote some line, so its process ran.
     Alive,
     /// Its process started.
     Started,
@@ -48,6 +48,8 @@ pub(crate) enum Fact {
     Lost,
     /// It began to campaign for this term, with or without pre-vote.
     Campaigned(u64),
+    /// It asked the peer for its vote.
+    Asked,
     /// It voted for the peer in this term.
     Voted(u64),
     /// It received the peer's vote in this term.
@@ -56,6 +58,8 @@ pub(crate) enum Fact {
     Refused,
     /// It became leader.
     Won(Option<u64>),
+    /// It won with this many votes, which is the quorum.
+    Tally(usize),
     /// It learned that the peer leads in this term.
     Follows(u64),
     /// Gossip told it that the peer has become leader.
@@ -88,6 +92,12 @@ pub(crate) enum Fact {
     Reached,
     /// A write gave up waiting for room in the leader's queue.
     WriteTimedOut,
+    /// A write, a read round or a health check failed, after at most this time.
+    RequestFailed(Span),
+    /// A request that it passed on to the leader failed.
+    ForwardFailed,
+    /// A write succeeded. Only slow ones are logged.
+    Written,
     /// It measured that the peer's clock differs by this time.
     Drift(Span),
     /// It began the run of complaints with this number.
@@ -123,6 +133,7 @@ impl Fact {
     /// Whether it matters only near an election. Such lines come in floods.
     pub(crate) const fn is_background(self) -> bool {
         matches!(self, Self::Alive | Self::Leaderless | Self::LateHeartbeat(_) | Self::Drift(_))
+            || matches!(self, Self::Asked | Self::RequestFailed(_) | Self::ForwardFailed | Self::Written)
             || self.is_failed_connection()
     }
 

@@ -4,7 +4,7 @@ use crate::time::Time;
 use serde::Serialize;
 use std::fmt;
 
-/// What a member does. Where several apply, the later one in this list counts.
+/// What a member does. Where several apply, the later one in this list counts, except for `Stuck`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -33,6 +33,8 @@ pub enum State {
     FailingToStart,
     /// It is no member any more.
     Removed,
+    /// It runs, but its requests fail, and no other state says why.
+    Stuck,
 }
 
 impl State {
@@ -58,6 +60,7 @@ impl fmt::Display for State {
             Self::InAnotherCluster => "in another cluster",
             Self::FailingToStart => "failing to start",
             Self::Removed => "removed",
+            Self::Stuck => "stuck",
         })
     }
 }

@@ -46,6 +46,7 @@ fn state(cluster: &Cluster, member: &Member) -> String {
     let state = match last.state {
         _ if leads => "serving as the leader".into(),
         State::CutOff if member.files.is_empty() => "not reached by the others".into(),
+        State::Stuck => "stuck, with failing requests".into(),
         state => state.to_string(),
     };
 

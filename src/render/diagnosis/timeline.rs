@@ -86,6 +86,7 @@ const fn label(state: State) -> Option<&'static str> {
         State::InAnotherCluster => "astray",
         State::FailingToStart => "failing",
         State::Removed => "removed",
+        State::Stuck => "stuck",
         _ => return None,
     })
 }

@@ -70,6 +70,9 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
     Some(match cause {
         Cause::Shutdown => format!("Hand over before a leader is stopped or removed{transfer}."),
         Cause::Crash => "Find what ended it: the OOM killer, a liveness probe, or a person.".into(),
+        Cause::Disk if goes_on => "See whether the disk still answers, and stop no other member meanwhile. \
+            Give Raft's log a fast disk of its own."
+            .into(),
         // HashiCorp's heartbeats don't wait for the disk.
         Cause::Disk if history.system != System::Etcd => "Give Raft's log a fast disk of its own.".into(),
         Cause::Disk => format!("Give Raft's log a fast disk of its own. {or_wait}"),
@@ -77,7 +80,8 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
             format!("Look for CPU limits, swapping, and snapshots or migration of the VM. {or_wait}")
         }
         Cause::Overload => format!("Give the members more processor time and a faster disk. {or_wait}"),
-        Cause::Isolation | Cause::Link => "Check routes and firewalls for the peer port, both ways.".into(),
+        Cause::Isolation => "Check routes and firewalls for the peer port, both ways.".into(),
+        Cause::Link => "Check routes, firewalls and bandwidth for the peer port, both ways.".into(),
         Cause::QuorumDown => {
             "Keep a majority up: restart one member at a time, and wait until it is back.".into()
         }

@@ -44,7 +44,9 @@ pub(super) struct Group<'a> {
 /// Gathers the runs of complaints into groups.
 pub(super) fn groups(history: &History) -> Vec<Group<'_>> {
     // Where the peer is no member, the word that the lines have for it tells the groups apart.
-    let key = |run: &Run| (run.quote.own, run.pattern, run.level, run.quote.peer.ok_or(run.about));
+    // Errors of several lines may begin alike, and yet have different rows.
+    let row = |run: &Run| run.known.map(|known| known.place);
+    let key = |run: &Run| (run.quote.own, run.pattern, row(run), run.level, run.quote.peer.ok_or(run.about));
     let mut runs: Vec<&Run> = history.runs.iter().collect();
     runs.sort_by_key(|run| (key(run), run.first));
 

@@ -108,6 +108,12 @@ fn bounded_by_quorum_check(gap: &Gap<'_>, cause: Cause, estimate: Time) -> Time 
     }
 }
 
+/// The outage that a time is in.
+pub(super) fn outage_at(outages: &[Outage], time: Time) -> Option<&Outage> {
+    let begun = &outages[..outages.partition_point(|outage| outage.from <= time)];
+    begun.last().filter(|outage| time <= outage.from + outage.length)
+}
+
 /// A period in which too many voters were absent.
 #[derive(Clone, Copy)]
 struct Shortage {
@@ -165,6 +171,14 @@ impl<'a> Quorum<'a, '_> {
             let has_log = self.history.members[spell.member].period.is_some();
             spell.state != State::CutOff && (spell.state != State::Silent || has_log)
         });
+
+        // Raft may work in a stuck member, so it counts only beside one that is gone.
+        if spells
+            .iter()
+            .all(|spell| spell.state == State::Stuck || matches!(spell.line.fact, Fact::SlowSync(_)))
+        {
+            spells.retain(|spell| spell.state != State::Stuck);
+        }
         spells
     }
 
@@ -260,6 +274,11 @@ impl<'a> Quorum<'a, '_> {
         let away = self.away(from);
         let leader = self.office.leader(from);
 
+        // Stuck members under a leader are reported as a period of failed writes.
+        if away.iter().any(|spell| spell.state == State::Stuck) {
+            return None;
+        }
+
         // A leader that runs would have stepped down, unless its followers answer and only can't write.
         let step_down_due = from + history.timeout * TIMEOUTS_TO_CAMPAIGN;
         let has_log = leader.is_some_and(|leader| history.covers(leader, step_down_due));
@@ -347,8 +366,9 @@ impl<'a> Quorum<'a, '_> {
 
         // Others can't tell a member that is down from a firewall that refuses them, and silence shows
         // nothing.
-        let is_shown =
-            away.iter().all(|spell| spell.source != Source::Witness && spell.state != State::Silent);
+        let is_shown = away.iter().all(|spell| {
+            spell.source != Source::Witness && !matches!(spell.state, State::Silent | State::Stuck)
+        });
 
         let summary = format!("There was no quorum, with {}", self.describe(away));
         let blamed = stalled.or(sealed).map(|spell| spell.member).or(last_leader);

@@ -9,9 +9,9 @@
 use super::advice::{self, Advice};
 use super::causes::Verdict;
 use super::history::History;
-use super::lives;
 use super::states::{Source, Spell};
 use super::weighing::{Charge, Importance, Rank};
+use super::{lives, requests};
 use crate::cause::{Cause, Certainty};
 use crate::diagnosis::{Campaigns, Evidence, Explanation, FailedWrites, Finding, Outage};
 use crate::event::{Event, Fact};
@@ -148,6 +148,11 @@ impl<'a> Cases<'a> {
             format!("{name} had been in the cluster, and started again without its data"),
         );
         self.add(&verdict.blaming(self.history, line.own, [Some(line)]), goes_on).rank = Rank::Forerunner;
+    }
+
+    /// Adds that the requests of one member failed.
+    pub(super) fn add_stuck(&mut self, spell: &Spell<'_>) {
+        self.add(&requests::explain(self.history, &[*spell], None), spell.is_open);
     }
 
     /// Adds the absence of a member, unless complaints or campaigns tell it already.

@@ -5,7 +5,7 @@
 //! | Who is who, and what time is it? | `members`, `strays`, `clocks`, `timers` |
 //! | Who led when, and why was a leader lost? | `reigns`, `outages`, `causes`, `office`, `campaigns` |
 //! | What does each member complain of? | `complaints` |
-//! | What state is each member in? | `lives`, `witnesses`, `states` |
+//! | What state is each member in? | `lives`, `witnesses`, `requests`, `states` |
 //! | When could clients not write? | `downtime`, `writes` |
 //! | Which complaints explain that? | `weighing`, `troubles` |
 //! | What is to be said, and what first? | `findings`, `advice`, `standing`, `summary` |
@@ -23,6 +23,7 @@ mod members;
 mod office;
 mod outages;
 mod reigns;
+mod requests;
 mod standing;
 mod states;
 mod strays;
@@ -125,7 +126,7 @@ fn cluster(mut history: History) -> Cluster {
     let charges = scales.weigh(&groups);
     troubles.explain_by(&charges);
 
-    let failed_writes = writes::failed(history, &office, &charges);
+    let failed_writes = writes::failed(&quorum, &troubles.outages, &charges);
     let findings = troubles.findings(&charges, &failed_writes);
     let standing = quorum.standing(answer, &charges, &failed_writes, &findings);
 

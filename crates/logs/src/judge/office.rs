@@ -4,6 +4,7 @@
 
 use super::history::History;
 use super::reigns::Reign;
+use super::states::MOST_MEMBERS;
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
 use crate::time::{SECOND, Span, Time};
@@ -88,6 +89,8 @@ impl<'a> Configuration<'a> {
 /// The configurations of a cluster over time.
 pub(super) struct Voters<'a> {
     pub(super) configurations: Vec<Configuration<'a>>,
+    /// The least number of voters, for logs without a configuration.
+    fewest: usize,
     history: &'a History,
 }
 
@@ -120,7 +123,7 @@ impl<'a> Voters<'a> {
                 configurations.push(configuration);
             }
         }
-        Self { configurations, history }
+        Self { configurations, fewest: voters_by_elections(history).unwrap_or(USUAL_VOTERS), history }
     }
 
     /// The configuration at a time. Before the first that is logged, it is taken to be that one.
@@ -136,7 +139,7 @@ impl<'a> Voters<'a> {
 
     /// Number of voters at a time: logged, or else guessed from the members that are named.
     pub(super) fn count(&self, time: Time) -> usize {
-        self.at(time).map_or_else(|| self.named().max(USUAL_VOTERS), |configuration| configuration.size)
+        self.at(time).map_or_else(|| self.named().max(self.fewest), |configuration| configuration.size)
     }
 
     /// Number of different members that the logs name.
@@ -148,4 +151,26 @@ impl<'a> Voters<'a> {
     pub(super) fn are_too_many(&self, absent: usize, time: Time) -> bool {
         absent * 2 >= self.count(time)
     }
+}
+
+/// The least number of voters that the last elections show.
+fn voters_by_elections(history: &History) -> Option<usize> {
+    let last = history.events.iter().rfind(|event| matches!(event.fact, Fact::Tally(_) | Fact::Asked))?;
+    if let Fact::Tally(quorum) = last.fact {
+        // A server that has elected itself alone may have added others since.
+        let is_current = quorum > 1 || history.members.len() == 1;
+        return (is_current && (1..=MOST_MEMBERS).contains(&quorum)).then(|| quorum * 2 - 1);
+    }
+
+    // etcd's candidate asks every other voter in turn, so the list is whole once it repeats.
+    let mut asked = Vec::new();
+    for request in
+        history.events.iter().rev().filter(|event| event.fact == Fact::Asked && event.own == last.own)
+    {
+        if asked.contains(&request.peer) {
+            return Some(asked.len() + 1);
+        }
+        asked.push(request.peer);
+    }
+    None
 }

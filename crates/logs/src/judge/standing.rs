@@ -1,9 +1,10 @@
 //! How things stand when the logs end.
 //!
-//! Logs have no line for a write that succeeds, so **silence proves nothing by itself**. A cluster can write
+//! Logs rarely show a write that succeeds, so **silence proves nothing by itself**. A cluster can write
 //! only if the logs have its leader's election, and the logs of those who would complain if that had changed.
 
 use super::downtime::Quorum;
+use super::requests;
 use super::weighing::{Charge, Rank};
 use crate::diagnosis::{FailedWrites, Finding, Outage};
 use crate::event::{Event, Fact, Id};
@@ -118,19 +119,36 @@ impl Quorum<'_, '_> {
         let with_log = serving.iter().filter(|member| self.has_log(**member)).count();
         let has_witnesses = self.has_log(reign.leader) || self.is_majority(with_log);
         if !self.is_majority(serving.len()) || !has_witnesses {
+            // A leader steps down without a quorum, so its votes stand while nobody is missed.
+            let has_tally =
+                history.of(reign.leader, reign.from).any(|event| matches!(event.fact, Fact::Tally(_)));
+            if has_tally && history.covers(reign.leader, end) && self.voters_in(State::is_absent).is_empty() {
+                return Answer::yes(format!("{leader} was elected by a majority, and has not stepped down."));
+            }
             return Answer::open(format!(
                 "{leader} leads, but these logs don't show that a majority follows it."
             ));
         }
 
         let followers: Vec<Id> = serving.into_iter().filter(|member| *member != reign.leader).collect();
-        Answer::yes(match followers.is_empty() {
-            true => format!("{leader} leads, and is the only voter."),
-            false => format!(
-                "{leader} leads, followed by {}. No later line speaks against that.",
-                self.names(&followers)
-            ),
-        })
+        if followers.is_empty() {
+            return Answer::yes(format!("{leader} leads, and is the only voter."));
+        }
+
+        let stuck = self.voters_in(|state| state == State::Stuck);
+        let has_failures =
+            history.between(reign.from, end).iter().any(|line| requests::start_of_failed(line).is_some());
+        let against = if !stuck.is_empty() {
+            format!(
+                " Requests fail at {}. The others log no failure, but may have no clients.",
+                self.names(&stuck)
+            )
+        } else if has_failures {
+            String::new()
+        } else {
+            " No later line speaks against that.".into()
+        };
+        Answer::yes(format!("{leader} leads, followed by {}.{against}", self.names(&followers)))
     }
 
     /// The answer if an outage goes on. The members whose logs are missing may have a leader among them.
@@ -198,7 +216,7 @@ impl Quorum<'_, '_> {
         let voters = self.known_voters();
         let serving = self.voters_in(|state| state == State::Serving).len();
         let spare_failures = match voters {
-            Some(voters) if can_write => Some(serving.saturating_sub(voters / 2 + 1)),
+            Some(voters) if can_write => serving.checked_sub(voters / 2 + 1),
             _ => None,
         };
 
@@ -215,7 +233,7 @@ impl Quorum<'_, '_> {
     /// Corrects the answer by leaders and states, since writes can fail under a working Raft too.
     fn corrected(&self, answer: Answer, charges: &[Charge<'_, '_>], failed: &[FailedWrites]) -> Answer {
         if failed.iter().any(|period| period.goes_on) {
-            return Answer::no("It refuses writes until the logs end, for the cause below.".into());
+            return Answer::no("Its writes fail until the logs end.".into());
         }
         if answer.can_write != Some(true) {
             return answer;
@@ -225,6 +243,14 @@ impl Quorum<'_, '_> {
         if alarms.any(|alarm| !alarm.group.is_cleared(self.history)) {
             let reason = "It has a leader with a quorum, but no line shows that the alarm was cleared.";
             return Answer::open(reason.into());
+        }
+
+        if let Some(line) = self.recent_failure() {
+            let place = self.history.evidence(line);
+            return Answer::open(format!(
+                "It has a leader, but a request failed shortly before the end ({}:{}).",
+                place.file, place.line
+            ));
         }
 
         // Complaints that no absent member accounts for may be of writes that fail.

@@ -6,6 +6,7 @@
 //! that, and is in an unknown state otherwise.
 
 use super::complaints::Group;
+use super::downtime::Quorum;
 use super::history::History;
 use super::office::{Office, Voters};
 use super::{campaigns, lives, witnesses};
@@ -49,6 +50,8 @@ pub(super) enum Source {
     Campaigns,
     /// Complaints, which have a finding of their own.
     Complaint,
+    /// Requests that failed.
+    Requests,
     /// The cluster's configuration.
     Configuration,
 }
@@ -126,6 +129,15 @@ impl<'a> States<'a> {
         // What campaigns mean depends on who else was away.
         let before = Self::of_spells(sources, &spells);
         spells.extend(sources.campaigns.iter().filter_map(|row| sources.spell_of_campaigns(row, &before)));
+        let states = Self::of_spells(sources, &spells);
+
+        // Failed requests tell something new only where all those states leave them unexplained.
+        let stuck = Quorum { history, office: sources.office, voters: sources.voters, states: &states }
+            .stuck_spells();
+        if stuck.is_empty() {
+            return states;
+        }
+        spells.extend(stuck);
         Self::of_spells(sources, &spells)
     }
 
@@ -312,7 +324,9 @@ impl<'a> Sources<'a, '_> {
             current.retain(|spell| spell.is_open || from < spell.until);
 
             // The gravest state decides. What others see counts only where nothing better is known.
-            let spell = current.iter().max_by_key(|spell| (spell.source != Source::Witness, spell.state));
+            let spell = current.iter().max_by_key(|spell| {
+                (spell.state != State::Stuck, spell.source != Source::Witness, spell.state)
+            });
             let mut state = match spell {
                 Some(spell) => spell.state,
                 None => self.state_between_spells(member, from),

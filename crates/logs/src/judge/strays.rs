@@ -81,7 +81,9 @@ fn remove_initialisation(history: &mut History) {
 
 fn is_of_election(event: &Event) -> bool {
     let fact = event.fact;
-    fact.term().is_some() || fact.is_cooperation() || matches!(fact, Fact::TimedOut | Fact::Follower(_))
+    fact.term().is_some()
+        || fact.is_cooperation()
+        || matches!(fact, Fact::TimedOut | Fact::Follower(_) | Fact::Tally(_))
 }
 
 /// The first win of each process, in the latest processes of each member.

@@ -112,7 +112,8 @@ pub(super) fn complete(history: &History, cluster: &mut Cluster) {
         notes.push("These logs are of a minority. The other members may have had a leader all along.".into());
     }
 
-    if cluster.failed_writes.iter().any(|period| period.why.cause == Cause::Disk) {
+    let has_full_queue = history.events.iter().any(|event| event.fact == Fact::WriteTimedOut);
+    if has_full_queue && cluster.failed_writes.iter().any(|period| period.why.cause == Cause::Disk) {
         notes.push(
             "A hang of the leader's disk leaves no line unless it lasts 30 s, so there may have been more."
                 .into(),

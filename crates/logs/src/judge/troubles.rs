@@ -5,13 +5,14 @@
 //! serving. A period is *open* if it lasts until the logs end.
 
 use super::campaigns::{self, longest_wait};
-use super::downtime::Quorum;
+use super::downtime::{Quorum, outage_at};
 use super::findings::{self, Cases};
 use super::history::History;
 use super::lives;
 use super::outages::TIMEOUTS_TO_CAMPAIGN;
 use super::states::{MOST_MEMBERS, Source, Spell};
 use super::weighing::{Charge, Rank, Trouble};
+use super::writes;
 use crate::cause::Cause;
 use crate::diagnosis::{Bound, Campaigns, Explanation, FailedWrites, Finding, Level, Outage};
 use crate::event::{Fact, Id};
@@ -107,7 +108,8 @@ impl<'a> Troubles<'a> {
         // A spell that was inferred from complaints is left out, or those complaints would seem to explain
         // it.
         for spell in self.spells.iter().filter(|spell| spell.source != Source::Complaint) {
-            let is_explained = !matches!(spell.state, State::CutOff | State::Silent | State::Sealed);
+            let is_explained =
+                !matches!(spell.state, State::CutOff | State::Silent | State::Sealed | State::Stuck);
             let Spell { from, until, is_open, .. } = *spell;
             periods.push(Trouble { from, until, is_open, member: Some(spell.member), is_explained });
         }
@@ -225,6 +227,16 @@ impl<'a> Troubles<'a> {
 
         // An absence is a case of its own only if none of the above accounts for it.
         for spell in &self.spells {
+            if spell.state == State::Stuck {
+                let is_told =
+                    failed.iter().any(|period| {
+                        writes::overlaps(period, spell.from, spell.until) && period.goes_on == spell.is_open
+                    }) || charges.iter().take(MOST_TRIED).any(|charge| charge.explains_stuck(spell));
+                if !is_told {
+                    cases.add_stuck(spell);
+                }
+                continue;
+            }
             if self.is_in_outage(spell)
                 || self.is_explained_by_complaint(spell, charges)
                 || self.has_campaigns(spell)
@@ -330,12 +342,6 @@ fn is_refusal_to_start(history: &History, charge: &Charge<'_, '_>) -> bool {
     events.any(|event| {
         event.fact == Fact::StartFailed && (event.stream, event.line) == (quote.stream, quote.line)
     })
-}
-
-/// The outage that a time is in.
-fn outage_at(outages: &[Outage], time: Time) -> Option<&Outage> {
-    let begun = &outages[..outages.partition_point(|outage| outage.from <= time)];
-    begun.last().filter(|outage| time <= outage.from + outage.length)
 }
 
 /// Whether an outage lasts until the logs end. The followers of Nomad and Vault don't log a new leader, so

@@ -13,7 +13,7 @@ use super::complaints::Group;
 use super::history::{History, NEAR};
 use super::lives;
 use super::office::Office;
-use super::states::{Source, States};
+use super::states::{Source, Spell, States};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, Level};
 use crate::event::{Event, Fact, Id};
@@ -82,6 +82,16 @@ pub(super) struct Charge<'a, 'b> {
     pub(super) goes_on: bool,
     pub(super) why: Explanation,
     pub(super) advice: Option<Advice>,
+}
+
+impl Charge<'_, '_> {
+    /// Whether it names the reason for which a member was stuck.
+    pub(super) fn explains_stuck(&self, spell: &Spell<'_>) -> bool {
+        // Slow syncs and maintenance are logged only when they are over.
+        let is_at_that_time = self.group.overlaps(spell.from, spell.until + SETTLING);
+        let names_cause = self.rank >= Rank::Suspect && self.why.cause != Cause::Complaint;
+        names_cause && is_at_that_time && self.group.own == Some(spell.member)
+    }
 }
 
 /// What complaints are weighed against.
@@ -309,9 +319,9 @@ impl<'a> Scales<'a, '_> {
             |fact: Fact| fact.is_cooperation() || matches!(fact, Fact::Follower(_) | Fact::Unsealed);
         let has_worked_since = history.of(own, group.last.after(1)).any(|event| is_work(event.fact));
 
-        // A member that is cut off still runs.
+        // A member that is cut off or stuck still runs.
         let last_absence = self.states.absence(own, history.end());
-        let is_gone = last_absence.is_some_and(|spell| spell.state != State::CutOff);
+        let is_gone = last_absence.is_some_and(|spell| !matches!(spell.state, State::CutOff | State::Stuck));
         is_gone && !has_worked_since
     }
 

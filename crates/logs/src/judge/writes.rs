@@ -5,17 +5,18 @@
 //! up waiting for that thread.
 
 use super::causes::Verdict;
+use super::downtime::{Quorum, outage_at};
 use super::history::History;
 use super::office::Office;
+use super::requests::{self, WAIT_IN_QUEUE};
+use super::states::Spell;
 use super::weighing::Charge;
 use crate::cause::Cause;
-use crate::diagnosis::{Explanation, FailedWrites};
+use crate::diagnosis::{Explanation, FailedWrites, Outage, System};
 use crate::event::{Event, Fact};
 use crate::known::Weight;
-use crate::time::{MINUTE, SECOND, Span, Time};
-
-/// How long a write waits for the leader's queue: `enqueueLimit` in Consul and Nomad.
-const PATIENCE: Span = Span(30 * SECOND.0);
+use crate::state::State;
+use crate::time::{MINUTE, Span, Time};
 
 /// Maximum number of periods; the latest are judged.
 const MOST: usize = 2_000;
@@ -24,18 +25,20 @@ const MOST: usize = 2_000;
 const LONGEST_PAUSE: Span = MINUTE;
 
 /// Writes still fail if the last one timed out less than this long before the logs end.
-const RECENT: Span = Span(PATIENCE.0 / 3);
+const RECENT: Span = Span(WAIT_IN_QUEUE.0 / 3);
 
-/// The periods in which writes timed out in the leader's queue or were refused for an alarm, in order.
-/// `office` tells who led when, and `charges` has the groups of complaints, the weightiest first.
+/// The periods in which writes failed under a leader, in order. `charges` has the groups of complaints, the
+/// weightiest first.
 pub(super) fn failed(
-    history: &History,
-    office: &Office<'_>,
+    quorum: &Quorum<'_, '_>,
+    outages: &[Outage],
     charges: &[Charge<'_, '_>],
 ) -> Vec<FailedWrites> {
+    let Quorum { history, office, .. } = *quorum;
+
     // If there was no leader while a write waited, that outage explains its timeout.
     let is_under_leader = |event: &&Event| {
-        event.fact == Fact::WriteTimedOut && !office.lacks_leader(event.time - PATIENCE, event.time)
+        event.fact == Fact::WriteTimedOut && !office.lacks_leader(event.time - WAIT_IN_QUEUE, event.time)
     };
     let lines: Vec<&Event> = history.events.iter().filter(is_under_leader).collect();
 
@@ -44,8 +47,72 @@ pub(super) fn failed(
         periods.push(in_queue(history, office, burst));
     }
     periods.extend(alarm(history, charges));
+
+    // A lost quorum, a full queue and an alarm make requests fail too, and say more.
+    let mut stuck = while_stuck(quorum, charges);
+    stuck.retain(|one| !periods.iter().any(|other| overlaps(other, one.from, one.from + one.length)));
+    stuck.retain(|period| period.goes_on || outage_at(outages, period.from + period.length / 2).is_none());
+    periods.extend(stuck);
     periods.sort_by_key(|period| period.from);
     periods
+}
+
+/// Whether writes failed at some time from `from` to `until`.
+pub(super) fn overlaps(period: &FailedWrites, from: Time, until: Time) -> bool {
+    period.from <= until && from <= period.from + period.length
+}
+
+/// The periods in which stuck members kept the whole cluster from writing.
+fn while_stuck(quorum: &Quorum<'_, '_>, charges: &[Charge<'_, '_>]) -> Vec<FailedWrites> {
+    let history = quorum.history;
+    let mut times: Vec<Time> = quorum.states.steps.iter().flatten().map(|step| step.from).collect();
+    times.extend(quorum.office.without_leader.iter().map(|period| *period.start()));
+    times.sort_unstable();
+
+    let mut periods = Vec::new();
+    for during in times
+        .split(|time| blocking(quorum, *time).is_empty())
+        .filter(|during| !during.is_empty())
+        .rev()
+        .take(MOST)
+    {
+        let from = during[0];
+        let end = times.get(times.partition_point(|time| Some(time) <= during.last())).copied();
+        let until = end.unwrap_or(history.end());
+
+        // Members get stuck one after another, so the worst moment is described.
+        let stuck =
+            during.iter().map(|time| blocking(quorum, *time)).max_by_key(Vec::len).unwrap_or_default();
+        let why = match charges
+            .iter()
+            .take(MOST)
+            .find(|charge| stuck.iter().any(|spell| charge.explains_stuck(spell)))
+        {
+            Some(charge) => charge.why.clone(),
+            None => {
+                requests::explain(history, &stuck, quorum.office.last_reign(from).map(|reign| reign.leader))
+            }
+        };
+        periods.push(FailedWrites { from, length: until - from, goes_on: end.is_none(), why });
+    }
+    periods
+}
+
+/// The spells of the voters that are stuck at a time, if the cluster takes no writes for that reason.
+fn blocking<'a>(quorum: &Quorum<'a, '_>, time: Time) -> Vec<Spell<'a>> {
+    let mut spells = quorum.states.absent_voters(quorum.voters, time);
+    let are_too_many = quorum.voters.are_too_many(spells.len(), time);
+    spells.retain(|spell| spell.state == State::Stuck);
+
+    // Each member of etcd answers its own clients. In the other systems the leader answers all.
+    let leader = quorum.office.leader(time);
+    let is_leader_stuck =
+        quorum.history.system != System::Etcd && spells.iter().any(|spell| Some(spell.member) == leader);
+    if (are_too_many || is_leader_stuck) && !quorum.office.lacks_leader(time, time) {
+        spells
+    } else {
+        Vec::new()
+    }
 }
 
 /// The period of writes that timed out in the leader's queue.
@@ -58,7 +125,7 @@ fn in_queue(history: &History, office: &Office<'_>, lines: &[&Event]) -> FailedW
     // The period began when the first write began to wait, but not before the leader's election.
     let reign = office.last_reign(first.time);
     let elected = reign.filter(|reign| reign.election_seen).map_or(Time::FIRST, |reign| reign.from);
-    let from = (first.time - PATIENCE).max(elected);
+    let from = (first.time - WAIT_IN_QUEUE).max(elected);
     let length = last.time - from;
 
     let leader = reign.map(|reign| reign.leader);

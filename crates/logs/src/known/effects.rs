@@ -298,6 +298,7 @@ pub(super) const ROWS: &[Row] = &[
             "timed out waiting for read index response" => "etcd: server/etcdserver/read/read.go",
             "waiting for readindex response took too long" => "etcd: server/etcdserver/read/read.go",
             "ignored out-of-date read index response" => "etcd: server/etcdserver/read/read.go",
+            "timed out sending read state" => "etcd: server/etcdserver/raft.go",
             "sending buffer is full" => "etcd: server/etcdserver/api/rafthttp/peer.go",
             "/health error" => "etcd: server/etcdserver/api/etcdhttp/health.go",
             "serving /health false" => "etcd: server/etcdserver/api/etcdhttp/health.go",

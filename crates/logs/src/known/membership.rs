@@ -270,6 +270,15 @@ pub(super) const ROWS: &[Row] = &[
             and cluster addresses, and use the same seal. Don't initialise this server.",
         ..Row::PLAIN
     },
+    Row {
+        cause: Cause::Access,
+        wordings: wordings![
+            "failed to audit re" => "Vault: vault/request_handling.go",
+        ],
+        means: "Vault can write to none of its audit devices, and so refuses requests",
+        remedy: "Mend the file, socket or syslog that the line names.",
+        ..Row::PLAIN
+    },
     // This comes last, since a server is also removed for other trouble.
     Row {
         cause: Cause::Membership,

@@ -6,7 +6,13 @@ use super::meaning::Meaning;
 use crate::diagnosis::{Level, System};
 use crate::event::Fact;
 use crate::text::scan;
-use crate::time::Span;
+use crate::time::{SECOND, Span};
+
+/// How long a request waits with the default timers: `ReqTimeout` in `server/config/config.go`.
+const REQUEST_TIMEOUT: Span = Span(7 * SECOND.0);
+
+/// A write that fails sooner was refused for a mistake of its client, or given no time.
+const SHORTEST_WAIT: Span = Span(SECOND.0 / 2);
 
 /// Packages that log in an etcd server. Other programs use the same loggers.
 const PACKAGES: [&str; 28] = [
@@ -72,11 +78,53 @@ pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
         return None;
     }
 
+    if meaning.facts.is_empty()
+        && let Some(fact) = fate_of_request(entry)
+    {
+        meaning.add(fact, None);
+    }
     if entry.level == Level::Fatal {
         meaning.add(Fact::Fatal, None);
     }
     meaning.peer = meaning.peer.or_else(|| peer(entry, meaning.own));
     Some(meaning)
+}
+
+/// What became of a request that needs a quorum, if the line tells.
+fn fate_of_request(entry: &Entry<'_>) -> Option<Fact> {
+    const FAILURES: [&str; 4] = [
+        "timed out waiting for read index response",
+        "serving /health false; Range fails",
+        "serving /health false; QGET fails",
+        "/health error; QGET failed",
+    ];
+    const PROPOSALS: [&str; 2] = ["failed to revoke", "failed to update"];
+
+    let message = &*entry.message;
+    if message == "request stats" {
+        return fate_of_write(entry);
+    }
+
+    let begins_with = |texts: &[&str]| texts.iter().any(|text| message.starts_with(text));
+    let has_failed = begins_with(&FAILURES)
+        || (begins_with(&PROPOSALS) && entry.error().unwrap_or(message).contains("request timed out"));
+    has_failed.then_some(Fact::RequestFailed(REQUEST_TIMEOUT))
+}
+
+/// Reads the statistics of `v3rpc/interceptor.go`. They lack the error, but every response has a header, so
+/// a size of 0 means that there was none.
+fn fate_of_write(entry: &Entry<'_>) -> Option<Fact> {
+    let method = entry.fields.get("response type")?.strip_prefix("/etcdserverpb.KV/")?;
+    if !matches!(method, "Put" | "Txn" | "DeleteRange") {
+        return None;
+    }
+    if entry.fields.get("response size")? != "0" {
+        return Some(Fact::Written);
+    }
+
+    // Whole seconds make the facts of a flood equal, so that it can be thinned.
+    let waited = Span::parse(entry.fields.get("time spent")?, 1.0)?;
+    (waited >= SHORTEST_WAIT).then(|| Fact::RequestFailed(SECOND * (waited.0 / SECOND.0 + 1)))
 }
 
 /// The member's id and the text after it, if this is a line of the library.
@@ -183,7 +231,7 @@ fn votes<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
     if let Some([candidate, _, term]) = scan(text, "cast MsgVote for * [*] at term *") {
         meaning.add(Fact::Voted(term.parse().ok()?), Some(candidate))
     } else if let Some([_, voter]) = scan(text, "sent * request to *") {
-        meaning.add(Fact::Alive, Some(voter))
+        meaning.add(Fact::Asked, Some(voter))
     } else if let Some([_, candidate, _]) = scan(text, "ignored * from * [*: lease is not expired") {
         meaning.add(Fact::Refused, Some(candidate))
     } else {

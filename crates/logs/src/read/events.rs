@@ -57,7 +57,8 @@ impl Events {
         let anchors = self.anchors();
         for reach_of_alive in [MINUTE, SECOND * 10, SECOND * 3] {
             self.list.retain(|event| {
-                let reach = if event.fact == Fact::Alive { reach_of_alive } else { MINUTE };
+                let is_sign_of_life = matches!(event.fact, Fact::Alive | Fact::Asked | Fact::Written);
+                let reach = if is_sign_of_life { reach_of_alive } else { MINUTE };
                 let too_early = anchors.partition_point(|anchor| *anchor < event.time - reach);
                 anchors.get(too_early).is_some_and(|anchor| *anchor <= event.time + reach)
             });

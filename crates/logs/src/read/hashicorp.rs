@@ -103,7 +103,12 @@ fn roles<'a>(entry: &'a Entry<'_>, message: &'a str, meaning: &mut Meaning<'a>) 
         // The oldest versions log no term.
         meaning.add(Fact::Campaigned(term().unwrap_or(0)), None)
     } else if begins(text, "election won") {
-        meaning.add(Fact::Won(term()), None)
+        meaning.add(Fact::Won(term()), None);
+        let tally = field(&["tally"]).or(scan(text, "*Tally: *").map(|[_, tally]| tally));
+        if let Some(votes) = tally.and_then(|tally| tally.parse().ok()) {
+            meaning.add(Fact::Tally(votes), None);
+        }
+        Some(())
     } else if begins(text, "entering leader state") {
         meaning.add(Fact::Won(None), None)
     } else if begins(text, "entering follower state") {
@@ -246,6 +251,11 @@ fn server<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         meaning.add(Fact::WriteTimedOut, None)
     } else if has("No cluster leader") || has("active cluster node not found") {
         meaning.add(Fact::Leaderless, None)
+    } else if begins(text, "error during forwarded RPC request") || has("making call: i/o deadline reached") {
+        meaning.add(Fact::ForwardFailed, None)
+    } else if begins(text, "failed to audit request") {
+        // Vault serves no request that it can't audit.
+        meaning.add(Fact::RequestFailed(Span(0)), None)
     } else if STOPS.iter().any(|words| begins(text, words)) {
         meaning.add(Fact::Stopping, None)
     } else if entry.level == Level::Error && begins(text, "error starting agent") {

@@ -21,8 +21,11 @@ pub(super) const BEFORE_FUNCTION: &str = "… in ";
 const KEPT_START: usize = 160;
 
 /// The fields that are quoted with a fact. Of a list such as `args`, that is only the first item.
-const FIELDS_OF_FACTS: [&str; 10] = [
+const FIELDS_OF_FACTS: [&str; 13] = [
     "args",
+    "response type",
+    "time spent",
+    "response size",
     "took",
     "exceeded-duration",
     "clock-drift",
@@ -104,7 +107,9 @@ fn public_message(entry: &Entry<'_>) -> String {
 /// The text for a fact of an entry.
 pub(super) fn of_fact(entry: &Entry<'_>, fact: Fact) -> Box<str> {
     // Of a line that merely shows life, the first words are enough.
-    if fact == Fact::Alive || fact.is_introduction() && !matches!(fact, Fact::Configured(_)) {
+    if matches!(fact, Fact::Alive | Fact::Asked | Fact::Written)
+        || fact.is_introduction() && !matches!(fact, Fact::Configured(_))
+    {
         let head = start(&entry.message, LONGEST_HEAD).split(['"', ':', '=', '{', '/']).next();
         return head.unwrap_or_default().trim_end().into();
     }

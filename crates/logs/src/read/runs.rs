@@ -114,7 +114,10 @@ impl Runs {
         }
 
         let level = meaning.level;
-        let is_of_store = parts::is_of_store(line.entry, level);
+        let is_of_store = match self.above.filter(|_| line.entry.is_continuation) {
+            Some(above) => self.list[above.run].is_of_store,
+            None => parts::is_of_store(line.entry, level),
+        };
         let kind = Kind { pattern, stream: line.stream, own: line.own, about, level, is_of_store };
         let time = line.moment.time;
 
@@ -165,7 +168,12 @@ impl Runs {
             && run.level == Level::Fatal
             && run.pattern != pattern
             && line.number <= above.line + PARAGRAPH_BREAK;
-        (is_same_error && above.is_open) || is_same_refusal
+
+        // The further lines of an error that repeats add nothing if its cause is known.
+        let is_repetition = line.entry.is_continuation
+            && line.number <= above.line + PARAGRAPH_BREAK
+            && run.weight() >= Some(Weight::Obstacle);
+        (is_same_error && above.is_open) || is_repetition || is_same_refusal
     }
 
     /// Adds to a panic the function in which it happened. The message alone often says nothing.

@@ -6,6 +6,7 @@ mod forms;
 mod limits;
 mod members;
 mod metrics;
+mod requests;
 
 use crate::time::{SECOND, Stamp};
 use crate::{Cause, Certainty, Cluster, Logs, Span, Time};

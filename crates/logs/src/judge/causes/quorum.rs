@@ -40,6 +40,9 @@ const LONGEST_START: Span = Span(10 * SECOND.0);
 /// A first election that takes more than this many timeouts is not explained by the start alone.
 const FIRST_ELECTION_TIMEOUTS: i64 = 10;
 
+/// The term of the first election of a cluster. Its first configuration has term 1.
+const FIRST_TERM: u64 = 2;
+
 /// The rule for a leader that stepped down because it heard no quorum.
 pub(super) fn lost(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, .. } = *case;
@@ -159,6 +162,12 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
     let mut starts = history.near(since, gap.noticed + history.slack()).filter(is_start);
     let started = starts.find(|event| event.own == member || event.own.is_none() || member.is_none());
 
+    // An excerpt may lack the start. HashiCorp's Raft begins as a follower, and a cluster with a low term.
+    let is_beginning = |line: &&Event| {
+        line.own == member && matches!(line.fact, Fact::Follower(None) | Fact::Campaigned(1..=FIRST_TERM))
+    };
+    let started = started.or_else(|| history.near(since, gap.noticed + history.slack()).find(is_beginning));
+
     // Members start one after another, so the first election may have to wait for the last of them.
     let election = history.timeout * FIRST_ELECTION_TIMEOUTS;
     let length = gap.until - gap.noticed;
@@ -191,9 +200,7 @@ fn asked_in_vain(gap: &Gap<'_>, member: Id) -> Vec<String> {
         lines.filter_map(|event| event.peer).collect()
     };
 
-    // etcd's line about sending a request for a vote is read as `Alive` with a peer. `Counted` is a vote that
-    // was received.
-    let asked = peers(|fact| fact == Fact::Alive || fact.is_failed_connection());
+    let asked = peers(|fact| fact == Fact::Asked || fact.is_failed_connection());
     let answered = peers(|fact| matches!(fact, Fact::Counted(_)));
     asked.difference(&answered).map(|peer| history.name(*peer).to_owned()).collect()
 }

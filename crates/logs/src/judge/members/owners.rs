@@ -472,7 +472,7 @@ pub(super) fn only<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
 fn speaks_of_raft(system: System, stream: &[Event]) -> bool {
     let is_of_any_agent = |fact| match fact {
         Fact::Stopping | Fact::Leaderless => system != System::Etcd,
-        Fact::Alive | Fact::WriteTimedOut | Fact::Complained(_) => true,
+        Fact::Alive | Fact::WriteTimedOut | Fact::ForwardFailed | Fact::Complained(_) => true,
         _ => false,
     };
     !stream.iter().all(|event| is_of_any_agent(event.fact))

@@ -1,0 +1,177 @@
+//! Members that run under a leader, and yet fail their requests.
+//!
+//! A leader in office is no proof of service. Heartbeats go on over a link that is too slow for entries, and
+//! no timer runs out in a member that waits for its disk. Only the requests show such trouble.
+
+use super::causes::Verdict;
+use super::downtime::Quorum;
+use super::history::History;
+use super::states::{Source, Spell};
+use crate::cause::Cause;
+use crate::diagnosis::{Explanation, System};
+use crate::event::{Event, Fact, Id};
+use crate::state::State;
+use crate::text::listed;
+use crate::time::{SECOND, Span, Time};
+
+/// A member is stuck from this many failures on, if they go on for this long.
+const FEWEST_FAILURES: usize = 3;
+const SHORTEST_SERIES: Span = Span(5 * SECOND.0);
+
+/// Failures are one series if they are at most this far apart. Health checks usually come every 10 s.
+const LONGEST_PAUSE: Span = Span(15 * SECOND.0);
+
+/// How long a request is taken to have waited if its line does not say. Consul holds one for 7 s.
+const USUAL_WAIT: Span = Span(7 * SECOND.0);
+
+/// How long a write waits for the leader's queue: `enqueueLimit` in Consul and Nomad.
+pub(super) const WAIT_IN_QUEUE: Span = Span(30 * SECOND.0);
+
+/// When the request began, if this line says that one failed.
+pub(super) fn start_of_failed(line: &Event) -> Option<Time> {
+    match line.fact {
+        Fact::RequestFailed(waited) => Some(line.time - waited),
+        Fact::ForwardFailed | Fact::Leaderless => Some(line.time - USUAL_WAIT),
+        Fact::WriteTimedOut => Some(line.time - WAIT_IN_QUEUE),
+        _ => None,
+    }
+}
+
+impl<'a> Quorum<'a, '_> {
+    /// The spells in which members were stuck.
+    pub(super) fn stuck_spells(&self) -> Vec<Spell<'a>> {
+        let history = self.history;
+        let mut spells = Vec::new();
+        for member in 0..self.states.steps.len() {
+            let is_fresh_start = |line: &&Event| matches!(line.fact, Fact::Written | Fact::Started);
+            let lines: Vec<&Event> = history
+                .of(member, Time::FIRST)
+                .filter(|line| is_fresh_start(line) || start_of_failed(line).is_some())
+                .collect();
+            for series in lines.split(is_fresh_start).flat_map(|failures| failures.chunk_by(are_close)) {
+                spells.extend(self.spell_of_series(member, series));
+            }
+        }
+
+        // HashiCorp's leader may log nothing while it hangs. One follower's word is not enough to blame it.
+        let is_at_leader = |line: &&Event| matches!(line.fact, Fact::ForwardFailed | Fact::WriteTimedOut);
+        let lines: Vec<&Event> = history.events.iter().filter(is_at_leader).collect();
+        let leader_at = |line: &Event| self.office.leader(line.time);
+        for series in lines.chunk_by(|one, next| are_close(one, next) && leader_at(one) == leader_at(next)) {
+            let confirms = |line: &&&Event| line.fact == Fact::WriteTimedOut || line.own != series[0].own;
+            if series.iter().filter(confirms).count() >= FEWEST_FAILURES
+                && let Some(leader) = leader_at(series[0])
+            {
+                spells.extend(self.spell_of_series(leader, series));
+            }
+        }
+        spells
+    }
+
+    /// The spell that a series of failures shows, if enough of them have no other explanation.
+    fn spell_of_series(&self, member: Id, series: &[&'a Event]) -> Option<Spell<'a>> {
+        let history = self.history;
+        let mut unexplained = series.iter().filter(|line| self.is_unexplained_failure(line));
+        let first = *unexplained.next()?;
+        unexplained.skip(FEWEST_FAILURES - 2).find(|line| line.time - first.time >= SHORTEST_SERIES)?;
+
+        // A slow sync is logged when it is over.
+        let last = series.last()?;
+        let is_recovery =
+            |line: &Event| matches!(line.fact, Fact::Written | Fact::Started | Fact::SlowSync(_));
+        let is_over = history.end() - last.time > LONGEST_PAUSE
+            || history.by(member, last.time, history.end()).any(is_recovery);
+        let spell = Spell::new(history, member, State::Stuck, first).until(is_over.then_some(last.time));
+        Some(Spell { source: Source::Requests, ..spell })
+    }
+
+    /// Whether a line tells of a failed request that neither an election nor an absence accounts for.
+    fn is_unexplained_failure(&self, line: &Event) -> bool {
+        let Some(began) = start_of_failed(line) else { return false };
+
+        // The ends of a period without a leader are only known to about a timeout.
+        let timeout = self.history.timeout;
+        if self.office.lacks_leader(began - timeout, line.time + timeout) {
+            return false;
+        }
+
+        [began - timeout, line.time].into_iter().all(|time| {
+            // One slow sync may follow the other, so its end does not end the trouble.
+            let mut absent = self.states.absent_voters(self.voters, time);
+            absent
+                .retain(|spell| spell.state != State::Stuck && !matches!(spell.line.fact, Fact::SlowSync(_)));
+
+            let is_needed = |spell: &Spell<'_>| {
+                line.is_by(spell.member) || self.office.leader(time) == Some(spell.member)
+            };
+            !absent.iter().any(is_needed) && !self.voters.are_too_many(absent.len(), time)
+        })
+    }
+
+    /// A failure shortly before the end that leaves in doubt whether the serving members take writes.
+    pub(super) fn recent_failure(&self) -> Option<&'a Event> {
+        let history = self.history;
+        let end = history.end();
+        let has_all_logs =
+            history.members.iter().all(|member| member.may_be_another || member.period.is_some());
+
+        // An absent member's failures are its own trouble, if the others would have logged theirs.
+        let is_own_trouble = |line: &Event| match line.own.and_then(|own| self.states.absence(own, end)) {
+            Some(spell) if spell.state == State::Stuck => has_all_logs && line.fact != Fact::ForwardFailed,
+            spell => spell.is_some(),
+        };
+        let recent = history.between(end - LONGEST_PAUSE, end).iter().rev();
+        recent
+            .take_while(|line| line.fact != Fact::Written)
+            .find(|line| self.is_unexplained_failure(line) && !is_own_trouble(line))
+    }
+}
+
+fn are_close(one: &&Event, next: &&Event) -> bool {
+    next.time - one.time <= LONGEST_PAUSE
+}
+
+/// Why members were stuck, as far as their requests tell. There is at least one spell. `leader` is given if
+/// the whole cluster took no writes.
+pub(super) fn explain(history: &History, stuck: &[Spell<'_>], leader: Option<Id>) -> Explanation {
+    let of_leader = stuck.iter().find(|spell| Some(spell.member) == leader);
+    let spell = of_leader.unwrap_or(&stuck[0]);
+    let mut names: Vec<String> = stuck.iter().map(|spell| history.name(spell.member).to_owned()).collect();
+    names.sort();
+    let what = match leader {
+        Some(leader) => {
+            format!("{} stayed in office, but requests failed at {}", history.name(leader), listed(&names))
+        }
+        None => format!("{} ran, but its requests failed for {}", listed(&names), spell.until - spell.from),
+    };
+
+    let has_waited = match spell.line.fact {
+        Fact::RequestFailed(waited) => waited > Span(0),
+        Fact::ForwardFailed => ["canceled", "deadline"].iter().any(|word| spell.line.text.contains(word)),
+        fact => fact == Fact::WriteTimedOut,
+    };
+    let late_answer = late_answer(history, stuck, leader);
+    let verdict = if late_answer.is_some() {
+        Verdict::likely(Cause::Link, format!("{what}. The leader's answers came late, as over a slow link"))
+    } else if has_waited && (history.system == System::Etcd || of_leader.is_some()) {
+        Verdict::likely(Cause::Disk, format!("{what}, as when a disk hangs"))
+    } else {
+        Verdict::unknown(what)
+    };
+    verdict.blaming(history, Some(spell.member), [Some(spell.line), late_answer])
+}
+
+/// A line in which a stuck follower of etcd got the leader's answer too late, while no disk was slow. A
+/// member whose disk hangs would not get the answer at all.
+fn late_answer<'a>(history: &'a History, stuck: &[Spell<'_>], leader: Option<Id>) -> Option<&'a Event> {
+    let spell = stuck.iter().find(|spell| Some(spell.member) != leader)?;
+    let is_stall = |line: &Event| matches!(line.fact, Fact::SlowSync(_) | Fact::LateHeartbeat(_));
+    if history.near(spell.from, spell.until + LONGEST_PAUSE).any(is_stall) {
+        return None;
+    }
+
+    let later =
+        &history.runs[history.runs.partition_point(|run| run.quote.time < spell.from - LONGEST_PAUSE)..];
+    let mut lines = later.iter().map(|run| &run.quote).take_while(|line| line.time < spell.until);
+    lines.find(|line| line.is_by(spell.member) && line.text.starts_with("ignored out-of-date read index"))
+}
