@@ -16,6 +16,7 @@ const TRUTH: &str = "
     consul-two-bootstrapped          yes      serving,in_another_cluster,serving bootstrap     bootstrap mode
     corrupt-data-at-start            no       waiting,failing_to_start,failing_to_start damaged_data
     dns-vault                        no       cut_off,cut_off,cut_off            resolution    no such host
+    downtime-missed                  yes      serving                            member_down
     elections-denied                 unknown  cut_off,cut_off,waiting            certificate   bad certificate
     etcd-all-disks-hang              no       stuck,stuck,stuck                  disk          response size=0
     etcd-all-power-cut               yes      serving,serving,serving            all_down
@@ -45,9 +46,11 @@ const TRUTH: &str = "
     nomad-lost-data                  yes      removed,serving,serving            damaged_data  servers=[]
     nomad-rolling-too-fast           yes      serving,serving,serving            quorum_down
     old-addresses-nomad              no       cut_off,cut_off,cut_off            address       no route to host
+    one-rotated                      unknown  serving,serving,down               access        input/output
     phantom-member                   yes      serving,serving,removed            membership    RemoveServer
     quorum-refused-vault             no       waiting,down                       quorum_down   connection refused
     slow-disk-no-election            unknown  serving                            disk          slow fdatasync
+    two-alarms                       yes      serving,serving,serving            quota
     vault-audit-blocked              no       stuck,serving,serving              disk_full     audit
     vault-kills-with-init            yes      serving,serving,serving            crash
     vault-leader-disk-hangs          no       stuck,stuck,stuck                  disk          forwarded
@@ -127,7 +130,8 @@ fn a_healthy_cluster_gets_no_finding_no_complaint_and_no_note() {
 #[test]
 fn outages_are_as_long_as_clients_found_them() {
     // The trouble, the seconds without writes, and by how much the logs may be off.
-    let measured: [(&str, &[f64], f64); 7] = [
+    let measured: [(&str, &[f64], f64); 8] = [
+        ("downtime-missed", &[82_802.0], 1.0),
         ("consul-all-restarted", &[25.8], 0.5),
         ("etcd-follower-down-leader-killed", &[19.2], 0.5),
         ("etcd-follower-down-leader-paused", &[8.2], 1.0),
@@ -182,4 +186,19 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         let report = report(trouble, &[]).split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(!report.contains(wrong), "{report}");
     }
+}
+
+#[test]
+fn separate_alarms_are_separate_outages() {
+    let cluster = cluster("two-alarms");
+    let lengths: Vec<_> =
+        list(&cluster["failed_writes"]).iter().map(|period| period["length"].as_f64()).collect();
+    assert_eq!(lengths, [Some(31.0); 2]);
+}
+
+#[test]
+fn a_log_of_an_earlier_time_says_nothing_about_the_end() {
+    let cluster = cluster("stale-log-no-leader");
+    assert!(cluster["standing"]["can_write"].is_null());
+    assert!(cluster["notes"].to_string().contains("does not overlap"));
 }

@@ -178,7 +178,7 @@ pub(crate) struct Event {
     pub(crate) peer: Option<Id>,
     pub(crate) stream: usize,
     pub(crate) line: u64,
-    /// Orders the events of a stream that have the same time.
+    /// Its place among the events of its stream. In a sorted history, among all events.
     pub(crate) position: u64,
     pub(crate) text: Box<str>,
 }
@@ -187,6 +187,10 @@ impl Event {
     /// The latest time at which it can have happened.
     pub(crate) fn latest(&self) -> Time {
         if self.coarse { Time(self.time.0.div_euclid(SECOND.0) * SECOND.0) + SECOND } else { self.time }
+    }
+
+    pub(crate) const fn is_same_line(&self, other: &Self) -> bool {
+        self.stream == other.stream && self.line == other.line
     }
 
     pub(crate) fn is_by(&self, member: Id) -> bool {

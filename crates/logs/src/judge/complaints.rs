@@ -21,6 +21,16 @@ use crate::time::{MINUTE, SECOND, Span, Time};
 const PAUSES: i64 = 3;
 const SHORTEST_WAIT: Span = Span(6 * SECOND.0);
 
+/// After a longer pause, the same complaint is about new trouble.
+const LONGEST_PAUSE: Span = Span(10 * MINUTE.0);
+
+/// A period in which the trouble behind some complaints lasted.
+pub(super) struct Episode {
+    pub(super) from: Time,
+    /// `None` if it goes on when the logs end.
+    pub(super) until: Option<Time>,
+}
+
 /// The runs of one member that have the same pattern and peer.
 pub(super) struct Group<'a> {
     /// In order.
@@ -117,6 +127,30 @@ impl<'a> Group<'a> {
         self.runs.get(later).is_some_and(|run| run.first <= until)
     }
 
+    /// The separate times of its trouble, in order. A long pause ends one, and so does a cleared alarm.
+    pub(super) fn episodes(&self, history: &History) -> Vec<Episode> {
+        let cleared_after = |run: &Run| {
+            if self.weight() != Some(Weight::Alarm) {
+                return None;
+            }
+            let mut later = history.near(run.last - SECOND, run.last + LONGEST_PAUSE);
+            later.find(|event| event.fact == Fact::Disarmed).map(|event| event.time.max(run.last))
+        };
+        let are_one = |run: &&Run, next: &&Run| {
+            next.first - run.last <= LONGEST_PAUSE && cleared_after(run).is_none_or(|time| time > next.first)
+        };
+
+        let mut episodes = Vec::new();
+        for runs in self.runs.chunk_by(are_one) {
+            let last = runs[runs.len() - 1];
+            episodes.push(Episode { from: runs[0].first, until: cleared_after(last).or(Some(last.last)) });
+        }
+        if let Some(last) = episodes.last_mut().filter(|_| self.goes_on) {
+            last.until = None;
+        }
+        episodes
+    }
+
     /// Whether a line says that an alarm of etcd was cleared after these complaints. etcd 3.6 has no such
     /// line.
     pub(super) fn is_cleared(&self, history: &History) -> bool {
@@ -153,7 +187,11 @@ impl<'a> Group<'a> {
         }
 
         // Repeated lines go on if the next is not overdue when the logs end.
-        let usual_pause = (self.last - self.first) / (self.count as i64 - 1).max(1);
+        // The calm between two bursts is no usual pause.
+        let lines = |runs: &[&Run]| runs.iter().map(|run| run.count as i64).sum::<i64>();
+        let burst = self.runs.chunk_by(|run, next| next.first - run.last <= LONGEST_PAUSE).next_back();
+        let runs = burst.filter(|burst| lines(burst) > 1).unwrap_or(&self.runs);
+        let usual_pause = (self.last - runs[0].first) / (lines(runs) - 1).max(1);
         history.end() - self.last <= (usual_pause * PAUSES).max(SHORTEST_WAIT)
     }
 

@@ -214,6 +214,13 @@ impl<'a> Quorum<'a, '_> {
         let is_open = shortage.is_open && outage.new_leader.is_none();
         let end = if is_open { history.end() } else { outage.from + outage.length };
 
+        // The only voter has no heir, and its absence says all about the quorum.
+        let is_alone = self.voters.count(shortage.from) == 1;
+        if is_alone && outage.why.cause == Cause::Shutdown {
+            outage.why.cause = Cause::MemberDown;
+            outage.why.summary = "The only voter was shut down".into();
+        }
+
         // The states of members long before the outage don't explain it.
         let relevant = Shortage { from: shortage.from.max(outage.from - election), ..shortage };
         let Some(why) = self.explain(relevant) else { return };
@@ -239,7 +246,7 @@ impl<'a> Quorum<'a, '_> {
             }
             outage.why = why;
             outage.needless = false;
-        } else if prolonged_outage {
+        } else if prolonged_outage && !is_alone {
             outage.kept_going_by = Some(why);
         }
 

@@ -4,7 +4,7 @@ use super::timers;
 use crate::diagnosis::{Evidence, Origin, System};
 use crate::event::{Event, Fact, Id};
 use crate::read::{Run, Settings};
-use crate::time::{MILLISECOND, SECOND, Span, Time};
+use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -53,6 +53,8 @@ pub(super) struct History {
     judged_until: Time,
     /// The first and the last time that is judged.
     pub(super) period: (Time, Time),
+    /// The earliest time in the logs that reach the last minute.
+    pub(super) latest_logs_begin: Time,
     /// Whether earlier events were left out since there were too many.
     pub(super) is_cut_short: bool,
     /// The election timeout: logged, estimated or the system's default.
@@ -80,6 +82,7 @@ impl History {
             judged_from: Time::FIRST,
             judged_until: Time::LAST,
             period: Default::default(),
+            latest_logs_begin: Time::FIRST,
             is_cut_short: false,
             timeout: SECOND,
             is_coarse: false,
@@ -94,8 +97,18 @@ impl History {
             .sort_by_key(|event| (event.time, event.own, event.fact, event.peer, event.stream, event.line));
         self.events.dedup_by_key(|event| (event.time, event.own, event.fact, event.peer));
 
-        // Events with the same time keep the order of their stream.
-        self.events.sort_by_key(|event| (event.time, event.stream, event.position, event.fact));
+        // Events with the same time keep the order of their stream. Of rotated files, the older is first.
+        let mut periods = vec![(Time::LAST, Time::FIRST); self.files.len()];
+        for event in &self.events {
+            let (first, _) = periods[event.stream];
+            periods[event.stream] = (first.min(event.time), event.time);
+        }
+        self.events.sort_by_key(|event| {
+            (event.time, periods[event.stream], event.stream, event.position, event.fact)
+        });
+        for (position, event) in (0..).zip(&mut self.events) {
+            event.position = position;
+        }
     }
 
     /// Leaves out all before a time.
@@ -166,6 +179,10 @@ impl History {
         self.index();
 
         self.period = self.judged_period();
+        let periods = self.members.iter().filter_map(|member| member.period);
+        let latest = periods.filter(|(_, last)| *last + MINUTE >= self.end());
+        self.latest_logs_begin = latest.map(|(first, _)| first).min().unwrap_or(Time::FIRST);
+
         self.is_coarse = self.events.iter().any(|event| event.coarse && !event.fact.is_background());
         (self.timeout, self.timeout_origin) = timers::election_timeout(self);
     }
@@ -249,6 +266,12 @@ impl History {
     /// Whether the member's log begins before a time and goes on after it.
     pub(super) fn covers(&self, member: Id, time: Time) -> bool {
         self.members[member].period.is_some_and(|(first, last)| first <= time && time <= last)
+    }
+
+    /// Whether the member's log ends well before the logs of the last minute begin. Such a log was cut from
+    /// another time, so its silence says nothing about the end.
+    pub(super) fn is_stale(&self, member: Id) -> bool {
+        self.members[member].period.is_some_and(|(_, last)| last + MINUTE < self.latest_logs_begin)
     }
 
     /// The events from one time up to and including another.

@@ -49,6 +49,25 @@ pub(super) fn find(history: &History, member: Id) -> Vec<Life<'_>> {
     lives
 }
 
+/// Marks the starts that old versions of HashiCorp's programs don't log, and whose banner is missing: a
+/// member becomes a follower long after its shutdown.
+pub(super) fn mark_unlogged_starts(history: &mut History) {
+    let mut stopped = vec![None; history.members.len()];
+    for event in &mut history.events {
+        let Some(own) = event.own else { continue };
+        if event.fact == Fact::Follower(None)
+            && stopped[own].is_some_and(|time: Time| event.time - time > SHORT_LIFE)
+        {
+            event.fact = Fact::Started;
+        }
+        match event.fact {
+            Fact::Stopping => stopped[own] = Some(event.time),
+            Fact::Started | Fact::Unsealed => stopped[own] = None,
+            _ => {}
+        }
+    }
+}
+
 /// Whether this is the first line of a process of Vault. Its Raft logs a start of its own later.
 pub(super) fn is_start_of_vault(line: &Event) -> bool {
     line.text.starts_with("proxy environment")
@@ -88,7 +107,9 @@ impl<'a> Life<'a> {
         for event in &self.events {
             match event.fact {
                 // Only another process repeats the first line of this one.
-                Fact::Started if event.text == start.text && event.line == self.first().line => return false,
+                Fact::Started if event.text == start.text && event.is_same_line(self.first()) => {
+                    return false;
+                }
                 Fact::Sealed => is_sealed = true,
                 Fact::Unsealed => is_sealed = false,
                 // The start is over when the process ends, or takes part in Raft.
@@ -130,7 +151,7 @@ impl<'a> Life<'a> {
     fn shutdown(&self) -> Option<&'a Event> {
         // Sealing stops only Raft.
         let is_sealing = |stop: &Event| {
-            self.events.iter().any(|event| event.fact == Fact::Sealed && event.line == stop.line)
+            self.events.iter().any(|event| event.fact == Fact::Sealed && event.is_same_line(stop))
         };
 
         let mut stops = self.events.iter().copied().filter(|event| event.fact == Fact::Stopping);
@@ -253,7 +274,7 @@ fn add_spells_while_running<'a>(
                 let Some(line) = sealed.take() else { continue };
 
                 // Every start of Vault begins sealed, and the logs may lack the start of the first process.
-                let may_be_start = line.line == life.first().line || is_first;
+                let may_be_start = line.is_same_line(life.first()) || is_first;
                 let is_routine = may_be_start || event.time - line.time < SECOND;
                 spells.push(Spell { is_routine, ..spell(State::Sealed, line).until(Some(event.time)) });
             }

@@ -70,6 +70,8 @@ pub(crate) fn diagnose(mut logs: Logs) -> Diagnosis {
                 .push("The logs have too many different complaints, so rare ones are left out.".into());
         }
 
+        lives::mark_unlogged_starts(&mut history);
+
         // Clocks are compared by the order of elections, so those of other clusters have to go first.
         strays::remove(&mut history);
         if history.events.iter().all(|event| event.time.is_known()) {

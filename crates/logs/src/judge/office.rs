@@ -64,7 +64,7 @@ impl<'a> Configuration<'a> {
         let line = &events[0];
         let mut configuration = Self { line, size, voters: Vec::new(), nonvoters: Vec::new() };
         for event in events.iter().take_while(|event| event.time == line.time) {
-            let is_same_line = event.stream == line.stream && event.line == line.line;
+            let is_same_line = event.is_same_line(line);
             match event.fact {
                 Fact::Voter if is_same_line => configuration.voters.extend(event.peer),
                 Fact::Nonvoter if is_same_line => configuration.nonvoters.extend(event.peer),

@@ -112,8 +112,9 @@ impl<'a> Quorum<'a, '_> {
     pub(super) fn recent_failure(&self) -> Option<&'a Event> {
         let history = self.history;
         let end = history.end();
-        let has_all_logs =
-            history.members.iter().all(|member| member.may_be_another || member.period.is_some());
+        let has_all_logs = history.members.iter().enumerate().all(|(number, member)| {
+            member.may_be_another || (member.period.is_some() && !history.is_stale(number))
+        });
 
         // An absent member's failures are its own trouble, if the others would have logged theirs.
         let is_own_trouble = |line: &Event| match line.own.and_then(|own| self.states.absence(own, end)) {

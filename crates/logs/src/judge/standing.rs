@@ -52,7 +52,7 @@ impl Quorum<'_, '_> {
     }
 
     fn has_log(&self, member: Id) -> bool {
-        !self.history.members[member].files.is_empty()
+        !self.history.members[member].files.is_empty() && !self.history.is_stale(member)
     }
 
     /// Whether this many members are a majority of the voters at the end.

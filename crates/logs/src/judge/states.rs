@@ -5,7 +5,7 @@
 //! may overlap, and then the gravest state counts. Outside all spells a member serves if there is evidence of
 //! that, and is in an unknown state otherwise.
 
-use super::complaints::Group;
+use super::complaints::{Episode, Group};
 use super::downtime::Quorum;
 use super::history::History;
 use super::office::{Office, Voters};
@@ -124,7 +124,13 @@ impl<'a> States<'a> {
         spells.extend(witnessed);
 
         spells.extend(sources.removals());
-        spells.extend(sources.complaints.iter().filter_map(|group| sources.spell_of_complaints(group)));
+        for group in sources.complaints {
+            let Some((member, state)) = sources.state_by_complaints(group) else { continue };
+            for Episode { from, until } in group.episodes(history) {
+                let spell = Spell::new(history, member, state, group.quote).until(until);
+                spells.push(Spell { from, source: Source::Complaint, ..spell });
+            }
+        }
 
         // What campaigns mean depends on who else was away.
         let before = Self::of_spells(sources, &spells);
@@ -236,25 +242,21 @@ impl<'a> Sources<'a, '_> {
         spells
     }
 
-    /// The spell that a group of like complaints shows, if the table of known complaints gives their cause.
+    /// The member and state that a group of like complaints shows, if the table gives their cause.
     /// For example, a member that complains of a full disk is out of space while it does so.
-    fn spell_of_complaints(&self, group: &Group<'a>) -> Option<Spell<'a>> {
+    fn state_by_complaints(&self, group: &Group<'a>) -> Option<(Id, State)> {
         let row = group.known?.row;
 
         // Where members disagree on who belongs to the cluster, the leader is taken to be right.
         let is_by_leader = group.own.is_some() && group.own == self.office.leader(group.last);
-        let (member, state) = match row.cause {
+        Some(match row.cause {
             Cause::DiskFull | Cause::Quota if group.runs[0].is_of_store => (group.own?, State::OutOfSpace),
             Cause::Snapshot if group.goes_on => (group.peer.or(group.own)?, State::Behind),
             Cause::ClusterId if is_by_leader => (group.peer?, State::InAnotherCluster),
             Cause::Membership if row.weight == Weight::Harm => (group.own?, State::Removed),
             Cause::Membership if is_by_leader && group.goes_on => (group.peer?, State::Removed),
             _ => return None,
-        };
-
-        let end = if group.goes_on { None } else { Some(group.last) };
-        let spell = Spell::new(self.history, member, state, group.quote).until(end);
-        Some(Spell { from: group.first, source: Source::Complaint, ..spell })
+        })
     }
 
     /// The spell that a row of campaigns in vain shows: the member was cut off, or the leader did not run.
@@ -350,7 +352,7 @@ impl<'a> Sources<'a, '_> {
         let history = self.history;
 
         // These concern the whole cluster: the logs begin, and leaders come and go.
-        let mut times = vec![history.period.0];
+        let mut times = vec![history.period.0, history.latest_logs_begin.max(history.period.0)];
         times.extend(self.office.without_leader.iter().flat_map(|period| [*period.start(), *period.end()]));
         times.extend(self.office.reigns.iter().map(|reign| reign.from));
 
@@ -367,7 +369,9 @@ impl<'a> Sources<'a, '_> {
 
     /// The state of a member that no spell covers.
     fn state_between_spells(&self, member: Id, time: Time) -> State {
-        let has_log = self.history.members[member].period.is_some_and(|(first, _)| first <= time);
+        let is_outdated = self.history.is_stale(member) && time >= self.history.latest_logs_begin;
+        let has_log =
+            !is_outdated && self.history.members[member].period.is_some_and(|(first, _)| first <= time);
         match self.office.leader(time) {
             Some(leader) if leader == member || self.follows(member, has_log, time) => State::Serving,
             None if has_log && self.office.lacks_leader(time, time) => State::Waiting,

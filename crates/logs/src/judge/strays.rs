@@ -117,7 +117,7 @@ fn first_win(member: Id, life: &Life<'_>) -> Option<Win> {
 fn last_configuration(voter: Id, events: &[&Event]) -> Option<Vec<Id>> {
     // The line of a configuration has one more event for each member.
     let configured = events.iter().rfind(|event| matches!(event.fact, Fact::Configured(_)))?;
-    let listed = events.iter().filter(|event| event.line == configured.line);
+    let listed = events.iter().filter(|event| event.is_same_line(configured));
 
     let has_vote = listed.clone().any(|event| event.fact == Fact::Voter && event.is_about(voter));
     has_vote.then(|| listed.filter_map(|event| event.peer).collect())

@@ -100,6 +100,11 @@ pub(super) fn complete(history: &History, cluster: &mut Cluster) {
     // A log may only seem to be missing as long as it is not clear who is who.
     notes.extend(unplaced_members(history).or_else(|| missing_logs(cluster)));
 
+    for member in (0..history.members.len().min(MOST_MEMBERS)).filter(|member| history.is_stale(*member)) {
+        let name = history.name(member);
+        notes.push(format!("The log of {name} does not overlap the latest ones. Give logs of one period."));
+    }
+
     let is_in_doubt = cluster.standing.can_write.is_none();
     if is_in_doubt && cluster.findings.is_empty() {
         notes.extend(unfinished_starts(history));

@@ -339,9 +339,7 @@ fn names_cause_of_crash(history: &History, charge: &Charge<'_, '_>) -> bool {
 fn is_refusal_to_start(history: &History, charge: &Charge<'_, '_>) -> bool {
     let quote = charge.group.quote;
     let mut events = history.between(quote.time, quote.time).iter();
-    events.any(|event| {
-        event.fact == Fact::StartFailed && (event.stream, event.line) == (quote.stream, quote.line)
-    })
+    events.any(|event| event.fact == Fact::StartFailed && event.is_same_line(quote))
 }
 
 /// Whether an outage lasts until the logs end. The followers of Nomad and Vault don't log a new leader, so

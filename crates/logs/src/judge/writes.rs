@@ -5,6 +5,7 @@
 //! up waiting for that thread.
 
 use super::causes::Verdict;
+use super::complaints::Episode;
 use super::downtime::{Quorum, outage_at};
 use super::history::History;
 use super::office::Office;
@@ -46,7 +47,7 @@ pub(super) fn failed(
     for burst in lines.chunk_by(|one, next| next.time - one.time <= LONGEST_PAUSE).rev().take(MOST) {
         periods.push(in_queue(history, office, burst));
     }
-    periods.extend(alarm(history, charges));
+    periods.extend(alarms(history, charges));
 
     // A lost quorum, a full queue and an alarm make requests fail too, and say more.
     let mut stuck = while_stuck(quorum, charges);
@@ -136,20 +137,25 @@ fn in_queue(history: &History, office: &Office<'_>, lines: &[&Event]) -> FailedW
     FailedWrites { from, length, goes_on, why: Explanation { lasted: Some(length), ..why } }
 }
 
-/// The period of an alarm. All members complain of it, so their complaints count together.
-fn alarm(history: &History, charges: &[Charge<'_, '_>]) -> Option<FailedWrites> {
-    let mut alarms = charges.iter().filter(|charge| charge.group.weight() == Some(Weight::Alarm));
-    let weightiest = alarms.next()?;
-
-    let mut from = weightiest.group.first;
-    let mut last = weightiest.group.last;
-    let mut goes_on = weightiest.group.goes_on;
-    for alarm in alarms {
-        from = from.min(alarm.group.first);
-        last = last.max(alarm.group.last);
-        goes_on |= alarm.group.goes_on;
+/// The periods of alarms. All members complain of an alarm, so complaints that overlap count together.
+fn alarms(history: &History, charges: &[Charge<'_, '_>]) -> Vec<FailedWrites> {
+    let mut episodes = Vec::new();
+    for charge in charges.iter().filter(|charge| charge.group.weight() == Some(Weight::Alarm)) {
+        episodes.extend(charge.group.episodes(history).into_iter().map(|episode| (episode, &charge.why)));
     }
+    episodes.sort_by_key(|(episode, why)| (why.cause, episode.from));
 
-    let until = if goes_on { history.end() } else { last };
-    Some(FailedWrites { from, length: until - from, goes_on, why: weightiest.why.clone() })
+    let mut periods: Vec<FailedWrites> = Vec::new();
+    for (Episode { from, until }, why) in episodes {
+        let goes_on = until.is_none();
+        let until = until.unwrap_or(history.end());
+        match periods.last_mut() {
+            Some(last) if last.why.cause == why.cause && overlaps(last, from - RECENT, until) => {
+                last.length = last.length.max(until - last.from);
+                last.goes_on |= goes_on;
+            }
+            _ => periods.push(FailedWrites { from, length: until - from, goes_on, why: why.clone() }),
+        }
+    }
+    periods
 }

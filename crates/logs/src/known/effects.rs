@@ -80,6 +80,7 @@ pub(super) const ROWS: &[Row] = &[
             "bootstrap = true" => "Consul: agent/config/builder.go",
             "bootstrap mode enabled" => "Nomad: command/agent/command.go",
             "bootstrapexpect is set to 1" => "Consul: agent/config/builder.go",
+            "binding to public address without encryption" => "memberlist: memberlist.go",
             "mtls is not configured" => "Nomad: command/agent/command.go",
             "skipping external plugins" => "Nomad: helper/pluginutils/loader/init.go",
             "has wider permissions than needed" => "Vault: physical/raft/fsm.go",

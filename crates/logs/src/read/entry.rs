@@ -325,7 +325,7 @@ fn structured<'a>(mut fields: Fields<'a>, style: Style, envelope: &mut Envelope)
     envelope.add_stamp(stamp);
 
     // A program may hand the whole lines of its Raft to its own logger.
-    if style != Style::HashiCorp && message.contains("]  raft: ") {
+    if style != Style::HashiCorp && (message.contains("]  raft: ") || message.contains("] raft: ")) {
         return Some(Inside::Line(message));
     }
     let entry = Entry::of_fields(style, message, level.unwrap_or(Level::Info));

@@ -7,6 +7,7 @@ mod entry;
 mod etcd;
 mod events;
 mod hashicorp;
+mod indented;
 mod input;
 mod json;
 mod loggers;
@@ -27,6 +28,7 @@ use crate::event::{Event, Fact, Id};
 use crate::text::printable;
 use entry::{Entry, Envelope, Style};
 use events::Events;
+use indented::{Object, Part};
 use meaning::Meaning;
 pub(crate) use meaning::Settings;
 use metrics::Scrapes;
@@ -63,6 +65,8 @@ pub struct Logs {
     untimed_lines: u64,
     /// Whether the last entry was a bystander's, and so are the lines that continue it.
     is_bystander: bool,
+    /// The entry of several lines that is being read.
+    object: Option<Object>,
 }
 
 /// Why a file can't be read as a log.
@@ -125,6 +129,7 @@ impl Logs {
     fn read_lines(&mut self, name: &str, input: &mut dyn io::Read) -> Result<(), Unreadable> {
         self.sources.clear();
         self.is_bystander = false;
+        self.object = None;
         self.runs.begin_file();
         let mut file = File { name: printable(name), ..File::default() };
         let result = input::lines(input, |line, ended| self.read_line(line, ended, &mut file));
@@ -147,9 +152,33 @@ impl Logs {
             return Ok(());
         }
 
+        if let Some(mut object) = self.object.take() {
+            match object.take(line) {
+                Part::Inside => {
+                    self.object = Some(object);
+                    return Ok(());
+                }
+                Part::End => return self.read_entries(&object.text, object.line, true, file),
+                Part::Foreign => self.read_entries(&object.text, object.line, false, file)?,
+            }
+        }
+        self.object = Object::begun_by(line, file.lines);
+        if self.object.is_some() {
+            return Ok(());
+        }
+        self.read_entries(line, file.lines, ended, file)
+    }
+
+    fn read_entries(
+        &mut self,
+        line: &str,
+        number: u64,
+        ended: bool,
+        file: &mut File,
+    ) -> Result<(), Unreadable> {
         let mut is_known = line.trim_start().is_empty();
         for part in entry::parts(line).filter(|part| part.len() >= SHORTEST) {
-            let added = entry::parse(part, |envelope, entry| self.add(envelope, entry, file, ended));
+            let added = entry::parse(part, |envelope, entry| self.add(envelope, entry, file, number, ended));
             is_known |= added.unwrap_or(Ok(false))?;
         }
 
@@ -168,6 +197,7 @@ impl Logs {
         envelope: &Envelope,
         entry: &Entry<'_>,
         file: &mut File,
+        line_number: u64,
         ended: bool,
     ) -> Result<bool, Unreadable> {
         if !entry.is_continuation {
@@ -203,7 +233,7 @@ impl Logs {
 
         self.add_names(&meaning, number, moment)?;
         let own = meaning.own.map(|own| self.names.number(own)).transpose()?;
-        let line = Line { entry, stream: number, number: file.lines, moment, own };
+        let line = Line { entry, stream: number, number: line_number, moment, own };
         self.add_events(&line, &meaning)?;
         self.add_complaint(&line, &meaning);
         Ok(is_recognised)

@@ -163,6 +163,11 @@ impl Stream {
             self.banner == Some(Banner::Failure) && is_printed && !entry.whole.starts_with("==> ");
         self.banner = meaning.banner.or(self.banner);
 
+        // Old versions log no line about their start. Their Raft begins as a follower.
+        if self.banner == Some(Banner::Start) && meaning.has(Fact::Follower(None)) {
+            meaning.facts.insert(0, (Fact::Started, None));
+        }
+
         let is_exit = meaning.is_error_exit && !meaning.is_reported && !self.is_stopping;
         let has_failed_to_start = match self.banner {
             // A program prints the error first, and then the lines that it had held back.

@@ -153,6 +153,7 @@ fn the_lines_of_both_libraries_are_read_in_the_wrappers_of_other_programs() {
             format!(r#"time="2026-01-05T10:00:01Z" level=info msg="{etcd}" module=raft node.id=x"#),
             Some("Docker Swarm"),
         ),
+        (format!("time=2026-01-05T10:00:01Z level=info msg={:?}", hashicorp.replace("  ", " ")), None),
         (format!(r#"2026-01-05T10:00:01Z <6> some logger: "{etcd}""#), None),
         (format!("Jan  5 10:00:01 host rqlited[7]: 2026-01-05T10:00:01.000Z {hashicorp}"), Some("rqlite")),
         (
@@ -460,4 +461,12 @@ fn data_is_given_up_only_if_the_store_of_raft_is_shown_to_be_damaged() {
         let starts = format!("I | etcdmain: etcd Version: {before}\nI | etcdmain: etcd Version: 3.3.0\n");
         assert_eq!(loses_data(&(starts + "C | etcdserver: walpb: crc mismatch")), is_shown);
     }
+}
+
+#[test]
+fn indented_json_is_read_and_cited_by_its_first_line() {
+    let story = lines("1 A $A became leader at term 2\n2 A failed | error=wal: crc mismatch", id);
+    let entries: Vec<serde_json::Value> = story.iter().map(|line| line.zap().parse().unwrap()).collect();
+    let cluster = pasted(&serde_json::to_string_pretty(&entries).unwrap());
+    assert_eq!((cluster.leaders[0].from, cluster.findings[0].example.evidence[0].line), (at(1.0), 8));
 }

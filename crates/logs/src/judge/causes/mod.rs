@@ -136,7 +136,7 @@ impl Verdict {
         lines: impl IntoIterator<Item = Option<&'a Event>>,
     ) -> Explanation {
         let mut lines: Vec<&Event> = lines.into_iter().flatten().collect();
-        lines.sort_by_key(|event| (event.time, event.stream, event.position));
+        lines.sort_by_key(|event| event.position);
         lines.dedup_by_key(|event| (event.stream, event.line));
         self.citing(history, member, &lines)
     }
