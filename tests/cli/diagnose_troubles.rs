@@ -37,6 +37,7 @@ const TRUTH: &str = "
     etcd-rolling-too-fast            yes      serving,serving,serving            quorum_down
     etcd-second-never-starts         no       down,waiting                       membership    configuration
     etcd-slow-link                   no       stuck,stuck,stuck                  link
+    expired-line-dropped             unknown  serving                            certificate   has expired
     format-pd                        unknown  unknown,serving                    unknown
     late-heartbeat-blames-follower   unknown  serving,serving                    overload      870.5ms
     never-bootstrapped               no       waiting,waiting,waiting            resolution    no such host
@@ -47,9 +48,11 @@ const TRUTH: &str = "
     nomad-rolling-too-fast           yes      serving,serving,serving            quorum_down
     old-addresses-nomad              no       cut_off,cut_off,cut_off            address       no route to host
     one-rotated                      unknown  serving,serving,down               access        input/output
+    pair-one-down                    no       waiting,silent                     quorum_down   no route
     phantom-member                   yes      serving,serving,removed            membership    RemoveServer
     quorum-refused-vault             no       waiting,down                       quorum_down   connection refused
     slow-disk-no-election            unknown  serving                            disk          slow fdatasync
+    stopped-member-dns               unknown  down,serving,serving               member_down
     two-alarms                       yes      serving,serving,serving            quota
     vault-audit-blocked              no       stuck,serving,serving              disk_full     audit
     vault-kills-with-init            yes      serving,serving,serving            crash
@@ -178,6 +181,7 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("etcd-one-log-corrupt-wal", "shut down"),
         ("etcd-other-cluster-id", "firewall"),
         ("etcd-second-never-starts", "There is no log"),
+        ("file-name-as-member", "concerns consul"),
         ("force-new-cluster", "mpty"),
         ("join-times-out", "operator init"),
         ("noise-as-cause", "landlock"),

@@ -86,6 +86,8 @@ pub(crate) enum Fact {
     Closed,
     /// A connection to the peer timed out, or found no route.
     Unreachable,
+    /// The peer's name did not resolve.
+    Unresolved,
     /// A connection to the peer failed in another way, such as in its handshake.
     Unconnected,
     /// It has a working connection to the peer.
@@ -113,7 +115,7 @@ impl Fact {
             None
         } else if has(&["lookup "]) {
             // The rest of the error is about the resolver.
-            Some(Self::Unconnected)
+            Some(Self::Unresolved)
         } else if has(&["connection refused", "connection reset", "EOF", "broken pipe", "actively refused"]) {
             Some(Self::Closed)
         } else if has(&[
@@ -138,7 +140,7 @@ impl Fact {
     }
 
     pub(crate) const fn is_failed_connection(self) -> bool {
-        matches!(self, Self::Closed | Self::Unreachable | Self::Unconnected)
+        matches!(self, Self::Closed | Self::Unreachable | Self::Unconnected | Self::Unresolved)
     }
 
     /// Whether it only tells who is who.

@@ -163,14 +163,17 @@ impl<'a> Quorum<'a, '_> {
 
     /// The spells of the voters that were surely away at a time.
     ///
-    /// A voter that is cut off does not count, and neither does a silent one whose log is missing. If n1
-    /// can't reach n2, either of the two may be sound.
+    /// A voter that is cut off does not count: if n1 can't reach n2, either of the two may be sound. Neither
+    /// do silent voters without a log, if they are enough to have a leader among themselves.
     pub(super) fn away(&self, time: Time) -> Vec<Spell<'a>> {
         let mut spells = self.states.absent_voters(self.voters, time);
-        spells.retain(|spell| {
-            let has_log = self.history.members[spell.member].period.is_some();
-            spell.state != State::CutOff && (spell.state != State::Silent || has_log)
-        });
+        let is_unseen = |spell: &Spell<'_>| {
+            spell.state == State::Silent && self.history.members[spell.member].period.is_none()
+        };
+        let with_log =
+            (0..self.states.steps.len()).filter(|member| self.history.members[*member].period.is_some());
+        let may_have_quorum = !self.voters.are_too_many(with_log.count(), time);
+        spells.retain(|spell| spell.state != State::CutOff && !(may_have_quorum && is_unseen(spell)));
 
         // Raft may work in a stuck member, so it counts only beside one that is gone.
         if spells
@@ -365,7 +368,7 @@ impl<'a> Quorum<'a, '_> {
             Cause::Disk
         } else if sealed.is_some() {
             Cause::Sealed
-        } else if are_all(State::Silent) {
+        } else if are_all(State::Silent) && !away.iter().all(|spell| spell.is_open) {
             Cause::Silence
         } else {
             Cause::QuorumDown

@@ -325,8 +325,8 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
         State::Down if spell.line.fact == Fact::Stopping => {
             Verdict::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
         }
-        State::Down if !is_in_own_log && history.members[spell.member].files.is_empty() => {
-            Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
+        State::Down if !is_in_own_log && history.last_of(spell.member, spell.from).is_none() => {
+            Verdict::likely(Cause::MemberDown, format!("{name} took no connections{length}"))
         }
         State::Down if spell.line.text.contains("code=exited") => {
             Verdict::shown(Cause::MemberDown, format!("{name} exited with an error, and was down{length}"))

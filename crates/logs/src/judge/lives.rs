@@ -232,7 +232,11 @@ pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
 
         // A process without last words is known to have ended only if another follows it.
         let Some(end) = life.end() else {
-            spells.extend(next.map(|next| unexplained_end(history, member, life, next)));
+            // A log that begins in the last seconds of a process may have lost the line about its shutdown.
+            let is_routine = life.start().is_none() && life.last().time - life.first().time < DYING;
+            spells.extend(
+                next.map(|next| Spell { is_routine, ..unexplained_end(history, member, life, next) }),
+            );
             has_crashed_before = true;
             continue;
         };

@@ -122,9 +122,9 @@ fn cluster(mut history: History) -> Cluster {
 
     // Complaints weigh more if leaders and states leave open whether the cluster works.
     let answer = quorum.answer(troubles.open_outage());
-    let is_in_doubt = answer.can_write.is_none();
-    let scales =
-        Scales { history, office: &office, states: &states, troubles: &troubles.periods(), is_in_doubt };
+    let periods = troubles.periods();
+    let is_in_doubt = answer.can_write.is_none() && !quorum.shows_all_trouble(&periods);
+    let scales = Scales { history, office: &office, states: &states, troubles: &periods, is_in_doubt };
     let charges = scales.weigh(&groups);
     troubles.explain_by(&charges);
 

@@ -5,7 +5,7 @@
 
 use super::downtime::Quorum;
 use super::requests;
-use super::weighing::{Charge, Rank};
+use super::weighing::{Charge, Rank, Trouble};
 use crate::diagnosis::{FailedWrites, Finding, Outage};
 use crate::event::{Event, Fact, Id};
 use crate::known::Weight;
@@ -18,6 +18,9 @@ const ELECTION_TIMEOUTS: i64 = 2;
 
 /// An outage that has lasted this long has hardly ended just after the last warning.
 const LONG_OUTAGE: Span = MINUTE;
+
+/// A single log of this length is no excerpt that somebody has chosen for its trouble.
+const LONG_CALM: Span = Span(10 * MINUTE.0);
 
 /// Whether clients can write, and why that is so.
 pub(super) struct Answer {
@@ -58,6 +61,24 @@ impl Quorum<'_, '_> {
     /// Whether this many members are a majority of the voters at the end.
     fn is_majority(&self, members: usize) -> bool {
         members * 2 > self.voters.count(self.history.end())
+    }
+
+    /// Whether a majority of the voters has logs, so that a lost leader would show.
+    fn has_logs_of_majority(&self) -> bool {
+        self.is_majority((0..self.history.members.len()).filter(|member| self.has_log(*member)).count())
+    }
+
+    /// Whether the logs tell what trouble there is, even without an election: members are stuck, or all is
+    /// calm where trouble would show.
+    pub(super) fn shows_all_trouble(&self, troubles: &[Trouble]) -> bool {
+        if !self.voters_in(|state| state == State::Stuck).is_empty() {
+            return true;
+        }
+
+        let history = self.history;
+        let is_long = history.has_times() && history.end() - history.period.0 >= LONG_CALM;
+        let would_show = self.has_logs_of_majority() || is_long;
+        would_show && troubles.is_empty() && self.recent_failure().is_none()
     }
 
     /// Whether every member serves at the end, with or without a vote.
@@ -187,9 +208,15 @@ impl Quorum<'_, '_> {
             Answer::open("These lines say that there is no leader, but they are of no server's Raft.".into())
         } else {
             let waiting = self.names(&stuck_with_log);
+            let mut missed = self.voters_in(State::is_absent);
+            missed.retain(|member| !self.has_log(*member));
+            let lack = match missed.is_empty() {
+                true => String::new(),
+                false => format!(": no answer comes from {}", self.names(&missed)),
+            };
             Answer::open(format!(
-                "Writes through {waiting} fail, for lack of a leader. The members whose logs are missing may \
-                 have one."
+                "Writes through {waiting} fail, for lack of a leader{lack}. The members whose logs are \
+                 missing may have one."
             ))
         }
     }
@@ -210,7 +237,6 @@ impl Quorum<'_, '_> {
         // A cluster is healthy only if nothing is wrong, in enough logs that trouble would show.
         let is_complaining = charges.iter().any(|charge| charge.goes_on && charge.rank > Rank::Nothing);
         let is_all_well = findings.is_empty() && self.are_all_serving() && !is_complaining;
-        let logs = (0..history.members.len()).filter(|member| self.has_log(*member)).count();
 
         // The serving voters beyond a quorum may still fail.
         let voters = self.known_voters();
@@ -222,7 +248,7 @@ impl Quorum<'_, '_> {
 
         Standing {
             can_write: answer.can_write,
-            is_healthy: can_write && is_all_well && self.is_majority(logs),
+            is_healthy: can_write && is_all_well && self.has_logs_of_majority(),
             leader: self.office.leader(history.end()).map(|leader| history.name(leader).to_owned()),
             voters,
             spare_failures,

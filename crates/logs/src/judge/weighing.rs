@@ -20,7 +20,7 @@ use crate::event::{Event, Fact, Id};
 use crate::known::{Row, UNREADABLE, Weight};
 use crate::state::State;
 use crate::text::{dialled, host};
-use crate::time::{SECOND, Span, Time};
+use crate::time::{MINUTE, SECOND, Span, Time};
 use std::cmp::Reverse;
 
 /// Complaints within this time of a start, or of the first election after it, are growing pains.
@@ -114,6 +114,8 @@ struct Bearing {
     precedes_own_trouble: bool,
     /// Whether it was there long before all trouble that it overlaps.
     is_chronic: bool,
+    /// Whether it began long after the first trouble that it overlaps.
+    is_late: bool,
 }
 
 /// What speaks for and against showing a group of complaints, whatever its words mean.
@@ -138,9 +140,56 @@ impl<'a> Scales<'a, '_> {
             }
         }
 
-        let mut charges: Vec<_> = groups.into_iter().filter_map(|group| self.charge(group)).collect();
+        let mut charges: Vec<_> = groups.iter().filter_map(|group| self.charge(group)).collect();
+        self.add_reason_for_refusals(&groups, &mut charges);
         charges.sort_by_cached_key(Precedence::new);
         charges
+    }
+
+    /// If certificates are a cause, adds the most exact complaint about them of the same member and time. The
+    /// alerts of TLS that fill a log lack the reason, which may be in a single line.
+    fn add_reason_for_refusals<'c>(&self, groups: &[&'c Group<'a>], charges: &mut Vec<Charge<'a, 'c>>) {
+        let place = |group: &Group<'_>| {
+            group.known.filter(|known| known.row.cause == Cause::Certificate).map(|known| known.place)
+        };
+        let stated =
+            charges.iter().filter(|charge| charge.rank == Rank::Stated && place(charge.group).is_some());
+        let Some(&Charge { group: vague, rank, goes_on, .. }) =
+            stated.min_by_key(|charge| place(charge.group))
+        else {
+            return;
+        };
+
+        let is_reason = |group: &&Group<'_>| {
+            let is_more_exact = place(group).is_some() && place(group) < place(vague);
+            is_more_exact && group.own == vague.own && group.overlaps(vague.first - MINUTE, vague.last)
+        };
+        let Some(group) = groups.iter().copied().filter(is_reason).min_by_key(|group| place(group)) else {
+            return;
+        };
+
+        let row = self.row(group);
+        let advice = row.and_then(|row| advice::of_row(self.history, row));
+        charges.retain(|charge| !std::ptr::eq(charge.group, group));
+        charges.push(Charge { group, rank, goes_on, why: self.explain(group, row, rank), advice });
+    }
+
+    /// Whether Vault sealed itself right after this error, or failed to leave its seal with it.
+    fn brings_seal_about(&self, group: &Group<'_>) -> bool {
+        let Some(own) = group.own.filter(|_| group.level == Level::Error && group.peer.is_none()) else {
+            return false;
+        };
+        let Some(spell) = self
+            .states
+            .absence(own, group.first + SECOND)
+            .filter(|spell| spell.state == State::Sealed && !spell.is_routine)
+        else {
+            return false;
+        };
+
+        let names_cause = group.weight() >= Some(Weight::Obstacle);
+        !names_cause
+            && (group.quote.position < spell.line.position || group.quote.text.contains("unseal setup"))
     }
 
     /// The charge that a group of complaints makes, or `None` if the group is not worth showing.
@@ -162,6 +211,7 @@ impl<'a> Scales<'a, '_> {
         let row = self.row(group);
         let rank = match row {
             _ if self.is_fatal(group) => fatal_rank(row),
+            _ if self.brings_seal_about(group) => Rank::Forerunner,
             Some(row) => self.rank_with_row(group, row, &relevance)?,
             None => self.rank_without_row(group, &relevance)?,
         };
@@ -228,13 +278,24 @@ impl<'a> Scales<'a, '_> {
             return Some(Rank::Effect);
         }
 
-        // A complaint that names no peer, and was there long before the trouble, hardly caused it.
-        let is_background = relevance.bearing.is_chronic && group.peer.is_none();
+        // A complaint that names no peer hardly caused a trouble if it was there long before. Neither did
+        // one that came and went late in the trouble, or in one that the fate of another member explains.
+        let bearing = &relevance.bearing;
+        let is_explained_otherwise = bearing.overlaps_trouble
+            && !bearing.overlaps_unexplained_trouble
+            && !bearing.precedes_own_trouble;
+        let is_coincidence =
+            (bearing.is_late || is_explained_otherwise) && !group.goes_on && !self.is_in_doubt;
+        if is_coincidence && group.peer.is_none() {
+            return (!relevance.is_passing).then_some(Rank::Nothing);
+        }
+
+        let is_background = bearing.is_chronic && group.peer.is_none();
         if relevance.matters && !is_background {
             Some(Rank::Stated)
         } else if relevance.is_passing {
             None
-        } else if group.count >= REPEATED {
+        } else if group.count >= REPEATED && (relevance.matters || group.peer.is_some()) {
             Some(Rank::Aside)
         } else {
             Some(Rank::Nothing)
@@ -338,14 +399,15 @@ impl<'a> Scales<'a, '_> {
         group.goes_on && group.first < since && !recent.any(|event| event.fact == Fact::Started)
     }
 
-    /// Whether the complaints are about a peer that was not running, by its own log. A failed lookup or
-    /// handshake is then only an effect.
+    /// Whether the complaints are about a peer that was not running. A failed lookup or handshake is then
+    /// only an effect.
     fn is_about_absent_peer(&self, group: &Group<'_>) -> bool {
         let spell = group.peer.and_then(|peer| self.states.absence(peer, group.last));
         spell.is_some_and(|spell| {
-            spell.source == Source::OwnLog
-                && spell.state != State::Removed
-                && spell.state != State::InAnotherCluster
+            let has_lost_name = spell.line.fact == Fact::Unresolved && spell.state != State::CutOff;
+            has_lost_name
+                || (spell.source == Source::OwnLog
+                    && !matches!(spell.state, State::Removed | State::InAnotherCluster))
         })
     }
 
@@ -375,6 +437,7 @@ impl<'a> Scales<'a, '_> {
 
         let long_before = first_trouble - (lead + SETTLING) * 2;
         bearing.is_chronic = bearing.overlaps_trouble && group.first < long_before;
+        bearing.is_late = bearing.overlaps_trouble && group.first - first_trouble > (lead + SETTLING) * 2;
 
         // Complaints during a shutdown follow from it.
         bearing.precedes_own_trouble &= !self.is_shutting_down(group.own, group.first);
@@ -447,7 +510,8 @@ impl<'a> Scales<'a, '_> {
         }
 
         let enough = if group.level == Level::Warning { REPEATED * 2 } else { REPEATED };
-        let is_repeated = group.count >= enough || (group.goes_on && group.count >= REPEATED);
+        let is_repeated =
+            (bearing.overlaps_trouble && group.count >= enough) || (group.goes_on && group.count >= REPEATED);
         let is_suspect = is_repeated || bearing.overlaps_unexplained_trouble || self.is_in_doubt;
 
         // Complaints that came and went with trouble whose cause is known follow from that cause.
@@ -475,7 +539,10 @@ impl<'a> Scales<'a, '_> {
             Verdict::unknown(row.means.to_owned())
         } else if let Some(row) = row {
             // A complaint about a peer is about the cluster. Others may be about some client.
-            let is_shown = rank == Rank::Harm || (rank == Rank::Stated && group.peer.is_some());
+            // A name is at fault only if its member ran.
+            let is_telling =
+                |peer| row.cause != Cause::Resolution || history.covers(peer, group.first + history.timeout);
+            let is_shown = rank == Rank::Harm || (rank == Rank::Stated && group.peer.is_some_and(is_telling));
             Verdict::shown_if(is_shown && !row.may_mislead, row.cause, row.means.to_owned())
         } else if rank >= Rank::LastWords {
             Verdict::shown(Cause::Complaint, format!("{name} ended with this line"))

@@ -129,6 +129,16 @@ fn is_witness_campaigning(sources: &Sources<'_, '_>, sign: &Event) -> bool {
     sign.time <= row.from + row.length + margin
 }
 
+/// Whether the process of a member logs before and after a sign of its end. A firewall that rejects packets
+/// leaves the same signs as a process that is gone.
+fn has_outlived(history: &History, member: Id, sign: &Event) -> bool {
+    let Some(later) = history.of(member, sign.time + history.timeout).next() else { return false };
+    let mut around = history.by(member, sign.time - STALE_PROBES, later.time + CLOSING);
+    let has_ended =
+        around.any(|line| matches!(line.fact, Fact::Started | Fact::Stopping | Fact::Fatal | Fact::Unsealed));
+    history.covers(member, sign.time) && !has_ended
+}
+
 /// The lines about a member since it was last reached.
 #[derive(Clone, Default)]
 struct Missed<'a> {
@@ -195,11 +205,17 @@ impl<'a> Missed<'a> {
         let failure = self.signs.iter().map(|sign| sign.fact).rfind(|fact| fact.is_failed_connection());
         let mut own_lines = history.by(member, first.time + history.timeout, last.time - history.slack());
         let has_run = own_lines.next().is_some();
+        let has_closed = self.signs.iter().any(|sign| sign.fact == Fact::Closed);
         let state = match failure {
             _ if has_run => State::CutOff,
-            Some(Fact::Closed) if self.is_listening() => State::CutOff,
+            Some(Fact::Closed) if self.is_listening() || has_outlived(history, member, first) => {
+                State::CutOff
+            }
             Some(Fact::Closed) => State::Down,
-            Some(Fact::Unconnected) => State::CutOff,
+            // A container takes its name with it when it ends.
+            Some(Fact::Unresolved) if has_closed => State::Down,
+            Some(Fact::Unresolved) if self.reached.is_some() => State::Silent,
+            Some(Fact::Unconnected | Fact::Unresolved) => State::CutOff,
             _ => State::Silent,
         };
 

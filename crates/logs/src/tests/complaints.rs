@@ -470,3 +470,47 @@ fn indented_json_is_read_and_cited_by_its_first_line() {
     let cluster = pasted(&serde_json::to_string_pretty(&entries).unwrap());
     assert_eq!((cluster.leaders[0].from, cluster.findings[0].example.evidence[0].line), (at(1.0), 8));
 }
+
+#[test]
+fn complaints_that_pass_without_trouble_are_no_cause_with_or_without_the_election() {
+    for error in ["gadget jammed", "failed to read byte | error=tls: bad certificate"] {
+        let ticks = "\n20 C .raft: entering follower state\n900 C : tick";
+        let story = every_five_seconds(800..850, &format!("C : error: {error}")) + ticks;
+        let write = |line: &Line| line.hclog().replace("[INFO]  agent.server: error", "[ERROR] agent.server");
+
+        for beginning in [CONSUL_BEGINS, ""] {
+            let cluster = only(&files(&lines(&[beginning, &story].concat(), address), "ABC", write));
+            assert!(cluster.findings.is_empty(), "{:#?}", cluster.findings);
+        }
+    }
+}
+
+#[test]
+fn the_error_that_brings_a_seal_about_comes_before_the_seal() {
+    let cluster = pasted(
+        "2026-01-05T10:00:00.000Z [INFO]  core: vault is unsealed
+2026-01-05T10:01:00.000Z [ERROR] core: error performing key upgrades: error=EOF
+2026-01-05T10:01:00.000Z [INFO]  core: marked as sealed
+2026-01-05T10:02:00.000Z [INFO]  core: tick",
+    );
+    assert!(first(&cluster).1.contains("key upgrades"), "{:#?}", cluster.findings);
+}
+
+#[test]
+fn members_that_refuse_each_other_and_log_on_are_not_down() {
+    let mut story = "\n21 A $A stepped down to follower since quorum is not active".to_owned();
+    for (own, peer) in [('A', 'B'), ('B', 'C'), ('C', 'A')] {
+        story += &format!("\n22 {own} peer became inactive | peer-id=${peer},error=connection refused");
+        story += &every_five_seconds(22..35, &format!("{own} ${own} is starting a new election at term 2"));
+    }
+    let cluster = etcd(&story, "ABC");
+    assert_eq!(cluster.standing.can_write, Some(false));
+    assert!(cluster.members.iter().all(|member| member.states.last().unwrap().state == State::CutOff));
+}
+
+#[test]
+fn a_complaint_in_the_outage_after_a_crash_is_not_its_cause() {
+    let client = "\n11 C rejected connection | error=tls: bad certificate\n60 B tick";
+    let cluster = etcd(&[A_IS_KILLED, B_IS_ELECTED, client].concat(), "ABC");
+    assert_eq!((first(&cluster).0, cluster.findings.len()), (Cause::Crash, 1));
+}

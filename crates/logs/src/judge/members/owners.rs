@@ -133,8 +133,10 @@ impl<'a> Owners<'a> {
             .unwrap_or(self.identities.word(member));
         let id = if self.system == System::Etcd { latest(Kind::Id) } else { None };
 
+        // A file is often named after the program, which is no member.
+        let is_program = self.is_nameless(member) && Program::called(name).is_some();
         Known {
-            name: name.to_owned(),
+            name: if is_program { format!("the unnamed {name} server") } else { name.to_owned() },
             id: id.map(str::to_owned),
             addresses: self.texts(member, Kind::Address).map(str::to_owned).collect(),
             ..Known::default()
