@@ -78,7 +78,7 @@ impl Choice {
         let fragility = Fragility::measure(&plan, stalls, seeds, laboratory)?;
         let needless_interval = match stalls {
             Stalls::Measured(flushes) => Some(fragility.interval(flushes)),
-            Stalls::Assumed(_) => None,
+            Stalls::Assumed(_) | Stalls::Logged { .. } => None,
         };
 
         let ruled_out = if always_elects {
@@ -136,7 +136,7 @@ pub(super) fn lack_of_margin(
     }
 
     let why = match stalls {
-        Stalls::Assumed(_) => "it is too close to one needless election a day",
+        Stalls::Assumed(_) | Stalls::Logged { .. } => "it is too close to one needless election a day",
         Stalls::Measured(_) => {
             "pauses, or stalls that the measurement missed, may cause over one election a day"
         }

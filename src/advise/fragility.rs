@@ -62,7 +62,7 @@ impl Fragility {
 
         let plan = match stalls {
             Stalls::Measured(_) => with_writes_and_no_slow_flushes(plan),
-            Stalls::Assumed(_) => plan.clone(),
+            Stalls::Assumed(_) | Stalls::Logged { .. } => plan.clone(),
         };
 
         // A pause may depose a leader far sooner than a slow disk does. So the first trials of all bands are
@@ -74,10 +74,12 @@ impl Fragility {
                 let length = from_seconds(fragility.seconds_at(band as f64 + 0.5));
                 let cell = match stalls {
                     Stalls::Measured(_) => slow_flush_trial(&plan, length),
-                    Stalls::Assumed(_) if row == 0 => {
+                    Stalls::Assumed(_) | Stalls::Logged { .. } if row == 0 => {
                         stall_trial(&plan, length, Action::Pause(Target::Leader))
                     }
-                    Stalls::Assumed(_) => stall_trial(&plan, length, Action::DiskStall(Target::Leader)),
+                    Stalls::Assumed(_) | Stalls::Logged { .. } => {
+                        stall_trial(&plan, length, Action::DiskStall(Target::Leader))
+                    }
                 };
                 (cell, seeds.start.wrapping_add(band as u64 * TRIALS_PER_BAND + row))
             };

@@ -30,6 +30,8 @@ pub(crate) enum Stalls<'a> {
     Assumed(f64),
     /// They are the slow ones of these flushes.
     Measured(&'a MeasuredFlushes),
+    /// The usual ones, and those that logs show `over` some time. `lengths` has the shortest first.
+    Logged { lengths: &'a [Duration], over: Duration },
 }
 
 impl<'a> Stalls<'a> {
@@ -47,10 +49,16 @@ impl<'a> Stalls<'a> {
     }
 
     /// The number of stalls a day that are longer than this many seconds.
-    pub(super) fn longer_than(self, seconds: f64) -> f64 {
+    pub(crate) fn longer_than(self, seconds: f64) -> f64 {
         match self {
             // Stalls half as long are four times as frequent.
             Self::Assumed(over_a_second) => over_a_second / (seconds * seconds),
+            Self::Logged { lengths, over } => {
+                let longer =
+                    lengths.len() - lengths.partition_point(|length| length.as_secs_f64() <= seconds);
+                Self::Assumed(USUAL_STALLS).longer_than(seconds)
+                    + longer as f64 * SECONDS_PER_DAY / over.as_secs_f64()
+            }
             Self::Measured(flushes) => {
                 flushes.histogram.longer_than(from_seconds(seconds)) * scale_to_day(flushes)
             }

@@ -14,6 +14,7 @@ mod simulated;
 
 pub(crate) use simulated::Simulated;
 
+use crate::advise::Stalls;
 use faults::Faults;
 use forecast::Forecast;
 use recurrence::Recurrence;
@@ -31,6 +32,8 @@ pub(crate) struct Incident<'a> {
     cluster: Option<&'a Cluster>,
     metrics: Vec<&'a Metrics>,
     faults: Faults<'a>,
+    /// The lengths of the stalls that caused no election, the shortest first.
+    survived_stalls: Vec<Duration>,
 }
 
 impl<'a> Incident<'a> {
@@ -61,7 +64,21 @@ impl<'a> Incident<'a> {
         // The plan is read from the text, so that the user's copy of the scenario gives the same runs.
         let scenario = scenario::write(&settings, &metrics, &faults);
         let (plan, _) = squall_language::scenario::read(&scenario).map_err(|errors| errors.to_string())?;
-        Ok(Self { scenario, plan, system: settings.system.value, cluster, metrics, faults })
+        let survived_stalls =
+            cluster.iter().flat_map(|cluster| &cluster.survived_stalls).copied().map(rounded).collect();
+        Ok(Self { scenario, plan, system: settings.system.value, cluster, metrics, faults, survived_stalls })
+    }
+
+    /// The stalls that other timers have to stand.
+    fn stalls(&self) -> Stalls<'_> {
+        let of_plan = Stalls::of(&self.plan, None);
+        let Some((cluster, longest)) = self.cluster.zip(self.survived_stalls.last()) else { return of_plan };
+        let over = rounded(cluster.until - cluster.from).max(*longest);
+        let logged = Stalls::Logged { lengths: &self.survived_stalls, over };
+
+        // Metrics count more syncs than logs do, but no pauses. So the worse evidence counts.
+        let seconds = longest.as_secs_f64() / 2.0;
+        if logged.longer_than(seconds) > of_plan.longer_than(seconds) { logged } else { of_plan }
     }
 
     /// A sentence on the causes that the scenario leaves out, if there are any.

@@ -2,7 +2,7 @@
 
 use super::Incident;
 use super::faults::{Fault, Symptom};
-use crate::advise::{Conditions, Deployment, Hindsight, Laboratory, Scope, Stalls};
+use crate::advise::{Conditions, Deployment, Hindsight, Laboratory, Scope};
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;
@@ -134,7 +134,7 @@ impl Recurrence {
         let comes_back = with_symptom * ONE_IN >= runs.len() as u64;
         let (mut deployment, mut hindsight) = (None, None);
         if comes_back {
-            let conditions = Conditions { stalls: Stalls::of(plan, None), is_calm: false };
+            let conditions = Conditions { stalls: incident.stalls(), is_calm: false };
             let found =
                 Deployment::search(plan, incident.system, conditions, scope, seeds, laboratory, |_| {})?;
             let is_known_stall = |fault: &Fault<'_>| fault.kind.is_stall() && fault.has_length;
@@ -197,6 +197,15 @@ impl Recurrence {
         };
         page.heading("Would have helped", &format!("for all servers of {}", incident.system.name()));
         hindsight.fill(page);
+        if let Some(longest) = incident.survived_stalls.last() {
+            let text = format!(
+                "Your timers rode out {} of up to {}, which count against shorter timers. The scenario \
+                 lacks them, so give `squall advise` their number a day with `--stalls`.",
+                counted(incident.survived_stalls.len() as u64, "stall"),
+                short_ns(longest.nanos())
+            );
+            page.paragraph(&text, Style::new());
+        }
         page.paragraph(
             &format!(
                 "`squall advise {file}` shows all timers that were tried, and which suit in the long run."

@@ -242,3 +242,12 @@ fn a_scrape_without_a_time_is_refused_with_a_remedy() {
     exits(&output, 2);
     assert!(stderr(&output).contains("`curl -i`"), "{}", stderr(&output));
 }
+
+#[test]
+fn stalls_that_caused_no_election_count_against_shorter_timers() {
+    let (_folder, file) = written("");
+    let logs = "tests/fixtures/troubles/etcd-stalls-and-a-crash";
+    let report = stdout(&squall(["diagnose", logs, "--out", &format!("{file}.ron"), "--seeds", "0..10"]));
+    assert!(report.contains("rode out 12 stalls"), "{report}");
+    assert!(!report.contains("--election-timeout=1"), "{report}");
+}

@@ -37,6 +37,7 @@ const TRUTH: &str = "
     etcd-rolling-too-fast            yes      serving,serving,serving            quorum_down
     etcd-second-never-starts         no       down,waiting                       membership    configuration
     etcd-slow-link                   no       stuck,stuck,stuck                  link
+    etcd-stalls-and-a-crash          yes      serving,serving,serving            crash
     expired-line-dropped             unknown  serving                            certificate   has expired
     format-pd                        unknown  unknown,serving                    unknown
     late-heartbeat-blames-follower   unknown  serving,serving                    overload      870.5ms

@@ -152,6 +152,10 @@ pub struct Cluster {
     pub campaigns_in_vain: Vec<Campaigns>,
     /// The periods in which writes failed although there was a leader.
     pub failed_writes: Vec<FailedWrites>,
+    /// The lengths of the stalls that leaders logged and that cost them no election, the shortest first.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub survived_stalls: Vec<Span>,
     /// One for each cause. The first is the one that best explains the trouble.
     pub findings: Vec<Finding>,
     /// What the members complained of, without the noise of healthy clusters. The weightiest come first.

@@ -153,6 +153,7 @@ fn cluster(mut history: History) -> Cluster {
         outages: troubles.outages,
         campaigns_in_vain: troubles.campaigns,
         failed_writes,
+        survived_stalls: summary::survived_stalls(history, &office),
         findings,
         complaints: charges
             .iter()

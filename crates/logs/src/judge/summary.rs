@@ -2,16 +2,16 @@
 
 use super::history::History;
 use super::lives::{self, Life};
-use super::office::USUAL_VOTERS;
+use super::office::{Office, USUAL_VOTERS};
 use super::outages::Gap;
-use super::reigns;
 use super::states::{MOST_MEMBERS, States};
+use super::{reigns, timers};
 use crate::cause::Cause;
 use crate::diagnosis::{Cluster, Member, Outage, Reign};
 use crate::event::{Fact, Id};
 use crate::state::{State, StatePeriod};
 use crate::text::listed;
-use crate::time::Time;
+use crate::time::{Span, Time};
 
 /// Maximum number of states of a member; the latest are kept.
 const MOST_STATES: usize = 1_000;
@@ -40,6 +40,28 @@ pub(super) fn leaders(
         leaders.push(Reign { leader, term, from, election_seen, until: lost.max(from) });
     }
     leaders
+}
+
+/// The lengths of the stalls through which a leader stayed in office, the shortest first.
+pub(super) fn survived_stalls(history: &History, office: &Office<'_>) -> Vec<Span> {
+    let mut stalls = Vec::new();
+    let mut last_end = Time::FIRST;
+    for line in &history.events {
+        let length = match line.fact {
+            Fact::LateHeartbeat(late) => timers::stall_behind(history, late),
+            Fact::SlowSync(took) if line.own == office.leader(line.time) => took,
+            _ => continue,
+        };
+
+        // One stall leaves a line for each follower, and perhaps one for its sync.
+        let is_new = line.time - length / 2 > last_end;
+        if is_new && !office.lacks_leader(line.time - length, line.time) {
+            stalls.push(length);
+            last_end = line.time;
+        }
+    }
+    stalls.sort_unstable();
+    stalls
 }
 
 /// The members, by their names.

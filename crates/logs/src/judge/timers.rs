@@ -15,6 +15,18 @@ const STEP: Span = SECOND;
 /// No timeout that is guessed from campaigns is shorter than this.
 const SHORTEST_GUESS: Span = Span(100 * MILLISECOND.0);
 
+/// By default, etcd sends this many heartbeats in an election timeout.
+const HEARTBEATS_PER_TIMEOUT: i64 = 10;
+
+/// etcd counts the lateness of a heartbeat from this many intervals on.
+const INTERVALS_UNTIL_LATE: i64 = 2;
+
+/// For how long a leader of etcd was silent, if it calls a heartbeat this late.
+pub(super) fn stall_behind(history: &History, late: Span) -> Span {
+    let interval = history.settings.heartbeat.unwrap_or(history.timeout / HEARTBEATS_PER_TIMEOUT);
+    late + interval * INTERVALS_UNTIL_LATE
+}
+
 /// The cluster's election timeout, and whether it is logged, estimated or the default.
 pub(super) fn election_timeout(history: &History) -> (Span, Origin) {
     if let Some(logged) = history.settings.election_timeout.filter(|timeout| *timeout >= MILLISECOND) {

@@ -7,6 +7,7 @@ use super::{Answer, Case, Verdict};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, System};
 use crate::event::{Event, Fact};
+use crate::judge::timers;
 use crate::time::{MILLISECOND, MINUTE, Span};
 
 /// A line this close to either end of a stall may lie outside it, and does not show that the process ran.
@@ -17,12 +18,6 @@ const WIDEST_MARGIN: Span = Span(300 * MILLISECOND.0);
 
 /// A leader logs a late heartbeat only when its stall is over. The line is sought for this long.
 const LONGEST_STALL: Span = MINUTE;
-
-/// By default, etcd sends this many heartbeats in an election timeout.
-const HEARTBEATS_PER_TIMEOUT: i64 = 10;
-
-/// etcd counts the lateness of a heartbeat from this many intervals on.
-const INTERVALS_UNTIL_LATE: i64 = 2;
 
 /// The rule for a leader that logged a sync long enough to cost it its office.
 ///
@@ -100,9 +95,7 @@ pub(super) fn late_heartbeat(case: &Case<'_>) -> Option<Answer> {
         Verdict::likely(Cause::Pause, format!("{name} stalled, and sent a heartbeat {late} late"))
     };
 
-    // The stall also includes the time that etcd allows before it calls a heartbeat late.
-    let interval = history.settings.heartbeat.unwrap_or(history.timeout / HEARTBEATS_PER_TIMEOUT);
-    let lasted = Some(late + interval * INTERVALS_UNTIL_LATE);
+    let lasted = Some(timers::stall_behind(history, late));
     Some(Answer { why: Explanation { lasted, ..case.explain(verdict, &[Some(line), ran]) }, start: None })
 }
 
