@@ -207,3 +207,9 @@ fn a_log_of_an_earlier_time_says_nothing_about_the_end() {
     assert!(cluster["standing"]["can_write"].is_null());
     assert!(cluster["notes"].to_string().contains("does not overlap"));
 }
+
+#[test]
+fn an_event_is_told_once_and_a_calm_cluster_has_no_history() {
+    assert_eq!(report("etcd-all-disks-hang", &[]).matches("stayed in office").count(), 1);
+    assert!(!report("tally-ignored", &[]).contains("History"));
+}

@@ -12,7 +12,8 @@ const WIDEST: usize = 100;
 /// The same in a page, where a longer one would have to be scrolled.
 const WIDEST_IN_PAGE: usize = 96;
 
-pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
+/// Adds the findings. Each one after the first quotes at most `most` lines.
+pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     for (at, finding) in cluster.findings.iter().enumerate() {
         let example = &finding.example;
         let title = match at {
@@ -30,7 +31,8 @@ pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
         if let Some(cost) = cost(cluster, finding) {
             page.paragraph(&cost, Style::new());
         }
-        evidence(page, cluster, &example.evidence);
+        let quoted = if at == 0 { usize::MAX } else { most };
+        evidence(page, cluster, &example.evidence[..example.evidence.len().min(quoted)]);
         if let Some(source) = &example.to_decide {
             page.paragraph(&format!("To be sure, look at {source}."), Style::new());
         }

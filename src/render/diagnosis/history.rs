@@ -1,6 +1,7 @@
 //! The lists of leaders, outages and campaigns in vain.
 
 use super::moment;
+use super::timeline::{Shows, lanes};
 use crate::render::page::{FAINT, Grid, Page};
 use squall_core::collections::SharedSort;
 use squall_judges::report::format::{count, counted};
@@ -17,8 +18,13 @@ pub(crate) struct Outage<'a> {
 
 /// Whether the logs have anything to put on a timeline.
 pub(crate) fn is_known(cluster: &Cluster) -> bool {
-    let has_periods =
-        !cluster.leaders.is_empty() || !outages(cluster).is_empty() || !cluster.campaigns_in_vain.is_empty();
+    // One leader and nothing else is no history.
+    let has_absence =
+        lanes(cluster).iter().any(|lane| lane.shows == Shows::Trouble) && !cluster.leaders.is_empty();
+    let has_periods = cluster.leaders.len() > 1
+        || has_absence
+        || !outages(cluster).is_empty()
+        || !cluster.campaigns_in_vain.is_empty();
     cluster.from.is_known() && has_periods
 }
 
@@ -61,9 +67,9 @@ fn fill_outages(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
 
     let mut rows = Vec::new();
     for outage in longest(&outages, most, |outage| outage.length) {
-        let mut why = sentence(outage.why);
+        let mut why = sentence(cluster, outage.why);
         if let Some(kept) = outage.kept_going_by {
-            why += &format!(" What kept it going: {}", sentence(kept));
+            why += &format!(" What kept it going: {}", sentence(cluster, kept));
         }
         rows.push(vec![
             moment(cluster, outage.from),
@@ -114,8 +120,11 @@ const fn mark(bound: Bound) -> &'static str {
     }
 }
 
-/// An explanation in a list.
-fn sentence(why: &Explanation) -> String {
+/// An explanation in a list. One that a finding has told is only named.
+fn sentence(cluster: &Cluster, why: &Explanation) -> String {
+    if let Some(finding) = cluster.findings.iter().find(|finding| finding.example.summary == why.summary) {
+        return format!("{} (see above).", finding.title);
+    }
     match why.cause {
         Cause::Unknown => format!("{}.", why.summary),
         _ => format!("{} ({}).", why.summary, why.certainty),
@@ -124,7 +133,7 @@ fn sentence(why: &Explanation) -> String {
 
 fn fill_leaders(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     let leaders = &cluster.leaders;
-    if leaders.is_empty() {
+    if leaders.len() <= 1 {
         return;
     }
     page.heading("Leaders", &counted(leaders.len() as u64, "term"));
@@ -151,7 +160,11 @@ fn fill_campaigns(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     let mut rows = Vec::new();
     for row in longest(&vain, most, |row| row.length) {
         let who = row.why.member.as_deref().unwrap_or_default();
-        rows.push(vec![moment(cluster, row.from), format!("{} by {who}", row.count), sentence(&row.why)]);
+        rows.push(vec![
+            moment(cluster, row.from),
+            format!("{} by {who}", row.count),
+            sentence(cluster, &row.why),
+        ]);
     }
     list(
         page,
