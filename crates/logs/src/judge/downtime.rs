@@ -375,9 +375,11 @@ impl<'a> Quorum<'a, '_> {
         };
 
         // Others can't tell a member that is down from a firewall that refuses them, and silence shows
-        // nothing.
+        // nothing. Absences whose starts are unknown need not have overlapped.
         let is_shown = away.iter().all(|spell| {
-            spell.source != Source::Witness && !matches!(spell.state, State::Silent | State::Stuck)
+            spell.is_exact
+                && spell.source != Source::Witness
+                && !matches!(spell.state, State::Silent | State::Stuck)
         });
 
         let summary = format!("There was no quorum, with {}", self.describe(away));

@@ -45,7 +45,7 @@ pub(super) fn find<'a>(history: &'a History, reigns: &[Reign]) -> Vec<Gap<'a>> {
 }
 
 /// Whether a line shows that its member has no leader.
-fn is_leaderless(event: &Event) -> bool {
+pub(super) fn is_leaderless(event: &Event) -> bool {
     matches!(event.fact, Fact::Campaigned(_) | Fact::TimedOut | Fact::Leaderless)
 }
 
@@ -214,7 +214,9 @@ impl<'a> Ending<'a> {
         }
 
         // A single follower is outweighed by one that refuses it to the end, or that never misses the leader.
-        let is_refused = self.last_refusal().is_some_and(|time| time >= last_campaign.time - history.slack());
+        // The last refusal may seem a few timeouts older than the campaign, since clocks differ.
+        let lately = last_campaign.time - history.timeout * TIMEOUTS_TO_CAMPAIGN - history.slack();
+        let is_refused = self.last_refusal().is_some_and(|time| time >= lately);
         let is_witness = |member: Id| {
             let is_content = member != old.leader && !self.losses.contains_key(&member);
             is_content && history.covers(member, noticed) && history.covers(member, later)

@@ -4,6 +4,7 @@
 //! only if the logs have its leader's election, and the logs of those who would complain if that had changed.
 
 use super::downtime::Quorum;
+use super::outages::is_leaderless;
 use super::requests;
 use super::weighing::{Charge, Rank, Trouble};
 use crate::diagnosis::{FailedWrites, Finding, Outage};
@@ -183,6 +184,7 @@ impl Quorum<'_, '_> {
         // A voter is known to be stuck by its own log or, if that is missing, by being away.
         let mut stuck_with_log = self.voters_in(|state| state != State::Serving);
         stuck_with_log.retain(|member| self.has_log(*member));
+        stuck_with_log.retain(|member| !self.may_follow_unseen(*member, outage));
         let away_without_log = away.iter().filter(|spell| !self.has_log(spell.member)).count();
         let stuck = stuck_with_log.len() + away_without_log;
 
@@ -204,6 +206,8 @@ impl Quorum<'_, '_> {
             )
         } else if self.voters.are_too_many(stuck, end) {
             Answer::no("It has no leader.".into())
+        } else if stuck_with_log.is_empty() && outage.old_leader.is_some() {
+            Answer::open("The leader was lost. A member whose log is missing may have taken over.".into())
         } else if stuck == 0 {
             Answer::open("These lines say that there is no leader, but they are of no server's Raft.".into())
         } else {
@@ -219,6 +223,19 @@ impl Quorum<'_, '_> {
                  missing may have one."
             ))
         }
+    }
+
+    /// Whether a member may follow a leader whose log is missing, since it has not said that it has none. The
+    /// followers of Nomad and Vault don't log a new leader.
+    fn may_follow_unseen(&self, member: Id, outage: &Outage) -> bool {
+        let history = self.history;
+        let logs = (0..history.members.len()).filter(|member| self.has_log(*member)).count();
+        let says_so = history
+            .of(member, outage.from)
+            .any(|line| is_leaderless(line) || matches!(line.fact, Fact::NoQuorum | Fact::Lost));
+        logs < self.voters.count(history.end())
+            && !says_so
+            && self.states.absence(member, history.end()).is_none()
     }
 
     /// The state of the cluster when the logs end. It takes the result of `answer`, and corrects that by the
@@ -238,13 +255,8 @@ impl Quorum<'_, '_> {
         let is_complaining = charges.iter().any(|charge| charge.goes_on && charge.rank > Rank::Nothing);
         let is_all_well = findings.is_empty() && self.are_all_serving() && !is_complaining;
 
-        // The serving voters beyond a quorum may still fail.
         let voters = self.known_voters();
-        let serving = self.voters_in(|state| state == State::Serving).len();
-        let spare_failures = match voters {
-            Some(voters) if can_write => serving.checked_sub(voters / 2 + 1),
-            _ => None,
-        };
+        let spare_failures = voters.filter(|_| can_write).and_then(|voters| self.spare_failures(voters));
 
         Standing {
             can_write: answer.can_write,
@@ -254,6 +266,15 @@ impl Quorum<'_, '_> {
             spare_failures,
             reason: answer.reason,
         }
+    }
+
+    /// Number of serving voters beyond a quorum, if the logs show it.
+    fn spare_failures(&self, voters: usize) -> Option<usize> {
+        let serving = self.voters_in(|state| state == State::Serving);
+        let spare = serving.len().checked_sub(voters / 2 + 1)?;
+
+        // Only its own log shows that a member is stuck.
+        (spare == 0 || serving.iter().all(|member| self.has_log(*member))).then_some(spare)
     }
 
     /// Corrects the answer by leaders and states, since writes can fail under a working Raft too.

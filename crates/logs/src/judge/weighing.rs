@@ -275,7 +275,7 @@ impl<'a> Scales<'a, '_> {
     /// The rank of complaints that name a cause which does not always do harm.
     fn obstacle_rank(&self, group: &Group<'_>, relevance: &Relevance) -> Option<Rank> {
         if self.is_about_absent_peer(group) {
-            return Some(Rank::Effect);
+            return self.effect_rank(group, relevance);
         }
 
         // A complaint that names no peer hardly caused a trouble if it was there long before. Neither did

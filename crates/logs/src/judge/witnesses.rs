@@ -214,7 +214,9 @@ impl<'a> Missed<'a> {
             Some(Fact::Closed) => State::Down,
             // A container takes its name with it when it ends.
             Some(Fact::Unresolved) if has_closed => State::Down,
-            Some(Fact::Unresolved) if self.reached.is_some() => State::Silent,
+            Some(Fact::Unresolved) if self.reached.is_some() || history.members[member].period.is_none() => {
+                State::Silent
+            }
             Some(Fact::Unconnected | Fact::Unresolved) => State::CutOff,
             _ => State::Silent,
         };

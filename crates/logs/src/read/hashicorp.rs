@@ -247,11 +247,13 @@ fn server<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
     let text = &*entry.message;
 
     let has = |words: &str| entry.error().into_iter().chain([text]).any(|text| text.contains(words));
-    if has("timed out enqueuing operation") {
+    if begins(text, "error during forwarded RPC request") {
+        meaning.add(Fact::ForwardFailed, None)
+    } else if has("timed out enqueuing operation") {
         meaning.add(Fact::WriteTimedOut, None)
     } else if has("No cluster leader") || has("active cluster node not found") {
         meaning.add(Fact::Leaderless, None)
-    } else if begins(text, "error during forwarded RPC request") || has("making call: i/o deadline reached") {
+    } else if entry.module.ends_with("http") && has("making call: i/o deadline reached") {
         meaning.add(Fact::ForwardFailed, None)
     } else if begins(text, "failed to audit request") {
         // Vault serves no request that it can't audit.

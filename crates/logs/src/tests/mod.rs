@@ -7,6 +7,7 @@ mod limits;
 mod members;
 mod metrics;
 mod requests;
+mod transformations;
 
 use crate::time::{SECOND, Stamp};
 use crate::{Cause, Certainty, Cluster, Logs, Span, Time};

@@ -8,7 +8,7 @@ use super::{Answer, Case, Verdict};
 use crate::cause::Cause;
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
-use crate::judge::advice;
+use crate::judge::{advice, lives};
 use crate::time::{MINUTE, SECOND, Span, Time};
 
 /// A server that has begun to shut down may go on leading for up to this long.
@@ -70,7 +70,13 @@ pub(super) fn handed_over(case: &Case<'_>) -> Option<Answer> {
 pub(super) fn shut_down(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, name, .. } = *case;
     let line = case.last_words()?;
+    let is_new_process =
+        |start: &Event| lives::is_start_of_vault(start) && start.time - line.time < EXIT_AFTER_TRANSFER;
     let verdict = match line.fact {
+        // Vault seals itself when it shuts down too.
+        Fact::Sealed if case.restart().is_some_and(is_new_process) => {
+            Verdict::likely(Cause::Shutdown, format!("{name} was shut down, and started again"))
+        }
         Fact::Stopping => {
             Verdict::shown(Cause::Shutdown, format!("{name} was shut down without handing over"))
         }

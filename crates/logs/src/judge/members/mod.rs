@@ -172,6 +172,8 @@ fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BT
         }
     }
 
+    // Rotated files come in any order, so the time decides which address of a member is the last.
+    let mut claimed_at = BTreeMap::new();
     let mut numbers = BTreeMap::new();
     for event in events {
         // What a member calls itself is no further member.
@@ -193,7 +195,10 @@ fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BT
         let Some(own) = event.own else { continue };
         let member = &mut history.members[own];
         widen(member, event.time);
-        if let Some(address) = claimed.filter(|word| owners.identities.kind(*word) == Kind::Address) {
+        if let Some(address) = claimed.filter(|word| owners.identities.kind(*word) == Kind::Address)
+            && claimed_at.get(&own).is_none_or(|latest| *latest <= event.time)
+        {
+            claimed_at.insert(own, event.time);
             member.own_address = Some(owners.identities.word(address).to_owned());
         }
     }
@@ -216,7 +221,7 @@ fn add_streams(history: &mut History, events: &[Event], owners: &Owners<'_>) {
     for (number, members) in &streams {
         let stream = &owners.logs.streams[*number];
         let file = &owners.logs.files[stream.file].name;
-        history.settings.update(stream.settings.clone());
+
         history.program = history.program.or(stream.program);
 
         let is_mixed = owners.interleaved.contains(number);
@@ -241,6 +246,13 @@ fn add_streams(history: &mut History, events: &[Event], owners: &Owners<'_>) {
                  member, or `kubectl logs --prefix`, tells more."
             ));
         }
+    }
+
+    // The latest settings count, in whatever order the files were read.
+    let mut by_age: Vec<_> = streams.keys().map(|number| &owners.logs.streams[*number]).collect();
+    by_age.sort_by_key(|stream| stream.period);
+    for stream in by_age {
+        history.settings.update(stream.settings.clone());
     }
 
     // A zone matters only if the times of several logs are compared.

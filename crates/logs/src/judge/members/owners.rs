@@ -217,6 +217,7 @@ impl<'a> Owners<'a> {
         assert!(!stream.is_empty(), "streams are cut from the events, so each has one");
         let number = stream[0].stream;
         self.join_across_restarts(stream);
+        self.join_id_and_address(stream);
 
         // A block is a stretch of the stream in which lines name only one member as their writer.
         let writers = stream.iter().filter_map(|event| event.own);
@@ -260,8 +261,25 @@ impl<'a> Owners<'a> {
             {
                 self.identities.join(earlier.own.unwrap_or(own), own);
             }
+
             before = Some(event);
             has_restarted = false;
+        }
+    }
+
+    /// Vault gives its id as it creates its Raft, and its address from then on. If a stream has no other
+    /// writers, the two are one member.
+    fn join_id_and_address(&mut self, stream: &[Event]) {
+        let Some(creation) = stream.iter().find(|event| event.own.is_some()) else { return };
+        let Some(id) = creation.own.filter(|_| creation.text.starts_with("creating Raft")) else { return };
+
+        let others: BTreeSet<Id> =
+            stream.iter().filter_map(|event| event.own).filter(|own| *own != id).collect();
+        if let Some(address) = only(others.into_iter())
+            && self.identities.kind(address) == Kind::Address
+            && !self.has_word(id, Kind::Address)
+        {
+            self.identities.join(id, address);
         }
     }
 

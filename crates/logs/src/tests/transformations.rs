@@ -1,0 +1,217 @@
+//! Changes to the logs of all fixtures that must leave the diagnosis alone, or only make it less sure.
+
+use super::*;
+use crate::{State, System};
+use proptest::prelude::*;
+use proptest::strategy::ValueTree;
+use proptest::test_runner::TestRunner;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Number of times that each fixture is changed in each way.
+const ROUNDS: usize = 10;
+
+/// The name and the text of each log.
+type Files = Vec<(String, String)>;
+
+/// Seeded random choices.
+struct Dice(TestRunner);
+
+impl Dice {
+    fn below(&mut self, limit: usize) -> usize {
+        (0..limit).new_tree(&mut self.0).unwrap().current()
+    }
+
+    /// The start of a line that has a time, or of the text.
+    fn place_in(&mut self, text: &str) -> usize {
+        let starts = text.match_indices('\n').map(|(at, _)| at + 1);
+        let timed = starts.filter(|at| {
+            text[*at..].starts_with('{') || Stamp::parse(text[*at..].trim_start_matches(' ')).is_some()
+        });
+        let places: Vec<usize> = timed.chain([0]).collect();
+        places[self.below(places.len())]
+    }
+}
+
+/// What an operator acts on.
+#[derive(Debug, PartialEq)]
+struct Gist {
+    can_write: Option<bool>,
+    spare_failures: Option<usize>,
+    states: Vec<State>,
+    cause: Option<Cause>,
+    causes: Vec<(Cause, Certainty)>,
+}
+
+impl Gist {
+    fn new(cluster: &Cluster) -> Self {
+        let mut states: Vec<State> =
+            cluster.members.iter().filter_map(|member| Some(member.states.last()?.state)).collect();
+        states.sort();
+        let causes: Vec<_> = cluster
+            .findings
+            .iter()
+            .map(|finding| (finding.example.cause, finding.example.certainty))
+            .collect();
+        Self {
+            can_write: cluster.standing.can_write,
+            spare_failures: cluster.standing.spare_failures,
+            states,
+            cause: causes.first().map(|(cause, _)| *cause),
+            causes,
+        }
+    }
+
+    fn has_answer_of(&self, whole: &Self) -> bool {
+        (self.can_write, self.spare_failures, self.cause)
+            == (whole.can_write, whole.spare_failures, whole.cause)
+    }
+
+    fn claims_no_more_than(&self, whole: &Self) -> bool {
+        // Without the line that says why, the absence or removal of a member in a troubled cluster is true.
+        let is_absence =
+            |cause| matches!(cause, Cause::MemberDown | Cause::Crash | Cause::Shutdown | Cause::Membership);
+        // These differ in how many logs show the members to be down, and how close together they went.
+        let is_lost_quorum = |cause| matches!(cause, Cause::AllDown | Cause::QuorumDown);
+        let implies = |known, cause| {
+            known == cause || (is_lost_quorum(known) && is_lost_quorum(cause)) || is_absence(cause)
+        };
+        let is_true = |cause| whole.causes.iter().any(|(known, _)| implies(*known, cause));
+        let are_causes_true =
+            self.causes.iter().all(|(cause, certainty)| *certainty != Certainty::Shown || is_true(*cause));
+        are_causes_true
+            && (self.can_write.is_none() || self.can_write == whole.can_write)
+            && self.spare_failures <= whole.spare_failures
+    }
+}
+
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    let mut paths: Vec<PathBuf> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    paths.sort();
+    paths
+}
+
+/// Changes every fixture, and asks `holds` about the gist after the change and the one before it.
+fn check(mut change: impl FnMut(&mut Files, &Cluster, &mut Dice), holds: impl Fn(&Gist, &Gist) -> bool) {
+    let name = |path: &Path| path.file_name().unwrap().to_string_lossy().into_owned();
+    let mut failures = Vec::new();
+    let mut changes = 0;
+    for folder in entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/troubles")) {
+        let files: Files =
+            entries(&folder).iter().map(|file| (name(file), fs::read_to_string(file).unwrap())).collect();
+        let whole = only(&files);
+        let before = Gist::new(&whole);
+
+        // Logs that end before the last turn of events are right to describe an earlier state.
+        let elections = whole.leaders.iter().map(|reign| reign.from);
+        let last_turn = elections.chain(whole.failed_writes.iter().map(|period| period.from)).max();
+
+        let mut dice = Dice(TestRunner::new(limits::seeded()));
+        for _ in 0..ROUNDS {
+            let mut changed = files.clone();
+            change(&mut changed, &whole, &mut dice);
+            if changed == files {
+                continue;
+            }
+
+            changes += 1;
+            let lines: Vec<_> = changed.iter().map(|(name, text)| (name, text.lines().count())).collect();
+            for after in clusters(&changed)
+                .iter()
+                .filter(|cluster| Some(cluster.until) >= last_turn)
+                .map(Gist::new)
+                .filter(|after| !holds(after, &before))
+            {
+                failures.push(format!("{} {lines:?}\n  {before:?}\n  {after:?}", name(&folder)));
+            }
+        }
+    }
+    assert!(changes > 0, "the change applies to no fixture");
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn a_rotation_changes_nothing() {
+    let rotate = |files: &mut Files, _: &Cluster, dice: &mut Dice| {
+        for (name, text) in std::mem::take(files) {
+            let (older, newer) = text.split_at(dice.place_in(&text));
+            files.extend([(name.clone(), newer.into()), (name + "-20260105", older.into())]);
+        }
+    };
+    check(rotate, Gist::eq);
+}
+
+#[test]
+fn the_lines_of_bystanders_change_nothing() {
+    let texts: Vec<&str> = crate::known::rows().map(|row| row.wordings[0].text).collect();
+    let intrude = |files: &mut Files, whole: &Cluster, dice: &mut Dice| {
+        for (_, log) in files {
+            // The line gets the time and the prefix of the one that it is put before.
+            let place = dice.place_in(log);
+            let next = log[place..].lines().next().unwrap_or_default();
+            let error = texts[dice.below(texts.len())];
+            let (mark, line) = match whole.system {
+                System::Etcd => {
+                    (r#""caller""#, format!(r#""caller":"auth/store.go:1","msg":"failed: {error}"}}"#))
+                }
+                System::Vault => (" [", format!(" [ERROR] expiration: failed to revoke lease: {error}")),
+                System::Nomad => (" [", format!(" [ERROR] client.alloc_runner: prerun failed: {error}")),
+                _ => (" [", format!(" [WARN]  agent: Check socket connection failed: {error}")),
+            };
+            if let Some((prefix, _)) = next.split_once(mark) {
+                let prefix = prefix.replace("fatal", "warn").replace("panic", "warn");
+                log.insert_str(place, &format!("{prefix}{line}\n"));
+            }
+        }
+    };
+    check(intrude, Gist::eq);
+}
+
+#[test]
+fn another_wording_for_an_absent_peer_changes_neither_answer_nor_cause() {
+    const WORDINGS: [&str; 3] = ["i/o timeout", "connect: no route to host", "lookup peer: no such host"];
+    let mut wordings = WORDINGS.iter().cycle();
+    let reword = |files: &mut Files, _: &Cluster, _: &mut Dice| {
+        let wording = wordings.next().unwrap();
+        for (_, text) in files {
+            *text = text.replace("connect: connection refused", wording);
+        }
+    };
+    check(reword, Gist::has_answer_of);
+}
+
+#[test]
+fn a_lost_beginning_makes_no_report_surer_or_false() {
+    let cut = |files: &mut Files, _: &Cluster, dice: &mut Dice| {
+        for (_, text) in files {
+            text.drain(..dice.place_in(&text[..text.floor_char_boundary(text.len() / 2)]));
+        }
+    };
+    check(cut, Gist::claims_no_more_than);
+}
+
+#[test]
+fn a_missing_log_makes_no_report_surer_or_false() {
+    let lose = |files: &mut Files, _: &Cluster, dice: &mut Dice| {
+        let (lost, _) = files[dice.below(files.len())].clone();
+        files.retain(|(name, _)| !name.starts_with(&lost));
+    };
+    check(lose, Gist::claims_no_more_than);
+}
+
+#[test]
+fn a_shifted_clock_makes_no_report_surer_or_false() {
+    let shift = |files: &mut Files, whole: &Cluster, dice: &mut Dice| {
+        let by = SECOND * [-3, -1, 1, 3][dice.below(4)];
+        let member = dice.below(files.len());
+        let shifted = |line: &str| {
+            let (prefix, timed) = line.split_at(line.find(&format!("{}T", whole.from.day()))?);
+            let (stamp, rest) = Stamp::parse(timed)?;
+            let time = stamp.time + by;
+            Some(format!("{prefix}{}T{}Z{rest}", time.day(), time.clock()))
+        };
+        files[member].1 =
+            files[member].1.split_inclusive('\n').map(|line| shifted(line).unwrap_or(line.into())).collect();
+    };
+    check(shift, Gist::claims_no_more_than);
+}
