@@ -8,7 +8,7 @@ use super::seeds::Seeds;
 use squall_core::plan::Plan;
 use squall_core::world::Pulse;
 use squall_fuzzer::runner::{Hunt, Hunter, RandomRun};
-use squall_judges::report::Coverage;
+use squall_judges::report::{Coverage, Point};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
@@ -141,7 +141,11 @@ fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
     let RandomRun { plan, report, left_out, coverage, effects, .. } = hunter.run(seed);
     let took = began.elapsed();
 
-    let reached = coverage.map_or_else(|| effects.into_iter().collect(), Coverage::into_reached);
+    // Coverage has each fault that began, but a hunt has tested only those that took effect.
+    let mut reached = coverage.map(Coverage::into_reached).unwrap_or_default();
+    reached.retain(|point| !matches!(point, Point::Fault(_)));
+    reached.extend(effects);
+
     let sample = Sample { seed, ..Sample::of(&plan, &report) }.without(&left_out).reaching(reached);
     NewRun { plan: sample.failed().then(|| Box::new(plan)), sample, took }
 }

@@ -7,6 +7,7 @@ mod clients;
 mod columns;
 mod document;
 mod each;
+mod idle;
 mod intervals;
 mod not_run;
 mod periods;
@@ -22,10 +23,11 @@ pub(crate) use side_by_side::SideBySide;
 use super::figures::failovers;
 use super::page::{FAINT, Form, Grid, Page, WIDE};
 use super::recovery::Recovery;
-use super::text::verdict_style;
+use super::text::{idle, verdict_style};
 use super::times::short_ns;
 use clients::{Groups, Lost};
 use each::{Effort, Traffic};
+use idle::AlwaysIdle;
 use intervals::Intervals;
 use periods::Periods;
 use serde::Serialize;
@@ -35,8 +37,8 @@ use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::format::count;
 use squall_judges::report::{
-    Cause, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict, StandstillSums,
-    Summary, with_other,
+    Cause, Effect, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict,
+    StandstillSums, Summary, with_other,
 };
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -90,6 +92,8 @@ pub struct Figures {
     pub(crate) unjudged: Option<&'static str>,
     lost_writes: Option<LostWrites>,
     groups: Vec<GroupService>,
+    /// The faults and defences that had no effect.
+    pub(crate) idle: Vec<Effect>,
 }
 
 impl Figures {
@@ -130,6 +134,7 @@ impl Figures {
             unjudged: report.liveness_not_judged(),
             lost_writes: None,
             groups: Vec::new(),
+            idle: Vec::new(),
         }
     }
 
@@ -137,7 +142,7 @@ impl Figures {
     pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
         let mut figures = Self::of(report);
         figures.effort.recovery = Recovery::of(report, &report.slow_periods);
-        Self { lost_writes: report.lost_writes, groups: report.groups.clone(), ..figures }
+        Self { lost_writes: report.lost_writes, groups: report.groups.clone(), idle: idle(report), ..figures }
     }
 
     /// Whether the run did not pass.
@@ -226,6 +231,7 @@ pub struct Batch {
     /// Both kinds together, for JSON.
     vacant: Periods,
     met_despite_outage: Option<MetDespiteOutage>,
+    pub(crate) idle: AlwaysIdle,
     elections: u64,
     most_elections: Option<(u64, u64)>,
     terms: Option<(u64, u64)>,
@@ -281,6 +287,7 @@ impl Batch {
             let first = || MetDespiteOutage { runs: 0, seed, why: run.met_despite_outage.clone() };
             self.met_despite_outage.get_or_insert_with(first).runs += 1;
         }
+        self.idle.add(&run.idle);
         self.elections += run.elections;
         greatest(&mut self.most_elections, run.elections, seed);
         greatest(&mut self.terms, run.terms, seed);

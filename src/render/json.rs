@@ -15,8 +15,8 @@ use squall_core::check::{Check, Verdict};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::{
-    Candidacy, Cause, Counters, Election, Evidence, Excuse, Expected, ExtendedReport, FaultSpan, Group,
-    GroupService, Host, Inbox, Interruption, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode,
+    Candidacy, Cause, Counters, Effect, Election, Evidence, Excuse, Expected, ExtendedReport, FaultSpan,
+    Group, GroupService, Host, Inbox, Interruption, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode,
     OneBreaker, Outage, Point, Reached, Report, RunVerdict, StandstillSums, Summary,
 };
 use std::collections::BTreeMap;
@@ -135,6 +135,7 @@ struct Run<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     evidence: Option<&'a Evidence>,
     faults: &'a [FaultSpan],
+    effects: &'a [Effect],
     elections: Vec<Span<'a>>,
     outages: Vec<Blamed<'a, &'a Outage>>,
     /// Left out if there were none.
@@ -349,6 +350,7 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         expectations: report.expectations.iter().map(expected).collect(),
         evidence: report.evidence.as_ref(),
         faults: &report.faults,
+        effects: &report.effects,
         elections: report.elections.iter().map(span).collect(),
         outages: blame_json::outages(report),
         slow_periods: blame_json::slow_periods(report),

@@ -4,6 +4,7 @@ mod breakers;
 mod brief;
 mod clients;
 mod coverage;
+mod effects;
 mod expected;
 mod faults;
 mod inboxes;
@@ -21,6 +22,7 @@ pub use brief::render_brief;
 pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
 pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name, share_done};
+pub(crate) use effects::idle;
 pub(crate) use liveness::not_judged;
 pub(crate) use outages::{blamed_faults, failed_operations};
 use squall_core::check::{Check, Verdict, Violation};
@@ -125,6 +127,7 @@ impl Page<'_> {
 
     fn events(&mut self, report: &ExtendedReport) {
         self.faults(report);
+        self.effects(report);
         self.outages(report);
         self.slow_periods(report);
         self.groups(report);
@@ -330,24 +333,16 @@ impl Page<'_> {
         for why in waivers.map(|waiver| waiver.why).collect::<SortedSet<_>>() {
             self.note(&format!("rules are waived because {why}"));
         }
-        for why in report.skipped.iter().map(|(_, why)| *why).collect::<SortedSet<_>>() {
-            let names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
-            self.note(&format!("skipped {}: {why}", first_three(names)));
-        }
-        let refused =
-            report.orders.iter().filter(|it| it.is_refused()).filter_map(|it| report.faults.get(it.fault?));
-        let scripted = refused.filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
-        let mut refused = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
-        if let Some((name, outcome)) = refused.next() {
-            let more = match refused.count() {
-                0 => String::new(),
-                more => format!("; {more} more refused, see --full"),
-            };
-            self.note(&format!("{name} was {outcome}{more}"));
-        }
+        self.idle("", &idle(report));
+
+        // A storm that took effect may still have missed many of its turns.
+        let is_idle =
+            |name: &str| report.effects.iter().any(|effect| effect.name == name && !effect.took_effect);
         let of_storms = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Storm(_)));
-        let skipped: Vec<&str> =
-            of_storms.filter(|fault| fault.from_ns.is_none()).map(|fault| fault.name.as_str()).collect();
+        let skipped: Vec<&str> = of_storms
+            .filter(|fault| fault.from_ns.is_none() && !is_idle(&fault.name))
+            .map(|fault| fault.name.as_str())
+            .collect();
         if !skipped.is_empty() {
             let faults = counted(skipped.len() as u64, "fault");
             let storms = first_three(SortedSet::from_iter(skipped).into_iter());

@@ -12,7 +12,7 @@ use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
-use squall_judges::report::{ExtendedReport, Interruption, Timeline, with_other};
+use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, with_other};
 use squall_page::Recorder;
 use std::path::Path;
 use std::time::Duration;
@@ -86,6 +86,8 @@ pub(crate) struct Results<'a> {
     pub(crate) total: Total,
     /// Number of runs that passed without a chance to fail by liveness, and the reason for the first.
     pub(crate) unjudged: Option<(u64, &'static str)>,
+    /// Each scenario whose faults or defences had no effect in any of its runs, by its label.
+    pub(crate) idle: Vec<(String, Vec<Effect>)>,
     /// The batches of all scenarios, if there are several.
     pub(crate) side_by_side: SideBySide,
     pub(crate) rows: Vec<Figures>,
@@ -107,6 +109,7 @@ impl<'a> Results<'a> {
         Self {
             total: Total { not_run: work.skipped(), ..Total::default() },
             unjudged: None,
+            idle: Vec::new(),
             side_by_side: SideBySide::default(),
             rows: Vec::new(),
             failed: Vec::new(),
@@ -133,6 +136,9 @@ impl<'a> Results<'a> {
         let label = &self.labels[self.work.place_of_scenario(number)];
         let Some(seeds) = &self.work.seeds else {
             figures.scenario.clone_from(label);
+            if !figures.idle.is_empty() {
+                self.idle.push((label.clone(), figures.idle.clone()));
+            }
             self.rows.push(figures);
             if let Some(report) = report {
                 self.keep_report_of_row(scenario, report, page);
@@ -148,6 +154,9 @@ impl<'a> Results<'a> {
         batch.add_extended(&figures, report);
 
         let is_last_seed = (number + 1).is_multiple_of(self.work.seeds());
+        if is_last_seed && !batch.idle.all().is_empty() {
+            self.idle.push((label.clone(), batch.idle.all().to_vec()));
+        }
         if is_last_seed { self.end_batch() } else { None }
     }
 

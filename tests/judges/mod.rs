@@ -4,6 +4,7 @@ mod blame;
 mod causes;
 mod decisive;
 mod duties;
+mod effects;
 mod expectations;
 mod explain;
 mod figures;

@@ -4,7 +4,7 @@ use super::{Arguments, begin_report};
 use crate::cli::{Failure, Output, Status};
 use crate::files;
 use crate::render::batch::Batch;
-use crate::render::page::ODD;
+use crate::render::page::{ODD, Page};
 use crate::render::{batch, json, text};
 use crate::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::stopwatch::Stopwatch;
@@ -176,7 +176,10 @@ impl<'a> Printer<'a> {
     fn print_total(&mut self) {
         let form = self.output.form();
         let total = &self.results.total;
-        let mut lines = String::new();
+        let mut lines = self.idle_lines();
+        if self.arguments.quiet && !lines.is_empty() {
+            self.output.diagnose(&std::mem::take(&mut lines).trim_end());
+        }
 
         if total.failed == 0
             && let Some((runs, why)) = self.results.unjudged
@@ -187,7 +190,7 @@ impl<'a> Printer<'a> {
             if self.arguments.quiet {
                 self.output.diagnose(&note);
             } else {
-                lines = note + "\n";
+                lines += &(note + "\n");
             }
         }
 
@@ -195,6 +198,22 @@ impl<'a> Printer<'a> {
         let verdict = is_incomplete.then(|| form.styled(ODD, "incomplete, some inputs are invalid"));
         lines += &total.render_as(verdict.as_deref(), &form);
         self.section(&lines);
+    }
+
+    /// The lines on faults and defences that had no effect in any run of their scenario.
+    fn idle_lines(&self) -> String {
+        const SHOWN: usize = 5;
+        let (form, scenarios) = (self.output.form(), &self.results.idle);
+        let mut page = Page::new(&form);
+        for (label, idle) in scenarios.iter().take(SHOWN) {
+            page.idle(&format!(" in {label}"), idle);
+        }
+
+        if scenarios.len() > SHOWN {
+            let more = counted((scenarios.len() - SHOWN) as u64, "more scenario");
+            page.text += &format!("no effect: faults or defences of {more}; see `effects` in `--json`\n");
+        }
+        page.text
     }
 
     /// Prints text, after an empty line unless it is the first.

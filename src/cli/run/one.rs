@@ -8,6 +8,7 @@ use crate::files::page::PageFile;
 use crate::files::reports::write_run_report;
 use crate::files::trace::{Format, NoTrace, TraceFile};
 use crate::render::batch::Figures;
+use crate::render::page::Page;
 use crate::render::page::kind_name;
 use crate::render::{json, run_page, text};
 use crate::scenario_runs::{CheckedRun, Reported, Scenario};
@@ -130,10 +131,16 @@ fn print(report: &ExtendedReport, host: &Host, arguments: &Arguments, output: &O
     if arguments.json {
         output.print(format_args!("{}\n", json::document_of_run(report, host)))
     } else if arguments.quiet && !report.failed() {
+        let form = output.form();
+        let mut page = Page::new(&form);
+        page.idle("", &text::idle(report));
+        if !page.text.is_empty() {
+            output.diagnose(&page.text.trim_end());
+        }
         if let Some(why) = report.liveness_not_judged() {
             output.diagnose(&text::not_judged("", why));
         }
-        output.print(text::quiet(report, &output.form()))
+        output.print(text::quiet(report, &form))
     } else if arguments.full || arguments.closer.coverage {
         output.print(text::full(report, None, &output.form()))
     } else {

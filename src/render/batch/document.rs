@@ -8,7 +8,7 @@ use crate::render::json::versioned;
 use serde::Serialize;
 use squall_core::statistics::{Interval, Missing};
 use squall_core::trace::Digest;
-use squall_judges::report::{Cause, Interruption, RunVerdict};
+use squall_judges::report::{Cause, Effect, Interruption, RunVerdict};
 use std::collections::BTreeMap;
 
 impl Batch {
@@ -44,6 +44,7 @@ impl Batch {
             cold_starts: self.cold_starts.statistics(),
             failovers: self.failovers.statistics(),
             met_despite_outage: self.met_despite_outage.as_ref(),
+            idle: self.idle.all(),
             leaderless_ns_per_run: Mean::new(intervals.leaderless),
             elections_per_run: Mean::new(intervals.elections),
             failed_share: Mean {
@@ -97,6 +98,9 @@ struct Document<'a> {
     failovers: Statistics,
     #[serde(skip_serializing_if = "Option::is_none")]
     met_despite_outage: Option<&'a MetDespiteOutage>,
+    /// The faults and defences that had no effect in any run; left out if there are none.
+    #[serde(skip_serializing_if = "<[Effect]>::is_empty")]
+    idle: &'a [Effect],
     leaderless_ns_per_run: Mean,
     elections_per_run: Mean,
     failed_share: Mean,

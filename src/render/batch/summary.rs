@@ -32,10 +32,13 @@ pub(in crate::render) struct Parts {
 impl Batch {
     /// The summary as text, followed by the failed runs, the first of them in full. With `brief` only these.
     pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
-        self.render_with(form, brief, text::full_among_others)
+        let mut page = Page::new(form);
+        page.idle(" in any run", self.idle.all());
+        self.render_with(form, brief, text::full_among_others) + &page.text
     }
 
-    /// The same with the first failed run as `report` shows it.
+    /// The same with the first failed run as `report` shows it. It leaves out what had no effect, which the
+    /// caller puts beside the verdict.
     pub(crate) fn render_with(
         &self,
         form: &Form<'_>,
@@ -75,6 +78,7 @@ impl Batch {
             summary: blocks(kind, |page| {
                 page.heading("All runs", "");
                 self.summary(page);
+                page.idle(" in any run", self.idle.all());
             }),
             spans: blocks(kind, |page| self.spans(page)),
             causes: blocks(kind, |page| self.causes(page)),

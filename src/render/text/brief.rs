@@ -169,6 +169,9 @@ impl Page<'_> {
         if !lagging.is_empty() {
             row("lagging", lagging.join("; "));
         }
+        for (label, text) in super::effects::rows(report, FAULTS) {
+            row(label, text);
+        }
         let number = |wanted: fn(&Verdict) -> bool| {
             report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
         };

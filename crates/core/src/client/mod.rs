@@ -26,7 +26,7 @@ use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::{Duration, Time};
-use crate::trace::{Backlog, Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
+use crate::trace::{Act, Backlog, Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
 use request::{OpenOperation, RequestState};
 use retries::RetryPolicy;
 use session::SessionState;
@@ -441,7 +441,7 @@ impl<'p> Client<'p> {
                     && Some(hint) != self.silent
                     && !is_second
                     && self.may_ask(hint)
-                    && self.breaker_allows(hint, wire.now) =>
+                    && self.breaker_allows(hint, wire) =>
             {
                 // A corrupted hint may name a node that does not exist.
                 self.leader = if (1..=self.nodes).contains(&hint.0) { hint } else { self.leader };
@@ -554,6 +554,7 @@ impl<'p> Client<'p> {
         let sent_at = state.sent_at;
         self.note_timeout(call, node, (sent, sent_at), wire);
         if self.retries.backoff.after_silence {
+            wire.trace.act(Act::NotRepeatedAtOnce, self.id);
             self.wait_and_retry(errand, wire);
         } else if self.may_retry(errand, wire) {
             self.send_request(errand, wire);

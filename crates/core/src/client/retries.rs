@@ -12,8 +12,8 @@ use crate::plan::{self, Backoff, Clients, Jitter};
 use crate::replica::Bug;
 use crate::rpc::breaker::{Breaker, Limits};
 use crate::rpc::frame::CLIENT_REQUEST;
-use crate::time::{Duration, Time};
-use crate::trace::{Backlog, Body, Forgone, Observer, Outcome};
+use crate::time::Duration;
+use crate::trace::{Act, Backlog, Body, Forgone, Observer, Outcome};
 
 /// When a client may retry.
 #[derive(Clone, Debug)]
@@ -80,6 +80,7 @@ impl Client<'_> {
             let wait = backoff(&rules, state.refusals, state.waited, word);
             state.waited = wait;
             self.timers.push((wire.now + wait, Timer::Retry(errand)));
+            wire.trace.act(Act::Waited, self.id);
             if let Errand::Operation(operation) = errand {
                 wire.trace.backlog(wire.now, Backlog::BacksOff(operation));
             }
@@ -126,6 +127,9 @@ impl Client<'_> {
             if may {
                 return Some(node);
             }
+            if node == wanted {
+                wire.trace.act(Act::ClientCallSpared, self.id);
+            }
         }
         None
     }
@@ -143,9 +147,13 @@ impl Client<'_> {
     }
 
     /// Whether the breaker of this node lets calls through or is ready for a probe.
-    pub(super) fn breaker_allows(&self, node: NodeId, now: Time) -> bool {
+    pub(super) fn breaker_allows<O: Observer>(&self, node: NodeId, wire: &mut Wire<'_, O>) -> bool {
         let breaker = node.0.checked_sub(1).and_then(|slot| self.retries.breakers.get(slot as usize));
-        breaker.is_none_or(|breaker| !breaker.cools_down(now))
+        let is_open = breaker.is_some_and(|breaker| breaker.cools_down(wire.now));
+        if is_open {
+            wire.trace.act(Act::ClientCallSpared, self.id);
+        }
+        !is_open
     }
 
     /// Tells the node's breaker whether a call was answered in time.

@@ -122,6 +122,17 @@ impl<F: Copy> Cpu<F> {
         self.model.lanes == Lanes::Two
     }
 
+    /// Whether a fault makes the next message cost more.
+    pub(crate) fn slows_next(&self) -> bool {
+        !self.slowed.is_empty() && self.waiting() > 0
+    }
+
+    /// Whether the next message is that of a node, and goes before a client's that came earlier.
+    pub(crate) fn prioritises_next(&self) -> bool {
+        let first = |lane: Lane| self.lanes[lane as usize].front();
+        first(Lane::Clients).zip(first(Lane::Nodes)).is_some_and(|(client, node)| client.since <= node.since)
+    }
+
     /// Whether it is serving a message or blocked by a flush.
     pub fn is_busy(&self) -> bool {
         self.serving.is_some() || self.flushing

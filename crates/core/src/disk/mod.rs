@@ -301,6 +301,12 @@ impl Disk {
         self.stream = stream;
     }
 
+    /// Whether a fault gives flushes another latency.
+    #[inline]
+    pub(crate) fn is_slowed(&self) -> bool {
+        !self.slowed.is_empty()
+    }
+
     /// Begins a fault that gives flushes this latency.
     pub(crate) fn slow_down(&mut self, latency: Distribution) {
         self.slowed.push(latency);

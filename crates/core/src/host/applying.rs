@@ -9,7 +9,7 @@ use crate::net::{Payload, Wire};
 use crate::replica::{Base, Entries, EntryKind, Refusal, Role};
 use crate::rpc::frame::{CLIENT_REPLY, Header};
 use crate::rpc::store::{Reply, encode_reply};
-use crate::trace::{Body, FORWARDED_REPLY, Observer};
+use crate::trace::{Act, Body, FORWARDED_REPLY, Observer};
 
 impl Process {
     /// The replica has appended an entry for a request. The client waits until it is applied.
@@ -48,6 +48,9 @@ impl Process {
                 EntryKind::Command => self.state.machine.apply(index, entry.data),
                 EntryKind::NoOp | EntryKind::Membership => Applied::Nothing,
             };
+            if self.state.machine.drops_writes && entry.kind == EntryKind::Command {
+                wire.trace.act(Act::Diverged, self.id);
+            }
             if setup.clients_repeat {
                 applied.record(index, self.id, wire);
             }

@@ -16,7 +16,7 @@ use crate::ids::{CallId, NodeId, RecordId};
 use crate::net::{Outgoing, Wire};
 use crate::replica::{Bug, Call, Class, Function, Role};
 use crate::time::Duration;
-use crate::trace::{Body, Channel, Impact, Observer, Setting};
+use crate::trace::{Act, Body, Channel, Impact, Observer, Setting};
 
 /// Heartbeat intervals for which a breaker drops everything to a node before it takes entries for heartbeats.
 const SILENT_HEARTBEATS: u64 = 2;
@@ -46,6 +46,7 @@ impl Process {
         if can_be_dropped(function, wire.now.since(dropping_since), setup) {
             wire.trace.because(self.id.into(), cause, Body::Shed { to, kind });
             wire.hinder(Channel::Link(self.id.into(), to), Impact::Dropped, Setting::Breaker, Some(function));
+            wire.trace.act(Act::CallSpared, self.id);
             wire.frames.release(slot);
             return true;
         }

@@ -5,7 +5,7 @@ use super::{Host, Setup};
 use crate::ids::{CallId, NodeId, RecordId};
 use crate::net::{Outgoing, Wire};
 use crate::replica::{Call, Class};
-use crate::trace::{Body, Channel, Impact, Observer, Setting};
+use crate::trace::{Act, Body, Channel, Impact, Observer, Setting};
 
 impl Process {
     /// Drops a request if too many calls to its receiver are open. Returns whether it did.
@@ -32,6 +32,7 @@ impl Process {
                 Setting::SendQueue,
                 function,
             );
+            wire.trace.act(Act::NotQueued, self.id);
             wire.frames.release(frame.slot);
         }
         is_full

@@ -17,7 +17,7 @@ use crate::replica::{Function, Role};
 use crate::rpc::frame::{self, CLIENT_REQUEST, FIRST_CLIENT_KIND};
 use crate::rpc::store::Reply;
 use crate::time::{Duration, Time};
-use crate::trace::{Backlog, Body, Channel, Impact, Loss, Observer, Setting};
+use crate::trace::{Act, Backlog, Body, Channel, Impact, Loss, Observer, Setting};
 
 impl Host {
     /// Whether messages wait in an inbox before the process sees them.
@@ -132,6 +132,13 @@ impl Host {
                 self.wake(setup, wire);
             } else {
                 let Some(cpu) = &mut self.cpu else { return };
+                if cpu.slows_next() {
+                    wire.trace.act(Act::ServedSlowly, self.id);
+                }
+                if cpu.prioritises_next() {
+                    wire.trace.act(Act::Prioritised, self.id);
+                }
+
                 // A service that takes time is ended by the world.
                 let Some(due) = cpu.begin(wire.now).filter(|due| *due <= wire.now) else { break };
                 let served = cpu.end(due).expect("a service without cost ends at once");

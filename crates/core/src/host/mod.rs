@@ -45,7 +45,7 @@ use crate::replica::{
 use crate::rng::{Rate, Stream};
 use crate::rpc::breaker::Limits;
 use crate::time::{Duration, LocalTime, Time};
-use crate::trace::{Body, Digest, Loss, Observer, StopReason};
+use crate::trace::{Act, Body, Digest, Loss, Observer, StopReason};
 use clock::Clock;
 use log::Log;
 use process::Process;
@@ -258,7 +258,7 @@ impl Host {
         process.is_stalled = self.apply_stalls > 0 || self.has_slow_state();
         process.has_write_errors = self.write_errors > 0;
         process.state.machine.drops_writes = self.divergences > 0;
-        process.defer_loading();
+        process.defer_loading(wire);
         self.settings.iter().for_each(|own| own.apply_to(&mut process));
         self.deadline_cause = Some(wire.trace.effect(self.address(), record));
         process.record_start(wire);
@@ -375,6 +375,7 @@ impl Host {
 
     /// Pauses the process. Pauses add up.
     pub fn pause<O: Observer>(&mut self, wire: &mut Wire<'_, O>) {
+        wire.trace.act(Act::Paused, self.id);
         self.pauses += 1;
         if self.pauses == 1 {
             wire.trace.effect(self.address(), Body::Paused);
@@ -416,7 +417,7 @@ impl Host {
     /// Ends the current flush, unless the disk is stalled.
     pub fn end_flush<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         if self.disk.keeps_back() {
-            return;
+            return wire.trace.act(Act::FlushStalled, self.id);
         }
         let write = self.disk.end_flush();
         let body = Body::Flushed { write };
@@ -543,6 +544,9 @@ impl Host {
         if let Some(latency) = self.disk.begin_flush() {
             self.flush_due = Some(wire.now + latency);
             self.flush_cause = wire.trace.current();
+            if self.disk.is_slowed() {
+                wire.trace.act(Act::FlushSlowed, self.id);
+            }
             if self.has_inbox() && self.is_blocking(setup) {
                 self.cpu.iter_mut().for_each(|cpu| cpu.begin_flush());
             }

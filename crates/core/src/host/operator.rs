@@ -4,16 +4,22 @@ use super::{Host, Setup};
 use crate::ids::NodeId;
 use crate::net::Wire;
 use crate::replica::{
-    Change, ChangeStep, Function, Input, Membership, NoChange, NoTransfer, Order, TransferStep,
+    Change, ChangeStep, Function, Input, Membership, NoChange, NoTransfer, Order, Role, TransferStep,
 };
 use crate::rpc::access::{self, Right};
-use crate::trace::{Body, Observer};
+use crate::trace::{Act, Body, Observer};
 
 impl Host {
     /// Gives its replica an order, unless it is paused or down, or waits to join.
     pub(crate) fn order<O: Observer>(&mut self, order: Order, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         let listens = self.is_running() && !self.waits_to_join();
         if let Some(process) = self.process.as_mut().filter(|_| listens) {
+            let leads = process.status.role == Role::Leader;
+            let is_pointless = matches!((order, leads), (Order::StepDown, false) | (Order::Campaign, true));
+            if !is_pointless {
+                wire.trace.act(Act::Ordered, self.id);
+            }
+
             process.replica.obey(self.clock.local_time(wire.now), order);
             self.step(Input::Wake, setup, wire);
         }

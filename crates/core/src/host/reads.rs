@@ -12,7 +12,7 @@ use crate::ids::{Address, Index, RequestId};
 use crate::net::Wire;
 use crate::replica::{ReadRight, Topic};
 use crate::rpc::store::Reply;
-use crate::trace::{Body, Observer};
+use crate::trace::{Act, Body, Observer};
 use std::collections::BTreeMap;
 
 /// Reads without an answer yet.
@@ -70,6 +70,9 @@ impl Process {
     ) {
         if let Some(read) = self.reads.undecided.remove(&request) {
             self.reads.waiting.insert((at, request), (read, right));
+            if self.is_stalled {
+                wire.trace.act(Act::Deferred, self.id);
+            }
             if right == ReadRight::Lease {
                 wire.trace.note(self.id, Topic::ReadsByLease, &[]);
             }
@@ -87,7 +90,9 @@ impl Process {
     ) {
         let request = self.requests.number(None);
         self.reads.waiting.insert((self.applied(), request), (Read { asker, key }, ReadRight::Local));
-        if !self.is_stalled {
+        if self.is_stalled {
+            wire.trace.act(Act::Deferred, self.id);
+        } else {
             self.serve_reads(setup, wire);
         }
     }

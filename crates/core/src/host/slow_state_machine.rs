@@ -6,7 +6,7 @@ use crate::ids::Index;
 use crate::net::Wire;
 use crate::replica::{Entries, Input, StateCosts};
 use crate::time::Time;
-use crate::trace::Observer;
+use crate::trace::{Act, Observer};
 
 /// Work that waits for a stalled state machine.
 #[derive(Clone)]
@@ -29,13 +29,18 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
-        if self.is_stalled { self.defer(first, entries) } else { self.apply(first, entries, setup, wire) }
+        if self.is_stalled {
+            self.defer(first, entries, wire)
+        } else {
+            self.apply(first, entries, setup, wire)
+        }
     }
 
     /// Takes a snapshot, or does so after the work that waits.
     #[cold]
     pub(super) fn take_or_defer_snapshot<O: Observer>(&mut self, at: Index, wire: &mut Wire<'_, O>) {
         if self.is_stalled {
+            wire.trace.act(Act::Deferred, self.id);
             self.deferred.push_back(Deferred::Snapshot(at));
         } else {
             self.take_snapshot(at, wire);
@@ -43,17 +48,19 @@ impl Process {
     }
 
     #[cold]
-    fn defer(&mut self, first: Index, entries: &[u8]) {
+    fn defer<O: Observer>(&mut self, first: Index, entries: &[u8], wire: &mut Wire<'_, O>) {
         for (index, entry) in (first.0..).zip(Entries::new(entries)) {
             let mut bytes = Vec::new();
             entry.encode(&mut bytes);
+            wire.trace.act(Act::Deferred, self.id);
             self.deferred.push_back(Deferred::Apply(Index(index), bytes));
         }
     }
 
     /// Makes a slow state machine take time for the snapshot that it has just been given, if any.
-    pub(super) fn defer_loading(&mut self) {
+    pub(super) fn defer_loading<O: Observer>(&mut self, wire: &mut Wire<'_, O>) {
         if self.is_stalled && self.applied() > Index::ZERO {
+            wire.trace.act(Act::Deferred, self.id);
             self.deferred.push_back(Deferred::Load);
         }
     }

@@ -93,7 +93,7 @@ impl Process {
             self.log.reset(self.state.last);
         }
         self.record_restored(false, wire);
-        self.defer_loading();
+        self.defer_loading(wire);
         while let Some(pending) = self.requests.take_decided_by(last.0) {
             self.answer(pending.asker, &Reply::Unknown, setup, wire);
         }

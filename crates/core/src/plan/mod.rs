@@ -7,6 +7,7 @@ mod extras;
 mod faults;
 mod frame_faults;
 mod implementation;
+mod lacks;
 #[doc(hidden)]
 pub mod plain;
 mod profile;
@@ -24,6 +25,8 @@ pub use extras::{ClientGroup, Extras, GroupName, Machine, MeasuredFlushes, Overr
 pub use faults::{Core, End, Fault, Milestone, Settle, Start, Storm};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
 pub use implementation::{Guest, Implementation};
+#[doc(hidden)]
+pub use lacks::Lack;
 pub use profile::{
     Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges, FlowRanges,
     HostRanges, LimitRange, NetworkRanges, Profile, ReadRanges, SessionRanges, SnapshotRanges, StartRanges,

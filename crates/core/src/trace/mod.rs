@@ -4,6 +4,7 @@
 //! depend on the observer. An observer can end the run ([`Observer::is_done`]), for example at the first
 //! violation. The crate `squall-traces` writes traces to files.
 
+mod act;
 mod backlog;
 mod body;
 mod cause_chain;
@@ -20,6 +21,8 @@ mod text;
 
 pub use crate::action_kind::ActionKind;
 pub use crate::ids::intern::kept;
+#[doc(hidden)]
+pub use act::Act;
 #[doc(hidden)]
 pub use backlog::Backlog;
 pub use body::Body;
@@ -62,6 +65,11 @@ pub trait Observer {
     /// A fault or a setting has dropped or held up something. An observer that forwards records to the judges
     /// has to forward this too, or reports blame only the faults that stop a node or cut a link.
     fn hindered(&mut self, _hindrance: &Hindrance) {}
+
+    /// A fault or a defence has done something on this link that has no record. An observer that forwards
+    /// records to the judges has to forward this too, or reports call such a fault or defence idle.
+    #[doc(hidden)]
+    fn acted(&mut self, _act: Act, _from: Address, _to: Address) {}
 
     /// A replica has made a note. An observer that forwards records to the judges has to forward this too, or
     /// they miss the software's own rules.
@@ -106,6 +114,10 @@ impl<O: Observer + ?Sized> Observer for &mut O {
 
     fn hindered(&mut self, hindrance: &Hindrance) {
         (**self).hindered(hindrance);
+    }
+
+    fn acted(&mut self, act: Act, from: Address, to: Address) {
+        (**self).acted(act, from, to);
     }
 
     fn noted(&mut self, note: &Note<'_>) {
@@ -241,6 +253,20 @@ impl<O: Observer> Trace<O> {
     #[inline(never)]
     pub(crate) fn hinder(&mut self, hindrance: Hindrance) {
         self.observer.hindered(&Hindrance { record: hindrance.record.or(self.current), ..hindrance });
+    }
+
+    /// Shows the observer an act on a link.
+    #[cold]
+    #[inline(never)]
+    pub(crate) fn act_on_link(&mut self, act: Act, from: Address, to: Address) {
+        self.observer.acted(act, from, to);
+    }
+
+    /// Shows the observer an act at a node or a client.
+    #[inline]
+    pub(crate) fn act(&mut self, act: Act, at: impl Into<Address>) {
+        let at = at.into();
+        self.act_on_link(act, at, at);
     }
 
     /// Shows the observer the notes of a replica's step. One that broke off has acknowledged nothing.

@@ -7,7 +7,7 @@ use crate::net::{Fate, Slot};
 use crate::replica::Call;
 use crate::rpc::frame;
 use crate::time::Duration;
-use crate::trace::{Body, Impact, Loss, Observer, Origin, Setting};
+use crate::trace::{Act, Body, Impact, Loss, Observer, Origin, Setting};
 
 impl<O: Observer> World<'_, O> {
     /// Sends the messages that a host or client has handed over.
@@ -137,6 +137,8 @@ impl<O: Observer> World<'_, O> {
         if self.network.is_cut(link) {
             self.wire().lose_on_arrival(slot, Loss::CutAtArrival);
         } else if self.network.is_clogged(link) {
+            let frame = self.frames.get(slot);
+            self.trace.act_on_link(Act::Held, frame.from, frame.to);
             self.network.hold(link, slot);
         } else if !self.withheld.is_empty() && self.is_withheld(slot) {
             self.wire().lose_on_arrival(slot, Loss::Starved);

@@ -12,7 +12,7 @@ use crate::rng::{Stream, exponential};
 use crate::rpc::frame::{CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, encode_command};
 use crate::time::{Duration, Time};
-use crate::trace::{Loss, Observer, Operation};
+use crate::trace::{Act, Loss, Observer, Operation};
 
 /// The key that all flood requests write.
 const KEY: u32 = u32::MAX;
@@ -94,6 +94,7 @@ impl<O: Observer> World<'_, O> {
         let frame = wire.frame(&header, &Payload::new(payload));
         let sent = wire.trace.event(wire.now, Address::CROWD, flow.cause, frame.sent(Term::ZERO, false));
         wire.frames.get_mut(frame.slot).sent = Some(sent);
+        wire.trace.act(Act::Flooded, node);
         if self.hangs(node) {
             self.wire().lose(frame.slot, Loss::Starved);
         } else {

@@ -188,7 +188,7 @@ impl<'a> Hunt<'a> {
             }
         }
 
-        // A fault may wait for an election or an event that never comes.
+        // A fault may wait for an event that never comes, or meet nothing to act on.
         for kind in ActionKind::ALL.iter().filter(|kind| !reached.contains(&Point::Fault(**kind))) {
             if plans.iter().flat_map(Plan::actions).any(|action| action.kind() == *kind) {
                 names.push(kind.name());
@@ -271,7 +271,13 @@ impl<'a> Hunt<'a> {
             .judge_with(self.judges(&plan));
 
         let report = self.report(&run);
-        RandomRun { effects: Feature::points_of(&run.judges, &report), report, plan, left_out, coverage }
+        RandomRun {
+            effects: Feature::points_of(&plan, &run.judges, &report),
+            report,
+            plan,
+            left_out,
+            coverage,
+        }
     }
 
     /// Makes the blind run of a seed.
@@ -382,7 +388,7 @@ impl<'a> Hunt<'a> {
         if fails_early || self.needs_more_events(&plan, &report) {
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
-        let effects = Feature::points_of(&judged.judges, &report);
+        let effects = Feature::points_of(&plan, &judged.judges, &report);
         let run = RandomRun { plan, report, left_out, coverage: scout.coverage, effects };
         self.probed(self.until_recovered(run, &recovery), Some(&scout.probes), turn)
     }

@@ -4,10 +4,11 @@ use super::determinism::Checkpoints;
 use super::panics::{Panicked, contain};
 use super::progress::Progress;
 use crate::study::{Trial, Watch};
+use squall_core::ids::Address;
 use squall_core::plan::{Cell, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Backlog, Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stretch};
+use squall_core::trace::{Act, Backlog, Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stretch};
 use squall_core::world::{End, View, World};
 use squall_judges::report::{
     Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
@@ -211,6 +212,13 @@ impl Observer for Both<'_, '_> {
         self.0.backlog(time, backlog);
         for observer in &mut *self.1 {
             observer.backlog(time, backlog);
+        }
+    }
+
+    fn acted(&mut self, act: Act, from: Address, to: Address) {
+        self.0.acted(act, from, to);
+        for observer in &mut *self.1 {
+            observer.acted(act, from, to);
         }
     }
 

@@ -6,11 +6,12 @@
 
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::probes::Probes;
+use squall_core::ids::Address;
 use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{self, Body, Observer, Record};
+use squall_core::trace::{self, Act, Body, Observer, Record};
 use squall_judges::report::{Coverage, Judges};
 
 /// Whether an expectation asks that every operation succeeds. Only the whole calm can show that.
@@ -106,6 +107,10 @@ impl Observer for Scout {
 
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
         self.judges.payload(software, kind, payload);
+    }
+
+    fn acted(&mut self, act: Act, from: Address, to: Address) {
+        self.judges.acted(act, from, to);
     }
 
     fn hindered(&mut self, hindrance: &trace::Hindrance) {

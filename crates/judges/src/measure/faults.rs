@@ -293,7 +293,8 @@ impl Faults {
         }
     }
 
-    fn name(&self, source: FaultSource) -> String {
+    /// The id of a fault, or else its place in the scenario.
+    pub(crate) fn name(&self, source: FaultSource) -> String {
         let id = match source {
             FaultSource::Fault(place) => self.ids.get(place as usize).cloned().flatten(),
             FaultSource::Storm(_) => None,

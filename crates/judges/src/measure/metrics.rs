@@ -1,5 +1,6 @@
 //! The metrics of a run, taken from its records as they are made.
 
+use super::acts::Acts;
 use super::adapter_hints::Mistakes;
 use super::breakers::{EachBreaker, OneBreaker};
 use super::client_groups::GroupService;
@@ -22,7 +23,7 @@ use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, OperationId, Reco
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Refusal, Role};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, Forgone, Hindrance, Loss, Observer, Outcome, Record};
+use squall_core::trace::{Act, Body, Forgone, Hindrance, Loss, Observer, Outcome, Record};
 
 /// When an altered or forged message was first accepted, if ever.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -49,6 +50,7 @@ pub struct Metrics {
     places: Places,
     elections: Elections,
     pub(crate) faults: Faults,
+    pub(crate) acts: Acts,
     service: Service,
     standstills: Standstills,
     /// Spans in which no client got an answer, whether or not entries were committed.
@@ -88,6 +90,7 @@ impl Metrics {
             places: Places::new(plan),
             elections: Elections::new(plan),
             faults: Faults::new(plan),
+            acts: Acts::new(),
             service: Service::new(plan, threshold),
             standstills: Standstills::new(threshold),
             unanswered: Standstills::new(threshold),
@@ -346,6 +349,7 @@ impl Metrics {
             (Some(_), Some(_)) => self.counters.frames_lost.count(why),
             _ => self.counters.client_frames_lost += 1,
         }
+        self.acts.take(record, &self.places);
         if why == Loss::InboxFull {
             self.inboxes.take(record);
         }
@@ -361,6 +365,7 @@ impl Metrics {
         self.note_progress(record);
         self.breakers.take(record);
         self.faults.take(record);
+        self.acts.take(record, &self.places);
         self.ledger.take(record);
         self.weigh(record);
     }
@@ -428,7 +433,7 @@ impl Metrics {
             Body::ReadRound { .. } => counters.read_rounds += 1,
             Body::Served { right, .. } => counters.reads_served.count(right),
             Body::SessionOpened { .. } | Body::Repeated { .. } | Body::Disowned { .. } => {
-                self.session(&record.body)
+                self.session(record)
             }
             _ => {}
         }
@@ -496,9 +501,9 @@ impl Metrics {
     }
 
     /// Counts a session event once, although every node reports it.
-    fn session(&mut self, body: &Body) {
+    fn session(&mut self, record: &Record) {
         let counters = &mut self.counters;
-        match *body {
+        match record.body {
             Body::SessionOpened { session, dropped } if session.0 > self.told.0 => {
                 self.told = Index(session.0);
                 counters.sessions_opened += 1;
@@ -507,6 +512,7 @@ impl Metrics {
             Body::Repeated { index, .. } if index > self.told => {
                 self.told = index;
                 counters.repeats_answered += 1;
+                self.acts.count(Act::Deduplicated, record.node, record.node);
             }
             Body::Disowned { index, .. } if index > self.told => {
                 self.told = index;
@@ -537,6 +543,14 @@ impl Metrics {
 }
 
 impl Observer for Metrics {
+    fn acted(&mut self, act: Act, from: Address, to: Address) {
+        // In every run clients wait for the cluster to start. That defends against nothing.
+        let is_cold_start = self.counters.entries_committed == 0;
+        if !(is_cold_start && act == Act::Waited) {
+            self.acts.count(act, from, to);
+        }
+    }
+
     fn hindered(&mut self, hindrance: &Hindrance) {
         if self.ledger.is_full() {
             self.ledger.forget(hindrance.time, self.troubles(hindrance.time));
@@ -577,6 +591,7 @@ impl Observer for Metrics {
                 self.elections.causes.rare(&record.apart(), &self.places);
             }
             Body::TurnedAway { from, .. } => {
+                self.acts.take(&record.apart(), &self.places);
                 self.inboxes.take(&record.apart());
                 if from == Address::CROWD {
                     self.floods.take(&record.apart());

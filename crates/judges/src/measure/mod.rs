@@ -2,6 +2,7 @@
 //!
 //! `metrics` is the observer that feeds all the others. `leadership` says what counts as a leader.
 
+pub(crate) mod acts;
 pub(crate) mod adapter_hints;
 pub(crate) mod adapter_omissions;
 pub(crate) mod blocked_traffic;

@@ -1,5 +1,6 @@
 //! A report together with the facts that `Report` has no fields for.
 
+use super::effects::{self, Effect};
 use super::judges::Judges;
 use super::lost_writes::LostWrites;
 use super::run_report::Report;
@@ -41,6 +42,9 @@ pub struct ExtendedReport {
     pub orders: Vec<Order>,
     /// The state that the software does not report.
     pub hidden: Hidden,
+    /// What each fault and each defence did. A plain [`Report`] knows only of the skipped faults.
+    #[doc(hidden)]
+    pub effects: Vec<Effect>,
     /// The figures behind each of the report's expectations; empty if none has any.
     measured: Vec<Measured>,
 }
@@ -58,6 +62,7 @@ impl ExtendedReport {
             // The audit reads the logs.
             lost_writes: lost_writes.filter(|_| !judges.hidden().log),
             hidden: judges.hidden(),
+            effects: effects::of_run(plan, metrics, &report),
             groups: metrics.groups(end),
             blames,
             lag_blames,
@@ -185,6 +190,7 @@ fn by_share(a: &GroupService, b: &GroupService) -> Ordering {
 impl From<Report> for ExtendedReport {
     fn from(report: Report) -> Self {
         Self {
+            effects: effects::of_skipped_faults(&report),
             report,
             lost_writes: None,
             hidden: Hidden::default(),

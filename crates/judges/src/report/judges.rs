@@ -1,6 +1,5 @@
 //! Checkers and metrics as one observer.
 
-use super::role_changes::RoleChanges;
 use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
@@ -8,11 +7,11 @@ use crate::measure::counted_service::CountedService;
 use crate::measure::downtime::Window;
 use crate::measure::metrics::Metrics;
 use squall_core::check::{Check, Checkers};
-use squall_core::ids::RecordId;
+use squall_core::ids::{Address, RecordId};
 use squall_core::plan::{Action, Expectation, Plan};
 use squall_core::replica::{Hidden, Software};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
+use squall_core::trace::{Act, Body, Hindrance, Note, Observer, Record};
 
 /// The checkers, metrics and expectations of a run.
 #[derive(Clone, Debug)]
@@ -27,7 +26,6 @@ pub struct Judges {
     excuses_violations: bool,
     stops_at_violation: bool,
     keeps_hindrances: bool,
-    pub(super) role_changes: RoleChanges,
     /// Only for runs that are compared with each other.
     #[doc(hidden)]
     pub counted_service: Option<Box<CountedService>>,
@@ -70,7 +68,6 @@ impl Judges {
             excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
             keeps_hindrances: true,
-            role_changes: RoleChanges::default(),
             counted_service: None,
         }
     }
@@ -188,9 +185,6 @@ impl Observer for Judges {
             expectations.led(self.metrics.is_led());
             expectations.observe(record);
         }
-        if let Body::RoleChanged { .. } | Body::Booted { .. } = record.body {
-            self.role_changes.take(&record.apart());
-        }
         if let Body::Invoked { .. } | Body::Returned { .. } = record.body
             && let Some(service) = &mut self.counted_service
         {
@@ -201,6 +195,10 @@ impl Observer for Judges {
     #[inline(always)]
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
         self.checkers.payload(software, kind, payload);
+    }
+
+    fn acted(&mut self, act: Act, from: Address, to: Address) {
+        self.metrics.acted(act, from, to);
     }
 
     fn hindered(&mut self, hindrance: &Hindrance) {

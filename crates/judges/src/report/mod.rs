@@ -5,14 +5,13 @@
 //! which is passed to a form, depends on the machine.
 
 mod coverage;
+mod effects;
 mod evidence;
 mod extended;
-mod features;
 mod interruption;
 mod judges;
 mod liveness;
 mod lost_writes;
-mod role_changes;
 mod run_report;
 mod verdict;
 
@@ -52,12 +51,12 @@ pub use crate::words::links::kept_apart;
 #[doc(hidden)]
 pub use crate::words::{format, parameters};
 pub use coverage::{Coverage, Group, Point, Reached};
+#[doc(hidden)]
+pub use effects::{Effect, Feature};
 pub use evidence::{Evidence, LastRecords};
 pub use extended::ExtendedReport;
 #[doc(hidden)]
 pub use extended::WithBlame;
-#[doc(hidden)]
-pub use features::Feature;
 pub use interruption::Interruption;
 pub use judges::Judges;
 pub use lost_writes::{LostWrites, WriteAudit};

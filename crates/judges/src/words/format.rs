@@ -42,7 +42,12 @@ pub fn count(number: u64) -> String {
 
 /// A number with a noun, in the plural where it needs one: `1 span`, `2 spans`.
 pub fn counted(number: u64, noun: &str) -> String {
-    format!("{} {noun}{}", count(number), if number == 1 { "" } else { "s" })
+    let ending = match number {
+        1 => "",
+        _ if noun.ends_with("sh") || noun.ends_with("ss") => "es",
+        _ => "s",
+    };
+    format!("{} {noun}{ending}", count(number))
 }
 
 /// A share in per cent, never rounded to 0 or 100: `99.99 %`. A share above 1 stays above 100 %.

@@ -12,6 +12,7 @@ mod expectations;
 mod extras;
 mod faults;
 mod hosts;
+mod lacks;
 mod links;
 mod load;
 mod logs;
@@ -111,6 +112,7 @@ pub(super) fn plan(
     if notes.is_clean() {
         doubtful_changes::warn(&plan, &refused, notes);
         names::unused(&plan, notes);
+        lacks::warn(&plan, notes);
     }
     duplicate_faults::warn(&plan, &may_overlap, notes);
     drifts::check(&plan, &may_overlap, notes);

@@ -3,11 +3,13 @@
 //! A run passes also if the software ignores a feature. So a hunt collects the features that took effect,
 //! and names the others beside its verdict.
 
-use super::coverage::Point;
-use super::judges::Judges;
-use super::role_changes::RoleChanges;
-use super::run_report::Report;
+use super::defences::{BREAKERS_OF_LEADERS, CHECK_QUORUM, PRE_VOTE, SESSIONS};
+use super::faults;
+use crate::measure::acts::Acts;
 use crate::measure::counters::Counters;
+use crate::report::coverage::Point;
+use crate::report::judges::Judges;
+use crate::report::run_report::Report;
 use squall_core::plan::{Action, Event, Plan};
 use squall_core::replica::ReadBy;
 
@@ -19,7 +21,7 @@ pub struct Feature {
     /// The event by which it takes effect.
     event: Event,
     is_asked_for: fn(&Plan) -> bool,
-    took_effect: fn(&Counters, &RoleChanges) -> bool,
+    took_effect: fn(&Counters, &Acts) -> bool,
 }
 
 impl Feature {
@@ -28,14 +30,14 @@ impl Feature {
         Self {
             name: "pre-vote",
             event: Event::PreCandidacy,
-            is_asked_for: |plan| plan.cluster.raft.pre_vote,
-            took_effect: |_, roles| roles.has_pre_candidate,
+            is_asked_for: PRE_VOTE.is_on,
+            took_effect: |_, acts| PRE_VOTE.took_effect(acts),
         },
         Self {
             name: "check-quorum",
             event: Event::LeaderSteppedDown,
-            is_asked_for: |plan| plan.cluster.raft.check_quorum,
-            took_effect: |_, roles| roles.has_resignation,
+            is_asked_for: CHECK_QUORUM.is_on,
+            took_effect: |_, acts| CHECK_QUORUM.took_effect(acts),
         },
         Self {
             name: "transfers",
@@ -82,14 +84,14 @@ impl Feature {
         Self {
             name: "repeated commands",
             event: Event::RepeatAnswered,
-            is_asked_for: |plan| plan.clients.as_ref().is_some_and(|clients| clients.sessions.is_some()),
-            took_effect: |counters, _| counters.repeats_answered > 0,
+            is_asked_for: SESSIONS.is_on,
+            took_effect: |_, acts| SESSIONS.took_effect(acts),
         },
         Self {
             name: "circuit breakers",
             event: Event::BreakerOpened,
-            is_asked_for: |plan| plan.cluster.breaker.is_some(),
-            took_effect: |counters, _| counters.breakers.opened > 0,
+            is_asked_for: BREAKERS_OF_LEADERS.is_on,
+            took_effect: |_, acts| BREAKERS_OF_LEADERS.took_effect(acts),
         },
         Self {
             name: "restarts",
@@ -109,15 +111,16 @@ impl Feature {
         (self.is_asked_for)(plan)
     }
 
-    /// The points of the features that took effect in a run, and of the faults that began in it. Unlike its
-    /// full coverage, they cost no time.
-    pub fn points_of(judges: &Judges, report: &Report) -> Vec<Point> {
-        let took_effect = |feature: &&Self| (feature.took_effect)(&report.counters, &judges.role_changes);
+    /// The points of the features and the faults that took effect in a run. Unlike its full coverage, they
+    /// cost hardly any time.
+    pub fn points_of(plan: &Plan, judges: &Judges, report: &Report) -> Vec<Point> {
+        let metrics = judges.metrics();
+        let took_effect = |feature: &&Self| (feature.took_effect)(&report.counters, &metrics.acts);
         let mut points: Vec<Point> = Self::ALL.iter().filter(took_effect).map(Self::point).collect();
 
-        for fault in report.faults.iter().filter(|fault| fault.from_ns.is_some()) {
-            let point = Point::Fault(fault.action);
-            if !points.contains(&point) {
+        for fault in faults::of_run(plan, metrics, report) {
+            let point = Point::Fault(fault.action.kind());
+            if !points.contains(&point) && fault.why_idle().is_none() {
                 points.push(point);
             }
         }

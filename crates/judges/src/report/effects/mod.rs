@@ -1,0 +1,100 @@
+//! What each fault and each defence did in a run.
+//!
+//! A run passes also if its fault hits nothing, or if its defence never comes into play. So the report of a
+//! run calls these *idle*, and a hunt names what was idle in all its runs. Both ask this module.
+//!
+//! To take effect is to act, not to harm or to help. Only a comparison of runs shows that.
+
+mod defences;
+mod faults;
+mod features;
+
+pub use features::Feature;
+
+use super::run_report::Report;
+use crate::measure::metrics::Metrics;
+use crate::words::format::{count, counted};
+use serde::{Serialize, Serializer};
+use squall_core::plan::Plan;
+use squall_core::trace::{Act, ActionKind};
+
+/// What a fault, a storm or a defence did.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Effect {
+    /// The id or the place of a fault, or the name of a defence.
+    pub name: String,
+    /// The kind of fault; none for a defence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub action: Option<ActionKind>,
+    /// False if it was idle.
+    pub took_effect: bool,
+    /// What it did, or else why it was idle.
+    pub text: String,
+    /// The numbers of its acts.
+    #[serde(serialize_with = "by_key")]
+    pub counts: Vec<(Act, u64)>,
+}
+
+impl Effect {
+    /// The names of all defences, in the order of reports.
+    pub fn names_of_defences() -> impl Iterator<Item = &'static str> {
+        defences::ALL.iter().map(|defence| defence.name)
+    }
+
+    /// Its name, and the kind of a fault: `spike (flood)`.
+    pub fn title(&self) -> String {
+        match self.action {
+            Some(action) if action.name() != self.name => format!("{} ({action})", self.name),
+            _ => self.name.clone(),
+        }
+    }
+}
+
+/// The effects of a run's faults in the order of the plan, and then those of its defences.
+pub(super) fn of_run(plan: &Plan, metrics: &Metrics, report: &Report) -> Vec<Effect> {
+    let faults = faults::of_run(plan, metrics, report);
+    let mut effects: Vec<Effect> = faults.iter().map(|fault| fault.effect(report.end())).collect();
+    effects.extend(defences::ALL.iter().filter_map(|defence| defence.effect(plan, &metrics.acts)));
+    effects
+}
+
+/// The effects that a report shows without its plan and its judges.
+pub(super) fn of_skipped_faults(report: &Report) -> Vec<Effect> {
+    let effect = |(name, why): &(String, &str)| Effect {
+        name: name.clone(),
+        action: report.faults.iter().find(|fault| fault.name == *name).map(|fault| fault.action),
+        took_effect: false,
+        text: skipped(why),
+        counts: Vec::new(),
+    };
+    report.skipped.iter().map(effect).collect()
+}
+
+fn skipped(why: &str) -> String {
+    format!("skipped, since {why}")
+}
+
+fn by_key<S: Serializer>(counts: &[(Act, u64)], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(counts.iter().map(|(act, number)| (act.key(), number)))
+}
+
+/// Numbers of acts in words: `12 messages rejected, none believed`.
+fn in_words(counts: &[(Act, u64)]) -> String {
+    let mut parts = Vec::new();
+    let mut last_noun = "";
+    for &(act, number) in counts {
+        // A second number of the same things needs no noun, and is worth saying even if it is 0.
+        let (noun, fate) = act.words();
+        let amount = match (number, noun == last_noun) {
+            (0, false) => continue,
+            (0, true) => "none".to_owned(),
+            (_, true) => count(number),
+            (_, false) => counted(number, noun),
+        };
+        parts.push(format!("{amount} {fate}").trim_end().to_owned());
+        last_noun = noun;
+    }
+    parts.join(", ")
+}

@@ -1,0 +1,30 @@
+//! Warnings of faults and defences that can have no effect, whatever the seed.
+
+use crate::scenario::notes::Notes;
+use crate::scenario::path::{CLIENTS, FAULTS, STORM};
+use squall_core::plan::{Lack, Plan};
+
+pub(super) fn warn(plan: &Plan, notes: &mut Notes<'_>) {
+    // Nobody has chosen the faults and settings of a finding.
+    if plan.found.is_some() {
+        return;
+    }
+
+    let faults = (0..plan.faults.len()).map(|place| FAULTS.item(place));
+    let storms = (0..plan.storms.len()).map(|place| STORM.item(place));
+    for (path, action) in faults.chain(storms).zip(plan.actions()) {
+        if let Some(lack) = Lack::of_fault(plan, action) {
+            notes.warn(&path.field("do"), lack.why, lack.help);
+        }
+    }
+
+    // An author who writes `after_silence: false` wants clients that repeat at once.
+    let (Some(clients), backoff) = (&plan.clients, CLIENTS.field("backoff")) else { return };
+    let is_turned_off = !clients.backoff.after_silence && notes.is_written(&backoff.field("after_silence"));
+    if notes.is_written(&backoff)
+        && !is_turned_off
+        && let Some(lack) = Lack::of_backoff_after_silence(clients)
+    {
+        notes.warn(&backoff, lack.why, lack.help);
+    }
+}

@@ -1,0 +1,90 @@
+//! What each fault and each defence did, and the lines beside the verdict for those that did nothing.
+
+use super::{SPANS, first_three};
+use crate::render::page::{Block, Grid, Page};
+use anstyle::Style;
+use squall_judges::report::format::wrap;
+use squall_judges::report::{Effect, ExtendedReport, RunVerdict};
+
+/// Maximum number of reasons for idleness beside the verdict.
+const REASONS: usize = 4;
+
+/// The faults and the defences that took effect, as rows with a label and a text. Of the faults it shows at
+/// most `most_faults`.
+pub(super) fn rows(report: &ExtendedReport, most_faults: usize) -> Vec<(&'static str, String)> {
+    let lines = |of_faults: bool| -> Vec<String> {
+        let effects = report.effects.iter().filter(|effect| effect.action.is_some() == of_faults);
+        effects
+            .filter(|effect| effect.took_effect)
+            .map(|effect| format!("{}: {}", effect.title(), effect.text))
+            .collect()
+    };
+    let mut faults = lines(true);
+    if faults.len() > most_faults {
+        let more = faults.split_off(most_faults - 1).len();
+        faults.push(format!("{more} more took effect"));
+    }
+
+    let mut rows = Vec::new();
+    for (mut label, lines) in [("faults", faults), ("defences", lines(false))] {
+        rows.extend(lines.into_iter().map(|line| (std::mem::take(&mut label), line)));
+    }
+    rows
+}
+
+/// The idle faults and defences that are named beside the verdict.
+pub(crate) fn idle(report: &ExtendedReport) -> Vec<Effect> {
+    // An idle defence says nothing about a run that broke a rule or ended early.
+    let shows_defences = !report.cut && matches!(report.verdict, RunVerdict::Pass | RunVerdict::Expectation);
+    let is_named = |effect: &&Effect| !effect.took_effect && (shows_defences || effect.action.is_some());
+    report.effects.iter().filter(is_named).cloned().collect()
+}
+
+/// A line for each reason, with the names of the faults and defences that were idle for it.
+fn idle_lines(idle: &[Effect]) -> Vec<String> {
+    let mut reasons: Vec<(&str, Vec<String>)> = Vec::new();
+    for effect in idle {
+        match reasons.iter_mut().find(|(reason, _)| *reason == effect.text) {
+            Some((_, titles)) => titles.push(effect.title()),
+            None => reasons.push((&effect.text, vec![effect.title()])),
+        }
+    }
+
+    if reasons.len() > REASONS {
+        let others = reasons.split_off(REASONS - 1).into_iter().flat_map(|(_, titles)| titles);
+        reasons.push(("`--json` has the reasons", others.collect()));
+    }
+    let line = |(reason, titles): (&str, Vec<String>)| {
+        format!("{}: {reason}", first_three(titles.iter().map(String::as_str)))
+    };
+    reasons.into_iter().map(line).collect()
+}
+
+impl Page<'_> {
+    /// The table of the full report.
+    pub(super) fn effects(&mut self, report: &ExtendedReport) {
+        let rows = rows(report, SPANS);
+        if rows.is_empty() {
+            return;
+        }
+
+        self.heading("Effects", "");
+        let mut grid = Grid { names: &["of", "effect"], ..Grid::default() };
+        for (label, text) in rows {
+            grid.faint_first(vec![label.into(), wrap(&text, self.room() - 10)]);
+        }
+        self.grid(grid);
+    }
+
+    /// The lines beside the verdict. `whose` follows "no effect", if several runs or scenarios are reported.
+    pub(crate) fn idle(&mut self, whose: &str, idle: &[Effect]) {
+        for line in idle_lines(idle) {
+            let line = format!("no effect{whose}: {line}");
+
+            // The remedy follows the reason after a semicolon, and gets a line of its own.
+            let parts: Vec<String> = line.split_inclusive("; ").map(|part| wrap(part, self.room())).collect();
+            let text = parts.join("\n").replace('\n', "\n  ") + "\n";
+            self.add_as(Block::Paragraph(line, Style::new()), &text);
+        }
+    }
+}
