@@ -3,7 +3,7 @@
 use super::history::History;
 use crate::cause::Cause;
 use crate::diagnosis::System;
-use crate::known::{BACK_UP_FIRST, Row, STEPS_TO_COMPARE};
+use crate::known::{BACK_UP_FIRST, Row};
 
 /// What to change.
 #[derive(Clone, Debug)]
@@ -30,7 +30,9 @@ pub(super) fn of_cause(history: &History, cause: Cause, goes_on: bool) -> Option
     let system = history.system_of_commands();
 
     let (first, otherwise) = match cause {
-        Cause::Address => ("Give the members their old addresses back.", "If that can't be done"),
+        Cause::Address => {
+            ("Give the members their old addresses back.", "If that can't be done and no leader is left")
+        }
         Cause::Membership if goes_on => {
             ("Start the new member. Next time, add it without a vote first.", "If it can't be started")
         }
@@ -40,15 +42,30 @@ pub(super) fn of_cause(history: &History, cause: Cause, goes_on: bool) -> Option
         _ => return Some(Advice::new(history, &harmless(history, cause, goes_on)?, false)),
     };
 
-    // No line shows which member has the newest data, and a recovery from another one loses writes.
-    let mut text = format!(
-        "{first} {otherwise}, find the member with the newest data, and follow the program's guide on a \
-         lost quorum with that one."
-    );
-    if let Some((_, step)) = STEPS_TO_COMPARE.iter().find(|(known, _)| Some(*known) == system) {
-        text.extend([" ", step]);
+    Some(Advice::new(history, &format!("{first} {otherwise}, {} {BACK_UP_FIRST}", recovery(system)), true))
+}
+
+/// How to regain a quorum. No line shows which member has the newest data, and a recovery without that member
+/// loses writes.
+const fn recovery(system: Option<System>) -> &'static str {
+    match system {
+        // https://developer.hashicorp.com/nomad/docs/manage/outage-recovery
+        // The election among the remaining servers compares their logs.
+        Some(System::Consul | System::Nomad) => {
+            "follow the program's guide on outages: stop all remaining servers, give each the same \
+             `raft/peers.json` that lists them all, and start them."
+        }
+        // https://developer.hashicorp.com/vault/tutorials/raft/raft-lost-quorum
+        Some(System::Vault) => {
+            "follow the program's guide on a lost quorum with the server that has the newest data. \
+             `vault status` gives the committed index of each unsealed server."
+        }
+        Some(System::Etcd) => {
+            "follow etcd's guide on disaster recovery with the member that has the newest data. \
+             `etcdutl snapshot status` gives the revision of a copy of each `member/snap/db`."
+        }
+        _ => "follow the program's guide on a lost quorum with the member that has the newest data.",
     }
-    Some(Advice::new(history, &format!("{text} {BACK_UP_FIRST}"), true))
 }
 
 /// The advice for a cause whose cure can't lose data; `None` if there is nothing to advise.

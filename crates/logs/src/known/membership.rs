@@ -1,9 +1,13 @@
 //! Complaints about who belongs to the cluster, and about the settings, versions and seals of members.
 
 use super::Weight::Harm;
-use super::{Row, STEPS_TO_COMPARE, wordings};
+use super::{Row, wordings};
 use crate::cause::Cause;
-use crate::diagnosis::System::{Consul, Etcd, Nomad, Vault};
+use crate::diagnosis::System::{self, Consul, Etcd, Nomad, Vault};
+
+/// Each side of a split counts its own revisions, so the higher one need not have the other's writes.
+const STEPS_TO_COMPARE: &[(System, &str)] =
+    &[(Etcd, "Compare their keys: once both sides have taken writes, the higher revision proves nothing.")];
 
 pub(super) const ROWS: &[Row] = &[
     Row {
@@ -93,7 +97,8 @@ pub(super) const ROWS: &[Row] = &[
         means: "The server was away for longer than `server_rejoin_age_max`, and refuses to come back with \
             its old data",
         remedy: "If the other servers have a leader and take writes, move its data directory aside and let \
-            it join anew. Otherwise its data may be the newest: raise that setting for one start.",
+            it join anew. Otherwise its data may be the newest: delete only `server_metadata.json` there, \
+            and start it again.",
         can_lose_data: true,
         ..Row::PLAIN
     },

@@ -5,23 +5,16 @@ use super::{Row, wordings};
 use crate::cause::Cause;
 use crate::diagnosis::System::{self, Consul, Etcd, Nomad, Vault};
 
-const REPLACE: &str = "If the other members have a leader and take writes without this one, remove it, move \
-    its data directory aside and add it again. Otherwise keep every directory, and first find out which \
-    member or snapshot has the newest data.";
+const REPLACE: &str = "If the others take writes without this member, stop and remove it, move its data \
+    directory aside and add it again. Otherwise keep every directory, and first find out which member or \
+    snapshot has the newest data.";
 
+/// The makers of Consul and Nomad prefer `force-leave` to `remove-peer` while gossip still knows the server.
 const STEPS_TO_REPLACE: &[(System, &str)] = &[
     (Etcd, "See `etcdctl endpoint status`, `etcdctl member remove` and `etcdctl member add`."),
-    (Consul, "See `consul info` and `consul operator raft remove-peer`."),
-    (Nomad, "See `nomad agent-info` and `nomad operator raft remove-peer`."),
+    (Consul, "See `consul info` and `consul force-leave`."),
+    (Nomad, "See `nomad agent-info` and `nomad server force-leave`."),
     (Vault, "See `vault status` and `vault operator raft remove-peer`."),
-];
-
-/// How to find the member with the newest data.
-pub(crate) const STEPS_TO_COMPARE: &[(System, &str)] = &[
-    (Etcd, "`etcdutl snapshot status` gives the revision of a copy of each `member/snap/db`."),
-    (Consul, "`consul info` gives each server's `last_log_term` and `last_log_index`."),
-    (Nomad, "`nomad agent-info` gives each server's `last_log_term` and `last_log_index`."),
-    (Vault, "`vault status` gives each server's committed index."),
 ];
 
 /// The remedy if the data may be sound after all.
