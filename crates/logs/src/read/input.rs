@@ -1,6 +1,6 @@
 //! From bytes to lines: gzip, UTF-16, line ends, answers of Prometheus' query API, and limits.
 
-use super::{Unreadable, query};
+use super::{Unreadable, array, query};
 use flate2::read::MultiGzDecoder;
 use std::cell::Cell;
 use std::io::{self, BufRead, BufReader, Read};
@@ -45,7 +45,12 @@ pub(super) fn lines(
         return Ok(None);
     }
 
-    let mut reader = BufReader::with_capacity(BUFFER, head.chain(input));
+    let mut input: Bytes<'_> = Box::new(head.chain(input));
+    if array::begins(&head) {
+        input = Box::new(array::Entries::new(input));
+    }
+
+    let mut reader = BufReader::with_capacity(BUFFER, input);
     let mut line = Vec::new();
     let mut skipped = Vec::new();
     let mut total = 0;

@@ -3,6 +3,7 @@
 //! A line passes through `entry`, which takes it apart, and through `etcd`, `hashicorp` or `plain`, which say
 //! what it means. Its facts go to `events`. If it is a complaint, known or not, it also counts in `runs`.
 
+mod array;
 mod entry;
 mod etcd;
 mod events;

@@ -187,3 +187,16 @@ fn lines_may_end_in_any_way_and_keep_their_numbers() {
         assert_eq!(numbers, [5, 6, 6], "{end:?}");
     }
 }
+
+#[test]
+fn an_array_on_one_long_line_is_read_as_its_entries() {
+    let mut entries = vec![r#"{"msg":"a \"},{ b\\","list":[{"a":1},{"b":2}]}"#.to_owned(); 2_000];
+    entries.extend(
+        lines(&[ETCD_BEGINS, A_IS_KILLED, B_IS_ELECTED].concat(), id)
+            .iter()
+            .map(|line| line.zap().trim().to_owned()),
+    );
+
+    let read = |text: String| serde_json::to_value(only(&[("log".into(), text)])).unwrap();
+    assert_eq!(read(format!("[{}]", entries.join(", "))), read(entries.join("\n")));
+}
