@@ -153,7 +153,7 @@ impl<'a> Voters<'a> {
     }
 }
 
-/// The least number of voters that the last elections show.
+/// The number of voters that the last elections suggest. A tally is taken for the quorum of an odd number.
 fn voters_by_elections(history: &History) -> Option<usize> {
     let last = history.events.iter().rfind(|event| matches!(event.fact, Fact::Tally(_) | Fact::Asked))?;
     if let Fact::Tally(quorum) = last.fact {

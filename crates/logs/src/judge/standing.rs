@@ -145,7 +145,7 @@ impl Quorum<'_, '_> {
             let has_tally =
                 history.of(reign.leader, reign.from).any(|event| matches!(event.fact, Fact::Tally(_)));
             if has_tally && history.covers(reign.leader, end) && self.voters_in(State::is_absent).is_empty() {
-                return Answer::yes(format!("{leader} was elected by a majority, and has not stepped down."));
+                return Answer::yes(format!("{leader} was elected by a majority, and logs no step down."));
             }
             return Answer::open(format!(
                 "{leader} leads, but these logs don't show that a majority follows it."

@@ -243,6 +243,10 @@ impl<'a> Missed<'a> {
         let lately = time - LONGEST_START;
         let has_older_log = history.members[member].period.is_some_and(|(begins, _)| begins < lately);
         let has_any_started = history.near(lately, time).any(|event| event.fact == Fact::Started);
-        self.reached.is_none() && !has_older_log && has_any_started
+
+        // Logs that lack the lines about starts still show a member that is missed until its own log begins.
+        let is_latecomer = time - history.period.0 < STALE_PROBES
+            && history.members[member].period.is_some_and(|(begins, _)| begins > time);
+        self.reached.is_none() && !has_older_log && (has_any_started || is_latecomer)
     }
 }

@@ -85,6 +85,13 @@ impl Gist {
     }
 }
 
+fn fixtures() -> Vec<(String, Files)> {
+    let name = |path: &Path| path.file_name().unwrap().to_string_lossy().into_owned();
+    let read = |file: &PathBuf| (name(file), fs::read_to_string(file).unwrap());
+    let folders = entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/troubles"));
+    folders.iter().map(|folder| (name(folder), entries(folder).iter().map(read).collect())).collect()
+}
+
 fn entries(folder: &Path) -> Vec<PathBuf> {
     let mut paths: Vec<PathBuf> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     paths.sort();
@@ -93,12 +100,9 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
 
 /// Changes every fixture, and asks `holds` about the gist after the change and the one before it.
 fn check(mut change: impl FnMut(&mut Files, &Cluster, &mut Dice), holds: impl Fn(&Gist, &Gist) -> bool) {
-    let name = |path: &Path| path.file_name().unwrap().to_string_lossy().into_owned();
     let mut failures = Vec::new();
     let mut changes = 0;
-    for folder in entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/troubles")) {
-        let files: Files =
-            entries(&folder).iter().map(|file| (name(file), fs::read_to_string(file).unwrap())).collect();
+    for (folder, files) in fixtures() {
         let whole = only(&files);
         let before = Gist::new(&whole);
 
@@ -122,7 +126,7 @@ fn check(mut change: impl FnMut(&mut Files, &Cluster, &mut Dice), holds: impl Fn
                 .map(Gist::new)
                 .filter(|after| !holds(after, &before))
             {
-                failures.push(format!("{} {lines:?}\n  {before:?}\n  {after:?}", name(&folder)));
+                failures.push(format!("{folder} {lines:?}\n  {before:?}\n  {after:?}"));
             }
         }
     }
@@ -214,4 +218,21 @@ fn a_shifted_clock_makes_no_report_surer_or_false() {
             files[member].1.split_inclusive('\n').map(|line| shifted(line).unwrap_or(line.into())).collect();
     };
     check(shift, Gist::claims_no_more_than);
+}
+
+#[test]
+fn a_healthy_cluster_gets_no_cause_without_the_first_half_of_each_log() {
+    let mut healthy = fixtures();
+    healthy.retain(|(_, files)| only(files).standing.is_healthy);
+    assert!(!healthy.is_empty());
+
+    for (folder, mut files) in healthy {
+        for (_, text) in &mut files {
+            *text = text.split_inclusive('\n').skip(text.lines().count() / 2).collect();
+        }
+        for cluster in clusters(&files) {
+            let causes = Gist::new(&cluster).causes;
+            assert!(causes.iter().all(|(cause, _)| *cause == Cause::Unknown), "{folder}: {causes:?}");
+        }
+    }
 }
