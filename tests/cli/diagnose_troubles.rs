@@ -184,9 +184,11 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("etcd-second-never-starts", "There is no log"),
         ("file-name-as-member", "concerns consul"),
         ("force-new-cluster", "mpty"),
+        ("force-new-cluster", "snapshot status"),
         ("join-times-out", "operator init"),
         ("noise-as-cause", "landlock"),
         ("old-addresses-nomad", "firewall"),
+        ("old-addresses-nomad", "newest data"),
     ] {
         let report = report(trouble, &[]).split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(!report.contains(wrong), "{report}");
@@ -211,5 +213,13 @@ fn a_log_of_an_earlier_time_says_nothing_about_the_end() {
 #[test]
 fn an_event_is_told_once_and_a_calm_cluster_has_no_history() {
     assert_eq!(report("etcd-all-disks-hang", &[]).matches("stayed in office").count(), 1);
+    assert_eq!(list(&cluster("stopped-member-dns")["findings"]).len(), 1);
     assert!(!report("tally-ignored", &[]).contains("History"));
+}
+
+#[test]
+fn a_lesser_cause_that_is_over_takes_a_sentence_and_the_place_of_its_line() {
+    let report = report("etcd-changed-address", &[]);
+    let lesser = report.split("\n\n").find(|part| part.starts_with("Also")).expect("a second cause");
+    assert!(lesser.lines().count() <= 3 && lesser.contains("m1.log:3"), "{lesser}");
 }

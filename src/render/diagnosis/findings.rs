@@ -12,27 +12,52 @@ const WIDEST: usize = 100;
 /// The same in a page, where a longer one would have to be scrolled.
 const WIDEST_IN_PAGE: usize = 96;
 
-/// Adds the findings. Each one after the first quotes at most `most` lines.
+/// Adds the first finding in full, and a paragraph for each other one, so that the answer fits a screen.
+pub(super) fn fill_briefly(page: &mut Page<'_>, cluster: &Cluster) {
+    fill(page, cluster, 1);
+
+    for finding in cluster.findings.iter().skip(1) {
+        let example = &finding.example;
+        page.heading(&lesser_title(finding), &certainty(finding));
+
+        // Only the line says what an unknown complaint is, and remedies refer to their line.
+        let advice = finding.advice.as_ref().filter(|_| finding.goes_on);
+        let line = &example.evidence[..example.evidence.len().min(1)];
+        match line {
+            [line] if advice.is_none() && example.cause != Cause::Complaint => {
+                page.paragraph(
+                    &format!("{} See {}:{}.", summary(finding), line.file, line.line),
+                    Style::new(),
+                );
+            }
+            _ => {
+                page.paragraph(&summary(finding), Style::new());
+                evidence(page, cluster, line);
+            }
+        }
+        if let Some(advice) = advice {
+            page.paragraph(advice, Style::new());
+        }
+    }
+}
+
+/// Adds the first `most` findings in full.
 pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
-    for (at, finding) in cluster.findings.iter().enumerate() {
+    for (at, finding) in cluster.findings.iter().take(most).enumerate() {
         let example = &finding.example;
         let title = match at {
             0 if example.cause == Cause::Unknown => finding.title.clone(),
             0 => format!("Cause: {}", finding.title),
-            _ if example.cause == Cause::Unknown => "Also: Trouble without a known cause".into(),
-            _ => format!("Also: {}", finding.title),
+            _ => lesser_title(finding),
         };
         page.heading(&title, &certainty(finding));
 
         let style = if example.certainty == Certainty::Shown { TITLE } else { Style::new() };
-        let is_one_of_several = finding.outages > 1 && finding.members.len() > 1 && names_member(finding);
-        let opening = if is_one_of_several { "For example: " } else { "" };
-        page.paragraph(&format!("{opening}{}.", example.summary), style);
+        page.paragraph(&summary(finding), style);
         if let Some(cost) = cost(cluster, finding) {
             page.paragraph(&cost, Style::new());
         }
-        let quoted = if at == 0 { usize::MAX } else { most };
-        evidence(page, cluster, &example.evidence[..example.evidence.len().min(quoted)]);
+        evidence(page, cluster, &example.evidence);
         if let Some(source) = &example.to_decide {
             page.paragraph(&format!("To be sure, look at {source}."), Style::new());
         }
@@ -40,6 +65,19 @@ pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
             page.paragraph(advice, Style::new());
         }
     }
+}
+
+fn lesser_title(finding: &Finding) -> String {
+    match finding.example.cause {
+        Cause::Unknown => "Also: Trouble without a known cause".into(),
+        _ => format!("Also: {}", finding.title),
+    }
+}
+
+fn summary(finding: &Finding) -> String {
+    let is_one_of_several = finding.outages > 1 && finding.members.len() > 1 && names_member(finding);
+    let opening = if is_one_of_several { "For example: " } else { "" };
+    format!("{opening}{}.", finding.example.summary)
 }
 
 /// Whether the summary of a finding says whom it is about.
@@ -69,7 +107,9 @@ fn cost(cluster: &Cluster, finding: &Finding) -> Option<String> {
     let cause = finding.example.cause;
     let mut outages = history::outages(cluster);
     outages.retain(|outage| {
-        outage.why.cause == cause || outage.kept_going_by.is_some_and(|kept| kept.cause == cause)
+        outage.why.cause == cause
+            || outage.why.summary == finding.example.summary
+            || outage.kept_going_by.is_some_and(|kept| kept.cause == cause)
     });
     let bound = match history::bound_of_sum(&outages) {
         Bound::Exact => "",

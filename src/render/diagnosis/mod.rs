@@ -20,9 +20,6 @@ use squall_logs::{Cluster, Diagnosis, File, Origin, Time};
 const ROWS: usize = 10;
 pub(super) const PAGE_ROWS: usize = 1_000;
 
-/// Maximum number of lines that a terminal shows of each cause after the first.
-const LESSER_LINES: usize = 2;
-
 /// Maximum number of members that are listed.
 const MOST_MEMBERS: usize = 18;
 
@@ -40,7 +37,7 @@ pub(crate) fn text(found: &Diagnosis, mut page: Page<'_>) -> String {
     for cluster in in_order(found) {
         page.title(&title(cluster), &format!("({})", period(cluster)));
         standing::fill(&mut page, cluster);
-        findings::fill(&mut page, cluster, LESSER_LINES);
+        findings::fill_briefly(&mut page, cluster);
         findings::other_complaints(&mut page, cluster, ROWS / 2);
         if history::is_known(cluster) {
             page.heading("History", "");

@@ -16,7 +16,7 @@ use crate::cause::{Cause, Certainty};
 use crate::diagnosis::{Campaigns, Evidence, Explanation, FailedWrites, Finding, Outage};
 use crate::event::{Event, Fact};
 use crate::state::State;
-use crate::time::{SECOND, Span};
+use crate::time::{SECOND, Span, Time};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -38,6 +38,24 @@ struct Case {
     outage: Option<Span>,
     without_writes: Span,
     campaigns: usize,
+    /// When the member went away, if this is a spell.
+    absent_from: Option<Time>,
+}
+
+impl Case {
+    /// Whether this is the absence of a peer whom a member without a leader calls in vain, or that of a
+    /// leader which began with a line of its outage.
+    fn is_absence_behind(&self, outage: &Self) -> bool {
+        if !matches!(self.why.cause, Cause::MemberDown | Cause::Silence) {
+            return false;
+        }
+
+        if let Some(parties) = &self.parties {
+            return outage.goes_on && self.goes_on && outage.why.member.as_ref() == Some(&parties.writer);
+        }
+        self.why.member == outage.why.member
+            && outage.why.evidence.iter().any(|line| Some(line.time) == self.absent_from)
+    }
 }
 
 /// The names of a member that complains, and of the peer that it complains of.
@@ -94,6 +112,7 @@ impl<'a> Cases<'a> {
             outage: None,
             without_writes: Span(0),
             campaigns: 0,
+            absent_from: None,
         });
         &mut self.list[at]
     }
@@ -164,6 +183,7 @@ impl<'a> Cases<'a> {
 
         let why = verdict.blaming(self.history, Some(spell.member), [Some(spell.line)]);
         let case = self.add(&why, spell.is_open);
+        case.absent_from = Some(spell.from);
         match spell.state {
             // A removal may well be meant, so any other finding comes first.
             State::Removed => {
@@ -199,6 +219,7 @@ impl<'a> Cases<'a> {
     /// One finding for each cause, the most important first.
     pub(super) fn findings(mut self) -> Vec<Finding> {
         self.drop_what_adds_nothing();
+        self.join_outage_and_absence();
 
         // Complaints keep their order, and stand before the outages that they explain.
         self.list.sort_by_key(|case| {
@@ -220,6 +241,32 @@ impl<'a> Cases<'a> {
             }
         }
         causes.into_iter().map(|cause| self.finding(cause)).collect()
+    }
+
+    /// Makes one case of the last outage, if it has no cause, and the absence that is the same event.
+    fn join_outage_and_absence(&mut self) {
+        let Some(at) = self.list.iter().rposition(|case| case.outage.is_some()) else { return };
+        if self.list[at].why.cause != Cause::Unknown {
+            return;
+        }
+
+        let outage = self.list.remove(at);
+        let Some(absence) = self.list.iter_mut().find(|case| case.is_absence_behind(&outage)) else {
+            return self.list.insert(at, outage);
+        };
+        absence.outage = outage.outage;
+        absence.why.summary = outage.why.summary;
+        absence.why.certainty = Certainty::Likely;
+        if !absence.is_complaint {
+            absence
+                .why
+                .evidence
+                .retain(|line| outage.why.evidence.iter().all(|other| other.text != line.text));
+            absence.why.evidence.splice(..0, outage.why.evidence);
+        }
+
+        // Complaints of the missing leader would tell the outage again.
+        self.list.retain(|case| case.rank != Rank::Effect || case.why.cause != Cause::Unknown);
     }
 
     /// Drops the cases that a better one accounts for.
@@ -279,7 +326,8 @@ impl<'a> Cases<'a> {
         let advice = if self.is_explained_further(best) { None } else { best.advice.clone() };
 
         // Complaints cost nothing by themselves, and lengths mean nothing in logs without times.
-        let harmful: Vec<&Case> = cases.iter().copied().filter(|case| !case.is_complaint).collect();
+        let harmful: Vec<&Case> =
+            cases.iter().copied().filter(|case| !case.is_complaint || case.outage.is_some()).collect();
         let mut without_leader = Span(0);
         let mut without_writes = Span(0);
         if self.history.has_times() {

@@ -125,7 +125,7 @@ pub(super) const ROWS: &[Row] = &[
         ..Row::PLAIN
     },
     Row {
-        cause: Cause::Isolation,
+        cause: Cause::Silence,
         weight: Effect,
         wordings: wordings![
             "no route to host" => "Go: syscall/zerrors_linux_amd64.go",
