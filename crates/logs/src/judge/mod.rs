@@ -163,6 +163,7 @@ fn cluster(mut history: History) -> Cluster {
         notes: Vec::new(),
     };
     summary::complete(history, &mut cluster);
+    cluster.notes.extend(weighing::note_on_clients(history, &charges));
     cluster
 }
 

@@ -284,8 +284,12 @@ impl<'a> Scales<'a, '_> {
         let is_explained_otherwise = bearing.overlaps_trouble
             && !bearing.overlaps_unexplained_trouble
             && !bearing.precedes_own_trouble;
-        let is_coincidence =
-            (bearing.is_late || is_explained_otherwise) && !group.goes_on && !self.is_in_doubt;
+        let has_come_and_gone = (bearing.is_late || is_explained_otherwise) && !group.goes_on;
+
+        // Any client can fail its handshakes for good, so these count only with a trouble to explain.
+        let is_of_client =
+            is_tls_without_peer(group) && (is_explained_otherwise || !bearing.overlaps_trouble);
+        let is_coincidence = (has_come_and_gone || is_of_client) && !self.is_in_doubt;
         if is_coincidence && group.peer.is_none() {
             return (!relevance.is_passing).then_some(Rank::Nothing);
         }
@@ -589,6 +593,23 @@ impl<'a> Scales<'a, '_> {
         let why = Verdict::shown(Cause::Address, summary).citing(history, Some(peer), &[group.quote]);
         Some((why, advice::of_cause(history, Cause::Address, group.goes_on)))
     }
+}
+
+fn is_tls_without_peer(group: &Group<'_>) -> bool {
+    group.peer.is_none() && group.known.is_some_and(|known| known.row.cause == Cause::Certificate)
+}
+
+/// A note on errors of TLS that go on and are no cause. The logs don't tell one stray client from all.
+pub(super) fn note_on_clients(history: &History, charges: &[Charge<'_, '_>]) -> Option<String> {
+    let charge = charges
+        .iter()
+        .find(|charge| is_tls_without_peer(charge.group) && charge.group.goes_on && charge.group.count > 1)?;
+    let line = charge.why.evidence.first().filter(|_| charge.rank == Rank::Nothing)?;
+    let name = charge.group.own.map_or("a member", |own| history.name(own));
+    Some(format!(
+        "TLS keeps failing at {name}, in lines that name no peer. If clients can't connect, see {}:{}. {}.",
+        line.file, line.line, charge.why.summary
+    ))
 }
 
 /// The rank of the words with which a process ended.

@@ -7,25 +7,32 @@ use super::entry::{Entry, Style};
 use crate::diagnosis::Level;
 use crate::text::begins;
 
-/// The loggers of what a server runs for its users. Each also stands for the loggers below it.
-const GUESTS: &[&str] = &[
-    // Vault
-    "auth",
-    "expiration",
-    "identity",
-    "rollback",
-    "secrets",
-    "token",
-    // Nomad
-    "agent.plugin_loader",
-    "client",
-    "consul.sync",
-    "nomad.vault",
-    "nomad.volumes_watcher",
-    // Consul
-    "agent.envoy",
-    "agent.proxycfg",
-    "agent.watch",
+/// The main loggers of HashiCorp's programs, each before those that it lies below.
+const MAIN_LOGGERS: [&str; 6] = ["agent.server", "agent.client", "agent", "consul", "nomad", "core"];
+
+/// The parts that keep a cluster going, by their loggers below a main one or at the top. All other parts are
+/// bystanders, since each release and plugin brings new ones.
+const PARTS_OF_CLUSTER: [&[&str]; 5] = [
+    &STORES,
+    // Leadership
+    &["autopilot", "ha", "leader", "stats_fetcher"],
+    // Connections
+    &[
+        "cluster-listener",
+        "joiner",
+        "manager",
+        "memberlist",
+        "raft-net",
+        "router",
+        "rpc",
+        "serf",
+        "tlsutil",
+        "yamux",
+    ],
+    // What a server needs before it serves
+    &["audit", "auto_config", "auto_encrypt", "autoseal", "keyring", "seal"],
+    // Those who call the leader all the time
+    &["anti_entropy", "coordinate", "http", "worker"],
 ];
 
 /// How checks of services and the templates of tasks begin their lines. They use the agent's logger.
@@ -77,8 +84,35 @@ pub(super) fn is_bystander(entry: &Entry<'_>) -> bool {
         return is_within(module, "auth");
     }
 
-    GUESTS.iter().any(|guest| is_within(module, guest))
-        || (module == "agent" && begins_with(&LINES_OF_GUESTS))
+    if module == "agent" {
+        return begins_with(&LINES_OF_GUESTS);
+    }
+
+    // Without a level before it, a word with a colon may just begin a sentence.
+    let is_logger = module.starts_with(|letter: char| letter.is_ascii_lowercase())
+        && (entry.style == Style::HashiCorp || (entry.style == Style::Bare && is_nested_logger(module)));
+    is_logger && !is_part_of_cluster(module) && !misses_own_leader(entry)
+}
+
+/// Whether a word is a logger below one that HashiCorp's programs have, and not a file or a unit of systemd.
+fn is_nested_logger(module: &str) -> bool {
+    ["agent.", "auth.", "client.", "secrets."].iter().any(|parent| module.starts_with(parent))
+}
+
+fn is_part_of_cluster(module: &str) -> bool {
+    let main = MAIN_LOGGERS.iter().find(|main| is_within(module, main));
+    let below = module[main.map_or(0, |main| main.len())..].trim_start_matches('.');
+
+    // Other programs put their own name before that of the library.
+    below.is_empty()
+        || module.ends_with("raft")
+        || PARTS_OF_CLUSTER.into_iter().flatten().any(|part| is_within(below, part))
+}
+
+/// Whether a part of Consul or Nomad finds no leader. In a task or a plugin, that would be another cluster's.
+fn misses_own_leader(entry: &Entry<'_>) -> bool {
+    (is_within(&entry.module, "agent") || is_within(&entry.module, "nomad"))
+        && entry.error().unwrap_or(&entry.message).contains("No cluster leader")
 }
 
 /// Whether the files that a complaint speaks of may be Raft's own. `level` is how grave the complaint is.

@@ -514,3 +514,55 @@ fn a_complaint_in_the_outage_after_a_crash_is_not_its_cause() {
     let cluster = etcd(&[A_IS_KILLED, B_IS_ELECTED, client].concat(), "ABC");
     assert_eq!((first(&cluster).0, cluster.findings.len()), (Cause::Crash, 1));
 }
+
+#[test]
+fn a_part_that_is_not_known_to_keep_the_cluster_going_is_a_bystander() {
+    let from = |logger: &str| {
+        consul_with_errors(&every_five_seconds(30..65, &format!("A !.{logger}: no space left on device")))
+    };
+    for logger in ["connect.ca", "peering", "gadget", "gadget.storage"] {
+        assert!(from(logger).standing.is_healthy, "{logger}");
+    }
+    assert_eq!(first(&from("raft")).0, Cause::DiskFull);
+}
+
+#[test]
+fn a_client_that_fails_its_handshakes_to_the_end_gets_a_note_and_is_no_cause() {
+    let client = every_five_seconds(30..90, "A !.rpc: failed to read byte | error=tls: bad certificate");
+    let cluster = consul_with_errors(&client);
+    assert_eq!((cluster.standing.can_write, cluster.findings.len()), (Some(true), 0));
+    assert!(cluster.notes.concat().contains("TLS keeps failing"));
+}
+
+#[test]
+fn a_candidate_whose_calls_fail_is_told_first_that_it_has_no_quorum() {
+    for (peers, error) in [("B", "i/o timeout"), ("BC", "i/o timeout"), ("B", "connection refused")] {
+        let mut log = "2026/01/05 10:00:00 [WARN] raft: Election timeout reached, restarting election
+2026/01/05 10:00:00 [INFO] raft: Node at A:1 [Candidate] entering Candidate state in term 12\n"
+            .to_owned();
+        for peer in peers.chars() {
+            log += "2026/01/05 10:00:01 [ERR] raft: Failed to make RequestVote RPC to ";
+            log += &format!("{{Voter {peer} {peer}:1}}: dial tcp {peer}:1: {error}\n");
+        }
+
+        let cluster = pasted(&log);
+        let [finding] = &cluster.findings[..] else { panic!("{:#?}", cluster.findings) };
+        assert!(finding.example.summary.contains("no quorum"), "{finding:#?}");
+        assert!(matches!(finding.example.cause, Cause::Silence | Cause::MemberDown | Cause::QuorumDown));
+        assert_eq!(finding.example.certainty, Certainty::Likely);
+    }
+}
+
+#[test]
+fn a_refusal_to_start_claims_only_what_its_words_show() {
+    for (error, cause, certainty, meaning) in [
+        ("listen tcp :2380: bind: address already in use", Cause::Port, Certainty::Shown, "Another process"),
+        ("too many learner members in cluster", Cause::Membership, Certainty::Shown, "as many learners"),
+        ("incompatible with current running cluster", Cause::Version, Certainty::Likely, "none answered"),
+    ] {
+        let why =
+            pasted(&format!("2026-01-05 10:00:00.000000 C | etcdmain: {error}\n")).findings.remove(0).example;
+        assert_eq!((why.cause, why.certainty), (cause, certainty), "{error}");
+        assert!(why.summary.contains(meaning), "{}", why.summary);
+    }
+}
