@@ -13,7 +13,7 @@ use super::{campaigns, lives, witnesses};
 use crate::cause::Cause;
 use crate::diagnosis::Campaigns;
 use crate::event::{Event, Fact, Id};
-use crate::known::Weight;
+use crate::known::{Weight, Writer};
 use crate::state::State;
 use crate::time::Time;
 use std::collections::BTreeSet;
@@ -250,7 +250,9 @@ impl<'a> Sources<'a, '_> {
         // Where members disagree on who belongs to the cluster, the leader is taken to be right.
         let is_by_leader = group.own.is_some() && group.own == self.office.leader(group.last);
         Some(match row.cause {
-            Cause::DiskFull | Cause::Quota if group.runs[0].is_of_store => (group.own?, State::OutOfSpace),
+            Cause::DiskFull | Cause::Quota if group.runs[0].writer != Writer::Server => {
+                (group.own?, State::OutOfSpace)
+            }
             Cause::Snapshot if group.goes_on => (group.peer.or(group.own)?, State::Behind),
             Cause::ClusterId if is_by_leader => (group.peer?, State::InAnotherCluster),
             Cause::Membership if row.weight == Weight::Harm => (group.own?, State::Removed),

@@ -17,7 +17,7 @@ use super::states::{Source, Spell, States};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, Level};
 use crate::event::{Event, Fact, Id};
-use crate::known::{Row, UNREADABLE, Weight};
+use crate::known::{Row, UNREADABLE, Weight, Writer};
 use crate::state::State;
 use crate::text::{dialled, host};
 use crate::time::{MINUTE, SECOND, Span, Time};
@@ -257,7 +257,7 @@ impl<'a> Scales<'a, '_> {
             Weight::Strain => self.strain_rank(group, &relevance.bearing),
             Weight::Obstacle => self.obstacle_rank(group, relevance),
             // The rest of a program has files and ports that Raft can do without.
-            Weight::Harm if !group.runs[0].is_of_store => self.obstacle_rank(group, relevance),
+            Weight::Harm if group.runs[0].writer == Writer::Server => self.obstacle_rank(group, relevance),
             Weight::Harm | Weight::Alarm => Some(Rank::Harm),
         }
     }

@@ -77,17 +77,37 @@ pub(crate) fn rows() -> impl Iterator<Item = &'static Row> {
         .flatten()
 }
 
-/// The first row that has a text of this line. Only a line of Raft's own store can say that it is damaged.
-pub(crate) fn look_up(line: &str, is_of_store: bool) -> Option<Match> {
+/// Who wrote a line, as far as its logger tells.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Writer {
+    Anyone,
+    /// Raft or its stores in a program of HashiCorp's.
+    Store,
+    /// Another part of such a program.
+    Server,
+}
+
+impl Writer {
+    /// Whether a text that names a cause can be the writer's own. Otherwise the line quotes another program.
+    fn can_state(self, row: &Row, wording: &Wording) -> bool {
+        if self == Self::Anyone || row.weight < Weight::Strain {
+            return true;
+        }
+
+        let is_foreign = wording.system() == Some(System::Etcd)
+            || ["systemd", "Linux", "Kubernetes"].iter().any(|program| wording.source.starts_with(program));
+        !is_foreign && (self == Self::Store || row.cause != Cause::DamagedData)
+    }
+}
+
+/// The first row that has a text of this line, among those that its writer can state.
+pub(crate) fn look_up(line: &str, writer: Writer) -> Option<Match> {
     let line = line.to_ascii_lowercase();
     let triples = Triples::of(&line);
     for (place, row) in rows().enumerate() {
-        if row.cause == Cause::DamagedData && !is_of_store {
-            continue;
-        }
-        if let Some(wording) =
-            row.wordings.iter().find(|wording| triples.may_have(wording) && is_in(wording.text, &line))
-        {
+        if let Some(wording) = row.wordings.iter().find(|wording| {
+            triples.may_have(wording) && is_in(wording.text, &line) && writer.can_state(row, wording)
+        }) {
             return Some(Match { row, wording, place });
         }
     }

@@ -244,6 +244,7 @@ pub(super) const ROWS: &[Row] = &[
         wordings: wordings![
             "failed to install snapshot" => "hashicorp/raft: raft.go",
             "failed to send snapshot to" => "etcd-io/raft: raft.go",
+            "failed to send snapshot to" => "hashicorp/raft: replication.go",
             "failed to copy snapshot" => "hashicorp/raft: raft.go",
             "failed to send database snapshot" => "etcd: server/etcdserver/snapshot_merge.go",
             "failed to save incoming database snapshot" => "etcd: server/etcdserver/api/rafthttp/http.go",

@@ -5,6 +5,7 @@
 
 use super::entry::{Entry, Style};
 use crate::diagnosis::Level;
+use crate::known::Writer;
 use crate::text::begins;
 
 /// The main loggers of HashiCorp's programs, each before those that it lies below.
@@ -115,12 +116,16 @@ fn misses_own_leader(entry: &Entry<'_>) -> bool {
         && entry.error().unwrap_or(&entry.message).contains("No cluster leader")
 }
 
-/// Whether the files that a complaint speaks of may be Raft's own. `level` is how grave the complaint is.
-pub(super) fn is_of_store(entry: &Entry<'_>, level: Level) -> bool {
+/// Who wrote a complaint. `level` is how grave the complaint is.
+pub(super) fn writer(entry: &Entry<'_>, level: Level) -> Writer {
     // Only HashiCorp's programs name their parts. Any part may pass on the error that ends the process.
-    entry.style != Style::HashiCorp
-        || level == Level::Fatal
-        || STORES.iter().any(|store| entry.module.contains(store))
+    if entry.style != Style::HashiCorp || level == Level::Fatal {
+        Writer::Anyone
+    } else if STORES.iter().any(|store| entry.module.contains(store)) {
+        Writer::Store
+    } else {
+        Writer::Server
+    }
 }
 
 /// Whether a logger or a source file is `parent`, or lies below it.

@@ -10,7 +10,7 @@ use super::parts;
 use super::quote::{self, Quote};
 use crate::diagnosis::Level;
 use crate::event::{Event, Fact, Id};
-use crate::known::{self, Match, Weight};
+use crate::known::{self, Match, Weight, Writer};
 use crate::time::{DAY, SECOND, Span, Time};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -53,8 +53,7 @@ pub(crate) struct Run {
     pub(crate) is_timed: bool,
     /// Whether its lines have neither a level nor a word of trouble.
     pub(crate) is_remark: bool,
-    /// Whether the files that its lines speak of may be Raft's own.
-    pub(crate) is_of_store: bool,
+    pub(crate) writer: Writer,
 }
 
 /// What the lines of a run have in common.
@@ -65,7 +64,7 @@ struct Kind {
     own: Option<Id>,
     about: Option<Id>,
     level: Level,
-    is_of_store: bool,
+    writer: Writer,
 }
 
 #[derive(Debug, Default)]
@@ -114,11 +113,11 @@ impl Runs {
         }
 
         let level = meaning.level;
-        let is_of_store = match self.above.filter(|_| line.entry.is_continuation) {
-            Some(above) => self.list[above.run].is_of_store,
-            None => parts::is_of_store(line.entry, level),
+        let writer = match self.above.filter(|_| line.entry.is_continuation) {
+            Some(above) => self.list[above.run].writer,
+            None => parts::writer(line.entry, level),
         };
-        let kind = Kind { pattern, stream: line.stream, own: line.own, about, level, is_of_store };
+        let kind = Kind { pattern, stream: line.stream, own: line.own, about, level, writer };
         let time = line.moment.time;
 
         let latest = self.latest.get(&kind).copied();
@@ -133,7 +132,7 @@ impl Runs {
 
         // Looking a text up takes long, so it is done once for each kind.
         let text = quote::of_complaint(line.entry);
-        let known = latest.map_or_else(|| known::look_up(&text.text, is_of_store), |at| self.list[at].known);
+        let known = latest.map_or_else(|| known::look_up(&text.text, writer), |at| self.list[at].known);
         let mut run = Run {
             quote: line.event(Fact::Alive, text.shortened()),
             first: time,
@@ -146,7 +145,7 @@ impl Runs {
             slowest: Span(0),
             is_timed: line.moment.is_own(),
             is_remark: meaning.is_remark,
-            is_of_store,
+            writer,
         };
         run.note_slowness(line);
         self.above = Some(Above { run: self.list.len(), line: line.number, is_open: true });
@@ -239,8 +238,8 @@ impl Run {
     }
 
     const fn kind(&self) -> Kind {
-        let Self { pattern, about, level, is_of_store, .. } = *self;
-        Kind { pattern, stream: self.quote.stream, own: self.quote.own, about, level, is_of_store }
+        let Self { pattern, about, level, writer, .. } = *self;
+        Kind { pattern, stream: self.quote.stream, own: self.quote.own, about, level, writer }
     }
 
     /// How much is lost with it. Later runs are nearer to the end, which matters most.
@@ -266,7 +265,7 @@ impl Run {
     /// Adds a further part to the quote.
     fn continue_with(&mut self, more: Quote) {
         let quote = more.after(&self.quote.text);
-        self.known = known::look_up(&quote.text, self.is_of_store);
+        self.known = known::look_up(&quote.text, self.writer);
         self.quote.text = quote.shortened();
     }
 

@@ -33,7 +33,7 @@ fn every_five_seconds(seconds: std::ops::Range<u32>, line: &str) -> String {
 fn each_wording_finds_its_own_row_and_has_a_place() {
     for row in known::rows() {
         for wording in row.wordings {
-            let found = known::look_up(&wording.text.replace('*', " … "), true).unwrap();
+            let found = known::look_up(&wording.text.replace('*', " … "), known::Writer::Anyone).unwrap();
             assert_eq!((found.row.cause, found.row.weight), (row.cause, row.weight), "{}", wording.text);
             assert_eq!(wording.text, wording.text.to_ascii_lowercase());
             assert!(wording.source.contains(": "), "{}", wording.text);
@@ -564,5 +564,13 @@ fn a_refusal_to_start_claims_only_what_its_words_show() {
             pasted(&format!("2026-01-05 10:00:00.000000 C | etcdmain: {error}\n")).findings.remove(0).example;
         assert_eq!((why.cause, why.certainty), (cause, certainty), "{error}");
         assert!(why.summary.contains(meaning), "{}", why.summary);
+    }
+}
+
+#[test]
+fn the_words_of_another_program_name_no_cause() {
+    for words in ["database space exceeded", "cluster ID mismatch", "OOMKilled"] {
+        let cluster = consul_with_errors(&format!("\n30 A !.fsm: failed: {words}\n90 A : tick"));
+        assert!(cluster.findings.is_empty(), "{words}");
     }
 }
