@@ -9,6 +9,7 @@ const TOP: &str = ".";
 /// The folders of each topic and its title, in the order of all lists. Related folders share a topic, so that
 /// all fit on one screen.
 pub(super) const TOPICS: &[(&[&str], &str)] = &[
+    (&["cures"], "The four failures, without and with their cures"),
     (&[TOP], "First runs: a cold start, a crash, a pause"),
     (&["partition", "partial"], "Partitions, complete and partial"),
     (&["unresponsive"], "Nodes that stop answering"),

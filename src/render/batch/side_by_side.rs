@@ -27,6 +27,7 @@ pub(crate) struct SideBySide {
 struct Row {
     name: String,
     failed: u64,
+    runs_with_lost_writes: u64,
     /// The value of each column, for each seed in order.
     runs: Vec<[Option<u64>; COLUMNS.len()]>,
     /// For each column, whether any of its values is only a lower bound.
@@ -67,6 +68,7 @@ impl SideBySide {
         }
         let row = self.rows.last_mut().expect("it was just added");
         row.failed += u64::from(run.failed());
+        row.runs_with_lost_writes += u64::from(run.lost_writes.is_some());
         row.runs.push(COLUMNS.each_ref().map(|column| (column.of)(run)));
         for (has_lower_bound, column) in row.has_lower_bound.iter_mut().zip(&COLUMNS) {
             *has_lower_bound |= (column.is_lower_bound)(run);
@@ -104,6 +106,12 @@ impl SideBySide {
                 page.gap();
                 page.paragraph(&comparison(first, other, average), Style::new());
             }
+        }
+
+        // Such runs pass if a fault waives the rules, and no figure above shows the loss.
+        for row in self.rows.iter().filter(|row| row.runs_with_lost_writes > 0) {
+            let runs = counted(row.runs_with_lost_writes, "run");
+            page.paragraph(&format!("{} lost acknowledged writes in {runs}.", row.name), BAD);
         }
         page.text
     }

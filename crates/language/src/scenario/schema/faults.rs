@@ -164,9 +164,9 @@ enum Whom {
     Follower(u32),
     /// A node that is up, drawn from those that the fault has not named yet.
     Random,
-    /// As many nodes as make a majority, drawn in the same way.
+    /// As many nodes as make a majority, drawn like `Random`.
     Majority,
-    /// As many nodes as a majority leaves, drawn in the same way. Needs 3 voters.
+    /// As many nodes as a majority leaves, drawn like `Random`, so the leader may be one. Needs 3 voters.
     Minority,
     /// Every node.
     All,

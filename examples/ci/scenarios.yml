@@ -1,0 +1,40 @@
+# Runs your scenarios on each commit. Copy it to .github/workflows/squall.yml; docs/failures.md says what it needs.
+name: squall
+on: [push, pull_request]
+permissions:
+  contents: read
+env:
+  RUSTUP_TOOLCHAIN: 1.95.0
+jobs:
+  faults:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          submodules: true
+      - id: squall
+        run: echo "revision=$(git rev-parse HEAD:squall)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        id: cache
+        with:
+          path: ~/.squall
+          key: squall-program-${{ env.RUSTUP_TOOLCHAIN }}-${{ steps.squall.outputs.revision }}
+      - name: build Squall, at the revision of the submodule
+        if: steps.cache.outputs.cache-hit != 'true'
+        run: |
+          rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+          cargo install --locked --root ~/.squall --path squall
+      # Saved at once, so that a failing scenario does not cost the next commit another build.
+      - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: ~/.squall
+          key: ${{ steps.cache.outputs.cache-primary-key }}
+      - name: your scenarios, with 100 seeds each
+        run: ~/.squall/bin/squall run 'scenarios/*.ron' --seeds 0..100 --quiet --report failures
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        if: failure()
+        with:
+          name: failures
+          path: failures
