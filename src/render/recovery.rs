@@ -16,7 +16,8 @@ impl Recovery {
     /// The recovery in a run with these slow periods; none if no fault began.
     pub(crate) fn of(report: &Report, slow_periods: &[SlowPeriod]) -> Option<Self> {
         let end = report.simulated.nanos();
-        let changes = report.faults.iter().flat_map(|fault| [fault.from_ns, fault.to_ns]).flatten();
+        let begun = report.faults.iter().filter(|fault| fault.from_ns.is_some());
+        let changes = begun.flat_map(|fault| [fault.from_ns, fault.to_ns]).flatten();
         let last_change = changes.filter(|time| *time < end).max()?;
 
         let outages = report.outages.iter().map(|outage| outage.from + outage.length);
@@ -25,5 +26,24 @@ impl Recovery {
         // A calm that is too short to hold an outage does not show that the trouble is over.
         let unfinished = (well_from + report.service.threshold).nanos() >= end;
         Some(Self { time_ns: well_from.nanos().saturating_sub(last_change), unfinished })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_skipped_fault_does_not_shorten_the_recovery() {
+        let recovery = |more: &str| {
+            let text = format!(
+                r#"(format: 1, name: "test", duration: "4s", cluster: (voters: 3),
+                    faults: [(at: "1s", do: Crash(Leader)), {more}])"#
+            );
+            let (plan, _) = squall_language::scenario::read(&text).expect("valid");
+            Recovery::of(&squall_fuzzer::runner::report(&plan), &[]).expect("a fault").time_ns
+        };
+        assert!(recovery("") > 0);
+        assert_eq!(recovery(r#"(when: Elected(9), until: "3s", do: Pause(Leader))"#), recovery(""));
     }
 }

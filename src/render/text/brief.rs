@@ -31,7 +31,7 @@ const CLEARLY_MORE: f64 = 0.05;
 /// The longest name of a row of the picture.
 const NAME: usize = 16;
 
-/// The report in at most 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the
+/// The report in about 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the
 /// full one.
 pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
     brief(&without_further_facts(report), form)
