@@ -77,7 +77,7 @@ pub(crate) fn rows() -> impl Iterator<Item = &'static Row> {
         .flatten()
 }
 
-/// Who wrote a line, as far as its logger tells.
+/// The writer of a line, as far as its logger tells.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Writer {
     Anyone,

@@ -6,7 +6,7 @@ const LONGEST: usize = 64 << 10;
 /// An object whose end has not been read yet.
 #[derive(Debug)]
 pub(super) struct Object {
-    /// Its lines so far, as one.
+    /// The lines that were read of it, joined.
     pub(super) text: String,
     /// The number of its first line.
     pub(super) line: u64,

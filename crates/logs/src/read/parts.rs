@@ -116,7 +116,7 @@ fn misses_own_leader(entry: &Entry<'_>) -> bool {
         && entry.error().unwrap_or(&entry.message).contains("No cluster leader")
 }
 
-/// Who wrote a complaint. `level` is how grave the complaint is.
+/// The writer of a complaint. `level` is how grave the complaint is.
 pub(super) fn writer(entry: &Entry<'_>, level: Level) -> Writer {
     // Only HashiCorp's programs name their parts. Any part may pass on the error that ends the process.
     if entry.style != Style::HashiCorp || level == Level::Fatal {
