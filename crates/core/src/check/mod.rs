@@ -159,6 +159,12 @@ impl Checkers {
         self.findings.is_strict = by_paper;
     }
 
+    /// Whether single steps are still judged. That ends once the records don't show all that a node knows.
+    #[doc(hidden)]
+    pub const fn judges_steps(&self) -> bool {
+        self.steps.follows_messages()
+    }
+
     /// Holds the steps of a node to the promises of these options from now on, or to none.
     #[doc(hidden)]
     pub fn hold_to(&mut self, node: NodeId, options: Option<Options>) {

@@ -132,6 +132,11 @@ impl Steps {
         self.strict.get_or_insert(Box::new((Messages::new(nodes), rules)));
     }
 
+    /// Whether messages are still followed: the premise of those rules has held up to here.
+    pub(super) const fn follows_messages(&self) -> bool {
+        self.strict.is_some()
+    }
+
     /// A node has other options from now on. Its timers and its counts of flow begin anew.
     pub(super) fn hold_to(&mut self, node: NodeId, options: Option<Options>) {
         let Some((_, rules)) = self.strict.as_deref_mut() else { return };
@@ -316,6 +321,7 @@ impl Steps {
                 rules.stability.changes_role(step, options, (role, term));
                 rules.reads.changes_quorum(step);
             }
+            Body::Rejected { .. } | Body::Denied { .. } => rules.stability.rejects(node.id),
             Body::Truncated { from, .. } => rules.acknowledgements.truncates(step, from),
             Body::Committed { index, term, .. } => self.commits.commits_first(step, index, term),
             Body::Accepted { index, .. } => rules.flow.accepts(step, options, index),

@@ -31,7 +31,7 @@ impl Successors {
 
 #[derive(Clone, Debug, Default)]
 struct Follower {
-    /// The last message of its leader that has arrived.
+    /// The last message that has arrived, if it is from its leader.
     arrived: Option<Contact>,
     /// The last one that it has answered at once. Others may have been rejected, or still wait in a queue.
     heard: Option<Contact>,
@@ -89,6 +89,11 @@ impl Stability {
         (follower.arrived, follower.heard, follower.voted) = (None, None, None);
     }
 
+    /// The node's host rejects the message that has just arrived, so the software never sees it.
+    pub(super) fn rejects(&mut self, node: NodeId) {
+        self.nodes[node.slot()].arrived = None;
+    }
+
     /// A server may campaign soon after its start, as etcd's does, unless it may have granted a lease.
     pub(super) fn boots(&mut self, node: &Node, grants_leases: bool) {
         let follower = &mut self.nodes[node.id.slot()];
@@ -100,6 +105,9 @@ impl Stability {
         let (node, now) = (step.node, step.time);
         let Message { from, term, .. } = *message;
         let follower = &mut self.nodes[node.id.slot()];
+
+        // A later answer may be to this message, such as the refusal of one from an earlier term.
+        follower.arrived = None;
 
         let request = |heard: Option<Contact>| {
             // A transfer frees the voters. The leader of openraft tells all followers of it, not only its

@@ -8,7 +8,7 @@ use crate::replica::{
     Boot, Call, Change, ChangeStep, Changes, Class, Content, Effects, Function, Options, ReadRight, Replica,
     Role, Software, TransferStep, Unrecoverable,
 };
-use crate::trace::{Body, CLIENT_REQUEST, MembersPart, Observer};
+use crate::trace::{Body, CLIENT_REQUEST, MembersPart, Observer, Rejection};
 use std::num::NonZeroU32;
 
 /// A message, as software that describes every payload as this one.
@@ -548,6 +548,26 @@ fn a_sticky_follower_gives_no_vote_while_it_hears_its_leader() {
         story.gets_vote(3, 2, 2, (0, 0));
         story
     });
+}
+
+#[test]
+fn a_follower_has_not_heard_its_leader_if_it_may_have_answered_another_message() {
+    let rejection = Body::Rejected { from: NodeId(1).into(), why: Rejection::Checksum };
+    for is_rejected in [false, true] {
+        objects("stickiness: n2 voted for n3", |is_certain| {
+            let mut story = Story::led(|options| options.sticky = true);
+            story.script.ms(200);
+            story.tells(1, 2, entries(1, (0, 0), 0));
+            if !is_certain && is_rejected {
+                story.script.record(NodeId(2), rejection);
+            } else if !is_certain {
+                story.tells(1, 2, says(Function::AppendEntries, 0, None));
+            }
+            story.tells(2, 1, says(Function::AppendEntriesReply, 1, None)).script.ms(210);
+            story.gets_vote(3, 2, 2, (0, 0));
+            story
+        });
+    }
 }
 
 #[test]
