@@ -45,6 +45,7 @@ mod subject;
 #[cfg(test)]
 mod tests;
 mod transfers;
+mod unstated_premises;
 mod words;
 
 use crate::measure::downtime::Window;
@@ -75,6 +76,7 @@ use squall_core::view::View;
 use states::InState;
 use subject::Subject;
 use transfers::Transfers;
+use unstated_premises::UnstatedPremises;
 
 /// The result of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -145,6 +147,7 @@ fn held_if(holds: bool, why: String) -> Judged {
 pub(crate) struct Expectations {
     watches: Vec<(Expectation, String, Subject, Watch)>,
     premises: Premises,
+    unstated_premises: Option<UnstatedPremises>,
     moments: Moments,
     happenings: Happenings,
     /// The instant whose happenings are still in `pending`.
@@ -209,6 +212,7 @@ impl Expectations {
         (!plan.expectations.is_empty()).then(|| Self {
             watches: plan.expectations.iter().map(watch).collect(),
             premises: Premises::new(plan),
+            unstated_premises: UnstatedPremises::new(plan),
             moments: Moments::new(plan),
             happenings: Happenings::new(plan.cluster.nodes(), plan.cluster.raft.reads.by == ReadBy::Log),
             instant: Time::ZERO,
@@ -221,6 +225,7 @@ impl Expectations {
                 matches!(it, Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. })
             }),
             looks_closely: !plan.extras.premises.is_empty()
+                || plan.found.is_some()
                 || plan.expectations.iter().any(|it| {
                     matches!(
                         it,
@@ -243,7 +248,7 @@ impl Expectations {
         let (patience, moments, requests) = (self.patience, &settled.moments, &settled.happenings.requests);
         let judged = |(expectation, text, subject, watch): &(Expectation, String, Subject, Watch)| {
             let run = Run { end, view, patience, moments, requests, reigns, checks, subject };
-            let (verdict, why) = match self.judge(watch, &run) {
+            let (verdict, why) = match self.judge(*expectation, watch, &run) {
                 Ok(why) => (Judgement::Held, why),
                 Err(Miss::Failed(why)) => (Judgement::Failed, why),
                 Err(Miss::Vacuous(why)) => (Judgement::Vacuous, why),
@@ -254,9 +259,12 @@ impl Expectations {
         settled.watches.iter().map(judged).collect()
     }
 
-    fn judge(&self, watch: &Watch, run: &Run<'_>) -> Judged {
+    fn judge(&self, expectation: Expectation, watch: &Watch, run: &Run<'_>) -> Judged {
         self.premises.check(run)?;
-        watch.judge(run)
+        match &self.unstated_premises {
+            Some(unstated) => unstated.excuse(expectation, watch.judge(run)),
+            None => watch.judge(run),
+        }
     }
 
     /// Adds to the evidence for each met `Downtime` why a longer outage did not count. `results` are those of
@@ -297,7 +305,10 @@ impl Expectations {
     #[cold]
     fn look_closely(&mut self, view: &View, record: &Record) {
         self.premises.take(record, &self.moments);
-        for (_, _, subject, watch) in &mut self.watches {
+        for (expectation, _, subject, watch) in &mut self.watches {
+            if let Some(unstated) = &mut self.unstated_premises {
+                unstated.take(*expectation, view, record);
+            }
             match watch {
                 Watch::Settled(it) if Settled::concerns(&record.body) => it.take(view, record),
                 Watch::NoLaggards(it) => it.take(record),

@@ -126,9 +126,9 @@ impl Expectations {
         let mut settled = self.clone();
         settled.settle();
         let (patience, moments, requests) = (self.patience, &settled.moments, &settled.happenings.requests);
-        let all = settled.watches.iter().map(|(_, _, subject, watch)| {
+        let all = settled.watches.iter().map(|(expectation, _, subject, watch)| {
             let run = Run { end, view, patience, moments, requests, reigns, checks, subject };
-            let has_failed = matches!(self.judge(watch, &run), Err(Miss::Failed(_)));
+            let has_failed = matches!(self.judge(*expectation, watch, &run), Err(Miss::Failed(_)));
             let greatest_lag = if let Watch::Lag(lag) = watch { lag.greatest(&run) } else { None };
             Measured {
                 has_failed,

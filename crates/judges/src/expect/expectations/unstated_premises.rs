@@ -1,0 +1,64 @@
+//! The premises that findings of earlier releases don't state.
+//!
+//! Their duties expect an event at a node that was chosen in the faulty run. Without the bug that node may be
+//! unable to have the event: a leader is not elected, and a member that lacks nothing gets no snapshot.
+
+use super::{Judged, Miss};
+use squall_core::ids::NodeId;
+use squall_core::plan::{Event, Expectation, Plan, Span};
+use squall_core::replica::Role;
+use squall_core::trace::{Body, FaultSource, Record};
+use squall_core::view::View;
+
+/// The versions that had no field `assume`.
+const EARLIER_VERSIONS: [&str; 7] = ["0.1.0", "0.1.1", "0.1.2", "0.1.3", "0.1.4", "0.1.5", "0.1.6"];
+
+/// The expectations whose node could not have their event when their fault began, each with the reason.
+#[derive(Clone, Debug, Default)]
+pub(super) struct UnstatedPremises {
+    unmet: Vec<(Expectation, String)>,
+}
+
+impl UnstatedPremises {
+    /// `None` unless an earlier release has found the plan.
+    pub(super) fn new(plan: &Plan) -> Option<Self> {
+        let found = plan.found.as_ref()?;
+        EARLIER_VERSIONS.contains(&found.version.as_str()).then(Self::default)
+    }
+
+    pub(super) fn take(&mut self, expectation: Expectation, view: &View, record: &Record) {
+        if let Body::FaultStarted { source: FaultSource::Fault(begun), .. } = record.body
+            && let Expectation::Count { event, node: Some(node), at_most: None, during, .. } = expectation
+            && during == Span::Fault(begun)
+            && let Some(obstacle) = obstacle(view, node, event)
+        {
+            self.unmet.push((expectation, format!("not tested: {node} {obstacle} at {}", record.time)));
+        }
+    }
+
+    /// Waives a failed expectation if its premise did not hold.
+    pub(super) fn excuse(&self, expectation: Expectation, judged: Judged) -> Judged {
+        match (judged, self.unmet.iter().find(|(unmet, _)| *unmet == expectation)) {
+            (Err(Miss::Failed(_)), Some((_, why))) => Err(Miss::Waived(why.clone())),
+            (judged, _) => judged,
+        }
+    }
+}
+
+/// Why a node owes no such event now; `None` if it may.
+fn obstacle(view: &View, node: NodeId, event: Event) -> Option<&'static str> {
+    let node = view.node(node)?;
+    let leads = node.role() == Role::Leader;
+    match event {
+        Event::LeaderElected | Event::Candidacy | Event::PreCandidacy => leads.then_some("led already"),
+        Event::LeaderSteppedDown | Event::ChangeDone | Event::ChangeAborted => {
+            (!leads).then_some("did not lead")
+        }
+        Event::SnapshotInstalled => {
+            let (_, leader) = view.latest_leader?;
+            let compacted = view.node(leader)?.memory.log.base();
+            (node.disk.stored.log.last() >= compacted).then_some("could catch up from the leader's log")
+        }
+        _ => None,
+    }
+}
