@@ -27,6 +27,9 @@ MOST_BYTES = 4 << 30
 # The outcomes of a hunt that passes: the mutant made a difference, or it never did.
 PASSED = ("survived", "unreached")
 
+# The exit code of a run or a hunt that shows too little.
+NO_VERDICT = 4
+
 # The beginning of a line that names a mutant in a scenario.
 MARK = "// Mutant: "
 
@@ -62,7 +65,7 @@ def main() -> None:
         if name in harmless and not arguments.harmless:
             return "harmless", ""
         outcome, finding = hunt(names.index(name) + 1, limit)
-        if name in harmless:
+        if name in harmless and outcome != "unfounded":
             return "harmless" if outcome in PASSED else "misjudged", finding
         return outcome, finding
 
@@ -74,6 +77,8 @@ def main() -> None:
             print(f"{outcome:9} {names.index(name) + 1:4} {name}  {finding}".rstrip(), flush=True)
     print(", ".join(f"{count} {outcome}" for outcome, count in tally.most_common()))
 
+    if tally["unfounded"] > 0:
+        sys.exit("a finding fails without its mutant too: its scenario lacks a premise")
     if arguments.check and set(tally) != {"caught"}:
         sys.exit("the hunt has become weaker: it used to catch all of these mutants")
     if tally["misjudged"] > 0:
@@ -101,9 +106,8 @@ def check_harmful(names: list[str], harmless: list[str]) -> None:
         if not mutants or any(name not in names or name in harmless for name in mutants):
             sys.exit(f"{scenario}:1: name mutants that the code has, and that harmless.txt does not list")
 
-        command = [str(PROGRAM), "run", str(scenario), "--seeds", "0..3"]
         for number in [0] + [names.index(name) + 1 for name in mutants]:
-            result = subprocess.run(command, env={**os.environ, "MUTANT": str(number)}, capture_output=True)
+            result = squall(number, ["run", str(scenario), "--seeds", "0..3"], COPY)
             has_to_pass = number == 0
             if (result.returncode == 0) != has_to_pass:
                 sys.exit(f"{scenario} ends with the code {result.returncode} with MUTANT={number}")
@@ -143,31 +147,43 @@ def project_files(folder: Path) -> Iterator[Path]:
 
 def hunt(number: int, limit: list[str]) -> tuple[str, str]:
     """What becomes of a mutant in a hunt with these flags, and the finding if there is one."""
-    command = [str(PROGRAM), "fuzz", "default", "--learn", *limit]
-    command += ["--jobs", "1", "--max-failures", "1", "--out-limit", "0", "--json"]
+    arguments = ["fuzz", "default", "--learn", *limit, "--out", "found"]
+    arguments += ["--jobs", "1", "--max-failures", "1", "--out-limit", "0", "--json"]
     began = time.monotonic()
     with tempfile.TemporaryDirectory() as folder:
-        result = subprocess.run(
-            ["sh", "-c", f'ulimit -v {MOST_BYTES // 1024}; exec "$@"', "sh", *command],
-            cwd=folder,
-            env={**os.environ, "MUTANT": str(number)},
-            capture_output=True,
-            text=True,
-        )
-    took = f"{time.monotonic() - began:.1f} s"
+        result = squall(number, arguments, Path(folder))
+        took = f"{time.monotonic() - began:.1f} s"
+
+        # A finding that also fails the correct Raft says nothing about the mutant.
+        scenarios = Path(folder).glob("found/*.ron")
+        codes = [squall(0, ["run", str(scenario)], Path(folder)).returncode for scenario in scenarios]
+        fails_when_mended = any(code not in (0, NO_VERDICT) for code in codes)
 
     if result.returncode == 0:
         return "survived" if REACHED in result.stderr else "unreached", ""
     # Rust can't catch a stack overflow, so an endless recursion ends the whole program.
     if result.returncode == -signal.SIGABRT:
         return "crashed", f"[{took}: {result.stderr.strip().splitlines()[-1]}]"
-    # One run has used up the time, so the hunt has no verdict.
-    if result.returncode == 4:
+    # One run has used up the time.
+    if result.returncode == NO_VERDICT:
         return "stalled", f"[{took}]"
     if result.returncode not in (1, 3):
         sys.exit(f"the hunt for mutant {number} ended with the code {result.returncode}:\n{result.stderr}")
+
     finding = json.loads(result.stdout)["findings"][0]
-    return "caught", f"[{took}, seed {finding['first_seed']}: {finding['signature']}]"
+    outcome = "unfounded" if fails_when_mended else "caught"
+    return outcome, f"[{took}, seed {finding['first_seed']}: {finding['signature']}]"
+
+
+def squall(mutant: int, arguments: list[str], folder: Path) -> subprocess.CompletedProcess[str]:
+    """Calls the program in a folder, with the mutant of this number. With 0 its Raft is correct."""
+    return subprocess.run(
+        ["sh", "-c", f'ulimit -v {MOST_BYTES // 1024}; exec "$@"', "sh", str(PROGRAM), *arguments],
+        cwd=folder,
+        env={**os.environ, "MUTANT": str(mutant)},
+        capture_output=True,
+        text=True,
+    )
 
 
 if __name__ == "__main__":
