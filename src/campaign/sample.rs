@@ -36,6 +36,7 @@ pub struct Sample {
     /// What was drawn from the profile.
     pub drawn: Vec<Drawn>,
     /// What was drawn but left out, since the implementation can't express it; written as in scenarios.
+    /// Also the names of checks whose premises did not hold.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub left_out: Vec<String>,
     /// Its coverage, if recorded. Otherwise only the points that show which features took effect.

@@ -8,6 +8,7 @@ use crate::render::text::Form;
 use serde::Serialize;
 use squall_core::trace::Digest;
 use squall_fuzzer::fuzz::{Drawn, Signature};
+use squall_fuzzer::runner::Unjudged;
 use squall_judges::report::format::{at_most, count, counted, moment, percent, short, wrap};
 use squall_judges::report::{Group, Host, Interruption, Point, RunVerdict};
 use std::collections::BTreeMap;
@@ -40,7 +41,9 @@ impl Campaign {
             page.gap();
         }
         page.text.extend(self.liveness().filter(|_| !brief).map(|line| line + "\n"));
-        for line in self.not_tested().iter().chain(&self.unjudged).flat_map(|text| text.lines()) {
+        let without_premise = self.premises_not_met().filter(|_| !brief);
+        let caveats = [without_premise, self.not_tested(), self.unjudged.clone()];
+        for line in caveats.iter().flatten().flat_map(|text| text.lines()) {
             page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
         }
         if let Some(seed) = self.outlasting {
@@ -215,6 +218,14 @@ impl Campaign {
         (!features.is_empty()).then(|| format!("not tested, since they took effect in no run: {features}"))
     }
 
+    /// The line about checks that some runs went without; none if no run did.
+    fn premises_not_met(&self) -> Option<String> {
+        let part =
+            |(check, runs): (&Unjudged, &u64)| format!("{} in {}", check.name(), counted(*runs, "run"));
+        let parts: Vec<String> = self.without_premise.iter().map(part).collect();
+        (!parts.is_empty()).then(|| format!("not judged, since a premise did not hold: {}", parts.join(", ")))
+    }
+
     /// The conclusion if no run had a verdict, with the reason for the first one.
     fn emptiness(&self) -> String {
         let seeds = counted(self.total.runs, "seed");
@@ -285,6 +296,11 @@ impl Campaign {
             lacking: self.empty.as_ref().and_then(|empty| empty.reason.as_deref()),
             liveness_not_judged: self.unjudged.as_deref(),
             not_tested: &self.untested,
+            premises_not_met: self
+                .without_premise
+                .iter()
+                .map(|(check, runs)| (check.name(), *runs))
+                .collect(),
             digest: self.total.digest,
             verdicts: self.verdicts.clone(),
             simulated_ns: self.simulated.nanos(),
@@ -358,6 +374,9 @@ struct Document<'a> {
     /// The features that the profile draws, but that took effect in no run; left out if there are none.
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     not_tested: &'a [&'static str],
+    /// For each check, the number of runs in which its premise did not hold; left out if there are none.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    premises_not_met: BTreeMap<&'static str, u64>,
     digest: Digest,
     verdicts: BTreeMap<RunVerdict, u64>,
     simulated_ns: u64,

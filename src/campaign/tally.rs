@@ -8,6 +8,7 @@ use crate::render::batch::{Figures, Total};
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
+use squall_fuzzer::runner::Unjudged;
 use squall_judges::report::{Interruption, Point, Report, RunVerdict, with_other};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
@@ -126,6 +127,8 @@ pub struct Campaign {
     pub(crate) reached: BTreeSet<Point>,
     /// The features that the profile draws, but that took effect in no run.
     pub(crate) untested: Vec<&'static str>,
+    /// For each check, the number of runs in which its premise did not hold.
+    pub(super) without_premise: BTreeMap<Unjudged, u64>,
     /// The version of Squall that made the runs, unless it is this one.
     pub(crate) made_by: Option<String>,
     /// The pairs of settings, situations and faults that have met, if coverage is recorded.
@@ -168,6 +171,7 @@ impl Campaign {
             hanging: None,
             reached: BTreeSet::new(),
             untested: Vec::new(),
+            without_premise: BTreeMap::new(),
             made_by: None,
             pairs: Pairs::default(),
             blind_profile: None,
@@ -197,8 +201,11 @@ impl Campaign {
         for drawn in drawn {
             *self.drawn.entry(drawn).or_default() += 1;
         }
-        for switch in left_out {
-            *self.left_out.entry(switch).or_default() += 1;
+        for name in left_out {
+            match Unjudged::ALL.into_iter().find(|check| check.name() == name) {
+                Some(check) => *self.without_premise.entry(check).or_default() += 1,
+                None => *self.left_out.entry(name).or_default() += 1,
+            }
         }
         let before = self.simulated;
         self.simulated = self.simulated.saturating_add(simulated);

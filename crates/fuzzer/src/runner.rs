@@ -33,6 +33,8 @@ pub use crate::run::shrunk;
 pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, open_text, read_text};
 #[doc(hidden)]
 pub use crate::run::text_files::{MARK, error, open, read_limited};
+#[doc(hidden)]
+pub use crate::run::unjudged::Unjudged;
 pub use crate::run::unreachable_coverage::out_of_reach;
 #[doc(hidden)]
 pub use squall_language::adapters::Own;

@@ -21,7 +21,7 @@ use std::num::NonZeroU32;
 const STORMY_TIMEOUTS: u64 = 12;
 
 /// The shortest election timeout lasts for at least this many heartbeats.
-pub(super) const HEARTBEATS: u64 = 4;
+const HEARTBEATS: u64 = 4;
 
 /// The shortest election timeout is this many times the longest latency, and the longest flush.
 const DELAYS: u64 = 100;

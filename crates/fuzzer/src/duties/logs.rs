@@ -3,10 +3,13 @@
 use super::conditions::OPERATIONS;
 use super::script::{Demand, Script, without};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Core, End, Event, Expectation, NodeState, Shape, Span, Target, Trigger};
+use squall_core::plan::{
+    Action, Core, End, Event, Expectation, Link, NodeState, Shape, Span, Target, Trigger,
+};
 use squall_core::replica::{StateCosts, Traffic};
-use squall_core::rng::Distribution;
+use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
+use std::num::{NonZeroU32, NonZeroU64};
 
 /// A log that is compacted about every ten entries never has this many.
 const LONG_LOG: u32 = 60;
@@ -139,6 +142,48 @@ pub(super) fn catch_up_slowly(script: &mut Script<'_>) -> Demand {
     script.wait(SLOW_SNAPSHOT);
     script.now += script.patience;
     is_fast_enough.then_some("a member has to get a snapshot, although the leader takes later ones meanwhile")
+}
+
+/// A member gets a large snapshot over a link that duplicates messages, and takes several heartbeats for each
+/// chunk. Chunks that are sent again too soon would fill it.
+pub(super) fn catch_up_narrowly(script: &mut Script<'_>) -> Demand {
+    const CHUNKS: u64 = 40;
+    const CHUNK_BYTES: NonZeroU32 = NonZeroU32::new(2000).expect("above 0");
+    /// The time for a chunk. An election timeout lasts for eight chunks or more.
+    const CHUNK_DELAYS: u64 = 12;
+    /// The transfer may take this many times as long as its chunks.
+    const LEEWAY: u64 = 3;
+
+    // Only Squall's Raft can pretend to have a large snapshot.
+    script.conditions.is_squalls_raft().then_some(())?;
+    let leader = script.start_afresh_under_leader()?;
+    let members = script.plan.cluster.members();
+    let others = without(members.all(), leader);
+    let member =
+        script.choose(others.iter().filter(|node| members.is_quorum(without(members.all(), *node))))?;
+
+    let delay = script.conditions.delay();
+    let raft = &mut script.plan.cluster.raft;
+    (raft.heartbeat, raft.pre_vote) = (delay.saturating_mul(CHUNK_DELAYS / 4), true);
+    (raft.snapshot_every, raft.snapshot_chunk) = (NonZeroU32::new(1 << 20), CHUNK_BYTES);
+    script.plan.extras.raft.trailing_bytes = Some(0);
+    script.plan.extras.raft.snapshot_bytes = Some(CHUNKS * u64::from(CHUNK_BYTES.get()));
+
+    let chunk_time = delay.saturating_mul(CHUNK_DELAYS);
+    let bandwidth = NonZeroU64::new(u64::from(CHUNK_BYTES.get()) * 1_000_000_000 / chunk_time.nanos());
+    let link = script.plan.network.default.clone();
+    script.plan.network.links.push((leader, member, Link { bandwidth, ..link.clone() }));
+    script.plan.network.links.push((member, leader, Link { duplicate: Rate::ONE, ..link }));
+
+    let timeout = script.conditions.timeouts(1);
+    script.begin("absence", Action::Crash(Target::Node(member)), End::For(timeout.saturating_mul(2)));
+    script.wait(1);
+    script.step("order", Action::TakeSnapshot(Target::Node(leader)), timeout);
+
+    let from = script.now;
+    script.now += chunk_time.saturating_mul(CHUNKS * LEEWAY);
+    script.expect_event(Event::SnapshotInstalled, Some(member), Span::Between(from, script.now));
+    Some("a member has to get a snapshot over a narrow link, which copies of its chunks must not fill")
 }
 
 /// Lets a member that the cluster can spare, besides `absent`, crash for good while it gets a snapshot. The

@@ -7,7 +7,7 @@
 //!    clients undemanding.
 //! 2. `rest` waits until the faults are over and the cluster is at rest, and notes who leads and who votes.
 //! 3. One duty adds its faults and expectations to a `script`. The duties are in `service`, `leaders`,
-//!    `logs`, `limits`, `members` and `hindered_changes`.
+//!    `logs`, `limits`, `promptness`, `members` and `hindered_changes`.
 //!
 //! The result is a plain scenario, so a missed duty is replayed, explained and shrunk like any finding.
 //! Whatever a duty takes for granted about the run is a *premise* in that scenario. If one does not hold,
@@ -19,6 +19,7 @@ mod leaders;
 mod limits;
 mod logs;
 mod members;
+mod promptness;
 mod rest;
 mod script;
 mod service;
@@ -35,7 +36,7 @@ use conditions::Conditions;
 use script::{Demand, Script};
 use squall_core::plan::Plan;
 use squall_core::rng::Stream;
-use squall_judges::report::{Judges, Report};
+use squall_judges::report::{Judgement, Judges, Report};
 use squall_language::adapters::SharedSoftware;
 
 /// The time that a step of a duty gets at first, in longest election timeouts. It is nearly always enough.
@@ -52,7 +53,7 @@ type Duty = fn(&mut Script<'_>) -> Demand;
 const OWED_BY_ALL: [(Duty, u64); 3] = [(service::serve, 8), (service::outlive_fault, 3), (logs::catch_up, 4)];
 
 /// The duties of software that claims its features. Those with more forms are chosen more often.
-const OWED_FOR_FEATURES: [(Duty, u64); 30] = [
+const OWED_FOR_FEATURES: [(Duty, u64); 31] = [
     (members::change_members, 16),
     (members::replace_dead_voter, 5),
     (members::change_and_fall_silent, 8),
@@ -77,21 +78,30 @@ const OWED_FOR_FEATURES: [(Duty, u64); 30] = [
     (limits::keep_limit, 4),
     (logs::compact, 4),
     (logs::catch_up_slowly, 3),
+    (logs::catch_up_narrowly, 2),
     (logs::take_snapshot, 1),
     (service::announce_commits, 12),
     (service::commit_under_load, 1),
-    (service::answer_promptly, 4),
+    (promptness::act_without_timers, 4),
     (service::read_locally, 1),
     (service::stay_quiet, 2),
 ];
 
-/// Asks the software for one of the duties that a drawn plan implies. Returns the run if it fails.
-pub(crate) fn missed(
+/// What has become of a duty.
+pub(crate) enum Outcome {
+    Met,
+    /// With the run that fails.
+    Missed(Box<(Plan, Report)>),
+}
+
+/// Asks the software for one of the duties that a drawn plan implies. `None` if it owes none, or if a premise
+/// of the duty does not hold.
+pub(crate) fn demand(
     drawn: &Plan,
     seed: u64,
     tested: Tested,
     software: Option<SharedSoftware>,
-) -> Option<(Plan, Report)> {
+) -> Option<Outcome> {
     let mut choices = Stream::new(seed, "duty", 0, 0);
     let conditions = Conditions::new(drawn, tested, software, &mut choices)?;
     let options = &conditions.options;
@@ -108,10 +118,11 @@ pub(crate) fn missed(
             // Premises can only excuse a failure, and watching them takes time.
             brief.extras.premises.clear();
 
+            let Some(failure) = Failure::of(&bare_report(&brief, options)) else { return Some(Outcome::Met) };
+
             // More time can't excuse a broken rule, and would only make its scenario long. But correct
             // software may need that time to meet the expectations.
-            let has_broken_rule = Failure::of(&bare_report(&brief, options))?.signature.rule().is_some();
-            if has_broken_rule {
+            if failure.signature.rule().is_some() {
                 Plan { expectations: Vec::new(), ..brief }
             } else {
                 demanding(duty, FULL_PATIENCE)?
@@ -123,9 +134,13 @@ pub(crate) fn missed(
 
     // This run may be long, so it is made only once, with all that a finding needs.
     let run = Run::new(&plan).with_options(options).judge();
-    Failure::of(&run.bare_report())?;
+    let verdicts = run.bare_report();
+    if Failure::of(&verdicts).is_none() {
+        let is_waived = verdicts.expectations.iter().any(|expected| expected.verdict == Judgement::Waived);
+        return (!is_waived).then_some(Outcome::Met);
+    }
     let report = run.with_evidence().report();
-    Some((plan, report))
+    Some(Outcome::Missed(Box::new((plan, report))))
 }
 
 /// A random duty among those that the cluster owes, with its scenario. `demanding` writes that, if it is

@@ -7,11 +7,11 @@ use crate::liveness_bounds::event_limit::event_limit;
 use crate::liveness_bounds::possible_members;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
-    Action, Core, End, Event, Expectation, Fault, Milestone, NodeState, Plan, Premise, Settle, Span, Start,
-    Target, Trigger,
+    Action, Core, End, Event, Expectation, Fault, Logs, Milestone, NodeState, Plan, Premise, Settle, Span,
+    Start, Target, Trigger,
 };
 use squall_core::replica::{Members, Traffic};
-use squall_core::rng::{Stream, below};
+use squall_core::rng::{Distribution, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
 use squall_language::adapters;
@@ -112,6 +112,22 @@ impl<'a> Script<'a> {
         self.plan.faults.clear();
         self.plan.extras.premises.clear();
         self.now = Time::ZERO;
+    }
+
+    /// Starts afresh with a first leader, which it returns. Links keep the order of their messages, and the
+    /// client sends only the requests of the script.
+    pub(super) fn start_afresh_under_leader(&mut self) -> Option<NodeId> {
+        self.start_afresh();
+        let leader = self.choose(self.plan.cluster.members().voters.iter())?;
+
+        // Voters may refuse a node for its priority or its log.
+        let cluster = &mut self.plan.cluster;
+        (cluster.first_leader, cluster.logs) = (Some(leader), Logs::Same);
+        cluster.priorities.clear();
+
+        self.plan.network.default.latency = Distribution::Constant(self.conditions.delay());
+        self.plan.extras.only_requests = true;
+        Some(leader)
     }
 
     /// Lets this many of the longest election timeouts pass.

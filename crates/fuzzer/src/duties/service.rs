@@ -1,6 +1,6 @@
 //! Duties towards clients: every member serves them, and a quorum goes on without the others.
 
-use super::conditions::{HEARTBEATS, OPERATIONS};
+use super::conditions::OPERATIONS;
 use super::script::{Demand, Script, without};
 use crate::shrink::remove::target_for;
 use squall_core::ids::NodeSet;
@@ -158,48 +158,6 @@ pub(super) fn announce_commits(script: &mut Script<'_>) -> Demand {
     script.now += within + script.conditions.delay().saturating_mul(4);
     script.expect(Expectation::NoLaggards { within });
     Some("every member has to learn of a commit at once, since the leader announces it")
-}
-
-/// An otherwise idle cluster gets a few requests at once, and answers them without waiting for a heartbeat.
-/// Steady load would hide such a wait, since each command wakes every member.
-pub(super) fn answer_promptly(script: &mut Script<'_>) -> Demand {
-    /// Requests in a burst. The later ones arrive while the first is under way.
-    const BURST: u32 = 3;
-    /// A read at a follower waits for two questions to the leader, and each of these for two of its rounds.
-    const ANSWER_DELAYS: u64 = 16;
-
-    // Other software may send only at its ticks. Sessions and full windows take further round trips.
-    let has_sessions = script.plan.clients.as_ref()?.sessions.is_some();
-    let raft = &script.plan.cluster.raft;
-    let is_owed = script.conditions.is_squalls_raft() && !has_sessions && raft.flow == Flow::default();
-    if !is_owed || !raft.reads.at_followers || raft.reads.by == ReadBy::Log {
-        return None;
-    }
-
-    // Heartbeats are as rare as they may be, so that a wait for one shows.
-    script.start_afresh();
-    let raft = &mut script.plan.cluster.raft;
-    raft.heartbeat = Duration::from_nanos(raft.election_timeout.0.nanos() / HEARTBEATS);
-    script.plan.extras.only_requests = true;
-    script.plan.clients.as_mut()?.count = BURST;
-    script.now += script.patience;
-
-    let (from, delay) = (script.now, script.conditions.delay());
-    for member in script.plan.cluster.members().all().iter() {
-        for _ in 0..BURST {
-            script.now += delay;
-            script.plan.extras.requests.push(Request::get(script.now, member, 0));
-        }
-        script.wait(1);
-    }
-    script.expect(Expectation::Latency {
-        clients: None,
-        thousandths: 100_000,
-        at_least: None,
-        at_most: Some(delay.saturating_mul(ANSWER_DELAYS)),
-        during: Span::Between(from, script.now),
-    });
-    Some("every member has to answer reads without waiting for a heartbeat")
 }
 
 /// With `read: Local` a node answers reads although it reaches no other.

@@ -4,7 +4,7 @@ use super::*;
 use crate::draw::plan::draw;
 use crate::run::timeout_probe;
 use squall_core::plan::Found;
-use squall_judges::report::{Judgement, RunVerdict};
+use squall_judges::report::RunVerdict;
 use squall_language::scenario;
 
 /// Enough for these seeds, and far cheaper than the full patience.

@@ -8,6 +8,7 @@ use super::judged::{JudgedRun, Run};
 use super::one::{Options, watch};
 use super::pool::{in_order, in_turns};
 use super::scout::{Scout, is_service};
+use super::unjudged::Unjudged;
 use super::{quiet_probe, timeout_probe};
 use crate::draw::plan::{SAMPLE, draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
@@ -88,6 +89,9 @@ pub struct RandomRun {
     /// The points of coverage that show which features took effect.
     #[doc(hidden)]
     pub effects: Vec<Point>,
+    /// The checks whose premises did not hold.
+    #[doc(hidden)]
+    pub unjudged: Vec<Unjudged>,
 }
 
 impl<'a> Hunt<'a> {
@@ -273,6 +277,7 @@ impl<'a> Hunt<'a> {
         let report = self.report(&run);
         RandomRun {
             effects: Feature::points_of(&plan, &run.judges, &report),
+            unjudged: Unjudged::by(&run.judges, &plan),
             report,
             plan,
             left_out,
@@ -320,14 +325,16 @@ impl<'a> Hunt<'a> {
     }
 
     /// The run of a seed, unless it has passed and the software misses that seed's duty: then the duty's run.
-    fn with_duty(&self, run: RandomRun, seed: u64) -> RandomRun {
+    fn with_duty(&self, mut run: RandomRun, seed: u64) -> RandomRun {
         if seed % DUTY_EVERY != 1 || Failure::of(&run.report).is_some() {
             return run;
         }
-        match duties::missed(&run.plan, seed, self.tested(), self.software) {
-            Some((plan, report)) => RandomRun { plan, report, ..run },
-            None => run,
+        match duties::demand(&run.plan, seed, self.tested(), self.software) {
+            Some(duties::Outcome::Missed(missed)) => (run.plan, run.report) = *missed,
+            Some(duties::Outcome::Met) => {}
+            None => run.unjudged.push(Unjudged::Duty),
         }
+        run
     }
 
     /// Runs a plan that breaks a rule after this time. Its recovery does not matter then, and is left out.
@@ -390,7 +397,8 @@ impl<'a> Hunt<'a> {
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
         let effects = Feature::points_of(&plan, &judged.judges, &report);
-        let run = RandomRun { plan, report, left_out, coverage: scout.coverage, effects };
+        let unjudged = Unjudged::by(&judged.judges, &plan);
+        let run = RandomRun { plan, report, left_out, coverage: scout.coverage, effects, unjudged };
         self.probed(self.until_recovered(run, &recovery), Some(&scout.probes), turn)
     }
 }

@@ -103,6 +103,12 @@ impl Judges {
         &mut self.checkers
     }
 
+    /// Whether single steps are still judged.
+    #[doc(hidden)]
+    pub const fn judge_steps(&self) -> bool {
+        self.checkers.judges_steps()
+    }
+
     /// The state that the software does not report.
     pub fn hidden(&self) -> Hidden {
         self.checkers.hidden()

@@ -1,0 +1,34 @@
+//! The checks of a random run that are left out if their premises don't hold.
+
+use squall_core::plan::Plan;
+use squall_judges::report::Judges;
+
+/// A check that a seed was due, but that says nothing about the software.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Unjudged {
+    /// The model of single steps could not follow the nodes to the end of the run.
+    SingleSteps,
+    /// The seed could be given no duty, or its duty was waived.
+    Duty,
+}
+
+impl Unjudged {
+    /// All of them.
+    pub const ALL: [Self; 2] = [Self::SingleSteps, Self::Duty];
+
+    /// Its name in reports and results files.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::SingleSteps => "single steps",
+            Self::Duty => "the duty",
+        }
+    }
+
+    /// What the judges of a finished run have left out.
+    pub(super) fn by(judges: &Judges, plan: &Plan) -> Vec<Self> {
+        let has_lost_track = plan.extras.strict.steps && !judges.judge_steps();
+        has_lost_track.then_some(Self::SingleSteps).into_iter().collect()
+    }
+}
