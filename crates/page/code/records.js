@@ -144,7 +144,7 @@ export function nameColumns([first, second, third, fourth], grantsVote) {
     returned: { operation: first, outcome: second, found: third, hasWritten: fourth },
     accepted: { index: first, term: second, request: third, operation: fourth },
     acknowledged: { index: first, term: second },
-    voters: { count: first, isVoter: second },
+    voters: { count: first },
     readRound: { reads: first },
     served: { applied: first, right: second },
     breaker: { to: first, state: second },

@@ -256,7 +256,7 @@ function apply(run, state, at) {
       server.base = run.compacted.index[at];
       break;
     case Kind.restored:
-      Object.assign(server, run.head.logs[at + 1]);
+      Object.assign(server, run.head.facts[at + 1]);
       server.applied = run.restored.index[at];
       server.committed = Math.max(server.committed, run.restored.index[at]);
       server.durable = Math.min(Math.max(server.durable, run.restored.index[at]), server.last);
@@ -356,16 +356,12 @@ function changeProcess(run, server, at) {
       // The server has what its disk has kept, and knows only its snapshot to be committed.
       server.term = run.booted.term[at];
       server.vote = run.booted.vote[at];
-      Object.assign(server, run.head.logs[at + 1]);
+      Object.assign(server, run.head.facts[at + 1]);
       Object.assign(server, { durable: server.last, committed: server.base, applied: server.base });
-
-      const voters = run.head.initial_voters[run.node[at] - 1];
-      Object.assign(server, { voters: voters.length, isVoter: voters.includes(run.node[at]) });
       break;
     }
     case Kind.voters:
-      server.voters = run.voters.count[at];
-      server.isVoter = run.voters.isVoter[at] === YES;
+      Object.assign(server, run.head.facts[at + 1]);
       break;
     case Kind.crashed:
       Object.assign(server, { state: 'down', role: Role.follower, leader: 0, writes: [] });

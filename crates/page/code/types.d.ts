@@ -18,10 +18,8 @@ interface Head {
   nodes: number;
   voters: number;
   learners: number;
-  /** The voters that each node goes by after a start, until it reports others. */
-  initial_voters: number[][];
-  /** The log of a node after each start and each snapshot, by the number of that record. */
-  logs: Record<number, Pick<Server, 'stretches' | 'base' | 'last'>>;
+  /** The log and the voters of a node after each record that does not show them, by its number. */
+  facts: Record<number, Partial<Server>>;
   clients: number;
   /** For each node with an inbox: the number of messages that one lane of it holds. */
   inboxes: (number | null)[];

@@ -6,7 +6,7 @@
 //! begins.
 
 use super::gauges::Gauges;
-use super::loaded_logs::LoadedLogs;
+use super::node_facts::NodeFacts;
 use super::recorder::{BLOCK, Recorder};
 use super::sheet::Proof;
 use serde::Serialize;
@@ -144,7 +144,7 @@ pub(super) struct Excerpt {
     recorder: Recorder,
     /// These see all records, unlike those of the recorder.
     gauges: Gauges,
-    logs: LoadedLogs,
+    facts: NodeFacts,
 }
 
 /// Which part of a run a page has.
@@ -188,7 +188,7 @@ impl Excerpt {
             is_in_period: false,
             recorder: overflowed.without_limit(),
             gauges: Gauges::default(),
-            logs: LoadedLogs::default(),
+            facts: NodeFacts::default(),
         }
     }
 
@@ -204,7 +204,7 @@ impl Excerpt {
             self.recorder.observe(&Record { id, cause, ..record });
         }
         self.recorder.gauges = self.gauges;
-        self.recorder.logs = self.logs;
+        self.recorder.facts = self.facts;
         (self.recorder, extent)
     }
 
@@ -273,7 +273,7 @@ impl Observer for Excerpt {
             return;
         }
         self.gauges.note_record(self.next_shown(record.time), record);
-        self.logs.observe(record);
+        self.facts.observe(record);
 
         let next = self.periods.partition_point(|(_, to)| *to < time);
         self.is_in_period = self.periods.get(next).is_some_and(|(from, _)| *from <= time);

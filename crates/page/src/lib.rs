@@ -17,9 +17,9 @@ mod excerpt;
 mod gauges;
 #[doc(hidden)]
 pub mod lab;
-mod loaded_logs;
 mod meanings;
 mod modules;
+mod node_facts;
 mod origins;
 mod packed;
 mod play;

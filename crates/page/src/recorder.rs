@@ -5,8 +5,8 @@
 
 use super::gauges::Gauges;
 use super::lab;
-use super::loaded_logs::LoadedLogs;
 use super::meanings::Meaning;
+use super::node_facts::NodeFacts;
 use super::origins::Origins;
 use super::packed::{Effort, Streams};
 use squall_core::collections::{IdMap, SharedSort};
@@ -134,7 +134,7 @@ pub struct Recorder {
     trail: Trail,
     origins: Origins,
     pub(super) gauges: Gauges,
-    pub(super) logs: LoadedLogs,
+    pub(super) facts: NodeFacts,
     most: u64,
     count: u64,
     block_times: Vec<u64>,
@@ -173,7 +173,7 @@ impl Recorder {
             contents: BTreeMap::new(),
             origins: Origins::default(),
             gauges: Gauges::default(),
-            logs: LoadedLogs::default(),
+            facts: NodeFacts::default(),
             trail: Trail::of(RecordId(NonZeroU64::MAX)),
             most,
             count: 0,
@@ -344,8 +344,7 @@ impl Recorder {
                 (Kind::Booted, [term.0, vote.map_or(0, |vote| vote.0.into()), last.0, epoch.0])
             }
             Body::Membership { part: MembersPart::Voters, nodes, .. } => {
-                let votes = record.node.as_node().is_some_and(|node| nodes.contains(node));
-                (Kind::Voters, [nodes.len().into(), votes.into(), 0, 0])
+                (Kind::Voters, [nodes.len().into(), 0, 0, 0])
             }
             Body::ReadRound { reads, .. } => (Kind::ReadRound, [reads.into(), 0, 0, 0]),
             Body::Served { applied, right, .. } => {
@@ -394,7 +393,7 @@ impl Observer for Recorder {
         self.trail.observe(record);
         self.origins.observe(record);
         self.gauges.note_record(record.time, record);
-        self.logs.observe(record);
+        self.facts.observe(record);
         if let Body::Sent { hash, .. } = record.body
             && let Some(text) = self.descriptions.get(&hash)
         {

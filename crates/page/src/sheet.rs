@@ -2,14 +2,14 @@
 
 use super::excerpt::{Excerpt, Extent};
 use super::lab::{self, Solution, in_lab_terms};
-use super::loaded_logs::Log;
 use super::meanings::Meaning;
+use super::node_facts::Facts;
 use super::packed::Effort;
 use super::recorder::{KINDS, Recorder};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
 use squall_core::collections::SharedSort;
-use squall_core::ids::{NodeId, RecordId};
+use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::replica::Rule;
 use squall_core::time::{Duration, Time};
@@ -83,10 +83,8 @@ struct Head<'a> {
     nodes: u32,
     voters: u32,
     learners: u32,
-    /// The voters that each node goes by after a start, until it reports others.
-    initial_voters: Vec<Vec<u32>>,
-    /// The log of a node after each start and each snapshot, by the number of that record.
-    logs: BTreeMap<u64, &'a Log>,
+    /// The log and the voters of a node after each record that does not show them, by its number.
+    facts: BTreeMap<u64, Facts<'a>>,
     clients: u32,
     /// For each node with an inbox: the number of messages that one lane of it holds.
     inboxes: Vec<Option<u32>>,
@@ -260,8 +258,7 @@ impl Sheet {
             nodes: plan.cluster.nodes(),
             voters: plan.cluster.voters,
             learners: plan.cluster.learners,
-            initial_voters: initial_voters(plan),
-            logs: recorder.logs.within(&extent),
+            facts: recorder.facts.within(plan, &extent),
             clients: plan.clients.as_ref().map_or(0, |clients| clients.count),
             inboxes: inboxes(plan),
             requests: plan.extras.requests.iter().map(|request| request.at.nanos()).collect(),
@@ -387,9 +384,4 @@ fn broken(
         is_excused: report.excuse(check).is_some(),
         chain: proof.map_or(Vec::new(), |proof| proof.chain.iter().filter_map(number).collect()),
     })
-}
-
-fn initial_voters(plan: &Plan) -> Vec<Vec<u32>> {
-    let voters_of = |node| plan.initial_members(NodeId(node)).voters.iter().map(|voter| voter.0).collect();
-    (1..=plan.cluster.nodes()).map(voters_of).collect()
 }
