@@ -25,7 +25,7 @@
 //! | members | a snapshot is written; a node's members, or its log's, may have changed; a node is elected |
 //!
 //! `steps` is a model of the paper that finds wrong steps before they do harm. All rules report a `mistake`
-//! as data, and an `inquiry` finds the wrong step behind a violation.
+//! as data, and an `inquiry` finds the wrong step behind a violation. `fault_chain` finds the fault.
 //!
 //! Software may hide its log, or its term and vote: a rule that needs them is not observable. It may also
 //! judge rules of its own.
@@ -42,6 +42,7 @@ mod completeness;
 mod durable;
 mod election_safety;
 mod exactly_once;
+mod fault_chain;
 mod finding;
 mod inquiry;
 mod linearizability;
@@ -62,6 +63,8 @@ mod term_and_vote;
 mod tests;
 mod written_members;
 
+#[doc(hidden)]
+pub use fault_chain::{Chain, Trail};
 pub use finding::{Check, Property, Verdict, Violation};
 #[doc(hidden)]
 pub use inquiry::Inquiry;
@@ -260,6 +263,14 @@ impl Checkers {
         self.exactly_once.record_fate(id, index, fate, record, &mut self.findings);
     }
 
+    #[inline(never)]
+    fn other_note(&mut self, note: &Note<'_>) {
+        match note.topic {
+            Topic::Held(_) | Topic::Broken(_) => self.own_rules.noted(note, &mut self.findings),
+            _ => self.steps.noted((&self.view, &self.chain), note, &mut self.findings),
+        }
+    }
+
     fn role_changed(&mut self, slot: usize, role: Role, term: Term, record: &Record) {
         let node = &self.view.nodes[slot];
         TermAndVote::check_running(node, term, record, &mut self.findings);
@@ -410,11 +421,12 @@ impl Observer for Checkers {
         self.steps.payload(software, kind, payload);
     }
 
-    #[inline]
+    #[inline(always)]
     fn noted(&mut self, note: &Note<'_>) {
+        // A leader notes nearly every answer, and then the note can stay in registers.
         match note.topic {
-            Topic::Held(_) | Topic::Broken(_) => self.own_rules.noted(note, &mut self.findings),
-            _ => self.steps.noted((&self.view, &self.chain), note, &mut self.findings),
+            Topic::Matched { .. } => self.steps.noted((&self.view, &self.chain), note, &mut self.findings),
+            _ => self.other_note(&std::hint::black_box(*note)),
         }
     }
 

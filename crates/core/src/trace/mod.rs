@@ -11,7 +11,6 @@ mod cause_chain;
 pub mod digest;
 mod encode;
 mod excerpt;
-mod fault_chain;
 mod focus;
 mod hindrance;
 mod note;
@@ -20,6 +19,9 @@ mod record;
 mod text;
 
 pub use crate::action_kind::ActionKind;
+// These were released here, before they asked the view.
+#[doc(inline)]
+pub use crate::check::{Chain, Trail};
 pub use crate::ids::intern::kept;
 #[doc(hidden)]
 pub use act::Act;
@@ -29,7 +31,6 @@ pub use body::Body;
 pub use cause_chain::{Causes, Story};
 pub use digest::Digest;
 pub use excerpt::{Excerpt, Stretch};
-pub use fault_chain::{Chain, Trail};
 pub use focus::{Condition, Focus, Focused};
 pub use hindrance::{Channel, Hindrance, Impact, Origin, Setting};
 pub use note::Note;
@@ -120,6 +121,7 @@ impl<O: Observer + ?Sized> Observer for &mut O {
         (**self).acted(act, from, to);
     }
 
+    #[inline(always)]
     fn noted(&mut self, note: &Note<'_>) {
         (**self).noted(note);
     }

@@ -14,7 +14,7 @@ pub struct Stored {
 
 impl Stored {
     /// Whether the log or the snapshot has this committed entry.
-    #[inline]
+    #[inline(always)]
     pub fn holds(&self, index: Index, term: Term) -> bool {
         (self.log.term_at(index) == Some(term) || index <= self.snapshot) && !self.has_hole()
     }
@@ -86,15 +86,17 @@ impl TermRuns {
     }
 
     /// The term of the entry at this index, if there is one.
-    #[inline]
+    #[inline(always)]
     pub fn term_at(&self, index: Index) -> Option<Term> {
         if index > self.last || index < self.base {
             return None;
         }
         let (start, term) = *self.starts.last()?;
-        if index >= start {
-            return Some(term);
-        }
+        if index >= start { Some(term) } else { self.earlier_term_at(index) }
+    }
+
+    #[cold]
+    fn earlier_term_at(&self, index: Index) -> Option<Term> {
         let runs = self.starts.partition_point(|(start, _)| *start <= index);
         Some(self.starts[runs.checked_sub(1)?].1)
     }

@@ -103,6 +103,17 @@ impl NamedMembers {
         committed.map(|((index, _), named)| (*index, named.members))
     }
 
+    /// All members that some node may go by: the last two that are committed, the older first, and all that
+    /// later entries name. Where members count only once they are applied, a node may still go by the older.
+    pub fn possible(&self) -> Vec<Members> {
+        let committed = self.committed_up_to(Index(u64::MAX));
+        let mut last_two: Vec<_> = committed.rev().chain([(Index::ZERO, self.initial)]).take(2).collect();
+        let later = self.written.range((last_two[0].0.next(), Term::ZERO)..).map(|(_, named)| named.members);
+
+        last_two.reverse();
+        last_two.into_iter().map(|(_, members)| members).chain(later).collect()
+    }
+
     /// The members that the entries of a node's log name after those that it goes by and after its snapshot,
     /// in order.
     pub fn ahead_of(&self, node: &Node) -> impl Iterator<Item = (Index, Members)> {
@@ -179,4 +190,25 @@ fn held_in<'a>(
         let is_cut_off = *index <= stored.log.base().max(stored.snapshot);
         stored.log.term_at(*index) == Some(*term) || (is_cut_off && named.committed)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn members_are_possible_until_two_later_ones_are_committed() {
+        let voters = |count| Members::of_voters((1..=count).map(NodeId));
+        let mut named = NamedMembers::new(6, voters(3));
+        for (index, term, count) in [(5, 1, 4), (9, 1, 6), (9, 2, 5)] {
+            let entry = Named { members: voters(count), committed: false, once_applied: false };
+            named.written.insert((Index(index), Term(term)), entry);
+        }
+
+        named.committed(Index(5), Term(1));
+        assert_eq!(named.possible(), [voters(3), voters(4), voters(6), voters(5)]);
+
+        named.committed(Index(9), Term(2));
+        assert_eq!(named.possible(), [voters(4), voters(5)]);
+    }
 }

@@ -10,6 +10,7 @@
 mod by_index;
 mod disk;
 mod entries;
+mod hashed_logs;
 mod log;
 mod members;
 mod messages;
@@ -20,6 +21,7 @@ mod process;
 pub(crate) use by_index::ByIndex;
 pub(crate) use disk::Change;
 pub use disk::Disk;
+pub use hashed_logs::{ChainedEntry, Ends, EntryId, HashedLogs};
 pub use log::{Stored, TermRuns};
 pub use members::NamedMembers;
 pub(crate) use members::Succession;
@@ -75,7 +77,7 @@ impl View {
     /// So many nodes, numbered from 1, which begin with these members.
     pub fn of(nodes: u32, members: Members) -> Self {
         Self {
-            nodes: (1..=nodes).map(|id| Node::new(NodeId(id), members)).collect(),
+            nodes: (0..nodes).map(|slot| Node::new(NodeId(slot + 1), members)).collect(),
             members: NamedMembers::new(nodes, members),
             committed: Index::ZERO,
             latest_leader: None,

@@ -29,6 +29,7 @@ pub struct Node {
 }
 
 impl Node {
+    #[inline]
     pub(super) fn new(id: NodeId, members: Members) -> Self {
         Self {
             id,

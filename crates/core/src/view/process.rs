@@ -31,6 +31,7 @@ pub struct Process {
 
 impl Process {
     /// A process before its first start.
+    #[inline]
     pub fn new(initial_members: Members) -> Self {
         Self {
             is_up: false,

@@ -5,11 +5,12 @@ use super::conditions::Conditions;
 use crate::liveness_bounds::event_limit::event_limit;
 use crate::run::one::watch_without_digest;
 use crate::shrink::resolve::Resolver;
-use squall_core::ids::{Index, NodeId, NodeSet, Term};
+use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::{Expectation, Moment, Plan, Settle, Span};
 use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, MembersPart, Observer, Record};
+use squall_core::view::View;
 
 /// A cluster is at rest once nothing has changed for this many of its longest election timeouts. Some
 /// implementations wait for two timeouts before they campaign.
@@ -67,14 +68,10 @@ pub(super) fn demanded(script: Plan, conditions: &Conditions) -> Plan {
 /// Observes a run until it is at rest.
 struct Waiting {
     faults: Resolver,
-    nodes: Vec<Node>,
-    initial: Members,
-    /// The learners and outgoing voters of the report that is under way. Its voters come last.
-    reported: Members,
+    view: View,
     /// All nodes that any node has taken for members.
     named: NodeSet,
-    /// The leader of the highest term.
-    leader: Option<(Term, NodeId)>,
+    /// When the latest leader was elected.
     elected: Time,
     has_tried_transfer: bool,
     /// The time from which nothing has changed, and the highest entry that was applied by then.
@@ -83,27 +80,12 @@ struct Waiting {
     rest: Option<Rest>,
 }
 
-#[derive(Clone, Copy)]
-struct Node {
-    members: Members,
-    applied: Index,
-    leader: Option<NodeId>,
-}
-
 impl Waiting {
     fn new(conditions: &Conditions) -> Self {
-        let cluster = &conditions.plan.cluster;
-        let initial = cluster.members();
         Self {
             faults: Resolver::default(),
-            nodes: vec![
-                Node { members: initial, applied: Index::ZERO, leader: None };
-                cluster.nodes() as usize
-            ],
-            initial,
-            reported: Members::default(),
-            named: initial.all(),
-            leader: None,
+            view: View::new(&conditions.plan),
+            named: conditions.plan.cluster.members().all(),
             elected: Time::ZERO,
             has_tried_transfer: false,
             unchanged: (conditions.calm_from(), Index::ZERO),
@@ -112,30 +94,25 @@ impl Waiting {
         }
     }
 
-    /// The members, according to the latest leader.
-    fn members(&self) -> Members {
-        self.leader.map_or(self.initial, |(_, leader)| self.nodes[leader.slot()].members)
-    }
-
     fn start_again(&mut self, now: Time) {
-        let applied = self.nodes.iter().map(|node| node.applied).max().unwrap_or_default();
+        let applied = self.view.nodes.iter().map(|node| node.applied).max().unwrap_or_default();
         self.unchanged = (now.max(self.unchanged.0), applied);
     }
 
     /// Ends the wait if it has lasted, and every member has applied an entry from within it.
     fn look(&mut self, now: Time) {
         let (since, applied) = self.unchanged;
-        let Some((_, leader)) = self.leader.filter(|_| now >= since + self.quiet) else { return };
+        let Some((_, leader)) = self.view.latest_leader.filter(|_| now >= since + self.quiet) else { return };
 
-        let members = self.members();
-        let keeps_up = |id: NodeId| self.nodes.get(id.slot()).is_some_and(|node| node.applied > applied);
-        if !members.all().iter().all(keeps_up) {
+        let members = self.view.latest_members;
+        if !members.all().iter().all(|id| self.view.applied(id) > applied) {
             return self.start_again(now);
         }
 
-        let all = (1..=self.nodes.len() as u32).map(NodeId);
-        let spares = all.filter(|node| !self.named.contains(*node)).collect();
-        let loyal = members.all().iter().filter(|id| self.nodes[id.slot()].leader == Some(leader)).collect();
+        let nodes = &self.view.nodes;
+        let spares = nodes.iter().map(|node| node.id).filter(|id| !self.named.contains(*id)).collect();
+        let loyal =
+            members.all().iter().filter(|id| nodes[id.slot()].process.leader == Some(leader)).collect();
         let Self { elected, has_tried_transfer, .. } = *self;
         self.rest =
             Some(Rest { since: now, leader, elected, loyal, members, spares, has_tried_transfer, events: 0 });
@@ -145,40 +122,30 @@ impl Waiting {
 impl Observer for Waiting {
     fn observe(&mut self, record: &Record) {
         self.faults.observe(record);
+        self.view.observe(record);
         if record.body == Body::Settled {
             self.start_again(record.time);
         }
         let Some(id) = record.node.as_node().filter(|_| self.rest.is_none()) else { return };
-        if let Body::RoleChanged { leader, .. } = record.body {
-            self.nodes[id.slot()].leader = leader;
-        }
 
         match record.body {
-            Body::Booted { .. } => {
-                self.nodes[id.slot()] = Node { members: self.initial, applied: Index::ZERO, leader: None }
-            }
-            Body::Applied { index, .. } | Body::Restored { index, .. } => {
-                self.nodes[id.slot()].applied = index;
-                self.look(record.time);
-            }
-            Body::Membership { part: MembersPart::Learners, nodes, .. } => self.reported.learners = nodes,
-            Body::Membership { part: MembersPart::Outgoing, nodes, .. } => self.reported.outgoing = nodes,
-            Body::Membership { part: MembersPart::Voters, nodes, .. } => {
-                let members = Members { voters: nodes, ..std::mem::take(&mut self.reported) };
-                self.nodes[id.slot()].members = members;
-                self.named = self.named.union(members.all());
+            Body::Applied { .. } | Body::Restored { .. } => self.look(record.time),
+            Body::Membership { part: MembersPart::Voters, .. } => {
+                self.named = self.named.union(self.view.nodes[id.slot()].members().all());
                 self.start_again(record.time);
             }
             Body::RoleChanged { role: Role::Leader, term, .. } => {
-                if self.leader <= Some((term, id)) {
-                    (self.leader, self.elected) = (Some((term, id)), record.time);
+                if self.view.latest_leader == Some((term, id)) {
+                    self.elected = record.time;
                     self.has_tried_transfer = false;
                 }
                 self.start_again(record.time);
             }
             Body::Transfer { .. } => self.has_tried_transfer = true,
             // A removed node may go on asking for votes.
-            Body::RoleChanged { .. } if self.members().contains(id) => self.start_again(record.time),
+            Body::RoleChanged { .. } if self.view.latest_members.contains(id) => {
+                self.start_again(record.time)
+            }
             _ => {}
         }
     }

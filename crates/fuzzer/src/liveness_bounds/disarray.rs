@@ -2,12 +2,12 @@
 //!
 //! Recovery from that moment is the hardest, so [probes](super::probes) begin there.
 
-use super::possible_members::PossibleMembers;
-use squall_core::ids::{NodeId, Term};
+use squall_core::ids::{NodeSet, Term};
 use squall_core::plan::Plan;
-use squall_core::replica::{Members, Role};
+use squall_core::replica::{ChangeStep, Members, Role};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Record};
+use squall_core::view::{Node, View};
 
 /// Logs that differ count this many times as much as terms that differ. Terms soon become equal again, but
 /// logs need repair.
@@ -26,29 +26,17 @@ pub(super) struct Disarray {
 pub(super) struct DisarrayFinder {
     /// When the faults end. Later moments don't count.
     settles: Time,
-    /// The terms of each node, by its slot.
-    nodes: Vec<Terms>,
-    members: PossibleMembers,
+    /// The leaders that are making a change of members.
+    changing_leaders: NodeSet,
     /// The first of the observed moments that have the highest degree.
     greatest: Option<Disarray>,
 }
 
-/// The terms by which nodes are compared.
-#[derive(Clone, Copy)]
-struct Terms {
-    /// The term that the node is in.
-    current: Term,
-    /// The term of the entry that it appended last.
-    of_log: Term,
-}
-
 impl DisarrayFinder {
     pub(super) fn new(plan: &Plan) -> Self {
-        let initial = Terms { current: Term::ZERO, of_log: Term::ZERO };
         Self {
             settles: plan.settle.map_or(Time::ZERO, |settle| settle.from),
-            nodes: vec![initial; plan.cluster.nodes() as usize],
-            members: PossibleMembers::new(plan),
+            changing_leaders: NodeSet::EMPTY,
             greatest: None,
         }
     }
@@ -58,24 +46,24 @@ impl DisarrayFinder {
         self.greatest.as_ref()
     }
 
-    /// Follows the terms of a node through one of its records.
+    /// Takes the next record. The view shows the nodes just after it.
     #[inline]
-    pub(super) fn observe(&mut self, node: NodeId, record: &Record) {
-        let Some(terms) = self.nodes.get_mut(node.slot()) else { return };
-        self.members.observe(node, record);
-
-        // Measuring takes time, so only elections, crashes and rewritten logs are measured.
+    pub(super) fn observe(&mut self, view: &View, record: &Record) {
+        let Some(node) = record.node.as_node() else { return };
         match record.body {
-            Body::Appended { term, .. } => terms.of_log = term,
-            Body::RoleChanged { role, term, .. } => {
-                terms.current = term;
-                if role == Role::Leader {
-                    self.measure(record.time);
-                }
+            Body::Change { step: ChangeStep::Begun, .. } => self.changing_leaders.insert(node),
+            Body::Change { step: ChangeStep::Done | ChangeStep::Aborted(_), .. } => {
+                self.changing_leaders.remove(node);
             }
-            Body::Crashed | Body::Truncated { .. } | Body::SnapshotWritten { .. } => {
-                self.measure(record.time)
+
+            // Measuring takes time, so only crashes, elections and rewritten logs are measured.
+            Body::Crashed => {
+                self.changing_leaders.remove(node);
+                self.measure(view, record.time);
             }
+            Body::RoleChanged { role: Role::Leader, .. }
+            | Body::Truncated { .. }
+            | Body::SnapshotWritten { .. } => self.measure(view, record.time),
             _ => {}
         }
     }
@@ -83,31 +71,27 @@ impl DisarrayFinder {
     /// Remembers this moment if the nodes differ more than at any earlier one.
     ///
     /// Nodes in the terms 3, 4 and 5, whose logs end in the terms 2, 2 and 4, have the degree 3 + 2 * 2 = 7.
-    fn measure(&mut self, now: Time) {
-        if now >= self.settles {
-            return;
-        }
-
-        let different_terms = self.count_distinct(|terms| terms.current);
-        let different_logs = self.count_distinct(|terms| terms.of_log);
-        let degree = different_terms + WEIGHT_OF_LOGS * different_logs;
-        if self.greatest.as_ref().is_some_and(|greatest| greatest.degree >= degree) {
-            return;
-        }
-
+    fn measure(&mut self, view: &View, now: Time) {
         // In the middle of a membership change it is unknown which quorums will count.
-        if let Some(members) = self.members.current() {
-            self.greatest = Some(Disarray { degree, at: now, members });
+        if now >= self.settles || !self.changing_leaders.is_empty() {
+            return;
         }
-    }
 
-    /// The number of different values that `term_of` has among the nodes.
-    fn count_distinct(&self, term_of: impl Fn(&Terms) -> Term) -> usize {
-        let mut count = 0;
-        for (slot, node) in self.nodes.iter().enumerate() {
-            let is_new = self.nodes[..slot].iter().all(|earlier| term_of(earlier) != term_of(node));
-            count += usize::from(is_new);
+        let different_terms = count_distinct(&view.nodes, Node::term);
+        let different_logs = count_distinct(&view.nodes, |node| node.last_entry().0);
+        let degree = different_terms + WEIGHT_OF_LOGS * different_logs;
+        if self.greatest.as_ref().is_none_or(|greatest| greatest.degree < degree) {
+            self.greatest = Some(Disarray { degree, at: now, members: view.members.possible() });
         }
-        count
     }
+}
+
+/// The number of different values that `term_of` has among the nodes.
+fn count_distinct(nodes: &[Node], term_of: impl Fn(&Node) -> Term) -> usize {
+    let mut count = 0;
+    for (slot, node) in nodes.iter().enumerate() {
+        let is_new = nodes[..slot].iter().all(|earlier| term_of(earlier) != term_of(node));
+        count += usize::from(is_new);
+    }
+    count
 }

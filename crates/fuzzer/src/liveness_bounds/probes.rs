@@ -20,6 +20,7 @@ use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Core, End, Expectation, Fault, Plan, Request, Settle, Span, Start};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Observer, Record};
+use squall_core::view::View;
 
 /// A short time between two things that have to happen in order.
 const MOMENT: Duration = Duration::from_millis(1);
@@ -43,6 +44,18 @@ impl Probes {
         Self { faults: Resolver::default(), stalls: Stalls::new(plan), disarray: DisarrayFinder::new(plan) }
     }
 
+    /// Takes the next record. The view shows the nodes just after it.
+    pub(crate) fn observe(&mut self, view: &View, record: &Record) {
+        self.faults.observe(record);
+        self.stalls.observe(view, record);
+        self.disarray.observe(view, record);
+    }
+
+    /// An observer for a run of this plan whose judges can't lend their view.
+    pub(crate) fn with_own_view(&mut self, plan: &Plan) -> WithOwnView<'_> {
+        WithOwnView { probes: self, view: View::new(plan) }
+    }
+
     /// Whether a follower lacks committed entries, and has answered several times without applying any.
     pub(crate) fn is_follower_behind(&self) -> bool {
         self.stalls.is_under_way()
@@ -57,7 +70,8 @@ impl Probes {
         let within = catching_up(&healed, tested)?;
 
         // New commands could end the stall by luck, so clients send nothing. They resume just before the end
-        // of the run, because a scenario is invalid otherwise.
+        // of the run, because a scenario is invalid otherwise. Their silence waives the expectation if the
+        // leader lags too.
         let quiet = Duration::from_nanos(within.nanos().saturating_sub(MOMENT.nanos()));
 
         Some(Plan {
@@ -134,13 +148,16 @@ impl Probes {
     }
 }
 
-impl Observer for Probes {
+/// See [`Probes::with_own_view`].
+pub(crate) struct WithOwnView<'a> {
+    probes: &'a mut Probes,
+    view: View,
+}
+
+impl Observer for WithOwnView<'_> {
     fn observe(&mut self, record: &Record) {
-        self.faults.observe(record);
-        self.stalls.observe(record);
-        if let Some(node) = record.node.as_node() {
-            self.disarray.observe(node, record);
-        }
+        self.view.observe(record);
+        self.probes.observe(&self.view, record);
     }
 }
 

@@ -122,7 +122,7 @@ mod tests {
         let mut settled = 0;
         for plan in plans("profiles/quick") {
             let mut probes = Probes::new(&plan);
-            records(&plan).iter().for_each(|record| probes.observe(record));
+            watch(&plan, plan.seed, &mut probes.with_own_view(&plan), &Options::default()).expect("no panic");
             let tested = tested(plan.cluster.implementation, None);
             let (quorums, _) = probes.of_disarray(&plan, tested, 0).unwrap_or_default();
             let [first, .., last] = quorums.as_slice() else { continue };

@@ -264,10 +264,11 @@ impl<'a> Hunt<'a> {
     /// Runs a plan with its own limit of events, and with an observer for probes if one is given.
     fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
         let mut coverage = self.coverage(&plan);
+        let mut probes = probes.map(|probes| probes.with_own_view(&plan));
         let run = Run::new(&plan)
             .with_options(&Options::over(self.software))
             .maybe_observed_by(coverage.as_mut())
-            .maybe_observed_by(probes)
+            .maybe_observed_by(probes.as_mut())
             .judge_with(self.judges(&plan));
 
         let report = self.report(&run);

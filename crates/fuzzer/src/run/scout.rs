@@ -98,7 +98,7 @@ impl Observer for Scout {
             situations.after(self.judges.view(), record);
         }
 
-        self.probes.observe(record);
+        self.probes.observe(self.judges.view(), record);
         self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
         if let Body::Returned { outcome: trace::Outcome::Done { .. }, .. } = record.body {
             self.unserved_since.take_if(|since| *since <= record.time);

@@ -7,6 +7,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Outcome, Record};
+use squall_core::view::Process;
 
 /// In how many buckets of time operations are counted.
 const BUCKETS: u64 = 100;
@@ -106,9 +107,7 @@ pub struct Timeline {
 
 #[derive(Clone, Debug)]
 struct Watched {
-    up: bool,
-    paused: bool,
-    role: Role,
+    process: Process,
     /// Each change, from when on.
     changes: Vec<(Time, State)>,
 }
@@ -123,9 +122,7 @@ impl Timeline {
     /// An empty timeline for a run of this plan.
     pub fn new(plan: &Plan) -> Self {
         let down = Watched {
-            up: false,
-            paused: false,
-            role: Role::Follower,
+            process: Process::new(plan.cluster.members()),
             changes: vec![(Time::ZERO, State::Down)],
         };
         Self {
@@ -180,12 +177,12 @@ impl Observer for Timeline {
             return;
         };
         match record.body {
-            Body::Booted { .. } => (node.up, node.role) = (true, Role::Follower),
-            Body::Crashed => (node.up, node.paused) = (false, false),
-            Body::Stopped { .. } => node.up = false,
-            Body::Paused => node.paused = true,
-            Body::Resumed => node.paused = false,
-            Body::RoleChanged { role, .. } => node.role = role,
+            Body::Booted { .. }
+            | Body::Crashed
+            | Body::Stopped { .. }
+            | Body::Paused
+            | Body::Resumed
+            | Body::RoleChanged { .. } => node.process.follow(record.body),
             _ => return,
         }
         node.change(record.time);
@@ -194,10 +191,10 @@ impl Observer for Timeline {
 
 impl Watched {
     fn state(&self) -> State {
-        match (self.up, self.paused) {
+        match (self.process.is_up, self.process.is_paused) {
             (false, _) => State::Down,
             (true, true) => State::Paused,
-            (true, false) => State::Up(self.role),
+            (true, false) => State::Up(self.process.role),
         }
     }
 

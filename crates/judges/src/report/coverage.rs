@@ -180,19 +180,13 @@ impl<'de> Deserialize<'de> for Point {
 pub struct Coverage {
     happenings: Happenings,
     found: Vec<Happening>,
-    roles: Vec<Role>,
     reached: BTreeSet<Point>,
 }
 
 impl Coverage {
     /// Empty coverage for a cluster of this size.
     pub fn new(nodes: u32) -> Self {
-        Self {
-            happenings: Happenings::new(nodes, true),
-            found: Vec::new(),
-            roles: vec![Role::Follower; nodes as usize],
-            reached: BTreeSet::new(),
-        }
+        Self { happenings: Happenings::new(nodes, true), found: Vec::new(), reached: BTreeSet::new() }
     }
 
     /// The points reached.
@@ -200,23 +194,13 @@ impl Coverage {
         self.reached
     }
 
-    /// Sets the role of a record's node, and returns the role before.
-    fn set_role(&mut self, record: &Record, role: Role) -> Option<Role> {
-        Some(std::mem::replace(self.roles.get_mut(record.node.as_node()?.slot())?, role))
-    }
-
     /// The point that this record alone shows.
-    fn point(&mut self, record: &Record) -> Option<Point> {
+    fn point(&self, record: &Record) -> Option<Point> {
         match record.body {
             Body::FaultStarted { action, .. } => Some(Point::Fault(action)),
             Body::RoleChanged { role, .. } => {
-                let before = self.set_role(record, role)?;
+                let before = self.happenings.role(record.node)?;
                 (before != role || role == Role::Candidate).then_some(Point::Turn(before, role))
-            }
-            Body::Booted { .. } => {
-                // A role ends with its process; that is no change to another.
-                self.set_role(record, Role::Follower);
-                None
             }
             Body::VoteRefused { why, .. } => Some(Point::Vote(why)),
             Body::Rejected { why, .. } => Some(Point::Frame(why)),

@@ -229,7 +229,7 @@ impl Observer for Judges {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn noted(&mut self, note: &Note<'_>) {
         self.checkers.noted(note);
     }

@@ -155,7 +155,7 @@ impl Steps {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn noted(
         &mut self,
         (view, chain): (&View, &CommittedChain),

@@ -3,11 +3,12 @@
 use super::requests::Requests;
 use squall_core::ids::{Address, Epoch, Index, OperationId, RecordId, Term};
 use squall_core::plan::Event;
-use squall_core::replica::{ChangeStep, ReadRight, Refusal, Role, TransferStep};
+use squall_core::replica::{ChangeStep, Members, ReadRight, Refusal, Role, TransferStep};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{
     Body, BreakerState, Forgone, Loss, MembersPart, Outcome, Record, Rejection, StopReason,
 };
+use squall_core::view::Process;
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -67,8 +68,7 @@ pub(crate) struct Happenings {
 
 #[derive(Clone, Copy, Debug)]
 struct Standing {
-    role: Role,
-    term: Term,
+    process: Process,
     /// The last term that it led.
     led: Option<Term>,
 }
@@ -76,7 +76,7 @@ struct Standing {
 impl Happenings {
     /// The initial state for a cluster of this size. `logs_reads` is whether reads go through the log.
     pub(crate) fn new(voters: u32, logs_reads: bool) -> Self {
-        let standing = Standing { role: Role::Follower, term: Term::ZERO, led: None };
+        let standing = Standing { process: Process::new(Members::default()), led: None };
         Self {
             nodes: vec![standing; voters as usize],
             highest: Term::ZERO,
@@ -217,23 +217,20 @@ impl Happenings {
             Body::Committed { index, term, .. } => {
                 found.extend(self.accepted.remove(&(index, term)).then(|| now(What::Committed(index))));
             }
-            Body::Booted { blank, term, .. } => {
-                found.extend(blank.then_some(Event::NodeBlank).map(event));
-                found.extend(self.reaches(term).map(now));
-            }
-            Body::Crashed | Body::Stopped { .. } => {
-                // A node that goes down loses its role, but is not deposed.
-                if let Some(standing) = self.standing(record.node) {
-                    standing.role = Role::Follower;
-                }
-            }
-            Body::RoleChanged { role, term, .. } => {
-                let events = self.standing(record.node).map(|standing| standing.turn(role, term));
+            Body::Booted { .. } | Body::Crashed | Body::Stopped { .. } | Body::RoleChanged { .. } => {
+                let events = self.standing(record.node).map(|standing| standing.follow(record.body));
                 found.extend(events.into_iter().flatten().flatten().map(event));
-                found.extend(self.reaches(term).map(now));
+                if let Body::Booted { term, .. } | Body::RoleChanged { term, .. } = record.body {
+                    found.extend(self.reaches(term).map(now));
+                }
             }
             _ => {}
         }
+    }
+
+    /// The role of the node at this address after the records so far.
+    pub(crate) fn role(&self, node: Address) -> Option<Role> {
+        Some(self.nodes.get(node.as_node()?.slot())?.process.role)
     }
 
     /// Handles the first commit of an entry. Returns a happening if the entry was accepted as a request.
@@ -258,14 +255,21 @@ impl Happenings {
 }
 
 impl Standing {
-    /// Sets the node's role and term. Returns the events for the end of the old role and the start of the new
-    /// one.
-    fn turn(&mut self, role: Role, term: Term) -> [Option<Event>; 2] {
-        let before = std::mem::replace(self, Self { role, term, ..*self });
+    /// Takes a record of its process. Returns the events for the end of the old role and the start of the new
+    /// one. A node that goes down loses its role, but is not deposed.
+    fn follow(&mut self, body: Body) -> [Option<Event>; 2] {
+        let before = self.process;
+        self.process.follow(body);
+        let (role, term) = match body {
+            Body::RoleChanged { role, term, .. } => (role, term),
+            Body::Booted { blank: true, .. } => return [None, Some(Event::NodeBlank)],
+            _ => return [None, None],
+        };
+
         let deposed = before.role == Role::Leader && role != Role::Leader;
         let ended = if before.term == term { Event::LeaderSteppedDown } else { Event::LeaderDeposed };
         let begins = match role {
-            Role::Leader if before.led != Some(term) => {
+            Role::Leader if self.led != Some(term) => {
                 self.led = Some(term);
                 Some(Event::LeaderElected)
             }

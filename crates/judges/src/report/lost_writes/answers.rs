@@ -1,12 +1,12 @@
 //! The writes that clients know to be done, each with the entry that it took effect by.
 
-use super::logs::EntryId;
 use squall_core::collections::IdMap;
 use squall_core::ids::{Address, CallId, CommandId, OperationId};
 use squall_core::time::Time;
 use squall_core::trace::{
     Body, CLIENT_REQUEST, FIRST_CLIENT_KIND, FORWARDED_REPLY, Operation, Outcome, Record,
 };
+use squall_core::view::EntryId;
 use std::collections::BTreeMap;
 
 /// A write whose client got the acknowledgement.

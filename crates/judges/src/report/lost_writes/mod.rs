@@ -128,7 +128,7 @@ impl WriteAudit {
         let serving = self.places.serving_leader();
         let (leader, replica) = match (serving, &self.committer) {
             (Some(leader), _) => (leader, self.logs.replica(leader)),
-            (None, Some((leader, _, replica))) => (*leader, replica),
+            (None, Some((leader, _, replica))) => (*leader, replica.clone()),
             (None, None) => return None,
         };
         let writes = &self.answers.writes;
@@ -137,10 +137,10 @@ impl WriteAudit {
             let holds = |write: &Write| self.answers.entries(write).any(|it| history.has(write, it));
             writes.iter().map(holds).collect()
         };
-        let by_leader = held_by(replica);
+        let by_leader = held_by(&replica);
         let mut by_any = vec![serving.is_some(); writes.len()];
         for replica in self.logs.replicas().filter(|_| serving.is_none()) {
-            by_any.iter_mut().zip(held_by(replica)).for_each(|(any, holds)| *any |= holds);
+            by_any.iter_mut().zip(held_by(&replica)).for_each(|(any, holds)| *any |= holds);
         }
         let lost: Vec<usize> = (0..writes.len()).filter(|at| !(by_leader[*at] && by_any[*at])).collect();
         let (first, last) = (&writes[*lost.first()?], &writes[*lost.last()?]);
@@ -162,7 +162,7 @@ impl WriteAudit {
         let Some(led) = led else { return };
         let is_latest = self.committer.as_ref().is_none_or(|(_, latest, _)| led >= *latest);
         if is_latest || self.places.serving_leader() == Some(node) {
-            self.committer = Some((node, led, self.logs.replica(node).clone()));
+            self.committer = Some((node, led, self.logs.replica(node)));
         }
     }
 }

@@ -6,10 +6,11 @@
 #[cfg(test)]
 mod tests;
 
-use super::{ActionKind, Body, Observer, Outcome, Record};
 use crate::collections::{IdMap, SortedMap, SortedSet};
 use crate::ids::{Address, Index, NodeId, OperationId, RecordId, Term};
-use crate::replica::Role;
+use crate::replica::{Members, Role};
+use crate::trace::{ActionKind, Body, Observer, Outcome, Record};
+use crate::view::{EntryId, HashedLogs, Process};
 use std::collections::{BTreeMap, VecDeque};
 use std::mem::{Discriminant, discriminant};
 
@@ -26,6 +27,8 @@ pub struct Trail {
     /// The record that the target contradicts, if any.
     rival: Option<RecordId>,
     past: Past,
+    processes: IdMap<Address, Process>,
+    logs: HashedLogs,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -60,12 +63,12 @@ struct Past {
     booted: IdMap<Address, RecordId>,
     /// The record that isolated each node: a cut link, a pause or a crash.
     isolated: IdMap<Address, RecordId>,
+    /// The last leader that each node has known, in whatever term.
     leaders: IdMap<Address, NodeId>,
-    terms: IdMap<Address, Term>,
-    logs: IdMap<Address, Log>,
-    /// The record that removed an entry from a log, by the entry's index and the chained hash of the log up
-    /// to it.
-    dropped: IdMap<(Index, u64), RecordId>,
+    /// The record that last appended an entry at each index of a node's log.
+    appended: IdMap<(Address, Index), RecordId>,
+    /// The record that removed an entry from a log.
+    dropped: IdMap<EntryId, RecordId>,
     granted: IdMap<(Address, Term), Vec<RecordId>>,
     /// The beginning of each operation, and its key.
     invoked: IdMap<OperationId, (RecordId, u32)>,
@@ -73,15 +76,6 @@ struct Past {
     /// wrote.
     returned: IdMap<u32, Vec<(RecordId, Index, bool)>>,
     firsts: Firsts,
-}
-
-/// The log of a node.
-#[derive(Clone, Debug, Default)]
-struct Log {
-    /// The last entry of its snapshot.
-    base: Option<Index>,
-    /// The record that appended each entry, and the chained hash of the log up to it.
-    entries: SortedMap<Index, (RecordId, u64)>,
 }
 
 /// First occurrence of each event that must be unique.
@@ -130,6 +124,8 @@ impl Trail {
             hits: Vec::new(),
             rival: None,
             past: Past::default(),
+            processes: IdMap::default(),
+            logs: HashedLogs::default(),
         }
     }
 
@@ -304,14 +300,11 @@ impl Trail {
     }
 
     /// The first commit of an earlier term whose entry this new leader lacks.
-    fn missing_commit(&self, node: Address, term: Term) -> Option<RecordId> {
-        let none = Log::default();
-        let log = self.past.logs.get(&node).unwrap_or(&none);
-        let mut committed = self.past.firsts.committed.iter();
-        let missing = committed.find(|(index, commit)| {
-            commit.by_term < term
-                && log.base.is_none_or(|base| *index > base)
-                && log.entries.get(index).is_none_or(|(_, held)| *held != commit.hash)
+    fn missing_commit(&self, node: NodeId, term: Term) -> Option<RecordId> {
+        let ends = self.logs.ends(node);
+        let log: IdMap<Index, u64> = self.logs.back_from(ends.log).map(|(at, it)| (at, it.hash)).collect();
+        let missing = self.past.firsts.committed.iter().find(|(index, commit)| {
+            commit.by_term < term && *index > ends.snapshot.index && log.get(index) != Some(&commit.hash)
         });
         missing.map(|(_, commit)| commit.record)
     }
@@ -331,10 +324,10 @@ impl Trail {
                 index
             }
             Body::Repeated { index, .. } | Body::Disowned { index, .. } => index,
-            Body::Acknowledged { index, .. } => {
+            Body::Acknowledged { index, .. } if record.id == self.target => {
                 self.link_to_entry(record, index);
-                let held = self.past.logs.get(&record.node).and_then(|log| log.entries.get(&index));
-                return held.and_then(|(_, hash)| self.past.dropped.get(&(index, *hash))).copied();
+                let hash = self.logs.entry_at(record.node.as_node()?, index)?.hash;
+                return self.past.dropped.get(&EntryId { index, hash }).copied();
             }
             Body::Invoked { operation, request } => {
                 self.past.invoked.insert(operation, (record.id, request.key()));
@@ -368,46 +361,48 @@ impl Trail {
     /// Links the target to the record that appended this entry to the node's log.
     fn link_to_entry(&mut self, record: &Record, index: Index) {
         if record.id == self.target {
-            let log = self.past.logs.get(&record.node);
-            let appended = log.and_then(|log| log.entries.get(&index)).map(|(appended, _)| *appended);
-            self.link(record, appended);
+            self.link(record, self.appended(record.node, index));
         }
+    }
+
+    /// The record that appended the entry that a node has at this index.
+    fn appended(&self, node: Address, index: Index) -> Option<RecordId> {
+        let is_held = index <= self.logs.ends(node.as_node()?).log.index;
+        self.past.appended.get(&(node, index)).copied().filter(|_| is_held)
     }
 
     /// Notes what a replica did, links it to entries and votes, and finds what the target contradicts.
     fn note_replica(&mut self, record: &Record) {
         let (node, past) = (record.node, &mut self.past);
-        if let Body::Booted { term, .. } | Body::RoleChanged { term, .. } = record.body {
-            past.terms.insert(node, term);
+        if let Body::Booted { .. } | Body::RoleChanged { .. } = record.body {
+            self.processes.entry(node).or_insert(Process::new(Members::default())).follow(record.body);
         }
         let rival = match record.body {
             Body::Appended { index, term, hash, .. } | Body::Preloaded { index, term, hash } => {
-                past.logs.entry(node).or_default().entries.insert(index, (record.id, hash));
+                past.appended.insert((node, index), record.id);
                 let first = *past.firsts.entries.entry((index, term)).or_insert((record.id, hash));
                 (first.1 != hash).then_some(first.0)
             }
             Body::Committed { index, hash, .. } | Body::Applied { index, hash, .. } => {
-                let by_term = past.terms.get(&node).copied().unwrap_or_default();
+                let by_term = self.processes.get(&node).map_or(Term::ZERO, |process| process.term);
                 let now = Commit { record: record.id, hash, by_term };
                 let first = *past.firsts.committed.get_or_insert(index, now);
-                let appended = past.logs.get(&node).and_then(|log| log.entries.get(&index)).copied();
-                let conflicts = first.hash != hash;
-                // One that nothing contradicts may be missing where it had been.
-                let dropped = past.dropped.get(&(index, hash)).copied();
-                self.link(record, appended.filter(|_| conflicts).map(|(appended, _)| appended));
-                if conflicts { Some(first.record) } else { dropped }
+                if first.hash == hash {
+                    // One that nothing contradicts may be missing where it had been.
+                    past.dropped.get(&EntryId { index, hash }).copied()
+                } else {
+                    self.link(record, self.appended(node, index));
+                    Some(first.record)
+                }
             }
             Body::Truncated { from, .. } => {
-                let lost = past.logs.entry(node).or_default().entries.split_off(&from);
-                past.dropped.extend(lost.into_iter().map(|(index, (_, hash))| ((index, hash), record.id)));
+                let log = node.as_node().map(|node| self.logs.ends(node).log).unwrap_or_default();
+                for (index, entry) in self.logs.back_from(log).take_while(|(index, _)| *index >= from) {
+                    past.dropped.insert(EntryId { index, hash: entry.hash }, record.id);
+                }
                 None
             }
-            Body::Restored { index, .. } => {
-                past.logs.entry(node).or_default().base = Some(index);
-                None
-            }
-            Body::Booted { term, vote, last, .. } => {
-                past.logs.entry(node).or_default().entries.retain(|index, _| *index <= last);
+            Body::Booted { term, vote, .. } => {
                 let voted = past.firsts.votes.get(&(node, term)).copied();
                 voted.filter(|(_, to)| vote.map(Address::from) != Some(*to)).map(|(sent, _)| sent)
             }
@@ -424,7 +419,7 @@ impl Trail {
                 if first.1 != node {
                     Some(first.0)
                 } else if record.id == self.target {
-                    self.missing_commit(node, term)
+                    node.as_node().and_then(|node| self.missing_commit(node, term))
                 } else {
                     None
                 }
@@ -484,6 +479,7 @@ impl Observer for Trail {
             }
             _ => self.note_replica(record),
         }
+        self.logs.follow(record);
     }
 
     fn is_done(&self) -> bool {
