@@ -52,3 +52,21 @@ fn the_survivor_of_a_lost_quorum_may_be_the_core_once_it_is_the_only_voter() {
     );
     assert_eq!(report(&forced).verdict, RunVerdict::Pass);
 }
+
+/// The probe of a stall relies on this: its file has to pass with software whose leaders append nothing by
+/// themselves.
+#[test]
+fn while_clients_are_silent_a_member_may_lag_as_far_as_its_leader() {
+    for (restarted, quiet, wanted) in [
+        ("All", "1ms", Judgement::Waived),
+        ("All", "0s", Judgement::Failed),
+        ("Node(3)", "1ms", Judgement::Failed),
+    ] {
+        let just_restarted = plan(&format!(
+            r#"(format: 1, name: "silent", duration: "2002ms", cluster: (voters: 3, first_leader: 1),
+                clients: (count: 1), faults: [(at: "1s", until: "2s", do: Crash({restarted}))],
+                settle: (from: "2s", quiet: "{quiet}"), expect: [NoLaggards(within: "2ms")])"#
+        ));
+        assert_eq!(report(&just_restarted).expectations[0].verdict, wanted, "{restarted}, {quiet}");
+    }
+}

@@ -186,7 +186,7 @@ impl<'a> Twin<'a> {
                 if fits && !had_led { None } else { is(fits) }
             }
             Expectation::Settled { within } => settled::judge(self, within),
-            Expectation::NoLaggards { within } => is(settled::nobody_lags(self, within)?),
+            Expectation::NoLaggards { within } => settled::laggards(self, within),
             Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. } => {
                 unreachable!("tests/judges/duties.rs has these")
             }

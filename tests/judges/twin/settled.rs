@@ -2,6 +2,7 @@
 
 use super::Twin;
 use squall::ids::{Address, Index, NodeId, Term};
+use squall::plan::Settle;
 use squall::replica::{Members, Role};
 use squall::report::Judgement;
 use squall::time::{Duration, Time};
@@ -82,10 +83,26 @@ pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
 }
 
 /// Whether every member has applied, at the end, what was committed this long before; none if nothing was.
-pub fn nobody_lags(twin: &Twin<'_>, within: Duration) -> Option<bool> {
+/// While clients are silent, that is owed only if the last leader has.
+pub fn laggards(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
     let due = committed(twin, Time::from_nanos(twin.end.nanos().checked_sub(within.nanos())?));
     let has_all = |node| applied(twin, node).last().is_some_and(|(_, index)| *index >= due);
-    (due > Index::ZERO).then(|| members(twin, twin.end).all().iter().all(has_all))
+    if due == Index::ZERO {
+        return None;
+    }
+    if members(twin, twin.end).all().iter().all(has_all) {
+        return Some(Judgement::Held);
+    }
+
+    let timeout = twin.plan.cluster.raft.election_timeout.0;
+    let is_silent = |it: Settle| it.quiet > Duration::ZERO && twin.end < it.from + it.quiet + timeout;
+    let led = twin.turns.iter().filter(|turn| turn.now.0 == Role::Leader);
+    let leader_lags = led.map(|turn| (turn.now.1, turn.node)).max().is_none_or(|(_, node)| !has_all(node));
+    Some(if twin.plan.settle.is_some_and(is_silent) && leader_lags {
+        Judgement::Waived
+    } else {
+        Judgement::Failed
+    })
 }
 
 /// The highest index that any node knew to be committed by then.

@@ -9,13 +9,10 @@ use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::Time;
 use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
-use squall_judges::report::{Judges, Report, RunVerdict};
+use squall_judges::report::{Judges, Report};
 use squall_language::adapters::SharedSoftware;
 
 /// The report of a probe, if it fails.
-///
-/// A member may lag as far as its leader does. Without an entry of its own term a leader can't learn what is
-/// committed (Raft paper, section 5.4.2), and it need not append one by itself.
 pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<Report> {
     let mut watched = Watched::new(probe)?;
     let options = Options::over(software);
@@ -24,13 +21,8 @@ pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<
         return None;
     }
 
-    let leader_has_goal =
-        watched.judges.view().latest_leader.is_some_and(|(_, leader)| watched.has_goal(leader));
     let report = JudgedRun::new(probe, watched.judges, ended, &options).report();
-    let is_owed = report.verdict != RunVerdict::Expectation
-        || !matches!(watched.expected, Expectation::NoLaggards { .. })
-        || leader_has_goal;
-    (is_owed && Failure::of(&report).is_some()).then_some(report)
+    Failure::of(&report).is_some().then_some(report)
 }
 
 /// Of probes that differ only in the quorum that goes on, those that may fail. All go on from one beginning.

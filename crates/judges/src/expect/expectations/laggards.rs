@@ -14,12 +14,15 @@ pub(super) struct NoLaggards {
     due: Time,
     /// The highest entry that was committed by then.
     committed: Index,
+    /// When clients go on, if they fall silent once the run has settled.
+    resumed: Option<Time>,
 }
 
 impl NoLaggards {
     pub(super) fn new(within: Duration, plan: &Plan) -> Self {
         let due = Time::from_nanos(plan.duration.nanos().saturating_sub(within.nanos()));
-        Self { within, due, committed: Index::ZERO }
+        let silent = plan.settle.filter(|settle| settle.quiet > Duration::ZERO);
+        Self { within, due, committed: Index::ZERO, resumed: silent.map(|settle| settle.loaded()) }
     }
 
     pub(super) fn take(&mut self, record: &Record) {
@@ -41,6 +44,9 @@ impl NoLaggards {
         let applied = |node: NodeId| run.view.applied(node);
         let members = run.view.latest_members.all();
         match members.iter().find(|node| applied(*node) < *committed) {
+            Some(_) if self.may_be_unknown_to_leader(run) => Err(Miss::Waived(format!(
+                "not tested: no leader has applied entry {committed} either, and clients were silent"
+            ))),
             Some(node) => Err(Miss::Failed(format!(
                 "{node} lags: entry {committed} was committed by {due}, and at the end {node} has applied {}",
                 applied(node)
@@ -49,6 +55,14 @@ impl NoLaggards {
                 Ok(format!("at the end every member has applied entry {committed}, {within} old or older"))
             }
         }
+    }
+
+    /// Without an entry of its own term a leader can't learn what is committed (Raft paper, 5.4.2), and
+    /// it need not append one by itself. So while clients are silent, a member may lag as far as its leader.
+    fn may_be_unknown_to_leader(&self, run: &Run<'_>) -> bool {
+        let are_clients_silent = self.resumed.is_some_and(|resumed| run.end < resumed + run.patience);
+        let leader = run.view.latest_leader.map(|(_, leader)| leader);
+        are_clients_silent && leader.is_none_or(|leader| run.view.applied(leader) < self.committed)
     }
 
     /// The amount is the number of entries that the last member lacks.
