@@ -244,10 +244,11 @@ impl Process {
                         broadcast = Some(Broadcast::new(kind, payload, effects, setup));
                     }
                     let broadcast = broadcast.as_ref().expect("set above");
-                    let rest = (effects, &effects.list()[at..]);
-                    let late = (!self.unanswered.is_empty())
-                        .then(|| self.late_answer(to, broadcast.class, after, rest, setup))
-                        .flatten();
+                    let late = if self.unanswered.is_empty() {
+                        None
+                    } else {
+                        self.late_answer(to, broadcast.class, after, (effects, &effects.list()[at..]), setup)
+                    };
                     self.send(to, broadcast, (after, late), setup, wire);
                 }
                 Effect::Persist { .. } if disk.is_full() => {

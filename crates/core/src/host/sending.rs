@@ -10,6 +10,7 @@ use crate::net::{Outgoing, Payload, Wire};
 use crate::replica::{Bytes, Call, Class, Content, Effects, Topic};
 use crate::rpc::frame::Header;
 use crate::trace::{Body, Observer};
+use std::hint::black_box;
 
 /// A message that waits for a write to become durable.
 #[derive(Clone)]
@@ -69,7 +70,7 @@ impl Process {
         wire.trace.payload(setup.software, kind, broadcast.payload.bytes);
         let header = Header { kind, cluster: setup.cluster, from: self.id.into(), to, call };
         let mut frame = if late.is_some_and(|late| late.and_earlier) {
-            wire.frame_of_several(&header, &broadcast.payload)
+            wire.frame_of_several(&black_box(header), &black_box(broadcast.payload))
         } else {
             wire.frame(&header, &broadcast.payload)
         };
@@ -85,7 +86,7 @@ impl Process {
         }
         let awaited = after.unwrap_or(WriteId::ZERO);
         if is_response && awaited.max(self.durable) < self.written {
-            self.note_early_answer(broadcast, awaited, setup, wire);
+            self.note_early_answer((kind, broadcast.payload.bytes), awaited, setup, wire);
         }
     }
 
@@ -94,14 +95,12 @@ impl Process {
     #[cold]
     fn note_early_answer<O: Observer>(
         &self,
-        answer: &Broadcast<'_>,
+        (kind, payload): (u8, &[u8]),
         after: WriteId,
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
-        if let Some(Content::Acknowledgement(index)) =
-            setup.software.content(answer.kind, answer.payload.bytes)
-        {
+        if let Some(Content::Acknowledgement(index)) = setup.software.content(kind, payload) {
             wire.trace.note(self.id, Topic::Acknowledges { index, after }, &[]);
         }
     }
@@ -162,13 +161,14 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
-        if self.serial.is_some() && self.waits_for_turn(&frame, class, cause, wire) {
+        // These rare steps get a copy, for the reason given at `Record::apart`.
+        if self.serial.is_some() && self.waits_for_turn(&black_box(frame), class, cause, wire) {
             return;
         }
-        if self.send_queue.is_some() && self.send_queue_drops(&frame, class, cause, setup, wire) {
+        if self.send_queue.is_some() && self.send_queue_drops(&black_box(frame), class, cause, setup, wire) {
             return;
         }
-        if !self.breakers.is_empty() && self.breaker_drops(&frame, class, cause, setup, wire) {
+        if !self.breakers.is_empty() && self.breaker_drops(&black_box(frame), class, cause, setup, wire) {
             return;
         }
         let Outgoing { slot, to, kind, call, .. } = frame;

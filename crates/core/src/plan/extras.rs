@@ -291,6 +291,7 @@ impl Machine {
 
 impl Plan {
     /// The settings of one node.
+    #[inline]
     pub fn machine(&self, id: NodeId) -> Machine {
         let (cluster, own) = (&self.cluster, self.extras.nodes.get(&id).copied().unwrap_or_default());
         Machine {

@@ -193,7 +193,7 @@ impl Raft {
     }
 
     /// Tells the checkers what this leader believes of a follower.
-    #[inline]
+    #[inline(always)]
     fn note_match_index(&self, place: usize, out: &mut Effects) {
         out.note(
             Topic::Matched { follower: self.peers.ids()[place], index: self.progress[place].matched() },

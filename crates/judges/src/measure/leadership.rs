@@ -99,8 +99,8 @@ pub(crate) enum Change {
 impl Places {
     /// The nodes of a plan, none of them up.
     pub(crate) fn new(plan: &Plan) -> Self {
-        let down = |id| Place {
-            process: Process::new(plan.initial_members(NodeId(id))),
+        let down = |slot| Place {
+            process: Process::new(plan.initial_members(NodeId(slot + 1))),
             elected: None,
             withheld: Withheld::default(),
             stalls: 0,
@@ -108,7 +108,7 @@ impl Places {
         let nodes = plan.cluster.nodes() as usize;
         let link = |loss: Rate| Link { takings: u32::from(loss == Rate::ONE), ..Link::default() };
         let mut places = Self {
-            nodes: (1..=plan.cluster.nodes()).map(down).collect(),
+            nodes: (0..plan.cluster.nodes()).map(down).collect(),
             links: vec![link(plan.network.default.loss); nodes * nodes],
             connected: OnceLock::new(),
             takings: takings(plan),

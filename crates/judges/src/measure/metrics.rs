@@ -444,7 +444,7 @@ impl Metrics {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn applied(&mut self, now: Time, node: Address, index: Index) {
         self.mistakes.seen.applied_entry = true;
         if let Some(node) = node.as_node() {
