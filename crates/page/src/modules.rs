@@ -52,21 +52,7 @@ fn data_url(path: &str, source: &str) -> String {
     let source = source.replace(" from './", " from '").replace(" from '../", " from '");
 
     // A URL would misread the first three, and `<` could end the script element.
-    let mut escaped = String::with_capacity(source.len() * 2);
-    let mut copied = 0;
-    for (at, byte) in source.bytes().enumerate() {
-        let code = match byte {
-            b'%' => "%25",
-            b'#' => "%23",
-            b'\n' => "%0A",
-            b'<' => "%3C",
-            _ => continue,
-        };
-        escaped.push_str(&source[copied..at]);
-        escaped.push_str(code);
-        copied = at + 1;
-    }
-    escaped.push_str(&source[copied..]);
+    let escaped = source.replace('%', "%25").replace('#', "%23").replace('\n', "%0A").replace('<', "%3C");
 
     // The comment at the end gives the module its name in the browser's debugger.
     format!("data:text/javascript;charset=utf-8,{escaped}//%23 sourceURL={path}")
