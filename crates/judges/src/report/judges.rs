@@ -235,7 +235,7 @@ impl Observer for Judges {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn noted(&mut self, note: &Note<'_>) {
         self.checkers.noted(note);
     }
