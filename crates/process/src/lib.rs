@@ -5,7 +5,7 @@
 //! - `program` is the software. It lends a child to each run, which hosts all nodes of that run.
 //! - `node` is the replica, which blocks at syncs and snapshots. Its `instance` asks the child for steps, and
 //!   its `machine` turns the answers into effects.
-//! - `message` and `connections` carry messages between nodes.
+//! - `message` is what travels between nodes.
 //! - `witness` repeats some nodes in another child, to check that they are deterministic.
 //!
 //! A child that ends, hangs or breaks the protocol ends the command. Such a failure may depend on the
@@ -14,7 +14,6 @@
 #![cfg(unix)]
 
 mod child;
-mod connections;
 mod instance;
 mod machine;
 mod message;

@@ -3,14 +3,14 @@
 //! The state machine is Squall's, so the contents of snapshots never reach the child. It names a snapshot by
 //! its index, and the contents stay here and travel with the messages that name them.
 
-use crate::connections::Connection;
 use crate::message::Message;
 use crate::protocol::{self, unhex};
 use squall_core::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use squall_core::replica::{
-    Boot, Bytes, Effect, EffectCheck, Effects, Entry, EntryKind, HardState, Members, ReadRight, Refusal,
-    Snapshot, Write,
+    Boot, Bytes, Connection, Effect, EffectCheck, Effects, Entry, EntryKind, HardState, Members, ReadRight,
+    Refusal, Snapshot, Write,
 };
+use squall_core::time::LocalTime;
 use std::collections::BTreeMap;
 
 /// The disk, snapshots and connections of one node. Each error says why an effect is impossible.
@@ -28,7 +28,7 @@ pub(crate) struct Machine {
     booted_from: Option<Index>,
     /// The term of the snapshot that is being taken.
     taking: Option<Term>,
-    life: u64,
+    booted: LocalTime,
     connections: BTreeMap<NodeId, Connection>,
 }
 
@@ -49,7 +49,7 @@ impl Machine {
                 .collect(),
             booted_from: boot.recovered.snapshot.as_ref().map(|snapshot| snapshot.index),
             taking: None,
-            life: boot.now.nanos() + 1,
+            booted: boot.now,
             connections: BTreeMap::new(),
         }
     }
@@ -81,7 +81,7 @@ impl Machine {
     }
 
     pub(crate) fn connection(&mut self, peer: NodeId) -> &mut Connection {
-        self.connections.entry(peer).or_default()
+        self.connections.entry(peer).or_insert_with(|| Connection::new(self.booted))
     }
 
     /// The size of the snapshot that an effect copies, if any.
@@ -107,7 +107,7 @@ impl Machine {
                     );
                 }
                 let snapshot = snapshot.map(|index| self.snapshot(index).cloned()).transpose()?;
-                let mark = self.connections.entry(to).or_default().send(self.life);
+                let mark = self.connection(to).send();
                 let (kind, payload) = Message { mark, snapshot, body }.encode(term, means, out);
                 out.push(Effect::Send { to, kind, payload, after: None });
             }

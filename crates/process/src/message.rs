@@ -2,10 +2,9 @@
 //!
 //! `term | four numbers of its meaning | mark | snapshot's index, term and length | snapshot | body`
 
-use crate::connections::Mark;
 use crate::protocol::Meaning;
 use squall_core::ids::{Index, Term};
-use squall_core::replica::{Bytes, Call, Class, Content, Effects, Function, Snapshot, numbers};
+use squall_core::replica::{Bytes, Call, Class, Content, Effects, Function, Mark, Snapshot, numbers};
 
 /// The kind of a message is this plus the number of its function. No adapter of Squall uses these kinds.
 const FIRST_KIND: u8 = 100;

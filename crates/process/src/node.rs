@@ -11,7 +11,7 @@ use crate::message::Message;
 use crate::program::Children;
 use crate::protocol::{self, Effect, Input, Start, State, hex};
 use squall_core::ids::{Index, NodeId, Term};
-use squall_core::replica::{self, Boot, EffectCheck, Effects, Members, Replica, Role};
+use squall_core::replica::{self, Arrival, Boot, EffectCheck, Effects, Members, Replica, Role};
 use squall_core::time::{Duration, LocalTime};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -84,11 +84,11 @@ impl Node {
 
     fn receive(&mut self, from: NodeId, payload: &[u8]) {
         let Some(Message { mark, snapshot, body }) = Message::decode(payload) else { return };
-        let mut reconnected = false;
-        if self.uses_connections {
-            let Some(has_broken) = self.machine.connection(from).receive(mark) else { return };
-            reconnected = has_broken;
-        }
+        let reconnected = match self.uses_connections.then(|| self.machine.connection(from).receive(mark)) {
+            None | Some(Arrival::InOrder) => false,
+            Some(Arrival::Reconnected) => true,
+            Some(Arrival::Stale) => return,
+        };
         if let Some(snapshot) = snapshot {
             self.machine.snapshot_received(snapshot);
         }

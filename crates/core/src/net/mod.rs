@@ -44,6 +44,13 @@ pub enum Fate {
     Afflicted(Box<FaultEffects>),
 }
 
+impl Fate {
+    /// Whether the message is lost at random, by its link or by a fault.
+    pub(crate) fn is_lost(&self) -> bool {
+        matches!(self, Self::Lost) || matches!(self, Self::Afflicted(effects) if effects.lost)
+    }
+}
+
 /// The number of a directed link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LinkId(u32);
@@ -297,6 +304,14 @@ impl Network {
     /// The greatest latency of a link, without faults and queues.
     pub(crate) fn longest_latency(&self, id: LinkId) -> Duration {
         self.models[self.links[id.0 as usize].model as usize].latency.max()
+    }
+
+    /// The median latency of a link, without faults and queues.
+    pub(crate) fn median_latency(&self, id: LinkId) -> Duration {
+        match self.models[self.links[id.0 as usize].model as usize].latency {
+            Distribution::Normal { mean, .. } => mean,
+            latency => latency.sample(u64::MAX / 2),
+        }
     }
 
     /// Begins a fault that affects the messages on this link.

@@ -43,6 +43,7 @@
 //!   through if they are the software's only heartbeats.
 
 mod checked;
+mod connection;
 mod content;
 mod declarations;
 mod disk_part;
@@ -60,6 +61,8 @@ mod system;
 mod votes;
 
 pub(crate) use checked::checked;
+#[doc(hidden)]
+pub use connection::{Arrival, Connection, Mark};
 pub use content::Content;
 pub use declarations::{Hidden, Rule, Topic};
 pub use disk_part::DiskPart;
@@ -191,7 +194,8 @@ pub trait Software {
     }
 
     /// Whether its nodes talk over connections, such as those of TCP. No message between two nodes then
-    /// overtakes another or arrives twice. Messages are still lost, as when a connection breaks.
+    /// overtakes another or arrives twice. Its replicas learn of breaks from a
+    /// [`Connection`] for each peer.
     #[doc(hidden)]
     fn uses_connections(&self) -> bool {
         false

@@ -3,11 +3,14 @@
 
 use super::{Event, World};
 use crate::ids::{Address, NodeId};
-use crate::net::{Fate, Slot};
+use crate::net::{Fate, Frame, Slot};
 use crate::replica::Call;
 use crate::rpc::frame;
 use crate::time::{Duration, Time};
 use crate::trace::{Act, Body, Impact, Loss, Observer, Origin, Setting};
+
+/// How often a connection sends a lost message again before it breaks.
+const RETRANSMISSIONS: u64 = 3;
 
 impl<O: Observer> World<'_, O> {
     /// Sends the messages that a host or client has handed over.
@@ -57,7 +60,7 @@ impl<O: Observer> World<'_, O> {
             }
             Fate::Lost => {
                 self.report_message(slot, Impact::Dropped, Origin::Setting(Setting::Loss));
-                self.wire().lose(slot, Loss::Random);
+                self.lose_at_random(slot);
             }
             Fate::Afflicted(effects) => self.send_with_faults(slot, &effects),
             Fate::Arrives(delay, second) => {
@@ -73,6 +76,28 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
+    /// Loses a message, unless its link is a connection. That sends it again, a round trip after each loss.
+    #[cold]
+    pub(super) fn lose_at_random(&mut self, slot: Slot) {
+        let Frame { link, from, to, .. } = *self.frames.get(slot);
+        let retransmissions = if self.network.is_connection(link) { RETRANSMISSIONS } else { 0 };
+        for losses in 1..=retransmissions {
+            self.trace.act_on_link(Act::Lost, from, to);
+            let fate = self.network.send(link, (from, to), self.length(slot), self.now);
+            if fate.is_lost() {
+                continue;
+            }
+
+            // This message and all later ones wait until the new copy can have arrived.
+            let latency = self.network.median_latency(link);
+            let waited = latency.saturating_mul(2 * losses);
+            self.network.in_order(link, self.now + waited.saturating_add(latency));
+            self.record_fate(slot, |to, kind| Body::Delayed { to, kind, by_ns: waited.nanos() });
+            return self.send_frame(slot, fate);
+        }
+        self.wire().lose(slot, Loss::Random);
+    }
+
     /// Records what happens to a message on its way. `body` gets its receiver and kind.
     pub(super) fn record_fate(&mut self, slot: Slot, body: impl FnOnce(Address, u8) -> Body) {
         let frame = self.frames.get(slot);
@@ -80,12 +105,12 @@ impl<O: Observer> World<'_, O> {
     }
 
     /// Lets a copy of a message arrive after `delay`, and records that as [`record_fate`](Self::record_fate)
-    /// does. A connection delivers no copies.
+    /// does. A connection discards the copy.
     pub(super) fn send_copy(&mut self, slot: Slot, delay: Duration, body: fn(Address, u8) -> Body) {
+        self.record_fate(slot, body);
         if self.network.is_connection(self.frames.get(slot).link) {
             return;
         }
-        self.record_fate(slot, body);
         let copy = self.frames.duplicate(slot);
         self.push(self.now + delay, Event::Arrival(copy));
     }

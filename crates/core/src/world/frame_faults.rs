@@ -6,7 +6,7 @@ use crate::net::{FaultEffects, Slot, alter};
 use crate::plan::Corruption;
 use crate::rng::below;
 use crate::time::Duration;
-use crate::trace::{Body, CorruptionKind, Loss, Observer};
+use crate::trace::{Body, CorruptionKind, Observer};
 
 impl<O: Observer> World<'_, O> {
     /// Uses tags so short that some corrupted messages pass.
@@ -21,7 +21,7 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn send_with_faults(&mut self, slot: Slot, effects: &FaultEffects) {
         self.report_frame_faults(slot);
         if effects.lost {
-            return self.wire().lose(slot, Loss::Random);
+            return self.lose_at_random(slot);
         }
         self.report_slow_link(slot, effects.delay);
         for &(old, delay) in &effects.replayed {
