@@ -27,7 +27,7 @@ use crate::rng::Stream;
 use crate::rpc::breaker::Breaker;
 use crate::rpc::{Calls, Owed};
 use crate::time::Time;
-use crate::trace::{Body, Observer, StopReason, kept};
+use crate::trace::{Act, Body, Observer, StopReason, kept};
 use std::collections::VecDeque;
 
 /// A running process.
@@ -132,6 +132,9 @@ impl Process {
         let mut replica = replica.inspect_err(|why| {
             wire.trace.effect(id.into(), Body::BootRefused { message: kept(why.0.as_bytes()) });
         })?;
+        if recovered.genesis.is_none() && replica.is_stand_in() {
+            wire.trace.act(Act::KeptSilent, id);
+        }
         if setup.software.needs_effect_check() {
             replica = checked(replica, id, recovered, effects);
         }

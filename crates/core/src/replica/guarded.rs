@@ -23,6 +23,10 @@ impl Replica for Silent {
     fn copy(&self) -> Option<Box<dyn Replica>> {
         Some(Box::new(Self))
     }
+
+    fn is_stand_in(&self) -> bool {
+        true
+    }
 }
 
 /// The replica that `make` returns, with a guard: if it panics, only its process ends, with the panic's

@@ -295,6 +295,12 @@ pub trait Replica {
     /// Obeys an operator. [`Input::Wake`] follows at once. Other software than Squall's Raft gets only
     /// [`Order::ShutDown`].
     fn obey(&mut self, _now: LocalTime, _order: Order) {}
+
+    /// Whether this is [`Silent`], which runs none of the software's code.
+    #[doc(hidden)]
+    fn is_stand_in(&self) -> bool {
+        false
+    }
 }
 
 /// What an operator or a failure detector tells one server to do.

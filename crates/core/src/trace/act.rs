@@ -93,4 +93,6 @@ acts! {
     /// A corrupted or forged message passed all checks.
     Believed = "messages_believed", "message", "believed";
     Denied = "messages_denied", "message", "denied";
+    /// A node had a blank disk, and a silent stand-in took the place of its software.
+    KeptSilent = "starts_withheld", "start", "withheld";
 }

@@ -57,7 +57,22 @@ pub(super) fn of_run(plan: &Plan, metrics: &Metrics, report: &Report) -> Vec<Eff
     let faults = faults::of_run(plan, metrics, report);
     let mut effects: Vec<Effect> = faults.iter().map(|fault| fault.effect(report.end())).collect();
     effects.extend(defences::ALL.iter().filter_map(|defence| defence.effect(plan, &metrics.acts)));
+    effects.extend(of_blank_disks(metrics));
     effects
+}
+
+/// Says that software was kept from a blank disk. Otherwise its own defence would seem to have worked.
+fn of_blank_disks(metrics: &Metrics) -> Option<Effect> {
+    let starts = metrics.acts.unclaimed(Act::KeptSilent);
+    (starts > 0).then(|| Effect {
+        name: "blank disk".into(),
+        action: None,
+        took_effect: false,
+        text: "the software was not started from it: Squall kept its node silent, so only the other nodes \
+               were tested; `Amnesia` starts it"
+            .into(),
+        counts: vec![(Act::KeptSilent, starts)],
+    })
 }
 
 /// The effects that a report shows without its plan and its judges.
