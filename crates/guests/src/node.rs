@@ -1,12 +1,12 @@
-//! One server: an instance of the module, stepped with one input at a time. Whatever goes wrong inside ends
-//! it with a message.
+//! One server: an instance of the module, stepped with one input at a time. A trap or an exceeded limit ends
+//! it with a message. An impossible effect ends the run, as for any adapter.
 
 use crate::file_system::FileSystem;
 use crate::input;
 use crate::module::{Loaded, Parts, at};
 use crate::output::{Storage, Wrong, output};
 use crate::work_budget::Budget;
-use squall::ids::{Index, WriteId};
+use squall::ids::{Index, NodeId, WriteId};
 use squall::replica::{
     Boot, Effect, EffectCheck, Effects, Input, Members, Order, Replica, Topic, Unrecoverable,
 };
@@ -18,6 +18,7 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// A server.
 pub(super) struct Node {
+    id: NodeId,
     loaded: Arc<Loaded>,
     /// Wasmtime needs the right to change an instance even to read its globals.
     parts: RefCell<Parts>,
@@ -65,24 +66,34 @@ impl Node {
         let (now, check) = (boot.now.nanos(), EffectCheck::new(boot.recovered));
         let snapshot = boot.recovered.snapshot.as_ref().map_or(0, |snapshot| snapshot.data.len());
         let budget = Budget::new(now, [check.bytes(), snapshot as u64, stored.len() as u64]);
-        let node = loaded.start(now, chance, files).and_then(|parts| Self::new(loaded, parts, check, budget));
+        let node = loaded
+            .start(now, chance, files)
+            .and_then(|parts| Self::new(boot.id, loaded, parts, check, budget));
         let mut node = node.map_err(|error| Unrecoverable(format!("no instance can be made: {error}")))?;
         (node.input, node.history) = (laid_out, xxh3_64(stored));
         match node.take(out) {
             Err(Wrong::Unrecoverable(why)) => Err(Unrecoverable(why)),
-            Err(Wrong::Senseless(what)) => {
+            Err(Wrong::Failed(what)) => {
                 node.end(&what, out);
                 Ok(node)
             }
+            Err(Wrong::Impossible(why)) => EffectCheck::break_off(node.id, &why),
             Ok(()) => Ok(node),
         }
     }
 
-    fn new(loaded: &Arc<Loaded>, mut parts: Parts, check: EffectCheck, budget: Budget) -> Result<Self> {
+    fn new(
+        id: NodeId,
+        loaded: &Arc<Loaded>,
+        mut parts: Parts,
+        check: EffectCheck,
+        budget: Budget,
+    ) -> Result<Self> {
         let step = parts.instance.get_typed_func(&mut parts.store, "squall_step")?;
         let buffer = parts.instance.get_typed_func(&mut parts.store, "squall_buffer")?;
         let (written, input) = (WriteId::ZERO, Vec::new());
         Ok(Self {
+            id,
             loaded: loaded.clone(),
             parts: RefCell::new(parts),
             step,
@@ -101,12 +112,12 @@ impl Node {
 
     /// Passes the encoded input to the guest, and reads its effects.
     fn take(&mut self, out: &mut Effects) -> std::result::Result<(), Wrong> {
-        let place = self.call_unless_endless().map_err(|error| {
-            Wrong::Senseless(self.parts.get_mut().why(&error, || self.budget.out_of_fuel()))
-        })?;
+        let place = self
+            .call_unless_endless()
+            .map_err(|error| Wrong::Failed(self.parts.get_mut().why(&error, || self.budget.out_of_fuel())))?;
         let parts = self.parts.get_mut();
         let (memory, host) = parts.memory.data_and_store_mut(&mut parts.store);
-        let outside = || Wrong::Senseless("it pointed outside of its memory".into());
+        let outside = || Wrong::Failed("it pointed outside of its memory".into());
         let storage = Storage { files: host.files.as_mut(), saves: self.loaded.about.saves };
         output(
             at(memory, place).ok_or_else(outside)?,
@@ -185,16 +196,19 @@ impl Replica for Node {
             true => input::shut_down(now, &mut self.input),
             false => input::input(now, &input, &mut self.input),
         }
-        if let Err(Wrong::Unrecoverable(what) | Wrong::Senseless(what)) = self.take(out) {
-            self.end(&what, out);
-        } else if matches!(input, Input::Wake) && !shuts_down && is_due_again(now, out) {
-            self.end(EffectCheck::DUE_AGAIN, out);
+        match self.take(out) {
+            Err(Wrong::Unrecoverable(what) | Wrong::Failed(what)) => self.end(&what, out),
+            Err(Wrong::Impossible(why)) => EffectCheck::break_off(self.id, &why),
+            Ok(()) if input == Input::Wake && !shuts_down && is_due_again(now, out) => {
+                EffectCheck::break_off(self.id, EffectCheck::DUE_AGAIN)
+            }
+            Ok(()) => {}
         }
     }
 
     fn copy(&self) -> Option<Box<dyn Replica>> {
         let parts = self.loaded.copy(&mut self.parts.borrow_mut())?;
-        let new = Self::new(&self.loaded, parts, self.check.clone(), self.budget.clone()).ok()?;
+        let new = Self::new(self.id, &self.loaded, parts, self.check.clone(), self.budget.clone()).ok()?;
         let Self { room, written, is_dead, has_to_shut_down, history, final_words, .. } = *self;
         Some(Box::new(Self { room, written, is_dead, has_to_shut_down, history, final_words, ..new }))
     }

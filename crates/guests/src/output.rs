@@ -45,13 +45,15 @@ pub(super) struct Storage<'a> {
 pub(super) enum Wrong {
     /// It can't start, for this reason.
     Unrecoverable(String),
-    /// The output is invalid, for this reason.
-    Senseless(String),
+    /// It has trapped, or exceeded a limit. That is a finding.
+    Failed(String),
+    /// No host could carry the output out. That is its adapter's mistake.
+    Impossible(String),
 }
 
 impl From<String> for Wrong {
     fn from(what: String) -> Self {
-        Self::Senseless(what)
+        Self::Failed(what)
     }
 }
 
@@ -63,7 +65,7 @@ type Read<T> = Result<T, Wrong>;
 impl<'a> Reader<'a> {
     fn take(&mut self, count: usize) -> Read<&'a [u8]> {
         let (taken, rest) = self.0.split_at_checked(count).ok_or_else(|| {
-            Wrong::Senseless("what it wants done ends in the middle; is it made with the package of this version of Squall?".into())
+            Wrong::Impossible("what it wants done ends in the middle; is it made with the package of this version of Squall?".into())
         })?;
         self.0 = rest;
         Ok(taken)
@@ -93,7 +95,9 @@ impl<'a> Reader<'a> {
     fn snapshot_index(&mut self) -> Read<Index> {
         let index = self.index()?;
         if index.0 > u64::MAX - (1 << 32) {
-            return Err(format!("it has a snapshot at entry {index}, which no log can reach").into());
+            return Err(Wrong::Impossible(format!(
+                "it has a snapshot at entry {index}, which no log can reach"
+            )));
         }
         Ok(index)
     }
@@ -107,20 +111,20 @@ impl<'a> Reader<'a> {
         match self.u32()? {
             0 => Ok(None),
             id @ 1..=255 => Ok(Some(NodeId(id))),
-            id => {
-                Err(Wrong::Senseless(format!("it speaks of node {id}, and nodes have numbers from 1 to 255")))
-            }
+            id => Err(Wrong::Impossible(format!(
+                "it speaks of node {id}, and nodes have numbers from 1 to 255"
+            ))),
         }
     }
 
     fn somebody(&mut self) -> Read<NodeId> {
-        self.node()?.ok_or_else(|| Wrong::Senseless("it speaks of node 0, and nodes count from 1".into()))
+        self.node()?.ok_or_else(|| Wrong::Impossible("it speaks of node 0, and nodes count from 1".into()))
     }
 
     /// Reads a number, and returns the choice at that place.
     fn one_of<T: Copy>(&mut self, all: &[T]) -> Read<T> {
         let number = self.u8()?;
-        let unknown = || Wrong::Senseless(format!("it says {number} where there are {} choices", all.len()));
+        let unknown = || Wrong::Impossible(format!("it says {number} where there are {} choices", all.len()));
         all.get(usize::from(number)).copied().ok_or_else(unknown)
     }
 }
@@ -160,9 +164,8 @@ pub(super) fn output(
                 continue;
             }
             SAVE if !saves => {
-                return Err("it saves, but has not declared that; in Go, set `Traits.Saves`"
-                    .to_owned()
-                    .into());
+                let why = "it saves, but has not declared that; in Go, set `Traits.Saves`";
+                return Err(Wrong::Impossible(why.into()));
             }
             tag @ (2..=6 | SYNC | SAVE) => {
                 let write = write(tag, &mut from, files.as_deref_mut(), out)?;
@@ -174,18 +177,17 @@ pub(super) fn output(
         if let Effect::Send { after: Some(after), .. } = effect {
             awaited = awaited.max(after);
         }
-        check
-            .follow(&effect, out)
-            .map_err(|why| format!("its adapter reported {}: {why}", EffectCheck::IMPOSSIBLE))?;
+        check.follow(&effect, out).map_err(Wrong::Impossible)?;
         budget.pay_for_effect(&effect, out, check)?;
         out.push(effect);
     }
     if awaited > *written {
         let (awaited, written) = (awaited.0, written.0);
-        return Err(format!("a message waits for write {awaited}, and it has made {written} writes").into());
+        let why = format!("a message waits for write {awaited}, and it has made {written} writes");
+        return Err(Wrong::Impossible(why));
     }
     if files.is_some_and(|files| files.has_writes()) {
-        return Err(Wrong::Senseless(
+        return Err(Wrong::Impossible(
             "it synced a file without reporting the write; in Go, build without `-ldflags=-s`".into(),
         ));
     }
@@ -231,16 +233,15 @@ fn write(tag: u8, from: &mut Reader<'_>, files: Option<&mut FileSystem>, out: &m
             let (index, term) = (from.snapshot_index()?, Term(from.u64()?));
             let (membership, data) = (from.data()?, from.data()?);
             if Membership::decode(membership).is_none() {
-                return Err(Wrong::Senseless("the members of its snapshot are none".into()));
+                return Err(Wrong::Impossible("the members of its snapshot are none".into()));
             }
             Write::Snapshot { index, term, membership: out.bytes(membership), data: out.bytes(data) }
         }
         SAVE => Write::Files(out.bytes(from.data()?)),
         SYNC => {
             let synced = files.and_then(FileSystem::take_write);
-            Write::Files(
-                out.bytes(&synced.ok_or_else(|| "it reports a sync that it has not made".to_owned())?),
-            )
+            let not_made = || Wrong::Impossible("it reports a sync that it has not made".into());
+            Write::Files(out.bytes(&synced.ok_or_else(not_made)?))
         }
         _ => Write::CompactTo(from.index()?),
     })
@@ -277,7 +278,7 @@ fn other(tag: u8, from: &mut Reader<'_>, out: &mut Effects) -> Read<Effect> {
         15 => {
             let (index, members) = (from.index()?, from.data()?);
             if Members::decode(members).is_none() {
-                return Err(Wrong::Senseless("the members that it names are none".into()));
+                return Err(Wrong::Impossible("the members that it names are none".into()));
             }
             Effect::Membership { index, members: out.bytes(members) }
         }
@@ -295,7 +296,7 @@ fn other(tag: u8, from: &mut Reader<'_>, out: &mut Effects) -> Read<Effect> {
         READ_ROUND => Effect::ReadRound { round: from.u64()?, reads: from.u32()? },
         FAILED => return Err(Wrong::Unrecoverable(String::from_utf8_lossy(from.data()?).into_owned())),
         tag => {
-            return Err(Wrong::Senseless(format!(
+            return Err(Wrong::Impossible(format!(
                 "it wants something done that has the number {tag}, which nothing has"
             )));
         }
@@ -328,7 +329,7 @@ fn change(from: &mut Reader<'_>) -> Read<Change> {
         (3, Some(new)) => Ok(Change::Replace { old: node, new }),
         (4, _) => Ok(Change::AddVoter(node)),
         (5, _) => Ok(Change::Demote(node)),
-        _ => Err(Wrong::Senseless("it speaks of a change that there is not".into())),
+        _ => Err(Wrong::Impossible("it speaks of a change that there is not".into())),
     }
 }
 

@@ -13,6 +13,11 @@ fn assert_fails(name: &str, guest: &Guest, words: &str) {
     assert_ends(name, &guest.bytes(), 1, words);
 }
 
+/// Expects an impossible effect, which is no verdict.
+fn assert_refused(name: &str, guest: &Guest, words: &str) {
+    assert_ends(name, &guest.bytes(), 2, words);
+}
+
 /// Runs a scenario with these fields, which has to end with this exit code and these words.
 fn assert_runs(name: &str, guest: &Guest, fields: &str, code: i32, words: &str) {
     let file = format!("{}/{name}", env!("CARGO_TARGET_TMPDIR"));
@@ -113,7 +118,7 @@ fn steps_share_their_fuel() {
     });
     assert_fails("busy", &busy, RATE);
     assert_fails("restless", &Guest::stepping(|code| code.wake_in(1)), RATE);
-    assert_fails("due", &Guest::stepping(|code| code.wake_in(0)), "it asks to be woken at once");
+    assert_refused("due", &Guest::stepping(|code| code.wake_in(0)), "it asks to be woken at once");
     let (write, snapshot) = ([&[2][..], &[0; 12]].concat(), [&[11][..], &[0; 8]].concat());
     assert_fails("snapshots", &Guest { effects: snapshot, ..Guest::default() }, RATE);
     let instant = r#"duration: "1s", cluster: (voters: 1, disk: (flush: Constant("0ms")))"#;
@@ -175,7 +180,7 @@ fn syncs_that_wait_are_limited() {
         open(code, 4 << 20);
         code.repeat(100, |code| code.call("fd_sync", &[4]));
     });
-    assert_fails("unreported", &same, "without reporting the write");
+    assert_refused("unreported", &same, "without reporting the write");
     assert_fails("reported", &Guest { effects: vec![19; 100], ..same }, SYNCS);
 }
 
@@ -190,5 +195,7 @@ fn effects_are_limited() {
     let awake = Guest::stepping(|code| code.wake_in(1_000_000));
     let loud = Guest { more_pages: 160, effects: send(0, 10 << 20), more_output: 10 << 20, ..awake };
     assert_fails("loud", &loud, "the limit of output");
-    assert_fails("held", &Guest { effects: send(9, 0), ..Guest::default() }, "a message waits for write 9");
+    assert_refused("held", &Guest { effects: send(9, 0), ..Guest::default() }, "a message waits for write 9");
+    let snapshot = Guest { effects: [&[11][..], &7_u64.to_le_bytes()].concat(), ..Guest::default() };
+    assert_refused("unapplied", &snapshot, "an impossible effect of n1: it asks for a snapshot at entry 7");
 }

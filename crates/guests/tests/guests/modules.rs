@@ -67,7 +67,10 @@ pub(super) fn squall(arguments: &str, code: i32, words: &str) -> String {
 #[test]
 fn two_builds_of_a_module_are_told_apart() {
     let _ = std::fs::remove_dir_all(concat!(env!("CARGO_TARGET_TMPDIR"), "/built"));
-    let builds = [module(ABOUT, WASI, |_| {}), module(ABOUT, WASI, |step| _ = step.nop())];
+    let builds = [
+        module(ABOUT, WASI, |step| _ = step.unreachable()),
+        module(ABOUT, WASI, |step| _ = step.nop().unreachable()),
+    ];
     let [old, new] = builds.each_ref().map(|bytes| format!("test, module {:016x}", xxh3_64(bytes)));
     let fuzz = "fuzz quick --seeds 0..2 --shard 1/1 --out built --implementation built.wasm";
     let study = "study lan-crash --seeds 0..2 --out built/study --implementation built.wasm";
@@ -89,11 +92,16 @@ fn two_builds_of_a_module_are_told_apart() {
 }
 
 #[test]
-fn endless_loops_traps_and_nonsense_are_verdicts() {
+fn endless_loops_and_traps_are_verdicts() {
     let endless = module(ABOUT, WASI, |step| _ = step.loop_(BlockType::Empty).br(0).end());
     assert_ends("endless", &endless, 1, "an endless loop");
     assert_ends("trap", &module(ABOUT, WASI, |step| _ = step.unreachable()), 1, "unreachable");
-    assert_ends("nonsense", &module(ABOUT, WASI, |_| {}), 1, "ends in the middle");
+}
+
+#[test]
+fn nonsense_is_no_verdict_on_the_library() {
+    let text = assert_ends("nonsense", &module(ABOUT, WASI, |_| {}), 2, "ends in the middle");
+    assert!(text.contains("the adapter reported an impossible effect of n1"), "{text}");
 }
 
 #[test]

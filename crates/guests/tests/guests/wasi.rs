@@ -217,7 +217,7 @@ fn a_write_with_the_sync_flag_is_a_sync() {
         open(code, 0, "a", [CREAT, ALL, SYNC]);
         write(code, 0, 4, "x");
     });
-    assert_ends("flagged", &guest.bytes(), 1, "it synced a file without reporting the write");
+    assert_ends("flagged", &guest.bytes(), 2, "it synced a file without reporting the write");
 }
 
 #[test]
