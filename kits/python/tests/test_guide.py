@@ -45,14 +45,24 @@ def test_a_sync_blocks_the_node(voters: int) -> None:
     squall("run test.ron", code=1)
 
 
+def test_a_report_says_that_a_wiped_node_was_not_started() -> None:
+    said = "no effect: blank disk: the software was not started from it"
+    scenario('faults: [(at: "1s", for: "100ms", do: Wipe(Node(2)))]')
+    assert said in squall("run test.ron", code=0)
+    assert said not in squall("run test.ron", None, code=0)
+
+
 def test_connections_keep_the_order_and_report_each_gap() -> None:
     edit('if __name__ == "__main__":', COUNTING)
     edit('serve(Raft, "small-raft 1")', 'serve(Counting, "counting", connections=True)')
     network = 'network: (default: (latency: Uniform("1ms", "80ms"), duplicate: 0.3, loss: {}))'
-    for loss in [0, 0.1]:
-        scenario(network.format(loss))
+    duplicates = ", expect: [Sometimes(FrameDuplicated)]"
+
+    # A connection repeats what is lost, and breaks only if that fails several times.
+    for loss, breaks in [(0, False), (0.1, False), (0.5, True)]:
+        scenario(network.format(loss) + duplicates)
         squall("run test.ron", code=0)
-        assert Path("reconnected").exists() == (loss > 0)
+        assert Path("reconnected").exists() == breaks
 
     edit("connections=True", "connections=False")
     assert "out of order" in squall("run test.ron", code=1)
