@@ -10,8 +10,8 @@ use crate::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::{self, Progress};
-use squall_judges::report::Host;
 use squall_judges::report::format::counted;
+use squall_judges::report::{Host, shell_word};
 use std::ops::ControlFlow;
 
 pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
@@ -72,7 +72,8 @@ fn print_skipped(work: &Work, implementation: Implementation, output: &Output) {
         let name = implementation.name();
         output.diagnose(&format_args!(
             "error: {scenarios} not run: `{name}` can't express {them}\n\
-             help: `squall check --implementation {name}` shows why"
+             help: `squall check --implementation {}` shows why",
+            shell_word(name)
         ));
     }
     for input in &work.invalid {
