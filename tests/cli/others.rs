@@ -299,7 +299,7 @@ fn what_became_of_each_request_for_votes_is_told() {
     let told = asks("scenarios/leader-crash.ron", "OmniPaxos", "2");
     assert!(
         told.contains(
-            "n1 asks for votes in term 2001: granted by n2 n3 n4; no answer from n5 (the receiver is"
+            "n1 asks for votes in term 2001: granted by n2 n4; no answer yet from n3; no answer from n5"
         ),
         "{told}"
     );

@@ -4,9 +4,6 @@
 
 use super::ballots::{CONFIGURATION, ballot};
 use super::entry::Record;
-use super::inbox::Receipt;
-use super::links::Mark;
-use super::parts::Part;
 use super::wire::{encode_head, encode_message};
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
@@ -17,9 +14,8 @@ use omnipaxos::messages::sequence_paxos::{
     AcceptDecide, Accepted, Decide, NotAccepted, PaxosMessage, PaxosMsg, Prepare, PrepareReq, Promise,
 };
 use omnipaxos::util::SequenceNumber;
-use squall_core::replica::Status;
+use squall_core::replica::{Mark, Status};
 use squall_core::rng::{Expansion, below};
-use squall_core::time::LocalTime;
 
 /// Appends the payload of a forged message. Returns its kind.
 pub(super) fn forge(overheard: Status, words: &mut Expansion, payload: &mut Vec<u8>) -> u8 {
@@ -60,14 +56,6 @@ pub(super) fn forge(overheard: Status, words: &mut Expansion, payload: &mut Vec<
         7 => paxos(PaxosMsg::NotAccepted(NotAccepted { n })),
         _ => paxos(PaxosMsg::Decide(Decide { n, seq_num, decided_idx })),
     };
-    let mark = Mark {
-        life: 1,
-        meant_for: 0,
-        session: 0,
-        number: 1,
-        at: LocalTime::ZERO,
-        receipt: Receipt::default(),
-    };
-    encode_head(&mark, Part::WHOLE, overheard.term, payload);
+    encode_head(Mark::default(), overheard.term, payload);
     encode_message(&message, payload).expect("one of those that are sent")
 }

@@ -12,10 +12,10 @@
 //!   the last entry of each log accepted in that ballot, so after a crash the last entry's term gives the
 //!   accepted round. The disk also keeps the decided index, as the crate's own storage does: with it a leader
 //!   sends a restarted server only what follows it.
-//! - **Links.** The crate expects links that keep the order and lose nothing within a session, as TCP
-//!   provides, and wants to be told when a session is lost. Squall's messages are lost, duplicated and
-//!   reordered. So the adapter builds such sessions (`links`), sends lost messages again (`outbox`), and
-//!   splits those that are too long (`parts`).
+//! - **Links.** The crate expects sessions that keep the order and lose nothing, as TCP provides, and both
+//!   ends have to be told when a session was lost. It notices a missing `AcceptDecide` only at the next one,
+//!   and never repeats an `Accepted` or a `Decide`. So its nodes use Squall's connections. Heartbeats have
+//!   their own, or else a follower would give its leader up while it is sent a long log.
 //! - **Time** is counted in heartbeats (`rounds`).
 //! - **Proposals** are not forwarded: a server that does not lead refers clients to its leader.
 //! - **Panics.** The crate panics when it finds an assumption violated. Only that replica's process ends
@@ -28,16 +28,10 @@
 mod ballots;
 mod entry;
 mod forged;
-mod inbox;
-mod links;
 mod log;
 mod node;
-mod outbox;
-mod parts;
 mod plausibility;
-mod round_trip;
 mod rounds;
-mod window;
 mod wire;
 
 use squall_core::ids::Index;
@@ -79,6 +73,14 @@ impl Software for OmniPaxosSoftware {
 
     fn forge(&self, overheard: Status, words: &mut Expansion, payload: &mut Vec<u8>) -> u8 {
         forged::forge(overheard, words, payload)
+    }
+
+    fn uses_connections(&self) -> bool {
+        true
+    }
+
+    fn is_urgent(&self, kind: u8) -> bool {
+        wire::is_heartbeat(kind)
     }
 
     fn needs_effect_check(&self) -> bool {

@@ -2,22 +2,17 @@
 
 use super::ballots;
 use super::entry::Record;
-use super::inbox::Turn;
-use super::links::{Arrival, Link, Mark};
 use super::log::{Log, Store};
-use super::outbox::Frame;
-use super::parts::{self, Part};
 use super::rounds::{self, Ticks};
-use super::wire::{self, ACKNOWLEDGEMENT, HEAD};
+use super::wire::{self, HEAD, HEARTBEAT_REQUEST, KEEP_ALIVE};
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
-use omnipaxos::messages::ballot_leader_election::HeartbeatMsg;
-use omnipaxos::messages::sequence_paxos::PaxosMsg;
+use omnipaxos::messages::sequence_paxos::{PaxosMessage, PaxosMsg};
 use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig};
 use squall_core::ids::{Index, NodeId, RequestId, Term, WriteId};
 use squall_core::replica::{
-    Boot, Effect, Effects, Input, Members, ReadBy, ReadRight, Reads, Refusal, Replica, Role, Status,
-    Unrecoverable, VoteRefusal,
+    Arrival, Boot, Connection, Effect, Effects, Input, Members, ReadBy, ReadRight, Reads, Refusal, Replica,
+    Role, Status, Unrecoverable, VoteRefusal,
 };
 use squall_core::rng::Stream;
 use squall_core::time::LocalTime;
@@ -34,7 +29,8 @@ pub(super) struct Node {
     id: NodeId,
     omni: OmniPaxos<Record, Store>,
     log: Rc<RefCell<Log>>,
-    links: Vec<Link>,
+    /// For each node the connection for the log, and the one for heartbeats.
+    connections: Vec<[Connection; 2]>,
     /// The other members.
     peers: Vec<NodeId>,
     ticks: Ticks,
@@ -61,7 +57,7 @@ impl Replica for Node {
     fn step(&mut self, now: LocalTime, input: Input<'_>, out: &mut Effects) {
         match input {
             Input::Wake => self.wake(now),
-            Input::Receive { from, kind, payload } => self.receive(from, kind, payload, now, out),
+            Input::Receive { from, kind, payload } => self.receive(from, kind, payload, out),
             Input::Persisted(write) => self.durable = self.durable.max(write),
             Input::Propose { request, command } => self.propose(request, command, out),
             Input::Read { request } => self.read(request, out),
@@ -72,7 +68,7 @@ impl Replica for Node {
         }
         self.process_output(out);
         self.report_status(out);
-        self.serve_links(now, out);
+        out.deadline = Some(self.ticks.next());
     }
 
     fn words_drawn(&self) -> u64 {
@@ -101,7 +97,9 @@ impl Node {
         let server = ServerConfig {
             pid: u64::from(boot.id.0),
             election_tick_timeout: rounds::round(boot.options),
-            resend_message_tick_timeout: 1,
+            // Each loss is reported as a lost session, so nothing has to be repeated. And the answer to a
+            // repeated promise would be a whole log, behind the one that is still on its way.
+            resend_message_tick_timeout: u64::MAX,
             buffer_size: 16,
             batch_size: 1,
             flush_batch_tick_timeout: u64::MAX,
@@ -112,14 +110,12 @@ impl Node {
             .map_err(|error| Unrecoverable(error.to_string()))?;
         let mut stream = boot.stream.clone();
         let ticks = Ticks::new(boot.options, boot.now, stream.word());
-        // The start time identifies this start. A session has the protocol's patience.
-        let (life, patience) = (boot.now.nanos().saturating_add(1), boot.options.election_timeout.0);
         let slots = members.voters.iter().map(|node| node.slot() + 1).max().unwrap_or(0);
         let mut node = Self {
             id: boot.id,
             omni,
             log,
-            links: std::iter::repeat_with(|| Link::new(life, patience)).take(slots).collect(),
+            connections: vec![[Connection::new(boot.now), Connection::new(boot.now)]; slots],
             peers,
             ticks,
             stream,
@@ -147,72 +143,37 @@ impl Node {
             self.omni.try_become_leader();
             self.omni.try_become_leader();
         }
-        if !self.ticks.is_due(now) {
-            return;
+        if self.ticks.is_due(now) {
+            self.omni.tick();
         }
-        for peer in &self.peers {
-            if self.links[peer.slot()].is_lost(now) {
-                self.omni.reconnected(u64::from(peer.0));
-            }
-        }
-        self.omni.tick();
     }
 
-    fn receive(&mut self, from: NodeId, kind: u8, payload: &[u8], now: LocalTime, out: &mut Effects) {
-        let Some((mark, ..)) = wire::head(payload).filter(|_| self.peers.contains(&from)) else { return };
-        let link = &mut self.links[from.slot()];
-        match link.receive(&mark, now) {
+    fn receive(&mut self, from: NodeId, kind: u8, payload: &[u8], out: &mut Effects) {
+        // A message that can't be read leaves a gap in its connection.
+        let Some((mark, _)) = wire::head(payload).filter(|_| self.peers.contains(&from)) else { return };
+        let message = wire::decode(kind, &payload[HEAD..], from, self.id);
+        if message.is_none() && kind != KEEP_ALIVE {
+            return;
+        }
+
+        // Lost heartbeats leave nothing to repair.
+        match self.connection(from, kind).receive(mark) {
             Arrival::Stale => return,
-            Arrival::Same => {}
-            Arrival::NewSession => self.omni.reconnected(u64::from(from.0)),
-            Arrival::Restarted => return self.omni.reconnected(u64::from(from.0)),
+            Arrival::Reconnected if !wire::is_heartbeat(kind) => self.omni.reconnected(u64::from(from.0)),
+            Arrival::Reconnected | Arrival::InOrder => {}
         }
-        if mark.number == 0 {
-            return self.hand_on(from, kind, payload, out);
-        }
-        match link.inbox.classify(&mark, now) {
-            Turn::Past => return,
-            Turn::Early => return link.inbox.keep(mark.number, kind, payload),
-            Turn::Next => self.hand_on(from, kind, payload, out),
-        }
-        while let Some((kind, payload)) = self.links[from.slot()].inbox.take() {
-            self.hand_on(from, kind, &payload, out);
-        }
-    }
 
-    /// Hands a message on to the crate once all of its parts have arrived.
-    fn hand_on(&mut self, from: NodeId, kind: u8, payload: &[u8], out: &mut Effects) {
-        let Some((mark, part, _)) = wire::head(payload) else { return };
-        let bytes = &payload[HEAD..];
-        let complete = if mark.number == 0 {
-            Some(bytes.into())
-        } else {
-            self.links[from.slot()].inbox.incoming.take(part, bytes)
-        };
-        let Some(message) = complete.and_then(|bytes| wire::decode(kind, &bytes, from, self.id)) else {
-            return;
-        };
-        match &message {
-            Message::BLE(heartbeat) => {
-                let link = &mut self.links[from.slot()];
-                let is_new = match &heartbeat.msg {
-                    HeartbeatMsg::Request(request) => link.is_new_request(request.round),
-                    HeartbeatMsg::Reply(reply) => link.is_new_reply(reply.round),
-                };
-                if !is_new {
-                    return;
-                }
-            }
-            Message::SequencePaxos(paxos) => {
-                if let PaxosMsg::Prepare(prepare) = &paxos.msg
-                    && prepare.n < self.omni.get_promise()
-                {
-                    let why = VoteRefusal::TermPast;
-                    out.push(Effect::VoteRefused { candidate: from, pre_vote: false, why });
-                }
-            }
+        let Some(message) = message else { return };
+        if let Message::SequencePaxos(PaxosMessage { msg: PaxosMsg::Prepare(prepare), .. }) = &message
+            && prepare.n < self.omni.get_promise()
+        {
+            out.push(Effect::VoteRefused { candidate: from, pre_vote: false, why: VoteRefusal::TermPast });
         }
         self.omni.handle_incoming(message);
+    }
+
+    fn connection(&mut self, peer: NodeId, kind: u8) -> &mut Connection {
+        &mut self.connections[peer.slot()][usize::from(wire::is_heartbeat(kind))]
     }
 
     fn propose(&mut self, request: RequestId, command: &[u8], out: &mut Effects) {
@@ -261,13 +222,12 @@ impl Node {
         let after = (self.issued > self.durable).then_some(self.issued);
         let term = ballots::term(&self.omni.get_promise());
         for message in outgoing.drain(..) {
-            self.queue(&message, after, term);
+            self.send(&message, after, term, out);
         }
         self.outgoing = outgoing;
     }
 
-    /// Queues a message for its link.
-    fn queue(&mut self, message: &Message<Record>, after: Option<WriteId>, term: Term) {
+    fn send(&mut self, message: &Message<Record>, after: Option<WriteId>, term: Term, out: &mut Effects) {
         let mut bytes = Vec::new();
         let Some(kind) = wire::encode_message(message, &mut bytes) else {
             // Another server leads, and the crate forwards the waiting entry to it.
@@ -275,40 +235,18 @@ impl Node {
             return;
         };
         let receiver = message.get_receiver();
-        let Some(to) = self.peers.iter().find(|peer| u64::from(peer.0) == receiver) else { return };
-        let link = &mut self.links[to.slot()];
-        let frame = |part, message| Frame { kind, part, term, message, after };
-        if matches!(message, Message::BLE(_)) {
-            return link.heartbeats.push(frame(Part::WHOLE, bytes.into()));
-        }
-        if wire::is_repeated(kind) && link.is_repetition(kind, &bytes) {
-            return;
-        }
-        for (part, bytes) in parts::cut(&bytes) {
-            link.outbox.keep(frame(part, bytes.into()));
-        }
-    }
+        let Some(&to) = self.peers.iter().find(|peer| u64::from(peer.0) == receiver) else { return };
 
-    /// Sends frames and acknowledgements that are due, and sets the deadline.
-    fn serve_links(&mut self, now: LocalTime, out: &mut Effects) {
-        let mut deadline = self.ticks.next();
-        for &to in &self.peers {
-            let link = &mut self.links[to.slot()];
-            while let Some((mark, frame, after)) = link.send(self.durable, now) {
-                send(to, &mark, frame, after, out);
-            }
-            for frame in std::mem::take(&mut link.heartbeats) {
-                let mark = link.mark(0, frame.after, now);
-                send(to, &mark, &frame, frame.after, out);
-            }
-            link.leave(self.durable, now);
-            if let Some(mark) = link.acknowledgement(now) {
-                let payload = out.write(|buffer| wire::encode_head(&mark, Part::WHOLE, Term::ZERO, buffer));
-                out.push(Effect::Send { to, kind: ACKNOWLEDGEMENT, payload, after: None });
-            }
-            deadline = link.due().map_or(deadline, |due| due.min(deadline));
+        // A break shows only with the next message, so each round puts one on the connection for the log.
+        let keep_alive = (kind == HEARTBEAT_REQUEST).then_some((KEEP_ALIVE, &[][..]));
+        for (kind, bytes) in [(kind, &bytes[..])].into_iter().chain(keep_alive) {
+            let mark = self.connection(to, kind).send();
+            let payload = out.write(|buffer| {
+                wire::encode_head(mark, term, buffer);
+                buffer.extend_from_slice(bytes);
+            });
+            out.push(Effect::Send { to, kind, payload, after });
         }
-        out.deadline = Some(deadline);
     }
 
     /// Applies newly decided entries.
@@ -364,12 +302,4 @@ impl Node {
         }
         out.status = self.status();
     }
-}
-
-fn send(to: NodeId, mark: &Mark, frame: &Frame, after: Option<WriteId>, out: &mut Effects) {
-    let payload = out.write(|buffer| {
-        wire::encode_head(mark, frame.part, frame.term, buffer);
-        buffer.extend_from_slice(&frame.message);
-    });
-    out.push(Effect::Send { to, kind: frame.kind, payload, after });
 }

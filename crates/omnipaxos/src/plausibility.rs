@@ -2,8 +2,7 @@
 
 use super::ballots;
 use super::entry::Record;
-use super::parts::Part;
-use super::wire::{ACKNOWLEDGEMENT, HEAD, all_ballots, decode, head};
+use super::wire::{HEAD, KEEP_ALIVE, all_ballots, decode, head};
 use omnipaxos::messages::Message;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::util::LogSync;
@@ -15,15 +14,12 @@ const FURTHEST: u64 = 1_000 << 20;
 
 /// The first flaw of a payload, for a replica of this status.
 pub(super) fn examine(kind: u8, payload: &[u8], status: &Status) -> Result<(), Flaw> {
-    let (_, part, term) = head(payload).ok_or(Flaw::Undecodable)?;
+    let (_, term) = head(payload).ok_or(Flaw::Undecodable)?;
     let furthest = Term(status.term.0.saturating_add(FURTHEST));
-    if part != Part::WHOLE && term > furthest {
-        return Err(Flaw::TermJump);
-    }
-    // A single part can't be judged.
-    if kind == ACKNOWLEDGEMENT || part != Part::WHOLE {
+    if kind == KEEP_ALIVE {
         return Ok(());
     }
+
     // Sender and receiver make no difference here.
     let message = decode(kind, &payload[HEAD..], NodeId(1), NodeId(2)).ok_or(Flaw::Undecodable)?;
     if term > furthest || !all_ballots(&message, |ballot| ballots::term(ballot) <= furthest) {

@@ -1,10 +1,9 @@
 //! Converts time to ticks, which the crate counts.
 //!
-//! A tick is a heartbeat interval of the scenario: with each one the crate repeats what was not answered. A
-//! round, in which servers ask each other for heartbeats, takes the minimum election timeout, rounded up to
-//! whole ticks. The first tick comes at a random time within a heartbeat interval, so that servers that start
-//! together don't tick together. A process that was paused finds one tick due, not all that it has missed,
-//! like a ticker that drops ticks.
+//! A tick is a heartbeat interval of the scenario. A round, in which servers ask each other for heartbeats,
+//! takes the minimum election timeout, rounded up to whole ticks. The first tick comes at a random time
+//! within a heartbeat interval, so that servers that start together don't tick together. A process that was
+//! paused finds one tick due, not all that it has missed, like a ticker that drops ticks.
 
 use squall_core::replica::Options;
 use squall_core::rng::below;

@@ -1,15 +1,11 @@
-//! The wire form of frames: a head for the session, and the crate's messages in postcard.
+//! The wire form of messages: a head for the connection, and the crate's message in postcard.
 //!
-//! `check: u32 | session: u32 | life: u64 | meant for: u64 | number: u64 | at: u64 | received up to: u64 |
-//! sent: u64 | term: u64 | message`. The check is a checksum of the rest of the head, as in TCP. The term is
-//! that of the ballot that the sender has promised. The highest two bits of the number say whether the frame
-//! carries only a part of its message. Sender, receiver and kind are in Squall's own message header.
+//! `check: u32 | life: u64 | number: u64 | breaks: u64 | term: u64 | message`. The check is a checksum of the
+//! rest of the head, as in TCP. The term is that of the ballot that the sender has promised. Sender, receiver
+//! and kind are in Squall's own message header.
 
 use super::ballots;
 use super::entry::Record;
-use super::inbox::Receipt;
-use super::links::Mark;
-use super::parts::Part;
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::ballot_leader_election::{BLEMessage, HeartbeatMsg};
@@ -17,10 +13,9 @@ use omnipaxos::messages::sequence_paxos::{PaxosMessage, PaxosMsg};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use squall_core::ids::{NodeId, Term};
-use squall_core::replica::{Call, Class, Function};
-use squall_core::time::LocalTime;
+use squall_core::replica::{Call, Class, Function, Mark, numbers};
 
-/// The kinds of frames. No other implementation uses these numbers.
+/// The kinds of messages. No other implementation uses these numbers.
 pub(super) const HEARTBEAT_REQUEST: u8 = 64;
 pub(super) const HEARTBEAT_REPLY: u8 = 65;
 pub(super) const PREPARE_REQUEST: u8 = 66;
@@ -31,16 +26,11 @@ pub(super) const ACCEPT_DECIDE: u8 = 70;
 pub(super) const ACCEPTED: u8 = 71;
 pub(super) const NOT_ACCEPTED: u8 = 72;
 pub(super) const DECIDE: u8 = 73;
-/// A head without a message, which only acknowledges.
-pub(super) const ACKNOWLEDGEMENT: u8 = 74;
+/// A head without a message. It shows the receiver whether the messages before it have arrived.
+pub(super) const KEEP_ALIVE: u8 = 74;
 
 /// The length of the head.
-pub(super) const HEAD: usize = 64;
-
-/// Flag in the number: the next frame continues the message.
-const MORE: u64 = 1 << 63;
-/// Flag in the number: an earlier frame has begun the message.
-const CONTINUES: u64 = 1 << 62;
+pub(super) const HEAD: usize = 36;
 
 /// The name of a kind.
 pub(super) const fn name(kind: u8) -> &'static str {
@@ -55,14 +45,14 @@ pub(super) const fn name(kind: u8) -> &'static str {
         ACCEPTED => "Accepted",
         NOT_ACCEPTED => "NotAccepted",
         DECIDE => "Decide",
-        ACKNOWLEDGEMENT => "Acknowledgement",
+        KEEP_ALIVE => "KeepAlive",
         _ => "unknown",
     }
 }
 
-/// Whether the crate repeats messages of this kind until they are answered.
-pub(super) const fn is_repeated(kind: u8) -> bool {
-    matches!(kind, PREPARE_REQUEST | PREPARE | PROMISE)
+/// Whether a kind belongs to the election of leaders, and not to the log.
+pub(super) const fn is_heartbeat(kind: u8) -> bool {
+    matches!(kind, HEARTBEAT_REQUEST | HEARTBEAT_REPLY)
 }
 
 /// Appends a message without a head. Returns its kind; `None` for those that are never sent here.
@@ -89,15 +79,11 @@ pub(super) fn encode_message(message: &Message<Record>, buffer: &mut Vec<u8>) ->
     })
 }
 
-/// Appends the head of a frame of a server that has promised the ballot of this term. A frame without a
-/// message has term 0, since it does not wait until the promise is durable.
-pub(super) fn encode_head(mark: &Mark, part: Part, term: Term, buffer: &mut Vec<u8>) {
+/// Appends the head of a message of a server that has promised the ballot of this term.
+pub(super) fn encode_head(mark: Mark, term: Term, buffer: &mut Vec<u8>) {
     let start = buffer.len();
-    let Mark { life, meant_for, session, number, at, receipt } = *mark;
-    let number = number | (MORE * u64::from(part.more)) | (CONTINUES * u64::from(part.continues));
     buffer.extend_from_slice(&[0; 4]);
-    buffer.extend_from_slice(&session.to_le_bytes());
-    for field in [life, meant_for, number, at.nanos(), receipt.upto, receipt.sent.nanos(), term.0] {
+    for field in [mark.life, mark.number, mark.breaks, term.0] {
         buffer.extend_from_slice(&field.to_le_bytes());
     }
     let check = crc32c::crc32c(&buffer[start + 4..]);
@@ -111,22 +97,12 @@ fn encode(kind: u8, message: &impl Serialize, buffer: &mut Vec<u8>) -> u8 {
     kind
 }
 
-/// Decodes the session data, the part and the sender's term.
-pub(super) fn head(payload: &[u8]) -> Option<(Mark, Part, Term)> {
-    let (head, _) = payload.split_first_chunk::<HEAD>()?;
-    let check = u32::from_le_bytes(*head.first_chunk()?);
-    let session = u32::from_le_bytes(*head[4..].first_chunk()?);
-    let mut fields =
-        head[8..].chunks_exact(8).map_while(|bytes| bytes.first_chunk()).copied().map(u64::from_le_bytes);
-    let mut next = || fields.next();
-    let (life, meant_for, number) = (next()?, next()?, next()?);
-    let part = Part { continues: number & CONTINUES != 0, more: number & MORE != 0 };
-    let number = number & !(CONTINUES | MORE);
-    let at = LocalTime::from_nanos(next()?);
-    let receipt = Receipt { upto: next()?, sent: LocalTime::from_nanos(next()?) };
-    let mark = Mark { life, meant_for, session, number, at, receipt };
-    let has_place = number > 0 || part == Part::WHOLE;
-    (crc32c::crc32c(&head[4..]) == check && life > 0 && has_place).then_some((mark, part, Term(next()?)))
+/// Decodes the mark of the connection and the sender's term.
+pub(super) fn head(payload: &[u8]) -> Option<(Mark, Term)> {
+    let (check, fields) = payload.get(..HEAD)?.split_first_chunk()?;
+    let ([life, number, breaks, term], _) = numbers(fields)?;
+    let is_intact = crc32c::crc32c(fields) == u32::from_le_bytes(*check);
+    is_intact.then_some((Mark { life, number, breaks }, Term(term)))
 }
 
 /// Decodes a message. `None` for anything that no replica sends.
@@ -188,22 +164,22 @@ pub(super) fn all_ballots(message: &Message<Record>, passes: impl Fn(&Ballot) ->
     }
 }
 
-/// What a frame of this kind and payload is.
+/// What a message of this kind and payload is.
 ///
 /// No reply is tied to a role: all servers ask each other for heartbeats, a leader waits for promises as long
-/// as it leads, and a frame that was dropped for coming late would be missing in its session.
+/// as it leads, and a message that was dropped for coming late would break its connection.
 pub(super) fn classify(kind: u8, payload: &[u8]) -> Option<Class> {
-    let (_, part, term) = head(payload)?;
+    let (_, term) = head(payload)?;
     let (call, function) = match kind {
         HEARTBEAT_REQUEST => (Call::Request, Some(Function::Heartbeat)),
         HEARTBEAT_REPLY | PROMISE | ACCEPTED | NOT_ACCEPTED => (Call::Response, None),
-        PREPARE_REQUEST | ACKNOWLEDGEMENT => (Call::Notice, None),
+        PREPARE_REQUEST | KEEP_ALIVE => (Call::Notice, None),
         PREPARE => (Call::Request, Some(Function::RequestVote)),
         ACCEPT_SYNC | ACCEPT_DECIDE => (Call::Request, Some(Function::AppendEntries)),
         DECIDE => (Call::Notice, Some(Function::Heartbeat)),
         _ => return None,
     };
-    Some(Class { call, term, grants_vote: kind == PROMISE && !part.more, function })
+    Some(Class { call, term, grants_vote: kind == PROMISE, function })
 }
 
 #[cfg(test)]
@@ -212,14 +188,10 @@ mod tests {
 
     #[test]
     fn a_head_is_decoded_exactly_or_not_at_all() {
-        let at = |nanos| LocalTime::from_nanos(nanos);
-        let receipt = Receipt { upto: 6 << 40, sent: at(7 << 40) };
-        let mark =
-            Mark { life: 1 << 40, meant_for: 2 << 40, session: 3, number: 4 << 40, at: at(5 << 40), receipt };
+        let mark = Mark { life: 1 << 40, number: 2 << 40, breaks: 3 << 40 };
         let mut bytes = Vec::new();
-        let part = Part { continues: true, more: true };
-        encode_head(&mark, part, Term(8002), &mut bytes);
-        assert_eq!((bytes.len(), head(&bytes)), (HEAD, Some((mark, part, Term(8002)))));
+        encode_head(mark, Term(8002), &mut bytes);
+        assert_eq!((bytes.len(), head(&bytes)), (HEAD, Some((mark, Term(8002)))));
         assert_eq!(head(&bytes[..HEAD - 1]), None);
         for place in 0..HEAD {
             let mut other = bytes.clone();

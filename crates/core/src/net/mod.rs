@@ -65,8 +65,9 @@ pub struct Network {
     /// Number of active cuts and clogs.
     interruptions: u32,
     frame_faults: FrameFaults,
-    /// When the last message of each link between nodes arrives; empty unless these are connections.
-    last_arrivals: Vec<Time>,
+    /// When the last message of each link between nodes arrives, and the last urgent one. Empty unless these
+    /// links are connections.
+    last_arrivals: Vec<[Time; 2]>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -177,7 +178,7 @@ impl Network {
 
     /// Makes the links between nodes connections, which neither reorder nor repeat messages.
     pub(crate) fn connect_nodes(&mut self) {
-        self.last_arrivals = vec![Time::ZERO; self.nodes * self.nodes];
+        self.last_arrivals = vec![[Time::ZERO; 2]; self.nodes * self.nodes];
     }
 
     /// Whether a link is a connection.
@@ -186,8 +187,9 @@ impl Network {
     }
 
     /// When a message arrives that is `due` at this time. On a connection it waits for those before it.
-    pub(crate) fn in_order(&mut self, id: LinkId, due: Time) -> Time {
+    pub(crate) fn in_order(&mut self, id: LinkId, is_urgent: bool, due: Time) -> Time {
         let Some(last) = self.last_arrivals.get_mut(id.0 as usize) else { return due };
+        let last = &mut last[usize::from(is_urgent)];
         *last = due.max(*last);
         *last
     }
@@ -243,6 +245,22 @@ impl Network {
         } else {
             self.fate(id, words, bytes, now)
         }
+    }
+
+    /// Like [`send`](Self::send), for a message that passes those which wait for bandwidth.
+    #[cold]
+    pub(crate) fn send_first(
+        &mut self,
+        id: LinkId,
+        ends: (Address, Address),
+        bytes: usize,
+        now: Time,
+    ) -> Fate {
+        let queue_ends = std::mem::replace(&mut self.links[id.0 as usize].free_at, now);
+        let fate = self.send(id, ends, bytes, now);
+        let link = &mut self.links[id.0 as usize];
+        link.free_at = queue_ends.max(now) + link.free_at.since(now);
+        fate
     }
 
     #[inline(always)]
@@ -505,6 +523,14 @@ mod tests {
             11,
             "each direction has its own queue"
         );
+    }
+
+    #[test]
+    fn an_urgent_message_passes_the_queue_but_takes_bandwidth() {
+        let (mut network, id, ends) = network(Some(1000));
+        assert_eq!(delay(network.send(id, ends, 100, Time::ZERO)), 101);
+        assert_eq!(delay(network.send_first(id, ends, 10, Time::ZERO)), 11);
+        assert_eq!(delay(network.send(id, ends, 10, Time::ZERO)), 121);
     }
 
     #[test]

@@ -201,6 +201,12 @@ pub trait Software {
         false
     }
 
+    /// Whether messages of this kind have a second connection, so that they don't wait behind long ones.
+    #[doc(hidden)]
+    fn is_urgent(&self, _kind: u8) -> bool {
+        false
+    }
+
     /// Whether the host has to refuse impossible effects. Squall's own adapters do without that, and modules
     /// and processes are checked while their effects are decoded.
     #[doc(hidden)]

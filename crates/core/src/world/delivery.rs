@@ -30,13 +30,27 @@ impl<O: Observer> World<'_, O> {
                 }
                 Some(delay) => self.send_frame(slot, Fate::Arrives(delay, None)),
                 None => {
-                    let (link, ends) = (frame.link, (frame.from, frame.to));
-                    let fate = self.network.send(link, ends, self.length(slot), self.now);
+                    let fate = self.draw_fate(slot);
                     self.send_frame(slot, fate);
                 }
             }
         }
         self.out.clear();
+    }
+
+    #[inline(always)]
+    fn draw_fate(&mut self, slot: Slot) -> Fate {
+        let Frame { link, from, to, .. } = *self.frames.get(slot);
+        if self.adds_delays && self.is_urgent(slot) {
+            return self.network.send_first(link, (from, to), self.length(slot), self.now);
+        }
+        self.network.send(link, (from, to), self.length(slot), self.now)
+    }
+
+    /// Whether a message takes the second connection between its nodes.
+    fn is_urgent(&self, slot: Slot) -> bool {
+        let frame = self.frames.get(slot);
+        self.network.is_connection(frame.link) && self.setup.software.is_urgent(frame.kind)
     }
 
     /// The length of a message for links and size limits. A chunk of a snapshot may stand for more bytes than
@@ -83,7 +97,7 @@ impl<O: Observer> World<'_, O> {
         let retransmissions = if self.network.is_connection(link) { RETRANSMISSIONS } else { 0 };
         for losses in 1..=retransmissions {
             self.trace.act_on_link(Act::Lost, from, to);
-            let fate = self.network.send(link, (from, to), self.length(slot), self.now);
+            let fate = self.draw_fate(slot);
             if fate.is_lost() {
                 continue;
             }
@@ -91,7 +105,7 @@ impl<O: Observer> World<'_, O> {
             // This message and all later ones wait until the new copy can have arrived.
             let latency = self.network.median_latency(link);
             let waited = latency.saturating_mul(2 * losses);
-            self.network.in_order(link, self.now + waited.saturating_add(latency));
+            self.network.in_order(link, self.is_urgent(slot), self.now + waited.saturating_add(latency));
             self.record_fate(slot, |to, kind| Body::Delayed { to, kind, by_ns: waited.nanos() });
             return self.send_frame(slot, fate);
         }
@@ -122,7 +136,8 @@ impl<O: Observer> World<'_, O> {
             return self.now + delay;
         }
         let added = self.delay_by_software(slot).saturating_add(self.take_disturbance());
-        self.network.in_order(self.frames.get(slot).link, self.now + delay.saturating_add(added))
+        let due = self.now + delay.saturating_add(added);
+        self.network.in_order(self.frames.get(slot).link, self.is_urgent(slot), due)
     }
 
     /// Records and returns the delay that the software wants for one of its messages.
