@@ -43,6 +43,7 @@
 //!   through if they are the software's only heartbeats.
 
 mod checked;
+mod connection;
 mod content;
 mod declarations;
 mod disk_part;
@@ -60,6 +61,8 @@ mod system;
 mod votes;
 
 pub(crate) use checked::checked;
+#[doc(hidden)]
+pub use connection::{Arrival, Connection, Mark};
 pub use content::Content;
 pub use declarations::{Hidden, Rule, Topic};
 pub use disk_part::DiskPart;
@@ -191,9 +194,16 @@ pub trait Software {
     }
 
     /// Whether its nodes talk over connections, such as those of TCP. No message between two nodes then
-    /// overtakes another or arrives twice. Messages are still lost, as when a connection breaks.
+    /// overtakes another or arrives twice. Its replicas learn of breaks from a
+    /// [`Connection`] for each peer.
     #[doc(hidden)]
     fn uses_connections(&self) -> bool {
+        false
+    }
+
+    /// Whether messages of this kind have a second connection, so that they don't wait behind long ones.
+    #[doc(hidden)]
+    fn is_urgent(&self, _kind: u8) -> bool {
         false
     }
 
@@ -291,6 +301,12 @@ pub trait Replica {
     /// Obeys an operator. [`Input::Wake`] follows at once. Other software than Squall's Raft gets only
     /// [`Order::ShutDown`].
     fn obey(&mut self, _now: LocalTime, _order: Order) {}
+
+    /// Whether this is [`Silent`], which runs none of the software's code.
+    #[doc(hidden)]
+    fn is_stand_in(&self) -> bool {
+        false
+    }
 }
 
 /// What an operator or a failure detector tells one server to do.
