@@ -92,9 +92,6 @@ mod import;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod incident;
 #[cfg(feature = "program")]
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod paired_runs;
-#[cfg(feature = "program")]
 mod play_server;
 #[cfg(feature = "program")]
 mod render;
@@ -168,6 +165,9 @@ pub mod report {
 /// Runs worlds: one, or many in parallel, with progress and files. A panic within a run becomes an error.
 pub mod runner {
     #[cfg(feature = "program")]
+    #[allow(deprecated, reason = "only its module is deprecated")]
+    pub use crate::advise::paired_runs::paired_runs;
+    #[cfg(feature = "program")]
     pub use crate::files::{
         LONGEST_REPORT, NewFile, is_stream, read_history, read_report, read_scenario,
         remove_unfinished_when_interrupted, report_when_interrupted,
@@ -175,8 +175,6 @@ pub mod runner {
         together::write_together,
         was_interrupted, writable_folder,
     };
-    #[cfg(feature = "program")]
-    pub use crate::paired_runs::paired_runs;
     pub use squall_fuzzer::runner::{
         ADVICE, BrokenRule, BrokenRules, Checkpoints, Decisive, Difference, FileError, Finding, Harm, Hunt,
         Hunter, IdleCandidate, Look, Options, Panicked, Progress, Proof, Proven, Prover, RandomRun,

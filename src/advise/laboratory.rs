@@ -4,8 +4,8 @@
 //! interrupts. A *trial* is a short run that measures one thing, such as an election; a [`Cell`] holds its
 //! plan and says what to measure.
 
-use super::Runs;
-use crate::{files, paired_runs};
+use super::{Runs, paired_runs};
+use crate::files;
 use squall_core::plan::{Cell, Plan};
 use squall_core::trace::Observer;
 use squall_fuzzer::runner::{self, Progress, Run};

@@ -39,11 +39,13 @@
 //!
 //! # Boundaries
 //!
-//! Only `search` and `laboratory` start runs. The other files ask for runs through a closure or a trait.
+//! Only `search` and `laboratory` start runs, those of a whole scenario as `paired_runs`. The other files ask
+//! for runs through a closure or a trait.
 //! Nothing here reads or writes a file, and no result depends on the number of threads or on the real time.
 
 mod deployment;
 mod laboratory;
+pub(crate) mod paired_runs;
 mod remedies;
 mod rounds;
 mod runs;

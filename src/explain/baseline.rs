@@ -3,9 +3,9 @@
 //! With another seed a fault may hit another node. So a remedy that acts on a node is aimed anew in each run,
 //! by that run's blame. Where it finds nothing to act on, the run stays as it is.
 
+use crate::advise::paired_runs::run;
 use crate::advise::thinning::Thinning;
 use crate::advise::{Remedy, Trial, aimed_remedies, remedies};
-use crate::paired_runs::run;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;

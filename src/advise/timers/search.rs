@@ -11,13 +11,13 @@ use super::calm_trials::{crash, horizon, quiet};
 use super::grid::grid;
 use crate::advise::deployment::stalls::stands_stalls;
 use crate::advise::laboratory::run_trial;
+use crate::advise::paired_runs::{paired_run, paired_runs};
 use crate::advise::validity::{mistake, new_warning};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better,
     other_options, other_timers, promising, rounds, thesis_rule,
 };
 use crate::files::go_on_unless;
-use crate::paired_runs::{paired_run, paired_runs};
 use squall_core::plan::{Cell, Plan};
 use squall_core::time::Duration;
 use squall_fuzzer::runner::{Progress, in_order};

@@ -1,6 +1,6 @@
 //! Runs variants of a plan with the same seeds.
 
-use crate::advise::{Runs, Trial, counted_service};
+use super::{Runs, Trial, counted_service};
 use crate::files::{go_on_unless, was_interrupted};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
