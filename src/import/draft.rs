@@ -24,6 +24,8 @@ pub(super) struct Server {
     pub(super) heartbeat: Value<Duration>,
     pub(super) election_timeout: Value<(Duration, Duration)>,
     pub(super) pre_vote: Value<bool>,
+    /// Whether its release has no pre-vote, and so refuses the setting for it.
+    pub(super) predates_pre_vote: bool,
     /// For how long its leader answers reads alone, if the system has a setting for that.
     pub(super) lease: Option<Value<Duration>>,
     /// Further fields of `raft`, which are the same for all nodes of a scenario.
@@ -70,6 +72,7 @@ impl Server {
             heartbeat,
             election_timeout,
             pre_vote,
+            predates_pre_vote: false,
             lease: None,
             options: Vec::new(),
             without_fsync: None,

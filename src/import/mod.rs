@@ -2,8 +2,9 @@
 //!
 //! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system, `tools`
 //! what reaches the servers, and `members` who they are. For each server a function of `systems` takes what
-//! Squall can simulate. `draft` writes the scenario, with the `places` and `patterns` for advice in these
-//! files. Only values that were taken are ever printed: configurations hold secrets.
+//! Squall can simulate, with the defaults of its `release`. `draft` writes the scenario, with the `places`
+//! and `patterns` for advice in these files or their `mounts`. Only values that were taken and the names of
+//! files are ever printed: configurations hold secrets.
 //!
 //! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
 //! refuses is refused.
@@ -11,8 +12,10 @@
 mod detect;
 mod draft;
 mod members;
+mod mounts;
 mod patterns;
 mod places;
+mod release;
 mod settings;
 pub(crate) mod spelling;
 mod syntax;
@@ -21,6 +24,7 @@ mod tools;
 
 pub(crate) use tools::Tool;
 
+use members::Member;
 use settings::{Setting, Settings};
 use squall_core::plan::System;
 
@@ -67,9 +71,12 @@ pub(crate) fn scenario(
         settings.choose(&member.parts);
         servers.push(systems::server(system, &reading, &mut settings)?);
     }
-    let written_as = places::written_as(system, &reading, &members, &settings);
+    let mut written_as = places::written_as(system, &reading, &members, &settings);
+    if servers.iter().any(|server| server.predates_pre_vote) {
+        written_as.insert(0, spelling::NO_PRE_VOTE.into());
+    }
+    warn_of_other_files(&mut settings, files, system, &members);
     let servers = Vec::from_iter(members.into_iter().zip(servers));
-    warn_of_other_files(&mut settings, files, system);
 
     // Squall has limits of its own, which show when the scenario is read back.
     let text = draft::write(system, &servers, &written_as, &mut settings);
@@ -83,16 +90,20 @@ pub(crate) fn scenario(
 }
 
 /// Warns if the server gets further settings from a file that is not among these.
-fn warn_of_other_files(settings: &mut Settings, files: &[(String, String)], system: System) {
-    let file_name = |path: &str| path.rsplit(['/', '\\']).next().unwrap_or(path).to_owned();
-    let is_imported = |path: &str| files.iter().any(|(file, _)| file_name(file) == file_name(path));
+fn warn_of_other_files(
+    settings: &mut Settings,
+    files: &[(String, String)],
+    system: System,
+    members: &[Member],
+) {
+    let has_unread_mount = warn_of_mounts(settings, files, system, members);
     let is_only_file = files.len() == 1;
     let names_unread_file = |setting: &&Setting| match setting.last() {
         // For etcd this is an error.
-        "config" | "config-file" | "config-dir" => {
-            setting.entry.form.is_flag() && is_only_file && system != System::Etcd
+        name if mounts::FLAGS.contains(&name) => {
+            setting.entry.form.is_flag() && is_only_file && system != System::Etcd && !has_unread_mount
         }
-        "environment-file" | "env-file" => !is_imported(&setting.entry.value),
+        "environment-file" | "env-file" => !is_imported(&setting.entry.value, files),
         _ => setting.name.contains(".env-from.") && is_only_file,
     };
 
@@ -102,4 +113,43 @@ fn warn_of_other_files(settings: &mut Settings, files: &[(String, String)], syst
             "{place}: the server may get further settings from the file that is named here. Import that too"
         ));
     }
+}
+
+/// Warns of mounted configurations that are not among these files, and returns whether there are any.
+fn warn_of_mounts(
+    settings: &mut Settings,
+    files: &[(String, String)],
+    system: System,
+    members: &[Member],
+) -> bool {
+    let has_config_map =
+        settings.all().any(|setting| setting.name == "kind" && setting.entry.value == "ConfigMap");
+    let is_unread = |mount: &mounts::Mount<'_>| match mount.kind {
+        mounts::Kind::File => !is_imported(&mount.source, files),
+        // The files in a folder are not known, so any other file may be one of them.
+        mounts::Kind::Folder => files.len() == 1,
+        mounts::Kind::ConfigMap => files.len() == 1 && !has_config_map,
+    };
+
+    let mut names = Vec::new();
+    let mut first_place = None;
+    for member in members {
+        for mount in mounts::configurations(system, &settings.of_member(&member.parts)) {
+            if is_unread(&mount) && !names.contains(&mount.name()) {
+                names.push(mount.name());
+                first_place.get_or_insert(mount.setting.place());
+            }
+        }
+    }
+
+    let Some(place) = first_place else { return false };
+    let names = names.join(", ");
+    settings.warn(format!("{place}: further settings are mounted from {names}. Import them too"));
+    true
+}
+
+/// Whether one of these files has the name at the end of a path.
+fn is_imported(path: &str, files: &[(String, String)]) -> bool {
+    let file_name = |path: &str| path.rsplit(['/', '\\']).next().unwrap_or(path).to_owned();
+    files.iter().any(|(file, _)| file_name(file) == file_name(path))
 }

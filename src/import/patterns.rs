@@ -4,34 +4,45 @@
 //! *frame* is the text that leads up to a setting: its sections in YAML, or `export ` in a script.
 
 use super::COMMAND_LINE;
+use super::mounts::Mount;
 use super::settings::{Setting, Settings, last, normalised};
 use super::spelling::{self, Key};
 use super::syntax::{Form, Style, Syntax, frame_below, indentation};
 use super::tools::Shape;
+use squall_core::collections::SortedSet;
 use squall_core::plan::System;
 
-/// A pattern, and the setting that marks its place.
+/// A pattern, and where it goes.
 pub(super) struct Pattern<'a> {
     text: String,
-    model: Option<&'a Setting>,
+    place: Place<'a>,
+}
+
+enum Place<'a> {
+    /// Where this setting, its *model*, stands.
+    Beside(&'a Setting),
+    /// In a file that was not imported, and that these words name.
+    Elsewhere(String),
+    Unknown,
 }
 
 impl<'a> Pattern<'a> {
     pub(super) const fn without_place(text: String) -> Self {
-        Self { text, model: None }
+        Self { text, place: Place::Unknown }
     }
 
     /// This text within the frame of a model.
     fn beside(model: &'a Setting, text: &str) -> Self {
-        Self { text: framed(&model.entry.frame, text), model: Some(model) }
+        Self { text: framed(&model.entry.frame, text), place: Place::Beside(model) }
     }
 
     /// The pattern as a scenario has it.
-    pub(super) fn with_place(self, settings: &Settings) -> String {
+    pub(super) fn with_place(self, system: System, settings: &Settings) -> String {
         let is_flag = self.text.starts_with('-') && !self.text.starts_with("- ");
-        let place = match self.model {
-            Some(model) if model.file != COMMAND_LINE => place(model, is_flag, settings),
-            None if settings.all().any(|setting| setting.file != COMMAND_LINE) => {
+        let place = match self.place {
+            Place::Beside(model) if model.file != COMMAND_LINE => place(model, is_flag, system, settings),
+            Place::Elsewhere(words) => words,
+            Place::Unknown if settings.all().any(|setting| setting.file != COMMAND_LINE) => {
                 let what = if is_flag { "command" } else { "configuration file" };
                 format!("each server's {what}, which Squall did not find in your files")
             }
@@ -41,37 +52,79 @@ impl<'a> Pattern<'a> {
     }
 }
 
-/// The place of a model in words. All settings of one section or command get the same line, so that their
-/// changes are printed together.
-fn place(model: &Setting, is_flag: bool, settings: &Settings) -> String {
+/// The place of a model in words. The timers of one section or command get the same place, so that their
+/// changes are printed together. It has their own lines if they are set, and otherwise the section's first.
+fn place(model: &Setting, is_flag: bool, system: System, settings: &Settings) -> String {
     let entry = &model.entry;
-    let file = if model.file == "-" { "your input".into() } else { squall_logs::printable(&model.file) };
+    let file = file_name(model);
+    let section = section_of(model, settings);
+
+    let key_of = |setting: &Setting| spelling::keys(system).iter().find(|key| setting.is_taken_as(key.name));
+    let mut lines = SortedSet::new();
+    if let Some(own) = key_of(model) {
+        let is_alike =
+            |other: &&&Setting| key_of(other).is_some_and(|key| key.is_switch() == own.is_switch());
+        lines.extend(section.iter().filter(is_alike).map(|other| other.entry.line));
+    } else if model.last().ends_with("raft-multiplier") {
+        // A tool has its own name for it.
+        lines.insert(entry.line);
+    }
 
     // YAML may have several documents, so even its top needs a line.
     let is_nested = entry.outer > 0 || entry.syntax == Syntax::Yaml || entry.frame.contains('\n');
-    if !is_flag && !is_nested {
+    if lines.is_empty() && !is_flag && !is_nested {
         return file;
     }
+    if lines.is_empty() {
+        // Vault's multiplier has to go into the block that is there.
+        let block = section.iter().find(|setting| setting.is_raft_storage());
+        lines.insert(block.or(section.first()).map_or(entry.line, |first| first.entry.line));
+    }
 
-    let mut line = entry.line;
-    for other in settings.all().filter(|other| other.part == model.part && other.entry.line <= entry.line) {
+    let lines = lines.iter().map(usize::to_string).collect::<Vec<_>>().join(",");
+    if is_flag {
+        format!("the command at {file}:{lines}")
+    } else if entry.frame.contains("containers:") {
+        format!("the container at {file}:{lines}")
+    } else {
+        format!("{file}:{lines}")
+    }
+}
+
+/// The settings in the section or the command of a model, in the order of the text. A command begins with
+/// its program.
+fn section_of<'a>(model: &Setting, settings: &'a Settings) -> Vec<&'a Setting> {
+    let entry = &model.entry;
+    let mut section = Vec::new();
+    let mut has_model = false;
+    for other in settings.all().filter(|other| other.part == model.part) {
         let is_alike = other.entry.frame == entry.frame
             && other.entry.syntax == entry.syntax
             && other.entry.is_for_others == entry.is_for_others
             && other.entry.key[..other.entry.outer] == entry.key[..entry.outer];
         if is_alike && other.begins_command() {
-            line = other.entry.line;
+            if has_model {
+                break;
+            }
+            section = vec![other];
         } else if is_alike && other.entry.form.is_flag() == entry.form.is_flag() {
-            line = line.min(other.entry.line);
+            section.push(other);
         }
+        has_model |= std::ptr::eq(other, model);
     }
-    if is_flag {
-        format!("the command at {file}:{line}")
-    } else if entry.frame.contains("containers:") {
-        format!("the container at {file}:{line}")
-    } else {
-        format!("{file}:{line}")
-    }
+    section
+}
+
+fn file_name(setting: &Setting) -> String {
+    if setting.file == "-" { "your input".into() } else { squall_logs::printable(&setting.file) }
+}
+
+/// The pattern for a key in a mounted configuration. Unless that `is_of_server`, it may be a client's.
+pub(super) fn in_mount<'a>(mount: &Mount<'_>, is_of_server: bool, system: System, key: Key) -> Pattern<'a> {
+    let doubt = if is_of_server { "" } else { ", if it is a server's" };
+    let place = format!("{} (mounted by {}){doubt}", mount.name(), file_name(mount.setting));
+    let text = if mount.source.ends_with(".json") { json(key) } else { key.usual_pattern(system) };
+    Pattern { text, place: Place::Elsewhere(place) }
 }
 
 /// The pattern for a key in the place and the style of a setting.

@@ -7,9 +7,11 @@
 //! 2. A missing one goes beside the other timers.
 //! 3. It goes where the tool takes settings for all servers.
 //! 4. It goes beside a *model*: another setting that the server is known to read.
+//! 5. It goes into the configuration that the server's container mounts.
 
 use super::detect::is_typical;
 use super::members::{Member, turns_server_on};
+use super::mounts;
 use super::patterns::{self, Pattern};
 use super::settings::{Misspelt, Setting, Settings};
 use super::spelling::{self, CONSUL_MULTIPLIER, Key};
@@ -32,7 +34,12 @@ pub(super) fn written_as(
 ) -> Vec<String> {
     let servers: Vec<Server<'_>> = members
         .iter()
-        .map(|member| Server { system, reading, settings: settings.of_member(&member.parts) })
+        .map(|member| Server {
+            system,
+            reading,
+            is_voter: member.is_voter || !matches!(system, System::Consul | System::Nomad),
+            settings: settings.of_member(&member.parts),
+        })
         .collect();
 
     let mut texts = Vec::from_iter(reading.tool.map(spelling::mention));
@@ -40,7 +47,7 @@ pub(super) fn written_as(
         let as_flag = system == System::Etcd && prefers_flag(&servers, key);
         for server in &servers {
             for pattern in server.patterns(key, as_flag) {
-                let text = pattern.with_place(settings);
+                let text = pattern.with_place(system, settings);
                 if !texts.contains(&text) {
                     texts.push(text);
                 }
@@ -81,6 +88,8 @@ fn is_of_etcd(setting: &Setting) -> bool {
 struct Server<'a> {
     system: System,
     reading: &'a Reading,
+    /// Whether it is certain to be a server, and not a client.
+    is_voter: bool,
     settings: Vec<&'a Setting>,
 }
 
@@ -115,7 +124,14 @@ impl<'a> Server<'a> {
             _ if at_home.is_some() => Vec::from_iter(at_home),
             _ => beside(self.configurations()),
         };
-        if found.is_empty() { vec![Pattern::without_place(key.usual_pattern(self.system))] } else { found }
+        if !found.is_empty() {
+            return found;
+        }
+
+        vec![match mounts::configurations(self.system, &self.settings).first() {
+            Some(mount) => patterns::in_mount(mount, self.is_voter, self.system, key),
+            None => Pattern::without_place(key.usual_pattern(self.system)),
+        }]
     }
 
     fn all(&self, is_wanted: impl Fn(&Setting) -> bool) -> Vec<&'a Setting> {
@@ -124,7 +140,7 @@ impl<'a> Server<'a> {
 
     /// The settings that the system has read as this key.
     fn taken(&self, key: &str) -> Vec<&'a Setting> {
-        self.all(|setting| setting.is_taken_as(key.trim_start_matches("storage.")))
+        self.all(|setting| setting.is_taken_as(key))
     }
 
     /// The places of another key of the advice that belongs in the same section.

@@ -31,6 +31,9 @@ const RAFT_WORDS: [&str; 11] = [
 /// Only names of at least this length are checked for typos. Shorter ones have neighbours that are no typos.
 const SHORTEST_MISTYPED: usize = 12;
 
+/// A flag is looked for in this many lines of its command.
+const LONGEST_COMMAND: usize = 100;
+
 /// The settings of all files, in order. Values are taken for one member at a time.
 pub(super) struct Settings {
     all: Vec<Setting>,
@@ -94,6 +97,17 @@ pub(super) fn last(key: &str) -> &str {
     key.rsplit('.').next().unwrap_or(key)
 }
 
+/// The line of a flag that may bear on Raft. YAML folds the lines of a long command into one, so the reader
+/// knows only where that command begins.
+fn line_of_flag(entry: &Entry, lines: &[&str]) -> Option<usize> {
+    let name = last(&entry.key);
+    if !entry.form.is_flag() || !RAFT_WORDS.iter().any(|word| name.contains(word)) {
+        return None;
+    }
+    let mut following = lines.iter().skip(entry.line.saturating_sub(1)).take(LONGEST_COMMAND);
+    Some(entry.line + following.position(|line| line.contains(name))?)
+}
+
 /// Whether the text before a name is empty or consists of whole sections, such as `storage.raft.`.
 fn is_only_sections(prefix: &str) -> bool {
     prefix.is_empty() || prefix.ends_with('.')
@@ -151,6 +165,8 @@ impl Setting {
 
     /// Whether the system has read its value as this key.
     pub(super) fn is_taken_as(&self, key: &str) -> bool {
+        // Vault's block for Raft has several names.
+        let key = key.trim_start_matches("storage.");
         self.is_taken && self.is_read_as(key, &normalised(key)) && !self.refers_to_variable()
     }
 
@@ -269,7 +285,10 @@ impl Settings {
                         .into(),
             })?;
 
-            for entry in entries {
+            let lines: Vec<&str> = text.lines().collect();
+            for mut entry in entries {
+                entry.line = line_of_flag(&entry, &lines).unwrap_or(entry.line);
+
                 // In systemd an empty `ExecStart=` discards the earlier commands, as drop-ins need.
                 if entry.key == "ExecStart" && entry.value.is_empty() {
                     all.retain(|setting: &Setting| !setting.is_of_command());

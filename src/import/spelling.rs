@@ -5,7 +5,7 @@
 //! user's files, in `written_as`. Otherwise the usual ones count.
 //!
 //! There a pattern may begin with a line that names its place, such as `# in compose.yml:4`. An item such as
-//! `# read by Compose` names the [`Tool`].
+//! `# read by Compose` names the [`Tool`], and [`NO_PRE_VOTE`] rules that setting out.
 
 use super::Tool;
 use serde::Serialize;
@@ -17,6 +17,9 @@ const WIDEST_FLAGS: usize = 60;
 
 const PLACE_MARK: &str = "# in ";
 const TOOL_MARK: &str = "# read by ";
+
+/// The item of `written_as` for a release that has no pre-vote.
+pub(super) const NO_PRE_VOTE: &str = "# a release without pre-vote";
 
 /// Lines of configuration, and where they go.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -89,6 +92,11 @@ impl Key {
         self.name.rsplit('.').next().unwrap_or(self.name)
     }
 
+    /// Whether it turns pre-vote on or off. All other keys set timers.
+    pub(super) fn is_switch(self) -> bool {
+        [PRE_VOTE, PD_PRE_VOTE, CONSUL_NO_PRE_VOTE, TIKV_PRE_VOTE].contains(&self)
+    }
+
     /// Its sections, from the outermost.
     pub(crate) fn sections(self) -> impl DoubleEndedIterator<Item = &'static str> {
         let mut names = self.name.split('.');
@@ -138,6 +146,11 @@ pub(super) fn mention(tool: &Tool) -> String {
 /// The tool that a scenario's patterns name.
 pub(crate) fn tool(patterns: &[String]) -> Option<&'static Tool> {
     patterns.iter().find_map(|pattern| Tool::named(pattern.strip_prefix(TOOL_MARK)?))
+}
+
+/// Whether a scenario's patterns say that its release has no pre-vote.
+pub(crate) fn predate_pre_vote(patterns: &[String]) -> bool {
+    patterns.iter().any(|pattern| pattern == NO_PRE_VOTE)
 }
 
 /// A pattern with its place.

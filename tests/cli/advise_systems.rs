@@ -302,3 +302,69 @@ fn an_imported_cluster_that_cannot_fail_over_fails() {
         exits(&squall(["run", &file, "--seeds", "0..20"]), exit_code);
     }
 }
+
+#[test]
+fn the_tag_of_an_image_tells_whether_there_is_pre_vote() {
+    for (settings, has_pre_vote) in [
+        ("services: {a: {image: 'consul:1.15.4', command: agent -server}}", false),
+        ("services: {a: {image: 'hashicorp/consul:1.20.1', command: agent -server}}", false),
+        ("services: {a: {image: 'hashicorp/consul:1.20', command: agent -server}}", true),
+        ("services: {a: {image: 'hub:5000/consul:latest', command: agent -server}}", true),
+        ("global: {name: consul, image: 'hashicorp/consul-enterprise:1.9.0-ent'}", false),
+        ("server: {image: 'consul:1.21.0'}\nglobal: {name: consul, image: 'consul:1.9.0'}", true),
+        ("global: {name: consul}\nclient: {image: 'consul:1.9.0'}", true),
+        ("server: {image: {tag: 1.17.2}, ha: {enabled: true, raft: {enabled: true}}}", false),
+        ("injector: {image: {tag: 1.4.2}}\nserver: {ha: {enabled: true, raft: {enabled: true}}}", true),
+        ("services: {a: {image: 'hashicorp/nomad:1.8.4'}}", false),
+        ("kind: ClusterConfiguration\netcd: {local: {imageTag: 3.4.13-0}}", false),
+    ] {
+        let plan = common::plan(&imported(&[("settings.yml", settings)]));
+        assert_eq!(plan.cluster.raft.pre_vote, has_pre_vote, "{settings}");
+    }
+}
+
+#[test]
+fn a_release_without_pre_vote_is_not_told_to_turn_it_on() {
+    // A member that comes back from a partition deposes the leader, unless there is pre-vote.
+    let advice = |tag: &str| {
+        let settings = format!("services: {{a: {{image: 'etcd:{tag}', command: etcd --name a}}}}");
+        let scenario = imported(&[("compose.yml", &settings)]);
+        let (_folder, file) = written(scenario.replace("Crash(Leader)", "Partition(isolate: Follower(1))"));
+        stdout(&squall(["advise", &file, "--seeds", "0..20", "--quiet"]))
+    };
+    assert!(advice("v3.4.1").contains("pre-vote=true"), "{}", advice("v3.4.1"));
+
+    let text = advice("v3.3.1");
+    assert!(!text.contains("pre-vote=true") && text.contains("Your release has no pre-vote"), "{text}");
+}
+
+#[test]
+fn the_servers_that_a_tool_does_not_start_are_taken_from_the_other_files() {
+    let kubeadm = ("kubeadm.yaml", "kind: ClusterConfiguration\netcd: {external: {endpoints: [a]}}");
+    let plan = common::plan(&imported(&[kubeadm, ("etcd.env", "ETCD_ELECTION_TIMEOUT=3000")]));
+    assert_eq!(plan.cluster.raft.election_timeout.0.to_string(), "3s");
+    assert!(plan.extras.written_as.iter().all(|pattern| pattern.contains("etcd.env")));
+}
+
+#[test]
+fn a_service_and_the_file_that_it_mounts_are_one_member() {
+    let service =
+        |name: &str| format!("  {name}: {{image: consul, volumes: [./{name}.hcl:/consul/config/a.hcl]}}\n");
+    let compose = format!("services:\n{}", ["a", "b", "client"].map(service).concat());
+    let plan = common::plan(&imported(&[
+        ("compose.yml", &compose),
+        ("a.hcl", "server = true\nperformance { raft_multiplier = 2 }"),
+        ("b.hcl", "server = true\nperformance { raft_multiplier = 2 }"),
+        ("client.hcl", "performance { raft_multiplier = 9 }"),
+    ]));
+    assert_eq!(plan.cluster.voters, 2);
+    assert_eq!(plan.cluster.raft.election_timeout.0.to_string(), "2s");
+    assert!(plan.extras.written_as.iter().all(|pattern| !pattern.contains("client.hcl")));
+
+    let compose = "services: {a: {image: vault, command: server, volumes: [./a.hcl:/vault/config/a.hcl]}}";
+    let scenario = imported(&[("compose.yml", compose), ("a.hcl", r#"storage "raft" { node_id = "a" }"#)]);
+    assert!(
+        scenario.contains("assumed: the settings don't say") && !scenario.contains("mounted"),
+        "{scenario}"
+    );
+}

@@ -87,6 +87,9 @@ pub(crate) struct Deployment {
     adds_pre_vote: bool,
     /// Whether pre-vote is off on some member, also with these settings.
     lacks_pre_vote: bool,
+    /// Whether that is because the release has none.
+    #[serde(skip)]
+    predates_pre_vote: bool,
     /// Whether members have different timers at present.
     timers_differ: bool,
     /// The timers that were tried, the shortest first. The present ones are among them.
@@ -158,6 +161,7 @@ impl Deployment {
             rollout,
             adds_pre_vote,
             lacks_pre_vote: !has_pre_vote(&plan),
+            predates_pre_vote: spelling::predate_pre_vote(&plan.extras.written_as),
             timers_differ: deployable::timers_differ(&plan),
             choices,
         })
@@ -186,7 +190,9 @@ fn pre_vote_helps(
     seeds: &Range<u64>,
     laboratory: &impl Laboratory,
 ) -> Option<bool> {
-    if deployable::pre_vote_value(system).is_none() || has_pre_vote(plan) {
+    let has_setting =
+        deployable::pre_vote_value(system).is_some() && !spelling::predate_pre_vote(&plan.extras.written_as);
+    if !has_setting || has_pre_vote(plan) {
         return Some(false);
     }
 

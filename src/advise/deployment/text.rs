@@ -178,7 +178,11 @@ impl Deployment {
         }
 
         let can_turn_pre_vote_on = deployable::pre_vote_value(self.like).is_some();
-        if self.lacks_pre_vote && can_turn_pre_vote_on {
+        if self.lacks_pre_vote && self.predates_pre_vote {
+            let text = "Your release has no pre-vote, so a member that was cut off may depose the leader when it \
+                        is back. Later releases have it.";
+            caveats.push(text.into());
+        } else if self.lacks_pre_vote && can_turn_pre_vote_on {
             let text = "Pre-vote is off. This scenario does not need it, but without it a member that was \
                         cut off deposes the leader when it is back.";
             caveats.push(text.into());

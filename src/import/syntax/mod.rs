@@ -15,6 +15,9 @@ const LONGEST_KEY: usize = 1_000;
 /// Maximum number of sections and lists within each other.
 const DEEPEST_NESTING: usize = 64;
 
+/// The key of the section that marks a container with a command of its own.
+pub(super) const COMMAND: &str = "[command]";
+
 /// A setting as a file has it.
 pub(super) struct Entry {
     /// With its sections before it, separated by dots. Items of a list have the list's key.

@@ -6,8 +6,8 @@
 use super::{Entry, Form, Syntax, system_of};
 
 /// Flags that need no value, of those that are taken.
-const SWITCHES: [&str; 5] =
-    ["pre-vote", "unsafe-no-fsync", "strict-reconfig-check", "server", "cluster-init"];
+const SWITCHES: [&str; 6] =
+    ["pre-vote", "unsafe-no-fsync", "strict-reconfig-check", "server", "dev", "cluster-init"];
 
 /// The flag with which k3s and RKE2 pass a setting to their etcd.
 pub(super) const ETCD_ARGUMENT: &str = "etcd-arg";

@@ -2,7 +2,9 @@
 //! flags and variables.
 
 use super::shell::{self, ETCD_ARGUMENT};
-use super::{Entry, Form, Malformed, Style, Syntax, check_depth, check_key, frame_below, joined, system_of};
+use super::{
+    COMMAND, Entry, Form, Malformed, Style, Syntax, check_depth, check_key, frame_below, joined, system_of,
+};
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -12,6 +14,9 @@ use yaml_rust2::parser::{Event, Parser};
 
 /// Keys whose values are flags or variables.
 const COMMANDS: [&str; 6] = ["command", "args", "entrypoint", "environment", "extraArgs", "extraFlags"];
+
+/// Those of them that say how a container starts.
+const STARTS: [&str; 3] = ["command", "args", "entrypoint"];
 
 /// Sections whose commands and variables are not those of the server.
 const BESIDE_SERVER: [&str; 6] =
@@ -374,7 +379,23 @@ impl List {
         } else {
             shell::entries(&words)
         };
-        self.entries.extend(entries.into_iter().map(|entry| Entry { part, frame: frame.clone(), ..entry }));
+
+        // An item such as `a=URL` in a command is the value of a flag. No variable can be added beside it.
+        let starts_program = STARTS.contains(&place.name());
+        for entry in entries {
+            let is_word = starts_program && entry.form == Form::Variable;
+            self.entries.push(Entry {
+                part,
+                frame: if is_word { String::new() } else { frame.clone() },
+                ..entry
+            });
+        }
+
+        // Even a command without flags replaces the default of its image.
+        if starts_program {
+            self.entries
+                .push(Entry { part, ..Entry::new(Syntax::Shell, Form::Section, COMMAND, "", node.line) });
+        }
 
         // `CONSUL_LOCAL_CONFIG={ .. }` holds a whole file. Splitting it into words has broken the value, so
         // its entry is replaced.

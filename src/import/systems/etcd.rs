@@ -2,11 +2,13 @@
 
 use super::super::Mistake;
 use super::super::draft::{Field, Server};
+use super::super::release;
 use super::super::settings::{Misspelt, Setting, Settings, Value};
 use super::super::syntax::{Form, Syntax};
 use super::super::tools::{K3S, Reading};
 use super::time;
 use squall_core::collections::SortedSet;
+use squall_core::plan::System;
 use squall_core::time::Duration;
 
 /// About the size of an entry with the load of the scenario.
@@ -45,9 +47,10 @@ pub(super) fn etcd(reading: &Reading, settings: &mut Settings) -> Result<Server,
     let heartbeat = settings.number("heartbeat-interval", 100 * factor, 1..=10_000)?;
     let election = settings.number("election-timeout", 1000 * factor, 1..=50_000)?;
 
-    let is_old = settings.own().any(names_release_without_pre_vote);
+    let is_old = release::is_before([3, 5, 0], System::Etcd, reading, settings);
     let pre_vote = settings.switch("pre-vote", !is_old)?;
     let mut server = embedded(settings, millis(heartbeat), millis(election), pre_vote)?;
+    server.predates_pre_vote = release::is_before([3, 4, 0], System::Etcd, reading, settings);
 
     match &server.voters {
         None => server.voters = replicas(settings),
@@ -104,18 +107,6 @@ fn keep_last_arguments(settings: &mut Settings) {
             setting.ignored = Some("a later file replaces this list; write `etcd-arg+` there to add to it");
         }
     }
-}
-
-/// Whether a setting is an image of etcd before 3.5.
-fn names_release_without_pre_vote(setting: &Setting) -> bool {
-    setting.last() == "image" && minor_version(&setting.entry.value).is_some_and(|minor| minor < 5)
-}
-
-/// The 4 in `quay.io/coreos/etcd:v3.4.13`; `None` if this is no image of etcd 3.
-fn minor_version(image: &str) -> Option<u32> {
-    let tag = image.rsplit('/').next()?.strip_prefix("etcd:")?;
-    let after_major = tag.trim_start_matches('v').strip_prefix("3.")?;
-    after_major.split(['.', '-']).next()?.parse().ok()
 }
 
 /// By PD's `server/config/config.go`.

@@ -2,20 +2,39 @@
 
 use super::super::Mistake;
 use super::super::draft::Server;
+use super::super::mounts;
+use super::super::release::{self, Release};
 use super::super::settings::{Misspelt, Setting, Settings, Value};
-use super::super::syntax::{Form, Syntax};
+use super::super::syntax::{COMMAND, Form, Syntax};
 use super::super::tools::Reading;
 use super::count;
 use squall_core::collections::SortedSet;
+use squall_core::plan::System;
 use squall_core::time::Duration;
 
-// Where real clusters differ from the scenario. Pre-vote came with hashicorp/raft 1.7.
-const CONSUL: &[&str] = &["Consul before 1.20.2 has no pre-vote. Write `pre_vote: false` for it."];
-const NOMAD: &[&str] = &["Nomad before 1.9 has no pre-vote. Write `pre_vote: false` for it."];
-const VAULT: &[&str] = &[
-    "Vault before 1.18 has no pre-vote. Write `pre_vote: false` for it.",
-    "A new leader of Vault first loads its mounts. With many of them it serves later than in the scenario.",
-];
+/// The first release of a system that has the pre-vote of hashicorp/raft 1.7.
+struct FirstWithPreVote {
+    system: System,
+    release: Release,
+    /// For a user whose settings name no earlier release.
+    note: &'static str,
+}
+
+const CONSUL: FirstWithPreVote = FirstWithPreVote {
+    system: System::Consul,
+    release: [1, 20, 2],
+    note: "Consul before 1.20.2 has no pre-vote. Write `pre_vote: false` for it.",
+};
+const NOMAD: FirstWithPreVote = FirstWithPreVote {
+    system: System::Nomad,
+    release: [1, 9, 0],
+    note: "Nomad before 1.9 has no pre-vote. Write `pre_vote: false` for it.",
+};
+const VAULT: FirstWithPreVote = FirstWithPreVote {
+    system: System::Vault,
+    release: [1, 18, 0],
+    note: "Vault before 1.18 has no pre-vote. Write `pre_vote: false` for it.",
+};
 
 /// By Consul's `agent/config/builder.go`.
 pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
@@ -37,35 +56,78 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
         );
     }
 
+    warn_of_unknown_start(reading, settings);
+    let development = settings.own().find(|setting| setting.entry.form.is_flag() && setting.name == "dev");
+    if let Some(place) = development.map(Setting::place) {
+        settings
+            .warn(format!("{place}: -dev is not simulated. It starts a single server, for development only"));
+    }
+
     let pre_vote = Value { value: !disabled.value, ..disabled };
-    Ok(Server { voters, ..scaled(multiplier, pre_vote, CONSUL) })
+    Ok(CONSUL.applied_to(Server { voters, ..scaled(multiplier, pre_vote) }, reading, settings))
+}
+
+/// Warns if the services of Compose have neither flags nor a configuration. Consul's image then starts a
+/// server for development, unless their command starts none at all.
+fn warn_of_unknown_start(reading: &Reading, settings: &mut Settings) {
+    let all: Vec<&Setting> = settings.all().collect();
+    let has_services = all.iter().any(|setting| setting.entry.form == Form::Server);
+    let configures = |setting: &&Setting| {
+        // The flags of another program, such as `tail -f`, have a single letter.
+        (setting.entry.form.is_flag() && setting.name.len() > 1) || setting.entry.syntax == Syntax::Hcl
+    };
+    let is_configured = reading.multiplier.is_some()
+        || all.iter().any(configures)
+        || !mounts::configurations(System::Consul, &all).is_empty();
+    if has_services && !is_configured {
+        settings.warn(
+            "nothing in these files starts a cluster of servers, so the scenario has Consul's defaults. Import the \
+             command or the configuration that your servers get"
+                .into(),
+        );
+    }
 }
 
 /// By Nomad's `command/agent/agent.go`.
-pub(super) fn nomad(settings: &mut Settings) -> Result<Server, Mistake> {
+pub(super) fn nomad(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Refused);
     let mut multiplier = settings.number("server.raft_multiplier", 1, 0..=10)?;
     if multiplier.value == 0 {
         multiplier = Value { value: 1, origin: multiplier.origin + ", which means 1" };
     }
-    Ok(Server {
-        voters: count(settings, "server.bootstrap_expect")?,
-        ..scaled(multiplier, assumed_pre_vote(), NOMAD)
-    })
+    let voters = count(settings, "server.bootstrap_expect")?;
+    Ok(NOMAD.applied_to(Server { voters, ..scaled(multiplier, assumed_pre_vote()) }, reading, settings))
 }
 
 /// By Vault's `physical/raft/raft.go`.
-pub(super) fn vault(settings: &mut Settings) -> Result<Server, Mistake> {
+pub(super) fn vault(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Ignored);
     refuse_second_storage(settings)?;
     keep_last_storage(settings)?;
     refuse_other_storage(settings)?;
 
     let multiplier = settings.number("raft.performance_multiplier", 5, 1..=100)?;
-    Ok(Server {
-        voters: settings.replicas(&["server.ha.replicas", "spec.replicas"]),
-        ..scaled(multiplier, assumed_pre_vote(), VAULT)
-    })
+    let voters = settings.replicas(&["server.ha.replicas", "server.replica-count", "spec.replicas"]);
+    let mut server =
+        VAULT.applied_to(Server { voters, ..scaled(multiplier, assumed_pre_vote()) }, reading, settings);
+    server.differences.push(
+        "A new leader of Vault first loads its mounts. With many of them it serves later than in the scenario.",
+    );
+    Ok(server)
+}
+
+impl FirstWithPreVote {
+    /// The server without pre-vote, if its settings name an earlier release.
+    fn applied_to(&self, mut server: Server, reading: &Reading, settings: &Settings) -> Server {
+        server.predates_pre_vote = release::is_before(self.release, self.system, reading, settings);
+        if server.predates_pre_vote {
+            server.pre_vote =
+                Value { value: false, origin: "the release of your image has no pre-vote".into() };
+        } else {
+            server.differences.push(self.note);
+        }
+        server
+    }
 }
 
 /// What helps against any second block of storage.
@@ -125,9 +187,34 @@ fn refuse_other_storage(settings: &Settings) -> Result<(), Mistake> {
         let is_dev = setting.entry.form.is_flag() && setting.name == "dev";
         is_of_storage(setting) || setting.local.starts_with("backend.") || is_dev
     });
-    let Some(other) = other else { return Ok(()) };
+    let Some(other) = other else { return refuse_default_command(settings) };
     let help = "only `storage \"raft\"` has one; if Consul or etcd stores the data, import their settings";
     Err(other.mistake("this Vault has no Raft of its own".into(), help))
+}
+
+/// Refuses a service of Compose if nothing changes its image's command, `server -dev`, or gives that a
+/// configuration. By the `Dockerfile` of hashicorp/vault.
+fn refuse_default_command(settings: &Settings) -> Result<(), Mistake> {
+    let all: Vec<&Setting> = settings.all().collect();
+    let may_start_otherwise = |setting: &&Setting| {
+        setting.entry.key == COMMAND
+            || setting.entry.syntax == Syntax::Hcl
+            || ["build", "extends", "configs", "env-file"]
+                .iter()
+                .any(|key| setting.name.split('.').any(|own| own == *key))
+    };
+    if all.iter().any(may_start_otherwise) || !mounts::configurations(System::Vault, &all).is_empty() {
+        return Ok(());
+    }
+
+    let image = all.into_iter().find(|setting| {
+        let repository = setting.entry.value.split(':').next().unwrap_or_default();
+        let is_image = setting.name.starts_with("services.") && setting.last() == "image";
+        is_image && ["vault", "hashicorp/vault"].contains(&repository)
+    });
+    let Some(image) = image else { return Ok(()) };
+    let message = "this Vault has no Raft of its own: without a command its image keeps the data in memory";
+    Err(image.mistake(message.into(), "add the file that gives it a command and a configuration"))
 }
 
 /// Says what the system does with a misspelt key in its own files.
@@ -142,9 +229,9 @@ fn assumed_pre_vote() -> Value<bool> {
 }
 
 /// By `DefaultConfig` of hashicorp/raft: timeouts of a second, and ten heartbeats in that time.
-fn scaled(multiplier: Value<u64>, pre_vote: Value<bool>, differences: &[&'static str]) -> Server {
+fn scaled(multiplier: Value<u64>, pre_vote: Value<bool>) -> Server {
     let scaled = |millis: u64| Duration::from_millis(millis * multiplier.value);
     let heartbeat = Value { value: scaled(100), origin: multiplier.origin.clone() };
     let timeout = Value { value: (scaled(1000), scaled(2000)), origin: multiplier.origin.clone() };
-    Server { differences: differences.to_vec(), ..Server::new(heartbeat, timeout, pre_vote) }
+    Server::new(heartbeat, timeout, pre_vote)
 }

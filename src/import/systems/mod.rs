@@ -15,9 +15,9 @@ use squall_core::time::Duration;
 pub(super) fn server(system: System, reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     let mut server = match system {
         System::Consul => hashicorp::consul(reading, settings),
-        System::Nomad => hashicorp::nomad(settings),
-        System::Vault => hashicorp::vault(settings),
-        System::Tikv => tikv::tikv(settings),
+        System::Nomad => hashicorp::nomad(reading, settings),
+        System::Vault => hashicorp::vault(reading, settings),
+        System::Tikv => tikv::tikv(reading, settings),
         System::Pd => etcd::pd(settings),
         _ => etcd::etcd(reading, settings),
     }?;

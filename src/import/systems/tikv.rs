@@ -2,15 +2,18 @@
 
 use super::super::Mistake;
 use super::super::draft::{Field, Server};
-use super::super::settings::{Misspelt, Setting, Settings, Value};
+use super::super::release;
+use super::super::settings::{Misspelt, Settings, Value};
 use super::super::syntax::Syntax;
+use super::super::tools::Reading;
 use super::{count, time};
+use squall_core::plan::System;
 use squall_core::time::Duration;
 
 /// The default of `raft-max-inflight-msgs`, which a scenario need not state.
 const DEFAULT_INFLIGHT: u64 = 256;
 
-pub(super) fn tikv(settings: &mut Settings) -> Result<Server, Mistake> {
+pub(super) fn tikv(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     for setting in settings.all_mut().filter(|setting| setting.entry.syntax != Syntax::Shell) {
         setting.if_misspelt = Misspelt::Ignored;
     }
@@ -32,7 +35,7 @@ pub(super) fn tikv(settings: &mut Settings) -> Result<Server, Mistake> {
         settings.switch("raftstore.prevote", true)?,
     );
     server.lease = Some(lease);
-    server.blocking_disk = blocking_disk(settings)?;
+    server.blocking_disk = blocking_disk(reading, settings)?;
 
     let inflight = settings.number("raftstore.raft-max-inflight-msgs", DEFAULT_INFLIGHT, 1..=16_384)?;
     if inflight.value != DEFAULT_INFLIGHT {
@@ -78,8 +81,8 @@ fn election_ticks(
 }
 
 /// The field `disk`, if the threads of Raft write its log themselves. That was the default before TiKV 8.
-fn blocking_disk(settings: &mut Settings) -> Result<Option<Field>, Mistake> {
-    let is_old = settings.own().filter_map(major_version).any(|major| major < 8);
+fn blocking_disk(reading: &Reading, settings: &mut Settings) -> Result<Option<Field>, Mistake> {
+    let is_old = release::is_before([8, 0, 0], System::Tikv, reading, settings);
     let default_writers = if is_old { 0 } else { 1 };
     let mut writers = settings.number("raftstore.store-io-pool-size", default_writers, 0..=1_024)?;
     if is_old {
@@ -88,17 +91,6 @@ fn blocking_disk(settings: &mut Settings) -> Result<Option<Field>, Mistake> {
 
     let blocking = Value { value: "(blocking: true)", origin: writers.origin };
     Ok((writers.value == 0).then(|| Field::new("disk", blocking)))
-}
-
-/// The major version of TiKV, if a setting names it: as the tag of an image, or for its operator.
-fn major_version(setting: &Setting) -> Option<u32> {
-    let value = setting.entry.value.as_str();
-    let version = match setting.name.as_str() {
-        "spec.version" | "spec.tikv.version" => value,
-        _ if setting.last() == "image" => value.rsplit('/').next()?.strip_prefix("tikv:")?,
-        _ => return None,
-    };
-    version.trim_start_matches('v').split('.').next()?.parse().ok()
 }
 
 /// Takes the lease. Refuses it and other timers if they don't fit the election timeout, as TiKV does.

@@ -5,12 +5,13 @@ use super::{Shape, Tool};
 use squall_core::plan::System;
 
 /// The first that fits counts, so the special ones come before the general ones.
-pub(super) const TOOLS: [&Tool; 13] = [
+pub(super) const TOOLS: [&Tool; 14] = [
     &KUBEADM,
     &K3S,
     &TIUP,
     &TIDB_OPERATOR,
     &CONSUL_CHART,
+    &BITNAMI_VAULT_CHART,
     &VAULT_CHART,
     &BITNAMI_ETCD_CHART,
     &BITNAMI_CONSUL_CHART,
@@ -217,6 +218,33 @@ const BITNAMI_CONSUL_CHART: Tool = Tool {
     restarts_servers: true,
 };
 
+/// By `values.yaml` of bitnami/vault. Unlike HashiCorp's chart, it starts Raft by default.
+const BITNAMI_VAULT_CHART: Tool = Tool {
+    name: "Bitnami's chart for Vault",
+    systems: &[System::Vault],
+    roots: CHART_ROOTS,
+    weak_signs: &[
+        "server.image.repository=bitnami !server.ha",
+        "server.replicaCount !server.ha !server.standalone",
+        "server.config !server.ha !server.standalone",
+    ],
+    rules: &[
+        ("server.enabled=false", NoRaft("server.enabled is false")),
+        ("!server.replicaCount", Servers(1)),
+        ("server.existingConfigMap", Warning(UNREAD_MAP)),
+        (
+            "!server.config",
+            Warning(
+                "server.config replaces the chart's whole text, so copy that from `helm show values` first",
+            ),
+        ),
+        ("", Home("server.config", Shape::Hcl)),
+    ],
+    apply: HELM_UPGRADE,
+    restarts_servers: true,
+    ..ANY
+};
+
 /// By the variables of that image, and the template of its `consul.json`.
 const BITNAMI_CONSUL_IMAGE: Tool = Tool {
     name: "Compose with Bitnami's Consul",
@@ -246,20 +274,23 @@ const STATIC_POD: Tool = Tool {
     ..ANY
 };
 
-/// By the update strategies of a `StatefulSet` in the API of Kubernetes.
+/// By the pages "StatefulSets" and "ConfigMaps" in the manual of Kubernetes, and the help of kubectl.
 const KUBERNETES: Tool = Tool {
     name: "Kubernetes",
     weak_signs: &["spec.template.spec.containers"],
-    apply: "Run `kubectl apply`, for one workload at a time. By default a StatefulSet then restarts one pod at a \
-            time. If only a config map has changed, also run `kubectl rollout restart`.",
+    apply: "Run `kubectl apply`, for one workload at a time, but only if its data is in a lasting volume. If only \
+            a config map has changed, also run `kubectl rollout restart`. By default a StatefulSet then restarts \
+            one pod at a time, and waits until it is ready. With the strategy `OnDelete` you have to delete each \
+            pod, and pods below a `partition` keep their old settings.",
     restarts_servers: true,
     ..ANY
 };
 
-/// By systemctl(1).
+/// By `daemon-reload` in systemctl(1) and `EnvironmentFile=` in systemd.exec(5), of systemd 252.
 const SYSTEMD: Tool = Tool {
     name: "systemd",
     weak_signs: &["[Service]"],
-    apply: "After you change a unit, run `systemctl daemon-reload`.",
+    apply: "After you change a unit, run `systemctl daemon-reload`, or a restart uses the old one. An \
+            `EnvironmentFile` is read at each start, and overrides the unit's own variables.",
     ..ANY
 };

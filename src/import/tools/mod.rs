@@ -12,6 +12,7 @@ mod known;
 pub(super) use known::K3S;
 
 use super::Mistake;
+use super::detect::is_typical;
 use super::members::Part;
 use super::settings::{Setting, Settings, Value, normalised};
 use super::syntax::{Form, Syntax};
@@ -106,21 +107,50 @@ pub(super) fn read(system: System, settings: &mut Settings) -> Result<Reading, M
             );
         }
         settings.narrow_to(&roots);
-        return tool.apply_rules(system, settings);
+        let reading = tool.apply_rules(system, settings);
+
+        // The servers that the tool does not start may be in the other files, as an external etcd is.
+        let is_of_tool = |setting: &Setting| roots.keys().any(|part| part.file == setting.part.file);
+        if let Err(no_raft) = &reading
+            && settings.all().any(|setting| !is_of_tool(setting) && is_of_own_file(system, setting))
+        {
+            settings.warn(format!("{}. So only the other files count", no_raft.message));
+            settings.remove(is_of_tool);
+            return read(system, settings);
+        }
+        return reading;
+    }
+
+    if settings.all().any(|setting| setting.name == "image.repository") {
+        settings.warn(
+            "these seem to be values for a chart that Squall does not know, so advice may find no place in them. \
+             Import the output of `helm template` instead"
+                .into(),
+        );
     }
     Ok(Reading::default())
+}
+
+/// Whether a setting is one that the system itself reads, and no value for a chart.
+fn is_of_own_file(system: System, setting: &Setting) -> bool {
+    let may_be_for_chart = setting.entry.syntax == Syntax::Yaml && setting.name.contains('.');
+    is_typical(system, setting) && setting.entry.outer == 0 && !setting.is_yaml_section() && !may_be_for_chart
 }
 
 /// Whether the settings are for a tool that starts only this system.
 pub(super) fn show(system: System, settings: &Settings) -> bool {
     TOOLS
         .iter()
-        .any(|tool| tool.systems == [system] && !tool.find_roots(system, tool.signs, settings).is_empty())
+        .any(|tool| tool.starts_only(system) && !tool.find_roots(system, tool.signs, settings).is_empty())
 }
 
 impl Tool {
     pub(super) fn named(name: &str) -> Option<&'static Self> {
         TOOLS.into_iter().find(|tool| tool.name == name)
+    }
+
+    pub(super) fn starts_only(&self, system: System) -> bool {
+        self.systems == [system]
     }
 
     /// Says what makes a change take effect. The tool is only inferred from keys, so the text names it.

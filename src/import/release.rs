@@ -1,0 +1,66 @@
+//! The release of a server, as far as its settings name one. Defaults and known keys depend on it.
+
+use super::settings::{Setting, Settings};
+use super::tools::Reading;
+use squall_core::plan::System;
+
+/// A major, a minor and a patch number.
+pub(super) type Release = [u32; 3];
+
+/// Whether the chosen member is known to run a release before this one.
+pub(super) fn is_before(release: Release, system: System, reading: &Reading, settings: &Settings) -> bool {
+    let of_server = |setting: &&Setting| !setting.entry.is_for_others && !setting.name.starts_with("client.");
+    let tags = settings.own().filter(of_server).filter_map(|setting| {
+        let tag = tag(setting, system, reading, settings)?;
+
+        // A version for the servers overrides one for all programs of a chart or an operator.
+        let is_general = setting.name.starts_with("global.") || setting.name == "spec.version";
+        Some((!is_general, tag))
+    });
+    let last = tags.max_by_key(|(is_specific, _)| *is_specific);
+    last.and_then(|(_, tag)| parse(tag)).is_some_and(|own| own < release)
+}
+
+/// The version of the system that a setting names, such as `v3.4.13`.
+fn tag<'a>(setting: &'a Setting, system: System, reading: &Reading, settings: &Settings) -> Option<&'a str> {
+    let value = setting.entry.value.as_str();
+    let is_version = match setting.name.as_str() {
+        "spec.version" | "spec.tikv.version" => system == System::Tikv,
+        "etcd.local.image-tag" => system == System::Etcd,
+
+        // A chart names its repository apart from the tag, or leaves it at the default.
+        "image.tag" | "server.image.tag" => {
+            let key = setting.name.replace(".tag", ".repository");
+            match settings.own().filter(|other| other.name == key).last() {
+                Some(repository) => is_image_of(system, &repository.entry.value),
+                None => reading.tool.is_some_and(|tool| tool.starts_only(system)),
+            }
+        }
+
+        // Vault's chart has no such key, and ignores it.
+        "global.image" if system != System::Consul => false,
+        _ if setting.last() == "image" => {
+            let (image, tag) = value.rsplit('/').next()?.split_once(':')?;
+            return is_image_of(system, image).then_some(tag);
+        }
+        _ => false,
+    };
+    is_version.then_some(value)
+}
+
+fn is_image_of(system: System, image: &str) -> bool {
+    let name = image.rsplit('/').next().unwrap_or(image);
+    name.trim_end_matches("-enterprise").eq_ignore_ascii_case(system.name())
+}
+
+/// The release in a tag such as `v1.15.4-ent`; `None` for one such as `latest`.
+fn parse(tag: &str) -> Option<Release> {
+    let numbers = tag.trim_start_matches('v').split(['-', '_', '+', '@']).next()?;
+
+    // A tag such as `1.20` moves on to each later patch.
+    let mut release = [u32::MAX; 3];
+    for (part, number) in release.iter_mut().zip(numbers.split('.')) {
+        *part = number.parse().ok()?;
+    }
+    Some(release)
+}
