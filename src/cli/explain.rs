@@ -92,8 +92,12 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     };
 
     if let Some(out) = &arguments.out {
-        write_measure(help.as_ref(), arguments.measure.map_or(1, NonZeroUsize::get), out)?;
+        let number = arguments.measure.map_or(1, NonZeroUsize::get);
+        write_measure(help.as_ref(), number, out)?;
         output.diagnose(&format!("wrote {}", out.display()));
+        if let Some(failure) = help.and_then(|help| help.remaining_failure(number - 1)) {
+            output.diagnose(&format!("warning: {failure}"));
+        }
     }
     Ok(Status::Held)
 }

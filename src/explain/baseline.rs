@@ -1,7 +1,8 @@
 //! The run of one seed without a remedy, and the runs with remedies that are compared with it.
 //!
 //! With another seed a fault may hit another node. So a remedy that acts on a node is aimed anew in each run,
-//! by that run's blame. Where it finds nothing to act on, the run stays as it is.
+//! by that run's blame. Where it finds nothing to act on, the run stays as it is. **With the explained seed a
+//! remedy runs as it was proposed**, since that is the plan that the answer names and `--out` writes.
 
 use crate::advise::paired_runs::run;
 use crate::advise::thinning::Thinning;
@@ -19,6 +20,8 @@ use std::sync::OnceLock;
 pub(super) struct Baseline {
     /// The scenario with this seed, and with its full load.
     plan: Plan,
+    /// Whether this is the scenario's own seed.
+    is_explained: bool,
     thinning: Option<Thinning>,
     cut_to: Option<Cut>,
     pub(super) trial: Trial,
@@ -44,7 +47,15 @@ impl Baseline {
         let (mut trial, report, judges) = run(Judges::new(&loaded), &plan, &loaded, outage_threshold(&plan));
         trial.cost = cost_of_run(&loaded, &report.counters);
         let report = ExtendedReport::new(report, &loaded, &judges, None);
-        Self { plan, thinning, cut_to: None, trial, report, aimed: OnceLock::new() }
+        Self {
+            plan,
+            is_explained: number == 0,
+            thinning,
+            cut_to: None,
+            trial,
+            report,
+            aimed: OnceLock::new(),
+        }
     }
 
     /// How long a run has to be to show all outages and slow periods of this one, and the waits after them.
@@ -84,7 +95,7 @@ impl Baseline {
         usual: &[FaultSource],
         most_events: Option<NonZeroU64>,
     ) -> Option<Trial> {
-        let Some([first, second]) = remedy.parts.as_deref().filter(|_| remedy.is_aimed()) else {
+        let Some([first, second]) = remedy.parts.as_deref().filter(|_| self.aims_anew(remedy)) else {
             return match self.plan_with(remedy, usual) {
                 Some(plan) => self.trial_of(plan, most_events),
                 None => Some(self.trial.clone()),
@@ -110,11 +121,15 @@ impl Baseline {
 
     /// The plan with a remedy as it is aimed in this run; `None` if it finds nothing to act on.
     fn plan_with<'a>(&'a self, remedy: &'a Remedy, usual: &[FaultSource]) -> Option<&'a Plan> {
-        if !remedy.is_aimed() {
+        if !self.aims_anew(remedy) {
             return Some(&remedy.measure.plan);
         }
         let aimed = self.aimed.get_or_init(|| aimed_remedies(&self.plan, &self.report, usual));
         Some(&remedy.among(aimed)?.measure.plan)
+    }
+
+    fn aims_anew(&self, remedy: &Remedy) -> bool {
+        remedy.is_aimed() && !self.is_explained
     }
 
     /// Runs a variant with the seed, the load and the length of this run.

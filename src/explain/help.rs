@@ -82,6 +82,13 @@ impl Help {
         self.ranking.helps.len()
     }
 
+    /// A sentence for the user if the scenario with the measure at this place fails with its own seed.
+    pub(crate) fn remaining_failure(&self, place: usize) -> Option<String> {
+        let (_, trials) = self.ranking.helps.get(place).filter(|_| self.ranking.goal.must_pass)?;
+        let reason = trials.first_failure()?;
+        Some(format!("with this measure seed {} still fails: {reason}", self.first))
+    }
+
     /// The text of the scenario with the measure at this place of the ranking.
     pub(crate) fn scenario(&self, place: usize) -> Option<String> {
         let measure = &self.ranking.helps.get(place)?.0.measure;
@@ -110,12 +117,12 @@ impl Page<'_> {
         // Of several measures that are alike, only the best is shown.
         let helps = &ranking.helps;
         let is_new = |(place, (remedy, _)): &(usize, &(Remedy, Trials))| {
-            helps[..*place].iter().all(|(better, _)| !better.is_like(remedy))
+            helps[..*place].iter().all(|(better, _)| !remedy.repeats(better))
         };
         let shown: Vec<_> = helps.iter().enumerate().filter(is_new).take(SHOWN).collect();
         for (place, (remedy, trials)) in &shown {
             let name = &remedy.measure.name;
-            let effect = effect(trials, ranking);
+            let effect = effect(trials, ranking, *first);
             let price = remedy.price.words();
             let style = if ranking.goal.must_pass && !trials.always_pass() { ODD } else { GOOD };
             self.paragraph(&format!("{}. With {name}: {effect}. Price: {price}.", place + 1), style);
@@ -199,8 +206,8 @@ fn rest(Ranking { goal, helps, others, left_out, .. }: &Ranking, helping: usize)
 /// The worst group is news only if it waits more than this many times as long as everybody.
 const CLEARLY_LONGER: f64 = 1.5;
 
-/// The figures that a measure changes.
-fn effect(trials: &Trials, ranking: &Ranking) -> String {
+/// The figures that a measure changes. `seed` is the explained one.
+fn effect(trials: &Trials, ranking: &Ranking, seed: u64) -> String {
     let present = &ranking.present;
     let time = |nanos: f64| if nanos < 1.0 { "0s".into() } else { short_mean(nanos) };
     let mut figures = Vec::new();
@@ -208,6 +215,9 @@ fn effect(trials: &Trials, ranking: &Ranking) -> String {
         let before =
             if present.passes() > 0 { format!(" instead of {}", present.passes()) } else { String::new() };
         figures.push(format!("passes in {} of {}{before}", trials.passes(), counted(trials.seeds(), "seed")));
+        if trials.passes() > 0 && trials.first_failure().is_some() {
+            figures.push(format!("but not with seed {seed}"));
+        }
     }
     let mut add = |prefix: &str, suffix: &str, [now, before]: [String; 2]| {
         if now != before {

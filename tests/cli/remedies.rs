@@ -404,3 +404,62 @@ fn clients_avoid_a_sick_member_or_wait_for_a_short_stall() {
         assert_eq!(name, expected);
     }
 }
+
+#[test]
+fn timers_that_the_assumed_stalls_speak_against_are_tried_after_a_failure() {
+    let explained = |limit: &str| {
+        let (_folder, file) = written(format!(
+            r#"(format: 1, name: "failover", duration: "45s", cluster: (like: Consul, voters: 3), {CLIENTS},
+            faults: [(id: "crash", at: "25s", do: Crash(Leader))],
+            expect: [LeaderWithin(after: Fault("crash"), bound: "{limit}")])"#
+        ));
+        let output = squall(["explain", &file, "--trials", "10", "--json"]);
+        serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["help"].take()
+    };
+
+    let help = explained("3500ms");
+    let best = &helps(&help)[0];
+    assert_eq!(best["with"], "performance { raft_multiplier = 1 }", "{help:#}");
+    assert_eq!(best["runs"]["failed"], 0, "{help:#}");
+
+    let help = explained("19s");
+    assert_eq!(help["must_pass"], false, "{help:#}");
+    assert!(!tried(&help).contains(&"performance { raft_multiplier = 1 }"), "{help:#}");
+}
+
+#[test]
+fn a_written_measure_fails_with_the_explained_seed_only_if_the_answer_says_so() {
+    let (_folder, file) = written(scenario(&format!(
+        r#"cluster: (voters: 3), {CLIENTS}, faults: [(id: "crash", at: "1s", do: Crash(Leader))],
+        expect: [LeaderWithin(after: Fault("crash"), bound: "55ms")]"#
+    )));
+    let out = format!("{file}.cured.ron");
+
+    let mut outcomes = Vec::new();
+    for seed in ["0", "1", "2", "3", "4", "5"] {
+        let output = squall(["explain", &file, "--seed", seed, "--trials", "20", "--out", &out]);
+        exits(&output, 0);
+        let fails = !squall(["run", &out]).status.success();
+        assert_eq!(stderr(&output).contains(&format!("seed {seed} still fails")), fails, "{seed}");
+
+        let text = stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ");
+        let (_, measures) = text.split_once("1. With").expect("a measure");
+        let (first, _) = measures.split_once("Price:").expect("its price");
+        assert_eq!(first.contains(&format!("but not with seed {seed}")), fails, "{text}");
+        outcomes.push(fails);
+    }
+    assert!(outcomes.contains(&true) && outcomes.contains(&false), "{outcomes:?}");
+}
+
+#[test]
+fn one_step_on_several_nodes_is_shown_once() {
+    let faults = r#"(at: "500ms", do: Crash(Nodes([4, 5]))), (at: "4s", do: Crash(Node(3)))"#;
+    let fields = available("voters: 5, spares: 1", faults);
+    let replacements = |text: &str| text.matches("replaced by a new node").count();
+    assert!(replacements(&help(&fields)["helps"].to_string()) > 1);
+
+    let (_folder, file) = written(scenario(&fields));
+    let text = stdout(&squall(["explain", &file, "--trials", "10"]));
+    let shown = text.lines().filter(|line| line.contains(". With "));
+    assert_eq!(shown.map(replacements).sum::<usize>(), 1, "{text}");
+}

@@ -84,6 +84,16 @@ impl Remedy {
         }
     }
 
+    /// Whether a reader who knows the `other` learns nothing from this one: it is like that one, or takes the
+    /// same step on another node.
+    pub(crate) fn repeats(&self, other: &Self) -> bool {
+        let step = |remedy: &Self| match remedy.kind {
+            Kind::OnNode { step, .. } if remedy.parts.is_none() => Some(step),
+            _ => None,
+        };
+        self.is_like(other) || step(self).is_some_and(|own| step(other) == Some(own))
+    }
+
     /// This remedy as it is among those that were proposed for a run with another seed.
     pub(crate) fn among<'a>(&self, proposed: &'a [Self]) -> Option<&'a Self> {
         let is_same = |other: &&Self| {
@@ -168,6 +178,9 @@ fn propose_all<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspects<
     settings::propose(plan, report, suspects, &mut proposals);
     options_and_timers::propose_options(plan, &mut proposals);
     options_and_timers::propose_timers(plan, &mut proposals);
+    if report.failed() {
+        options_and_timers::propose_risky_timers(plan, &mut proposals);
+    }
     proposals
 }
 

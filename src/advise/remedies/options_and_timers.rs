@@ -9,12 +9,16 @@ use super::proposals::Proposals;
 use crate::advise::Setting;
 use crate::advise::deployment::deployable;
 use crate::advise::deployment::stalls::{Stalls, TOLERATED};
+use crate::import::spelling;
 use squall_core::plan::{Plan, System};
 use squall_core::replica::Options;
 use squall_core::time::Duration;
 
 /// Longer election timeouts are tried at these multiples of the present ones.
 const LONGER: [u64; 2] = [2, 5];
+
+/// After a failure, shorter election timeouts are tried at these fractions of the present ones.
+const SHORTER: [u64; 2] = [2, 5];
 
 /// An option of the protocol that can be switched on.
 struct Switch {
@@ -47,8 +51,14 @@ const SWITCHES: [Switch; 3] = [
 
 /// Proposes to switch on the options that are off: first each alone, then several together.
 pub(super) fn propose_options(plan: &Plan, proposals: &mut Proposals<'_>) {
+    let mut switches = SWITCHES;
+    if spelling::predate_pre_vote(&plan.extras.written_as) {
+        let [pre_vote, ..] = &mut switches;
+        pre_vote.cost = "an upgrade to a release that has it";
+    }
+
     let off: Vec<Switch> =
-        SWITCHES.into_iter().filter(|switch| !(switch.is_on)(&plan.cluster.raft)).collect();
+        switches.into_iter().filter(|switch| !(switch.is_on)(&plan.cluster.raft)).collect();
     for alone in off.chunks(1) {
         propose_together(alone, proposals);
     }
@@ -83,6 +93,29 @@ pub(super) fn propose_timers(plan: &Plan, proposals: &mut Proposals<'_>) {
         None => {
             propose_timeouts(plan, proposals);
             propose_faster_heartbeat(plan, proposals);
+        }
+    }
+}
+
+/// Proposes the shorter timers that [`propose_timers`] leaves out, for a run that has failed. They are a poor
+/// trade for a small gain, but they may be all that meets an expectation.
+pub(super) fn propose_risky_timers(plan: &Plan, proposals: &mut Proposals<'_>) {
+    let present = Setting::of(plan);
+    let Some(system) = plan.extras.system else {
+        let divided = |time: Duration| Duration::from_nanos((time.nanos() / SHORTER[1]).max(1));
+        let [least, most, heartbeat] = [present.least, present.most, present.heartbeat].map(divided);
+        return propose_setting(plan, Setting { least, most, heartbeat }, proposals);
+    };
+
+    let stalls = Stalls::of(plan, None);
+    let shortest_first = deployable::choices(system);
+    for divisor in SHORTER {
+        let is_short_enough = |setting: &&Setting| setting.least.saturating_mul(divisor) <= present.least;
+        let Some(&setting) = shortest_first.iter().rfind(is_short_enough) else { continue };
+
+        // Only an assumption can be set aside, not a measurement.
+        if matches!(stalls, Stalls::Assumed(_)) || stalls.cautious_estimate(system, setting) <= TOLERATED {
+            propose_setting_of_system(plan, system, setting, proposals);
         }
     }
 }
@@ -146,10 +179,14 @@ fn propose_timers_of_system(plan: &Plan, system: System, proposals: &mut Proposa
     }
 
     for setting in settings {
-        let Some(name) = deployable::name(plan, system, setting) else { continue };
-        let price = Price::of_timeouts(plan, setting.least, setting.most);
-        proposals.add(Kind::Timers, name, price, |plan| *plan = deployable::with_timers(plan, setting));
+        propose_setting_of_system(plan, system, setting, proposals);
     }
+}
+
+fn propose_setting_of_system(plan: &Plan, system: System, setting: Setting, proposals: &mut Proposals<'_>) {
+    let Some(name) = deployable::name(plan, system, setting) else { return };
+    let price = Price::of_timeouts(plan, setting.least, setting.most);
+    proposals.add(Kind::Timers, name, price, |plan| *plan = deployable::with_timers(plan, setting));
 }
 
 /// Half of a time, but at least a nanosecond.

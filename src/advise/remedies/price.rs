@@ -1,6 +1,6 @@
 //! What a remedy costs, in words for the user and as an order from cheap to expensive.
 
-use crate::advise::deployment::stalls::{USUAL_STALLS, estimate_for};
+use crate::advise::deployment::stalls::{TOLERATED, USUAL_STALLS, estimate_for};
 use crate::advise::timers::text::rate;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
@@ -21,7 +21,7 @@ pub(crate) enum Burden {
     Repair,
     /// Something has to be bought.
     Hardware,
-    /// Fewer failures are tolerated.
+    /// Fewer failures are tolerated, or not even the usual stalls.
     Tolerance,
     /// Acknowledged writes may be lost.
     Data,
@@ -128,7 +128,13 @@ impl Price {
                  elections a day instead of {old_elections}, if leaders stall for a second once a day"
             )
         };
-        let price = Self { failover: Some((before, after)), ..Self::new(Burden::Risk, cost) };
+
+        // `squall advise` would take such timers back from a real system, so any repair comes before them.
+        let is_fragile = plan.extras.system.is_some()
+            && least < old_least
+            && estimate_for(plan, least, USUAL_STALLS) > TOLERATED;
+        let burden = if is_fragile { Burden::Tolerance } else { Burden::Risk };
+        let price = Self { failover: Some((before, after)), ..Self::new(burden, cost) };
 
         // Such timers may pass only because the run ends before any of them does.
         if after >= plan.duration {

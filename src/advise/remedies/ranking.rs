@@ -1,5 +1,5 @@
 //! Ranks remedies. **If the run failed, that decides**: the remedy that passes with most seeds comes first,
-//! and of those that always pass the cheapest.
+//! and of those that always pass the cheapest. In another tie the explained seed has to pass.
 //!
 //! Otherwise remedies are ranked by what clients get, and the cheaper comes first where only luck tells two
 //! apart. Further elections and messages are part of a price.
@@ -62,7 +62,8 @@ impl Ranking {
         let mut helps = best_first(helping, &present, goal);
         if goal.must_pass {
             helps.sort_shared_by_key(|(remedy, trials)| {
-                (Reverse(trials.passes()), trials.always_pass().then(|| remedy.price.order()))
+                let price = trials.always_pass().then(|| remedy.price.order());
+                (Reverse(trials.passes()), trials.first_failure().is_some(), price)
             });
         }
         Self { goal, present, helps, others, left_out }

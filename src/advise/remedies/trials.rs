@@ -108,6 +108,11 @@ impl Trials {
         self.seeds() > 0 && self.passes() == self.seeds()
     }
 
+    /// Why the run with the first seed, the explained one, did not pass; `None` if it did.
+    pub(crate) fn first_failure(&self) -> Option<&str> {
+        self.0.first()?.failure.as_deref()
+    }
+
     /// Whether more of these runs pass than of the `present` ones, beyond what luck explains.
     pub(super) fn pass_clearly_more(&self, present: &Self, error: f64) -> bool {
         self.change_from(present, |trial| trial.passes().into()).rose(0.0, error)
