@@ -185,7 +185,7 @@ fn refuse_other_storage(settings: &Settings) -> Result<(), Mistake> {
     // With `-dev` Vault keeps its data in memory.
     let other = in_effect().find(|setting| {
         let is_dev = setting.entry.form.is_flag() && setting.name == "dev";
-        is_of_storage(setting) || setting.local.starts_with("backend.") || is_dev
+        ["storage.", "ha-storage.", "backend."].iter().any(|block| setting.local.starts_with(block)) || is_dev
     });
     let Some(other) = other else { return refuse_default_command(settings) };
     let help = "only `storage \"raft\"` has one; if Consul or etcd stores the data, import their settings";
