@@ -87,7 +87,7 @@ impl Again<'_> {
     fn elsewhere(&self, range: Option<&Range<u64>>) -> anyhow::Result<String> {
         let program = std::env::current_exe().context("this program can't find itself")?;
         let mut command = Command::new(program);
-        command.arg("replay");
+        command.arg("second-process");
         let name = self.plan.cluster.implementation.name();
         if adapters::command_in(name).is_some() {
             command.args(["--implementation", name]);

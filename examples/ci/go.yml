@@ -32,7 +32,7 @@ jobs:
         id: build
         run: GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -buildmode=c-shared -o node.wasm ./simulate
       - name: your scenarios
-        run: tools/bin/squall-guests run 'scenarios/*.ron' --implementation node.wasm --quiet --report failures/scenarios
+        run: tools/bin/squall-guests run 'scenarios/*.ron' --implementation node.wasm --quiet --out failures/scenarios
       - name: random faults, with seeds of this commit
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         run: tools/bin/squall-guests fuzz flurries --implementation node.wasm --seeds 0..400 --commit "$GITHUB_SHA" --for 10m --max-failures 20 --out failures/random

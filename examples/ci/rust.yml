@@ -27,7 +27,7 @@ jobs:
           --config profile.release.package.squall.opt-level=0
           --config profile.release.package.squall-language.opt-level=0
       - name: your scenarios
-        run: target/release/examples/simulate run 'scenarios/*.ron' --quiet --report failures/scenarios
+        run: target/release/examples/simulate run 'scenarios/*.ron' --quiet --out failures/scenarios
       - name: random faults, with seeds of this commit
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         run: target/release/examples/simulate fuzz default --seeds 0..2000 --commit "$GITHUB_SHA" --for 10m --max-failures 20 --out failures/random

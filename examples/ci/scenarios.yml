@@ -32,7 +32,7 @@ jobs:
           path: ~/.squall
           key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: your scenarios, with 100 seeds each
-        run: ~/.squall/bin/squall run 'scenarios/*.ron' --seeds 0..100 --quiet --report failures
+        run: ~/.squall/bin/squall run 'scenarios/*.ron' --seeds 0..100 --quiet --out failures
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: failure()
         with:

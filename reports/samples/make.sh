@@ -14,12 +14,12 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 # One run, and the summary of many. The page with all records is too large to keep here, so the links to it go too.
-"$squall" run scenarios/leader-crash.ron --quiet --report "$work/run"
+"$squall" run scenarios/leader-crash.ron --quiet --out "$work/run"
 for form in txt json md html svg; do
     sed -e 's|<p><a href="leader-crash.page.html">[^<]*</a></p>||' -e '/](leader-crash.page.html)$/{N;d;}' \
         "$work/run/leader-crash.$form" > "$reports/leader-crash.$form"
 done
-"$squall" run scenarios/storms/leaders-only.ron --seeds 0..40 --quiet --report "$reports"
+"$squall" run scenarios/storms/leaders-only.ron --seeds 0..40 --quiet --out "$reports"
 
 # A study: its tables, its page, and the first picture of that.
 "$squall" study scenarios/studies/lan-crash.ron --seeds 0..100 --quiet --out "$work/study" > /dev/null
@@ -35,9 +35,9 @@ done
 
 # What changes where timeouts are drawn from a wider range.
 mkdir "$work/before" "$work/now"
-"$squall" run scenarios/cold-start.ron --seeds 0..20 --quiet --report "$work/before" > /dev/null
+"$squall" run scenarios/cold-start.ron --seeds 0..20 --quiet --out "$work/before" > /dev/null
 sed 's/("150ms", "300ms")/("150ms", "600ms")/' scenarios/cold-start.ron > "$work/now/cold-start.ron"
-(cd "$work/now" && "$squall" run cold-start.ron --seeds 0..20 --quiet --report . > /dev/null)
+(cd "$work/now" && "$squall" run cold-start.ron --seeds 0..20 --quiet --out . > /dev/null)
 diff() {
     # A regression, which this is, has the exit code 3.
     (cd "$work" && "$squall" diff before/cold-start.json now/cold-start.json --form "$1") || [ $? -eq 3 ]

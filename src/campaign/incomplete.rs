@@ -31,10 +31,11 @@ impl Campaign {
         Some(format!("missing: {}: {}{more}", counted(seeds, "seed"), some.join(", ")))
     }
 
-    /// The verdict in words, if seeds are missing and no run has failed.
-    pub(super) fn incompleteness(&self) -> Option<&'static str> {
-        let is_incomplete = !self.missing.is_empty() && self.verdict() == RunVerdict::Vacuous;
-        is_incomplete.then_some("incomplete, seeds are missing")
+    /// The verdict in words, if work is left undone, or if seeds are missing and no run has failed.
+    pub(super) fn incompleteness(&self) -> Option<String> {
+        let lacks_seeds = !self.missing.is_empty() && self.verdict() == RunVerdict::Vacuous;
+        let why = self.undone.or(lacks_seeds.then_some("seeds are missing"))?;
+        Some(format!("incomplete, {why}"))
     }
 
     /// The last lines of the text: the missing seeds, the totals, the verdict and the digest.
@@ -42,7 +43,7 @@ impl Campaign {
         let missing =
             self.missing_seeds().map(|text| wrap(&text, form.width - 2).replace('\n', "\n  ") + "\n");
         let total = Total { verdict: self.verdict(), ..self.total };
-        let verdict = self.incompleteness().map(|words| form.styled(ODD, words));
+        let verdict = self.incompleteness().map(|words| form.styled(ODD, &words));
         missing.unwrap_or_default() + &total.render_as(verdict.as_deref(), form)
     }
 }

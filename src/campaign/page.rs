@@ -19,7 +19,7 @@ impl Campaign {
     pub fn page(&self, smallest: &Smallest, lacking: Option<&str>) -> String {
         let title = format!("{}: random runs{}", self.profile, self.scope());
         let verdict = self.verdict();
-        let words = self.incompleteness().map_or(verdict.to_string(), str::to_owned);
+        let words = self.incompleteness().unwrap_or_else(|| verdict.to_string());
         let body = html! {
             h1 { (title) }
             p.verdict { "Verdict: " strong class=(html::class(verdict)) { (words) } ": " (self.statement_with_origin()) }

@@ -122,6 +122,8 @@ pub struct Campaign {
     pub(crate) outlasting: Option<u64>,
     /// The seed of a run that never ended. It can't be made again for its scenario.
     pub(crate) hanging: Option<u64>,
+    /// Why the command that made the runs has not done all that it was asked to.
+    pub(crate) undone: Option<&'static str>,
     /// All points that the runs have reached.
     pub(crate) reached: BTreeSet<Point>,
     /// The features that the profile draws, but that took effect in no run.
@@ -166,6 +168,7 @@ impl Campaign {
             ran_out_of_time: false,
             outlasting: None,
             hanging: None,
+            undone: None,
             reached: BTreeSet::new(),
             untested: Vec::new(),
             made_by: None,

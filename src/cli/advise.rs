@@ -3,9 +3,8 @@
 //! The search itself is in [`crate::advise`]. This file checks the arguments, and prints the result.
 
 use super::inputs::Scenario;
-use super::numbers::seeds;
-use super::options::{Form, Jobs, Printed};
-use super::{Failure, Output, Status};
+use super::options::{Chosen, Form, Jobs, Printed, noting};
+use super::{Failure, Output, Status, answer};
 use crate::advise::{
     Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search, Setting, Stalls, Threads,
     USUAL_STALLS, in_terms_of_system, run_trial,
@@ -26,13 +25,13 @@ use std::path::PathBuf;
 /// Arguments of `squall advise`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default 0..100")))]
 pub(super) struct Arguments {
     /// A scenario: a file, or a name that comes with Squall.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// The seeds of the trials: every one from A to B, B excluded.
-    #[arg(long, value_name = "A..B", value_parser = seeds, default_value = "0..100")]
-    seeds: Range<u64>,
+    #[command(flatten)]
+    chosen: Chosen,
     #[command(flatten)]
     jobs: Jobs,
     /// Compare timers only, by one crash of the leader and a run without faults.
@@ -46,13 +45,19 @@ pub(super) struct Arguments {
     #[arg(long)]
     all: bool,
     /// Also write the advice to this folder, in all forms.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    printed: Printed,
+    printed: Printed<Form>,
     /// No progress, and nothing on standard error but errors and warnings.
     #[arg(long, short)]
     quiet: bool,
+}
+
+impl Arguments {
+    fn seeds(&self) -> Result<Range<u64>, Failure> {
+        Ok(self.chosen.range()?.unwrap_or(0..100))
+    }
 }
 
 const EXAMPLES: &str = "\
@@ -95,7 +100,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     // The search takes long, so find all mistakes in the input first.
     let scenario = Scenario::read(&arguments.file, None, output)?;
     refuse_small_cluster(&scenario)?;
-    refuse_few_seeds(&arguments.seeds)?;
+    refuse_few_seeds(&arguments.seeds()?)?;
     if let Some(out) = &arguments.out {
         output.files.writes_forms("--out", &out.join(FILE_STEM), Form::FILES.map(|(form, _)| form))?;
         refuse_unwritable("--out", out)?;
@@ -111,7 +116,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
 /// Searches and prints the advice for a cluster that is not like any real system.
 fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Output) -> Result<(), Failure> {
     let request = Request {
-        seeds: arguments.seeds.clone(),
+        seeds: arguments.seeds()?,
         is_calm: arguments.calm,
         stalls_per_day: arguments.stalls.unwrap_or(USUAL_STALLS),
         threads: arguments.jobs.threads(),
@@ -123,7 +128,7 @@ fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Ou
     files::report_when_interrupted();
     let watch = Stopwatch::start();
     if !arguments.quiet {
-        output.diagnose(&estimate(&search, &arguments.seeds)?);
+        output.diagnose(&estimate(&search, &arguments.seeds()?)?);
     }
     let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
     let advice = search.run(first_answer).map_err(|reason| failure(reason, &file))?;
@@ -135,7 +140,7 @@ fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Ou
         Form::Text => advice.render(&subject, arguments.all, layout),
         Form::Markdown => advice.markdown(&subject),
         Form::Html => advice.html(&subject),
-        Form::Json => versioned(&document) + "\n",
+        Form::Json => answer::with_verdict(versioned(&document), Status::Held) + "\n",
     })
 }
 
@@ -146,23 +151,22 @@ fn advise_for_system(
     arguments: &Arguments,
     output: &Output,
 ) -> Result<(), Failure> {
-    let plan = &scenario.plan;
+    let (plan, seeds) = (&scenario.plan, arguments.seeds()?);
     let conditions = Conditions { stalls: Stalls::of(plan, arguments.stalls), is_calm: arguments.calm };
     let threads = Threads::new(plan, arguments.jobs.threads(), !arguments.quiet);
 
     files::report_when_interrupted();
     let watch = Stopwatch::start();
     let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
-    let found =
-        Deployment::search(plan, system, conditions, Scope::Whole, &arguments.seeds, &threads, first_answer);
+    let found = Deployment::search(plan, system, conditions, Scope::Whole, &seeds, &threads, first_answer);
     let Some(deployment) = found else {
         return Err(threads.failure(INTERRUPTED));
     };
 
     // Only JSON has the advice in the general form too, which takes further runs.
     let mut advice = None;
-    if matches!(arguments.printed.form(), Form::Json) || arguments.out.is_some() {
-        let general = deployment.advice(plan, arguments.calm, &arguments.seeds, &threads);
+    if matches!(arguments.printed.form, Form::Json) || arguments.out.is_some() {
+        let general = deployment.advice(plan, arguments.calm, &seeds, &threads);
         advice = Some(general.ok_or_else(|| threads.failure(INTERRUPTED))?);
     }
     let host = Host { wall_ns: watch.nanos() };
@@ -174,7 +178,7 @@ fn advise_for_system(
         Form::Text => deployment.render(&subject, layout),
         Form::Markdown => deployment.markdown(&subject),
         Form::Html => deployment.html(&subject),
-        Form::Json => versioned(&document) + "\n",
+        Form::Json => answer::with_verdict(versioned(&document), Status::Held) + "\n",
     })
 }
 
@@ -200,7 +204,8 @@ fn print_and_write(
     output: &Output,
     render: impl Fn(Form, &text::Form<'_>) -> String,
 ) -> Result<(), Failure> {
-    output.print(render(arguments.printed.form(), &output.form()))?;
+    let form = arguments.printed.form;
+    output.print_as(form, render(form, &output.form()))?;
     if let Some(out) = &arguments.out {
         create_folder(out)?;
         Form::write_all(out, FILE_STEM, render)?;

@@ -2,9 +2,11 @@
 
 use super::implementation::{Whose, pointless};
 use super::inputs::{beside, language_of, text_of, understand};
-use super::{Failure, Output, Status};
+use super::options::Printed;
+use super::{Failure, Output, Status, answer};
 use crate::catalogue::names::ANY;
 use crate::catalogue::patterns::expand;
+use crate::render::json::versioned;
 use crate::render::problems::Told;
 use serde::Serialize;
 use squall_core::plan::Profile;
@@ -20,9 +22,8 @@ pub(super) struct Arguments {
     files: Vec<PathBuf>,
     #[command(flatten)]
     whose: Whose,
-    /// Print all errors and warnings as one JSON document.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
 }
 
 /// A file with its errors and warnings.
@@ -39,8 +40,8 @@ struct File {
 
 pub(super) fn check(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (paths, whose) = (expand(&arguments.files, |_| true).map_err(Failure::bad_input)?, arguments.whose);
-    if arguments.json {
-        return document(&paths, whose, output);
+    if arguments.printed.is_json() {
+        return Ok(document(&paths, whose, output));
     }
     let validate = |path: &PathBuf| {
         let language = language_of(path, output);
@@ -82,15 +83,18 @@ fn read(
     }
 }
 
-fn document(paths: &[PathBuf], whose: Whose, output: &Output) -> Result<Status, Failure> {
+fn document(paths: &[PathBuf], whose: Whose, output: &Output) -> Status {
     #[derive(Serialize)]
     struct Files {
         files: Vec<File>,
     }
     let files: Vec<File> = paths.iter().map(|path| looked_at(path, whose, output)).collect();
     let status = if files.iter().all(|file| file.valid) { Status::Held } else { Status::BadInput };
-    output.print_json(&Files { files })?;
-    Ok(status)
+    for file in &files {
+        file.errors.iter().for_each(|error| answer::note_error(&error.in_one_line(&file.file)));
+    }
+    answer::give_judged(versioned(&Files { files }), status);
+    status
 }
 
 fn looked_at(path: &Path, whose: Whose, output: &Output) -> File {

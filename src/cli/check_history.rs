@@ -1,7 +1,8 @@
 //! `squall check-history`: whether a history of operations is linearizable.
 
 use super::numbers::whole;
-use super::{Failure, Output, Status};
+use super::options::Printed;
+use super::{Failure, Output, Status, answer};
 use crate::check_history::{Keys, Otherwise, Stated, word};
 use crate::render::json::versioned;
 use crate::render::problems;
@@ -32,9 +33,8 @@ pub(super) struct Arguments {
     /// value than the expected one.
     #[arg(long, value_name = "MEANING")]
     failed_cas: Option<Failed>,
-    /// Print the verdicts, or the file's errors, as one JSON document.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
     /// Maximum number of steps when searching for a valid order of one key; beyond it the verdict is
     /// undecided.
     #[arg(long, value_name = "STEPS", value_parser = whole, default_value_t = BUDGET)]
@@ -76,8 +76,9 @@ pub(super) fn check_history(arguments: &Arguments, output: &Output) -> Result<St
     let name = arguments.file.display().to_string();
     let (text, transcript) = match understood(&arguments.file, &name, output) {
         Ok(understood) => understood,
-        Err(refused) if arguments.json => {
-            output.print(document(&name, "no history", &refused))?;
+        Err(refused) if arguments.printed.is_json() => {
+            answer::note_error(&refused.failure.to_string());
+            answer::give(document(&name, answer::NO_HISTORY, &refused));
             return Ok(Status::BadInput);
         }
         Err(refused) => return Err(refused.failure),
@@ -97,10 +98,10 @@ pub(super) fn check_history(arguments: &Arguments, output: &Output) -> Result<St
         if examined { Otherwise::find(arguments.stated(), &rules, &transcript, verdict) } else { None };
 
     let warnings: Vec<Problem> = transcript.warnings.into_iter().map(problem).collect();
-    if arguments.json {
+    if arguments.printed.is_json() {
         let warnings = warnings.iter().map(|warning| problems::Told::new(&text, warning)).collect();
         let verdicts = Verdicts { keys: &keys, otherwise: otherwise.as_ref(), warnings };
-        output.print(document(&name, said, &verdicts))?;
+        answer::give(document(&name, said, &verdicts));
     } else {
         for warning in warnings.into_iter().map(Warning::of) {
             output.warn(&name, &text, &warning);
@@ -145,7 +146,7 @@ fn document(file: &str, verdict: &str, rest: &impl Serialize) -> String {
         #[serde(flatten)]
         rest: &'a T,
     }
-    versioned(&Document { file, verdict, rest }) + "\n"
+    versioned(&Document { file, verdict, rest })
 }
 
 /// Why a file can't be read as a history, as text and for the JSON document.

@@ -2,9 +2,8 @@
 
 use super::implementation::one_of_some;
 use super::inputs::Scenario;
-use super::numbers::seeds;
-use super::options::{Form, Jobs, Printed};
-use super::{Failure, Output, Status};
+use super::options::{Chosen, Form, Jobs, Printed, noting};
+use super::{Failure, Output, Status, answer};
 use crate::compare::{self, Work};
 use crate::files;
 use crate::files::create_folder;
@@ -19,6 +18,7 @@ use std::path::PathBuf;
 /// Arguments of `squall compare`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default each scenario's own seed")))]
 pub(super) struct Arguments {
     /// Scenario files, or patterns in quotes. The implementation named in them is ignored.
     #[arg(value_name = "FILE", required = true)]
@@ -27,16 +27,15 @@ pub(super) struct Arguments {
     /// build has. Each is compared with the first.
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = one_of_some)]
     implementations: Vec<Implementation>,
-    /// Seeds from A to B, B excluded; by default each scenario's own seed.
-    #[arg(long, value_name = "A..B", value_parser = seeds)]
-    seeds: Option<Range<u64>>,
+    #[command(flatten)]
+    chosen: Chosen,
     #[command(flatten)]
     jobs: Jobs,
     /// Also write the comparison to this folder, in all forms.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     #[command(flatten)]
-    printed: Printed,
+    printed: Printed<Form>,
     /// No progress, and nothing on standard error but errors.
     #[arg(long, short)]
     quiet: bool,
@@ -54,6 +53,7 @@ run. After an interrupt the report covers the seeds that every implementation ha
 
 pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let implementations = chosen(&arguments.implementations)?;
+    let seeds = arguments.chosen.range()?;
     // Squall's own Raft can express every scenario.
     let scenarios =
         Scenario::read_all(&arguments.files, Some(Implementation::Squall), false, output)?.scenarios;
@@ -65,39 +65,41 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
 
     let scenarios: Vec<_> =
         scenarios.iter().map(|read| compare::Scenario { file: read.name(), plan: &read.plan }).collect();
-    let work = Work::new(&scenarios, &implementations, arguments.seeds.clone());
+    let work = Work::new(&scenarios, &implementations, seeds.clone());
     let ran = work.carry_out(arguments.jobs.threads(), arguments.quiet);
-    let comparison = work.comparison(&ran, command(arguments, &implementations));
+    let comparison = work.comparison(&ran, command(arguments, &implementations, seeds));
+
+    let status = match comparison.interruption() {
+        Some(_) => Status::Failed,
+        None if ran.iter().all(Vec::is_empty) => Status::BadInput,
+        None => Status::Held,
+    };
 
     let render = |form, layout: &text::Form<'_>| match form {
         Form::Text => comparison.render(layout),
         Form::Markdown => comparison.markdown(),
         Form::Html => comparison.html(),
-        Form::Json => versioned(&comparison) + "\n",
+        Form::Json => answer::with_verdict(versioned(&comparison), status) + "\n",
     };
     if let Some(out) = &arguments.out {
         Form::write_all(out, "comparison", render)?;
     }
-    output.print(render(arguments.printed.form(), &output.form()))?;
+    let form = arguments.printed.form;
+    output.print_as(form, render(form, &output.form()))?;
 
     if let Some(interruption) = comparison.interruption() {
         output.diagnose(&interruption);
-        return Ok(Status::Failed);
+    } else if status == Status::BadInput {
+        output
+            .error(&"error: nothing was run: none of these implementations can express any of the scenarios");
     }
-    if ran.iter().all(Vec::is_empty) {
-        output.diagnose(
-            &"error: nothing was run: none of these implementations can express any of the scenarios",
-        );
-        return Ok(Status::BadInput);
-    }
-    Ok(Status::Held)
+    Ok(status)
 }
 
 /// The command that repeats the comparison, without options that don't affect its result.
-fn command(arguments: &Arguments, implementations: &[Implementation]) -> String {
+fn command(arguments: &Arguments, implementations: &[Implementation], seeds: Option<Range<u64>>) -> String {
     let files = arguments.files.iter().map(|file| shell_word(&file.display().to_string()));
     let names: Vec<&str> = implementations.iter().map(|it| it.name()).collect();
-    let seeds = arguments.seeds.as_ref();
     let seeds = seeds.map_or(String::new(), |seeds| format!(" --seeds {}..{}", seeds.start, seeds.end));
     let files = files.collect::<Vec<_>>().join(" ");
     // Guests come last in the order, and their program runs the others too.

@@ -1,9 +1,8 @@
 //! `squall diagnose`: how a cluster stands, its outages and their causes, from the logs and metrics of a real
 //! cluster.
 
-use super::numbers::seeds;
-use super::options::Jobs;
-use super::{Failure, Output, Status};
+use super::options::{Chosen, Jobs, Printed, noting};
+use super::{Failure, Output, Status, answer};
 use crate::advise::{FIRST, Scope, Threads};
 use crate::files::kinds::Kind;
 use crate::files::logs::{files_below, read};
@@ -20,24 +19,22 @@ use std::path::{Path, PathBuf};
 /// Arguments of `squall diagnose`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default 0..100, or fewer if the result is clear")))]
 pub(super) struct Arguments {
     /// Logs of one, some or all members, and scrapes of etcd's /metrics, as text or gzip; folders of them; or
     /// `-` for standard input.
     #[arg(value_name = "FILE|FOLDER", required = true)]
     logs: Vec<PathBuf>,
-    /// Print one JSON document, with every leader, outage and line of evidence.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
     /// Also write an HTML page with the timeline. It needs no network.
     #[arg(long, value_name = "FILE")]
     page: Option<PathBuf>,
     /// Write the incident as a scenario, run it, and say what would have helped if the symptom comes back.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// The seeds of the runs: every one from A to B, B excluded. By default 0..100, or fewer if the result is
-    /// clear.
-    #[arg(long, value_name = "A..B", value_parser = enough_seeds)]
-    seeds: Option<Range<u64>>,
+    #[command(flatten)]
+    chosen: Chosen,
     #[command(flatten)]
     jobs: Jobs,
     /// No progress, and nothing on standard error but errors and warnings.
@@ -45,10 +42,14 @@ pub(super) struct Arguments {
     quiet: bool,
 }
 
-fn enough_seeds(text: &str) -> Result<Range<u64>, String> {
-    let is_enough = |it: &Range<u64>| (FIRST..=MOST_SEEDS).contains(&(it.end - it.start));
-    let range = Some(seeds(text).map_err(|error| error.to_string())?).filter(is_enough);
-    range.ok_or(format!("name from {FIRST} to {MOST_SEEDS} seeds"))
+/// The seeds that the user has named, if they are enough for an interval.
+fn enough_seeds(chosen: &Chosen) -> Result<Option<Range<u64>>, Failure> {
+    match chosen.range()? {
+        Some(seeds) if !(FIRST..=MOST_SEEDS).contains(&(seeds.end - seeds.start)) => Err(Failure::bad_input(
+            format!("name from {FIRST} to {MOST_SEEDS} seeds, as with `--seeds 0..{FIRST}`"),
+        )),
+        seeds => Ok(seeds),
+    }
 }
 
 const MOST_SEEDS: u64 = 100_000;
@@ -72,6 +73,7 @@ Examples:
   kubectl -n kube-system logs -l component=etcd --prefix --tail=-1 | squall diagnose -";
 
 pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let seeds = enough_seeds(&arguments.chosen)?;
     let found = read_all(arguments, output)?;
     if found.clusters.is_empty() && found.metrics.is_empty() {
         return Err(Failure::bad_input(diagnosis::nothing_found(&found)));
@@ -89,15 +91,16 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
     }
 
     // The runs take seconds, in which the user can read what the logs show.
-    if !arguments.json {
+    if !arguments.printed.is_json() {
         output.print(diagnosis::text(&found, output.page()))?;
     }
-    let simulated = incident.as_ref().map(|it| simulate(it, arguments)).transpose()?.unwrap_or_default();
+    let simulated =
+        incident.as_ref().map(|it| simulate(it, seeds, arguments)).transpose()?.unwrap_or_default();
 
     let file = arguments.out.as_ref().map(|out| printable(&out.to_string_lossy()));
     let fill = |page: &mut Page<'_>| incident.iter().for_each(|it| simulated.fill(it, file.as_deref(), page));
-    if arguments.json {
-        output.print_json(&Document { found: &found, simulated: &simulated })?;
+    if arguments.printed.is_json() {
+        answer::give_content(&Document { found: &found, simulated: &simulated });
     } else {
         let mut page = output.page();
         fill(&mut page);
@@ -109,16 +112,20 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
     Ok(Status::Held)
 }
 
-fn simulate(incident: &Incident<'_>, arguments: &Arguments) -> Result<Simulated, Failure> {
+fn simulate(
+    incident: &Incident<'_>,
+    seeds: Option<Range<u64>>,
+    arguments: &Arguments,
+) -> Result<Simulated, Failure> {
     const USUAL_SEEDS: Range<u64> = 0..100;
 
     // Seeds that the user has named are all run.
     let threads = Threads::new(&incident.plan, arguments.jobs.threads(), !arguments.quiet);
-    let threads = if arguments.seeds.is_some() { threads.without_hurry() } else { threads };
-    let seeds = arguments.seeds.as_ref().unwrap_or(&USUAL_SEEDS);
+    let threads = if seeds.is_some() { threads.without_hurry() } else { threads };
+    let seeds = seeds.as_ref().unwrap_or(&USUAL_SEEDS);
 
     // Only JSON lists all timers, and the way to those that suit in the long run.
-    let scope = if arguments.json { Scope::Whole } else { Scope::Proposals };
+    let scope = if arguments.printed.is_json() { Scope::Whole } else { Scope::Proposals };
 
     Simulated::new(incident, arguments.out.is_some(), scope, seeds, &threads).ok_or_else(|| {
         threads.failure(Failure::Interrupted("not all runs were made, so they have no result"))

@@ -1,7 +1,7 @@
 //! `squall diff`: what changed between two reports.
 
 use super::options::{Form, Printed};
-use super::{Failure, Output, Status};
+use super::{Failure, Output, Status, answer};
 use crate::diff::{Difference, Document};
 use crate::files;
 use crate::render::json::versioned;
@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
-    /// The old report: printed by `squall run --json`, the .json file of `--report DIR`, or the results.json
+    /// The old report: printed by `squall run --json`, the .json file of `--out DIR`, or the results.json
     /// of a study.
     #[arg(value_name = "OLD")]
     old: PathBuf,
@@ -24,9 +24,9 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "P%", value_parser = tolerated, default_value = "0%")]
     tolerate: f64,
     #[command(flatten)]
-    printed: Printed,
+    printed: Printed<Form>,
     /// Print only regressions and the last line.
-    #[arg(long, short, conflicts_with_all = ["json", "form"])]
+    #[arg(long, short)]
     quiet: bool,
 }
 
@@ -59,17 +59,19 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let difference = Difference::of(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
     let names = names.each_ref().map(String::as_str);
-    output.print(match arguments.printed.form() {
-        Form::Text => difference.render(names, &output.form(), arguments.quiet),
-        Form::Markdown => difference.markdown(names),
-        Form::Html => difference.html(names),
-        Form::Json => document(&difference, names),
-    })?;
-    Ok(match (difference.regressed(), difference.lacks) {
+    let status = match (difference.regressed(), difference.lacks) {
         (true, _) => Status::Liveness,
         (false, true) => Status::Vacuous,
         (false, false) => Status::Held,
-    })
+    };
+
+    match arguments.printed.form {
+        Form::Text => output.print(difference.render(names, &output.form(), arguments.quiet))?,
+        Form::Markdown => output.print(difference.markdown(names))?,
+        Form::Html => output.print(difference.html(names))?,
+        Form::Json => answer::give_judged(document(&difference, names), status),
+    }
+    Ok(status)
 }
 
 fn read(path: &Path, output: &Output) -> Result<Document, Failure> {
@@ -89,5 +91,5 @@ fn document(difference: &Difference, [old, new]: [&str; 2]) -> String {
         difference: &'a Difference,
     }
     let (regressed, same) = (difference.regressed(), difference.is_nothing());
-    versioned(&Document { old, new, regressed, same, difference }) + "\n"
+    versioned(&Document { old, new, regressed, same, difference })
 }

@@ -1,10 +1,10 @@
 //! `squall explain`: what failed in a run, which faults were behind it, and what an operator could have done.
 //! Blame is proved by runs without each fault.
 
-use super::numbers::{between, positive, seeds};
-use super::options::Jobs;
-use super::shrink::{Given, read};
-use super::{Failure, Output, Status, inputs};
+use super::numbers::{between, positive};
+use super::options::{Jobs, Printed, noting};
+use super::shrink::Given;
+use super::{Failure, Output, Status, answer, inputs};
 use crate::explain::{Causes, Explanation, Help, Question};
 use crate::files::kinds::Kind;
 use crate::files::write_file;
@@ -28,6 +28,7 @@ Examples:
 /// Arguments of `squall explain`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("It gives a table of causes")))]
 pub(super) struct Arguments {
     #[command(flatten)]
     given: Given,
@@ -37,9 +38,6 @@ pub(super) struct Arguments {
     /// Like --outage, but counts only the outages without a leader.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with = "seeds")]
     span: Option<NonZeroUsize>,
-    /// Every seed from A to B, B excluded: a table of causes instead.
-    #[arg(long, value_name = "A..B", value_parser = seeds, conflicts_with = "seed")]
-    seeds: Option<Range<u64>>,
     /// Number of seeds with which to try what would have helped; 0 skips it. By default up to 20, as far
     /// as a few seconds allow.
     #[arg(long, value_name = "N", value_parser = between(0, 10_000), conflicts_with_all = ["seeds", "span"])]
@@ -49,20 +47,19 @@ pub(super) struct Arguments {
     #[arg(long, conflicts_with = "seeds")]
     prove: bool,
     /// Write the scenario with the best measure to this file.
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["seeds", "span"])]
+    #[arg(long, short, value_name = "FILE", conflicts_with_all = ["seeds", "span"])]
     out: Option<PathBuf>,
     /// The measure that --out writes instead; 1 is the best.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, requires = "out")]
     measure: Option<NonZeroUsize>,
     #[command(flatten)]
     jobs: Jobs,
-    /// Print one JSON document.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
 }
 
 pub(super) fn explain(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    match &arguments.seeds {
+    match &arguments.given.chosen.seeds {
         Some(seeds) => many(arguments, seeds, output),
         None => one(arguments, output),
     }
@@ -70,12 +67,12 @@ pub(super) fn explain(arguments: &Arguments, output: &Output) -> Result<Status, 
 
 /// Explains one run.
 fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let plan = read(&arguments.given, output)?;
+    let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Remedied))?;
     let report = runner::extended_report(&plan);
     let question = Question {
         outage: chosen(arguments, &report)?,
-        is_for_programs: arguments.json,
+        is_for_programs: arguments.printed.is_json(),
         proves_all: arguments.prove,
         trials: arguments.trials,
         threads: arguments.jobs.threads(),
@@ -83,9 +80,9 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let explanation = Explanation::new(&plan, &report, question);
 
     let hint = |line: &str| output.diagnose(&line);
-    let help = if arguments.json {
+    let help = if arguments.printed.is_json() {
         let (document, help) = explanation.document(&hint);
-        output.print(document)?;
+        answer::give(document);
         help
     } else {
         explanation.tell(&output.form(), &|part| output.print(part), &hint)?
@@ -126,7 +123,11 @@ fn many(arguments: &Arguments, seeds: &Range<u64>, output: &Output) -> Result<St
         }
     };
 
-    output.print(if arguments.json { causes.document() } else { causes.text(&output.form()) })?;
+    if arguments.printed.is_json() {
+        answer::give(causes.document());
+    } else {
+        output.print(causes.text(&output.form()))?;
+    }
     Ok(Status::Held)
 }
 

@@ -2,9 +2,9 @@
 
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
-use super::numbers::{positive, seeds, whole};
-use super::options::Jobs;
-use super::{Failure, Output, Status, junit};
+use super::numbers::{positive, whole};
+use super::options::{Chosen, Jobs, Printed, noting};
+use super::{Failure, Output, Status, answer, junit};
 use crate::campaign::scheduler::{self, Share};
 use crate::campaign::{
     Campaign, Covered, Findings, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
@@ -30,14 +30,14 @@ use std::path::{Path, PathBuf};
 /// Arguments of `squall fuzz`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default 0..1000, 0..10000 with --learn, or endless with --for")))]
 pub(super) struct Arguments {
     /// Profile from which runs are drawn: a file, or a name such as quick, default or cruel;
     /// `squall list profiles/` shows all.
     #[arg(value_name = "PROFILE", default_value = "default")]
     profile: String,
-    /// Seeds from A to B, B excluded; by default 0..1000, 0..10000 with --learn, or endless with --for.
-    #[arg(long, value_name = "A..B", value_parser = seeds)]
-    seeds: Option<Range<u64>>,
+    #[command(flatten)]
+    chosen: Chosen,
     /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the
     /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
@@ -87,7 +87,7 @@ pub(super) struct Arguments {
     jobs: Jobs,
     /// Folder for the smallest run of each way of failing: its scenario, its report as text and JSON, and an
     /// HTML page to move through it.
-    #[arg(long, value_name = "DIR", default_value = "target/squall/fuzz")]
+    #[arg(long, short, value_name = "DIR", default_value = "target/squall/fuzz")]
     out: PathBuf,
     /// Write a JUnit XML file with a case for each way of failing.
     #[arg(long, value_name = "FILE")]
@@ -95,9 +95,8 @@ pub(super) struct Arguments {
     /// Maximum size of the reports in --out, in MiB; beyond it only scenarios are written.
     #[arg(long, value_name = "MIB", value_parser = whole, default_value_t = 64)]
     out_limit: u64,
-    /// Print the summary as one JSON document.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
     /// Print only failures and the last lines; no progress.
     #[arg(long, short)]
     quiet: bool,
@@ -177,6 +176,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         });
     }
     let mut searched = search.end(&profile);
+    searched.campaign.undone = undone(&searched, &invalid);
 
     let mut troubles = Vec::from_iter(searched.trouble.take());
     let findings = Findings::new(&searched.campaign, &profile, std::mem::take(&mut searched.plans));
@@ -197,14 +197,16 @@ impl Arguments {
 
     /// Whether the number of seeds is limited.
     const fn has_end(&self) -> bool {
-        self.seeds.is_some() || self.time.is_none() && !self.until_covered
+        self.chosen.seed.is_some()
+            || self.chosen.seeds.is_some()
+            || self.time.is_none() && !self.until_covered
     }
 
     /// The seeds to run.
     fn chosen_seeds(&self) -> Result<Seeds, Failure> {
         let few = if self.learn { 10_000 } else { 1000 };
         let usual = 0..if self.has_end() { few } else { ENDLESS };
-        let range = self.seeds.clone().unwrap_or(usual);
+        let range = self.chosen.range()?.unwrap_or(usual);
         let moved = |start: u64| Some(start.checked_add(range.start)?..start.checked_add(range.end)?);
         let range = moved(self.commit.unwrap_or(0)).ok_or_else(|| {
             Failure::bad_input("`--commit` counts these seeds beyond 2^64; write smaller ones")
@@ -295,7 +297,11 @@ pub(super) fn print_findings(
     if let Some(note) = findings.note_on_other_version() {
         output.diagnose(&note);
     }
-    output.print(if json { findings.document(host) } else { findings.text(&output.form(), brief) })
+    if json {
+        answer::give(findings.document(host));
+        return Ok(());
+    }
+    output.print(findings.text(&output.form(), brief))
 }
 
 /// The note on software with its own timers, with the way to another bound.
@@ -353,7 +359,8 @@ fn tell_findings(
         Err(trouble) => troubles.push(trouble),
     }
 
-    troubles.extend(print_findings(&findings, arguments.json, arguments.quiet, host, output).err());
+    troubles
+        .extend(print_findings(&findings, arguments.printed.is_json(), arguments.quiet, host, output).err());
     troubles
 }
 
@@ -426,6 +433,16 @@ fn note_on_early_end(searched: &Searched, planned: Option<u64>) -> Option<String
         failed => format!(", {} failed", count(failed)),
     };
     Some(format!("{how_far}{failed}; repeat the command to make the others"))
+}
+
+/// What the hunt has left undone, if that decides its exit code.
+fn undone(searched: &Searched, invalid: &[Invalid]) -> Option<&'static str> {
+    match status(searched, invalid) {
+        Status::Failed if searched.is_unfinished_shard => Some("the shard has seeds left"),
+        Status::Failed => Some("interrupted"),
+        Status::BadInput => Some("some inputs are invalid"),
+        _ => None,
+    }
 }
 
 fn status(searched: &Searched, invalid: &[Invalid]) -> Status {

@@ -2,19 +2,21 @@
 //! cause is known.
 
 use super::inputs::profile;
-use super::numbers::{between, seeds};
-use super::options::Jobs;
-use super::{Failure, Output, Status};
+use super::numbers::between;
+use super::options::{Chosen, Jobs, Printed, noting};
+use super::{Failure, Output, Status, answer};
 use crate::gallery::bugs_report::{self, APART, Effort};
 use crate::gallery::{Exhibit, GALLERY, OutagesReport, RaceReport, Verdict};
+use crate::render::json::versioned;
 use clap::builder::PossibleValuesParser;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
-use std::ops::Range;
 
 /// Arguments of `squall gallery`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default 0..20")))]
+#[command(mut_arg("seeds", |it| it.requires("outages")), mut_arg("seed", |it| it.requires("outages")))]
 pub(super) struct Arguments {
     /// Bugs to plant, such as CommitOldTermByCount; by default all.
     #[arg(value_name = "BUG", value_parser = names(), hide_possible_values = true, ignore_case = true)]
@@ -32,19 +34,17 @@ pub(super) struct Arguments {
     #[arg(long, conflicts_with_all = ["within", "outages"])]
     race: bool,
     /// Processor time after which a search of --race is given up.
-    #[arg(long, value_name = "TIME", default_value = "10s", requires = "race")]
-    limit: Duration,
+    #[arg(long = "for", alias = "limit", value_name = "TIME", default_value = "10s", requires = "race")]
+    time: Duration,
     /// Run outages whose cause is known instead, and count how often it is named.
     #[arg(long, conflicts_with_all = ["bugs", "profile", "starts", "within"])]
     outages: bool,
-    /// Seeds of each outage, from A to B, B excluded.
-    #[arg(long, value_name = "A..B", value_parser = seeds, default_value = "0..20", requires = "outages")]
-    seeds: Range<u64>,
+    #[command(flatten)]
+    chosen: Chosen,
     #[command(flatten)]
     jobs: Jobs,
-    /// Print the table as one JSON document.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
 }
 
 const EXAMPLES: &str = "\
@@ -96,12 +96,13 @@ fn bugs(
     let verdicts = bugs_report::verdicts(exhibits, &profile, effort, arguments.jobs.threads())
         .map_err(|errors| anyhow::anyhow!("{errors}"))?;
 
-    if arguments.json {
-        output.print_json(&bugs_report::Document::new(&verdicts, profile.name, effort))?;
+    let status = status(verdicts.iter().all(Verdict::caught));
+    if arguments.printed.is_json() {
+        answer::give_judged(versioned(&bugs_report::Document::new(&verdicts, profile.name, effort)), status);
     } else {
         output.print(bugs_report::table(&verdicts, &arguments.profile, effort, &output.form()))?;
     }
-    Ok(if verdicts.iter().all(Verdict::caught) { Status::Held } else { Status::Unsafe })
+    Ok(status)
 }
 
 /// Prints how soon blind hunts and hunts that learn catch each of these bugs.
@@ -115,21 +116,31 @@ fn race(
         return Err(Failure::bad_input("`--race` needs at least one hunt\nhelp: leave out `--starts 0`"));
     }
     let report =
-        RaceReport::new(exhibits, profile, arguments.starts, arguments.limit, arguments.jobs.threads());
+        RaceReport::new(exhibits, profile, arguments.starts, arguments.time, arguments.jobs.threads());
 
-    if arguments.json {
-        output.print_json(&report)?;
+    let status = status(report.are_all_caught());
+    if arguments.printed.is_json() {
+        answer::give_judged(versioned(&report), status);
     } else {
         output.print(report.table(&output.form()))?;
     }
-    Ok(if report.are_all_caught() { Status::Held } else { Status::Unsafe })
+    Ok(status)
 }
 
 /// Prints how often the known causes of outages are named.
 fn outages(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let report = OutagesReport::new(arguments.seeds.clone(), arguments.jobs.threads())
+    let report = OutagesReport::new(arguments.chosen.range()?.unwrap_or(0..20), arguments.jobs.threads())
         .map_err(|errors| anyhow::anyhow!("{errors}"))?;
 
-    output.print(if arguments.json { report.document() } else { report.table(&output.form()) })?;
-    Ok(if report.is_good() { Status::Held } else { Status::Unsafe })
+    let status = status(report.is_good());
+    if arguments.printed.is_json() {
+        answer::give_judged(report.document(), status);
+    } else {
+        output.print(report.table(&output.form()))?;
+    }
+    Ok(status)
+}
+
+const fn status(has_found_all: bool) -> Status {
+    if has_found_all { Status::Held } else { Status::Unsafe }
 }

@@ -91,7 +91,7 @@ impl Scenario {
         }
         let last = failures.pop_if(|_| !inputs.invalid.is_empty() && !tolerates_invalid);
         for failure in &failures {
-            output.diagnose(failure);
+            output.error(failure);
         }
         last.map_or(Ok(inputs), Err)
     }
@@ -147,6 +147,30 @@ pub(super) fn either(name: &Path, whose: Whose, output: &Output) -> Result<Meant
         whose.run_profile(profile)?;
     }
     Ok(meant)
+}
+
+/// Whether a name that may stand for a scenario stands for a profile.
+pub(super) fn is_profile(name: &Path, output: &Output) -> bool {
+    let text = text_of(name, &[Language::Scenario], output);
+    text.is_ok_and(|text| scenario::language(&text) == Some(Language::Profile))
+}
+
+/// The run that a seed selects: that of a scenario, or the one that it draws from a profile.
+pub(super) fn one_run(
+    name: &Path,
+    seed: Option<u64>,
+    whose: Whose,
+    output: &Output,
+) -> Result<Plan, Failure> {
+    match (either(name, whose, output)?, seed) {
+        (Meant::Scenario(plan), seed) => Ok(Plan { seed: seed.unwrap_or(plan.seed), ..*plan }),
+        (Meant::Profile(profile), Some(seed)) => Ok(hunt(&profile, name, output).hunter().plan(seed)),
+        (Meant::Profile(_), None) => Err(Failure::bad_input(format!(
+            "{} is a profile: each seed gives another run\n\
+             help: choose a run with `--seed N`; `squall fuzz` finds seeds that fail",
+            name.display()
+        ))),
+    }
 }
 
 /// The blind hunt in a profile that was read from this file, or has this name.

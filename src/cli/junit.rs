@@ -34,7 +34,7 @@ pub(super) fn refuse_input(
     match write() {
         Ok(()) => failure,
         Err(unwritten) => {
-            output.diagnose(&failure);
+            output.error(&failure);
             unwritten
         }
     }

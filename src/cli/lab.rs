@@ -2,8 +2,8 @@
 
 use super::hand_over::hand_over;
 use super::numbers::{seed, seeds};
-use super::options::Jobs;
-use super::{Failure, Output, Status, play};
+use super::options::{Jobs, Printed};
+use super::{Failure, Output, Status, answer, play};
 use crate::files::kinds::Kind;
 use crate::files::uses::refuse_other_kind;
 use crate::files::{create_folder, files_in, write_file};
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 /// Arguments of `squall lab`.
-#[derive(Debug, clap::Args)]
+#[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 #[non_exhaustive]
 pub struct Arguments {
@@ -46,17 +46,19 @@ pub struct Arguments {
     /// Let each departure from the paper fail the test, also if it does no harm.
     #[arg(long)]
     pub strict: bool,
-    /// Print the result as one JSON document. The lines about the progress go to standard error.
-    #[arg(long)]
+    #[command(flatten)]
+    printed: Printed,
+    /// Whether the result is printed as JSON. The lines about the progress then go to standard error.
+    #[arg(skip)]
     pub json: bool,
     #[command(flatten)]
     jobs: Jobs,
     /// Folder for the page of a failing run, and for all that your code printed in it.
-    #[arg(long, value_name = "DIR", default_value = "target/squall/lab")]
+    #[arg(long, short, value_name = "DIR", default_value = "target/squall/lab")]
     pub out: PathBuf,
     /// Instead of testing it, open your solution as a live cluster in the browser, as `squall play` does.
     /// FILE is a scenario to begin with.
-    #[arg(long, value_name = "FILE", num_args = 0..=1, conflicts_with_all = ["time", "seed", "seeds", "no_shrink", "strict", "json"])]
+    #[arg(long, value_name = "FILE", num_args = 0..=1, conflicts_with_all = ["time", "seed", "seeds", "no_shrink", "strict", "json", "form"])]
     pub play: Option<Option<PathBuf>>,
     /// With --play: only print the address, and open no browser.
     #[arg(long, requires = "play")]
@@ -135,9 +137,10 @@ impl Terminal<'_> {
     /// Prints an object as a JSON document, with its format and the version of Squall.
     ///
     /// # Errors
-    /// If standard output can't be written.
+    /// None: the document is printed when the command ends.
     pub fn print_json(&self, object: &impl serde::Serialize) -> Result<(), Trouble> {
-        self.0.print(crate::render::json::versioned(object) + "\n").map_err(failed)
+        answer::give_content(object);
+        Ok(())
     }
 
     /// Writes a file, and the folders that it needs.
@@ -205,6 +208,7 @@ pub(super) fn lab(arguments: &Arguments, output: &Output) -> Result<Status, Fail
         let (message, help) = hand_over("lab");
         return Err(Failure::bad_input(format!("{message}\nhelp: {help}")));
     };
+    let arguments = &Arguments { json: arguments.printed.is_json(), ..arguments.clone() };
     lab(arguments, &Terminal(output, arguments)).map(Status::from).map_err(|trouble| match trouble {
         Trouble::BadInput(message) => Failure::bad_input(message),
         Trouble::Failed(message) => Failure::Other(anyhow::Error::msg(message)),

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The file to write. Open it in a browser; it needs no network.
-    #[arg(long, value_name = "FILE", default_value = "learn-raft.html")]
+    #[arg(long, short, value_name = "FILE", default_value = "learn-raft.html")]
     out: PathBuf,
 }
 

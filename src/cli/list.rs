@@ -1,6 +1,7 @@
 //! `squall list`: the scenarios, profiles and studies that come with Squall.
 
-use super::{Failure, Output, Status};
+use super::options::Printed;
+use super::{Failure, Output, Status, answer};
 use crate::catalogue::incidents::{self, Incident};
 use crate::catalogue::names::{self, ANY};
 use crate::catalogue::{self, topics};
@@ -14,14 +15,13 @@ use std::io::{self, IsTerminal};
 pub(super) struct Arguments {
     /// A folder to list, such as partition/, or a scenario, profile or study to print, such as leader-crash.
     /// Without it, a terminal shows the folders, and a pipe gets a line for each file.
-    #[arg(value_name = "NAME")]
+    #[arg(value_name = "NAME", conflicts_with_all = ["json", "form"])]
     name: Option<String>,
-    /// Print the list as one JSON document.
-    #[arg(long, conflicts_with = "name")]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
     /// Explain the fault, field or other word NAME of the scenario language instead, such as Pause or
     /// breaker. Without NAME, print the whole reference.
-    #[arg(long, conflicts_with = "json")]
+    #[arg(long, conflicts_with_all = ["json", "form"])]
     vocabulary: bool,
     /// List the incidents of real clusters instead, or those with these words: a symptom such as "leader
     /// flaps", a cause, or a system.
@@ -31,13 +31,13 @@ pub(super) struct Arguments {
 
 pub(super) fn list(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     if let Some(words) = &arguments.incidents {
-        list_incidents(&words.join(" "), arguments.json, output)?;
+        list_incidents(&words.join(" "), arguments.printed.is_json(), output)?;
     } else if arguments.vocabulary {
         print_vocabulary(arguments.name.as_deref(), output)?;
     } else if let Some(name) = &arguments.name {
         print_folder_or_file(name, output)?;
-    } else if arguments.json {
-        output.print_json(&catalogue::list::document())?;
+    } else if arguments.printed.is_json() {
+        answer::give_content(&catalogue::list::document());
     } else if io::stdout().is_terminal() {
         output.print(catalogue::list::overview(&output.form()))?;
     } else {
@@ -83,7 +83,8 @@ fn list_incidents(query: &str, json: bool, output: &Output) -> Result<(), Failur
     let all = incidents::all();
     let found = incidents::search(&all, query);
     if json {
-        return Ok(output.print_json(&Document { incidents: found })?);
+        answer::give_content(&Document { incidents: found });
+        return Ok(());
     }
 
     let Some(text) = incidents::text(&found, &output.form()) else {

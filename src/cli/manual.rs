@@ -21,7 +21,7 @@ pub(super) struct CompletionArguments {
 #[derive(Debug, clap::Args)]
 pub(super) struct ManArguments {
     /// Write a page for each command to this folder.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
 }
 

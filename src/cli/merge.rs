@@ -2,6 +2,7 @@
 
 use super::fuzz::print_findings;
 use super::implementation::{implementation, of_argument};
+use super::options::Printed;
 use super::{Failure, Output, Status};
 use crate::campaign::{Campaign, Findings, Merger, Missing, Plans, Shard, help_for_missing, joined_header};
 use crate::files::kinds::Kind;
@@ -23,14 +24,13 @@ pub(super) struct Arguments {
     inputs: Vec<PathBuf>,
     /// Write to this folder: all results in one file, a page about them (index.html), and for each way of
     /// failing the smallest run's scenario and report.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     /// The 'exec:COMMAND' that made the results. A results file never starts a program by itself.
     #[arg(long, value_name = "NAME", value_parser = of_argument)]
     implementation: Option<Implementation>,
-    /// Print the summary as one JSON document.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
     /// Print only failures and the last lines.
     #[arg(long, short)]
     quiet: bool,
@@ -108,7 +108,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         write_line(&mut file, &line)?;
     }
     if let Some(errors) = merger.nondeterminism() {
-        output.diagnose(&errors);
+        output.error(&errors);
         return Ok(Status::Nondeterministic);
     }
     file.map_or(Ok(()), NewFile::commit)?;
@@ -157,9 +157,9 @@ fn report(
         findings.write(out, &output.files, u64::MAX)?;
         write_file(&out.join(PAGE), &findings.page()?)?;
     }
-    print_findings(&findings, arguments.json, arguments.quiet, &Host::default(), output)?;
+    print_findings(&findings, arguments.printed.is_json(), arguments.quiet, &Host::default(), output)?;
     // The text has the seeds already.
-    lacking.iter().filter(|_| arguments.json).for_each(|lacking| output.diagnose(lacking));
+    lacking.iter().filter(|_| arguments.printed.is_json()).for_each(|lacking| output.diagnose(lacking));
     Ok(campaign.verdict().into())
 }
 

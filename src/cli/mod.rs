@@ -9,6 +9,7 @@
 mod access;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod advise;
+mod answer;
 mod check;
 mod check_history;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
@@ -37,9 +38,9 @@ mod output;
 mod overview;
 mod play;
 mod process;
-mod replay;
 mod run;
 mod score;
+mod second_process;
 mod shrink;
 mod study;
 
@@ -81,7 +82,7 @@ Exit codes, most serious first:
   4  no verdict: no leader, no client served, or a rule stayed undecided
   6  Squall could not finish: a file, an interrupt, or a shard with seeds left
   2  wrong usage, invalid input, or a feature that the implementation lacks
-  0  all rules and expectations held";
+  0  all rules and expectations held, or the report that was asked for is done";
 
 /// When to colour.
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -94,6 +95,7 @@ enum Color {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Run scenarios: who led, who was served, and what broke.
+    #[command(alias = "replay")]
     Run(run::Arguments),
     /// Search for failures with random runs.
     Fuzz(fuzz::Arguments),
@@ -141,7 +143,7 @@ enum Command {
     Man(manual::ManArguments),
     /// Repeat a run for `run --check-determinism` and print its checkpoints or records.
     #[command(hide = true)]
-    Replay(replay::Arguments),
+    SecondProcess(second_process::Arguments),
 }
 
 /// The outcome of a command. Of several the most serious becomes the exit code: see [`Status::worst`].
@@ -332,12 +334,13 @@ pub fn main() -> ExitCode {
         Command::Access(arguments) => access::access(arguments, &output),
         Command::Completions(arguments) => manual::completions(arguments, &output),
         Command::Man(arguments) => manual::man(arguments, &output),
-        Command::Replay(arguments) => replay::replay(arguments, &output),
+        Command::SecondProcess(arguments) => second_process::repeat(arguments, &output),
     };
     let status = result.unwrap_or_else(|failure| {
-        output.diagnose(&failure);
+        output.error(&failure);
         failure.status()
     });
+    let status = output.settle(status, answer::conclude(status).err().as_slice());
     ExitCode::from(status.code())
 }
 
@@ -354,5 +357,9 @@ fn explain(mut error: clap::Error) -> ExitCode {
         error.remove(ContextKind::SuggestedSubcommand);
     }
     let _ = error.print();
+    if error.use_stderr() {
+        answer::note_error(&error.to_string());
+        let _ = answer::conclude(Status::BadInput);
+    }
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
 }

@@ -1,11 +1,14 @@
-//! Options that several commands share.
+//! Options that several commands share. Each is defined once, so that it works alike everywhere.
 
+use super::Failure;
+use super::numbers::{seed, seeds};
 use crate::files::together;
 use crate::render::page::FILED;
 use crate::render::text;
-use clap::{Args, ValueEnum};
+use clap::{Arg, Args, ValueEnum};
 use squall_fuzzer::runner::FileError;
 use std::num::NonZeroUsize;
+use std::ops::Range;
 use std::path::Path;
 
 /// How many runs go on at a time.
@@ -28,34 +31,79 @@ fn jobs(text: &str) -> Result<NonZeroUsize, String> {
     text.parse().map_err(|_| "write how many runs go on at a time: 1 or more".to_string())
 }
 
-/// In which form a command prints its result.
+/// The seeds that the user has chosen.
+#[derive(Clone, Debug, Args)]
+pub(super) struct Chosen {
+    /// Use only this seed.
+    #[arg(long, value_name = "N", value_parser = seed)]
+    pub(super) seed: Option<u64>,
+    /// Use the seeds from A to B, B excluded.
+    #[arg(long, value_name = "A..B", value_parser = seeds, conflicts_with = "seed")]
+    pub(super) seeds: Option<Range<u64>>,
+}
+
+impl Chosen {
+    /// The seeds as a range, for a command that makes many runs.
+    pub(super) fn range(&self) -> Result<Option<Range<u64>>, Failure> {
+        match self.seed {
+            None => Ok(self.seeds.clone()),
+            Some(u64::MAX) => Err(Failure::bad_input("this command needs a seed below 2^64 - 1")),
+            Some(seed) => Ok(Some(seed..seed + 1)),
+        }
+    }
+
+    /// The seed, for a command that works on one run. `squall fuzz` names a run by a range of one seed.
+    pub(super) fn one(&self) -> Result<Option<u64>, Failure> {
+        match self.seeds {
+            None => Ok(self.seed),
+            Some(Range { start, end }) if end - start == 1 => Ok(Some(start)),
+            Some(Range { start, end }) => Err(Failure::bad_input(format!(
+                "this command works on one run, but --seeds {start}..{end} names several\n\
+                 help: choose one, as with `--seed {start}`"
+            ))),
+        }
+    }
+}
+
+/// Adds what holds only for one command, such as a default, to the help of a shared option.
+pub(super) fn noting(note: &'static str) -> impl FnOnce(Arg) -> Arg {
+    move |option| {
+        let help = format!("{}. {note}", option.get_help().expect("shared options have help"));
+        option.help(help)
+    }
+}
+
+/// In which of its `Forms` a command prints its result.
 #[derive(Clone, Copy, Debug, Args)]
-pub(super) struct Printed {
-    /// Print the result in this form.
-    #[arg(long, value_enum, default_value = "text", value_name = "FORM")]
-    form: Form,
-    /// Print one JSON document: the same as --form json.
-    #[arg(long, conflicts_with = "form")]
+pub(super) struct Printed<Forms: ValueEnum + Send + Sync + 'static = Plain> {
+    /// Print the result in this form; --json is short for --form json.
+    #[arg(long, value_enum, value_name = "FORM")]
+    #[arg(default_value = "text", default_value_if("json", "true", "json"))]
+    pub(super) form: Forms,
+    #[arg(long, hide = true, conflicts_with = "form")]
     json: bool,
 }
 
 impl Printed {
-    pub(super) fn form(self) -> Form {
-        if self.json { Form::Json } else { self.form }
+    pub(super) fn is_json(self) -> bool {
+        self.form == Plain::Json
     }
 }
 
-/// The forms of a result.
+/// The forms that every result has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(super) enum Plain {
+    Text,
+    Json,
+}
+
+/// The forms of a result that can be a page, too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Form {
-    /// Tables for a terminal.
     Text,
-    /// Tables for a page, or for the summary of a job.
-    Markdown,
-    /// One page that needs no network.
-    Html,
-    /// One document for programs.
     Json,
+    Markdown,
+    Html,
 }
 
 impl Form {

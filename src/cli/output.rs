@@ -1,14 +1,13 @@
 //! Standard output and standard error.
 
-use super::{Color, Failure, Status};
+use super::options::Form as Printed;
+use super::{Color, Failure, Status, answer};
 use crate::ci::Annotations;
 use crate::files::uses::Files;
 use crate::files::write_file;
-use crate::render::json::versioned;
 use crate::render::page::{Form, PIPED_WIDTH, Page, kind_name};
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
-use serde::Serialize;
 use squall_language::scenario::{Errors, USUAL_WIDTH, Warning};
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, Write};
@@ -35,20 +34,18 @@ impl Output {
         Self { choice, annotations: Annotations::new(), files: Files::new() }
     }
 
-    /// Prints a result. A closed pipe is no error: its reader has seen enough.
+    /// Prints a result.
     pub(super) fn print(&self, text: impl Display) -> anyhow::Result<()> {
-        let mut out = AutoStream::new(io::stdout().lock(), self.choice);
-        match write!(out, "{text}").and_then(|()| out.flush()) {
-            Err(error) if error.kind() != ErrorKind::BrokenPipe => {
-                Err(error).context("standard output can't be written")
-            }
-            _ => Ok(()),
-        }
+        write_out(&text.to_string(), self.choice)
     }
 
-    /// Prints a result as one JSON document.
-    pub(super) fn print_json(&self, content: &impl Serialize) -> anyhow::Result<()> {
-        self.print(versioned(content) + "\n")
+    /// Prints a result that has this form. JSON is printed when the command ends.
+    pub(super) fn print_as(&self, form: Printed, text: String) -> anyhow::Result<()> {
+        if form != Printed::Json {
+            return self.print(text);
+        }
+        answer::give(text);
+        Ok(())
     }
 
     /// Writes a result to this file, or prints it if there is none.
@@ -61,6 +58,12 @@ impl Output {
         let text = text.to_string();
         let mut out = AutoStream::new(io::stderr().lock(), self.choice);
         let _ = writeln!(out, "{}", text.trim_end());
+    }
+
+    /// Prints an error. An answer in JSON gets it, too.
+    pub(super) fn error(&self, text: &impl Display) {
+        self.diagnose(text);
+        answer::note_error(&text.to_string());
     }
 
     /// Prints and annotates a warning about the text of a file.
@@ -80,7 +83,7 @@ impl Output {
     /// Prints errors that happened beside the runs. They don't hide the verdict.
     pub(super) fn settle(&self, status: Status, troubles: &[anyhow::Error]) -> Status {
         for trouble in troubles {
-            self.diagnose(&format_args!("error: {trouble:#}"));
+            self.error(&format_args!("error: {trouble:#}"));
         }
         if troubles.is_empty() { status } else { status.worst(Status::Failed) }
     }
@@ -117,5 +120,16 @@ impl Output {
     fn columns(stream: &impl IsTerminal) -> Option<usize> {
         let terminal = stream.is_terminal().then(terminal_size::terminal_size).flatten();
         terminal.map(|(width, _)| usize::from(width.0))
+    }
+}
+
+/// Writes to standard output. A closed pipe is no error: its reader has seen enough.
+pub(super) fn write_out(text: &str, colour: ColorChoice) -> anyhow::Result<()> {
+    let mut out = AutoStream::new(io::stdout().lock(), colour);
+    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+            Err(error).context("standard output can't be written")
+        }
+        _ => Ok(()),
     }
 }

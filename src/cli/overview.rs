@@ -3,13 +3,15 @@
 use clap::Command;
 
 /// Each heading with its commands.
-const GROUPS: [(&str, &[&str]); 5] = [
+const GROUPS: [(&str, &[&str]); 4] = [
     ("Run a scenario", &["run", "explain", "list", "check"]),
     ("Learn Raft", &["play", "learn", "lab"]),
     ("Operate etcd, Consul, Nomad, Vault or TiKV", &["diagnose", "from", "advise", "study"]),
     ("Test your own Raft", &["fuzz", "shrink", "resolve", "compare", "diff", "merge", "check-history"]),
-    ("About Squall", &["gallery", "score", "access", "completions", "man"]),
 ];
+
+/// The commands about Squall itself. Few users need them, so they are only named.
+const ABOUT_SQUALL: [&str; 5] = ["gallery", "score", "access", "completions", "man"];
 
 /// The program with help that groups its commands.
 pub(super) fn grouped(program: Command) -> Command {
@@ -22,6 +24,8 @@ pub(super) fn grouped(program: Command) -> Command {
             template += &format!("  {literal}{name:<13}{literal:#}  {about}\n");
         }
     }
+    let names = ABOUT_SQUALL.map(|name| format!("{literal}{name}{literal:#}"));
+    template += &format!("\n{header}About Squall itself:{header:#} {}\n", names.join(", "));
     template += "\n`squall COMMAND --help` shows the options of a command.\n";
     program.help_template(format!("{template}\n{header}Options:{header:#}\n{{options}}{{after-help}}"))
 }
@@ -37,8 +41,10 @@ mod tests {
         let help = grouped(program.clone()).term_width(80).render_help().to_string();
         for command in program.get_subcommands().filter(|it| !it.is_hide_set()) {
             let start = format!("\n  {} ", command.get_name());
-            assert_eq!(help.matches(&start).count(), 1, "{start}");
+            let named = usize::from(ABOUT_SQUALL.contains(&command.get_name()));
+            assert_eq!(help.matches(&start).count() + named, 1, "{start}");
         }
+        assert!(help.contains(&ABOUT_SQUALL.join(", ")), "{help}");
         assert!(help.lines().all(|line| line.len() <= 80), "{help}");
     }
 }

@@ -1,6 +1,6 @@
 //! Starts the program of `--implementation exec:COMMAND`, and ends a command whose adapter has failed.
 
-use super::Status;
+use super::{Status, answer};
 use squall_judges::report::format::wrap;
 use squall_language::adapters::SharedSoftware;
 use std::io::Write;
@@ -48,6 +48,8 @@ fn end(message: &str, status: Status) -> ! {
     let (headline, rest) = message.split_once('\n').unwrap_or((message, ""));
     let text = format!("error: {}\n{rest}", wrap(headline, 73).replace('\n', "\n       "));
     let _ = writeln!(errors, "{}", text.trim_end());
+    answer::note_error(&text);
+    let _ = answer::conclude(status);
 
     crate::files::remove_unfinished();
     std::process::exit(status.code().into())

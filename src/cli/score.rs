@@ -1,14 +1,13 @@
 //! `squall score`: how often reports blame the right faults, judged by runs without each fault.
 
 use super::implementation::Whose;
-use super::numbers::{between, seeds};
-use super::options::Jobs;
-use super::{Failure, Output, Status, inputs};
+use super::numbers::between;
+use super::options::{Chosen, Jobs, Printed, noting};
+use super::{Failure, Output, Status, answer, inputs};
 use crate::score::overlapping_faults;
 use crate::score::tally::{self, Tally};
 use squall_core::plan::Plan;
 use squall_language::scenario::Meant;
-use std::ops::Range;
 use std::path::PathBuf;
 
 const EXAMPLES: &str = "\
@@ -21,34 +20,34 @@ Examples:
 /// Arguments of `squall score`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default 0..200")))]
 pub(super) struct Arguments {
     /// A scenario or a profile. Without it each seed draws a short scenario with three to five faults.
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
-    /// Every seed from A to B, B excluded.
-    #[arg(long, value_name = "A..B", value_parser = seeds, default_value = "0..200")]
-    seeds: Range<u64>,
+    #[command(flatten)]
+    chosen: Chosen,
     /// Count only the outages during which at least this many faults or storms were active.
     #[arg(long, value_name = "N", value_parser = between(0, 100), default_value = "3")]
     overlap: u64,
     /// Print the scenario that this seed draws, and run nothing.
-    #[arg(long, value_name = "SEED", value_parser = super::numbers::seed, conflicts_with_all = ["file", "seeds", "json"])]
+    #[arg(long, value_name = "SEED", value_parser = super::numbers::seed, conflicts_with_all = ["file", "seed", "seeds", "json", "form"])]
     print: Option<u64>,
     #[command(flatten)]
     whose: Whose,
     #[command(flatten)]
     jobs: Jobs,
-    /// Print one JSON document, with every wrong blame.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed,
 }
 
 pub(super) fn command(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let seeds = &arguments.chosen.range()?.unwrap_or(0..200);
     let drawn = |seed| overlapping_faults(seed, arguments.whose.implementation);
     let meant =
         arguments.file.as_ref().map(|file| inputs::either(file, arguments.whose, output)).transpose()?;
     if meant.is_none() {
-        let (text, _) = drawn(arguments.print.unwrap_or(arguments.seeds.start)).ok_or_else(|| {
+        let (text, _) = drawn(arguments.print.unwrap_or(seeds.start)).ok_or_else(|| {
             Failure::bad_input(
                 "the implementation can express none of the drawn scenarios; give a FILE".to_owned(),
             )
@@ -68,13 +67,13 @@ pub(super) fn command(arguments: &Arguments, output: &Output) -> Result<Status, 
         (_, Some(hunt)) => Some(hunt.hunter().plan(seed)),
         _ => drawn(seed).map(|(_, plan)| plan),
     };
-    let Arguments { seeds, overlap, .. } = arguments;
-    let tally = Tally::of_runs(seeds, &plan_of, *overlap as usize, arguments.jobs.threads());
+    let overlap = arguments.overlap;
+    let tally = Tally::of_runs(seeds, &plan_of, overlap as usize, arguments.jobs.threads());
 
-    if arguments.json {
-        output.print(tally::document(&tally))?;
+    if arguments.printed.is_json() {
+        answer::give(tally::document(&tally));
     } else {
-        output.print(tally::text(&tally, seeds.end - seeds.start, *overlap, &output.form()))?;
+        output.print(tally::text(&tally, seeds.end - seeds.start, overlap, &output.form()))?;
     }
     Ok(if tally.is_empty() { Status::Vacuous } else { Status::Held })
 }

@@ -2,8 +2,9 @@
 //! same failure.
 
 use super::implementation::Whose;
-use super::inputs::{either, hunt, language_of, text_of};
-use super::numbers::{seed, whole};
+use super::inputs::{language_of, one_run, text_of};
+use super::numbers::whole;
+use super::options::Chosen;
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
@@ -17,7 +18,6 @@ use squall_fuzzer::runner;
 use squall_fuzzer::runner::shrunk;
 use squall_judges::report::shell_word;
 use squall_language::adapters::command_in;
-use squall_language::scenario::Meant;
 use squall_language::scenario::vocabulary::Language;
 use std::path::{Path, PathBuf};
 
@@ -30,14 +30,17 @@ pub(super) struct Given {
     /// A scenario, or, with --seed, a profile: a file, or a name that comes with Squall.
     #[arg(value_name = "FILE")]
     pub(super) file: PathBuf,
-    /// Seed, instead of the scenario's own; for a profile, the seed of the run.
-    #[arg(long, value_name = "N", value_parser = seed)]
-    pub(super) seed: Option<u64>,
+    #[command(flatten)]
+    pub(super) chosen: Chosen,
     #[command(flatten)]
     pub(super) whose: Whose,
 }
 
 impl Given {
+    pub(super) fn read(&self, output: &Output) -> Result<Plan, Failure> {
+        one_run(&self.file, self.chosen.one()?, self.whose, output)
+    }
+
     /// A command that looks for a failing seed.
     fn search(&self, output: &Output) -> String {
         let name = self.file.display().to_string();
@@ -60,7 +63,7 @@ Examples:
 
 /// Arguments of `squall resolve`.
 #[derive(Debug, clap::Args)]
-#[command(after_help = RESOLVED)]
+#[command(after_help = RESOLVED, mut_arg("seeds", |seeds| seeds.hide(true)))]
 pub(super) struct ResolveArguments {
     #[command(flatten)]
     given: Given,
@@ -71,7 +74,7 @@ pub(super) struct ResolveArguments {
 
 /// Arguments of `squall shrink`.
 #[derive(Debug, clap::Args)]
-#[command(after_help = SHRUNKEN)]
+#[command(after_help = SHRUNKEN, mut_arg("seeds", |seeds| seeds.hide(true)))]
 pub(super) struct ShrinkArguments {
     #[command(flatten)]
     given: Given,
@@ -90,7 +93,7 @@ pub(super) struct ShrinkArguments {
 }
 
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
-    let plan = read(&arguments.given, output)?;
+    let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Script))?;
     let from = arguments.given.file.display().to_string();
     let text = scripts::resolved_text(&plan, &from).map_err(Failure::bad_input)?;
@@ -99,7 +102,7 @@ pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<S
 }
 
 pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Status, Failure> {
-    let plan = read(&arguments.given, output)?;
+    let plan = arguments.given.read(output)?;
     if let Some(out) =
         arguments.out.as_ref().filter(|out| !is_gone_on_with(&arguments.given.file, out, output))
     {
@@ -160,16 +163,4 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
 fn is_gone_on_with(file: &Path, out: &Path, output: &Output) -> bool {
     is_same_file(file, out)
         && text_of(file, &ANY, output).is_ok_and(|text| text.starts_with(shrunk::BEGINNING))
-}
-
-pub(super) fn read(given: &Given, output: &Output) -> Result<Plan, Failure> {
-    match (either(&given.file, given.whose, output)?, given.seed) {
-        (Meant::Scenario(plan), seed) => Ok(Plan { seed: seed.unwrap_or(plan.seed), ..*plan }),
-        (Meant::Profile(profile), Some(seed)) => Ok(hunt(&profile, &given.file, output).hunter().plan(seed)),
-        (Meant::Profile(_), None) => Err(Failure::bad_input(format!(
-            "{} is a profile: each seed gives another run\nhelp: choose a run with `--seed N`, as in the `replay` line \
-             of `squall fuzz`",
-            given.file.display()
-        ))),
-    }
 }

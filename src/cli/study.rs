@@ -2,9 +2,8 @@
 
 use super::implementation::Whose;
 use super::inputs::{beside, understand};
-use super::numbers::seeds;
-use super::options::Jobs;
-use super::{Failure, Output, Status};
+use super::options::{Chosen, Jobs, Printed, noting};
+use super::{Failure, Output, Status, answer};
 use crate::campaign::Group;
 use crate::files;
 use crate::files::kinds::Kind;
@@ -22,29 +21,25 @@ use std::path::{Path, PathBuf};
 /// Arguments of `squall study`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default the study's own")))]
 pub(super) struct Arguments {
     /// A study: a scenario, the parameters that vary, and what is measured.
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Seeds from A to B, B excluded, instead of the study's own.
-    #[arg(long, value_name = "A..B", value_parser = seeds)]
-    seeds: Option<Range<u64>>,
+    #[command(flatten)]
+    chosen: Chosen,
     #[command(flatten)]
     whose: Whose,
     #[command(flatten)]
     jobs: Jobs,
     /// Folder for the results in all forms and for finished cells; by default one in target/squall/study.
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     /// Repeat all runs and replace the results in the folder, also those of another study.
     #[arg(long)]
     fresh: bool,
-    /// Print the results in this form.
-    #[arg(long, value_enum, default_value = "text", value_name = "FORM")]
-    form: Printed,
-    /// Print the results as one JSON document: the same as --form json.
-    #[arg(long, conflicts_with = "form")]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed<Form>,
     /// No progress, and nothing on standard error but errors and warnings.
     #[arg(long, short)]
     quiet: bool,
@@ -55,7 +50,7 @@ impl Arguments {
     fn again(&self) -> String {
         let program = self.whose.implementation.unwrap_or_default().program();
         let mut command = format!("{program} study {}", shell_word(&self.file.display().to_string()));
-        if let Some(Range { start, end }) = &self.seeds {
+        if let Ok(Some(Range { start, end })) = self.chosen.range() {
             command += &format!(" --seeds {start}..{end}");
         }
         command += &self.whose.option();
@@ -66,19 +61,14 @@ impl Arguments {
     }
 }
 
-/// In which form results are printed.
+/// The forms of the results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-enum Printed {
-    /// Tables for a terminal.
+enum Form {
     Text,
-    /// A line for each cell and quantity, with commas.
-    Csv,
-    /// Tables for a page.
-    Markdown,
-    /// One page with pictures, which needs no network.
-    Html,
-    /// One document for programs.
     Json,
+    Markdown,
+    Html,
+    Csv,
 }
 
 const EXAMPLES: &str = "\
@@ -149,7 +139,7 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
     let fetch = beside(&arguments.file, output);
     let read = |text: &str| scenario::read_study_for(text, &fetch, arguments.whose.implementation);
     let (mut study, _) = understand(&arguments.file, &[Language::Study], output, read)?;
-    if let Some(seeds) = &arguments.seeds {
+    if let Some(seeds) = arguments.chosen.range()? {
         (study.first_seed, study.trials) = (seeds.start, seeds.end - seeds.start);
         if study.trials > Study::MOST_TRIALS {
             let most = Study::MOST_TRIALS;
@@ -165,12 +155,14 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
 }
 
 fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output) -> anyhow::Result<()> {
-    let form = if arguments.json { Printed::Json } else { arguments.form };
-    match form {
-        Printed::Text => output.print(render(results, &output.form())),
-        Printed::Csv => output.print(csv(results)),
-        Printed::Markdown => output.print(markdown(results)),
-        Printed::Html => output.print(html(results)),
-        Printed::Json => output.print(json(results, Some(&Host { wall_ns }))),
+    match arguments.printed.form {
+        Form::Text => output.print(render(results, &output.form())),
+        Form::Csv => output.print(csv(results)),
+        Form::Markdown => output.print(markdown(results)),
+        Form::Html => output.print(html(results)),
+        Form::Json => {
+            answer::give(json(results, Some(&Host { wall_ns })));
+            Ok(())
+        }
     }
 }

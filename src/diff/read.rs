@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 const FORMAT: u64 = 1;
 
 /// The remedy if a file is no report.
-const HELP: &str = "name the output of `squall run FILE --seeds A..B --json`, the .json file of `--report DIR`, or the results.json of \
+const HELP: &str = "name the output of `squall run FILE --seeds A..B --json`, the .json file of `--out DIR`, or the results.json of \
                     `squall study FILE --out DIR`";
 
 /// A report about runs or about a study.

@@ -28,12 +28,14 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// The document with these reports.
 pub fn document(reports: &[Report], host: &Host) -> String {
     let runs: Vec<String> = reports.iter().map(element).collect();
-    format!("{}{}{}", opening(), runs.join(","), closing(&[], None, host))
+    let verdict = reports.iter().map(|report| report.verdict).max().unwrap_or(RunVerdict::Vacuous);
+    with_key(&format!("{}{}{}", opening(), runs.join(","), closing(&[], None, host)), "verdict", verdict)
 }
 
 /// The document about one run, with its lost writes and groups of clients.
 pub(crate) fn document_of_run(report: &ExtendedReport, host: &Host) -> String {
-    format!("{}{}{}", opening(), extended_element(report), closing(&[], None, host))
+    let document = format!("{}{}{}", opening(), extended_element(report), closing(&[], None, host));
+    with_key(&document, "verdict", report.verdict)
 }
 
 /// The document up to its first run. Runs are separated by commas.
@@ -68,6 +70,34 @@ pub(crate) fn closing_with<T: Serialize>(
     let not_run = if not_run.is_empty() { String::new() } else { part("not_run", &indented(&not_run, "  ")) };
     let invalid = if invalid.is_empty() { String::new() } else { part("invalid", &indented(&invalid, "  ")) };
     format!("\n  ]{not_run}{invalid}{interrupted}{}\n}}", part("host", &indented(host, "  ")))
+}
+
+/// The least that makes a whole document of the [`opening`] and some runs.
+pub(crate) const END_AFTER_RUNS: &str = "\n  ]\n}";
+
+/// Sets a key at the top of a document to a text. The document may lack its beginning.
+///
+/// Parsing the document would sort its keys. But all documents are [`indented`], so a key at the top begins
+/// a line with two spaces, and a text ends in that line.
+pub(crate) fn with_key(document: &str, key: &str, text: impl Serialize) -> String {
+    let (start, text) = (start_of_key(key), indented(&text, ""));
+    let Some((before, rest)) = document.split_once(&start) else {
+        let open = document.trim_end().strip_suffix("\n}").expect("a document is an object with keys");
+        return format!("{open},{start}{text}\n}}");
+    };
+
+    let old = rest.lines().next().unwrap_or_default().trim_end_matches(',');
+    format!("{before}{start}{text}{}", &rest[old.len()..])
+}
+
+/// The text of a key at the top of a document, as it is written between its quotes.
+pub(crate) fn text_of_key<'a>(document: &'a str, key: &str) -> Option<&'a str> {
+    let (_, rest) = document.split_once(&start_of_key(key))?;
+    rest.lines().next()?.trim_end_matches(',').strip_prefix('"')?.strip_suffix('"')
+}
+
+fn start_of_key(key: &str) -> String {
+    format!("\n  \"{key}\": ")
 }
 
 /// A JSON document that begins with the number of its format and the version of Squall.

@@ -91,6 +91,12 @@ impl Told {
         Self { position, about: String::new(), message, fix: String::new(), replacement: None, beside: None }
     }
 
+    /// The error with its place in this file, as a line of a message.
+    pub(crate) fn in_one_line(&self, file: &str) -> String {
+        let place = self.position.map(|Position { line, column }| format!("{file}:{line}:{column}: "));
+        format!("error: {}{}", place.unwrap_or_default(), self.message)
+    }
+
     /// The errors of a text, and the number of further ones.
     pub(crate) fn errors(text: &str, errors: &Errors) -> (Vec<Self>, usize) {
         (errors.problems().iter().map(|problem| Self::new(text, problem)).collect(), errors.more())

@@ -148,7 +148,7 @@ fn what_needs_one_run_is_refused_for_many() {
             exits(&squall(one), 0);
         }
     }
-    for other in [["--until", "1s"], ["--focus", "node=1"], ["--report", "r"]] {
+    for other in [["--until", "1s"], ["--focus", "node=1"], ["--out", "r"]] {
         exits(&squall(["run", CRASH, "--at", "1s"].iter().chain(&other)), 2);
     }
 }

@@ -40,11 +40,11 @@ impl Bench {
         self.write(&format!("{name}.json"), &stdout(&output))
     }
 
-    /// The JSON summary of a scenario, which `--report` writes.
+    /// The JSON summary of a scenario, which `--out` writes.
     fn summary(&self, name: &str, scenario: &str, seeds: &str) -> String {
         let file = self.write(&format!("{name}.ron"), scenario);
         let folder = self.path("reports");
-        squall(["run", &file, "--seeds", seeds, "--quiet", "--report", &folder]);
+        squall(["run", &file, "--seeds", seeds, "--quiet", "--out", &folder]);
         Path::new(&folder).join(format!("{name}.json")).to_str().expect("a plain name").to_owned()
     }
 }

@@ -60,8 +60,8 @@ fn no_output_replaces_an_input() {
         &["run", "mine.ron", "--seeds", "0..3", "--junit", "mine.ron"],
         &["run", "mine.ron", "--trace", "twin.ron"],
         &["run", "mine.ron", "--history", "link.ron"],
-        &["run", "mine.txt", "--report", "."],
-        &["run", "mine.txt", "--seeds", "0..3", "--report", "."],
+        &["run", "mine.txt", "--out", "."],
+        &["run", "mine.txt", "--seeds", "0..3", "--out", "."],
         &["fuzz", "profile.ron", "--seeds", "0..2", "--junit", "profile.ron"],
         &["fuzz", "profile.ron", "--seeds", "0..2", "--junit", old],
         &["resolve", "mine.ron", "--out", "twin.ron"],
@@ -91,10 +91,10 @@ fn no_output_replaces_another() {
     let cases: &[&[&str]] = &[
         &["--trace", "a", "--history", "a"],
         &["--trace", "a", "--junit", "./a"],
-        &["--report", "new", "--junit", "new/mine.json"],
-        &["--report", "new", "--history", "new/mine.svg"],
-        &["--report", "new", "--junit", "new"],
-        &["--report", "new/report", "--trace", "new"],
+        &["--out", "new", "--junit", "new/mine.json"],
+        &["--out", "new", "--history", "new/mine.svg"],
+        &["--out", "new", "--junit", "new"],
+        &["--out", "new/report", "--trace", "new"],
     ];
     for outputs in cases {
         let output = inside(folder.path(), &[&["run", "mine.ron"], *outputs].concat());
@@ -105,7 +105,7 @@ fn no_output_replaces_another() {
     }
     // The output of an earlier call is replaced.
     for _ in 0..2 {
-        let outputs = ["--trace", "a", "--history", "b", "--junit", "c.xml", "--report", "d"];
+        let outputs = ["--trace", "a", "--history", "b", "--junit", "c.xml", "--out", "d"];
         exits(&inside(folder.path(), &[&["run", "mine.ron"], &outputs[..]].concat()), 0);
     }
 }
@@ -190,7 +190,7 @@ fn a_scenario_may_come_through_a_pipe() {
     let text = fs::read("scenarios/leader-crash.ron").expect("a scenario");
     let folder = tempfile::tempdir().expect("a folder");
     let report = folder.path().to_str().expect("a plain name");
-    let output = piped(&["run", "-", "--check-determinism", "--report", report], &text);
+    let output = piped(&["run", "-", "--check-determinism", "--out", report], &text);
     exits(&output, 0);
     assert!(stderr(&output).contains("the run was the same in a second process"), "{}", stderr(&output));
     let file = squall(["run", "scenarios/leader-crash.ron"]);
@@ -263,7 +263,7 @@ fn what_comes_with_squall_is_called_by_its_name() {
         &["check", "leader-crash", "quick", "lan-crash", "reads/by-log"][..],
         &["explain", "leader-crash", "--trials", "2"],
         &["resolve", "leader-crash"],
-        &["run", "leader-crash", "cold-start", "--report", "reports"],
+        &["run", "leader-crash", "cold-start", "--out", "reports"],
         &["study", "lan-crash", "--seeds", "0..1", "-q"],
     ] {
         exits(&run(arguments), 0);

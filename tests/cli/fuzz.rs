@@ -259,7 +259,7 @@ fn an_interrupt_ends_it_with_a_report() {
     exits(&output, 6);
     let report: serde_json::Value = serde_json::from_str(&stdout(&output)).expect("a whole document");
     let left = serde_json::json!({ "runs": report["runs"], "planned": null });
-    assert_eq!((&report["verdict"], &report["interrupted"]), (&"pass".into(), &left));
+    assert_eq!((&report["verdict"], &report["interrupted"]), (&"incomplete".into(), &left));
     assert!(stderr(&output).contains("\ninterrupted after "), "{}", stderr(&output));
     let cases = fs::read_to_string(folder.path().join("cases.xml")).expect("a file");
     assert!(cases.contains(r#"errors="1""#) && cases.contains(r#" type="interrupted">"#), "{cases}");

@@ -131,7 +131,7 @@ fn shells_and_man_are_told_of_every_command_and_option() {
     let page = |name: &str| fs::read_to_string(pages.join(name)).expect("a page");
     assert!(page("squall-run.1").contains("seeds") && page("squall-list.1").contains("NAME"));
     assert!(page("squall.1").contains("squall"));
-    assert!(!pages.join("squall-replay.1").exists(), "hidden commands have none");
+    assert!(!pages.join("squall-second-process.1").exists(), "hidden commands have none");
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn help_tells_of_everything_in_lines_that_fit() {
     let commands = ["run", "check", "list", "completions", "man"];
     let overview = stdout(&squall(["--help"]));
     for command in commands {
-        assert!(overview.contains(&format!("  {command} ")), "{overview}");
+        assert!(super::commands_in(&overview).contains(&command), "{overview}");
         let output = squall([command, "--help"]);
         exits(&output, 0);
         assert!(stdout(&output).lines().all(|line| line.chars().count() <= 100), "{}", stdout(&output));

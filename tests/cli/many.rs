@@ -258,14 +258,14 @@ fn json_holds_all_runs_in_order() {
 fn reports_of_many_runs_are_summaries_and_of_single_ones_whole() {
     let folder = tempfile::tempdir().expect("a folder");
     let name = folder.path().to_str().expect("a plain name");
-    exits(&squall(["run", "scenarios/cold-start.ron", BROKEN, "--seeds", "0..12", "--report", name]), 1);
+    exits(&squall(["run", "scenarios/cold-start.ron", BROKEN, "--seeds", "0..12", "--out", name]), 1);
     let read = |file: &str| fs::read_to_string(folder.path().join(file)).expect("a report");
     assert!(read("cold-start.txt").starts_with("cold-start  scenarios/cold-start.ron, seeds 0..12\n"));
     let summary: serde_json::Value = serde_json::from_str(&read("ack-before-flush.json")).expect("JSON");
     assert_eq!(summary["runs"], 12);
     assert_eq!(summary["verdicts"]["safety"], 12);
     assert_eq!(summary["first_failing"].as_array().map(Vec::len), Some(10));
-    exits(&squall(["run", "scenarios/cold-start.ron", "scenarios/leader-crash.ron", "--report", name]), 0);
+    exits(&squall(["run", "scenarios/cold-start.ron", "scenarios/leader-crash.ron", "--out", name]), 0);
     assert_eq!(
         read("leader-crash.txt"),
         fs::read_to_string(path("reports/samples/leader-crash.txt")).expect("a sample")
@@ -276,13 +276,13 @@ fn reports_of_many_runs_are_summaries_and_of_single_ones_whole() {
         "all have a picture, and single runs a page"
     );
     // A run without a picture removes that of an earlier run.
-    exits(&squall(["run", "scenarios/cold-start.ron", "--seeds", "0..1", "--report", name, "--quiet"]), 0);
+    exits(&squall(["run", "scenarios/cold-start.ron", "--seeds", "0..1", "--out", name, "--quiet"]), 0);
     assert!(folder.path().join("cold-start.svg").exists(), "one run is drawn over time");
-    exits(&squall(["run", "scenarios/steady-load.ron", "--seeds", "0..2", "--report", name, "--quiet"]), 0);
+    exits(&squall(["run", "scenarios/steady-load.ron", "--seeds", "0..2", "--out", name, "--quiet"]), 0);
 
     // A path that can't be a folder is reported before the runs.
     let file = folder.path().join("cold-start.txt");
-    let output = squall(["run", "scenarios/cold-start.ron", "--report", file.to_str().expect("plain")]);
+    let output = squall(["run", "scenarios/cold-start.ron", "--out", file.to_str().expect("plain")]);
     exits(&output, 2);
     let told = stderr(&output);
     assert!(told.contains("can't be a folder, since ") && told.contains("\nhelp: name a folder"), "{told}");
@@ -291,7 +291,7 @@ fn reports_of_many_runs_are_summaries_and_of_single_ones_whole() {
     fs::create_dir(folder.path().join("a")).expect("made");
     let copy = folder.path().join("a/cold-start.ron");
     fs::copy(path("scenarios/cold-start.ron"), &copy).expect("copied");
-    let output = squall(["run", "scenarios/cold-start.ron", copy.to_str().expect("plain"), "--report", name]);
+    let output = squall(["run", "scenarios/cold-start.ron", copy.to_str().expect("plain"), "--out", name]);
     exits(&output, 2);
     assert!(stderr(&output).contains("would have the same name"), "{}", stderr(&output));
 }
@@ -349,7 +349,7 @@ fn an_interrupt_ends_runs_with_what_is_there() {
     let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
         .current_dir(path(""))
         .args([&["run"], &files[..], &["--seeds", "0..1000000", "--json"]].concat())
-        .args(["--report", &reports, "--junit", &junit])
+        .args(["--out", &reports, "--junit", &junit])
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
@@ -415,8 +415,7 @@ fn all_forms_of_a_summary_have_the_same_numbers() {
     let folder = tempfile::tempdir().expect("a folder");
     let name = folder.path().to_str().expect("a plain name");
     let report = || {
-        let output =
-            squall(["run", "scenarios/cold-start.ron", BROKEN, "--seeds", "0..30", "--report", name]);
+        let output = squall(["run", "scenarios/cold-start.ron", BROKEN, "--seeds", "0..30", "--out", name]);
         exits(&output, 1);
         let read = |file: &str| fs::read_to_string(folder.path().join(file)).expect("a report");
         let forms = |stem: &str| ["txt", "md", "html", "json"].map(|form| read(&format!("{stem}.{form}")));

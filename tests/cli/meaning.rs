@@ -22,7 +22,7 @@ fn printed(arguments: &[&str]) -> String {
 /// The text and the JSON summary of ten seeds of a scenario with this name.
 fn ten_seeds(name: &str, file: &str) -> (String, Value) {
     let folder = tempfile::tempdir().unwrap();
-    let text = printed(&["run", file, "--seeds", "0..10", "--report", folder.path().to_str().unwrap()]);
+    let text = printed(&["run", file, "--seeds", "0..10", "--out", folder.path().to_str().unwrap()]);
     let json = fs::read_to_string(folder.path().join(format!("{name}.json"))).unwrap();
     (text, serde_json::from_str(&json).unwrap())
 }
@@ -124,7 +124,7 @@ fn every_form_says_that_reads_hid_an_outage_and_its_advice_finds_it() {
     };
     let (folder, file) = with("");
     for options in [&[][..], &["--seeds", "0..2"]] {
-        let text = printed(&[&["run", &file, "--report", folder.path().to_str().unwrap()], options].concat());
+        let text = printed(&[&["run", &file, "--out", folder.path().to_str().unwrap()], options].concat());
         assert!(text.contains(REASON) && text.contains("add `of: Writes`"), "{text}");
         for form in ["x.md", "x.html", "x.json"] {
             assert!(fs::read_to_string(folder.path().join(form)).unwrap().contains(REASON), "{form}");

@@ -5,6 +5,7 @@ mod advise_systems;
 mod ci;
 mod closer;
 mod compare;
+mod conventions;
 mod diagnose;
 mod diagnose_runs;
 mod diagnose_troubles;
@@ -96,6 +97,13 @@ fn written(text: impl AsRef<[u8]>) -> (tempfile::TempDir, String) {
     (folder, name)
 }
 
+/// The commands that the help of the program lists or names.
+fn commands_in(overview: &str) -> Vec<&str> {
+    let (listed, rest) = overview.split_once("\nAbout Squall itself: ").expect("the last commands");
+    let listed = listed.lines().filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+    listed.chain(rest.lines().next().expect("a line").split(", ")).collect()
+}
+
 fn digest(text: &str) -> &str {
     text.lines().find_map(|line| line.strip_prefix("digest: ")).expect("a digest line").trim()
 }
@@ -149,11 +157,11 @@ fn a_violation_of_safety_exits_with_1_and_names_the_rule() {
 
 #[test]
 fn the_gravest_exit_code_wins_and_the_report_is_not_lost() {
-    for option in ["--trace", "--report"] {
+    for option in ["--trace", "--out"] {
         let folder = tempfile::tempdir().expect("a folder");
         let target =
             if option == "--trace" { Path::new("/dev/full").to_owned() } else { folder.path().join("r") };
-        if option == "--report" {
+        if option == "--out" {
             // A folder where the report's file should be: it can't be put there.
             fs::create_dir_all(target.join("ack-before-flush.txt")).expect("made");
         } else if !target.exists() {
@@ -256,7 +264,7 @@ fn a_trace_holds_every_record_as_a_line_of_json() {
 #[test]
 fn files_that_cannot_be_written_exit_with_6_and_are_named() {
     // The folder for reports is checked before the runs; a bad one is a usage error.
-    for (option, code) in [("--trace", 6), ("--report", 2)] {
+    for (option, code) in [("--trace", 6), ("--out", 2)] {
         let output = squall(["run", "scenarios/cold-start.ron", option, "/proc/none/here"]);
         exits(&output, code);
         assert!(stderr(&output).contains("/proc/none"), "{}", stderr(&output));
@@ -302,7 +310,7 @@ fn reports_go_where_they_are_asked_to_and_replace_what_was_there() {
     let inside = folder.path().join("new").join("reports");
     for _ in 0..2 {
         let arguments =
-            [OsStr::new("run"), "scenarios/cold-start.ron".as_ref(), "--report".as_ref(), inside.as_ref()];
+            [OsStr::new("run"), "scenarios/cold-start.ron".as_ref(), "--out".as_ref(), inside.as_ref()];
         exits(&squall(arguments), 0);
         let text = fs::read_to_string(inside.join("cold-start.txt")).expect("a report");
         assert!(text.contains("verdict: pass"));

@@ -93,7 +93,7 @@ fn whose_nodes_ran_is_told_wherever_runs_are_summed_up() {
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();
     let (reports, junit) = (name("reports"), name("junit.xml"));
     let many = ["run", "scenarios/leader-crash.ron", "--implementation", "RaftRs", "--seeds", "0..3"];
-    let output = squall([&many[..], &["--report", &reports, "--junit", &junit]].concat());
+    let output = squall([&many[..], &["--out", &reports, "--junit", &junit]].concat());
     exits(&output, 0);
     let head = "leader-crash  scenarios/leader-crash.ron, seeds 0..3 with RaftRs\n";
     assert!(stdout(&output).starts_with(head), "{}", stdout(&output));
@@ -169,7 +169,8 @@ fn what_cannot_be_expressed_does_not_keep_others_from_being_run() {
     assert!(text.lines().any(|line| line.trim_start().starts_with("cold-start ")), "{text}");
     assert!(text.starts_with("Not run  2 scenarios that OmniPaxos can't express\n"), "{text}");
     assert!(text.contains("  scenarios/reads/by-lease.ron\n    `read: Lease`: it has no leases\n"), "{text}");
-    assert!(text.contains("\nruns: 1, failed: 0, not run: 2\nverdict: pass\n"), "{text}");
+    let end = "\nruns: 1, failed: 0, not run: 2\nverdict: incomplete, some scenarios were not run\n";
+    assert!(text.contains(end), "{text}");
     let said = "error: 2 scenarios not run: `OmniPaxos` can't express them";
     assert!(stderr(&output).contains(said), "{}", stderr(&output));
     let cases = std::fs::read_to_string(&junit).expect("a file");
@@ -192,14 +193,14 @@ fn where_nothing_can_be_expressed_that_is_written_all_the_same() {
     let (reports, junit) = (name("reports"), name("junit.xml"));
     let both = ["scenarios/reads/by-lease.ron", "scenarios/transfer/successor-away.ron"];
     let run = |files: &[&str], more: &[&str]| {
-        let with = ["--implementation", "OmniPaxos", "--report", &reports, "--junit", &junit];
+        let with = ["--implementation", "OmniPaxos", "--out", &reports, "--junit", &junit];
         let output = squall([&["run"], files, &with, more].concat());
         exits(&output, 2);
         output
     };
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("a file");
     // A report with a picture, which must not remain for the other implementation.
-    exits(&squall(["run", both[0], "--report", &reports]), 0);
+    exits(&squall(["run", both[0], "--out", &reports]), 0);
     for (files, seeds) in [(&both[..], &[][..]), (&both[..], &["--seeds", "0..3"]), (&both[..1], &[])] {
         let output = run(files, &[&["--json"], seeds].concat());
         let document = parsed(&output);
@@ -445,7 +446,7 @@ fn a_difference_between_implementations_names_both() {
         let run = ["run", "scenarios/leader-crash.ron"];
         let out = name(&format!("{implementation}-{form}"));
         if form == "summary" {
-            squall([&run, &with[..], seeds, &["--report", &out]].concat());
+            squall([&run, &with[..], seeds, &["--out", &out]].concat());
             return format!("{out}/leader-crash.json");
         }
         let output = squall([&run, &with[..], seeds, &["--json"]].concat());

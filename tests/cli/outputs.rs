@@ -24,11 +24,11 @@ const REFUSING: &[&str] = &[
     "run mine.ron --trace-format text --trace",
     "run mine.ron --trace-format chrome --trace",
     "run mine.ron --trace-format shiviz --trace",
-    "run mine.ron --report",
-    "run failing.ron --report",
-    "run failing.ron --seeds 0..2 --report",
-    "run mine.ron --seeds 0..2 --report",
-    "run mine.ron failing.ron --implementation RaftRs --report",
+    "run mine.ron --out",
+    "run failing.ron --out",
+    "run failing.ron --seeds 0..2 --out",
+    "run mine.ron --seeds 0..2 --out",
+    "run mine.ron failing.ron --implementation RaftRs --out",
     "fuzz quick --seeds 0..1 --junit",
     "fuzz missing.ron --junit",
     "fuzz quick --seeds 0..1 --shard 1/1 --out",
@@ -152,12 +152,11 @@ fn each_flag_that_takes_a_path_is_tested() {
     let desk = Desk::new();
     let flag = regex::Regex::new(r"(?m)^ +(?:-\w, )?(--[\w-]+) \[?<[^>]*(?:FILE|DIR|FOLDER|PATH|OUT)");
     let flag = flag.expect("a pattern");
-    let command = regex::Regex::new(r"(?m)^  ([a-z][a-z-]+)  ").expect("a pattern");
 
     let mut offered = BTreeSet::new();
-    for command in command.captures_iter(&stdout(&desk.squall("-h"))) {
-        let help = stdout(&desk.squall(&format!("{} -h", &command[1])));
-        offered.extend(flag.captures_iter(&help).map(|flag| format!("{} {}", &command[1], &flag[1])));
+    for command in super::commands_in(&stdout(&desk.squall("-h"))) {
+        let help = stdout(&desk.squall(&format!("{command} -h")));
+        offered.extend(flag.captures_iter(&help).map(|flag| format!("{command} {}", &flag[1])));
     }
 
     // The first has a test of its own, and the others name inputs.
@@ -211,7 +210,7 @@ fn a_report_is_known_without_its_other_forms_and_with_a_wrapped_title() {
     let (desk, name) = (Desk::new(), "long".repeat(40));
     fs::write(desk.path(&format!("{name}.ron")), SCENARIO).expect("written");
     for seeds in ["--seed 1", "--seeds 0..2", "--seed 1"] {
-        exits(&desk.squall(&format!("run {name}.ron {seeds} --report out")), 0);
+        exits(&desk.squall(&format!("run {name}.ron {seeds} --out out")), 0);
         for form in ["json", "html"] {
             fs::remove_file(desk.path(&format!("out/{name}.{form}"))).expect("removed");
         }
@@ -220,7 +219,7 @@ fn a_report_is_known_without_its_other_forms_and_with_a_wrapped_title() {
 
 #[test]
 fn empty_files_in_a_folder_are_replaced() {
-    for line in ["run mine.ron --report out", "merge results.jsonl --out out", "study few.ron --out out"] {
+    for line in ["run mine.ron --out out", "merge results.jsonl --out out", "study few.ron --out out"] {
         let desk = Desk::new();
         exits(&desk.squall(line), 0);
         let outputs = desk.outputs();

@@ -18,10 +18,10 @@ fn printed(command: &str, file: &str, options: &[&str]) -> String {
     stdout(&output)
 }
 
-/// The text, Markdown, HTML and JSON that `--report` writes.
+/// The text, Markdown, HTML and JSON that `--out` writes.
 fn forms(file: &str, options: &[&str]) -> ([String; 3], Value) {
     let folder = tempfile::tempdir().expect("a folder");
-    printed("run", file, &[options, &["--report", folder.path().to_str().expect("a plain name")]].concat());
+    printed("run", file, &[options, &["--out", folder.path().to_str().expect("a plain name")]].concat());
     let read =
         |form: &str| fs::read_to_string(folder.path().join(format!("scenario.{form}"))).expect("a report");
     (["txt", "md", "html"].map(read), serde_json::from_str(&read("json")).expect("JSON"))

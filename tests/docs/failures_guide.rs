@@ -78,8 +78,7 @@ fn every_form_of_report_names_an_idle_defence() {
     )
     .unwrap();
 
-    for flags in ["", "--full", "--quiet", "--seeds 0..2 --report out", "--seeds 0..2 --quiet", "cold-start"]
-    {
+    for flags in ["", "--full", "--quiet", "--seeds 0..2 --out out", "--seeds 0..2 --quiet", "cold-start"] {
         let output = shell(&format!("squall run a.ron {flags} 2>&1"), folder.path());
         let text = String::from_utf8_lossy(&output.stdout);
         let idle: Vec<&str> = text.lines().filter(|line| line.starts_with("no effect")).collect();

@@ -156,7 +156,7 @@ fn shortened(command: &str) -> String {
     let command = pattern(r" --(seeds|for) \S+").replace_all(command, "");
     let last = command.rsplit("squall ").next().expect("a command");
     let is_long = ["fuzz", "study", "advise", "compare"].iter().any(|it| last.starts_with(it));
-    match is_long || command.contains("--report target") {
+    match is_long || last.starts_with("run") && last.contains("--out target") {
         true => format!("{command} --seeds 0..10"),
         false => command.into_owned(),
     }

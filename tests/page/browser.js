@@ -437,7 +437,7 @@ test('a rule that breaks late in a long run opens with its chain', async () => {
 
 test('reports link to the page and the picture, whatever their name', async () => {
   const name = 'a (b) #1?';
-  execFileSync(SQUALL, ['run', scenarioOf(name, 'duration: "1s", cluster: (voters: 3)'), '--report', FOLDER]);
+  execFileSync(SQUALL, ['run', scenarioOf(name, 'duration: "1s", cluster: (voters: 3)'), '--out', FOLDER]);
   const links = [...readFileSync(join(FOLDER, `${name}.md`), 'utf8').matchAll(/\]\(([^ )]+)\)/g)];
   assert.deepEqual(
     links.map(([, url]) => existsSync(new URL(url, pathToFileURL(`${FOLDER}/`)))),

@@ -59,7 +59,7 @@ done
 find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete
 
 # Every command with its flags, and their values where they are listed.
-for command in $(squall -h | sed -n '1,/^Options:/s/^  \([a-z-]\+\) .*/\1/p' | grep -vx help); do
+for command in $(squall -h | sed -n -e '1,/^Options:/s/^  \([a-z-]\+\) .*/\1/p' -e 's/^About Squall itself://p' | tr -d , | grep -vx help); do
     echo "$command" $(squall "$command" --help | awk '
         /^  (-[a-z], |    )--[a-z]/ { if ($1 ~ /,$/) { print substr($1, 1, 2); flag = $2 } else flag = $1; print flag }
         /^          - [a-z-]+:/ && flag { print flag "=" substr($2, 1, length($2) - 1) }

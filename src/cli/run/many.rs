@@ -1,11 +1,12 @@
 //! Many runs, in parallel, printed in order.
 
 use super::{Arguments, begin_report};
-use crate::cli::{Failure, Output, Status};
+use crate::cli::options::Form;
+use crate::cli::{Failure, Output, Status, answer};
 use crate::files;
 use crate::render::batch::Batch;
-use crate::render::page::{ODD, Page};
-use crate::render::{batch, json, text};
+use crate::render::page::{ODD, Page, kind_name};
+use crate::render::{batch, html, json, markdown, text};
 use crate::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
@@ -15,7 +16,7 @@ use squall_judges::report::format::counted;
 use std::ops::ControlFlow;
 
 pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    begin_report(arguments.report.as_deref())?;
+    begin_report(arguments.out.as_deref())?;
     files::report_when_interrupted();
     let jobs = arguments.jobs.threads();
     let wanted = Wanted {
@@ -23,8 +24,8 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
         fail_fast: arguments.fail_fast,
         check_determinism: arguments.check_determinism,
         disturb: arguments.inject_nondeterminism,
-        json: arguments.json,
-        folder: arguments.report.as_deref(),
+        json: arguments.is_json(),
+        folder: arguments.out.as_deref(),
         junit: arguments.junit.as_deref(),
     };
     let mut printer = Printer {
@@ -103,7 +104,7 @@ impl<'a> Printer<'a> {
 
         if let Some(element) = &ran.element {
             let before = if number == 0 { json::opening() } else { ",".into() };
-            self.print(&(before + element));
+            self.write(|| answer::print_runs(&(before + element)));
         }
         let has_failed = ran.figures.failed();
         let annotations = &self.output.annotations;
@@ -133,12 +134,12 @@ impl<'a> Printer<'a> {
         }
         self.progress = None;
 
-        if self.arguments.json {
+        if self.arguments.is_json() {
             let Work { not_run, invalid, .. } = self.work;
             let before = if self.results.total.runs == 0 { json::opening() } else { String::new() };
             let closing = json::closing_with(not_run, invalid, self.results.interruption(), host);
-            self.print(&(before + &closing + "\n"));
-        } else if self.work.count() > 0 {
+            answer::give(json::with_key(&(before + &closing), "verdict", self.results.total.verdict));
+        } else if self.work.count() > 0 && !self.arguments.is_page() {
             self.print_failures_and_table(implementation);
             self.print_total();
         }
@@ -147,11 +148,14 @@ impl<'a> Printer<'a> {
 
     /// Prints the summary of one scenario's runs.
     fn print_batch(&mut self, batch: &Batch) {
-        if !self.arguments.json {
-            let first =
-                if self.arguments.full { text::full_among_others } else { text::render_brief_of_many };
-            self.section(&batch.render_with(&self.output.form(), self.arguments.quiet, first));
-        }
+        let first = if self.arguments.full { text::full_among_others } else { text::render_brief_of_many };
+        self.section(&match self.arguments.printed.form {
+            Form::Text => batch.render_with(&self.output.form(), self.arguments.quiet, first),
+            Form::Markdown => markdown::render_batch(batch, &kind_name),
+            Form::Html => html::render_batch(batch, &kind_name),
+            // The document has each run instead.
+            Form::Json => return,
+        });
     }
 
     fn print_failures_and_table(&mut self, implementation: Implementation) {
@@ -194,10 +198,21 @@ impl<'a> Printer<'a> {
             }
         }
 
-        let is_incomplete = total.failed == 0 && !self.work.invalid.is_empty();
-        let verdict = is_incomplete.then(|| form.styled(ODD, "incomplete, some inputs are invalid"));
+        let undone = self.undone().filter(|_| total.failed == 0);
+        let verdict = undone.map(|why| form.styled(ODD, &format!("incomplete, {why}")));
         lines += &total.render_as(verdict.as_deref(), &form);
         self.section(&lines);
+    }
+
+    /// Why not all runs were made that were asked for.
+    fn undone(&self) -> Option<&'static str> {
+        if self.results.interruption().is_some() {
+            Some("interrupted")
+        } else if !self.work.invalid.is_empty() {
+            Some("some inputs are invalid")
+        } else {
+            (!self.work.not_run.is_empty()).then_some("some scenarios were not run")
+        }
     }
 
     /// The lines on faults and defences that had no effect in any run of their scenario.
@@ -222,12 +237,14 @@ impl<'a> Printer<'a> {
             return;
         }
         let gap = if std::mem::replace(&mut self.has_printed, true) { "\n" } else { "" };
-        self.print(&format!("{gap}{text}"));
+        let output = self.output;
+        self.write(|| output.print(format_args!("{gap}{text}")));
     }
 
-    fn print(&mut self, text: &str) {
+    /// Prints to standard output, unless that has failed before.
+    fn write(&mut self, print: impl FnOnce() -> anyhow::Result<()>) {
         if !self.is_mute
-            && let Err(error) = self.without_bar(|| self.output.print(text))
+            && let Err(error) = self.without_bar(print)
         {
             self.is_mute = true;
             self.results.troubles.push(error);

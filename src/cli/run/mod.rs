@@ -5,9 +5,9 @@ mod many;
 mod one;
 
 use super::implementation::Whose;
-use super::inputs::{Inputs, Scenario};
-use super::numbers::{positive, seed, seeds};
-use super::options::Jobs;
+use super::inputs::{Inputs, Scenario, is_profile, one_run};
+use super::numbers::positive;
+use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::{Failure, Output, Status, junit};
 use crate::files::kinds::Kind;
 use crate::files::reports::{FORMS, name_of_not_run};
@@ -19,32 +19,27 @@ use crate::second_process::Again;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner;
-use squall_judges::report::Judges;
+use squall_judges::report::{Judges, shell_word};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
-use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `squall run`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(mut_arg("seeds", noting("By default each scenario's own seed")))]
 pub(super) struct Arguments {
-    /// Scenario files, or patterns in quotes such as 'scenarios/**/*.ron'.
+    /// Scenario files, or patterns in quotes such as 'scenarios/**/*.ron'. With --seed, a profile.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Seed, instead of each scenario's own.
-    #[arg(long, value_name = "N", value_parser = seed)]
-    seed: Option<u64>,
-    /// Run each file with the seeds from A to B, B excluded: 0..1000 is a thousand runs.
-    #[arg(long, value_name = "A..B", value_parser = seeds, conflicts_with = "seed")]
-    seeds: Option<Range<u64>>,
+    #[command(flatten)]
+    chosen: Chosen,
     #[command(flatten)]
     whose: Whose,
     #[command(flatten)]
     jobs: Jobs,
-    /// Print all runs as one JSON document.
-    #[arg(long)]
-    json: bool,
+    #[command(flatten)]
+    printed: Printed<Form>,
     /// Print only failures and the last lines; no progress.
     #[arg(long, short)]
     quiet: bool,
@@ -56,8 +51,8 @@ pub(super) struct Arguments {
     fail_fast: bool,
     /// Also write the report to this folder as .txt, .json, .md, .html and .svg, with the page of --page,
     /// named after the scenario's file; with --seeds a summary.
-    #[arg(long, value_name = "DIR")]
-    report: Option<PathBuf>,
+    #[arg(long, short, alias = "report", value_name = "DIR")]
+    out: Option<PathBuf>,
     /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an
     /// error, and the others are run.
     #[arg(long, value_name = "FILE")]
@@ -82,7 +77,7 @@ struct Closer {
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, conflicts_with_all = ["at", "check_determinism"])]
     events: Option<NonZeroU64>,
     /// Show the state of every node at this virtual time instead of the report.
-    #[arg(long, value_name = "T", conflicts_with_all = ["until", "json", "report", "check_determinism", "focus", "trace"])]
+    #[arg(long, value_name = "T", conflicts_with_all = ["until", "json", "form", "out", "check_determinism", "focus", "trace"])]
     at: Option<Duration>,
     /// Print records before the report: node=3, link=1-2 (1>2 for one direction; c1 is a client),
     /// kind=RequestVote, or record=120 for a record with its causes and direct effects. May be repeated: two
@@ -121,15 +116,17 @@ Examples:
 After an interrupt the report covers the runs made so far; the exit code is 6 unless one failed.";
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let Inputs { scenarios, not_run, invalid } = Scenario::read_all(
-        &arguments.files,
-        arguments.whose.implementation,
-        arguments.junit.is_some(),
-        output,
-    )?;
+    let Inputs { scenarios, not_run, invalid } = read(arguments, output)?;
     junit::refuse_unwritable(arguments.junit.as_deref())?;
 
-    let work = Work { scenarios, not_run, invalid, seed: arguments.seed, seeds: arguments.seeds.clone() };
+    let Chosen { seed, seeds } = arguments.chosen.clone();
+    let work = Work { scenarios, not_run, invalid, seed, seeds };
+    if arguments.is_page() && work.asked() > work.seeds() {
+        return Err(Failure::bad_input(
+            "Markdown and HTML show one scenario, but there are several\n\
+             help: `--out DIR` writes a report for each",
+        ));
+    }
     if work.asked() > 1 {
         arguments.closer.refuse(work.asked())?;
     }
@@ -147,7 +144,36 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
     }
 }
 
+/// Reads the scenarios, or draws the run that the seed selects from a profile.
+fn read(arguments: &Arguments, output: &Output) -> Result<Inputs, Failure> {
+    let Arguments { files, chosen, whose, junit, .. } = arguments;
+    let has_seed = chosen.seed.is_some() || chosen.seeds.is_some();
+    let name = match files.as_slice() {
+        [name] if has_seed && is_profile(name, output) => name,
+        _ => return Scenario::read_all(files, whose.implementation, junit.is_some(), output),
+    };
+
+    if let Some(seeds) = chosen.seeds.as_ref().filter(|seeds| seeds.end - seeds.start > 1) {
+        let (name, program) =
+            (name.display().to_string(), whose.implementation.unwrap_or_default().program());
+        let command = format!("{program} fuzz {}{} --seeds {seeds:?}", shell_word(&name), whose.option());
+        return Err(Failure::bad_input(format!(
+            "{name} is a profile\nhelp: make many of its runs with `{command}`"
+        )));
+    }
+    let plan = one_run(name, chosen.one()?, *whose, output)?;
+    Ok(Inputs { scenarios: vec![Scenario { path: name.clone(), plan }], ..Inputs::default() })
+}
+
 impl Arguments {
+    fn is_json(&self) -> bool {
+        self.printed.form == Form::Json
+    }
+
+    fn is_page(&self) -> bool {
+        matches!(self.printed.form, Form::Markdown | Form::Html)
+    }
+
     /// How to repeat the run of this plan.
     const fn again<'a>(&self, plan: &'a Plan) -> Again<'a> {
         Again {
@@ -168,7 +194,7 @@ fn look(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, 
             Ok(if look.violated { Status::Unsafe } else { Status::Held })
         }
         Err(panicked) => {
-            output.diagnose(&format_args!("error: the run broke off before {time}: {panicked}"));
+            output.error(&format_args!("error: the run broke off before {time}: {panicked}"));
             Ok(Status::Unsafe)
         }
     }
@@ -186,7 +212,7 @@ fn note_outputs(work: &Work, arguments: &Arguments, output: &Output) -> Result<(
     ] {
         file.iter().try_for_each(|file| files.writes(option, file, kind))?;
     }
-    let Some(folder) = &arguments.report else { return Ok(()) };
+    let Some(folder) = &arguments.out else { return Ok(()) };
     let mut names: BTreeMap<PathBuf, String> = BTreeMap::new();
     let all = work.scenarios.iter().map(|it| (it.report_name(), it.name()));
     for (name, file) in all.chain(work.not_run.iter().map(|it| (name_of_not_run(it), it.file.clone()))) {
@@ -196,7 +222,7 @@ fn note_outputs(work: &Work, arguments: &Arguments, output: &Output) -> Result<(
             )));
         }
         let forms = FORMS.into_iter().chain([run_page::FORM]);
-        files.writes_forms("--report", &folder.join(name), forms)?;
+        files.writes_forms("--out", &folder.join(name), forms)?;
     }
     Ok(())
 }
@@ -239,6 +265,6 @@ impl Closer {
 /// Creates the folder for reports. Fails before the first run if nothing can be written there.
 fn begin_report(folder: Option<&Path>) -> Result<(), Failure> {
     let Some(folder) = folder else { return Ok(()) };
-    refuse_unwritable("--report", folder)?;
+    refuse_unwritable("--out", folder)?;
     Ok(create_folder(folder)?)
 }

@@ -2,15 +2,17 @@
 
 use super::{Arguments, begin_report, focus};
 use crate::ci::Cases;
+use crate::cli::options::Form;
 use crate::cli::{Failure, Output, Status};
 use crate::explain::likelihood;
 use crate::files::page::PageFile;
 use crate::files::reports::write_run_report;
 use crate::files::trace::{Format, NoTrace, TraceFile};
 use crate::render::batch::Figures;
+use crate::render::links::Links;
 use crate::render::page::Page;
 use crate::render::page::kind_name;
-use crate::render::{json, run_page, text};
+use crate::render::{html, json, markdown, run_page, text};
 use crate::scenario_runs::{CheckedRun, Reported, Scenario};
 use crate::stopwatch::timed;
 use squall_core::plan::Plan;
@@ -32,13 +34,13 @@ pub(super) fn run(
     let mut trace = trace.transpose()?.map(|target| Focused::new(focus.clone(), target));
     let mut history = closer.history.as_deref().map(TraceFile::history).transpose()?;
     let page = closer.page.as_deref().map(PageFile::begin).transpose()?;
-    let mut recorder = (page.is_some() || arguments.report.is_some()).then(squall_page::Recorder::default);
-    begin_report(arguments.report.as_deref())?;
+    let mut recorder = (page.is_some() || arguments.out.is_some()).then(squall_page::Recorder::default);
+    begin_report(arguments.out.as_deref())?;
 
     let again = arguments.again(plan);
     let mut checked = CheckedRun::new(again, arguments.check_determinism);
     checked.coverage = closer.coverage.then(|| Coverage::new(plan.cluster.nodes()));
-    checked.timeline = arguments.report.is_some().then(|| Timeline::new(plan));
+    checked.timeline = (arguments.out.is_some() || arguments.is_page()).then(|| Timeline::new(plan));
     let mut printer = prints.then(|| Printer::new(focus.clone(), output));
 
     // A progress bar would garble printed records.
@@ -78,7 +80,7 @@ pub(super) fn run(
         let likelihood = likelihood::measured(plan, &report);
         let text = run_page::with_likelihood(plan, &report, recorder, likelihood);
         troubles.extend(page.and_then(|page| page.end(&text).err()));
-        if let Some(folder) = &arguments.report {
+        if let Some(folder) = &arguments.out {
             troubles.extend(write_run_report(folder, &scenario.report_name(), &report, text).err());
         }
     }
@@ -101,8 +103,10 @@ fn begin_trace(path: &Path, format: Option<Format>, plan: &Plan) -> Result<Trace
 /// Whether the records in focus go to the terminal.
 fn prints_records(arguments: &Arguments) -> Result<bool, Failure> {
     let prints = arguments.closer.trace.is_none() && !arguments.closer.focus.is_empty();
-    if prints && arguments.json {
-        let text = "--focus prints records, which can't be part of a JSON document\nhelp: add --trace FILE";
+    if prints && arguments.printed.form != Form::Text {
+        let document = if arguments.is_json() { "a JSON document" } else { "a page" };
+        let text =
+            format!("--focus prints records, which can't be part of {document}\nhelp: add --trace FILE");
         return Err(Failure::bad_input(text));
     }
     Ok(prints)
@@ -128,9 +132,16 @@ fn tell_ci(
 }
 
 fn print(report: &ExtendedReport, host: &Host, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {
-    if arguments.json {
-        output.print(format_args!("{}\n", json::document_of_run(report, host)))
-    } else if arguments.quiet && !report.failed() {
+    match arguments.printed.form {
+        Form::Text => print_text(report, arguments, output),
+        Form::Json => output.print_as(Form::Json, json::document_of_run(report, host)),
+        Form::Markdown => output.print(markdown::render_linked(report, &kind_name, &Links::default())),
+        Form::Html => output.print(html::render_linked(report, &kind_name, &Links::default())),
+    }
+}
+
+fn print_text(report: &ExtendedReport, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {
+    if arguments.quiet && !report.failed() {
         let form = output.form();
         let mut page = Page::new(&form);
         page.idle("", &text::idle(report));

@@ -1,4 +1,4 @@
-//! `squall replay`: the second process of `squall run --check-determinism`.
+//! `squall second-process`: repeats a run for `squall run --check-determinism`.
 
 use super::implementation::of_argument;
 use super::{Failure, Output, Status};
@@ -8,7 +8,7 @@ use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_language::scenario;
 
-/// Arguments of the hidden `squall replay`, which reads a scenario from its standard input.
+/// Arguments of the hidden `squall second-process`, which reads a scenario from its standard input.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// Starts the program that the scenario names.
@@ -28,7 +28,7 @@ pub(super) struct Arguments {
     inject_nondeterminism: bool,
 }
 
-pub(super) fn replay(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+pub(super) fn repeat(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let text = std::io::read_to_string(std::io::stdin()).context("standard input can't be read")?;
     let (plan, _) = scenario::read(&text).map_err(|errors| anyhow!("{errors}"))?;
     let again = Again {
