@@ -18,24 +18,30 @@ jobs:
           go-version-file: go.mod
       - id: squall
         run: echo "revision=$(git rev-parse HEAD:squall)" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         id: cache
         with:
-          path: tools
+          path: ~/.squall
           key: squall-${{ env.RUSTUP_TOOLCHAIN }}-${{ steps.squall.outputs.revision }}
       - name: build Squall, at the revision of the submodule
         if: steps.cache.outputs.cache-hit != 'true'
         run: |
           rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-          cargo install --locked --root tools --path squall/crates/guests
+          cargo install --locked --root ~/.squall --path squall/crates/guests
+      # Saved at once, so that a finding does not cost the next commit another build.
+      - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: ~/.squall
+          key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: build your Raft as a module
         id: build
         run: GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -buildmode=c-shared -o node.wasm ./simulate
       - name: your scenarios
-        run: tools/bin/squall-guests run 'scenarios/*.ron' --implementation node.wasm --quiet --out failures/scenarios
+        run: ~/.squall/bin/squall-guests run 'scenarios/*.ron' --implementation node.wasm --quiet --out failures/scenarios
       - name: random faults, with seeds of this commit
         if: ${{ !cancelled() && steps.build.outcome == 'success' }}
-        run: tools/bin/squall-guests fuzz flurries --implementation node.wasm --seeds 0..400 --commit "$GITHUB_SHA" --for 10m --max-failures 20 --out failures/random
+        run: ~/.squall/bin/squall-guests fuzz flurries --implementation node.wasm --seeds 0..400 --commit "$GITHUB_SHA" --for 10m --max-failures 20 --out failures/random
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: failure()
         with:

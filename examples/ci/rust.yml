@@ -12,7 +12,8 @@ jobs:
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+      - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        id: cache
         with:
           path: |
             ~/.cargo/registry
@@ -26,6 +27,15 @@ jobs:
           cargo build --release --locked --example simulate
           --config profile.release.package.squall.opt-level=0
           --config profile.release.package.squall-language.opt-level=0
+      # Saved at once, so that a finding does not cost the next commit another build.
+      - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: |
+            ~/.cargo/registry
+            ~/.cargo/git
+            target/release
+          key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: your scenarios
         run: target/release/examples/simulate run 'scenarios/*.ron' --quiet --out failures/scenarios
       - name: random faults, with seeds of this commit

@@ -148,6 +148,7 @@ impl<'a> Findings<'a> {
 
     /// Runs the plan of a finding whose scenario goes to `file`. Returns a text for each of the [`FORMS`].
     fn contents(&mut self, mut plan: Plan, signature: &Signature, group: &Group, file: &str) -> [String; 4] {
+        name_after_campaign(&mut plan, self.campaign, group.seed);
         let (mut report, recorder) = run_page::recorded(&plan);
         self.first_report.get_or_insert_with(|| report.clone());
         report.report.file = Some(file.to_owned());
@@ -175,6 +176,7 @@ pub(crate) fn keep_scenarios(
     for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
         let Some(mut plan) = plans.get(&group.seed).cloned() else { continue };
 
+        name_after_campaign(&mut plan, campaign, group.seed);
         let version = campaign.implementation.version();
         plan.found = Some(Found { version, seed: group.seed, digest: group.digest });
         let text = head(campaign, signature, group, None) + &scenario::write(&plan);
@@ -230,13 +232,21 @@ fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
         && Failure::of(&report).is_some_and(|failure| failure.signature == *signature)
 }
 
+/// Gives a plan the profile that the user has named. A mixture draws it from another one, whose name would
+/// lead to another run with this seed.
+fn name_after_campaign(plan: &mut Plan, campaign: &Campaign, seed: u64) {
+    plan.name.clone_from(&campaign.profile);
+    plan.about = origin(campaign, seed);
+}
+
+fn origin(campaign: &Campaign, seed: u64) -> String {
+    let made = if campaign.learns() { "Learned" } else { "Drawn" };
+    format!("{made} from the profile {} with seed {seed}.", campaign.profile)
+}
+
 /// The comment above a scenario that was found. With the report of its run, it also says what broke.
 fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: Option<&Report>) -> String {
-    let made = if campaign.learns() { "Learned" } else { "Drawn" };
-    let mut lines = vec![
-        format!("{made} from the profile {} with seed {}.", campaign.profile, group.seed),
-        format!("It fails by: {signature}."),
-    ];
+    let mut lines = vec![origin(campaign, group.seed), format!("It fails by: {signature}.")];
     for check in report.iter().flat_map(|report| &report.checks) {
         if let Verdict::Violated(violation) = &check.verdict
             && check.name == signature.to_string()
@@ -244,7 +254,8 @@ fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: Optio
             lines.push(format!("At {}: {}.", violation.time, violation.message));
         }
     }
-    lines.push(format!("replay: {}", campaign.replay(group.seed)));
+    lines.push(format!("found by: {}", campaign.replay(group.seed)));
+    lines.push("To replay it with the digest below, give this file to `squall run`.".into());
     lines.push(format!("digest: {:032x}", report.map_or(group.digest, |report| report.digest.value())));
     lines.iter().flat_map(|text| text.lines()).map(|line| format!("// {line}\n")).collect()
 }

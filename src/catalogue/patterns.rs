@@ -5,6 +5,7 @@
 use super::built_in;
 use super::names::{ANY, called};
 use squall_core::collections::SharedSort;
+use squall_judges::report::shell_word;
 use std::path::{Path, PathBuf};
 
 /// The files that these names stand for: patterns are replaced by the wanted files that match, in order.
@@ -21,11 +22,11 @@ pub(crate) fn paths_for(name: &Path, is_wanted: impl Fn(&Path) -> bool) -> Resul
     // A folder is an error, unless it has the name of a shipped file.
     let is_folder = name.is_dir() || built_in::is_folder(name);
     if is_folder && called(name, &ANY).is_ok_and(|shipped| shipped.is_none()) {
-        let pattern = name.join("**").join("*.ron");
+        let pattern = Path::new(&glob::Pattern::escape(&name.to_string_lossy())).join("**").join("*.ron");
         return Err(format!(
-            "{} is a folder; for all scenarios in it write '{}', in quotes",
+            "{} is a folder; for all scenarios in it write {}, in quotes",
             name.display(),
-            pattern.display()
+            shell_word(&pattern.to_string_lossy())
         ));
     }
 

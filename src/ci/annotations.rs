@@ -5,6 +5,7 @@ use crate::render::problems::Position;
 use anyhow::Context;
 use squall_judges::report::with_other;
 use squall_language::scenario::{Errors, Problem, Warning};
+use std::borrow::Cow;
 use std::cell::Cell;
 use std::fs::File;
 use std::io::Write;
@@ -26,8 +27,7 @@ pub(crate) struct Annotations {
 
 impl Annotations {
     pub(crate) fn new() -> Self {
-        let wanted = std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| !value.is_empty());
-        Self { wanted, failed: Cell::new(0) }
+        Self { wanted: is_in_actions(), failed: Cell::new(0) }
     }
 
     /// Annotates a file that can't be read as a scenario.
@@ -103,6 +103,33 @@ impl Annotations {
             let _ = writeln!(std::io::stderr(), "{}", command(level, properties, message));
         }
     }
+}
+
+fn is_in_actions() -> bool {
+    std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| !value.is_empty())
+}
+
+/// Output that GitHub shows and does not obey, whatever names and texts of users are in it. Elsewhere it is
+/// unchanged.
+pub(crate) fn as_text(output: &str) -> Cow<'_, str> {
+    if is_in_actions() {
+        output.split_inclusive(['\n', '\r']).map(line_as_text).collect::<String>().into()
+    } else {
+        output.into()
+    }
+}
+
+/// GitHub's runner takes a line for a command if it begins with `::` after any blanks, or contains `##[`.
+fn line_as_text(line: &str) -> Cow<'_, str> {
+    // Colours are removed on the way to a pipe, so they hide nothing.
+    let plain = anstream::adapter::strip_str(line).to_string();
+    let begins_command = plain.trim_start().starts_with("::");
+    if !begins_command && !plain.contains("##[") {
+        return line.into();
+    }
+
+    let plain = if begins_command { plain.replacen("::", r"\::", 1) } else { plain };
+    plain.replace("##[", r"##\[").into()
 }
 
 /// A workflow command, on one line.

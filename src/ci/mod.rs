@@ -7,5 +7,5 @@ mod annotations;
 mod cases;
 mod junit;
 
-pub(crate) use annotations::Annotations;
+pub(crate) use annotations::{Annotations, as_text};
 pub(crate) use cases::{Cases, Invalid};

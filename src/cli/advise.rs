@@ -18,7 +18,7 @@ use crate::stopwatch::{Stopwatch, timed};
 use serde::Serialize;
 use squall_core::plan::System;
 use squall_judges::report::format::{count, counted};
-use squall_judges::report::{Host, with_other};
+use squall_judges::report::{Host, shell_word, with_other};
 use std::ops::Range;
 use std::path::PathBuf;
 
@@ -268,8 +268,9 @@ fn failure(reason: NoAdvice, file: &str) -> Failure {
         NoAdvice::Panicked(error) => error.into(),
         NoAdvice::NeverALeader { settings } => Failure::bad_input(format!(
             "{file}: no leader was elected after a crash with any of {settings} settings\n\
-             help: fix the cluster's links, disks or options first; `squall explain {file}` shows why there \
-             is no leader"
+             help: fix the cluster's links, disks or options first; `squall explain {}` shows why there \
+             is no leader",
+            shell_word(file)
         )),
     }
 }

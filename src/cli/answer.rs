@@ -112,5 +112,6 @@ fn asks_for_json(arguments: impl Iterator<Item = OsString>) -> bool {
 }
 
 fn print(text: &str) -> anyhow::Result<()> {
-    write_out(text, ColorChoice::Always)
+    // GitHub obeys `##[` anywhere in a line. This is the same text to a reader of JSON.
+    write_out(&text.replace("##[", r"##\u005b"), ColorChoice::Always)
 }

@@ -12,6 +12,7 @@ use crate::render::page::Page;
 use crate::render::{diagnosis, html};
 use serde::Serialize;
 use squall_fuzzer::runner::is_standard_input;
+use squall_judges::report::shell_word;
 use squall_logs::{Diagnosis, Logs, Unreadable, printable};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -97,7 +98,7 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
     let simulated =
         incident.as_ref().map(|it| simulate(it, seeds, arguments)).transpose()?.unwrap_or_default();
 
-    let file = arguments.out.as_ref().map(|out| printable(&out.to_string_lossy()));
+    let file = arguments.out.as_ref().map(|out| shell_word(&printable(&out.to_string_lossy())));
     let fill = |page: &mut Page<'_>| incident.iter().for_each(|it| simulated.fill(it, file.as_deref(), page));
     if arguments.printed.is_json() {
         answer::give_content(&Document { found: &found, simulated: &simulated });

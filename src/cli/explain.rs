@@ -27,7 +27,7 @@ Examples:
 
 /// Arguments of `squall explain`.
 #[derive(Debug, clap::Args)]
-#[command(after_help = EXAMPLES)]
+#[command(after_help = EXAMPLES, mut_arg("events", |events| events.conflicts_with("seeds")))]
 #[command(mut_arg("seeds", noting("It gives a table of causes")))]
 pub(super) struct Arguments {
     #[command(flatten)]

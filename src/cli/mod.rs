@@ -44,15 +44,16 @@ mod second_process;
 mod shrink;
 mod study;
 
-use crate::ci::Invalid;
+use crate::ci::{Invalid, as_text};
 use crate::files::uses::Refusal;
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use output::Output;
 use squall_fuzzer::runner::FileError;
-use squall_judges::report::RunVerdict;
+use squall_judges::report::{RunVerdict, shell_word};
 use squall_language::adapters::{self, Guests, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
+use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -352,13 +353,19 @@ fn explain(mut error: clap::Error) -> ExitCode {
         crate::catalogue::names::is_file(name) || shipped.iter().any(|it| it.language == Language::Scenario)
     };
     if let Some(name) = name.filter(runs) {
-        let meant = format!("did you mean `squall run {name}`?");
+        let meant = format!("did you mean `squall run {}`?", shell_word(&name));
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![meant.into()]));
         error.remove(ContextKind::SuggestedSubcommand);
     }
-    let _ = error.print();
+
+    // The message quotes the user's words.
+    let text = error.to_string();
+    let _ = match as_text(&text) {
+        harmless if harmless == text => error.print(),
+        harmless => std::io::stderr().write_all(harmless.as_bytes()),
+    };
     if error.use_stderr() {
-        answer::note_error(&error.to_string());
+        answer::note_error(&text);
         let _ = answer::conclude(Status::BadInput);
     }
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))

@@ -2,12 +2,13 @@
 
 use super::options::Form as Printed;
 use super::{Color, Failure, Status, answer};
-use crate::ci::Annotations;
+use crate::ci::{Annotations, as_text};
 use crate::files::uses::Files;
 use crate::files::write_file;
 use crate::render::page::{Form, PIPED_WIDTH, Page, kind_name};
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
+use squall_fuzzer::runner::Progress;
 use squall_language::scenario::{Errors, USUAL_WIDTH, Warning};
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, Write};
@@ -31,12 +32,15 @@ impl Output {
             Color::Always => ColorChoice::Always,
             Color::Never => ColorChoice::Never,
         };
+        if choice == ColorChoice::Never {
+            Progress::forbid_escape_codes();
+        }
         Self { choice, annotations: Annotations::new(), files: Files::new() }
     }
 
     /// Prints a result.
     pub(super) fn print(&self, text: impl Display) -> anyhow::Result<()> {
-        write_out(&text.to_string(), self.choice)
+        write_out(&as_text(&text.to_string()), self.choice)
     }
 
     /// Prints a result that has this form. JSON is printed when the command ends.
@@ -57,7 +61,7 @@ impl Output {
     pub(super) fn diagnose(&self, text: &impl Display) {
         let text = text.to_string();
         let mut out = AutoStream::new(io::stderr().lock(), self.choice);
-        let _ = writeln!(out, "{}", text.trim_end());
+        let _ = writeln!(out, "{}", as_text(text.trim_end()));
     }
 
     /// Prints an error. An answer in JSON gets it, too.

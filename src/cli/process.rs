@@ -1,6 +1,7 @@
 //! Starts the program of `--implementation exec:COMMAND`, and ends a command whose adapter has failed.
 
 use super::{Status, answer};
+use crate::ci::as_text;
 use squall_judges::report::format::wrap;
 use squall_language::adapters::SharedSoftware;
 use std::io::Write;
@@ -47,7 +48,7 @@ fn end(message: &str, status: Status) -> ! {
     let mut errors = std::io::stderr().lock();
     let (headline, rest) = message.split_once('\n').unwrap_or((message, ""));
     let text = format!("error: {}\n{rest}", wrap(headline, 73).replace('\n', "\n       "));
-    let _ = writeln!(errors, "{}", text.trim_end());
+    let _ = writeln!(errors, "{}", as_text(text.trim_end()));
     answer::note_error(&text);
     let _ = answer::conclude(status);
 

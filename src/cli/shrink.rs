@@ -3,7 +3,7 @@
 
 use super::implementation::Whose;
 use super::inputs::{language_of, one_run, text_of};
-use super::numbers::whole;
+use super::numbers::{positive, whole};
 use super::options::Chosen;
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
@@ -19,6 +19,8 @@ use squall_fuzzer::runner::shrunk;
 use squall_judges::report::shell_word;
 use squall_language::adapters::command_in;
 use squall_language::scenario::vocabulary::Language;
+use squall_logs::printable;
+use std::num::NonZeroU64;
 use std::path::{Path, PathBuf};
 
 /// How long a run of a process is shrunk by default. The usual number of events would take an hour.
@@ -34,11 +36,20 @@ pub(super) struct Given {
     pub(super) chosen: Chosen,
     #[command(flatten)]
     pub(super) whose: Whose,
+    /// Maximum number of events, instead of the scenario's; a run that needs more fails as a livelock.
+    #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
+    events: Option<NonZeroU64>,
 }
 
 impl Given {
     pub(super) fn read(&self, output: &Output) -> Result<Plan, Failure> {
-        one_run(&self.file, self.chosen.one()?, self.whose, output)
+        let plan = one_run(&self.file, self.chosen.one()?, self.whose, output)?;
+        Ok(Plan { events: self.events.or(plan.events), ..plan })
+    }
+
+    /// The file's name for a comment in a scenario, which a line break would end.
+    fn name(&self) -> String {
+        printable(&self.file.to_string_lossy())
     }
 
     /// A command that looks for a failing seed.
@@ -95,7 +106,7 @@ pub(super) struct ShrinkArguments {
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
     let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Script))?;
-    let from = arguments.given.file.display().to_string();
+    let from = arguments.given.name();
     let text = scripts::resolved_text(&plan, &from).map_err(Failure::bad_input)?;
     output.print_or_write(&text, arguments.out.as_deref())?;
     Ok(Status::Held)
@@ -109,7 +120,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         output.files.writes("--out", out, Kind::Script)?;
     }
 
-    let from = arguments.given.file.display().to_string();
+    let from = arguments.given.name();
     let failing = Failing::new(&plan, &from).map_err(|reason| match reason {
         NoScript::Unstatable(message) => Failure::bad_input(message),
         NoScript::Passes(verdict) => Failure::bad_input(format!(

@@ -13,13 +13,46 @@ use tabled::settings::{Alignment, Color, Padding, Width, object::Columns};
 /// Maximum width of prose.
 const PROSE: usize = 100;
 
+/// Wraps prose, but leaves each command with arguments on one line and as it is, so that it can be pasted.
+fn wrap_around_commands(text: &str, width: usize) -> String {
+    // No argument of a program can contain this character.
+    const GLUE: &str = "\0";
+
+    let mut glued = String::new();
+    let mut rest = text;
+    while let Some(start) = rest.find("`squall ") {
+        let (before, command) = rest.split_at(start + 1);
+        let (command, after) = command.split_at(length_of_command(command));
+        let has_arguments = command.matches(' ').count() > 1;
+        glued += before;
+        glued += &command.replace(' ', if has_arguments { GLUE } else { " " });
+        rest = after;
+    }
+    wrap(&(glued + rest), width).replace(GLUE, " ")
+}
+
+/// The bytes up to the backtick that ends a command. One within the quotes of a name does not.
+fn length_of_command(text: &str) -> usize {
+    let mut is_quoted = false;
+    let mut characters = text.char_indices();
+    while let Some((place, character)) = characters.next() {
+        match character {
+            '\'' => is_quoted = !is_quoted,
+            '\\' if !is_quoted => _ = characters.next(),
+            '`' if !is_quoted => return place,
+            _ => {}
+        }
+    }
+    0
+}
+
 impl Form<'_> {
     /// The lines of a block.
     pub(super) fn lay_out(&self, block: &Block) -> String {
         match block {
             Block::Heading(title, more) => self.heading(title, more),
             Block::Paragraph(text, style) => {
-                let lines = wrap(text, self.room().min(PROSE));
+                let lines = wrap_around_commands(text, self.room().min(PROSE));
                 lines.lines().map(|line| format!("  {}\n", self.styled(*style, line))).collect()
             }
             Block::Table(grid) => self.table(grid),

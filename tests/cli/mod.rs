@@ -29,6 +29,8 @@ mod meaning;
 #[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
 mod others;
 mod outputs;
+#[cfg(unix)]
+mod pasted;
 mod play;
 mod released;
 mod remedies;

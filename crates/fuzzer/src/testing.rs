@@ -32,7 +32,7 @@ use crate::shrink::signature::{Failure, slug_of};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, Profile};
 use squall_core::time;
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::report::{Report, RunVerdict, shell_word};
 use squall_language::adapters;
 use squall_language::adapters::SharedSoftware;
 use squall_language::scenario::vocabulary::Language;
@@ -155,7 +155,9 @@ impl Storm {
             unjudged.extend(report.liveness_not_judged().map(|why| (path, why)));
             if report.failed() {
                 let again = match self.software {
-                    None => format!("squall run {} --seed {}", path.display(), plan.seed),
+                    None => {
+                        format!("squall run {} --seed {}", shell_word(&path.to_string_lossy()), plan.seed)
+                    }
                     Some(_) => replay(None),
                 };
                 failed.push(format!("{}replay: {again}\n", self.describe_failure(path, plan, &report)));
@@ -461,11 +463,26 @@ fn chosen_seeds() -> Option<Range<u64>> {
 /// The command that runs this test again, with only this seed if one is given.
 fn replay(seed: Option<u64>) -> String {
     let seeds = seed.map_or(String::new(), |seed| format!("SQUALL_SEEDS={seed}..{} ", seed + 1));
+
     // The test harness names the thread after the test.
     let thread = std::thread::current();
     let test = thread.name().filter(|name| *name != "main");
-    let test = test.map_or(String::new(), |name| format!(" -- --exact {name}"));
-    format!("{seeds}cargo test{test}")
+    let package = std::env::var("CARGO_PKG_NAME").ok();
+    seeds + &cargo_test(package.as_deref(), &std::env::current_exe().unwrap_or_default(), test)
+}
+
+/// The command that runs a test of this program. A plain `cargo test` leaves out other packages of the
+/// workspace, examples and ignored tests.
+fn cargo_test(package: Option<&str>, program: &Path, test: Option<&str>) -> String {
+    let package = package.map_or(String::new(), |name| format!(" -p {name}"));
+
+    // The program's name has underscores for the dashes in the example's, so all examples are named.
+    let is_example = program.parent().is_some_and(|folder| folder.ends_with("examples"));
+    let targets = if is_example { " --examples" } else { "" };
+
+    let test =
+        test.map_or(String::new(), |name| format!(" -- --include-ignored --exact {}", shell_word(name)));
+    format!("cargo test{package}{targets}{test}")
 }
 
 #[cfg(test)]
@@ -473,6 +490,14 @@ mod tests {
     use super::*;
     use crate::shrink::signature::Signature;
     use squall_core::time::Time;
+
+    #[test]
+    fn the_replay_line_reaches_the_test_wherever_it_is() {
+        let line = |program: &str| cargo_test(Some("my-raft"), Path::new(program), Some("tests::holds"));
+        let test = "-- --include-ignored --exact tests::holds";
+        assert_eq!(line("target/debug/deps/all-1f"), format!("cargo test -p my-raft {test}"));
+        assert_eq!(line("target/debug/examples/a_b-1f"), format!("cargo test -p my-raft --examples {test}"));
+    }
 
     #[test]
     fn a_finding_is_written_to_a_new_folder() {

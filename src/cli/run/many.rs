@@ -11,8 +11,8 @@ use crate::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::{self, Progress};
-use squall_judges::report::Host;
 use squall_judges::report::format::counted;
+use squall_judges::report::{Host, option_of_other, shell_word};
 use std::ops::ControlFlow;
 
 pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
@@ -67,13 +67,14 @@ fn print_skipped(work: &Work, implementation: Implementation, output: &Output) {
         return;
     }
 
-    if !work.not_run.is_empty() {
+    if let Some(first) = work.not_run.first() {
         let scenarios = counted(work.not_run.len() as u64, "scenario");
         let them = if work.not_run.len() == 1 { "it" } else { "them" };
-        let name = implementation.name();
-        output.diagnose(&format_args!(
+        let (name, program) = (implementation.name(), implementation.program());
+        let check = format!("{program} check {}{}", shell_word(&first.file), option_of_other(implementation));
+        output.error(&format_args!(
             "error: {scenarios} not run: `{name}` can't express {them}\n\
-             help: `squall check --implementation {name}` shows why"
+             help: `{check}` shows why"
         ));
     }
     for input in &work.invalid {

@@ -1,11 +1,11 @@
 //! Shows the progress of runs on standard error.
 
 use indicatif::{HumanCount, HumanDuration, ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
-use std::io::Write;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::io::{IsTerminal, Write};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-/// A progress bar that vanishes at the end. If standard error is no terminal, prints a line now and then
-/// instead.
+/// A progress bar that vanishes at the end. A terminal without escape codes gets a line now and then instead,
+/// and a pipe or a file gets nothing.
 #[derive(Debug)]
 pub struct Progress {
     bar: ProgressBar,
@@ -18,7 +18,16 @@ pub struct Progress {
 /// Seconds between two lines, if there is no bar.
 const EVERY: u64 = 30;
 
+/// Whether the user has forbidden escape codes, which a bar needs to redraw itself.
+static IS_PLAIN: AtomicBool = AtomicBool::new(false);
+
 impl Progress {
+    /// Makes all later progress of this process do without escape codes.
+    #[doc(hidden)]
+    pub fn forbid_escape_codes() {
+        IS_PLAIN.store(true, Ordering::Relaxed);
+    }
+
     /// Number of steps of a run.
     pub const STEPS: u64 = 200;
 
@@ -63,7 +72,9 @@ impl Progress {
     }
 
     fn new(steps: u64, what: &'static str, template: &str) -> Self {
-        let bar = ProgressBar::with_draw_target((steps > 0).then_some(steps), ProgressDrawTarget::stderr());
+        let is_plain = IS_PLAIN.load(Ordering::Relaxed);
+        let target = if is_plain { ProgressDrawTarget::hidden() } else { ProgressDrawTarget::stderr() };
+        let bar = ProgressBar::with_draw_target((steps > 0).then_some(steps), target);
         let style = ProgressStyle::with_template(template);
         let style = style.unwrap_or_else(|_| ProgressStyle::default_bar());
         let rate = |state: &ProgressState, out: &mut dyn std::fmt::Write| {
@@ -95,7 +106,7 @@ impl Progress {
     /// Prints a line, if the last one is old enough.
     fn print_line(&self) {
         let due = self.bar.elapsed().as_secs() / EVERY;
-        if self.printed.swap(due, Ordering::Relaxed) < due {
+        if self.printed.swap(due, Ordering::Relaxed) < due && std::io::stderr().is_terminal() {
             let of = self.bar.length().map_or(String::new(), |all| format!(" of {}", HumanCount(all)));
             let left = time_left(self.bar.elapsed(), self.bar.position(), self.bar.length());
             let left = left.map_or(String::new(), |left| format!(", {left} left"));
