@@ -6,7 +6,7 @@ use crate::render::json;
 use crate::render::page::{BAD, FAINT, Grid, ODD, Page};
 use crate::render::text::Form;
 use serde::Serialize;
-use squall_core::trace::Digest;
+use squall_core::trace::{ActionKind, Digest};
 use squall_fuzzer::fuzz::{Drawn, Signature};
 use squall_judges::report::format::{at_most, count, counted, moment, percent, short, wrap};
 use squall_judges::report::{Group, Host, Interruption, Point, RunVerdict};
@@ -144,13 +144,12 @@ impl Campaign {
             page.text +=
                 &format!("  {name}: {}, first with seed {}\n", counted(group.count, "run"), group.first);
             let (seed, at, faults) = (group.seed, moment(group.at), counted(group.faults, "fault"));
+            let faults =
+                if group.faults == 0 { "before any fault".into() } else { format!("after {faults}") };
             if self.hanging == Some(seed) {
                 page.paragraph("  a step of the software did not return; replay it in a debugger", FAINT);
             } else {
-                page.paragraph(
-                    &format!("  the smallest with seed {seed}: failed at {at} after {faults}"),
-                    FAINT,
-                );
+                page.paragraph(&format!("  the smallest with seed {seed}: failed at {at}, {faults}"), FAINT);
             }
             page.text += &format!("  replay: {}\n", self.replay(group.seed));
         }
@@ -211,7 +210,8 @@ impl Campaign {
 
     /// The line about features that a pass says nothing about; none if all took effect.
     fn not_tested(&self) -> Option<String> {
-        let features = self.untested.join(", ");
+        let features: Vec<String> = self.untested.iter().map(|name| feature_or_fault(name)).collect();
+        let features = features.join(", ");
         (!features.is_empty()).then(|| format!("not tested, since they took effect in no run: {features}"))
     }
 
@@ -301,6 +301,14 @@ impl Campaign {
     }
 }
 
+/// The name of a feature as it is, or that of a fault as in a scenario. A bare `step` would mean nothing.
+fn feature_or_fault(name: &str) -> String {
+    match ActionKind::ALL.iter().find(|kind| kind.name() == name) {
+        Some(kind) => format!("the fault {kind:?} ({})", kind.noun()),
+        None => name.into(),
+    }
+}
+
 /// What the table calls a feature. Its name is a key in JSON, and some of those need more words.
 const fn label(drawn: Drawn) -> &'static str {
     match drawn {
@@ -309,7 +317,8 @@ const fn label(drawn: Drawn) -> &'static str {
         Drawn::Clogs => "clogged links",
         Drawn::Flaps => "flapping links",
         Drawn::FrameFaults => "message faults",
-        Drawn::Loss => "lost messages",
+        Drawn::Loss => "lossy links",
+        Drawn::Duplicates => "duplicating links",
         Drawn::Keyed => "signed messages",
         Drawn::Unchecked => "no checksums",
         Drawn::Costs => "processing time",

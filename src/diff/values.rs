@@ -108,7 +108,7 @@ impl Values {
             Ruling::NoneShown => ("no clear change", FAINT),
             Ruling::TooFew => ("too few", FAINT),
             Ruling::Better => ("better", GOOD),
-            Ruling::Worse if self.regressed => ("WORSE", BAD),
+            Ruling::Worse if self.regressed => ("regression", BAD),
             Ruling::Worse => ("worse", ODD),
             Ruling::Changed => ("changed", Style::new()),
         }
@@ -126,5 +126,5 @@ pub(super) fn signed(difference: f64, text: impl Fn(f64) -> String) -> String {
 
 /// Explains a table of differences.
 pub(super) const LEGEND: &str = "Means over the seeds with a value in both reports; difference: the mean over pairs with the same seed. no clear change: \
-    the interval contains 0. may be chance: the interval excludes 0, but among this many figures that can happen by chance. Only a change marked \
-    WORSE, in capitals, makes the outcome a regression.";
+    the interval contains 0. may be chance: the interval excludes 0, but among this many figures that can happen by chance. worse: a clear \
+    loss, but one that is tolerated, or in a figure that is not judged.";

@@ -387,7 +387,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
         &format!(
             "elections: number of elections won. failover: longest time to replace a leader. leader: share of \
              the run with a leader. clients: share of operations that completed. digest: \
-             of all records{}.",
+             a hash of the whole run{}.",
             if wide { "" } else { ", its first 8 digits" }
         ),
         FAINT,

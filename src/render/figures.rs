@@ -197,7 +197,7 @@ impl Table {
     fn latency(&mut self, report: &Report) {
         let Some(latency) = report.service.latency else { return };
         self.add("client latency mean", short_ns(latency.mean), "of completed operations");
-        self.add("client latency p50", short_ns(latency.p50), "percentiles are samples, by nearest rank");
+        self.add("client latency p50", short_ns(latency.p50), "half took at most this long");
         self.add("client latency p90", short_ns(latency.p90), "");
         self.add("client latency p99", short_ns(latency.p99), "");
         self.add("client latency max", short_ns(latency.max), "");
@@ -248,7 +248,7 @@ impl Table {
             _ => format!("{:.2}", part as f64 / whole as f64),
         };
         let busy = if counters.requests_put_off > 0 { ", or busy" } else { "" };
-        let meaning = format!("by nodes that were no leader{busy}");
+        let meaning = format!("by nodes that were not the leader{busy}");
         self.count("requests refused", counters.requests_refused, &meaning);
         let commands = counters.requests_acknowledged + counters.floods.acknowledged;
         let floods = if counters.floods.acknowledged > 0 { ", including those of floods" } else { "" };

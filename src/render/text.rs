@@ -190,7 +190,7 @@ impl Page<'_> {
             return;
         }
         let shown = longest(&report.elections, SPANS, |it| it.vacant, |it| it.from);
-        let times = ["from", "vacant", "detect", "elect", "announce", "recover"];
+        let times = ["from", "length", "detect", "elect", "announce", "recover"];
         let names = times.into_iter().chain(["terms", "split", "leader", "term", "cause"]);
         let mut grid = Grid::with_head(names).numbers(0..10);
         grid.rows.extend(shown.iter().copied().map(election_row));
@@ -205,16 +205,16 @@ impl Page<'_> {
         let shares = report.causes().into_iter().map(|(cause, time)| format!("{cause} {}", short(time)));
         let shares = shares.collect::<Vec<_>>().join(", ");
         self.paragraph(
-            &format!("Causes: {shares}. The wait for a timeout after a cause has ended counts for it."),
+            &format!("Causes: {shares}. The time of a cause includes any wait for a timeout after it."),
             Style::new(),
         );
         self.paragraph(
-            "from: when the leader was lost; start: the cold start, which no statistic includes. vacant: time without a leader. \
+            "from: when the leader was lost; start: the cold start, which no statistic includes. length: time without a leader. \
              detect: until the first node started an election. elect: from there until a node \
              won. announce: from there until every member that the leader could reach had heard from it. recover: from the election until a \
              new client command was committed. terms: number of terms with an election. split: those without a winner. leader, term: who won; none \
              if the run ended first. cause (if there is room): the main cause; `squall explain` shows the evidence. A node counts as leader if \
-             it has the highest term of all nodes in that role and can exchange messages with a quorum. Percentiles by nearest rank.",
+             it has the highest term of all nodes in that role and can exchange messages with a quorum.",
             FAINT,
         );
     }
@@ -222,7 +222,7 @@ impl Page<'_> {
     fn checks(&mut self, report: &ExtendedReport) {
         self.heading("Safety", "");
         let room = self.room() - 42;
-        let mut grid = Grid::with_head(["property", "verdict", "examined", "demands that"]).numbers([2]);
+        let mut grid = Grid::with_head(["property", "verdict", "examined", "what it demands"]).numbers([2]);
         for check in &report.checks {
             let (word, style) = word(check, report);
             let row = vec![check.name.into(), word.into(), count(check.examined()), wrap(check.about, room)];

@@ -84,8 +84,8 @@ impl<'a> Ran<'a> {
 /// without one each run is a *row* of a table.
 pub(crate) struct Results<'a> {
     pub(crate) total: Total,
-    /// Number of runs that passed without a chance to fail by liveness, and the reason for the first.
-    pub(crate) unjudged: Option<(u64, &'static str)>,
+    /// The label of each scenario that passed without a chance to fail by liveness, with the reason.
+    pub(crate) unjudged: Vec<(String, &'static str)>,
     /// Each scenario whose faults or defences had no effect in any of its runs, by its label.
     pub(crate) idle: Vec<(String, Vec<Effect>)>,
     /// The batches of all scenarios, if there are several.
@@ -108,7 +108,7 @@ impl<'a> Results<'a> {
     pub(crate) fn new(work: &'a Work, wanted: Wanted<'a>) -> Self {
         Self {
             total: Total { not_run: work.skipped(), ..Total::default() },
-            unjudged: None,
+            unjudged: Vec::new(),
             idle: Vec::new(),
             side_by_side: SideBySide::default(),
             rows: Vec::new(),
@@ -128,12 +128,12 @@ impl<'a> Results<'a> {
         self.total.add(figures.verdict, figures.digest.value());
         self.cases.add(&scenario.name(), &figures, wall);
         self.troubles.extend(trouble.map(|trouble| trouble.context(format!("seed {}", figures.seed))));
-        if let Some(why) = figures.unjudged {
-            let (runs, _) = self.unjudged.get_or_insert((0, why));
-            *runs += 1;
-        }
 
         let label = &self.labels[self.work.place_of_scenario(number)];
+        if self.unjudged.last().is_none_or(|(last, _)| last != label) {
+            self.unjudged.extend(figures.unjudged.map(|why| (label.clone(), why)));
+        }
+
         let Some(seeds) = &self.work.seeds else {
             figures.scenario.clone_from(label);
             if !figures.idle.is_empty() {

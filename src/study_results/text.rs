@@ -73,14 +73,15 @@ pub(super) fn notes(results: &Results) -> Vec<String> {
             counted(unfinished, "trial")
         ));
     }
-    let few =
-        if results.trials < 1_000 { "; p90 needs 10 trials, p99 100 and p99.9 1,000 (else –)" } else { "" };
-    notes.push(if results.have_medians_alone() {
-        format!(
-            "p50, 95 %: confidence interval of the median; that of a mean needs {FEWEST} trials. Percentiles by nearest rank{few}."
-        )
+    let few = if results.trials < 1_000 {
+        " –: too few trials; p90 needs 10, p99 needs 100 and p99.9 needs 1,000."
     } else {
-        format!("Means with 95 % confidence intervals; percentiles by nearest rank{few}.")
+        ""
+    };
+    notes.push(if results.have_medians_alone() {
+        format!("p50, 95 %: confidence interval of the median; that of a mean needs {FEWEST} trials.{few}")
+    } else {
+        format!("Means have 95 % confidence intervals.{few}")
     });
     let has = |why: Missing| {
         results.cells.iter().flat_map(|cell| &cell.figures).any(|it| it.no_interval == Some(why))

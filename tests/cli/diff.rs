@@ -196,7 +196,7 @@ fn pairs_show_what_luck_would_hide_and_a_little_is_tolerated() {
     exits(&output, 0);
     let text = stdout(&output);
     assert!(
-        text.contains("  worse\n") && text.contains("no clear change\n") && !text.contains("WORSE\n"),
+        text.contains("  worse\n") && text.contains("no clear change\n") && !text.contains("  regression\n"),
         "{text}"
     );
     assert_eq!(last(&output), "outcome: no regression");

@@ -368,6 +368,11 @@ fn a_pass_without_a_demand_for_liveness_says_so() {
     assert_eq!(stderr(&squall(["run", &file, "--quiet"])), LINE);
     assert!(stdout(&squall(["run", &file, "--json"])).contains("\"liveness_not_judged\": \"a cluster"));
     assert!(!stdout(&squall(["run", "leader-crash"])).contains("not judged"));
+
+    let (_folder, idle) =
+        super::written(r#"(format: 1, name: "idle", duration: "1s", cluster: (voters: 3))"#);
+    let among_others = stdout(&squall(["run", "cold-start", &idle]));
+    assert!(among_others.contains("\nliveness not judged in idle: "), "{among_others}");
     let (_folder, slow) = written(
         r#"(format: 1, name: "x", duration: "30s", cluster: (voters: 3, like: Consul), clients: (count: 1))"#,
     );

@@ -187,10 +187,13 @@ impl<'a> Printer<'a> {
         }
 
         if total.failed == 0
-            && let Some((runs, why)) = self.results.unjudged
+            && let [(first, why), others @ ..] = self.results.unjudged.as_slice()
         {
-            let which =
-                if runs == total.runs { String::new() } else { format!(" in {}", counted(runs, "run")) };
+            let which = match others.len() {
+                more if more + 1 == self.work.scenarios.len() => String::new(),
+                0 => format!(" in {first}"),
+                more => format!(" in {first} and {}", counted(more as u64, "more scenario")),
+            };
             let note = text::not_judged(&which, why);
             if self.arguments.quiet {
                 self.output.diagnose(&note);

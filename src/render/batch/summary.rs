@@ -198,8 +198,8 @@ impl Batch {
             return;
         }
         let text = format!(
-            "A period ends with its run at the latest. Percentiles by nearest rank. too few: the interval of a \
-             percentile needs 20 runs with a period and ten longer ones, that of the mean {FEWEST} runs."
+            "A period that lasts to the end of its run is cut off there. too few: the interval of a mean needs \
+             {FEWEST} runs. That of a percentile needs 20 runs with a period, and ten periods above the percentile."
         );
         page.paragraph(&text, FAINT);
     }

@@ -175,13 +175,17 @@ impl Page<'_> {
         let number = |wanted: fn(&Verdict) -> bool| {
             report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
         };
-        let held = counted(number(|verdict| matches!(verdict, Verdict::Held(_))), "rule");
+        let held = number(|verdict| matches!(verdict, Verdict::Held(_)));
         let allowed = report.checks.iter().filter(|check| report.excuse(check).is_some()).count() as u64;
-        let part = |rules: u64, how: &str| {
-            if rules == 0 { String::new() } else { format!(", {} broken{how}", count(rules)) }
-        };
-        let broken = part(number(|verdict| matches!(verdict, Verdict::Violated(_))) - allowed, "");
-        row("safety", format!("{held} of Raft held{broken}{}", part(allowed, " as the scenario allows")));
+        let others = [
+            (number(|verdict| matches!(verdict, Verdict::Violated(_))) - allowed, "broken"),
+            (allowed, "broken as the scenario allows"),
+            (number(|verdict| matches!(verdict, Verdict::Undecided(_))), "undecided"),
+            (number(|verdict| matches!(verdict, Verdict::Vacuous)), "not tested"),
+        ];
+        let others = others.iter().filter(|(rules, _)| *rules > 0);
+        let others: String = others.map(|(rules, how)| format!(", {} {how}", count(*rules))).collect();
+        row("safety", format!("{held} of {} rules held{others}", report.checks.len()));
         if !report.expectations.is_empty() {
             let held = report.expectations.iter().filter(|it| it.verdict == Judgement::Held).count();
             row("expected", format!("{held} of {} met", report.expectations.len()));
