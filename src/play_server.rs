@@ -10,6 +10,9 @@ use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
 use std::time::Duration;
 
+/// A browser keeps the solved lessons for each port, so they are lost if the port changes.
+const USUAL_PORT: u16 = 27238;
+
 /// Number of connections served at a time. Browsers open up to six, and leave some of them idle.
 const THREADS: usize = 12;
 
@@ -43,9 +46,10 @@ enum Response {
 }
 
 impl Server {
-    /// Listens on this port of 127.0.0.1, or else on a free one.
+    /// Listens on this port of 127.0.0.1. Without one it takes the usual port, or a free one if that is busy.
     pub(crate) fn bind(engine: Engine, port: Option<u16>) -> io::Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port.unwrap_or(0)))?;
+        let listen = |port| TcpListener::bind((Ipv4Addr::LOCALHOST, port));
+        let listener = port.map_or_else(|| listen(USUAL_PORT).or_else(|_| listen(0)), listen)?;
         let mut secret = [0; 16];
         getrandom::fill(&mut secret).map_err(|error| io::Error::other(error.to_string()))?;
         let token = format!("{:032x}", u128::from_le_bytes(secret));

@@ -63,7 +63,7 @@ pub struct Arguments {
     /// With --play: only print the address, and open no browser.
     #[arg(long, requires = "play")]
     no_open: bool,
-    /// With --play: listen on this port of 127.0.0.1. By default a free one.
+    /// With --play: listen on this port of 127.0.0.1. By default 27238, if it is free.
     #[arg(long, value_name = "PORT", requires = "play")]
     port: Option<u16>,
 }

@@ -23,7 +23,7 @@ pub(super) struct Arguments {
     /// Only print the address, and open no browser.
     #[arg(long)]
     no_open: bool,
-    /// Listen on this port of 127.0.0.1, for example behind a tunnel. By default a free one.
+    /// Listen on this port of 127.0.0.1, for example behind a tunnel. By default 27238, if it is free.
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
 }

@@ -44,6 +44,22 @@ impl Drop for Server {
 const QUESTION: &str = "POST /TOKEN/run HTTP/1.1\nHost: HOST\nOrigin: http://HOST";
 
 #[test]
+fn the_server_takes_the_usual_port_unless_that_is_busy() {
+    const USUAL: &str = "127.0.0.1:27238";
+
+    // The server of another test may hold the port, and release it at any moment.
+    let is_usual_or_busy = |_| {
+        let server = Server::start(&[]);
+        server.address.contains(USUAL) || TcpListener::bind(USUAL).is_err()
+    };
+    assert!((0..5).any(is_usual_or_busy));
+
+    for server in [Server::start(&[]), Server::start(&[])] {
+        assert!(server.ask("GET /TOKEN/ HTTP/1.1\nHost: HOST", "").starts_with("HTTP/1.1 200"));
+    }
+}
+
+#[test]
 fn the_server_answers_only_its_own_page() {
     let server = Server::start(&[]);
     for (head, status) in [
