@@ -65,7 +65,7 @@ impl Causes {
         rows.sort_shared_by_key(|(_, tally)| std::cmp::Reverse(tally.spans));
         let share = |part: u64, all: u64| format!("{:.1} %", part as f64 * 100.0 / all.max(1) as f64);
         let mut grid =
-            Grid::with_head(["cause", "outages", "share", "time", "a leader without it"]).numbers(1..5);
+            Grid::with_head(["cause", "outages", "share", "time", "shorter without it"]).numbers(1..5);
         for (cause, tally) in rows {
             grid.rows.push(vec![
                 cause.to_string(),

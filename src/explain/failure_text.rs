@@ -2,7 +2,7 @@
 
 use super::answer::Answer;
 use super::failures::{Concern, Failed, What, awaited_members};
-use super::periods::{self, Period, total};
+use super::periods::{self, Kind, Period, total};
 use super::words;
 use crate::render::page::{BAD, FAINT, ODD, Page};
 use crate::render::text::blamed_faults;
@@ -84,7 +84,8 @@ impl Page<'_> {
     }
 
     /// The first line, with the harm that every report shows below it.
-    pub(super) fn run_title(&mut self, Answer { plan, report, .. }: &Answer<'_>) {
+    pub(super) fn run_title(&mut self, answer: &Answer<'_>) {
+        let Answer { plan, report, .. } = answer;
         let outages = counted(report.outages.len() as u64, "outage");
         let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
         let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
@@ -93,6 +94,18 @@ impl Page<'_> {
             &format!("{whose}: {outages}, {} of {}", short(total), short(report.simulated)),
         );
         self.harm(report);
+
+        // The title counts the cold start, so a reader would look for it in vain among the stories.
+        let mut told = answer.stories.iter().flat_map(|(story, _)| story.periods()).chain(&answer.left_out);
+        if let [first, _, ..] = report.outages.as_slice()
+            && first.from == Time::ZERO
+            && !told.any(|period| period.id() == (Kind::Outage, 0))
+        {
+            self.paragraph(
+                &format!("Outage 1 is the wait for the first leader: {}.", short(first.length)),
+                FAINT,
+            );
+        }
     }
 
     /// The rules that broke, also those that were waived.

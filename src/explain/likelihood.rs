@@ -41,7 +41,10 @@ impl Page<'_> {
     pub(super) fn likelihood(&mut self, Likelihood { curve, jumps, .. }: &Likelihood) {
         let runs = Likelihood::RUNS;
         let [(_, first), .., (end, _)] = &curve[..] else { return };
-        self.heading("Decided", &format!("failures in {runs} runs that go on with other luck"));
+        self.heading(
+            "Decided",
+            &format!("how many of {runs} reruns fail, with new random draws from each moment on"),
+        );
 
         // Each column shows the last point of the curve up to its time.
         let height = |column: u64| {

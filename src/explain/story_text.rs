@@ -169,7 +169,7 @@ fn course(report: &Report, episode: &[Period<'_>]) -> String {
     if leaderless == all {
         format!("{} without a leader from {from} on", short(all))
     } else if leaderless > Duration::ZERO {
-        format!("{} from {from} on, {} without a leader", short(all), short(leaderless))
+        format!("{} from {from} on, {} of it without a leader", short(all), short(leaderless))
     } else if are_outages {
         let under = leader().map_or(String::new(), |leader| format!(" under {leader}"));
         format!("{} without progress{under} from {from} on", short(all))

@@ -110,7 +110,8 @@ fn changes_and_handovers_that_are_done_are_no_failures() {
 #[test]
 fn an_election_and_the_wait_after_it_are_one_story() {
     let text = stdout(&squall(["explain", "leader-crash", "--trials", "0"]));
-    assert!(text.contains("\nOutages 2 and 3  ") && !text.contains("Outage 1"), "{text}");
+    assert!(text.contains("\nOutages 2 and 3  ") && !text.contains("\nOutage 1"), "{text}");
+    assert!(text.contains("\n  Outage 1 is the wait for the first leader: 198ms.\n"), "{text}");
     assert_eq!(text.matches("Why: ").count(), 1, "{text}");
 }
 
