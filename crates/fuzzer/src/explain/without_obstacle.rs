@@ -134,7 +134,10 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
                 if judges.borrow().metrics().effective_leader().is_none() {
                     world.have_the_best_campaign();
                 }
-                world.run_until((world.now() + pause).min(end));
+                // After a livelock, time stands still.
+                if !world.run_until((world.now() + pause).min(end)) {
+                    break;
+                }
                 pause = pause.saturating_add(pause).min(most);
             }
         }
