@@ -467,7 +467,7 @@ fn replay(seed: Option<u64>) -> String {
     // The test harness names the thread after the test.
     let thread = std::thread::current();
     let test = thread.name().filter(|name| *name != "main");
-    let package = std::env::var("CARGO_PKG_NAME").ok();
+    let package = std::env::var_os("CARGO_PKG_NAME").and_then(|name| name.into_string().ok());
     seeds + &cargo_test(package.as_deref(), &std::env::current_exe().unwrap_or_default(), test)
 }
 
