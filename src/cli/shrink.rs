@@ -2,8 +2,9 @@
 //! same failure.
 
 use super::implementation::Whose;
-use super::inputs::{either, hunt, language_of, text_of};
-use super::numbers::{seed, whole};
+use super::inputs::{language_of, one_run, text_of};
+use super::numbers::{positive, whole};
+use super::options::Chosen;
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
@@ -17,8 +18,9 @@ use squall_fuzzer::runner;
 use squall_fuzzer::runner::shrunk;
 use squall_judges::report::shell_word;
 use squall_language::adapters::command_in;
-use squall_language::scenario::Meant;
 use squall_language::scenario::vocabulary::Language;
+use squall_logs::printable;
+use std::num::NonZeroU64;
 use std::path::{Path, PathBuf};
 
 /// How long a run of a process is shrunk by default. The usual number of events would take an hour.
@@ -30,14 +32,26 @@ pub(super) struct Given {
     /// A scenario, or, with --seed, a profile: a file, or a name that comes with Squall.
     #[arg(value_name = "FILE")]
     pub(super) file: PathBuf,
-    /// Seed, instead of the scenario's own; for a profile, the seed of the run.
-    #[arg(long, value_name = "N", value_parser = seed)]
-    pub(super) seed: Option<u64>,
+    #[command(flatten)]
+    pub(super) chosen: Chosen,
     #[command(flatten)]
     pub(super) whose: Whose,
+    /// Maximum number of events, instead of the scenario's; a run that needs more fails as a livelock.
+    #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
+    events: Option<NonZeroU64>,
 }
 
 impl Given {
+    pub(super) fn read(&self, output: &Output) -> Result<Plan, Failure> {
+        let plan = one_run(&self.file, self.chosen.one()?, self.whose, output)?;
+        Ok(Plan { events: self.events.or(plan.events), ..plan })
+    }
+
+    /// The file's name for a comment in a scenario, which a line break would end.
+    fn name(&self) -> String {
+        printable(&self.file.to_string_lossy())
+    }
+
     /// A command that looks for a failing seed.
     fn search(&self, output: &Output) -> String {
         let name = self.file.display().to_string();
@@ -60,7 +74,7 @@ Examples:
 
 /// Arguments of `squall resolve`.
 #[derive(Debug, clap::Args)]
-#[command(after_help = RESOLVED)]
+#[command(after_help = RESOLVED, mut_arg("seeds", |seeds| seeds.hide(true)))]
 pub(super) struct ResolveArguments {
     #[command(flatten)]
     given: Given,
@@ -71,7 +85,7 @@ pub(super) struct ResolveArguments {
 
 /// Arguments of `squall shrink`.
 #[derive(Debug, clap::Args)]
-#[command(after_help = SHRUNKEN)]
+#[command(after_help = SHRUNKEN, mut_arg("seeds", |seeds| seeds.hide(true)))]
 pub(super) struct ShrinkArguments {
     #[command(flatten)]
     given: Given,
@@ -90,23 +104,23 @@ pub(super) struct ShrinkArguments {
 }
 
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
-    let plan = read(&arguments.given, output)?;
+    let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Script))?;
-    let from = arguments.given.file.display().to_string();
+    let from = arguments.given.name();
     let text = scripts::resolved_text(&plan, &from).map_err(Failure::bad_input)?;
     output.print_or_write(&text, arguments.out.as_deref())?;
     Ok(Status::Held)
 }
 
 pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Status, Failure> {
-    let plan = read(&arguments.given, output)?;
+    let plan = arguments.given.read(output)?;
     if let Some(out) =
         arguments.out.as_ref().filter(|out| !is_gone_on_with(&arguments.given.file, out, output))
     {
         output.files.writes("--out", out, Kind::Script)?;
     }
 
-    let from = arguments.given.file.display().to_string();
+    let from = arguments.given.name();
     let failing = Failing::new(&plan, &from).map_err(|reason| match reason {
         NoScript::Unstatable(message) => Failure::bad_input(message),
         NoScript::Passes(verdict) => Failure::bad_input(format!(
@@ -160,16 +174,4 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
 fn is_gone_on_with(file: &Path, out: &Path, output: &Output) -> bool {
     is_same_file(file, out)
         && text_of(file, &ANY, output).is_ok_and(|text| text.starts_with(shrunk::BEGINNING))
-}
-
-pub(super) fn read(given: &Given, output: &Output) -> Result<Plan, Failure> {
-    match (either(&given.file, given.whose, output)?, given.seed) {
-        (Meant::Scenario(plan), seed) => Ok(Plan { seed: seed.unwrap_or(plan.seed), ..*plan }),
-        (Meant::Profile(profile), Some(seed)) => Ok(hunt(&profile, &given.file, output).hunter().plan(seed)),
-        (Meant::Profile(_), None) => Err(Failure::bad_input(format!(
-            "{} is a profile: each seed gives another run\nhelp: choose a run with `--seed N`, as in the `replay` line \
-             of `squall fuzz`",
-            given.file.display()
-        ))),
-    }
 }

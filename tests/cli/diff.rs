@@ -40,11 +40,11 @@ impl Bench {
         self.write(&format!("{name}.json"), &stdout(&output))
     }
 
-    /// The JSON summary of a scenario, which `--report` writes.
+    /// The JSON summary of a scenario, which `--out` writes.
     fn summary(&self, name: &str, scenario: &str, seeds: &str) -> String {
         let file = self.write(&format!("{name}.ron"), scenario);
         let folder = self.path("reports");
-        squall(["run", &file, "--seeds", seeds, "--quiet", "--report", &folder]);
+        squall(["run", &file, "--seeds", seeds, "--quiet", "--out", &folder]);
         Path::new(&folder).join(format!("{name}.json")).to_str().expect("a plain name").to_owned()
     }
 }
@@ -196,7 +196,7 @@ fn pairs_show_what_luck_would_hide_and_a_little_is_tolerated() {
     exits(&output, 0);
     let text = stdout(&output);
     assert!(
-        text.contains("  worse\n") && text.contains("no clear change\n") && !text.contains("WORSE\n"),
+        text.contains("  worse\n") && text.contains("no clear change\n") && !text.contains("  regression\n"),
         "{text}"
     );
     assert_eq!(last(&output), "outcome: no regression");
