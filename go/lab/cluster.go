@@ -56,6 +56,8 @@ type member struct {
 	entries []entry
 	// The last term in which it has asked for votes, and in which it was asked for one.
 	campaignedIn, askedIn int
+	// The last request that it has sent without leading.
+	lastCampaign *sample
 }
 
 // How long the script waits for GetState, and for Start or a handler. A sound solution needs no time at all.

@@ -200,9 +200,14 @@ func (in *inference) inferVote() {
 	if isNamed {
 		paths = []string{wanted}
 	}
+	if isNamed && in.isTaken(wanted) {
+		in.missUnless(voteField, "it holds another part of the state", "it holds only the vote")
+		return
+	}
 
 	// Some solutions count servers from 1, so that 0 is no vote.
 	bestScore := -1
+	var best path
 	for _, offset := range []int{0, 1} {
 		fitting := slices.Concat(
 			in.samples.voters.equalTo(trueVote, offset, usually),
@@ -213,16 +218,18 @@ func (in *inference) inferVote() {
 
 			// In a candidate the server's own number equals the vote, too.
 			isOwnNumber := in.servers.hits(path, ownNumber, offset) == len(in.servers)
-			mayBeVote := !isOwnNumber && (hasVoteName || slices.Contains(fitting, path))
+			behavesLikeVote := slices.Contains(fitting, path) && in.holdsOnlyServers(path, offset)
+			mayBeVote := !isOwnNumber && !in.isTaken(path) && (hasVoteName || behavesLikeVote)
 			if (isNamed || mayBeVote) && score > bestScore {
 				bestScore = score
-				in.found.Layout.Vote = parsePath(path)
+				best = parsePath(path)
 				in.found.Layout.FirstVote = offset
 			}
 		}
 	}
 
-	if in.found.Layout.Vote == nil {
+	in.found.Layout.Vote = best
+	if best == nil {
 		in.miss(voteField, "no field held the candidate's number after a vote")
 	}
 }
@@ -246,6 +253,10 @@ func (in *inference) inferCommit() {
 	commit, isNamed := in.namedNumber(commitField)
 	if !isNamed {
 		commit = in.likelyCommit()
+	}
+	if in.isTaken(commit) {
+		in.missUnless(commitField, commit+" holds another part of the state", "it has a field of its own")
+		commit = ""
 	}
 
 	in.found.Layout.Commit = parsePath(commit)

@@ -13,6 +13,8 @@ import (
 var (
 	previousNames     = []string{"prevlogindex", "prelogindex", "previndex", "prevlogidx"}
 	previousTermNames = []string{"prevlogterm", "prelogterm", "prevterm"}
+	lastIndexNames    = []string{"lastlogindex", "lastlogidx", "lastindex"}
+	lastTermNames     = []string{"lastlogterm", "lastterm"}
 	agreesNames       = []string{"votegranted", "granted", "success"}
 )
 
@@ -27,7 +29,13 @@ func (in *inference) inferCall(calls *callSamples) *callLayout {
 
 	// The term in a reply may differ between refusals and agreements, but it is not the answer.
 	if path, value := calls.agreement(function); path != "" && path != term {
-		layout.Agrees = flag{parsePath(path), value}
+		if !calls.hidesRefusals(path, value) {
+			layout.Agrees = flag{parsePath(path), value}
+		}
+	}
+	if function == squall.RequestVote {
+		layout.LastIndex = parsePath(first(withName(calls.requests.paths(), lastIndexNames)))
+		layout.LastTerm = parsePath(first(withName(calls.requests.paths(), lastTermNames)))
 	}
 	if function == squall.AppendEntries {
 		in.inferEntries(layout, calls.requests)
@@ -89,8 +97,14 @@ func (calls *callSamples) agreement(function squall.Function) (path string, valu
 		}
 	}
 
-	// A number needs more proof, since a hint like ConflictIndex may be set only in some refusals. So it also
-	// has to fit the refusals of entries that did not match.
+	// A number with such a name only has to tell agreements from stale requests.
+	isUnnamed := func(path string) bool { return !hasName(path, agreesNames) }
+	if path, value = calls.replies.without(isUnnamed).flagFor(isAgreeing, anyNumber); path != "" {
+		return path, value
+	}
+
+	// Another number needs more proof, since a hint like ConflictIndex may be set only in some refusals. So it
+	// also has to fit the refusals of entries that did not match.
 	if function == squall.RequestVote || len(calls.mismatches) > 0 {
 		return slices.Concat(calls.replies, calls.mismatches).flagFor(isAgreeing, anyNumber)
 	}

@@ -63,6 +63,9 @@ func (in *inference) inferLog() {
 	case in.hasUncountedEntries(log, dummies):
 		in.missUnless(logField, log.path+" has entries that the indexes of Start do not count",
 			"these indexes count every entry that is added after Make")
+	case in.endsBeforeItsList(log, dummies):
+		in.missUnless(logField, log.path+" has entries after the last one that a server tells its voters of",
+			"the log ends where its slice ends")
 
 	default:
 		in.found.Layout.Log = log.layout()

@@ -99,7 +99,7 @@ func (n *node) judgeLog(rpc *handled) {
 			describeRange(len(after.log)+1, len(before.log)), confirmed)
 
 	// Step 5: commit only what is known to match the leader's log.
-	case commitsOlderEntry && after.commit > n.lastCheckedIndex(rpc):
+	case commitsOlderEntry && after.commit > n.lastCheckedIndex(rpc, hasPrevious && missing == 0):
 		n.depart(commitUnchecked, nil,
 			"commits index %d, but this request does not show that its log matches the leader's that far",
 			after.commit)
@@ -141,10 +141,12 @@ func hasFieldWith(root reflect.Value, wanted int) (isFound bool) {
 }
 
 // Returns up to which index the follower knows that its log matches the leader's, from this request and from
-// earlier ones of the same term.
-func (n *node) lastCheckedIndex(rpc *handled) int {
+// earlier ones of the same term. matches says that the log has the request's entries and the one before.
+//
+// The reply does not matter: it may be unreadable, and some solutions answer each heartbeat with false.
+func (n *node) lastCheckedIndex(rpc *handled, matches bool) int {
 	checked := 0
-	if rpc.agrees {
+	if matches {
 		checked = rpc.lastIndex()
 	}
 	if n.elections.confirmedIn == rpc.term {

@@ -8,9 +8,25 @@ package lab
 
 import (
 	"fmt"
+	"reflect"
 
 	"example.org/squall/go"
+	"example.org/squall/go/lab/shim"
 )
+
+// Judges what a request for votes says of the candidate's log. Returns false if it says too much.
+func (n *node) judgeCandidate(layout *callLayout, args reflect.Value, site *shim.Site) bool {
+	seen := &n.memory.state
+	index, term := layout.LastIndex.number(args), layout.LastTerm.number(args)
+
+	// Some solutions send the length of a log with a dummy, or give that dummy term 1.
+	if index <= len(seen.log)+1 && term <= max(1, seen.lastTerm()) {
+		return true
+	}
+	n.depart(logOverstated, site, "asks for votes with lastLogIndex %d and lastLogTerm %d, but its log %s",
+		index, term, seen.describeLog())
+	return false
+}
 
 // Judges the answer to a candidate. Returns whether it is a vote, and neither a refusal nor a pre-vote.
 func (n *node) judgeVote(rpc *handled) bool {
@@ -59,12 +75,15 @@ func (n *node) judgeVoter(rpc *handled) {
 	hasOlderTerm := candidate.LastTerm < before.lastTerm()
 	isShorter := candidate.LastTerm == before.lastTerm() && candidate.LastIndex < len(before.log)
 
+	// The field may be left over from an earlier term, so the server also has to have asked for votes.
+	hasOwnVote := rpc.term == before.term && before.vote == n.me && n.elections.campaignedIn == rpc.term
+
 	switch {
 	// The server should have refused.
 	case rpc.term < before.term:
 		n.depart(staleVote, nil, "votes for %s in term %d, but is in term %d",
 			server(rpc.from), rpc.term, before.term)
-	case rpc.term == before.term && before.vote == n.me && rpc.from != n.me:
+	case hasOwnVote && rpc.from != n.me:
 		n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for itself",
 			server(rpc.from), rpc.term)
 	case candidate.HasLast && (hasOlderTerm || isShorter):

@@ -12,7 +12,8 @@
 //
 // survey.go has the script, cluster.go has the three servers that it leads, and samples.go records their
 // fields. The files infer*.go find the fields that behaved like those of the paper. The result is the
-// findings (findings.go), with the paths of these fields (layout.go, fields.go).
+// findings (findings.go), with the paths of these fields (layout.go, fields.go). confirm.go holds them
+// against what a server sends and applies.
 //
 // # A server
 //

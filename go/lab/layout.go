@@ -201,6 +201,8 @@ type callLayout struct {
 	Agrees flag
 	// Whether some of its requests ask for a pre-vote.
 	hasPreVotes bool
+	// In a candidate's request: the paper's lastLogIndex and lastLogTerm.
+	LastIndex, LastTerm path
 	// In a leader's request: the paper's entries, prevLogIndex and prevLogTerm.
 	Entries                entriesLayout
 	Previous, PreviousTerm path

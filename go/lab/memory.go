@@ -136,6 +136,7 @@ func (n *node) glance(site *shim.Site, how scrutiny) state {
 		return now
 	}
 	memory.state = now
+	n.commitWitness.highest = max(n.commitWitness.highest, now.commit)
 
 	// Once the last acknowledged entry is gone from memory, a restart need not bring it back. The next save
 	// records that.

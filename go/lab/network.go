@@ -195,8 +195,9 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	if layout.Function == squall.RequestVote {
 		n.noteCampaign(sent.term, &site)
 
-		// The voter's harness checks that the candidate's log is up to date.
-		request.HasLast = n.layout.showsLog() && sent.term == n.memory.term
+		// The voter's harness checks that the candidate's log is up to date, unless the request misleads it.
+		isLogKnown := n.layout.showsLog() && sent.term == n.memory.term && n.elections.heardIn < sent.term
+		request.HasLast = isLogKnown && n.judgeCandidate(layout, arguments, &site)
 		request.LastIndex = len(n.memory.log)
 		request.LastTerm = n.memory.lastTerm()
 	}

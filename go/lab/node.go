@@ -30,15 +30,16 @@ type node struct {
 	me, servers int
 	now         time.Duration
 
-	fields    boundLayout
-	memory    memory
-	storage   storage
-	service   service
-	network   network
-	elections elections
-	story     story
-	blocked   blocked
-	indexes   []*watchedIndex
+	fields        boundLayout
+	memory        memory
+	storage       storage
+	service       service
+	network       network
+	elections     elections
+	story         story
+	blocked       blocked
+	indexes       []*watchedIndex
+	commitWitness commitWitness
 	// The last state that was printed before a panic.
 	printedState string
 
@@ -250,6 +251,9 @@ func (n *node) inspect() {
 		n.out.Deadline = n.now + pollEvery
 		n.isStale = true
 		n.checkForDeadlock()
+		if shim.Guards.Holders == 0 {
+			n.confirmCommit()
+		}
 		n.reportIfLate()
 	}
 
@@ -325,6 +329,8 @@ func (n *node) propose(propose squall.Propose) {
 	n.look(nil, quickly)
 
 	if leads {
+		n.confirmEndOfLog(command, promised)
+
 		// Only in a drill is the result of Start checked. Elsewhere a client may send a command twice.
 		if n.isDrill {
 			n.service.promises[command] = promised

@@ -95,6 +95,8 @@ var (
 	voteForOldLog = &departure{"vote/old-log",
 		"Figure 2, RequestVote 2: grant a vote only if the candidate's log is at least as up-to-date as " +
 			"the receiver's (5.4.1)."}
+	logOverstated = &departure{"vote/log-overstated",
+		"Figure 2, RequestVote: lastLogIndex and lastLogTerm are those of the candidate's last log entry."}
 	tooFewVotes = &departure{"vote/few-votes",
 		"Figure 2, candidates: become leader with the votes of a majority, given in the current term."}
 	unsaved = &departure{"save/unsaved",

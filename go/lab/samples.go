@@ -8,6 +8,7 @@ package lab
 // The first half of this file queries lists of samples, and the second half takes them during the survey.
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 )
@@ -98,6 +99,18 @@ func (s *sample) isHit(path string, truth truth, offset int) bool {
 	number, isNumber := s.numbers[path]
 	value, isKnown := s.truths[truth]
 	return isNumber && isKnown && number == value+offset
+}
+
+// Whether an element of any list has this number.
+func (s *sample) holdsInList(wanted int) bool {
+	for _, list := range s.lists {
+		for _, element := range list {
+			if slices.Contains(slices.Collect(maps.Values(element.numbers)), wanted) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (s *sample) isBool(path string) bool {
@@ -299,6 +312,8 @@ type samples struct {
 	peerFields         []*peerSamples
 	// A leader whose service has not read its last commits.
 	stalled *sample
+	// Nil unless a server has kept entries that a leader has replaced.
+	leftovers *leftovers
 	// A server that has just been made.
 	fresh *sample
 	// The answers to servers that did not lead, since the last election.
@@ -425,6 +440,9 @@ func (c *cluster) sampleRequest(calls *callSamples, request *sample, from *membe
 	if !leads && term > from.campaignedIn {
 		from.campaignedIn = term
 		c.samples.candidates.add(newSample(from.value), trueVote, from.me)
+	}
+	if !leads {
+		from.lastCampaign = request
 	}
 
 	_, hasCommand := c.lastCommandOf(request)

@@ -78,6 +78,7 @@ func (n *node) applyCommand(message applyMessage) {
 		return
 	}
 	service.hasCommands = true
+	n.commitWitness.applied = index
 
 	// The message has no term. Without the log, every entry counts as one of term 1.
 	applied := entry{term: 1, command: message.command}
@@ -224,6 +225,9 @@ func (n *node) isInLog(index, command int) bool {
 		return true
 	}
 
+	// The harness may be the one that errs, so Squall looks for the same harm without reading the log.
+	n.doubt(logField, "a server applied %s at index %d, which that field did not have there",
+		describeCommand(command), index)
 	n.judge(appliedEntries,
 		fmt.Sprintf("sent %s on applyCh for index %d, but %s", describeCommand(command), index, instead))
 	return false

@@ -177,6 +177,7 @@ func (n *node) recover(isRestart bool, stored *saved) {
 	n.memory.state = n.read(thoroughly)
 	n.memory.judged = n.memory.state
 	n.storage.atSave = n.memory.state
+	n.commitWitness.highest = n.memory.commit
 	n.mirror(mirrored, n.memory.log)
 
 	if !isRestart {

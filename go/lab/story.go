@@ -19,7 +19,9 @@ import (
 //	kind <TAB> term <TAB> first index <TAB> last index <TAB> rule <TAB> what it did
 //	details, one a line
 type story struct {
-	events, counts []event
+	events []event
+	// What only Squall reads: counts, and doubts about fields.
+	counts []event
 	// The request or reply that the server is working on.
 	cause *exchange
 	// Whether a rule is broken, so that later events explain nothing.

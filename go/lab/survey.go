@@ -254,17 +254,35 @@ func (c *cluster) replicate() bool {
 		leader = c.commitWithout(leader.me, 3)
 	}
 
-	// The second leader keeps an entry that is never committed, so its last index is not its commit index.
-	if leader != nil {
-		leader.isConnected = false
-		c.propose(leader, 1)
-		leader = c.commitWithout(leader.me, 3)
+	if leader == nil {
+		return c.hasCommands
 	}
 
-	if leader != nil {
-		c.stall(c.commitWithout(nobody, 1))
+	// The second leader keeps entries that are never committed, so its last index is not its commit index.
+	// They are more than those that replace them.
+	deposed := leader
+	deposed.isConnected = false
+	c.propose(deposed, 7)
+	lastReplaced := firstCommand + len(c.commands)
+
+	if c.commitWithout(deposed.me, 3) != nil {
+		leader = c.commitWithout(nobody, 1)
+		if leader != nil && newSample(deposed.value).holdsInList(lastReplaced) {
+			c.sampleLeftovers(deposed)
+			leader = c.commitWithout(nobody, 1)
+		}
+		c.stall(leader)
 	}
 	return c.hasCommands
+}
+
+// Lets a server campaign that still has replaced entries, to see whether it counts them as part of its log.
+func (c *cluster) sampleLeftovers(self *member) {
+	self.isConnected = false
+	self.lastCampaign = nil
+	if eventually(func() bool { return self.lastCampaign != nil }) {
+		c.samples.leftovers = &leftovers{newSample(self.value), self.lastCampaign}
+	}
 }
 
 // Commits commands while the leader's service reads nothing. That tells the commit index from the last

@@ -6,6 +6,7 @@
 //! Details name code by its *place*: a function with its line, and then its callers, as in
 //! `send (raft.go:30), from ticker (raft.go:12)`.
 
+use super::fields::FIELDS;
 use squall::ids::NodeId;
 use squall::time::Time;
 
@@ -46,6 +47,8 @@ pub(super) enum Kind {
     Commit,
     /// A number for the limits of the course.
     Count(Count),
+    /// What it does disagrees with the field that is taken for this one of [`FIELDS`].
+    Doubt(&'static str),
     /// Its state at a panic or a stall. At a stall the indexes are the last applied one and the commit index.
     State,
     /// One of its last calls of this peer in such a run.
@@ -118,6 +121,9 @@ impl Event {
             "count started" => Kind::Count(Count::Started),
             "count sent" => Kind::Count(Count::Sent),
             "count saved" => Kind::Count(Count::Saved),
+            other if let Some(what) = other.strip_prefix("doubt ") => {
+                Kind::Doubt(FIELDS.into_iter().find(|known| *known == what)?)
+            }
             other => match other.strip_prefix("departure ") {
                 Some(name) => Kind::Departure { name: name.into(), rule: rule.into() },
                 None => Kind::Term,

@@ -12,6 +12,7 @@ use squall::fuzz::{Shrink, Trial};
 use squall::plan::Plan;
 use squall::runner::{self, Progress};
 use std::collections::BTreeMap;
+use std::io::IsTerminal;
 use std::ops::{ControlFlow, Range};
 use std::time::Instant;
 
@@ -63,7 +64,8 @@ impl Seen {
     }
 }
 
-/// The first seed of a part that fails, with its run.
+/// The first seed of a part that fails, with its run. That may also be a run with a doubt about a field,
+/// which `doubts` settles before anything is reported.
 pub(super) struct FailingSeed {
     pub(super) part: Part,
     pub(super) seed: u64,
@@ -98,7 +100,10 @@ impl Hunt {
     pub(super) fn run(&self, trials: &Trials, seen: &mut Seen) -> Result<Hunted, String> {
         let seeds = self.seeds.clone().unwrap_or(ENDLESS_SEEDS);
         let count = seeds.end - seeds.start;
-        let progress = Progress::of_seeds(self.until.is_none().then_some(count));
+
+        // In a pipe the lines on progress would stand between those of the parts.
+        let is_watched = std::io::stderr().is_terminal();
+        let progress = is_watched.then(|| Progress::of_seeds(self.until.is_none().then_some(count)));
 
         // Seeds are tried in parallel, but their results are taken in order. So the first seed that fails
         // does not depend on the number of threads.
@@ -107,7 +112,7 @@ impl Hunt {
         let try_seed = |number| trials.of_seed(seeds.start + number);
         runner::in_order(self.threads, count, try_seed, |number, result| {
             let seed = seeds.start + number;
-            progress.step();
+            progress.iter().for_each(Progress::step);
             match result {
                 Ok(tried) => self.take_result(seed, tried, &mut hunted, seen),
                 Err(message) => trouble = Some(format!("the run of seed {seed} broke off: {message}")),
@@ -137,7 +142,7 @@ impl Hunt {
     /// Adds the run of a seed to the result of this hunt, and its lesser problems to those of all hunts.
     fn take_result(&self, seed: u64, tried: Tried, hunted: &mut Hunted, seen: &mut Seen) {
         hunted.runs += 1;
-        if tried.run.failure.is_some() {
+        if tried.run.ends_hunt() {
             hunted.failing_seed = Some(FailingSeed { part: self.part, seed, tried });
             return;
         }

@@ -97,6 +97,11 @@ impl Lab<'_> {
     }
 }
 
+/// A sentence on what is lost without one of [`FIELDS`].
+pub(super) fn loss_without(what: &str) -> String {
+    need(what).loss
+}
+
 /// What one of [`FIELDS`] is needed for.
 struct Need {
     /// The first part that needs it.

@@ -9,7 +9,8 @@
 //!    of the course's tester. It mirrors the solution's state for Squall's checkers, and tells what each
 //!    server does (`event`).
 //! 2. **Survey.** The harness finds out which fields hold the term, the vote and the log, and which `parts`
-//!    are written (`survey`, `fields`). The `introduction` tells the user.
+//!    are written (`survey`, `fields`). The `introduction` tells the user. A field that later disagrees with
+//!    its server is given up (`doubts`).
 //! 3. **Hunt.** For each part, `hunt` tries seed after seed (`trials`). A seed is either a *drill*, which
 //!    imitates a test of the course (`drills`), or a *storm* of random faults (`storms`). Each `run` is held
 //!    to the rules of Raft and to deadlines (`progress`), and a drill also to the course's `limits`.
@@ -26,6 +27,7 @@
 
 mod chase;
 mod conclusion;
+mod doubts;
 mod drills;
 mod event;
 mod faults;
@@ -91,7 +93,7 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
     let module = go.build(&solution)?;
     let survey = Survey::new(&module, &solution, &named_fields, planned_use(arguments))?;
 
-    let lab = Lab { arguments, terminal, solution, survey };
+    let mut lab = Lab { arguments, terminal, solution, survey };
     if arguments.play.is_some() {
         return lab.play();
     }
@@ -121,21 +123,21 @@ impl Lab<'_> {
     }
 
     /// Tests the parts in their order up to the first failure, and prints a line for each.
-    fn test_parts(&self) -> Result<Conclusion, Trouble> {
+    fn test_parts(&mut self) -> Result<Conclusion, Trouble> {
         let end_of_test =
             self.time_limit().map(|limit| now() + std::time::Duration::from_nanos(limit.nanos()));
 
         let mut seen = Seen::default();
         let mut outcomes = Vec::new();
         let mut failing_seed = None;
-        for part in self.wanted_parts() {
+        for part in Vec::from_iter(self.wanted_parts()) {
             let outcome = if let Some(why) = self.obstacle(part) {
                 Outcome::not_tested(part, why)
             } else if failing_seed.is_some() || runner::was_interrupted() {
                 Outcome::not_tested(part, "not tried")
             } else {
                 let hunt = self.hunt(part, end_of_test);
-                let hunted = hunt.run(&self.trials(part)?, &mut seen).map_err(Trouble::Failed)?;
+                let hunted = self.hunt_without_doubts(&hunt, &mut seen)?;
                 let outcome = Outcome::of_hunt(part, &hunted, seen.missed_in(part));
                 failing_seed = hunted.failing_seed;
                 outcome

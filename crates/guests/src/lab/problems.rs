@@ -81,7 +81,7 @@ impl Lab<'_> {
 
         // Servers tell their state only if they know when the run will end. So a stall or a panic is
         // repeated once more, with a harness that knows its time.
-        let usual = if judging.drill.is_some() { Harness::DRILL } else { Harness::STORM };
+        let usual = Harness::usual(judging);
         let repeat_with = |harness: Harness| {
             let mut plan = plan.clone();
             plan.cluster.implementation = self.survey.software(part, harness)?;
@@ -148,8 +148,8 @@ impl Lab<'_> {
         let mut command =
             format!("{program} lab {} --part {} --seed {seed}", shell_word(&folder), name_of(part));
 
-        for field in &self.arguments.field {
-            command += &format!(" --field {}", shell_word(field));
+        for (what, path) in &self.survey.named {
+            command += &format!(" --field {}", shell_word(&format!("{what}={path}")));
         }
         if is_strict {
             command += " --strict";

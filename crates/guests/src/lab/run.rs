@@ -126,6 +126,8 @@ pub(super) struct Run {
     pub(super) events: Vec<Event>,
     /// The numbers that the harness has reported in a drill.
     pub(super) counts: Vec<Event>,
+    /// The first event in which a field disagrees with what its server does.
+    pub(super) doubt: Option<Event>,
     /// When all servers had applied each index.
     pub(super) agreed: Vec<Time>,
     /// The periods of a drill that ended without agreement, but before their deadline.
@@ -150,6 +152,7 @@ impl Run {
             script,
             events: Vec::new(),
             counts: Vec::new(),
+            doubt: None,
             agreed: Vec::new(),
             undecided: Vec::new(),
             lost: 0,
@@ -159,6 +162,11 @@ impl Run {
             applied: 0,
             cost: 0,
         }
+    }
+
+    /// Whether no further run is worth making: this one has failed, or a field may have been misread.
+    pub(super) const fn ends_hunt(&self) -> bool {
+        self.failure.is_some() || self.doubt.is_some()
     }
 
     /// The first departure from the paper of each kind, sorted by the names of the kinds.
@@ -357,6 +365,10 @@ impl Watch {
 
     /// Keeps an event of the harness. In a strict test a departure from the paper fails the run.
     fn take_event(&mut self, event: Event) {
+        if matches!(event.kind, Kind::Doubt(_)) {
+            self.run.doubt.get_or_insert(event);
+            return;
+        }
         if matches!(event.kind, Kind::Count(_)) {
             self.run.counts.push(event);
             return;

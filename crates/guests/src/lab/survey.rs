@@ -34,7 +34,7 @@ pub(super) struct Survey {
     /// The hash of the module's bytes.
     hash: u64,
     findings: BTreeMap<String, String>,
-    /// The fields that the user has named.
+    /// The fields that the user has named, and `none` for those that were misread.
     pub(super) named: Named,
     /// The user's variables that the solution reads, each as `NAME=value`.
     pub(super) variables: Vec<String>,
@@ -65,6 +65,31 @@ impl Survey {
     ) -> Result<Self, Trouble> {
         let compiled =
             Compiled::quickly(module, planned_use).map_err(|error| Trouble::Failed(format!("{error:#}")))?;
+        Self::of_compiled(compiled, xxh3_64(module), solution, named)
+    }
+
+    /// The survey that the user would get with `--field WHAT=none`, so that this option repeats its runs.
+    ///
+    /// # Errors
+    /// As for [`new`](Self::new).
+    pub(super) fn without(&self, what: &'static str, solution: &Solution) -> Result<Self, Trouble> {
+        let mut named = self.named.clone();
+        named.insert(what, "none".into());
+
+        // A base can't be used without its log.
+        if what == "log" {
+            named.remove("base");
+        }
+        Self::of_compiled(self.compiled.clone(), self.hash, solution, &named)
+    }
+
+    /// Makes the survey of a module whose bytes have this hash.
+    fn of_compiled(
+        compiled: Compiled,
+        hash: u64,
+        solution: &Solution,
+        named: &Named,
+    ) -> Result<Self, Trouble> {
         let variables = variables_of_user(solution);
 
         let parts = parts_to_survey(solution);
@@ -92,7 +117,6 @@ impl Survey {
             }
         }
 
-        let hash = xxh3_64(module);
         let survey = Self { compiled, hash, findings, named: named.clone(), variables, year: solution.year };
         match survey.objection(solution) {
             Some(objection) => Err(Trouble::BadInput(objection)),

@@ -43,7 +43,7 @@ pub(super) struct Tried {
 }
 
 impl Trials {
-    /// The first run of a seed that fails, or else its main run.
+    /// The first run of a seed that ends the hunt, or else its main run.
     ///
     /// # Errors
     /// If Squall itself panicked.
@@ -59,7 +59,7 @@ impl Trials {
         }
 
         let main = attempt(plan, judging)?;
-        if main.run.failure.is_some() {
+        if main.run.ends_hunt() {
             return Ok(main);
         }
 
@@ -67,7 +67,7 @@ impl Trials {
             if drill.is_some() { prolonged_drills(&main.run) } else { self.chases(seed, &main.run) };
         for plan in variants {
             let variant = attempt(plan, judging)?;
-            if variant.run.failure.is_some() {
+            if variant.run.ends_hunt() {
                 return Ok(variant);
             }
         }

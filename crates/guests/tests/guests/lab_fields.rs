@@ -61,6 +61,7 @@ fn a_named_field_is_used_or_refused_with_the_reason() {
         ("", "log=image", "its type is []uint8"),
         ("", "log=queue", "it did not hold the applied commands"),
         ("", "vote=oath", "you name one of oath.backed, oath.epoch"),
+        ("", "vote=oath.epoch", "it holds another part of the state"),
         ("", "base=settled", "Snapshot did not set it to its index"),
         ("", "base=book.Torn --field log=none", "the log is not read"),
         ("", "vote=id --field vote=settled", "contradicts `--field vote=id`"),
@@ -140,4 +141,26 @@ fn only_an_error_that_webassembly_causes_is_blamed_on_it() {
     fs::write(folder.path().join("native.go"), native).expect("a file");
     let words = ["does not compile for WebAssembly", "undefined: helper", "runs as a module"];
     assert_says(&lab(folder.path(), ".", ("A", "")), 2, &words);
+}
+
+#[test]
+fn a_log_that_ends_before_its_slice_is_not_read() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("dead pages", "--part log --seed 2 --no-shrink");
+    let line =
+        "Not found: log, since book.Pages has entries after the last one that a server tells its voters";
+    assert_says(&result, 0, &[line, "no failure in 1 run"]);
+}
+
+#[test]
+fn a_field_that_disagrees_with_its_server_in_a_run_is_given_up_with_its_warnings() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("settled wraps", "--part log --seed 2 --no-shrink");
+    let line = "Not read: commit=settled, since a server applied index";
+    assert_says(&result, 0, &[line, "no failure in 1 run"]);
+    assert!(!result.1.contains("Warnings"), "{}", result.1);
 }

@@ -85,7 +85,7 @@ impl Finding<'_> {
             // A lost vote does harm only by a second one in the same term.
             Some("vote/vote-erased" | "vote/vote-unrecorded") => is_about_election,
             // A vote for an outdated log loses entries, but makes no second leader.
-            Some("vote/old-log") => !is_about_election,
+            Some("vote/old-log" | "vote/log-overstated") => !is_about_election,
             _ => true,
         }
     }

@@ -2,7 +2,9 @@
 //! of run. The harness takes its settings from environment variables named `SQUALL_*`.
 
 use super::Survey;
+use crate::lab::fields::Named;
 use crate::lab::parts::name_of;
+use crate::lab::run::Judging;
 use crate::lab::storms;
 use crate::module::{Loaded, Start};
 use crate::software::Guest;
@@ -43,6 +45,11 @@ impl Harness {
         Self { is_drill: false, calm: Duration::ZERO, deadline: None, panic: None };
     pub(in crate::lab) const STORM: Self = Self { calm: storms::CALM, ..Self::CALM };
     pub(in crate::lab) const DRILL: Self = Self { is_drill: true, ..Self::CALM };
+
+    /// The harness of the runs that are judged in this way.
+    pub(in crate::lab) const fn usual(judging: Judging) -> Self {
+        if judging.drill.is_some() { Self::DRILL } else { Self::STORM }
+    }
 }
 
 impl Survey {
@@ -57,7 +64,7 @@ impl Survey {
         let guest = Guest::of(loaded, self.hash).map_err(Trouble::Failed)?;
 
         // A plan holds only the name of its software, so the software has to live as long as the process.
-        let name = software_name(part, harness);
+        let name = software_name(part, harness, &self.named);
         LOADED.lock().expect("no holder panics").insert(name.clone(), Box::leak(Box::new(guest)));
         Ok(Implementation::Guest(adapters::guest(&name)))
     }
@@ -95,8 +102,11 @@ impl Survey {
 }
 
 /// The name of the software in plans. Software is found by its name, so each harness needs another.
-fn software_name(part: Part, harness: Harness) -> String {
+fn software_name(part: Part, harness: Harness, named: &Named) -> String {
     let mut details = name_of(part).to_owned();
+    for (what, _) in named.iter().filter(|(_, path)| *path == "none") {
+        details += &format!(", without {what}");
+    }
     if harness.is_drill {
         details += ", drill";
     }

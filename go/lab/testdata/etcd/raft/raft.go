@@ -207,6 +207,10 @@ func (rf *Raft) Start(command any) (int, int, bool) {
 	must(rf.node.Propose(fmt.Append(nil, command)))
 	rf.advance(true)
 	index := int(rf.book.Torn) + len(rf.book.Pages)
+	if mistake == "dead pages" {
+		last, _ := rf.store.LastIndex()
+		index = int(last)
+	}
 	for _, page := range rf.book.Pages {
 		if mistake == "empty entries not counted" && page.Order == nil {
 			index--
@@ -322,11 +326,20 @@ func (rf *Raft) advance(saves bool) (response raftpb.Message) {
 		}
 		if must(rf.store.Append(ready.Entries)); len(ready.Entries) > 0 {
 			kept := ready.Entries[0].Index - rf.book.Torn - 1
+			old := rf.book.Pages
 			rf.book.Pages = append(rf.book.Pages[:kept:kept], pages(ready.Entries)...)
+			if mistake == "dead pages" && len(old) > len(rf.book.Pages) {
+				// This is sound, since the library knows where the log ends.
+				rf.book.Pages = append(rf.book.Pages, old[len(rf.book.Pages):]...)
+			}
 		}
 		status := rf.node.BasicStatus()
 		rf.oath.epoch, rf.oath.backed, rf.settled, rf.isBoss = status.Term, status.Vote, status.Commit,
 			status.RaftState == etcd.StateLeader
+		if mistake == "settled wraps" {
+			// This is sound, since the library has the commit index. The survey does not get that far.
+			rf.settled %= 60
+		}
 		if saves && (ready.MustSync || !etcd.IsEmptySnap(ready.Snapshot)) {
 			rf.persist()
 		}
