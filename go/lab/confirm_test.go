@@ -68,3 +68,21 @@ func TestALogIsDoubtedIfStartPutsACommandInItsMiddle(t *testing.T) {
 		}
 	}
 }
+
+func TestALogThatASnapshotHasEmptiedIsNotTakenForDeleted(t *testing.T) {
+	type page struct{ Index, Term int }
+	raft := &struct{ log []page }{[]page{{1, 1}, {2, 1}}}
+
+	leader := readableServer()
+	leader.layout.Log = entriesLayout{Slice: parsePath("log"), Term: parsePath("Term")}
+	leader.layout.FirstIndex = 1
+	leader.layout.Base = baseLayout{Path: parsePath("Index"), IsInEntry: true, Initial: 1}
+	leader.fields = leader.layout.bind(reflect.ValueOf(raft))
+	leader.memory.state = leader.read(quickly)
+
+	leader.memory.learn(logOf(1, 1))
+	raft.log = nil
+	if now := leader.read(quickly); now.base != 2 || len(now.log) != 2 {
+		t.Errorf("after the snapshot the state is %v", now)
+	}
+}

@@ -216,8 +216,9 @@ func (in *inference) inferVote() {
 		for _, path := range paths {
 			score, hasVoteName := in.scoreVote(path, offset)
 
-			// In a candidate the server's own number equals the vote, too.
-			isOwnNumber := in.servers.hits(path, ownNumber, offset) == len(in.servers)
+			// The server's own number equals the vote in a candidate, and the vote plus 1 in some voters.
+			isOwnNumber := in.servers.hits(path, ownNumber, 0) == len(in.servers) ||
+				in.servers.hits(path, ownNumber, 1) == len(in.servers)
 			behavesLikeVote := slices.Contains(fitting, path) && in.holdsOnlyServers(path, offset)
 			mayBeVote := !isOwnNumber && !in.isTaken(path) && (hasVoteName || behavesLikeVote)
 			if (isNamed || mayBeVote) && score > bestScore {

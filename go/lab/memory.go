@@ -232,6 +232,11 @@ func (n *node) readLog(now *state, how scrutiny) {
 	if base < 0 {
 		// The log does not tell where it begins, so the snapshot in the persister has to.
 		base = max(memory.base, len(n.storedSnapshot()))
+
+		// A snapshot that has just emptied the slice may be saved only under the next lock.
+		if memory.outline.length > 0 {
+			base = max(base, len(memory.snapshot))
+		}
 	}
 
 	seen := outline{base: base, installed: memory.installed}
