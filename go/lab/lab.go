@@ -21,6 +21,7 @@
 // (network.go), the disk (storage.go) and the service (service.go). It reads the solution's state whenever
 // that is whole (memory.go), judges it, and tells what has happened (story.go). blocked.go and indexes.go
 // explain a server that is stuck or panics. warm.go prepares the memory from which all servers start.
+// course.go takes the place of the service and the judges while Squall plays one of the course's tests.
 //
 // rules.go lists the rules and the departures. The harness looks for departures in each change of the state
 // (judgechanges.go), in the steps of a leader (judgeleader.go), and in the answers to candidates
@@ -100,6 +101,8 @@ type setup struct {
 	mayWrapSnapshots bool
 	// Whether this is a drill. Its network loses and delays nothing, and each server gets its own commands.
 	isDrill bool
+	// Whether Squall plays one of the course's tests, as course.go describes.
+	isCourse bool
 	// Until when replies may be late and goroutines preempted.
 	calm time.Duration
 	// Shortly before this time each server tells its state, for the report on a cluster that is stuck.
@@ -130,6 +133,11 @@ func Serve(solution Solution) {
 		found.Layout.Log = entriesLayout{}
 	}
 
+	// The course's tests get no report, so nothing has to be watched for one.
+	if all.has("course") {
+		found.Layout = layout{Term: found.Layout.Term, Leads: found.Layout.Leads}
+	}
+
 	shared := &setup{
 		Solution:         solution,
 		layout:           &found.Layout,
@@ -138,6 +146,7 @@ func Serve(solution Solution) {
 		allowsRepeats:    all.has("repeats"),
 		mayWrapSnapshots: all.has("wraps"),
 		isDrill:          all.has("drill"),
+		isCourse:         all.has("course"),
 		calm:             time.Duration(all.number("calm")),
 		deadline:         time.Duration(all.number("deadline")),
 		panicAt:          time.Duration(all.number("panic")),

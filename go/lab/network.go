@@ -62,6 +62,8 @@ type network struct {
 	open, blocked int
 	// Whether replies to this server may be delayed by seconds.
 	hasLateReplies bool
+	// What the tester has ordered, in one of the course's tests.
+	reliability reliability
 	// The last calls to each server that have returned.
 	recent []recentCalls
 	// The number of steps. A handler that begins and ends in one step has run alone.
@@ -201,6 +203,9 @@ func (n *node) call(to int, method string, args, reply any) bool {
 		request.LastIndex = len(n.memory.log)
 		request.LastTerm = n.memory.lastTerm()
 	}
+	if !n.survivesLabrpc(false) {
+		return false
+	}
 	n.send(to, squall.Message{Kind: layout.kind, Term: uint64(max(0, sent.term))}, request, 0)
 
 	lateness := time.Duration(request.Lateness) * time.Millisecond
@@ -218,7 +223,7 @@ func (n *node) call(to int, method string, args, reply any) bool {
 		handler: layout.handler,
 	}
 	network.recent[to].add(told, n.now)
-	if answer == nil {
+	if answer == nil || !n.survivesLabrpc(true) {
 		return false
 	}
 
@@ -267,12 +272,20 @@ func (n *node) noteCampaign(term int, site *shim.Site) {
 	n.elections.campaignedIn = max(n.elections.campaignedIn, term)
 }
 
-// Returns by how many milliseconds the next reply is late. As in the course's test of figure 8, two replies
-// in three are late, and short delays are likelier than long ones.
+// Returns by how many milliseconds the next reply is late in a storm.
 func (n *node) drawLateness() int {
+	if !n.network.hasLateReplies || n.now >= n.calm {
+		return 0
+	}
+	return n.drawReordering()
+}
+
+// Returns by how many milliseconds the course's test of figure 8 would hold a reply back. Two replies in
+// three are late, and short delays are likelier than long ones.
+func (n *node) drawReordering() int {
 	const leastMillis, spreadMillis = 200, 2000
 
-	if !n.network.hasLateReplies || n.now >= n.calm || n.chance.IntN(3) == 0 {
+	if n.chance.IntN(3) == 0 {
 		return 0
 	}
 	return leastMillis + n.chance.IntN(1+n.chance.IntN(spreadMillis))
@@ -281,9 +294,9 @@ func (n *node) drawLateness() int {
 // Returns after how long a call without a reply fails. In labrpc that takes long if the server is cut off,
 // and no time if a message is lost. A caller can't tell these apart, but in a drill nothing is lost.
 func (n *node) drawSilence() time.Duration {
-	// Outside of drills, four calls in five fail soon, as if their message was lost.
+	// In a storm, four calls in five fail soon, as if their message was lost.
 	longest := longestSilence
-	if !n.isDrill && n.chance.IntN(5) > 0 {
+	if !n.isDrill && !n.isCourse && n.chance.IntN(5) > 0 {
 		longest = 2 * shortestSilence
 	}
 	return shortestSilence + time.Duration(n.chance.Int64N(int64(longest-shortestSilence)))

@@ -98,6 +98,7 @@ func (shared *setup) boot(boot squall.Boot, out *squall.Effects) (squall.Node, e
 	n.network.begin(n.chance, n.servers)
 	n.service.begin(boot.Options.SnapshotEvery)
 	n.service.isRestarted = isRestart
+	n.story.isOver = shared.isCourse
 
 	out.Status.Term = boot.Term
 	out.Deadline = boot.Now + pollEvery
@@ -144,7 +145,11 @@ func (n *node) start(isRestart bool) {
 	n.storage.persisted = *n.savedState
 	n.memory.learn(n.storedSnapshot())
 	n.restoreService(n.storedSnapshot())
-	go n.serve()
+	if n.isCourse {
+		go n.serveTester()
+	} else {
+		go n.serve()
+	}
 
 	beforeMake := n.storage.saved
 	n.printStateBeforePanic()
@@ -162,7 +167,9 @@ func (n *node) start(isRestart bool) {
 	}
 	n.recover(isRestart, &beforeMake)
 
-	if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
+	if n.isCourse {
+		shim.Preempt = n.yieldBriefly
+	} else if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
 		shim.Preempt = func(isBeforeLock bool) { n.preempt(odds, isBeforeLock) }
 	}
 	n.pollState()
@@ -235,6 +242,10 @@ func (n *node) Step(now time.Duration, input squall.Input, out *squall.Effects) 
 	n.now = now
 	switch input := input.(type) {
 	case squall.Propose:
+		if n.isCourse {
+			n.obey(input)
+			return
+		}
 		if !n.isUp() {
 			out.Refuse(input.Request, 0)
 			return

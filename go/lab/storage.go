@@ -112,7 +112,7 @@ func (n *node) noticeSave() {
 
 	// Finding the code that saves is slow. Only the parts with crashes need it, or a save without a lock.
 	var site shim.Site
-	if n.crashes || shim.Guards.Holders == 0 {
+	if !n.isCourse && (n.crashes || shim.Guards.Holders == 0) {
 		// This function, Lock.Released, Mutex.Unlock and the persister's method stand above that code.
 		const harnessFrames = 4
 		site = shim.Here(harnessFrames)

@@ -24,7 +24,7 @@ type story struct {
 	counts []event
 	// The request or reply that the server is working on.
 	cause *exchange
-	// Whether a rule is broken, so that later events explain nothing.
+	// Whether further events would explain nothing: a rule is broken, or the run gets no report.
 	isOver bool
 }
 

@@ -1,5 +1,6 @@
 //! The end of a test: warnings, missed demands, the last lines that say it all, and the same as JSON.
 
+use super::course::Prospect;
 use super::event::{Event, Kind};
 use super::hunt::{FEWEST_REACHING, FEWEST_RUNS, Hunted, Recurring, goal};
 use super::limits::Missed;
@@ -89,6 +90,8 @@ pub(super) struct Problem {
     pub(super) title: String,
     /// The function that is most likely at fault, as in `ticker (raft.go:12)`.
     pub(super) suspect: Option<String>,
+    /// What the course's tests make of it, if they were played.
+    pub(super) prospect: Option<Prospect>,
     /// Its report.
     pub(super) report: Text,
     pub(super) attachments: Vec<Attachment>,
@@ -108,7 +111,16 @@ impl Problem {
     /// A problem with this seed that has no title yet.
     pub(super) fn new(part: Part, seed: u64, report: Text, command: String) -> Self {
         let part = name_of(part);
-        Self { part, seed, title: String::new(), suspect: None, report, attachments: Vec::new(), command }
+        Self {
+            part,
+            seed,
+            title: String::new(),
+            suspect: None,
+            prospect: None,
+            report,
+            attachments: Vec::new(),
+            command,
+        }
     }
 
     /// A departure from the paper in runs that did not fail. Its first example is added to `report`.
@@ -160,6 +172,9 @@ impl Problem {
             "seed": self.seed.to_string(),
             "title": self.title,
             "suspect": self.suspect.as_deref().and_then(place_as_json),
+            "course": self.prospect.as_ref().map(|Prospect { test, runs, failed, .. }| {
+                json!({ "test": test, "runs": runs, "failed": failed })
+            }),
             "report": without_colours(self.report.lines.trim()),
             "page": self.path_of("page"),
             "prints": self.path_of("prints"),

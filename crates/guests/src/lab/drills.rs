@@ -108,7 +108,7 @@ impl Drill {
 }
 
 /// A random run without its faults and its random commands, on a network as fast as the course's.
-fn reliable(mut plan: Plan) -> Plan {
+pub(super) fn reliable(mut plan: Plan) -> Plan {
     plan.cluster.voters = 3;
     plan.cluster.flush = Distribution::Constant(Duration::ZERO);
     if plan.cluster.raft.snapshot_every.is_some() {

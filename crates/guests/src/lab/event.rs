@@ -86,7 +86,7 @@ impl Area {
     }
 }
 
-/// What the harness counts in a drill.
+/// What the harness counts in a drill, or tells the tester in a test of the course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Count {
     /// The index that `Start` has returned.
@@ -95,6 +95,13 @@ pub(super) enum Count {
     Sent,
     /// The bytes of the saved state before a snapshot.
     Saved,
+    /// In a test of the course: the index of `Start` or the term of `GetState`. The last index is 1 for a
+    /// leader.
+    Answered,
+    /// There: an index on `applyCh`. The last index is its command.
+    Applied,
+    /// There: the end of a snapshot that the service takes over. The last index is 1 if it is sound.
+    Installed,
 }
 
 impl Event {
@@ -120,6 +127,9 @@ impl Event {
             "commit" => Kind::Commit,
             "count started" => Kind::Count(Count::Started),
             "count sent" => Kind::Count(Count::Sent),
+            "count answered" => Kind::Count(Count::Answered),
+            "count applied" => Kind::Count(Count::Applied),
+            "count installed" => Kind::Count(Count::Installed),
             "count saved" => Kind::Count(Count::Saved),
             other if let Some(what) = other.strip_prefix("doubt ") => {
                 Kind::Doubt(FIELDS.into_iter().find(|known| *known == what)?)

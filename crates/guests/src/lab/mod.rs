@@ -15,7 +15,8 @@
 //!    imitates a test of the course (`drills`), or a *storm* of random faults (`storms`). Each `run` is held
 //!    to the rules of Raft and to deadlines (`progress`), and a drill also to the course's `limits`.
 //! 4. **Report.** The first failing run is made small and repeated in detail (`problems`). `finding`
-//!    explains it, with `stuck` and `prints`, and the `conclusion` sums up.
+//!    explains it, with `stuck` and `prints`, `course` says whether the course's tests would see it, and
+//!    the `conclusion` sums up.
 //!
 //! Three things can be wrong with a solution:
 //!
@@ -27,6 +28,7 @@
 
 mod chase;
 mod conclusion;
+mod course;
 mod doubts;
 mod drills;
 mod event;

@@ -37,6 +37,13 @@ impl Lab<'_> {
         problem.title = finding.title().into();
         problem.suspect = finding.suspect();
 
+        // A departure that has done no harm is nothing that the course could see.
+        if !self.arguments.no_shrink && !matches!(failure, Failure::Departed(_)) {
+            let prospect = self.prospect(*part, &run, failure)?;
+            prospect.write(&mut problem.report);
+            problem.prospect = Some(prospect);
+        }
+
         let stem = format!("{}-{seed}", problem.part);
         let page = self.page(&problem, &run.script, failure.time());
         self.attach(&mut problem, "page", &format!("{stem}.html"), &page)?;

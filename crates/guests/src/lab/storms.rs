@@ -7,7 +7,7 @@
 
 use super::parts::name_of;
 use squall::cli::lab::Part;
-use squall::plan::{Action, Clients, Implementation, Mix, Plan, Profile, Shape};
+use squall::plan::{Action, Clients, Implementation, Mix, Plan, Profile};
 use squall::rng::{Distribution, Rate};
 use squall::time::Duration;
 use squall::{fuzz, scenario};
@@ -134,16 +134,6 @@ fn profile(part: Part, more_faults: &str) -> String {
         network: (latency: ("200us", "25ms"), loss: (likely: 0.5, rate: (0.02, 0.1))), {clients}
         storm: [{faults}])"#
     )
-}
-
-/// What a scripted fault does that the course's network can't; `None` if it can.
-pub(super) fn beyond_the_course(action: &Action) -> Option<&'static str> {
-    match action {
-        Action::Delay { .. } => Some("requests that come later than 27 ms"),
-        Action::Partition(Shape::Isolate(_) | Shape::Groups(_)) => None,
-        Action::Partition(_) => Some("single links that are cut, or cut one way"),
-        _ => None,
-    }
 }
 
 /// What a plan asks of a solution that the lab's API lacks; `None` if there is nothing.

@@ -461,3 +461,20 @@ fn a_solution_can_be_played_with() {
         assert!(answer.contains(words), "{words}: {answer:.2000}");
     }
 }
+
+#[test]
+fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
+    if !has_go() {
+        return;
+    }
+    let seen = etcd("lock held", "--part snapshots --seed 0");
+    assert_says(
+        &seen,
+        1,
+        &["see it? Yes: in Squall's imitation, `SnapshotInstallUnreliable` fails in 10 of 10"],
+    );
+
+    // The course crashes no server between two saves. So this also shows that a sound Raft passes.
+    let unseen = etcd("two saves", "--part snapshots --seeds 0..200");
+    assert_says(&unseen, 1, &["see it? Hardly: this is a real bug", "`SnapshotInstallUnCrash`, passes"]);
+}

@@ -3,13 +3,11 @@
 use super::last;
 use crate::lab::faults::{end_of, start_of};
 use crate::lab::run::Run;
-use crate::lab::storms::beyond_the_course;
 use crate::lab::text::{TITLE, Text, seconds, server, servers};
 use squall::plan::{Action, Fault, Plan, Shape, Target};
 use squall::report::format::counted;
 use squall::rng::Distribution;
 use squall::time::{Duration, Time};
-use std::collections::BTreeSet;
 
 /// Maximum number of faults in a report. The last ones are shown.
 const MOST_FAULTS: usize = 6;
@@ -25,7 +23,7 @@ pub(super) fn write(run: &Run, failed_at: Time, text: &mut Text) {
     }
 
     write_losses(run, text);
-    write_differences_from_course(&run.script, &faults, text);
+    write_slow_saves(&run.script, &faults, text);
 }
 
 /// The heading for a run with these numbers of servers and faults.
@@ -67,8 +65,8 @@ fn write_losses(run: &Run, text: &mut Text) {
     }
 }
 
-/// Says what the run does that the course's tests never do. A student who passes those would wonder.
-fn write_differences_from_course(plan: &Plan, faults: &[&Fault], text: &mut Text) {
+/// Says that saves take time, if they do and that matters. In the course they take none.
+fn write_slow_saves(plan: &Plan, faults: &[&Fault], text: &mut Text) {
     let has_crash = faults.iter().any(|fault| matches!(fault.action, Action::Crash(_)));
     let saves_take_time = plan.cluster.flush != Distribution::Constant(Duration::ZERO);
     if has_crash && saves_take_time {
@@ -76,14 +74,6 @@ fn write_differences_from_course(plan: &Plan, faults: &[&Fault], text: &mut Text
             "In this run a save takes a moment, and later messages wait for it. A crash in that moment \
              counts as one before the save.",
         );
-    }
-
-    let beyond: BTreeSet<&str> = faults.iter().filter_map(|fault| beyond_the_course(&fault.action)).collect();
-    if !beyond.is_empty() {
-        text.indented(&format!(
-            "Beyond the course's network: this run has {}. Real networks do that; the course's tests don't.",
-            Vec::from_iter(beyond).join(", and ")
-        ));
     }
 }
 

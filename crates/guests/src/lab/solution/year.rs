@@ -63,6 +63,11 @@ impl Year {
         self.0 >= 2022
     }
 
+    /// Whether its tester forgets at a restart what the server has applied, also without snapshots.
+    pub(in crate::lab) const fn forgets_applied(self) -> bool {
+        self.0 >= 2025
+    }
+
     /// Whether its tester lets an index come again on `applyCh` when there are snapshots.
     pub(in crate::lab) const fn allows_repeats(self) -> bool {
         self.0 <= 2021

@@ -31,6 +31,8 @@ pub(crate) fn loaded(name: &str) -> Option<SharedSoftware> {
 pub(in crate::lab) struct Harness {
     /// Whether the run is a drill, in which the harness also counts RPCs and saved bytes.
     pub(in crate::lab) is_drill: bool,
+    /// Whether the run is one of the course's tests, in which the harness only obeys the tester.
+    pub(in crate::lab) is_course: bool,
     /// Until when it makes replies late, and preempts goroutines.
     pub(in crate::lab) calm: Duration,
     /// Shortly before this time each server tells its state.
@@ -42,9 +44,10 @@ pub(in crate::lab) struct Harness {
 impl Harness {
     /// For the live page, where the player makes the faults.
     pub(in crate::lab) const CALM: Self =
-        Self { is_drill: false, calm: Duration::ZERO, deadline: None, panic: None };
+        Self { is_drill: false, is_course: false, calm: Duration::ZERO, deadline: None, panic: None };
     pub(in crate::lab) const STORM: Self = Self { calm: storms::CALM, ..Self::CALM };
     pub(in crate::lab) const DRILL: Self = Self { is_drill: true, ..Self::CALM };
+    pub(in crate::lab) const COURSE: Self = Self { is_course: true, ..Self::CALM };
 
     /// The harness of the runs that are judged in this way.
     pub(in crate::lab) const fn usual(judging: Judging) -> Self {
@@ -81,6 +84,7 @@ impl Survey {
         // be read. `go/lab/lab.go` says what each does.
         let switches = [
             ("drill", harness.is_drill),
+            ("course", harness.is_course),
             ("crashes", part >= Part::Persistence),
             ("repeats", self.year.allows_repeats()),
             ("wraps", !self.year.reads_saved_snapshots()),
@@ -109,6 +113,9 @@ fn software_name(part: Part, harness: Harness, named: &Named) -> String {
     }
     if harness.is_drill {
         details += ", drill";
+    }
+    if harness.is_course {
+        details += ", course";
     }
     if let Some(end) = harness.deadline.or(harness.panic) {
         details += &format!(", until {}", end.nanos());
