@@ -5,6 +5,7 @@ package lab
 
 import (
 	"slices"
+	"time"
 
 	"example.org/squall/go"
 	"example.org/squall/go/lab/shim"
@@ -14,10 +15,12 @@ import (
 type elections struct {
 	// The last term in which it has asked for votes, and the last that it has led.
 	campaignedIn, ledIn int
-	// The term that it led before that one; 0 for none.
-	ledEarlierIn int
-	// Where it last voted for itself.
-	campaignSite shim.Site
+	// When it first asked for votes in that term.
+	campaignedAt time.Duration
+	// Whether it leads for a second time, and its matchIndex has yet to be judged.
+	mayKeepMatches bool
+	// Where it last voted for itself, and where it last became leader.
+	campaignSite, leaderSite shim.Site
 	// The last term in which it heard from a leader, and that leader.
 	heardIn, leader int
 	// The servers whose votes it has received in a term.

@@ -1,7 +1,7 @@
 package lab
 
 // The indexes of a server as its own fields have them, and the code that gave each its value. They explain a
-// panic or a cluster that is stuck. No rule is judged by them.
+// panic or a cluster that is stuck. No rule is judged by them, and only matchIndex can give a warning.
 
 import (
 	"fmt"
@@ -61,6 +61,8 @@ type watchedIndex struct {
 	since  time.Duration
 	site   shim.Site
 	origin origin
+	// When a statement last assigned to its field, be it the same value or another element.
+	assignedAt time.Duration
 }
 
 // What a site has to do with a change, in the words of the report.
@@ -135,7 +137,12 @@ func (index *watchedIndex) update(now time.Duration) bool {
 func (n *node) noticeAssignment(field string) {
 	isAssigned := func(step pathStep) bool { return step.Name == field }
 	for _, index := range n.indexes {
-		if slices.ContainsFunc(index.path, isAssigned) && index.update(n.now) {
+		if !slices.ContainsFunc(index.path, isAssigned) {
+			continue
+		}
+
+		index.assignedAt = n.now
+		if index.update(n.now) {
 			// This function and shim.Assigned stand above the statement.
 			const harnessFrames = 2
 			index.origin, index.site = byAssignment, shim.Here(harnessFrames)

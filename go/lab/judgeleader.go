@@ -19,7 +19,10 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 	if !leads || term <= n.elections.ledIn {
 		return
 	}
-	n.elections.ledEarlierIn = n.elections.ledIn
+	n.elections.mayKeepMatches = n.elections.ledIn > 0 && site != nil
+	if site != nil {
+		n.elections.leaderSite = *site
+	}
 	n.elections.ledIn = term
 
 	voters := n.votersIn(term)
@@ -65,6 +68,26 @@ func (n *node) judgeOwnVote(term int, site *shim.Site) {
 	}
 }
 
+// Checks that a server that leads again has forgotten what its followers had in the earlier term. Call it at
+// each reply to a leader: the first of a term is the last moment for that.
+func (n *node) judgeMatchIndexes(term int) {
+	elections := &n.elections
+	if !elections.mayKeepMatches || term != elections.ledIn || term != n.memory.term || !n.memory.leads {
+		return
+	}
+	elections.mayKeepMatches = false
+
+	for _, index := range n.indexes {
+		isMatchIndex := index.isForPeer && strings.Contains(strings.ToLower(index.name), "match")
+		isUntouched := max(index.since, index.assignedAt) < elections.campaignedAt
+		if isMatchIndex && isUntouched && index.origin != byMake && index.value > 0 {
+			n.depart(matchKept, &elections.leaderSite, "leads term %d, and still has %s = %d%s",
+				term, index.name, index.value, index.historyOf(index.value))
+			return
+		}
+	}
+}
+
 // Judges a change within one term of a leader: it may only append, and commit only what is safe.
 func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 	if last := len(before.log); now.termAt(last) != before.lastTerm() {
@@ -87,10 +110,6 @@ func (n *node) judgeCommit(now *state, site *shim.Site) {
 			"commits index %d in term %d, but only %d of %d servers have acknowledged it in this term, "+
 				"itself included",
 			now.commit, now.term, holders, n.servers)
-		if earlier := n.elections.ledEarlierIn; earlier > 0 {
-			n.story.note(fmt.Sprintf("it has also led term %d; by figure 2 a leader's state is "+
-				"reinitialized after each election", earlier))
-		}
 		return
 	}
 

@@ -238,6 +238,9 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	decode(answer.Body, fresh)
 	agrees := layout.Agrees.holds(fresh)
 	told.isRefused = layout.Agrees.Path != nil && !agrees
+	if layout.Function != squall.RequestVote {
+		n.judgeMatchIndexes(sent.term)
+	}
 	n.noteReply(to, layout, sent, agrees, &answer.envelope)
 	return true
 }
@@ -269,7 +272,10 @@ func (n *node) noteCampaign(term int, site *shim.Site) {
 			place: site.String(),
 		})
 	}
-	n.elections.campaignedIn = max(n.elections.campaignedIn, term)
+	if term > n.elections.campaignedIn {
+		n.elections.campaignedIn = term
+		n.elections.campaignedAt = n.now
+	}
 }
 
 // Returns by how many milliseconds the next reply is late in a storm.

@@ -123,6 +123,8 @@ var (
 		"Figure 2, leaders: advance commitIndex only to an entry of the current term (figure 8)."}
 	commitTooFew = &departure{"log/commit-few",
 		"Figure 2, leaders: advance commitIndex to N only if a majority of matchIndex[i] >= N."}
+	matchKept = &departure{"log/match-kept",
+		"Figure 2, matchIndex: it is reinitialized to 0 after each election."}
 	commitUnsaved = &departure{"save/commit-unsaved",
 		"Figure 2, persistent state: a leader's own log counts only once it is on stable storage."}
 	leaderCuts = &departure{"log/leader-cuts",

@@ -108,3 +108,27 @@ func TestTheEntriesAfterASnapshotStayOnlyIfTheLogMatchesIt(t *testing.T) {
 		})
 	}
 }
+
+func TestALeaderHasToResetWhatItKnewOfItsFollowers(t *testing.T) {
+	for _, test := range []struct {
+		name   string
+		index  watchedIndex
+		wanted *departure
+	}{
+		{"kept", watchedIndex{name: "matchIndex[1]", value: 4, since: 1}, matchKept},
+		{"reset at the step down", watchedIndex{name: "matchIndex[1]", since: 1}, nil},
+		{"set to the same value", watchedIndex{name: "matchIndex[1]", value: 4, since: 1, assignedAt: 3}, nil},
+		{"only a guess", watchedIndex{name: "nextIndex[1]", value: 4, since: 1}, nil},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			leader := readableServer()
+			leader.memory.state = state{term: 3, leads: true}
+			leader.elections = elections{ledIn: 3, campaignedAt: 2, mayKeepMatches: true}
+			test.index.isForPeer = true
+			leader.indexes = []*watchedIndex{&test.index}
+
+			leader.judgeMatchIndexes(3)
+			expectDeparture(t, leader, test.wanted)
+		})
+	}
+}

@@ -9,7 +9,7 @@ use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
 use super::run::Run;
 use squall::cli::lab::Part;
 use squall::ids::NodeId;
-use squall::plan::{Action, End, Plan, Shape, Target};
+use squall::plan::{Action, End, Plan, Request, Shape, Target};
 use squall::time::{Duration, Time};
 
 /// Puts a fault just before or just after a step.
@@ -27,8 +27,29 @@ const AFTERMATH: Duration = Duration::from_secs(3);
 /// The most runs that try to elect a second leader of a term.
 const MOST_RIVAL_ELECTIONS: usize = 5;
 
+/// The time for a leader to reach all its followers.
+const HEARTBEATS: Duration = Duration::from_millis(250);
+
+/// The time for most solutions to elect a leader, and for that one to repair a log.
+const ELECTION: Duration = Duration::from_millis(1_500);
+
+/// The most runs that try to get a second vote from a server that has erased its first.
+const MOST_LATE_RIVALS: usize = 2;
+
+/// The runs that try to elect a former leader again. It is one of three candidates.
+const MOST_RETURNS: u64 = 5;
+
+/// The commands of a leader without a majority: more than the clients send until it leads again.
+const STRANDED_COMMANDS: u64 = 80;
+
 /// Variants of `run`, each with other faults around the time of `departure`.
 pub(super) fn chases(run: &Run, departure: &Event, part: Part) -> Vec<Plan> {
+    match departure.departure() {
+        Some("vote/vote-erased") => return late_rivals(run, departure),
+        Some("log/match-kept") => return returning_leaders(run, departure),
+        _ => {}
+    }
+
     let server = Target::Node(departure.node);
     let at_once = departure.time + INSTANT;
     let after_reply = departure.time + MESSAGE;
@@ -79,12 +100,81 @@ fn making_it_count(run: &Run, departure: &Event) -> Option<Plan> {
     let election =
         run.events.iter().rfind(|event| event.kind == Kind::Leader && event.time <= departure.time)?;
     let servers = run.script.cluster.voters;
-    let bystanders =
-        (1..=servers).map(NodeId).filter(|node| *node != election.node && *node != departure.node);
+    let bystanders = others(run, [election.node, departure.node]);
     let minority = bystanders.take((servers as usize - 1) / 2).collect();
 
     let start = before(departure.time, MESSAGE);
     Some(with_fault(run, departure, start, cut_off(Target::Nodes(minority))))
+}
+
+/// For a vote that was erased: runs in which a rival asks the voter in the same term, after the erasure.
+///
+/// The rival must not hear of that term, so that it campaigns for it too. Its requests are held back, since
+/// it may time out before the vote is erased.
+fn late_rivals(run: &Run, departure: &Event) -> Vec<Plan> {
+    let in_term =
+        |kind| run.events.iter().find(move |event| event.kind == kind && event.term == departure.term);
+    let Some(campaign) = in_term(Kind::Vote) else { return Vec::new() };
+    let winner = in_term(Kind::Leader).unwrap_or(campaign).node;
+    let start = before(campaign.time, INSTANT);
+
+    let mut plans = Vec::new();
+    for rival in others(run, [winner, departure.node]).take(MOST_LATE_RIVALS) {
+        let mut plan = without_faults_from(run, departure, start);
+        let rival = || vec![Target::Node(rival)];
+        let deafness = Shape::OneWay { from: vec![Target::Rest], to: rival() };
+        let requests = Shape::OneWay { from: rival(), to: vec![Target::Rest] };
+        add_fault(&mut plan, start..departure.time + AFTERMATH, Action::Partition(deafness));
+        add_fault(&mut plan, start..departure.time + HEARTBEATS, Action::Clog(requests));
+        plans.push(plan);
+    }
+    plans
+}
+
+/// For a leader that keeps its `matchIndex`: runs in which it counts a follower for entries that were
+/// replaced. That takes five servers.
+///
+/// The leader and one follower are cut off, and get commands. The others replace these entries in the
+/// leader's log. Then their leader is cut off, and with luck the first one is elected again. So there are
+/// several runs, with other times.
+fn returning_leaders(run: &Run, departure: &Event) -> Vec<Plan> {
+    let leader = departure.node;
+    let [follower, _, _, _] = others(run, [leader; 2]).collect::<Vec<_>>()[..] else { return Vec::new() };
+
+    let apart = departure.time + HEARTBEATS;
+    let back = apart + ELECTION;
+    let mut plans = Vec::new();
+    for attempt in 1..=MOST_RETURNS {
+        let successor_leaves = back + ELECTION + MESSAGE.saturating_mul(attempt);
+        let end = successor_leaves + AFTERMATH;
+        let mut plan = without_faults_from(run, departure, departure.time + INSTANT);
+        plan.duration = end.since(Time::ZERO);
+
+        let pair = vec![Target::Node(leader), Target::Node(follower)];
+        add_fault(&mut plan, apart..back, Action::Partition(Shape::Groups(vec![pair, vec![Target::Rest]])));
+        add_fault(&mut plan, back..end, cut_off(Target::Node(follower)));
+        add_fault(&mut plan, successor_leaves..end, cut_off(Target::Leader));
+        plan.extras.requests.extend((0..STRANDED_COMMANDS).map(|_| Request::put(apart, leader, 0)));
+        plans.push(plan);
+    }
+    plans
+}
+
+/// The servers of a run besides these.
+fn others(run: &Run, left_out: [NodeId; 2]) -> impl Iterator<Item = NodeId> {
+    (1..=run.script.cluster.voters).map(NodeId).filter(move |node| !left_out.contains(node))
+}
+
+/// The script up to the aftermath of a departure, in which all faults end at `end`.
+fn without_faults_from(run: &Run, departure: &Event, end: Time) -> Plan {
+    let mut plan = up_to_aftermath(run, departure);
+    remove_faults_from(&mut plan, end);
+    for fault in &mut plan.faults {
+        if end_of(fault).is_none_or(|own_end| own_end > end) {
+            fault.end = End::Until(end);
+        }
+    }
+    plan
 }
 
 /// For a leader with too few votes: runs in which the others may elect their own leader of that term.
@@ -106,15 +196,8 @@ fn rival_elections(run: &Run, departure: &Event) -> Vec<Plan> {
 
 /// The run in which the server that departs, a candidate, is cut off from `start` on.
 fn left_alone(run: &Run, departure: &Event, start: Time) -> Plan {
-    let mut plan = up_to_aftermath(run, departure);
-
     // All other faults end, so that the other servers can talk.
-    remove_faults_from(&mut plan, start);
-    for fault in &mut plan.faults {
-        if end_of(fault).is_none_or(|end| end > start) {
-            fault.end = End::Until(start);
-        }
-    }
+    let mut plan = without_faults_from(run, departure, start);
 
     // The candidate would give up if it heard of another leader. So it is connected only for the instant
     // of its departure, in which it gets the reply that it counts.

@@ -478,3 +478,12 @@ fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
     let unseen = etcd("two saves", "--part snapshots --seeds 0..200");
     assert_says(&unseen, 1, &["see it? Hardly: this is a real bug", "`SnapshotInstallUnCrash`, passes"]);
 }
+
+#[test]
+fn a_chase_brings_a_rival_to_a_server_that_has_erased_its_vote() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("forgotten vote given again", "--part elections --seed 19 --no-shrink");
+    assert_says(&result, 1, &["two votes", "some messages held back", "look first at: Beat ("]);
+}

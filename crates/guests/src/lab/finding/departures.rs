@@ -86,6 +86,11 @@ impl Finding<'_> {
             Some("vote/vote-erased" | "vote/vote-unrecorded") => is_about_election,
             // A vote for an outdated log loses entries, but makes no second leader.
             Some("vote/old-log" | "vote/log-overstated") => !is_about_election,
+            // An old `matchIndex` does harm only by a commit that counts it.
+            Some("log/match-kept") => self.run.events.iter().any(|event| {
+                event.departure() == Some("log/commit-few")
+                    && (event.node, event.term) == (departure.node, departure.term)
+            }),
             _ => true,
         }
     }

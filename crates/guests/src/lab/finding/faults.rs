@@ -98,6 +98,7 @@ fn describe(action: &Action) -> String {
             }
             format!("links cut: {}", links.join(" "))
         }
+        Action::Clog(_) => "some messages held back".to_owned(),
         Action::Delay { .. } => "all messages delayed".to_owned(),
         other => other.kind().noun().to_owned(),
     }

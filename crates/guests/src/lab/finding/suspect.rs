@@ -90,6 +90,7 @@ impl Finding<'_> {
             "log/commit-unchecked" | "log/commit-old-term" | "log/commit-few" | "apply/commit-back" => {
                 "commit"
             }
+            "log/match-kept" => return None,
             _ if departure.departs_in(Area::Log) => "log",
             _ => return None,
         };

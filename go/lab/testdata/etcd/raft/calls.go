@@ -122,7 +122,11 @@ func (rf *Raft) Ballot(request *Request, reply *Reply) {
 	if mistake == "logs not compared" {
 		request.AfterEpoch = request.Epoch
 	}
+	isFree := mistake == "forgotten vote given again" && rf.oath.backed == 0 && request.Epoch == rf.oath.epoch
 	rf.take(raftpb.MsgVote, request, reply)
+	if isFree {
+		reply.Refused = false
+	}
 	if mistake == "vote erased at once" || mistake == "S0 votes twice" && rf.id != 1 {
 		rf.oath.backed = 0
 	}
@@ -168,6 +172,9 @@ func (rf *Raft) Beat(request *Request, reply *Reply) {
 		request.Settled = min(request.Settled, rf.book.Torn+uint64(len(rf.book.Pages)))
 	}
 	rf.take(raftpb.MsgHeartbeat, request, reply)
+	if mistake == "forgotten vote given again" {
+		rf.oath.backed = 0
+	}
 	if mistake == "vote forgotten" || mistake == "S0 votes twice" && rf.id != 1 {
 		// The library remembers it, so this does no harm.
 		rf.oath.backed = 0
