@@ -58,6 +58,8 @@ type member struct {
 	campaignedIn, askedIn int
 	// The last request that it has sent without leading.
 	lastCampaign *sample
+	// The persister's slice when it was last used.
+	lastSaved []byte
 }
 
 // How long the script waits for GetState, and for Start or a handler. A sound solution needs no time at all.
@@ -71,7 +73,8 @@ func (c *cluster) start(me int, state, snapshot []byte) {
 	// Some solutions draw their timeouts from the clock, so the servers start an uneven time apart.
 	const betweenStarts = 1237 * time.Microsecond
 
-	self := &member{instance: newInstance(c.solution, state, snapshot, func() {}), me: me}
+	self := &member{me: me}
+	self.instance = newInstance(c.solution, state, snapshot, func() { c.sampleSave(self) })
 	self.restore(findSnapshot(snapshot))
 	c.members[me] = self
 	go c.serve(self)

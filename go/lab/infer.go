@@ -82,6 +82,7 @@ func (c *cluster) infer(given settings, found *findings) {
 	in.inferVote()
 	in.inferCommit()
 	in.inferIndexes()
+	in.inferSaves()
 
 	path, value := in.servers.flagFor(isLeading, anyNumber)
 	found.Layout.Leads = flag{parsePath(path), value}

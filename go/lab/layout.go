@@ -23,6 +23,7 @@ type layout struct {
 	// The index of the log's first element before any compaction.
 	FirstIndex int
 	Base       baseLayout
+	Saves      saveLayout
 	// What reports only show: lists such as the log, numbers such as lastApplied, and nextIndex and
 	// matchIndex.
 	Lists, Indexes []path

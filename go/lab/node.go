@@ -153,6 +153,7 @@ func (n *node) start(isRestart bool) {
 
 	beforeMake := n.storage.saved
 	n.printStateBeforePanic()
+	shim.OnAssignment = n.noticeAssignmentInMake
 	n.within("Make", func() { n.make(n.me, n.servers, n.call) })
 	n.fields = n.layout.bind(n.value)
 

@@ -310,6 +310,7 @@ type samples struct {
 	voters, candidates sampleList
 	compactions        []compaction
 	peerFields         []*peerSamples
+	saves              []saveSample
 	// A leader whose service has not read its last commits.
 	stalled *sample
 	// Nil unless a server has kept entries that a leader has replaced.

@@ -151,7 +151,7 @@ func (n *node) isNextIndex(index int) bool {
 	}
 
 	wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, expected)
-	if n.service.isRestarted && !n.service.hasCommands {
+	if n.service.isRestarted && !n.service.hasCommands && index > expected {
 		wrong += ": it has lost its state in the crash, and lastApplied is volatile"
 	}
 	n.judge(applyOrder, wrong)

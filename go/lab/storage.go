@@ -39,6 +39,8 @@ type storage struct {
 	persisted []byte
 	// The last encoding of saved, whose memory the next one reuses.
 	buffer []byte
+	// Where Make has last set each field, by its name; nil until the persister is first used.
+	setWhileStarting map[string]shim.Site
 }
 
 // Whether two slices are the same memory, which is more than having equal bytes.
@@ -97,6 +99,10 @@ func (n *node) storedSnapshot() []entry {
 // method of the persister, also of those that only read.
 func (n *node) noticeSave() {
 	store := &n.storage
+	if store.setWhileStarting == nil {
+		store.setWhileStarting = map[string]shim.Site{}
+	}
+
 	isNewSnapshot := !bytes.Equal(store.Snapshot, *n.savedSnapshot)
 	isSameState := isSameSlice(store.persisted, *n.savedState) && bytes.Equal(store.State, *n.savedState)
 	if isSameState && !isNewSnapshot {
@@ -227,9 +233,15 @@ func (n *node) tellLastSave(stored *saved) {
 	n.story.note("its last save" + had + ": " + stored.Place)
 
 	now := &n.memory.state
-	lacksVote := now.term == stored.HadTerm && now.vote < 0 && stored.HadVote >= 0
-	if now.term < stored.HadTerm || lacksVote || len(now.log) < stored.HadIndex {
-		n.story.note("it had more then than now: that save left something out, or Make has not restored it")
+	switch {
+	case now.term < stored.HadTerm:
+		n.tellWhoLost(termField, n.layout.Term, stored)
+	case now.term == stored.HadTerm && now.vote < 0 && stored.HadVote >= 0:
+		n.tellWhoLost(voteField, n.layout.Vote, stored)
+	case len(now.log) < stored.HadIndex && len(stored.Snapshot) == 0:
+		n.tellWhoLost(logField, n.layout.Log.Slice, stored)
+	case len(now.log) < stored.HadIndex:
+		n.story.note("it had more then than now: a part of the log or its base was not saved, or not restored")
 	}
 }
 

@@ -40,7 +40,7 @@ pub struct Arguments {
     /// vote=state.votedTo. With log=none the log is not read.
     #[arg(long, value_name = "WHAT=FIELD")]
     pub field: Vec<String>,
-    /// Report a failing run as it was found, without making it smaller.
+    /// Report a failing run at once: don't make it smaller, and don't try the course's tests.
     #[arg(long)]
     pub no_shrink: bool,
     /// Let each departure from the paper fail the test, also if it does no harm.
@@ -178,7 +178,12 @@ impl Terminal<'_> {
 
     /// The HTML page of a plan's run, in the terms of the lab. The plan's `about` stands below its title.
     pub fn page(&self, plan: &Plan) -> String {
-        run_page::of_lab(plan)
+        run_page::of_lab(plan, None)
+    }
+
+    /// The same page, which opens at this time.
+    pub fn page_at(&self, plan: &Plan, time: crate::time::Time) -> String {
+        run_page::of_lab(plan, Some(time))
     }
 }
 

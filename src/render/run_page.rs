@@ -35,8 +35,8 @@ pub(crate) fn recorded(plan: &Plan) -> (ExtendedReport, Recorder) {
 }
 
 /// Runs a plan with a solution of the Raft lab, and returns its page.
-pub(crate) fn of_lab(plan: &Plan) -> String {
-    let mut recorder = Recorder::for_lab();
+pub(crate) fn of_lab(plan: &Plan, opens_at: Option<crate::time::Time>) -> String {
+    let mut recorder = Recorder::for_lab().opening_at(opens_at);
     let report = Run::new(plan).observed_by(&mut recorder).judge().with_evidence().extended_report();
     of_run(plan, &report, recorder)
 }

@@ -471,6 +471,14 @@ export class Player {
     const isRecord = Number.isInteger(event) && event > 0 && event <= run.count;
     let record = isRecord ? event : 0;
 
+    // The run of a lab opens at the cause of its problem, unless that is the broken rule itself.
+    const cause = lab?.opens_at;
+    if (time === null && !record && cause !== undefined && cause !== run.time[this.firstBrokenRecord() - 1]) {
+      this.choose(null);
+      this.jump(cause);
+      return;
+    }
+
     if (time === null) {
       if (!record && !this.head.lesson && !this.isLive) record = this.firstBrokenRecord();
       this.choose(record ? { record } : null);

@@ -52,6 +52,7 @@ interface Head {
 
 interface Solution {
   shows_log: boolean;
+  opens_at?: number;
 }
 
 interface Tally {

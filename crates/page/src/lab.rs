@@ -21,6 +21,9 @@ use squall_fuzzer::runner::{kind_name, mistake_of};
 pub(super) struct Solution {
     /// Whether Squall can read its log.
     pub shows_log: bool,
+    /// When the likely cause of its problem happened, in nanoseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub opens_at: Option<u64>,
 }
 
 /// A rule of Squall in the words of the Raft paper; `None` if the lab does not judge it. Those rules repeat

@@ -140,6 +140,8 @@ pub struct Recorder {
     block_times: Vec<u64>,
     /// Whether the run is one of a solution of the Raft lab.
     pub(super) is_for_lab: bool,
+    /// The time at which the page of such a run opens.
+    pub(super) opens_at: Option<Time>,
 }
 
 impl Default for Recorder {
@@ -155,9 +157,16 @@ impl Recorder {
         Self { is_for_lab: true, ..Self::default() }
     }
 
+    /// Lets the page of a lab's run open at this time, and not at its first broken rule.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn opening_at(self, opens_at: Option<Time>) -> Self {
+        Self { opens_at, ..self }
+    }
+
     /// An empty recorder for the same kind of page, which takes any number of records.
     pub(super) fn without_limit(&self) -> Self {
-        Self { is_for_lab: self.is_for_lab, ..Self::new(u64::MAX) }
+        Self { is_for_lab: self.is_for_lab, opens_at: self.opens_at, ..Self::new(u64::MAX) }
     }
 
     /// A recorder for at most `most` records.
@@ -179,6 +188,7 @@ impl Recorder {
             count: 0,
             block_times: Vec::new(),
             is_for_lab: false,
+            opens_at: None,
         }
     }
 

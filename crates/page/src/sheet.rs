@@ -117,8 +117,8 @@ struct Head<'a> {
 
 impl Head<'_> {
     /// Gives the servers the names of the lab, and takes out what Squall can't know of a solution.
-    fn adapt_to_lab(&mut self, report: &ExtendedReport) {
-        self.lab = Some(Solution { shows_log: !report.hidden.log });
+    fn adapt_to_lab(&mut self, report: &ExtendedReport, opens_at: Option<u64>) {
+        self.lab = Some(Solution { shows_log: !report.hidden.log, opens_at });
         for fault in &mut self.faults {
             fault.between = in_lab_terms(&fault.between);
             fault.strength = fault.strength.as_deref().map(in_lab_terms);
@@ -239,6 +239,7 @@ impl Sheet {
         };
         let (least, most) = plan.cluster.raft.election_timeout;
         let is_for_lab = recorder.is_for_lab;
+        let opens_at = recorder.opens_at.map(|time| time.nanos());
         let broken = |check| broken((plan, report), check, proofs, &extent, is_for_lab);
         let mut head = Head {
             scenario: &report.scenario,
@@ -286,7 +287,7 @@ impl Sheet {
             lab: None,
         };
         if is_for_lab {
-            head.adapt_to_lab(report);
+            head.adapt_to_lab(report, opens_at);
         }
 
         let head = serde_json::to_string(&head).expect("numbers and texts");

@@ -1,7 +1,7 @@
 //! The end of a test: warnings, missed demands, the last lines that say it all, and the same as JSON.
 
 use super::course::Prospect;
-use super::event::{Event, Kind};
+use super::event::{Event, Kind, function_of, parts_of};
 use super::hunt::{FEWEST_REACHING, FEWEST_RUNS, Hunted, Recurring, goal};
 use super::limits::Missed;
 use super::parts::name_of;
@@ -90,6 +90,8 @@ pub(super) struct Problem {
     pub(super) title: String,
     /// The function that is most likely at fault, as in `ticker (raft.go:12)`.
     pub(super) suspect: Option<String>,
+    /// The line of source at that place.
+    pub(super) source: Option<String>,
     /// What the course's tests make of it, if they were played.
     pub(super) prospect: Option<Prospect>,
     /// Its report.
@@ -116,6 +118,7 @@ impl Problem {
             seed,
             title: String::new(),
             suspect: None,
+            source: None,
             prospect: None,
             report,
             attachments: Vec::new(),
@@ -146,6 +149,24 @@ impl Problem {
             suspect: place.clone(),
             ..Self::new(missed.part, missed.seed, report, command)
         }
+    }
+
+    /// Writes its report, and sums it up with its suspect.
+    fn write_as_worst(&self, text: &mut Text) {
+        text.lines += &self.report.lines;
+        text.heading(BAD, &format!("The part `{}` fails: {}", self.part, self.title));
+        if let Some(suspect) = &self.suspect {
+            text.whole(&format!("look first at: {suspect}"));
+        }
+        if let Some(source) = &self.source {
+            text.paragraph(4, source);
+        }
+        self.write_references(text, 0);
+    }
+
+    fn write_as_lesser(&self, text: &mut Text) {
+        text.lines += &self.report.lines;
+        self.write_references(text, 2);
     }
 
     /// Lists its files, and the command that repeats it.
@@ -185,10 +206,8 @@ impl Problem {
 
 /// Function, file and line of a place such as `ticker (raft.go:12)`.
 fn place_as_json(place: &str) -> Option<Value> {
-    let (function, rest) = place.split_once(" (")?;
-    let (file_and_line, _callers) = rest.split_once(')')?;
-    let (file, line) = file_and_line.rsplit_once(':')?;
-    Some(json!({ "function": function, "file": file, "line": line.parse::<u64>().ok()? }))
+    let (function, file, line) = parts_of(place)?;
+    Some(json!({ "function": function, "file": file, "line": line }))
 }
 
 /// All results of a test.
@@ -212,32 +231,41 @@ impl Conclusion {
         }
     }
 
-    /// The report. What matters most comes last, where a terminal shows it.
+    /// The report. The worst problem comes first: the failure, or else the first demand that was missed.
     pub(super) fn write(&self, text: &mut Text) {
-        // The worst problem is the failure, or else the first demand that was missed.
         let mut failing = self.failure.iter().map(|(problem, _)| problem).chain(&self.missed);
         let worst = failing.next();
+        if let Some(worst) = worst {
+            worst.write_as_worst(text);
+        }
 
+        // Lesser problems often share the cause of a failure, and must not push it off the screen.
+        if self.failure.is_some() {
+            let lesser: Vec<&Problem> = failing.chain(&self.warnings).collect();
+            if !lesser.is_empty() {
+                text.heading(TITLE, "Also seen, and told in full once the failure is mended");
+            }
+            for Problem { title, suspect, .. } in lesser {
+                let place =
+                    suspect.as_deref().map_or(String::new(), |place| format!("{}: ", function_of(place)));
+                text.hanging("  ", 4, &format!("{place}{title}"));
+            }
+            return;
+        }
+
+        for missed in failing {
+            missed.write_as_lesser(text);
+        }
         if !self.warnings.is_empty() {
             text.heading(TITLE, "Warnings: departures from the paper in runs that did not fail");
         }
-        for lesser in self.warnings.iter().chain(failing) {
-            text.lines += &lesser.report.lines;
-            lesser.write_references(text, 2);
+        for warning in &self.warnings {
+            warning.write_as_lesser(text);
         }
-
-        let Some(worst) = worst else {
+        if worst.is_none() {
             text.lines.push('\n');
             text.paragraph(0, &self.without_failure());
-            return;
-        };
-
-        text.lines += &worst.report.lines;
-        text.heading(BAD, &format!("The part `{}` fails: {}", worst.part, worst.title));
-        if let Some(suspect) = &worst.suspect {
-            text.whole(&format!("look first at: {suspect}"));
         }
-        worst.write_references(text, 0);
     }
 
     /// The last line of a test in which no part has failed. It claims no more than the weakest part shows.

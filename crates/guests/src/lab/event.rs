@@ -217,6 +217,14 @@ pub(super) fn function_of(place: &str) -> &str {
     place.split(" (").next().unwrap_or(place)
 }
 
+/// The first function of a place, with its file and line.
+pub(super) fn parts_of(place: &str) -> Option<(&str, &str, usize)> {
+    let (function, rest) = place.split_once(" (")?;
+    let (file_and_line, _callers) = rest.split_once(')')?;
+    let (file, line) = file_and_line.rsplit_once(':')?;
+    Some((function, file, line.parse().ok()?))
+}
+
 /// Whether a function occurs in both places, callers included.
 fn have_common_function(one: &str, other: &str) -> bool {
     let others: Vec<&str> = other.split(CALLED_FROM).map(function_of).collect();

@@ -21,6 +21,7 @@ use super::survey::Survey;
 use rules::OwnRule;
 use squall::check::Property;
 use squall::ids::NodeId;
+use squall::time::Time;
 use squall::trace::Body;
 
 /// A failing run, to be reported.
@@ -60,6 +61,11 @@ impl Finding<'_> {
             Some(name) => rules::title_of(name),
             None => "a departure from the paper",
         }
+    }
+
+    /// When its likely cause happened: the first departure that may explain it, or else the failure itself.
+    pub(super) fn time_of_cause(&self) -> Time {
+        self.departures().first().map_or(self.failure.time(), |departure| departure.time)
     }
 
     /// The term, index or server that the failure is about.

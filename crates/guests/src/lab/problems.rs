@@ -13,6 +13,7 @@ use squall::cli::lab::{Part, Trouble};
 use squall::plan::Plan;
 use squall::report::{RunVerdict, shell_word};
 use squall::time::{Duration, Time};
+use std::ops::Range;
 
 /// How long the page of a run goes on after its problem, so that it shows the whole step.
 const PAGE_AFTER_PROBLEM: Duration = Duration::from_millis(1);
@@ -36,6 +37,8 @@ impl Lab<'_> {
         finding.write(&mut problem.report);
         problem.title = finding.title().into();
         problem.suspect = finding.suspect();
+        let source = problem.suspect.as_deref().and_then(|place| self.solution.places.source_at(place));
+        problem.source = source.map(str::to_owned);
 
         // A departure that has done no harm is nothing that the course could see.
         if !self.arguments.no_shrink && !matches!(failure, Failure::Departed(_)) {
@@ -45,7 +48,7 @@ impl Lab<'_> {
         }
 
         let stem = format!("{}-{seed}", problem.part);
-        let page = self.page(&problem, &run.script, failure.time());
+        let page = self.page(&problem, &run.script, finding.time_of_cause()..failure.time());
         self.attach(&mut problem, "page", &format!("{stem}.html"), &page)?;
         self.attach(&mut problem, "prints", &format!("{stem}.txt"), &prints::all_prints(&run))?;
         Ok((problem, failure.verdict()))
@@ -59,7 +62,7 @@ impl Lab<'_> {
             let mut problem = Problem::of_missed(missed, self.text(), command);
 
             let file = format!("{}-{}-{}.html", problem.part, problem.seed, title.replace(' ', "-"));
-            let page = self.page(&problem, &missed.script, missed.example.time);
+            let page = self.page(&problem, &missed.script, missed.example.time..missed.example.time);
             self.attach(&mut problem, "page", &file, &page)?;
             problems.push(problem);
         }
@@ -75,7 +78,7 @@ impl Lab<'_> {
             let mut problem = Problem::of_warning(warning, self.text(), command);
 
             let file = format!("{}-{}-{}.html", problem.part, problem.seed, name.replace('/', "-"));
-            let page = self.page(&problem, &warning.script, warning.example.time);
+            let page = self.page(&problem, &warning.script, warning.example.time..warning.example.time);
             self.attach(&mut problem, "page", &file, &page)?;
             problems.push(problem);
         }
@@ -117,12 +120,20 @@ impl Lab<'_> {
         Ok(run)
     }
 
-    /// The HTML page of a run up to just after its problem, which shows at this time.
-    fn page(&self, problem: &Problem, script: &Plan, time: Time) -> String {
-        let duration = script.duration.min(time.since(Time::ZERO) + PAGE_AFTER_PROBLEM);
-        let title = problem.title.trim_end_matches('.');
-        let about = format!("At {}: {title}. To repeat it: {}", seconds(time), problem.command);
-        self.terminal.page(&Plan { about, duration, ..script.clone() })
+    /// The HTML page of a run. `span` goes from the cause, where the page opens, to the problem, just after
+    /// which it ends.
+    fn page(&self, problem: &Problem, script: &Plan, span: Range<Time>) -> String {
+        let duration = script.duration.min(span.end.since(Time::ZERO) + PAGE_AFTER_PROBLEM);
+        let mut about = format!("At {}: {}.", seconds(span.end), problem.title.trim_end_matches('.'));
+        if span.start < span.end {
+            about += &format!(" The page opens at its likely cause, at {}.", seconds(span.start));
+        }
+        if let Some(suspect) = &problem.suspect {
+            let source = self.solution.places.source_at(suspect).map(|line| format!(": `{line}`"));
+            about += &format!(" Look first at {suspect}{}.", source.unwrap_or_default());
+        }
+        about += &format!(" To repeat it: {}", problem.command);
+        self.terminal.page_at(&Plan { about, duration, ..script.clone() }, span.start)
     }
 
     /// Writes a file about a problem, unless it would be empty. The report lists it under `label`.

@@ -39,6 +39,8 @@ pub(super) struct Stall {
     pub(super) had_leader: bool,
     /// Those that applied no new command; without commands, those outside the leader's term.
     pub(super) lagging: NodeSet,
+    /// Whether all other members kept applying new commands. They may also have stopped a little later.
+    pub(super) have_others_applied: bool,
 }
 
 /// What is seen of a server.
@@ -137,7 +139,12 @@ impl Progress {
 
         let was_one_elected = period.led.is_some_and(|term| term > period.term);
         let had_leader = was_one_elected || self.led_by(group).is_some();
-        Some(Stall { period: period.since..deadline, group, had_leader, lagging })
+        let keeps_applying = |node: NodeId| {
+            let is_recent = |last: Time| last + SUSPICIOUS >= deadline;
+            !behind.contains(node) && self.servers[node.slot()].applied_at.is_some_and(is_recent)
+        };
+        let have_others_applied = group.iter().all(|node| lagging.contains(node) || keeps_applying(node));
+        Some(Stall { period: period.since..deadline, group, had_leader, lagging, have_others_applied })
     }
 
     /// Since when a server has been without a majority, if its whole candidacy for this term fell in that

@@ -189,13 +189,33 @@ impl<'a> Source<'a> {
         names
     }
 
-    /// The lines that send on a channel whose name suggests applyCh: `rf.applyCh <- msg`, but not
-    /// `rf.applySignal <- true`.
-    pub(super) fn apply_lines(&self) -> impl Iterator<Item = usize> {
-        self.tokens.array_windows().filter_map(|[channel, less, minus, value]| {
+    /// The names of the fields and parameters that it declares as channels of `ApplyMsg`.
+    pub(super) fn apply_channels(&self) -> Vec<&'a str> {
+        let mut names = Vec::new();
+        for line in self.tokens.chunk_by(|token, next| token.line == next.line) {
+            for (position, [name, keyword]) in line.array_windows().enumerate() {
+                // An arrow and a package may stand between `chan` and the type.
+                let mut element =
+                    line[position + 2..].iter().take_while(|token| !matches!(token.text, "," | ")"));
+                if name.kind == Kind::Word
+                    && keyword.text == "chan"
+                    && element.any(|token| token.text == "ApplyMsg")
+                {
+                    names.push(name.text);
+                }
+            }
+        }
+        names
+    }
+
+    /// The lines that send on one of these channels, or on one whose name suggests applyCh:
+    /// `rf.applyCh <- msg`, but not `rf.applySignal <- true`.
+    pub(super) fn apply_lines(&self, channels: &[&str]) -> impl Iterator<Item = usize> {
+        self.tokens.array_windows().filter_map(move |[channel, less, minus, value]| {
             // An arrow at the beginning of the next line would receive from another channel.
             let is_send = less.text == "<" && minus.text == "-" && channel.line == less.line;
-            let is_named_apply = channel.text.to_ascii_lowercase().contains("apply");
+            let is_named_apply =
+                channels.contains(&channel.text) || channel.text.to_ascii_lowercase().contains("apply");
 
             // Many solutions wake the goroutine that applies by a second channel, which carries no entries.
             let only_signals = matches!(value.text, "true" | "struct" | "1" | "0");
@@ -356,7 +376,7 @@ mod tests {
         let functions: Vec<_> =
             source.functions().map(|found| (found.name, found.line, found.is_method)).collect();
         assert_eq!(functions, [("Tick", 8, true), ("least", 17, false), ("open", 18, false)]);
-        assert_eq!(Vec::from_iter(source.apply_lines()), [13]);
+        assert_eq!(Vec::from_iter(source.apply_lines(&[])), [13]);
         assert_eq!(Vec::from_iter(source.variables()), ["VERBOSE"]);
         let helpers =
             "package raft\nimport os \"os\"\nconst Limit = 3\nfunc open() { os.Getenv(\"VERBOSE\") }\n";

@@ -51,10 +51,7 @@ impl<'a> Stuck<'a> {
         };
         let elections = self.run.events.iter().filter(is_election).count();
         if elections > 1 {
-            text.indented(&format!(
-                "They elected {elections} leaders in that time, so followers don't hear from a leader often \
-                 enough."
-            ));
+            text.indented(&format!("They elected {elections} leaders in that time."));
         }
 
         self.write_rule(text);
@@ -76,7 +73,7 @@ impl<'a> Stuck<'a> {
     /// Points to the code that sends on `applyCh`, if that may be all that is wrong.
     fn write_missing_applies(&self, text: &mut Text) {
         let sends = match &self.solution.places.apply_sends[..] {
-            [] => "Squall finds no line of your code that sends on applyCh.".into(),
+            [] => String::new(),
             places => format!("Your code sends on applyCh in {}.", places.join(", ")),
         };
 
@@ -101,8 +98,10 @@ impl<'a> Stuck<'a> {
         if self.has_commands() {
             if all_lag {
                 "none of them applied a new command".into()
-            } else {
+            } else if self.stall.have_others_applied {
                 format!("{lagging} applied no new command, unlike the others")
+            } else {
+                format!("{lagging} applied no new command")
             }
         } else if all_lag {
             "no leader stayed until the others had its term".into()
@@ -165,7 +164,7 @@ impl<'a> Stuck<'a> {
     pub(super) fn suspect(&self) -> Option<String> {
         let places = &self.solution.places;
         if self.committed_but_not_applied().is_some() {
-            return places.apply_sends.first().cloned();
+            return places.applier();
         }
 
         let last_call = self.final_states().into_iter().rfind(|event| matches!(event.kind, Kind::Call(_)))?;
@@ -174,9 +173,8 @@ impl<'a> Stuck<'a> {
         // If the last call was refused, either side may be wrong. A leader has to cope with refusals, but a
         // candidate can do nothing about them.
         Some(match last_call.detail_after("refused in ") {
-            Some(handler) if self.stall.had_leader => format!("{sender}; then at {handler}"),
-            Some(handler) => format!("{handler}; then at {sender}"),
-            None => sender,
+            Some(handler) if !self.stall.had_leader => handler,
+            _ => sender,
         })
     }
 

@@ -230,7 +230,16 @@ fn saves_are_told_as_they_happened() {
     }
     let arguments = "--part persistence --seeds 0..40 --no-shrink";
     let last_save = format!("): persist ({})", place("etcd/raft/raft.go", "The same bytes again"));
-    assert_says(&etcd("vote not saved", arguments), 1, &[&last_save, "that save left something out"]);
+    assert_says(
+        &etcd("vote not saved", arguments),
+        1,
+        &[&last_save, "that save left something out", "look first at: persist ("],
+    );
+
+    let line = place("etcd/raft/raft.go", "Only the start loses it");
+    let suspect = format!("look first at: readPersist ({line}), from Make");
+    let words = ["but the start has not restored it", &suspect, "rf.oath.backed = 0 // Only the start"];
+    assert_says(&etcd("vote not restored", arguments), 1, &words);
 
     let never = etcd("never saved", arguments);
     assert_says(&never, 1, &["persistence FAILS", "it had never saved its state", "persist (raft.go:"]);
@@ -374,7 +383,9 @@ fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
     let skeleton =
         |variant, arguments: &str| lab(&data(), &format!("skeleton {arguments}"), ("SKELETON", variant));
     // The first seeds are drills with up to seven servers. One vote is no majority there.
-    assert_says(&skeleton("", "--seeds 0..8 --no-shrink"), 1, &["two leaders", "needless elections"]);
+    let drilled = skeleton("", "--seeds 0..8 --no-shrink");
+    assert_says(&drilled, 1, &["two leaders", "needless elections"]);
+    assert!(drilled.1.find("two leaders") < drilled.1.find("needless elections"), "{}", drilled.1);
 
     let found = skeleton("", "--seeds 11..30");
     let handler = format!("in Ask ({})", place("skeleton/raft/raft.go", ") Ask("));
@@ -390,6 +401,7 @@ fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
     assert_says(&found, 1, &words);
     let (report, repeat) =
         found.1.rsplit_once("repeat: squall-guests lab skeleton/raft ").expect("a command");
+    let repeat = repeat.split(" Also seen").next().expect("a command");
     let failure = |text: &str| text[text.find("Failure at").expect("a failure")..].to_owned();
     let again = skeleton("", &format!("{repeat} --jobs 1"));
     assert!(failure(&again.1).starts_with(&failure(report)), "{}", again.1);

@@ -5,7 +5,7 @@
 
 use super::Finding;
 use super::rules::OwnRule;
-use crate::lab::event::{Area, CALLED_FROM, Event, function_of};
+use crate::lab::event::{Area, CALLED_FROM, Event, Kind, function_of};
 use crate::lab::limits::flood_before;
 use squall::check::Property;
 
@@ -34,7 +34,10 @@ impl Finding<'_> {
 
         // A solution that never saves departs in every handler, and none of them is to blame.
         if self.is_about_saves() && self.survey.never_saves() {
-            return Some(self.solution.places.persistence.join(", "));
+            return self.solution.places.saver();
+        }
+        if let Some(place) = self.loser_of_state() {
+            return Some(place);
         }
 
         // The first departure may have brought the others about.
@@ -50,6 +53,16 @@ impl Finding<'_> {
         }
     }
 
+    /// The save that has left something out, or the statement of a start that has overwritten it, if the
+    /// harness could tell that at the restart that failed.
+    fn loser_of_state(&self) -> Option<String> {
+        if self.own_rule() != Some(OwnRule::PersistentState) {
+            return None;
+        }
+        let restart = self.own_events().rfind(|event| event.kind == Kind::Restart)?;
+        restart.detail_after("left out in ").or_else(|| restart.detail_after("last set in "))
+    }
+
     /// The code that floods the others with RPCs, or else the handler that was running.
     fn suspect_of_overwork(&self) -> Option<String> {
         match flood_before(self.run, self.failure.time()) {
@@ -63,18 +76,18 @@ impl Finding<'_> {
     fn suspect_of_rule(&self) -> Option<String> {
         let places = &self.solution.places;
         let in_charge = match self.own_rule() {
-            _ if self.is_about_saves() => Some(places.persistence.join(", ")),
-            Some(OwnRule::ApplyOrder | OwnRule::ApplyContent) => Some(places.apply_sends.join(", ")),
+            _ if self.is_about_saves() => places.restorer(),
+            Some(OwnRule::ApplyOrder | OwnRule::ApplyContent) => places.applier(),
             Some(OwnRule::ResultOfStart) => places.of_method("Start"),
             Some(OwnRule::ResultOfGetState) => places.of_method("GetState"),
             _ => self.goroutines().find_map(Event::holder_of_lock),
         };
 
         match in_charge {
-            Some(place) if !place.is_empty() => Some(place),
+            Some(place) => Some(place),
             // A server that applies wrong entries has mostly just got them, or their commit, in a request.
-            _ if self.property() == Some(Property::CommittedChain) => self.last_handler(),
-            _ => None,
+            None if self.property() == Some(Property::CommittedChain) => self.last_handler(),
+            None => None,
         }
     }
 

@@ -4,7 +4,7 @@
 //! follow, as in `send (raft.go:30), from ticker (raft.go:12)`.
 
 use super::files::File;
-use crate::lab::event::{CALLED_FROM, function_of};
+use crate::lab::event::{CALLED_FROM, function_of, parts_of};
 use crate::lab::source::{Function, Source};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,6 +27,8 @@ pub(in crate::lab) struct Places {
     pub(in crate::lab) apply_sends: Vec<String>,
     /// The places of the functions that save or read the persistent state.
     pub(in crate::lab) persistence: Vec<String>,
+    /// The lines of each file, by its name.
+    lines: BTreeMap<String, Vec<String>>,
     /// The places that assign to a field, by the field's name.
     assignments: BTreeMap<String, Vec<String>>,
     /// The names that each function calls.
@@ -37,13 +39,46 @@ impl Places {
     /// The index of these files.
     pub(super) fn of(files: &[File]) -> Self {
         let mut places = Self::default();
-        for file in files {
-            let source = Source::new(&file.text);
+
+        // One file may declare the channel, and another send on it.
+        let sources: Vec<Source<'_>> = files.iter().map(|file| Source::new(&file.text)).collect();
+        let channels: Vec<&str> = sources.iter().flat_map(Source::apply_channels).collect();
+
+        for (file, source) in files.iter().zip(&sources) {
+            places.lines.insert(file.name.clone(), file.text.lines().map(str::to_owned).collect());
             let functions: Vec<Function<'_>> = source.functions().collect();
-            places.add_statements(&file.name, &source, &functions);
+            places.add_statements(&file.name, source, &functions, &channels);
             places.add_declarations(&file.name, &functions);
         }
         places
+    }
+
+    /// The line of source at the first function of a place, without its indentation.
+    pub(in crate::lab) fn source_at(&self, place: &str) -> Option<&str> {
+        let (_, file, line) = parts_of(place)?;
+        Some(self.lines.get(file)?.get(line.checked_sub(1)?)?.trim())
+    }
+
+    /// The function that encodes the persistent state, or else the first that handles it.
+    pub(in crate::lab) fn saver(&self) -> Option<String> {
+        self.persistence_that_calls("NewEncoder")
+    }
+
+    /// The function that decodes the persistent state, or else the first that handles it.
+    pub(in crate::lab) fn restorer(&self) -> Option<String> {
+        self.persistence_that_calls("NewDecoder")
+    }
+
+    fn persistence_that_calls(&self, callee: &str) -> Option<String> {
+        let calls =
+            |place: &&String| self.callees.get(function_of(place)).is_some_and(|all| all.contains(callee));
+        self.persistence.iter().find(calls).or(self.persistence.first()).cloned()
+    }
+
+    /// The place that sends commands on `applyCh`: the first send outside of the functions for snapshots.
+    pub(in crate::lab) fn applier(&self) -> Option<String> {
+        let is_for_commands = |place: &&String| !function_of(place).to_lowercase().contains("snap");
+        self.apply_sends.iter().find(is_for_commands).or(self.apply_sends.first()).cloned()
     }
 
     /// The place of an exported method.
@@ -87,12 +122,18 @@ impl Places {
     }
 
     /// Notes the sends on `applyCh`, the assignments and the calls in a file with these functions.
-    fn add_statements(&mut self, file_name: &str, source: &Source<'_>, functions: &[Function<'_>]) {
+    fn add_statements(
+        &mut self,
+        file_name: &str,
+        source: &Source<'_>,
+        functions: &[Function<'_>],
+        channels: &[&str],
+    ) {
         // A line belongs to the last function that begins at or above it.
         let function_at = |line: usize| functions.iter().rfind(|function| function.line <= line);
         let place_of = |line: usize| Some(format!("{} ({file_name}:{line})", function_at(line)?.name));
 
-        self.apply_sends.extend(source.apply_lines().filter_map(place_of));
+        self.apply_sends.extend(source.apply_lines(channels).filter_map(place_of));
         for field in source.assigned_fields() {
             if let Some(place) = place_of(field.line) {
                 self.assignments.entry(field.text.into()).or_default().push(place);
@@ -145,6 +186,21 @@ mod tests {
     fn functions_that_only_sound_like_saving_are_left_out() {
         assert!(["Make", "persist", "readPersist"].into_iter().all(saves_or_restores));
         assert!(!["MakePersister", "PersistBytes", "Start"].into_iter().any(saves_or_restores));
+    }
+
+    #[test]
+    fn the_channel_of_the_service_is_known_by_its_type() {
+        let file = |name: &str, text: &str| File { name: name.into(), text: text.into() };
+        let places = Places::of(&[
+            file("a.go", "type Raft struct {\nout chan<- raftapi.ApplyMsg\nwake chan int\n}"),
+            file(
+                "b.go",
+                "func takeSnapshot() {\nrf.out <- s\n}\nfunc hand() {\nrf.wake <- n\n\trf.out <- m\n}",
+            ),
+        ]);
+
+        assert_eq!(places.applier().as_deref(), Some("hand (b.go:6)"));
+        assert_eq!(places.source_at("hand (b.go:6), from f (a.go:1)"), Some("rf.out <- m"));
     }
 
     #[test]

@@ -147,6 +147,9 @@ func (rf *Raft) readPersist() {
 	for _, target := range []any{&rf.oath.epoch, &rf.oath.backed, rf.book} {
 		must(decoder.Decode(target))
 	}
+	if mistake == "vote not restored" {
+		rf.oath.backed = 0 // Only the start loses it.
+	}
 	if rf.image, rf.settled = image, rf.book.Torn; rf.book.Torn > 0 {
 		must(rf.store.ApplySnapshot(rf.snapshot(rf.book.Torn, rf.book.TornEpoch, image)))
 	}
