@@ -176,6 +176,8 @@ func (server *instance) make(me, servers int, call func(to int, method string, a
 	peers := make([]*labrpc.ClientEnd, servers)
 	for to := range peers {
 		peers[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
+			shim.Activity++
+
 			// The solution names a method as in "Raft.RequestVote".
 			dot := strings.LastIndex(method, ".")
 			server.checkService(method[:max(0, dot)], method)

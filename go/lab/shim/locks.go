@@ -21,7 +21,10 @@ var (
 )
 
 // Assigned is called after a statement that assigns to a field of this name, or to an element of it.
-func Assigned(field string) { OnAssignment(field) }
+func Assigned(field string) {
+	Activity++
+	OnAssignment(field)
+}
 
 // Guards counts the holders of guards, the locks in the solution's Raft. While there is one, its state may be
 // half changed.

@@ -19,6 +19,8 @@ type loop struct {
 	checked time.Time
 	// Whether the loop has ever spun.
 	spins bool
+	// The value of [Activity] when it last went to sleep in [Poll].
+	activity int
 }
 
 var loops []loop
@@ -51,6 +53,32 @@ func Round(number int) {
 		loop.spins = true
 		time.Sleep(nap)
 	}
+}
+
+// Activity counts the solution's assignments to fields, and its RPCs.
+var Activity int
+
+// Idle loops wake only this often, and all at the same instant, which counts from firstPoll.
+const idlePeriod = 10 * time.Millisecond
+
+var firstPoll time.Time
+
+// Poll replaces time.Sleep in a loop that may only wait for something to happen. If nothing has happened in
+// its last round, a short sleep lasts longer, as it may on a busy machine. Most of a run would otherwise go
+// into such rounds.
+func Poll(number int, sleep func(time.Duration), pause time.Duration) {
+	loop := loopAt(number)
+	isIdle := loop.activity == Activity
+	loop.activity = Activity
+
+	if isIdle && 0 < pause && pause < idlePeriod {
+		now := time.Now()
+		if firstPoll.IsZero() {
+			firstPoll = now
+		}
+		pause = max(pause, idlePeriod-now.Sub(firstPoll)%idlePeriod)
+	}
+	sleep(pause)
 }
 
 // Begin is called first in each function literal that a go statement starts. Without it goroutines would

@@ -86,6 +86,8 @@ struct Lab<'a> {
 /// # Errors
 /// If the solution can't be built or started, or a file can't be written.
 pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict, Trouble> {
+    let start = now();
+
     // The arguments are checked first, since the build takes seconds.
     let named_fields = fields::named_fields(&arguments.field)?;
     let folder = solution::locate(&arguments.path).map_err(Trouble::BadInput)?;
@@ -102,7 +104,7 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
 
     runner::report_when_interrupted();
     lab.introduce()?;
-    let conclusion = lab.test_parts()?;
+    let conclusion = lab.test_parts(start)?;
     lab.print_conclusion(&conclusion)?;
     Ok(conclusion.verdict())
 }
@@ -125,9 +127,11 @@ impl Lab<'_> {
     }
 
     /// Tests the parts in their order up to the first failure, and prints a line for each.
-    fn test_parts(&mut self) -> Result<Conclusion, Trouble> {
+    fn test_parts(&mut self, start_of_command: Instant) -> Result<Conclusion, Trouble> {
+        // The usual minute includes the build. A time that the user has named is all for the runs.
+        let start = if self.arguments.time.is_some() { now() } else { start_of_command };
         let end_of_test =
-            self.time_limit().map(|limit| now() + std::time::Duration::from_nanos(limit.nanos()));
+            self.time_limit().map(|limit| start + std::time::Duration::from_nanos(limit.nanos()));
 
         let mut seen = Seen::default();
         let mut outcomes = Vec::new();

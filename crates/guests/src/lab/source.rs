@@ -324,6 +324,23 @@ mod tests {
     }
 
     #[test]
+    fn only_a_loop_that_counts_nothing_may_sleep_longer() {
+        for (statement, is_poll) in [
+            ("for i := 0; i < 3; i++ {\nrf.applied++\nch <- m\n}", true),
+            ("elapsed++", false),
+            ("if left -= 1; left == 0 {\n}", false),
+            ("ticks = ticks + 1", false),
+            ("rf.ticks.Add(1)", false),
+            ("atomic.AddInt32(&rf.ticks, 1)", false),
+            ("rf.tick <- true", false),
+        ] {
+            let file = format!("package raft\nfunc f() {{\nfor {{\n{statement}\ntime.Sleep(d)\n}}\n}}");
+            let copy = Source::new(&file).copy(|_| None, &mut 0);
+            assert_eq!(copy.contains("squallshim.Poll(0, time.Sleep, d)"), is_poll, "{copy}");
+        }
+    }
+
+    #[test]
     fn persistence_in_comments_and_in_the_persister_is_not_written() {
         let skeleton = "func (ps *Persister) SaveRaftState() {}\n// e := labgob.NewEncoder(w)\n";
         assert!(!Source::new(skeleton).has_persistence());

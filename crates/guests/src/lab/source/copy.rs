@@ -105,6 +105,9 @@ impl Source<'_> {
         // Simulated time stands still while code runs, so a loop that waits has to be put to sleep.
         for body in self.plain_loop_bodies() {
             edits.push(Edit::insertion(body, format!("squallshim.Round({loops});")));
+            if let Some(span) = self.sleep_of_poll(body) {
+                edits.push(Edit { span, text: format!("squallshim.Poll({loops}, time.Sleep, ") });
+            }
             *loops += 1;
         }
 
@@ -165,6 +168,36 @@ impl Source<'_> {
         bodies
     }
 
+    /// The bytes of `time.Sleep(` in the loop whose body begins at this offset, if that sleep may last longer
+    /// than it says.
+    ///
+    /// It may not if the solution tells the time by counting rounds. The harness notices a count in a field.
+    /// A count in a variable or an atomic, or a tick on a channel, has to show here.
+    fn sleep_of_poll(&self, body: usize) -> Option<Range<usize>> {
+        let first = self.tokens.partition_point(|token| token.start < body);
+        let depth = self.tokens[first - 1].depth + 1;
+        let length = self.tokens[first..].iter().take_while(|token| token.depth >= depth).count();
+
+        let has_atomic_counter = self
+            .tokens
+            .iter()
+            .any(|token| token.text.starts_with("AddInt") || token.text.starts_with("AddUint"));
+        let mut sleep = None;
+        for line in self.tokens[first..first + length].chunk_by(|token, next| token.line == next.line) {
+            let words: Vec<&str> = line.iter().map(|token| token.text).collect();
+            let is_in_each_round = line[0].depth == depth;
+            match words[..] {
+                ["for", ..] => {}
+                ["time", ".", "Sleep", "(", ..] if is_in_each_round => {
+                    sleep = Some(line[0].start..line[3].end())
+                }
+                _ if may_count(&words, is_in_each_round) => return None,
+                _ => {}
+            }
+        }
+        sleep.filter(|_| !has_atomic_counter)
+    }
+
     /// Whether a token in the header of a loop is no part of a simple condition.
     fn ends_condition(&self, token: &Token<'_>) -> bool {
         match token.text {
@@ -178,6 +211,21 @@ impl Source<'_> {
             _ => false,
         }
     }
+}
+
+/// Whether a line with these tokens may count the rounds of a loop, other than in a plain field.
+fn may_count(words: &[&str], is_in_each_round: bool) -> bool {
+    // A line that begins with `rf.` sets a field, and one that begins with `if` may hide a statement.
+    let statement = words.strip_prefix(&["if"]).unwrap_or(words);
+    let changes_variable = match statement {
+        [_, "+", "+" | "=", ..] | [_, "-", "-" | "=", ..] | ["*", ..] => true,
+        [variable, "=", operand, ..] => variable == operand,
+        _ => false,
+    };
+
+    let adds = words.array_windows().any(|&[name, _, first]| name == "Add" && matches!(first, "1" | "-"));
+    let sends = words.array_windows().any(|&[less, minus]| less == "<" && minus == "-");
+    changes_variable || adds || (sends && is_in_each_round)
 }
 
 /// A text with these edits. Of two that overlap, only the first is made.
