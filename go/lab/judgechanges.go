@@ -92,7 +92,9 @@ func (n *node) judgeCompaction(before, now *state, site *shim.Site) {
 	}
 
 	hadLastOfSnapshot := before.termAt(now.base) == now.termAt(now.base)
-	if !hadLastOfSnapshot && newLast > now.base {
+	// Some leaders send their entries along with the snapshot, and those are new.
+	keepsOldEntry := newLast > now.base && now.log[now.base] == before.log[now.base]
+	if !hadLastOfSnapshot && keepsOldEntry {
 		n.depart(suffixKept, site,
 			"keeps %s after a snapshot up to index %d of term %d, although its own entry %d had term %d",
 			describeRange(now.base+1, newLast), now.base, now.termAt(now.base), now.base,

@@ -95,6 +95,7 @@ func TestTheEntriesAfterASnapshotStayOnlyIfTheLogMatchesIt(t *testing.T) {
 		{"matches and drops", logOf(1, 1), 2, nil},
 		{"matches and drops an acknowledged entry", logOf(1, 1), 3, suffixDropped},
 		{"differs and drops", logOf(1, 2), 3, nil},
+		{"differs and takes new entries", logOf(1, 2, 2), 0, nil},
 		{"differs and keeps", logOf(1, 2, 1), 0, suffixKept},
 	} {
 		t.Run(test.name, func(t *testing.T) {
