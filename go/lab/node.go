@@ -252,6 +252,8 @@ func (n *node) Step(now time.Duration, input squall.Input, out *squall.Effects) 
 			return
 		}
 		go n.propose(input)
+	case squall.Persisted:
+		n.storage.durable = input.Write
 	case squall.Receive:
 		n.deliver(input)
 	}

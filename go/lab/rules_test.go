@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"example.org/squall/go"
 )
 
 func TestAnOldEntryMayBeCommittedOnTheWayToANewOne(t *testing.T) {
@@ -131,5 +133,20 @@ func TestALeaderHasToResetWhatItKnewOfItsFollowers(t *testing.T) {
 			leader.judgeMatchIndexes(3)
 			expectDeparture(t, leader, test.wanted)
 		})
+	}
+}
+
+func TestNothingCountsAsAppliedBeforeAnEarlierSaveIsDurable(t *testing.T) {
+	leader := readableServer()
+	leader.out = &squall.Effects{}
+	leader.memory.isReadable = true
+	leader.service.applied = logOf(1)
+	leader.storage.lastSave = 2
+
+	for write, published := range []int{0, 0, 1} {
+		leader.Step(0, squall.Persisted{Write: squall.Write(write)}, leader.out)
+		if leader.publishApplied(); leader.service.published != published {
+			t.Errorf("after write %d, %d entries count as applied", write, leader.service.published)
+		}
 	}
 }

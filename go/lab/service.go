@@ -296,6 +296,11 @@ func (n *node) publishApplied() {
 		return
 	}
 
+	// A crash before a save is durable counts as one before that save, so nothing may be applied by then.
+	if n.storage.durable < n.storage.lastSave {
+		return
+	}
+
 	// Squall learns only here at which index a waiting client's command stands.
 	firstIndex := service.published + 1
 	unpublished := service.applied[service.published:]

@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"strings"
 
+	"example.org/squall/go"
 	"example.org/squall/go/lab/shim"
 )
 
@@ -39,6 +40,8 @@ type storage struct {
 	persisted []byte
 	// The last encoding of saved, whose memory the next one reuses.
 	buffer []byte
+	// The write of the solution's last save, and the last write that is durable.
+	lastSave, durable squall.Write
 	// Where Make has last set each field, by its name; nil until the persister is first used.
 	setWhileStarting map[string]shim.Site
 }
@@ -143,6 +146,9 @@ func (n *node) noticeSave() {
 		n.story.addToLast("saves")
 	}
 	n.save()
+	if n.crashes {
+		store.lastSave = n.out.Written()
+	}
 }
 
 // Notes that the server has lost its vote of this term while it runs.
