@@ -20,7 +20,8 @@ func (in *inference) isTaken(name string) bool {
 	}
 
 	wanted := parsePath(name).String()
-	return slices.ContainsFunc(taken, func(other path) bool { return other != nil && other.String() == wanted })
+	isWanted := func(other path) bool { return other != nil && other.String() == wanted }
+	return slices.ContainsFunc(taken, isWanted)
 }
 
 // Whether a field only ever holds the number of a server plus this offset, or one other value for "none".

@@ -103,8 +103,8 @@ func (calls *callSamples) agreement(function squall.Function) (path string, valu
 		return path, value
 	}
 
-	// Another number needs more proof, since a hint like ConflictIndex may be set only in some refusals. So it
-	// also has to fit the refusals of entries that did not match.
+	// Another number needs more proof, since a hint like ConflictIndex may be set only in some refusals. So
+	// it also has to fit the refusals of entries that did not match.
 	if function == squall.RequestVote || len(calls.mismatches) > 0 {
 		return slices.Concat(calls.replies, calls.mismatches).flagFor(isAgreeing, anyNumber)
 	}

@@ -125,7 +125,8 @@ func (n *node) tellWhoLost(lost stateField, field path, stored *saved) {
 	isKnownSave := functionOf(stored.Place) == saves.Function
 	switch {
 	case isKnownSave && slices.Contains(saves.LeftOut, lost):
-		n.story.note(hadMore + "that save left something out, since its bytes don't depend on the " + string(lost))
+		n.story.note(hadMore + "that save left something out, since its bytes don't depend on the " +
+			string(lost))
 		n.story.note("left out in " + stored.Place)
 	case isKnownSave && slices.Contains(saves.Holds, lost):
 		n.story.note(hadMore + "that save has the " + string(lost) + ", but the start has not restored it")

@@ -15,7 +15,8 @@ func TestAShortSleepLastsLongerOnlyAfterAnIdleRound(t *testing.T) {
 	}
 
 	shim.Assigned("elapsed")
-	if busy, idle := poll(time.Millisecond), poll(time.Millisecond); busy != time.Millisecond || idle <= busy {
+	busy, idle := poll(time.Millisecond), poll(time.Millisecond)
+	if busy != time.Millisecond || idle <= busy {
 		t.Errorf("a busy loop sleeps %v, and an idle one %v", busy, idle)
 	}
 	if long := poll(15 * time.Millisecond); long != 15*time.Millisecond {

@@ -120,7 +120,7 @@ func TestALeaderHasToResetWhatItKnewOfItsFollowers(t *testing.T) {
 	}{
 		{"kept", watchedIndex{name: "matchIndex[1]", value: 4, since: 1}, matchKept},
 		{"reset at the step down", watchedIndex{name: "matchIndex[1]", since: 1}, nil},
-		{"set to the same value", watchedIndex{name: "matchIndex[1]", value: 4, since: 1, assignedAt: 3}, nil},
+		{"set to the same", watchedIndex{name: "matchIndex[1]", value: 4, since: 1, assignedAt: 3}, nil},
 		{"only a guess", watchedIndex{name: "nextIndex[1]", value: 4, since: 1}, nil},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -247,7 +247,8 @@ func (n *node) tellLastSave(stored *saved) {
 	case len(now.log) < stored.HadIndex && len(stored.Snapshot) == 0:
 		n.tellWhoLost(logField, n.layout.Log.Slice, stored)
 	case len(now.log) < stored.HadIndex:
-		n.story.note("it had more then than now: a part of the log or its base was not saved, or not restored")
+		n.story.note("it had more then than now: " +
+			"a part of the log or its base was not saved, or not restored")
 	}
 }
 
