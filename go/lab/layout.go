@@ -23,6 +23,7 @@ type layout struct {
 	// The index of the log's first element before any compaction.
 	FirstIndex int
 	Base       baseLayout
+	Saves      saveLayout
 	// What reports only show: lists such as the log, numbers such as lastApplied, and nextIndex and
 	// matchIndex.
 	Lists, Indexes []path
@@ -201,6 +202,8 @@ type callLayout struct {
 	Agrees flag
 	// Whether some of its requests ask for a pre-vote.
 	hasPreVotes bool
+	// In a candidate's request: the paper's lastLogIndex and lastLogTerm.
+	LastIndex, LastTerm path
 	// In a leader's request: the paper's entries, prevLogIndex and prevLogTerm.
 	Entries                entriesLayout
 	Previous, PreviousTerm path

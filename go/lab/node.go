@@ -30,15 +30,16 @@ type node struct {
 	me, servers int
 	now         time.Duration
 
-	fields    boundLayout
-	memory    memory
-	storage   storage
-	service   service
-	network   network
-	elections elections
-	story     story
-	blocked   blocked
-	indexes   []*watchedIndex
+	fields        boundLayout
+	memory        memory
+	storage       storage
+	service       service
+	network       network
+	elections     elections
+	story         story
+	blocked       blocked
+	indexes       []*watchedIndex
+	commitWitness commitWitness
 	// The last state that was printed before a panic.
 	printedState string
 
@@ -97,6 +98,7 @@ func (shared *setup) boot(boot squall.Boot, out *squall.Effects) (squall.Node, e
 	n.network.begin(n.chance, n.servers)
 	n.service.begin(boot.Options.SnapshotEvery)
 	n.service.isRestarted = isRestart
+	n.story.isOver = shared.isCourse
 
 	out.Status.Term = boot.Term
 	out.Deadline = boot.Now + pollEvery
@@ -143,10 +145,15 @@ func (n *node) start(isRestart bool) {
 	n.storage.persisted = *n.savedState
 	n.memory.learn(n.storedSnapshot())
 	n.restoreService(n.storedSnapshot())
-	go n.serve()
+	if n.isCourse {
+		go n.serveTester()
+	} else {
+		go n.serve()
+	}
 
 	beforeMake := n.storage.saved
 	n.printStateBeforePanic()
+	shim.OnAssignment = n.noticeAssignmentInMake
 	n.within("Make", func() { n.make(n.me, n.servers, n.call) })
 	n.fields = n.layout.bind(n.value)
 
@@ -161,7 +168,9 @@ func (n *node) start(isRestart bool) {
 	}
 	n.recover(isRestart, &beforeMake)
 
-	if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
+	if n.isCourse {
+		shim.Preempt = n.yieldBriefly
+	} else if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
 		shim.Preempt = func(isBeforeLock bool) { n.preempt(odds, isBeforeLock) }
 	}
 	n.pollState()
@@ -234,11 +243,17 @@ func (n *node) Step(now time.Duration, input squall.Input, out *squall.Effects) 
 	n.now = now
 	switch input := input.(type) {
 	case squall.Propose:
+		if n.isCourse {
+			n.obey(input)
+			return
+		}
 		if !n.isUp() {
 			out.Refuse(input.Request, 0)
 			return
 		}
 		go n.propose(input)
+	case squall.Persisted:
+		n.storage.durable = input.Write
 	case squall.Receive:
 		n.deliver(input)
 	}
@@ -250,6 +265,9 @@ func (n *node) inspect() {
 		n.out.Deadline = n.now + pollEvery
 		n.isStale = true
 		n.checkForDeadlock()
+		if shim.Guards.Holders == 0 {
+			n.confirmCommit()
+		}
 		n.reportIfLate()
 	}
 
@@ -325,6 +343,8 @@ func (n *node) propose(propose squall.Propose) {
 	n.look(nil, quickly)
 
 	if leads {
+		n.confirmEndOfLog(command, promised)
+
 		// Only in a drill is the result of Start checked. Elsewhere a client may send a command twice.
 		if n.isDrill {
 			n.service.promises[command] = promised

@@ -95,6 +95,8 @@ var (
 	voteForOldLog = &departure{"vote/old-log",
 		"Figure 2, RequestVote 2: grant a vote only if the candidate's log is at least as up-to-date as " +
 			"the receiver's (5.4.1)."}
+	logOverstated = &departure{"vote/log-overstated",
+		"Figure 2, RequestVote: lastLogIndex and lastLogTerm are those of the candidate's last log entry."}
 	tooFewVotes = &departure{"vote/few-votes",
 		"Figure 2, candidates: become leader with the votes of a majority, given in the current term."}
 	unsaved = &departure{"save/unsaved",
@@ -121,6 +123,8 @@ var (
 		"Figure 2, leaders: advance commitIndex only to an entry of the current term (figure 8)."}
 	commitTooFew = &departure{"log/commit-few",
 		"Figure 2, leaders: advance commitIndex to N only if a majority of matchIndex[i] >= N."}
+	matchKept = &departure{"log/match-kept",
+		"Figure 2, matchIndex: it is reinitialized to 0 after each election."}
 	commitUnsaved = &departure{"save/commit-unsaved",
 		"Figure 2, persistent state: a leader's own log counts only once it is on stable storage."}
 	leaderCuts = &departure{"log/leader-cuts",

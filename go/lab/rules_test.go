@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"example.org/squall/go"
 )
 
 func TestAnOldEntryMayBeCommittedOnTheWayToANewOne(t *testing.T) {
@@ -95,6 +97,7 @@ func TestTheEntriesAfterASnapshotStayOnlyIfTheLogMatchesIt(t *testing.T) {
 		{"matches and drops", logOf(1, 1), 2, nil},
 		{"matches and drops an acknowledged entry", logOf(1, 1), 3, suffixDropped},
 		{"differs and drops", logOf(1, 2), 3, nil},
+		{"differs and takes new entries", logOf(1, 2, 2), 0, nil},
 		{"differs and keeps", logOf(1, 2, 1), 0, suffixKept},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -106,5 +109,44 @@ func TestTheEntriesAfterASnapshotStayOnlyIfTheLogMatchesIt(t *testing.T) {
 			follower.judgeChanges(before, &state{term: 2, log: test.after, base: 2}, nil)
 			expectDeparture(t, follower, test.wanted)
 		})
+	}
+}
+
+func TestALeaderHasToResetWhatItKnewOfItsFollowers(t *testing.T) {
+	for _, test := range []struct {
+		name   string
+		index  watchedIndex
+		wanted *departure
+	}{
+		{"kept", watchedIndex{name: "matchIndex[1]", value: 4, since: 1}, matchKept},
+		{"reset at the step down", watchedIndex{name: "matchIndex[1]", since: 1}, nil},
+		{"set to the same", watchedIndex{name: "matchIndex[1]", value: 4, since: 1, assignedAt: 3}, nil},
+		{"only a guess", watchedIndex{name: "nextIndex[1]", value: 4, since: 1}, nil},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			leader := readableServer()
+			leader.memory.state = state{term: 3, leads: true}
+			leader.elections = elections{ledIn: 3, campaignedAt: 2, mayKeepMatches: true}
+			test.index.isForPeer = true
+			leader.indexes = []*watchedIndex{&test.index}
+
+			leader.judgeMatchIndexes(3)
+			expectDeparture(t, leader, test.wanted)
+		})
+	}
+}
+
+func TestNothingCountsAsAppliedBeforeAnEarlierSaveIsDurable(t *testing.T) {
+	leader := readableServer()
+	leader.out = &squall.Effects{}
+	leader.memory.isReadable = true
+	leader.service.applied = logOf(1)
+	leader.storage.lastSave = 2
+
+	for write, published := range []int{0, 0, 1} {
+		leader.Step(0, squall.Persisted{Write: squall.Write(write)}, leader.out)
+		if leader.publishApplied(); leader.service.published != published {
+			t.Errorf("after write %d, %d entries count as applied", write, leader.service.published)
+		}
 	}
 }

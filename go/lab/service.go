@@ -78,6 +78,7 @@ func (n *node) applyCommand(message applyMessage) {
 		return
 	}
 	service.hasCommands = true
+	n.commitWitness.applied = index
 
 	// The message has no term. Without the log, every entry counts as one of term 1.
 	applied := entry{term: 1, command: message.command}
@@ -150,7 +151,7 @@ func (n *node) isNextIndex(index int) bool {
 	}
 
 	wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, expected)
-	if n.service.isRestarted && !n.service.hasCommands {
+	if n.service.isRestarted && !n.service.hasCommands && index > expected {
 		wrong += ": it has lost its state in the crash, and lastApplied is volatile"
 	}
 	n.judge(applyOrder, wrong)
@@ -224,6 +225,9 @@ func (n *node) isInLog(index, command int) bool {
 		return true
 	}
 
+	// The harness may be the one that errs, so Squall looks for the same harm without reading the log.
+	n.doubt(logField, "a server applied %s at index %d, which that field did not have there",
+		describeCommand(command), index)
 	n.judge(appliedEntries,
 		fmt.Sprintf("sent %s on applyCh for index %d, but %s", describeCommand(command), index, instead))
 	return false
@@ -289,6 +293,11 @@ func (n *node) restoreService(snapshot []entry) {
 func (n *node) publishApplied() {
 	service := &n.service
 	if service.published == len(service.applied) || !n.memory.isReadable {
+		return
+	}
+
+	// A crash before a save is durable counts as one before that save, so nothing may be applied by then.
+	if n.storage.durable < n.storage.lastSave {
 		return
 	}
 

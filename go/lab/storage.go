@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"strings"
 
+	"example.org/squall/go"
 	"example.org/squall/go/lab/shim"
 )
 
@@ -39,6 +40,10 @@ type storage struct {
 	persisted []byte
 	// The last encoding of saved, whose memory the next one reuses.
 	buffer []byte
+	// The write of the solution's last save, and the last write that is durable.
+	lastSave, durable squall.Write
+	// Where Make has last set each field, by its name; nil until the persister is first used.
+	setWhileStarting map[string]shim.Site
 }
 
 // Whether two slices are the same memory, which is more than having equal bytes.
@@ -97,6 +102,10 @@ func (n *node) storedSnapshot() []entry {
 // method of the persister, also of those that only read.
 func (n *node) noticeSave() {
 	store := &n.storage
+	if store.setWhileStarting == nil {
+		store.setWhileStarting = map[string]shim.Site{}
+	}
+
 	isNewSnapshot := !bytes.Equal(store.Snapshot, *n.savedSnapshot)
 	isSameState := isSameSlice(store.persisted, *n.savedState) && bytes.Equal(store.State, *n.savedState)
 	if isSameState && !isNewSnapshot {
@@ -112,7 +121,7 @@ func (n *node) noticeSave() {
 
 	// Finding the code that saves is slow. Only the parts with crashes need it, or a save without a lock.
 	var site shim.Site
-	if n.crashes || shim.Guards.Holders == 0 {
+	if !n.isCourse && (n.crashes || shim.Guards.Holders == 0) {
 		// This function, Lock.Released, Mutex.Unlock and the persister's method stand above that code.
 		const harnessFrames = 4
 		site = shim.Here(harnessFrames)
@@ -137,6 +146,9 @@ func (n *node) noticeSave() {
 		n.story.addToLast("saves")
 	}
 	n.save()
+	if n.crashes {
+		store.lastSave = n.out.Written()
+	}
 }
 
 // Notes that the server has lost its vote of this term while it runs.
@@ -177,6 +189,7 @@ func (n *node) recover(isRestart bool, stored *saved) {
 	n.memory.state = n.read(thoroughly)
 	n.memory.judged = n.memory.state
 	n.storage.atSave = n.memory.state
+	n.commitWitness.highest = n.memory.commit
 	n.mirror(mirrored, n.memory.log)
 
 	if !isRestart {
@@ -226,9 +239,16 @@ func (n *node) tellLastSave(stored *saved) {
 	n.story.note("its last save" + had + ": " + stored.Place)
 
 	now := &n.memory.state
-	lacksVote := now.term == stored.HadTerm && now.vote < 0 && stored.HadVote >= 0
-	if now.term < stored.HadTerm || lacksVote || len(now.log) < stored.HadIndex {
-		n.story.note("it had more then than now: that save left something out, or Make has not restored it")
+	switch {
+	case now.term < stored.HadTerm:
+		n.tellWhoLost(termField, n.layout.Term, stored)
+	case now.term == stored.HadTerm && now.vote < 0 && stored.HadVote >= 0:
+		n.tellWhoLost(voteField, n.layout.Vote, stored)
+	case len(now.log) < stored.HadIndex && len(stored.Snapshot) == 0:
+		n.tellWhoLost(logField, n.layout.Log.Slice, stored)
+	case len(now.log) < stored.HadIndex:
+		n.story.note("it had more then than now: " +
+			"a part of the log or its base was not saved, or not restored")
 	}
 }
 

@@ -6,6 +6,7 @@
 //! Details name code by its *place*: a function with its line, and then its callers, as in
 //! `send (raft.go:30), from ticker (raft.go:12)`.
 
+use super::fields::FIELDS;
 use squall::ids::NodeId;
 use squall::time::Time;
 
@@ -46,6 +47,8 @@ pub(super) enum Kind {
     Commit,
     /// A number for the limits of the course.
     Count(Count),
+    /// What it does disagrees with the field that is taken for this one of [`FIELDS`].
+    Doubt(&'static str),
     /// Its state at a panic or a stall. At a stall the indexes are the last applied one and the commit index.
     State,
     /// One of its last calls of this peer in such a run.
@@ -83,7 +86,7 @@ impl Area {
     }
 }
 
-/// What the harness counts in a drill.
+/// What the harness counts in a drill, or tells the tester in a test of the course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Count {
     /// The index that `Start` has returned.
@@ -92,6 +95,13 @@ pub(super) enum Count {
     Sent,
     /// The bytes of the saved state before a snapshot.
     Saved,
+    /// In a test of the course: the index of `Start` or the term of `GetState`. The last index is 1 for a
+    /// leader.
+    Answered,
+    /// There: an index on `applyCh`. The last index is its command.
+    Applied,
+    /// There: the end of a snapshot that the service takes over. The last index is 1 if it is sound.
+    Installed,
 }
 
 impl Event {
@@ -117,7 +127,13 @@ impl Event {
             "commit" => Kind::Commit,
             "count started" => Kind::Count(Count::Started),
             "count sent" => Kind::Count(Count::Sent),
+            "count answered" => Kind::Count(Count::Answered),
+            "count applied" => Kind::Count(Count::Applied),
+            "count installed" => Kind::Count(Count::Installed),
             "count saved" => Kind::Count(Count::Saved),
+            other if let Some(what) = other.strip_prefix("doubt ") => {
+                Kind::Doubt(FIELDS.into_iter().find(|known| *known == what)?)
+            }
             other => match other.strip_prefix("departure ") {
                 Some(name) => Kind::Departure { name: name.into(), rule: rule.into() },
                 None => Kind::Term,
@@ -199,6 +215,14 @@ impl Event {
 /// The name of the first function in a place such as `ticker (raft.go:12)`.
 pub(super) fn function_of(place: &str) -> &str {
     place.split(" (").next().unwrap_or(place)
+}
+
+/// The first function of a place, with its file and line.
+pub(super) fn parts_of(place: &str) -> Option<(&str, &str, usize)> {
+    let (function, rest) = place.split_once(" (")?;
+    let (file_and_line, _callers) = rest.split_once(')')?;
+    let (file, line) = file_and_line.rsplit_once(':')?;
+    Some((function, file, line.parse().ok()?))
 }
 
 /// Whether a function occurs in both places, callers included.

@@ -9,12 +9,14 @@
 //!    of the course's tester. It mirrors the solution's state for Squall's checkers, and tells what each
 //!    server does (`event`).
 //! 2. **Survey.** The harness finds out which fields hold the term, the vote and the log, and which `parts`
-//!    are written (`survey`, `fields`). The `introduction` tells the user.
+//!    are written (`survey`, `fields`). The `introduction` tells the user. A field that later disagrees with
+//!    its server is given up (`doubts`).
 //! 3. **Hunt.** For each part, `hunt` tries seed after seed (`trials`). A seed is either a *drill*, which
 //!    imitates a test of the course (`drills`), or a *storm* of random faults (`storms`). Each `run` is held
 //!    to the rules of Raft and to deadlines (`progress`), and a drill also to the course's `limits`.
 //! 4. **Report.** The first failing run is made small and repeated in detail (`problems`). `finding`
-//!    explains it, with `stuck` and `prints`, and the `conclusion` sums up.
+//!    explains it, with `stuck` and `prints`, `course` says whether the course's tests would see it, and
+//!    the `conclusion` sums up.
 //!
 //! Three things can be wrong with a solution:
 //!
@@ -26,6 +28,8 @@
 
 mod chase;
 mod conclusion;
+mod course;
+mod doubts;
 mod drills;
 mod event;
 mod faults;
@@ -82,6 +86,8 @@ struct Lab<'a> {
 /// # Errors
 /// If the solution can't be built or started, or a file can't be written.
 pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict, Trouble> {
+    let start = now();
+
     // The arguments are checked first, since the build takes seconds.
     let named_fields = fields::named_fields(&arguments.field)?;
     let folder = solution::locate(&arguments.path).map_err(Trouble::BadInput)?;
@@ -91,14 +97,14 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
     let module = go.build(&solution)?;
     let survey = Survey::new(&module, &solution, &named_fields, planned_use(arguments))?;
 
-    let lab = Lab { arguments, terminal, solution, survey };
+    let mut lab = Lab { arguments, terminal, solution, survey };
     if arguments.play.is_some() {
         return lab.play();
     }
 
     runner::report_when_interrupted();
     lab.introduce()?;
-    let conclusion = lab.test_parts()?;
+    let conclusion = lab.test_parts(start)?;
     lab.print_conclusion(&conclusion)?;
     Ok(conclusion.verdict())
 }
@@ -121,21 +127,23 @@ impl Lab<'_> {
     }
 
     /// Tests the parts in their order up to the first failure, and prints a line for each.
-    fn test_parts(&self) -> Result<Conclusion, Trouble> {
+    fn test_parts(&mut self, start_of_command: Instant) -> Result<Conclusion, Trouble> {
+        // The usual minute includes the build. A time that the user has named is all for the runs.
+        let start = if self.arguments.time.is_some() { now() } else { start_of_command };
         let end_of_test =
-            self.time_limit().map(|limit| now() + std::time::Duration::from_nanos(limit.nanos()));
+            self.time_limit().map(|limit| start + std::time::Duration::from_nanos(limit.nanos()));
 
         let mut seen = Seen::default();
         let mut outcomes = Vec::new();
         let mut failing_seed = None;
-        for part in self.wanted_parts() {
+        for part in Vec::from_iter(self.wanted_parts()) {
             let outcome = if let Some(why) = self.obstacle(part) {
                 Outcome::not_tested(part, why)
             } else if failing_seed.is_some() || runner::was_interrupted() {
                 Outcome::not_tested(part, "not tried")
             } else {
                 let hunt = self.hunt(part, end_of_test);
-                let hunted = hunt.run(&self.trials(part)?, &mut seen).map_err(Trouble::Failed)?;
+                let hunted = self.hunt_without_doubts(&hunt, &mut seen)?;
                 let outcome = Outcome::of_hunt(part, &hunted, seen.missed_in(part));
                 failing_seed = hunted.failing_seed;
                 outcome

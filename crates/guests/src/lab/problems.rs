@@ -13,6 +13,7 @@ use squall::cli::lab::{Part, Trouble};
 use squall::plan::Plan;
 use squall::report::{RunVerdict, shell_word};
 use squall::time::{Duration, Time};
+use std::ops::Range;
 
 /// How long the page of a run goes on after its problem, so that it shows the whole step.
 const PAGE_AFTER_PROBLEM: Duration = Duration::from_millis(1);
@@ -36,9 +37,18 @@ impl Lab<'_> {
         finding.write(&mut problem.report);
         problem.title = finding.title().into();
         problem.suspect = finding.suspect();
+        let source = problem.suspect.as_deref().and_then(|place| self.solution.places.source_at(place));
+        problem.source = source.map(str::to_owned);
+
+        // A departure that has done no harm is nothing that the course could see.
+        if !self.arguments.no_shrink && !matches!(failure, Failure::Departed(_)) {
+            let prospect = self.prospect(*part, &run, failure)?;
+            prospect.write(&mut problem.report);
+            problem.prospect = Some(prospect);
+        }
 
         let stem = format!("{}-{seed}", problem.part);
-        let page = self.page(&problem, &run.script, failure.time());
+        let page = self.page(&problem, &run.script, finding.time_of_cause()..failure.time());
         self.attach(&mut problem, "page", &format!("{stem}.html"), &page)?;
         self.attach(&mut problem, "prints", &format!("{stem}.txt"), &prints::all_prints(&run))?;
         Ok((problem, failure.verdict()))
@@ -52,7 +62,7 @@ impl Lab<'_> {
             let mut problem = Problem::of_missed(missed, self.text(), command);
 
             let file = format!("{}-{}-{}.html", problem.part, problem.seed, title.replace(' ', "-"));
-            let page = self.page(&problem, &missed.script, missed.example.time);
+            let page = self.page(&problem, &missed.script, missed.example.time..missed.example.time);
             self.attach(&mut problem, "page", &file, &page)?;
             problems.push(problem);
         }
@@ -68,7 +78,7 @@ impl Lab<'_> {
             let mut problem = Problem::of_warning(warning, self.text(), command);
 
             let file = format!("{}-{}-{}.html", problem.part, problem.seed, name.replace('/', "-"));
-            let page = self.page(&problem, &warning.script, warning.example.time);
+            let page = self.page(&problem, &warning.script, warning.example.time..warning.example.time);
             self.attach(&mut problem, "page", &file, &page)?;
             problems.push(problem);
         }
@@ -81,7 +91,7 @@ impl Lab<'_> {
 
         // Servers tell their state only if they know when the run will end. So a stall or a panic is
         // repeated once more, with a harness that knows its time.
-        let usual = if judging.drill.is_some() { Harness::DRILL } else { Harness::STORM };
+        let usual = Harness::usual(judging);
         let repeat_with = |harness: Harness| {
             let mut plan = plan.clone();
             plan.cluster.implementation = self.survey.software(part, harness)?;
@@ -110,12 +120,20 @@ impl Lab<'_> {
         Ok(run)
     }
 
-    /// The HTML page of a run up to just after its problem, which shows at this time.
-    fn page(&self, problem: &Problem, script: &Plan, time: Time) -> String {
-        let duration = script.duration.min(time.since(Time::ZERO) + PAGE_AFTER_PROBLEM);
-        let title = problem.title.trim_end_matches('.');
-        let about = format!("At {}: {title}. To repeat it: {}", seconds(time), problem.command);
-        self.terminal.page(&Plan { about, duration, ..script.clone() })
+    /// The HTML page of a run. `span` goes from the cause, where the page opens, to the problem, just after
+    /// which it ends.
+    fn page(&self, problem: &Problem, script: &Plan, span: Range<Time>) -> String {
+        let duration = script.duration.min(span.end.since(Time::ZERO) + PAGE_AFTER_PROBLEM);
+        let mut about = format!("At {}: {}.", seconds(span.end), problem.title.trim_end_matches('.'));
+        if span.start < span.end {
+            about += &format!(" The page opens at its likely cause, at {}.", seconds(span.start));
+        }
+        if let Some(suspect) = &problem.suspect {
+            let source = self.solution.places.source_at(suspect).map(|line| format!(": `{line}`"));
+            about += &format!(" Look first at {suspect}{}.", source.unwrap_or_default());
+        }
+        about += &format!(" To repeat it: {}", problem.command);
+        self.terminal.page_at(&Plan { about, duration, ..script.clone() }, span.start)
     }
 
     /// Writes a file about a problem, unless it would be empty. The report lists it under `label`.
@@ -148,8 +166,8 @@ impl Lab<'_> {
         let mut command =
             format!("{program} lab {} --part {} --seed {seed}", shell_word(&folder), name_of(part));
 
-        for field in &self.arguments.field {
-            command += &format!(" --field {}", shell_word(field));
+        for (what, path) in &self.survey.named {
+            command += &format!(" --field {}", shell_word(&format!("{what}={path}")));
         }
         if is_strict {
             command += " --strict";

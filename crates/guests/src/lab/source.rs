@@ -189,13 +189,33 @@ impl<'a> Source<'a> {
         names
     }
 
-    /// The lines that send on a channel whose name suggests applyCh: `rf.applyCh <- msg`, but not
-    /// `rf.applySignal <- true`.
-    pub(super) fn apply_lines(&self) -> impl Iterator<Item = usize> {
-        self.tokens.array_windows().filter_map(|[channel, less, minus, value]| {
+    /// The names of the fields and parameters that it declares as channels of `ApplyMsg`.
+    pub(super) fn apply_channels(&self) -> Vec<&'a str> {
+        let mut names = Vec::new();
+        for line in self.tokens.chunk_by(|token, next| token.line == next.line) {
+            for (position, [name, keyword]) in line.array_windows().enumerate() {
+                // An arrow and a package may stand between `chan` and the type.
+                let mut element =
+                    line[position + 2..].iter().take_while(|token| !matches!(token.text, "," | ")"));
+                if name.kind == Kind::Word
+                    && keyword.text == "chan"
+                    && element.any(|token| token.text == "ApplyMsg")
+                {
+                    names.push(name.text);
+                }
+            }
+        }
+        names
+    }
+
+    /// The lines that send on one of these channels, or on one whose name suggests applyCh:
+    /// `rf.applyCh <- msg`, but not `rf.applySignal <- true`.
+    pub(super) fn apply_lines(&self, channels: &[&str]) -> impl Iterator<Item = usize> {
+        self.tokens.array_windows().filter_map(move |[channel, less, minus, value]| {
             // An arrow at the beginning of the next line would receive from another channel.
             let is_send = less.text == "<" && minus.text == "-" && channel.line == less.line;
-            let is_named_apply = channel.text.to_ascii_lowercase().contains("apply");
+            let is_named_apply =
+                channels.contains(&channel.text) || channel.text.to_ascii_lowercase().contains("apply");
 
             // Many solutions wake the goroutine that applies by a second channel, which carries no entries.
             let only_signals = matches!(value.text, "true" | "struct" | "1" | "0");
@@ -304,6 +324,23 @@ mod tests {
     }
 
     #[test]
+    fn only_a_loop_that_counts_nothing_may_sleep_longer() {
+        for (statement, is_poll) in [
+            ("for i := 0; i < 3; i++ {\nrf.applied++\nch <- m\n}", true),
+            ("elapsed++", false),
+            ("if left -= 1; left == 0 {\n}", false),
+            ("ticks = ticks + 1", false),
+            ("rf.ticks.Add(1)", false),
+            ("atomic.AddInt32(&rf.ticks, 1)", false),
+            ("rf.tick <- true", false),
+        ] {
+            let file = format!("package raft\nfunc f() {{\nfor {{\n{statement}\ntime.Sleep(d)\n}}\n}}");
+            let copy = Source::new(&file).copy(|_| None, &mut 0);
+            assert_eq!(copy.contains("squallshim.Poll(0, time.Sleep, d)"), is_poll, "{copy}");
+        }
+    }
+
+    #[test]
     fn persistence_in_comments_and_in_the_persister_is_not_written() {
         let skeleton = "func (ps *Persister) SaveRaftState() {}\n// e := labgob.NewEncoder(w)\n";
         assert!(!Source::new(skeleton).has_persistence());
@@ -356,7 +393,7 @@ mod tests {
         let functions: Vec<_> =
             source.functions().map(|found| (found.name, found.line, found.is_method)).collect();
         assert_eq!(functions, [("Tick", 8, true), ("least", 17, false), ("open", 18, false)]);
-        assert_eq!(Vec::from_iter(source.apply_lines()), [13]);
+        assert_eq!(Vec::from_iter(source.apply_lines(&[])), [13]);
         assert_eq!(Vec::from_iter(source.variables()), ["VERBOSE"]);
         let helpers =
             "package raft\nimport os \"os\"\nconst Limit = 3\nfunc open() { os.Getenv(\"VERBOSE\") }\n";
