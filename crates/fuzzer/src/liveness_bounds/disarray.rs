@@ -80,10 +80,21 @@ impl DisarrayFinder {
         let different_terms = count_distinct(&view.nodes, Node::term);
         let different_logs = count_distinct(&view.nodes, |node| node.last_entry().0);
         let degree = different_terms + WEIGHT_OF_LOGS * different_logs;
-        if self.greatest.as_ref().is_none_or(|greatest| greatest.degree < degree) {
+        let is_greatest = self.greatest.as_ref().is_none_or(|greatest| greatest.degree < degree);
+        if is_greatest && !has_unwitting_voter(&view.nodes) {
             self.greatest = Some(Disarray { degree, at: now, members: view.members.possible() });
         }
     }
+}
+
+/// Whether a node votes by another node's log but not by its own, which ends in a later term. It then neither
+/// campaigns nor grants that node's request, so a quorum that needs it may never elect a leader.
+fn has_unwitting_voter(nodes: &[Node]) -> bool {
+    let is_outdated_for = |other: &Node, node: &Node| {
+        other.members().votes(node.id) && other.last_entry().0 < node.last_entry().0
+    };
+    let mut non_voters = nodes.iter().filter(|node| !node.members().votes(node.id));
+    non_voters.any(|node| nodes.iter().any(|other| is_outdated_for(other, node)))
 }
 
 /// The number of different values that `term_of` has among the nodes.
