@@ -33,6 +33,7 @@ use crate::run::judged::Run;
 use crate::run::one::Options;
 use crate::shrink::signature::Failure;
 use conditions::Conditions;
+use rest::Ending;
 use script::{Demand, Script};
 use squall_core::plan::Plan;
 use squall_core::rng::Stream;
@@ -106,9 +107,9 @@ pub(crate) fn demand(
     let conditions = Conditions::new(drawn, tested, software, &mut choices)?;
     let options = &conditions.options;
 
-    let (beginning, rest) = rest::wait_for(&conditions);
-    let plan = match rest {
-        Some(rest) => {
+    let (beginning, ending) = rest::wait_for(&conditions);
+    let plan = match ending {
+        Ending::Rest(rest) => {
             let demanding = |duty: Duty, patience| {
                 let mut script = Script::new(&beginning, &conditions, &rest, patience, choices.clone());
                 duty(&mut script).map(|demand| script.finish(demand))
@@ -128,8 +129,9 @@ pub(crate) fn demand(
                 demanding(duty, FULL_PATIENCE)?
             }
         }
-        None if may_be_disturbed(&beginning) => return None,
-        None => rest::demanded(beginning, &conditions),
+        Ending::NoRest if may_be_disturbed(&beginning) => return None,
+        Ending::NoRest => rest::demanded(beginning, &conditions),
+        Ending::Panic => beginning,
     };
 
     // This run may be long, so it is made only once, with all that a finding needs.

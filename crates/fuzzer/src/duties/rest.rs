@@ -34,18 +34,27 @@ pub(super) struct Rest {
     pub(super) events: u64,
 }
 
-/// Runs the plan until the cluster is at rest. Returns the run as a script, and the rest unless it never
-/// comes.
-pub(super) fn wait_for(conditions: &Conditions) -> (Plan, Option<Rest>) {
+/// How the run before a duty ends.
+pub(super) enum Ending {
+    Rest(Rest),
+    NoRest,
+    Panic,
+}
+
+/// Runs the plan until the cluster is at rest. Returns a scenario of that run, and how it ends.
+pub(super) fn wait_for(conditions: &Conditions) -> (Plan, Ending) {
     let end = conditions.calm_from() + conditions.timeouts(FULL_PATIENCE);
     let plan = Plan { duration: end.since(Time::ZERO), ..conditions.plan.clone() };
     let plan = Plan { events: event_limit(&plan), ..plan };
     let mut waiting = Waiting::new(conditions);
 
-    // After a panic there is no rest, and the run that demands it shows the panic.
-    let end = watch_without_digest(&plan, &mut waiting, &conditions.options).ok();
-    let rest = waiting.rest.zip(end).map(|(rest, end)| Rest { events: end.events, ..rest });
-    (waiting.faults.script(&plan, plan.seed), rest)
+    // A script would lack the ends of the faults that a panic has cut short, and so fail any software.
+    let Ok(end) = watch_without_digest(&plan, &mut waiting, &conditions.options) else {
+        return (plan, Ending::Panic);
+    };
+    let ending =
+        waiting.rest.map_or(Ending::NoRest, |rest| Ending::Rest(Rest { events: end.events, ..rest }));
+    (waiting.faults.script(&plan, plan.seed), ending)
 }
 
 /// The script of a run that never came to rest, with the expectation that it does.

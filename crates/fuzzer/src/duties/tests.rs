@@ -15,10 +15,10 @@ fn scenario_of(drawn: &Plan, wanted: Option<Duty>) -> Option<Plan> {
     let tested = timeout_probe::tested(drawn.cluster.implementation, None);
     let mut choices = Stream::new(drawn.seed, "duty", 0, 0);
     let conditions = Conditions::new(drawn, tested, None, &mut choices)?;
-    let (beginning, rest) = rest::wait_for(&conditions);
+    let (beginning, Ending::Rest(rest)) = rest::wait_for(&conditions) else { return None };
 
     let (_, plan) = choose_duty(&conditions, drawn.seed, |chosen| {
-        let mut script = Script::new(&beginning, &conditions, rest.as_ref()?, PATIENCE, choices.clone());
+        let mut script = Script::new(&beginning, &conditions, &rest, PATIENCE, choices.clone());
         wanted.unwrap_or(chosen)(&mut script).map(|demand| script.finish(demand))
     })?;
     let text = scenario::write(&plan);
