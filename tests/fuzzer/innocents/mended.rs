@@ -70,3 +70,26 @@ fn while_clients_are_silent_a_member_may_lag_as_far_as_its_leader() {
         assert_eq!(report(&just_restarted).expectations[0].verdict, wanted, "{restarted}, {quiet}");
     }
 }
+
+/// A finding of this version in which n1 leads, and whose duty expects an event at a node.
+fn finding_of(version: &str, fault: &str, (event, node): (&str, u32)) -> Judgement {
+    let finding = plan(&format!(
+        r#"(format: 1, name: "old", duration: "3s", cluster: (voters: 3, first_leader: 1), clients: (count: 1),
+            faults: [(id: "duty", at: "1s", for: "1s", do: {fault})],
+            expect: [Count(event: {event}, node: {node}, at_least: 1, during: Fault("duty"))],
+            found: (version: "{version}", seed: 1, digest: "00112233445566778899aabbccddeeff"))"#
+    ));
+    report(&finding).expectations[0].verdict
+}
+
+#[test]
+fn a_finding_without_premises_expects_no_event_that_its_node_cannot_have() {
+    let slow_link = r#"Delay(links: Node(3), by: "10ms")"#;
+    for (fault, expected) in
+        [("Transfer(Node(1))", ("LeaderElected", 1)), (slow_link, ("SnapshotInstalled", 3))]
+    {
+        assert_eq!(finding_of("0.1.6", fault, expected), Judgement::Waived, "{fault}");
+        assert_eq!(finding_of("0.1.7", fault, expected), Judgement::Failed, "it would have said so");
+    }
+    assert_eq!(finding_of("0.1.6", slow_link, ("LeaderElected", 3)), Judgement::Failed);
+}
