@@ -154,7 +154,11 @@ impl Conditions {
 fn make_machines_quick(plan: &mut Plan, timeout: Duration) {
     let longest = rounded(timeout.nanos() / DELAYS).max(2);
     let delay = Distribution::Uniform(Duration::from_nanos(longest / 2), Duration::from_nanos(longest));
-    let default = Link { latency: delay, ..PERFECT_LINK };
+
+    // A follower whose messages overtake each other is probed, and a leader announces no commits to it.
+    let needs_order = plan.cluster.raft.announce_commits;
+    let latency = if needs_order { Distribution::Constant(delay.max()) } else { delay };
+    let default = Link { latency, ..PERFECT_LINK };
     plan.network = Network { default, links: Vec::new(), clients: PERFECT_LINK };
 
     let cluster = &mut plan.cluster;

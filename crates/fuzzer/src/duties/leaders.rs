@@ -4,9 +4,7 @@ use super::rest::Rest;
 use super::script::{Demand, Script, without};
 use super::{FULL_PATIENCE, USUAL_PATIENCE};
 use crate::shrink::remove::target_for;
-use squall_core::plan::{
-    Action, Core, Edge, End, Event, Expectation, Logs, Request, Shape, Span, Target, Tuning,
-};
+use squall_core::plan::{Action, Core, Edge, End, Event, Expectation, Logs, Request, Shape, Span, Target};
 use squall_core::replica::ReadBy;
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
@@ -176,13 +174,21 @@ pub(super) fn change_timers(script: &mut Script<'_>) -> Demand {
     Some("all nodes have to take over new timers without an election")
 }
 
-/// The leader dies while the timers are very long, and an operator shortens them again.
+/// The leader dies while the timers are very long, and an operator shortens them again. Or it dies while the
+/// operator keeps setting another option.
 pub(super) fn hasten_election(script: &mut Script<'_>) -> Demand {
     // Other software may let a timer run out. And shorter timers would cut a lease short.
     let Rest { leader, members, .. } = *script.rest;
     let is_owed = script.conditions.is_squalls_raft() && script.plan.cluster.raft.reads.by != ReadBy::Lease;
     if !is_owed || !members.is_quorum(without(members.all(), leader)) {
         return None;
+    }
+
+    if script.one_in(2) {
+        script.configure_needlessly(script.patience);
+        let during = script.step("lasting", Action::Crash(Target::Node(leader)), script.patience);
+        script.expect_event(Event::LeaderElected, None, during);
+        return Some("new settings must not put off an election, unless they change its timers");
     }
 
     // The old timers would outlast the run.
@@ -200,9 +206,7 @@ fn with_timers(script: &Script<'_>, scaled: impl Fn(Duration) -> Duration) -> Ac
     options.heartbeat = scaled(options.heartbeat);
     options.election_timeout = (scaled(options.election_timeout.0), scaled(options.election_timeout.1));
 
-    let names = vec!["heartbeat", "election_timeout"];
-    let raft = Box::new(Tuning { names, options, variations: script.plan.extras.raft });
-    Action::Configure { target: Target::All, raft }
+    script.configure(vec!["heartbeat", "election_timeout"], options)
 }
 
 /// The node that is named as the first leader is elected before any timeout ends.

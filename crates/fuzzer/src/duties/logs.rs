@@ -4,9 +4,9 @@ use super::conditions::OPERATIONS;
 use super::script::{Demand, Script, without};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
-    Action, Core, End, Event, Expectation, Link, NodeState, Shape, Span, Target, Trigger,
+    Action, Core, End, Event, Expectation, Link, NodeState, Shape, Span, Start, Target, Trigger,
 };
-use squall_core::replica::{StateCosts, Traffic};
+use squall_core::replica::{Options, StateCosts, Traffic};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use std::num::{NonZeroU32, NonZeroU64};
@@ -180,8 +180,22 @@ pub(super) fn catch_up_narrowly(script: &mut Script<'_>) -> Demand {
     script.wait(1);
     script.step("order", Action::TakeSnapshot(Target::Node(leader)), timeout);
 
-    let from = script.now;
-    script.now += chunk_time.saturating_mul(CHUNKS * LEEWAY);
+    // Other chunks restart the transfer once, and other settings never.
+    let (from, length) = (script.now, chunk_time.saturating_mul(CHUNKS * LEEWAY));
+    if script.one_in(3) {
+        script.configure_needlessly(length);
+    } else if script.one_in(2) {
+        let snapshot_chunk = CHUNK_BYTES.saturating_add(CHUNK_BYTES.get());
+        let options = Options { snapshot_chunk, ..script.plan.cluster.raft.clone() };
+        let order = script.configure(vec!["snapshot_chunk"], options);
+        script.add_fault(
+            "order",
+            Start::At(from + chunk_time.saturating_mul(CHUNKS * 2 / 3)),
+            End::Never,
+            order,
+        );
+    }
+    script.now += length;
     script.expect_event(Event::SnapshotInstalled, Some(member), Span::Between(from, script.now));
     Some("a member has to get a snapshot over a narrow link, which copies of its chunks must not fill")
 }

@@ -267,6 +267,9 @@ pub(super) fn ask_removed_nodes(script: &mut Script<'_>) -> Demand {
     let mut removed = vec![learner];
     if script.one_in(2) {
         script.step("transfer", Action::Transfer(Target::Node(successor)), script.patience);
+
+        // A transfer may fail, and a leader may serve the learner that it has removed.
+        script.assume_before(script.now, successor, NodeState::Leading);
     } else {
         script.step("change", Action::Remove(Target::Node(leader)), script.patience);
         removed.push(leader);

@@ -32,10 +32,11 @@ pub(super) fn act_without_timers(script: &mut Script<'_>) -> Demand {
     let window = script.choose([0, 1, WIDE_WINDOW]).and_then(NonZeroU32::new);
     stop_timers(script, window)?;
 
-    let members = script.plan.cluster.members();
+    // Followers that answer after the quorum learn of the first commit only with the next entry.
     script.wait(1);
-    expect_none_in(script, NodeState::Starting, members.all());
+    expect_none_in(script, NodeState::Starting, [leader].into_iter().collect());
 
+    let members = script.plan.cluster.members();
     for member in members.all().iter() {
         serve_bursts(script, member, leader);
     }
@@ -92,8 +93,10 @@ fn serve_bursts(script: &mut Script<'_>, member: NodeId, leader: NodeId) {
     let during = Span::Between(from, script.now);
     script.expect(Expectation::Availability { at_least: Some(Rate::ONE), at_most: None, during });
 
-    // The reads that arrive during a round share the next one (thesis, section 6.4).
-    if member == leader && script.plan.cluster.raft.reads.by == ReadBy::Index {
+    // The reads that arrive during a round share the next one (thesis, section 6.4). The round of a sole
+    // voter takes no time.
+    let cluster = &script.plan.cluster;
+    if member == leader && cluster.raft.reads.by == ReadBy::Index && cluster.members().voters.len() > 1 {
         let (node, at_least, at_most) = (Some(leader), None, Some(2));
         script.expect(Expectation::Count { node, event: Event::ReadRound, at_least, at_most, during });
     }

@@ -8,9 +8,9 @@ use crate::liveness_bounds::possible_members;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
     Action, Core, End, Event, Expectation, Fault, Logs, Milestone, NodeState, Plan, Premise, Settle, Span,
-    Start, Target, Trigger,
+    Start, Storm, Target, Trigger, Tuning,
 };
-use squall_core::replica::{Members, Traffic};
+use squall_core::replica::{Members, Options, Traffic};
 use squall_core::rng::{Distribution, Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
@@ -175,6 +175,23 @@ impl<'a> Script<'a> {
     /// Keeps the requests of the client from all nodes for this time, so that nothing new is committed.
     pub(super) fn idle_for(&mut self, length: Duration) {
         self.begin("idle", Action::Starve { kind: Traffic::Requests, to: Target::All }, End::For(length));
+    }
+
+    /// The order that gives all nodes these options, of which it sets those with these names.
+    pub(super) fn configure(&self, names: Vec<&'static str>, options: Options) -> Action {
+        let raft = Box::new(Tuning { names, options, variations: self.plan.extras.raft });
+        Action::Configure { target: Target::All, raft }
+    }
+
+    /// Sets an option to its present value several times in each election timeout, for this long.
+    pub(super) fn configure_needlessly(&mut self, length: Duration) {
+        let pause = self.conditions.timeouts(1).nanos() / 4;
+        self.plan.storms.push(Storm {
+            during: (self.now, self.now + length),
+            every: Distribution::Constant(Duration::from_nanos(pause)),
+            length: Distribution::Constant(Duration::from_nanos(pause / 2)),
+            action: self.configure(vec!["max_batch_bytes"], self.plan.cluster.raft.clone()),
+        });
     }
 
     /// Adds a fault that hits some nodes for good, and expects the others to commit.

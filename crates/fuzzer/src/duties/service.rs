@@ -13,7 +13,7 @@ use std::num::NonZeroU64;
 /// With more drift of the clocks, a lease may be too short for two reads.
 const MOST_DRIFT_PPM: u32 = 200_000;
 
-/// An announced commit reaches every member within this many delays, even if the leader has to probe first.
+/// An announced commit reaches every member within this many delays.
 const ANNOUNCEMENT_DELAYS: u64 = 8;
 
 /// Each member is asked for a write and a read. Reads are answered in the way that the options say.
@@ -140,10 +140,11 @@ pub(super) fn commit_under_load(script: &mut Script<'_>) -> Demand {
 
 /// With `announce_commits` no member waits for a heartbeat to learn of a commit.
 pub(super) fn announce_commits(script: &mut Script<'_>) -> Demand {
-    // A full window may hold entries back until the next heartbeat.
+    // A full window may hold entries back until the next heartbeat, and so may an election.
     let raft = &script.plan.cluster.raft;
     if !raft.announce_commits
         || raft.flow != Flow::default()
+        || script.has_rivals()
         || !script.conditions.has_option("announce_commits")
     {
         return None;
