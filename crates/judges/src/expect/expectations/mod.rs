@@ -225,7 +225,6 @@ impl Expectations {
                 matches!(it, Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. })
             }),
             looks_closely: !plan.extras.premises.is_empty()
-                || plan.found.is_some()
                 || plan.expectations.iter().any(|it| {
                     matches!(
                         it,
@@ -305,10 +304,7 @@ impl Expectations {
     #[cold]
     fn look_closely(&mut self, view: &View, record: &Record) {
         self.premises.take(record, &self.moments);
-        for (expectation, _, subject, watch) in &mut self.watches {
-            if let Some(unstated) = &mut self.unstated_premises {
-                unstated.take(*expectation, view, record);
-            }
+        for (_, _, subject, watch) in &mut self.watches {
             match watch {
                 Watch::Settled(it) if Settled::concerns(&record.body) => it.take(view, record),
                 Watch::NoLaggards(it) => it.take(record),
@@ -350,6 +346,11 @@ impl Expectations {
             matches!(record.body, Body::Invoked { .. } | Body::Returned { .. } | Body::StateChanged { .. });
         if (is_measured || Settled::concerns(&record.body)) && self.looks_closely {
             self.look_closely(view, &record.apart());
+        }
+        if let Body::FaultStarted { source, .. } = record.body
+            && let Some(unstated) = &mut self.unstated_premises
+        {
+            unstated.fault_begins((source, record.time), self.watches.iter().map(|watch| watch.0), view);
         }
         if (Transfers::concern(&record.body) || Quorums::concern(&record.body)) && self.watches_leaders {
             self.watch_leaders(view, &record.apart());

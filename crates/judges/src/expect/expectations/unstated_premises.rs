@@ -7,7 +7,8 @@ use super::{Judged, Miss};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Event, Expectation, Plan, Span};
 use squall_core::replica::Role;
-use squall_core::trace::{Body, FaultSource, Record};
+use squall_core::time::Time;
+use squall_core::trace::FaultSource;
 use squall_core::view::View;
 
 /// The versions that had no field `assume`.
@@ -26,13 +27,22 @@ impl UnstatedPremises {
         EARLIER_VERSIONS.contains(&found.version.as_str()).then(Self::default)
     }
 
-    pub(super) fn take(&mut self, expectation: Expectation, view: &View, record: &Record) {
-        if let Body::FaultStarted { source: FaultSource::Fault(begun), .. } = record.body
-            && let Expectation::Count { event, node: Some(node), at_most: None, during, .. } = expectation
-            && during == Span::Fault(begun)
-            && let Some(obstacle) = obstacle(view, node, event)
-        {
-            self.unmet.push((expectation, format!("not tested: {node} {obstacle} at {}", record.time)));
+    /// Checks the premises of those `expectations` that are about this fault.
+    #[cold]
+    pub(super) fn fault_begins(
+        &mut self,
+        (source, now): (FaultSource, Time),
+        expectations: impl Iterator<Item = Expectation>,
+        view: &View,
+    ) {
+        let FaultSource::Fault(place) = source else { return };
+        for expectation in expectations {
+            if let Expectation::Count { event, node: Some(node), at_most: None, during, .. } = expectation
+                && during == Span::Fault(place)
+                && let Some(obstacle) = obstacle(view, node, event)
+            {
+                self.unmet.push((expectation, format!("not tested: {node} {obstacle} at {now}")));
+            }
         }
     }
 
