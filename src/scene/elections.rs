@@ -65,7 +65,9 @@ fn best_candidate(cluster: &Cluster<'_>) -> Option<Suspicion> {
     };
 
     let healthy: NodeSet = cluster.healthy().map(|node| node.id).collect();
-    let subject = format!("Nobody leads. Of the nodes that may campaign, {id} has the most up-to-date log");
+    let subject = format!(
+        "Nobody leads. Of the nodes that count themselves as voters, {id} has the most up-to-date log"
+    );
 
     if !best.members().is_quorum(healthy) {
         let members = portrait::members(best.members());
