@@ -1,7 +1,7 @@
 //! Settles a *doubt*: a run in which a field that Squall reads disagrees with what its server does.
 //!
 //! Either the solution is wrong or Squall has misread it. Unless the run proves the former, the field is not
-//! read any more, and the part begins again.
+//! read again, and the part starts over.
 
 use super::Lab;
 use super::event::Kind;
@@ -36,7 +36,7 @@ impl Lab<'_> {
             );
             self.terminal.print(&text.lines)?;
 
-            // Any warning so far may rest on that field.
+            // Any earlier warning may rest on that field.
             seen.warnings.clear();
             self.survey = without_field;
         }

@@ -228,7 +228,7 @@ impl Happenings {
         }
     }
 
-    /// The role of the node at this address after the records so far.
+    /// The role of the node at this address after the latest record.
     pub(crate) fn role(&self, node: Address) -> Option<Role> {
         Some(self.nodes.get(node.as_node()?.slot())?.process.role)
     }
