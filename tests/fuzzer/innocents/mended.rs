@@ -74,7 +74,8 @@ fn while_clients_are_silent_a_member_may_lag_as_far_as_its_leader() {
 /// A finding of this version in which n1 leads, and whose duty expects an event at a node.
 fn finding_of(version: &str, fault: &str, (event, node): (&str, u32)) -> Judgement {
     let finding = plan(&format!(
-        r#"(format: 1, name: "old", duration: "3s", cluster: (voters: 3, first_leader: 1), clients: (count: 1),
+        r#"(format: 1, name: "old", duration: "3s", clients: (count: 1),
+            cluster: (voters: 3, first_leader: 1, raft: (snapshot_every: 1000000)),
             faults: [(id: "duty", at: "1s", for: "1s", do: {fault})],
             expect: [Count(event: {event}, node: {node}, at_least: 1, during: Fault("duty"))],
             found: (version: "{version}", seed: 1, digest: "00112233445566778899aabbccddeeff"))"#
