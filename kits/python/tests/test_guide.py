@@ -47,7 +47,7 @@ def test_a_sync_blocks_the_node(voters: int) -> None:
 
 def test_the_help_for_a_scenario_that_was_not_run_quotes_the_command() -> None:
     text = squall("run test.ron handed-over-first", code=2)
-    assert "`squall check --implementation 'exec:python3 node.py'`" in text
+    assert "`squall check handed-over-first --implementation 'exec:python3 node.py'`" in text
 
 
 def test_a_report_says_that_a_wiped_node_was_not_started() -> None:
