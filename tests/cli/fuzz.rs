@@ -21,6 +21,25 @@ fn a_hunt_whose_runs_may_all_end_early_says_that_none_had_to_serve_every_request
 }
 
 #[test]
+fn a_duty_whose_premise_does_not_hold_is_counted_and_not_passed() {
+    let unjudged_duties = |keyed: u8| {
+        let (_folder, profile) = written(format!(
+            r#"(format: 1, name: "forged", duration: "3s", settle: "1s",
+                cluster: (voters: [(3, 1)], keyed: {keyed}), clients: (count: (1, 1), rate: (20, 20)),
+                storm: [(likely: 1, every: ("1s", "1s"), for: ("9ms", "9ms"), do: Forge(to: All, rate: 1))])"#
+        ));
+        let (_folder, output) = fuzz(&[&profile, "--seeds", "0..8", "--json"]);
+        let hunt: serde_json::Value =
+            serde_json::from_str(&stdout(&output)).unwrap_or_else(|_| panic!("{}", stderr(&output)));
+        hunt["premises_not_met"]["the duty"].as_u64()
+    };
+
+    // Every other seed has a duty, but nodes that may believe a forged message owe none.
+    assert_eq!(unjudged_duties(0), Some(4));
+    assert_eq!(unjudged_duties(1), None);
+}
+
+#[test]
 fn the_canary_is_found_whatever_the_number_of_jobs() {
     let run = |jobs| {
         let (folder, output) = fuzz(&["canary", "--seeds", "0..12", "--jobs", jobs]);
