@@ -85,6 +85,7 @@ fn step_text(step: &Step) -> String {
         _ if step.first < step.time => {
             format!("{} [{times} like it since {}]", step.what, moment(step.first))
         }
+        _ if step.may_go_on => format!("{} [at least {times} like it]", step.what),
         _ => format!("{} [{times} like it until {}]", step.what, moment(step.last)),
     }
 }

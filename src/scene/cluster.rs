@@ -189,14 +189,15 @@ impl<'p> Cluster<'p> {
         };
         let Some(peer) = peer.as_node().filter(|_| kind < FIRST_CLIENT_KIND) else { return };
         let (term, grants_vote) = self.headers.get(&(kind, hash)).copied().unwrap_or_default();
-        let message =
-            Message { time: self.now, kind, term, content: self.contents.get(&(kind, hash)).copied() };
+        let content = self.contents.get(&(kind, hash)).copied();
+        let message = Message { time: self.now, kind, hash, term, content };
 
         let is_sent = matches!(body, Body::Sent { .. });
         let node = &mut self.nodes[id.slot()];
         let links = if is_sent { &mut node.sent } else { &mut node.heard };
-        let traffic = links.get_or_insert((peer, kind), Traffic { count: 0, last: message });
+        let traffic = links.get_or_insert((peer, kind), Traffic { count: 0, last: message, copies: 0 });
         traffic.count += u64::from(self.now >= self.recent);
+        traffic.copies = if traffic.last.hash == hash { traffic.copies + 1 } else { 1 };
         traffic.last = message;
 
         if is_sent && grants_vote {

@@ -91,14 +91,13 @@ fn best_candidate(cluster: &Cluster<'_>) -> Option<Suspicion> {
     for voter in cluster.healthy().filter(|voter| voter.id != id && best.members().votes(voter.id)) {
         let is_recent = |traffic: &Traffic| traffic.count > 0;
         let answer = voter.last_sent(id, is_vote).filter(is_recent);
+        let heard = best.last_heard(voter.id, is_vote).filter(is_recent).map(|heard| heard.last);
         let refusal = best.refusals.get(&voter.id).filter(|(time, _)| *time >= cluster.recent);
 
         let conduct = match (answer, refusal) {
             _ if !asked.contains(voter.id) => "is not asked".into(),
             (None, _) => "does not answer".into(),
-            _ if best.last_heard(voter.id, is_vote).filter(is_recent).is_none() => {
-                "answers, but is not heard".into()
-            }
+            _ if heard.is_none() => "answers, but is not heard".into(),
             (Some(answer), _) if answer.last.content == Some(Content::Vote(true)) => {
                 "grants what it asks for".into()
             }
@@ -107,6 +106,16 @@ fn best_candidate(cluster: &Cluster<'_>) -> Option<Suspicion> {
             (Some(_), None) => "grants what it asks for".into(),
         };
         text += &format!(" {} {conduct}{}.", voter.id, last_campaign(cluster, voter));
+
+        // A grant of a pre-vote may name the next term, but a refusal names that of its sender.
+        if let Some(heard) = heard
+            && heard.content == Some(Content::Vote(false))
+            && heard.term > best.term()
+        {
+            let own = best.term();
+            text +=
+                &format!(" {id} has received that answer of term {}, but stays in term {own}.", heard.term);
+        }
         nodes.insert(voter.id);
     }
     suspect(text, nodes)
@@ -243,6 +252,6 @@ fn last_contacts(cluster: &Cluster<'_>, leader: &Node) -> String {
     }
 }
 
-fn is_vote(content: Option<Content>) -> bool {
+pub(super) fn is_vote(content: Option<Content>) -> bool {
     matches!(content, Some(Content::Vote(_)))
 }

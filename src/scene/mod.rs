@@ -17,6 +17,8 @@ mod portrait;
 mod stalls;
 mod steps;
 mod stuck;
+#[cfg(test)]
+mod tests;
 
 pub(crate) use steps::Step;
 pub(crate) use stuck::Stuck;

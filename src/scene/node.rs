@@ -65,6 +65,8 @@ pub(super) struct Traffic {
     /// Number of recent messages.
     pub(super) count: u64,
     pub(super) last: Message,
+    /// How many times in a row the last message came, with the same bytes.
+    pub(super) copies: u64,
 }
 
 /// A message between nodes.
@@ -72,6 +74,7 @@ pub(super) struct Traffic {
 pub(super) struct Message {
     pub(super) time: Time,
     pub(super) kind: u8,
+    pub(super) hash: u64,
     pub(super) term: Term,
     pub(super) content: Option<Content>,
 }

@@ -7,10 +7,10 @@ use super::cluster::Cluster;
 use super::node::{Node, Traffic, is_answer, is_request};
 use super::steps::Topic;
 use super::{Suspicion, before, elections};
-use squall_core::ids::{Index, NodeSet};
+use squall_core::ids::{Index, NodeSet, Term};
 use squall_core::replica::{Content, Function, Refusal, TransferStep};
 use squall_fuzzer::runner::kind_name;
-use squall_judges::report::format::{counted, moment};
+use squall_judges::report::format::{count, counted, moment};
 
 /// The topics of the steps between a leader and a follower.
 const LINK: &[Topic] = &[Topic::Replication, Topic::Exchanges];
@@ -155,6 +155,10 @@ pub(super) fn stalled_link(cluster: &Cluster<'_>, leader: &Node, follower: &Node
         ));
     };
 
+    if let Some(text) = link.outdated_request() {
+        return Some(text);
+    }
+
     // A follower behind a broken link is not to blame.
     let arrived = follower.last_heard(from, is_request).filter(|request| link.is_recent(request))?;
     let Some(answer) = follower.last_sent(from, is_answer).filter(|answer| link.is_recent(answer)) else {
@@ -211,6 +215,29 @@ impl Link<'_> {
         }
     }
 
+    /// A request in an earlier term than the leader's, which every follower has to refuse.
+    fn outdated_request(&self) -> Option<String> {
+        let (from, to, term) = (self.leader.id, self.follower.id, self.leader.term());
+
+        // A message of its earlier office may have waited for its disk, but no longer than its own vote did.
+        let is_outdated = |sent: &&Traffic| {
+            let is_in_office = sent.last.time > self.leader.role_since;
+            is_request(sent.last.content) && self.is_recent(sent) && is_in_office && sent.last.term < term
+        };
+        let mut on_link = self.leader.sent.range((to, 0)..=(to, u8::MAX)).map(|(_, sent)| sent);
+        let request = on_link.find(is_outdated)?.last;
+
+        // Software that does not tell the term of a message gives zero.
+        (request.term > Term::ZERO).then(|| {
+            format!(
+                "{from} leads term {term}, but sends {to} {} of term {}. {}",
+                kind_name(request.kind),
+                request.term,
+                self.need()
+            )
+        })
+    }
+
     /// A snapshot that is being sent, and gets the follower no further.
     fn snapshot(&self) -> Option<String> {
         let (from, to) = (self.leader.id, self.follower.id);
@@ -235,7 +262,14 @@ impl Link<'_> {
                 self.need()
             )
         } else {
-            format!("{sending}. {to} has sent {answers}, but does not install the snapshot.")
+            // The records don't show which part is sent or asked for, so either node may be at fault.
+            format!(
+                "{sending}. {to} has sent {answers}, and still lacks the snapshot.{}",
+                match chunks.copies {
+                    1 => String::new(),
+                    copies => format!(" The last {} that {from} has sent are the same.", count(copies)),
+                }
+            )
         })
     }
 

@@ -80,6 +80,9 @@ pub(crate) struct Step {
     pub(crate) first: Time,
     #[serde(rename = "last_ns")]
     pub(crate) last: Time,
+    /// Whether later steps were not read, so that the like may have happened more often.
+    #[serde(skip)]
+    pub(crate) may_go_on: bool,
     #[serde(skip)]
     pub(crate) is_pinned: bool,
     #[serde(skip)]
@@ -112,8 +115,11 @@ impl Selection {
         let _ = runner::watch(plan, plan.seed, &mut reader, &Options::default());
         reader.close_step();
 
-        // Routine steps are the latest ones in nearly any run, so they must not crowd out the rare ones.
+        let has_stopped_early = reader.has_read_enough();
         let mut steps = reader.steps;
+        steps.iter_mut().for_each(|step| step.may_go_on = has_stopped_early);
+
+        // Routine steps are the latest ones in nearly any run, so they must not crowd out the rare ones.
         let first = if self.looks_back { 0 } else { FIRST_TOLD.min(steps.len()) };
         steps[first..].sort_shared_by_key(|step| Reverse((step.is_pinned, step.is_milestone, step.last)));
 
@@ -264,6 +270,10 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
+    const fn has_read_enough(&self) -> bool {
+        !self.selection.looks_back && self.read >= MOST_READ
+    }
+
     fn close_step(&mut self) {
         let items = std::mem::take(&mut self.open);
         let selection = self.selection;
@@ -300,6 +310,7 @@ impl Reader<'_> {
                 times,
                 first,
                 last: time,
+                may_go_on: false,
                 is_pinned,
                 is_milestone,
                 shape: shape.clone(),
@@ -341,8 +352,7 @@ impl Observer for Reader<'_> {
         let is_elsewhere = |open: &Item| open.record.node != record.node || open.record.time != record.time;
         if item.begins_step() || self.open.first().is_none_or(is_elsewhere) {
             self.close_step();
-            let has_read_enough = !self.selection.looks_back && self.read >= MOST_READ;
-            self.is_done = has_read_enough || self.selection.until.is_passed_by(record);
+            self.is_done = self.has_read_enough() || self.selection.until.is_passed_by(record);
         }
 
         let is_selected = record.node.as_node().is_some_and(|node| self.selection.nodes.contains(node));

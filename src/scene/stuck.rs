@@ -93,7 +93,7 @@ impl Node {
     fn repeats(&self) -> Vec<String> {
         let mut groups: Vec<((u8, Option<Content>), NodeSet, u64)> = Vec::new();
         let repeated = self.sent.iter().filter(|(_, traffic)| traffic.count > 1);
-        for &((receiver, kind), Traffic { count: times, last }) in repeated {
+        for &((receiver, kind), Traffic { count: times, last, .. }) in repeated {
             let content = last.content;
             match groups.iter_mut().find(|(message, ..)| *message == (kind, content)) {
                 Some((_, receivers, total)) => {
@@ -180,9 +180,6 @@ impl Cluster<'_> {
                 format!("a quorum to acknowledge entry {}", node.state.commit.next())
             }
             Role::Leader => return None,
-            Role::Follower if leader.is_none() && node.members().votes(node.id) => {
-                "a leader, or its election timeout".into()
-            }
             Role::Follower if leader.is_none() => "a leader".into(),
             Role::Follower if node.log().last() < leader?.log().last() && !self.hides_logs => {
                 format!("the leader's entries up to {}", leader?.log().last())

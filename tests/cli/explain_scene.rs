@@ -83,6 +83,20 @@ fn a_follower_that_stands_still_is_followed_to_the_step_that_its_leader_omits() 
 }
 
 #[test]
+fn steps_that_were_not_read_to_the_end_are_not_said_to_stop() {
+    let lasting = |duration| {
+        said(&format!(
+            r#"duration: "{duration}", cluster: (voters: 3, first_leader: 1, bug: NextIndexStuck), {CLIENTS},
+            faults: [(at: "100ms", for: "500ms", do: Crash(Node(3))), (at: "500ms", do: Transfer(Node(2)))],
+            settle: (from: "1s"), expect: [NoLaggards(within: "1s")]"#
+        ))
+    };
+    let (short, long) = (lasting("3s"), lasting("90s"));
+    assert!(short.contains("like it until") && !short.contains("[at least"), "{short}");
+    assert!(long.contains("[at least") && !long.contains("like it until"), "{long}");
+}
+
+#[test]
 fn a_failed_transfer_names_the_request_that_never_came() {
     let text = said(&format!(
         r#"duration: "2s", cluster: (voters: 3, first_leader: 1, bug: TransferForgotten), {CLIENTS}, {FOUND},
