@@ -100,7 +100,7 @@ impl Linearizability {
         findings: &mut Findings,
     ) {
         let Some(ended) = self.under_way.remove(&operation) else { return };
-        let key = self.keys.entry(ended.key).or_default();
+        let mut key = self.keys.entry(ended.key).or_default();
         let (previous, version, written) = match outcome {
             Outcome::Done { previous, previous_index, written } => (previous, previous_index, written),
             Outcome::Unknown => return key.add_open(ended.operation),
@@ -130,8 +130,8 @@ impl Linearizability {
             // A version that is too low is wrong whatever other operations did.
             let is_incomplete = !stale && key.has_dropped_open;
             self.decide((ended.key, is_incomplete), (&done, version), &why, record, findings);
+            key = self.keys.entry(ended.key).or_default();
         }
-        let key = self.keys.entry(ended.key).or_default();
         let shown = if written { version.next() } else { version };
         if shown > key.least.version {
             key.least = Least { version: shown, shown_by: operation };

@@ -98,7 +98,12 @@ impl Key {
         if skips(above.value, version) {
             return Some(format!("the writer of entry {} had missed that one", above.index));
         }
-        let own = self.versions.iter().find(|it| written && it.value == done.request.writes())?.index;
+
+        // A write may have skipped a version on its way to its own, and both would be higher.
+        if !written || higher.len() < 2 {
+            return None;
+        }
+        let own = self.versions.iter().find(|it| it.value == done.request.writes())?.index;
         let missed = higher.iter().rfind(|it| it.index < own)?.index;
         Some(format!("it replaced that by entry {own}, and so missed entry {missed}"))
     }
@@ -131,8 +136,8 @@ impl Key {
             return;
         }
         let mut versions: Vec<Index> = self.done.iter().map(|(version, _)| *version).collect();
-        versions.sort_unstable();
-        let first = versions[KEPT / 2].max(self.first.0);
+        let (_, middle, _) = versions.select_nth_unstable(KEPT / 2);
+        let first = self.first.0.max(*middle);
         let place = self.place(first);
         let Some(known) = self.versions.get(place).filter(|it| it.index == first) else { return };
         self.first = (first, known.value);

@@ -548,7 +548,7 @@ fn put_record(kind: u8, body: impl FnOnce(&mut Vec<u8>), image: &mut Vec<u8>) {
 }
 
 fn put_genesis(members: &Members, image: &mut Vec<u8>) {
-    if *members == Members::of_voters(members.voters.iter()) {
+    if members.outgoing.is_empty() && members.learners.is_empty() {
         let put_voters = |image: &mut Vec<u8>| {
             members.voters.iter().for_each(|voter| image.extend_from_slice(&voter.0.to_le_bytes()));
         };

@@ -291,7 +291,8 @@ impl Machine {
 
 impl Plan {
     /// The settings of one node.
-    #[inline]
+    // Most callers want one field, and only inlining spares them the others.
+    #[inline(always)]
     pub fn machine(&self, id: NodeId) -> Machine {
         let (cluster, own) = (&self.cluster, self.extras.nodes.get(&id).copied().unwrap_or_default());
         Machine {

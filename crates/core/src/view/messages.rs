@@ -219,9 +219,10 @@ impl Messages {
         let (older, newer) = self.by_record.as_slices();
         let last = if newer.is_empty() { older } else { newer };
         let recent = &last[last.len().saturating_sub(RECENT)..];
-        match recent.iter().rposition(|(id, _)| *id == record) {
-            Some(place) => Some(self.by_record.len() - recent.len() + place),
-            None => self.by_record.binary_search_by_key(&record, |(id, _)| *id).ok(),
+        if record >= recent.first()?.0 {
+            let place = recent.iter().rposition(|(id, _)| *id == record)?;
+            return Some(self.by_record.len() - recent.len() + place);
         }
+        self.by_record.binary_search_by_key(&record, |(id, _)| *id).ok()
     }
 }
