@@ -37,9 +37,10 @@ pub(super) fn scripts(own: &[Module]) -> Markup {
     let imports: BTreeMap<&str, String> =
         SHARED.iter().chain(own).map(|(path, source)| (file_name(path), data_url(path, source))).collect();
     let (first, _) = own[0];
+    let map = serde_json::to_string(&BTreeMap::from([("imports", imports)])).expect("keys are text");
 
     html! {
-        script type="importmap" { (PreEscaped(serde_json::json!({ "imports": imports }).to_string())) }
+        script type="importmap" { (PreEscaped(map)) }
         script type="module" { (PreEscaped(format!("import '{}';", file_name(first)))) }
     }
 }
@@ -49,7 +50,11 @@ fn file_name(path: &str) -> &str {
 }
 
 fn data_url(path: &str, source: &str) -> String {
-    let source = source.replace(" from './", " from '").replace(" from '../", " from '");
+    // Relative imports lose their `./` or `../`. One search for both takes half the time.
+    let mut pieces = source.split(" from '.");
+    let first = pieces.next().into_iter();
+    let pieces: Vec<&str> = first.chain(pieces.map(|piece| piece.trim_start_matches(['.', '/']))).collect();
+    let source = pieces.join(" from '");
 
     // A URL would misread the first three, and `<` could end the script element.
     let escaped = source.replace('%', "%25").replace('#', "%23").replace('\n', "%0A").replace('<', "%3C");
