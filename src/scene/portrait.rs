@@ -95,11 +95,12 @@ impl Portrait {
         };
 
         let term = last_term.map_or(String::new(), |term| format!(" (term {term})"));
+        let term_of_last = last_term.map_or(String::new(), |term| format!(" (the last of term {term})"));
         let entries = match last {
             Index::ZERO => "empty".into(),
             _ if last <= compacted => format!("empty after entry {last}{term}"),
             _ if last == compacted.next() => format!("entry {last}{term}"),
-            _ => format!("entries {} to {last}{term}", compacted.next()),
+            _ => format!("entries {} to {last}{term_of_last}", compacted.next()),
         };
         format!("Log: {entries}, committed {committed}, applied {}; {snapshot}", self.applied)
     }

@@ -167,8 +167,8 @@ table! {
             "{leader} became leader of term {term} by a vote of {node}, whose log was more up to date: it \
              ended with {own}, and that of {leader} with {theirs}"
         Strict VoteForWorseLog { node: NodeId, candidate: NodeId, term: Term, claimed: Entry, own: Entry }
-            "{node} voted for {candidate} in term {term}, whose log ended with {claimed}. Its own was more \
-             up to date, and ended with {own}"
+            "{node} voted for {candidate} in term {term}, whose log ended with {claimed}. When the request \
+             came, its own was more up to date, and ended with {own}"
         Strict ClaimedOtherLog { node: NodeId, claimed: Entry, own: Entry }
             "{node} asked for votes with a log up to {claimed}, but its log ends with {own}"
         Strict CommittedByCounting { node: NodeId, index: Index, earlier: Term, term: Term }
