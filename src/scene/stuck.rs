@@ -34,7 +34,7 @@ pub(crate) struct StuckNode {
     #[serde(skip)]
     pub(crate) is_up: bool,
     pub(crate) state: String,
-    /// `None` if it is down, or has all that it needs.
+    /// `None` if it is down, or has had all that it needs.
     pub(crate) waits_for: Option<String>,
     pub(crate) repeats: Vec<String>,
     pub(crate) last_change: Option<String>,
@@ -168,6 +168,8 @@ impl Cluster<'_> {
         let leader = leader.filter(|leader| leader.is_up() && leader.role() == Role::Leader);
 
         Some(match node.role() {
+            // It has had what it asks for.
+            Role::Candidate | Role::PreCandidate if node.unused_quorum.is_some() => return None,
             Role::Candidate | Role::PreCandidate => {
                 let recent = node.refusals.iter().filter(|(_, (time, _))| *time >= self.recent);
                 let refusals = recent.map(|(voter, (_, why))| format!("; {voter} refused: {why}"));
