@@ -90,8 +90,8 @@ pub(super) struct Problem {
     pub(super) title: String,
     /// The function that is most likely at fault, as in `ticker (raft.go:12)`.
     pub(super) suspect: Option<String>,
-    /// The line of source at that place.
-    pub(super) source: Option<String>,
+    /// The lines of source that show what it did.
+    pub(super) source: Vec<String>,
     /// What the course's tests make of it, if they were played.
     pub(super) prospect: Option<Prospect>,
     /// Its report.
@@ -118,7 +118,7 @@ impl Problem {
             seed,
             title: String::new(),
             suspect: None,
-            source: None,
+            source: Vec::new(),
             prospect: None,
             report,
             attachments: Vec::new(),
@@ -158,8 +158,8 @@ impl Problem {
         if let Some(suspect) = &self.suspect {
             text.whole(&format!("look first at: {suspect}"));
         }
-        if let Some(source) = &self.source {
-            text.paragraph(4, source);
+        for line in &self.source {
+            text.paragraph(4, line);
         }
         self.write_references(text, 0);
     }

@@ -21,7 +21,6 @@ use super::survey::Survey;
 use rules::OwnRule;
 use squall::check::Property;
 use squall::ids::NodeId;
-use squall::time::Time;
 use squall::trace::Body;
 
 /// A failing run, to be reported.
@@ -63,9 +62,9 @@ impl Finding<'_> {
         }
     }
 
-    /// When its likely cause happened: the first departure that may explain it, or else the failure itself.
-    pub(super) fn time_of_cause(&self) -> Time {
-        self.departures().first().map_or(self.failure.time(), |departure| departure.time)
+    /// Its likely cause: the first departure that may explain it.
+    pub(super) fn cause(&self) -> Option<&Event> {
+        self.departures().first().copied()
     }
 
     /// The term, index or server that the failure is about.

@@ -2,18 +2,18 @@
 
 use super::Lab;
 use super::conclusion::{Attachment, Problem};
+use super::event::Event;
 use super::finding::Finding;
 use super::hunt::{self, FailingSeed, Seen};
 use super::parts::name_of;
 use super::prints;
 use super::run::{self, Failure, Judging, Run};
 use super::survey::Harness;
-use super::text::seconds;
+use super::text::{seconds, server};
 use squall::cli::lab::{Part, Trouble};
 use squall::plan::Plan;
 use squall::report::{RunVerdict, shell_word};
 use squall::time::{Duration, Time};
-use std::ops::Range;
 
 /// How long the page of a run goes on after its problem, so that it shows the whole step.
 const PAGE_AFTER_PROBLEM: Duration = Duration::from_millis(1);
@@ -37,8 +37,7 @@ impl Lab<'_> {
         finding.write(&mut problem.report);
         problem.title = finding.title().into();
         problem.suspect = finding.suspect();
-        let source = problem.suspect.as_deref().and_then(|place| self.solution.places.source_at(place));
-        problem.source = source.map(str::to_owned);
+        problem.source = problem.suspect.as_deref().map_or(Vec::new(), |suspect| finding.lines_of(suspect));
 
         // A departure that has done no harm is nothing that the course could see.
         if !self.arguments.no_shrink && !matches!(failure, Failure::Departed(_)) {
@@ -48,7 +47,7 @@ impl Lab<'_> {
         }
 
         let stem = format!("{}-{seed}", problem.part);
-        let page = self.page(&problem, &run.script, finding.time_of_cause()..failure.time());
+        let page = self.page(&problem, &run.script, failure.time(), finding.cause());
         self.attach(&mut problem, "page", &format!("{stem}.html"), &page)?;
         self.attach(&mut problem, "prints", &format!("{stem}.txt"), &prints::all_prints(&run))?;
         Ok((problem, failure.verdict()))
@@ -62,7 +61,7 @@ impl Lab<'_> {
             let mut problem = Problem::of_missed(missed, self.text(), command);
 
             let file = format!("{}-{}-{}.html", problem.part, problem.seed, title.replace(' ', "-"));
-            let page = self.page(&problem, &missed.script, missed.example.time..missed.example.time);
+            let page = self.page(&problem, &missed.script, missed.example.time, None);
             self.attach(&mut problem, "page", &file, &page)?;
             problems.push(problem);
         }
@@ -78,7 +77,7 @@ impl Lab<'_> {
             let mut problem = Problem::of_warning(warning, self.text(), command);
 
             let file = format!("{}-{}-{}.html", problem.part, problem.seed, name.replace('/', "-"));
-            let page = self.page(&problem, &warning.script, warning.example.time..warning.example.time);
+            let page = self.page(&problem, &warning.script, warning.example.time, Some(&warning.example));
             self.attach(&mut problem, "page", &file, &page)?;
             problems.push(problem);
         }
@@ -120,20 +119,13 @@ impl Lab<'_> {
         Ok(run)
     }
 
-    /// The HTML page of a run. `span` goes from the cause, where the page opens, to the problem, just after
-    /// which it ends.
-    fn page(&self, problem: &Problem, script: &Plan, span: Range<Time>) -> String {
-        let duration = script.duration.min(span.end.since(Time::ZERO) + PAGE_AFTER_PROBLEM);
-        let mut about = format!("At {}: {}.", seconds(span.end), problem.title.trim_end_matches('.'));
-        if span.start < span.end {
-            about += &format!(" The page opens at its likely cause, at {}.", seconds(span.start));
-        }
-        if let Some(suspect) = &problem.suspect {
-            let source = self.solution.places.source_at(suspect).map(|line| format!(": `{line}`"));
-            about += &format!(" Look first at {suspect}{}.", source.unwrap_or_default());
-        }
-        about += &format!(" To repeat it: {}", problem.command);
-        self.terminal.page_at(&Plan { about, duration, ..script.clone() }, span.start)
+    /// The HTML page of a run that ends just after the time of its problem. It opens at the cause, if that is
+    /// known.
+    fn page(&self, problem: &Problem, script: &Plan, time: Time, cause: Option<&Event>) -> String {
+        let about = head_of_page(problem, time, cause);
+        let duration = script.duration.min(time.since(Time::ZERO) + PAGE_AFTER_PROBLEM);
+        let opening = cause.map_or(time, |cause| cause.time);
+        self.terminal.page_at(&Plan { about, duration, ..script.clone() }, opening)
     }
 
     /// Writes a file about a problem, unless it would be empty. The report lists it under `label`.
@@ -173,5 +165,47 @@ impl Lab<'_> {
             command += " --strict";
         }
         command
+    }
+}
+
+/// The text above a page: the problem at this time, its cause, the suspect, and the command.
+fn head_of_page(problem: &Problem, time: Time, cause: Option<&Event>) -> String {
+    let mut about = format!("At {}: {}.", seconds(time), problem.title.trim_end_matches('.'));
+
+    // The page has no record of most departures, so only this text tells of them.
+    if let Some(Event { time, node, text, .. }) = cause {
+        about += &format!(" The page opens at {}, where {} {text}.", seconds(*time), server(*node));
+    }
+    if let Some(suspect) = &problem.suspect {
+        let lines: Vec<String> = problem.source.iter().map(|line| format!(" `{line}`")).collect();
+        let colon = if lines.is_empty() { "" } else { ":" };
+        about += &format!(" Look first at {suspect}{colon}{}.", lines.join(","));
+    }
+    about + &format!(" To repeat it: {}", problem.command)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::text::Text;
+    use super::*;
+    use squall::ids::NodeId;
+
+    #[test]
+    fn the_head_of_a_page_has_the_cause_and_its_lines_of_source() {
+        let at = |seconds| Time::ZERO + Duration::from_secs(seconds);
+        let remark = "departure vote/vote-erased\t1\t0\t0\trule\tforgets its vote";
+        let cause = Event::read(at(1), NodeId(2), remark).expect("a remark");
+        let problem = Problem {
+            title: "two votes".into(),
+            suspect: Some("Beat (a.go:3)".into()),
+            source: vec!["a.go:5: rf.vote = -1".into()],
+            ..Problem::new(Part::Elections, 7, Text::new(80), "squall lab".into())
+        };
+
+        assert_eq!(
+            head_of_page(&problem, at(2), Some(&cause)),
+            "At 2.000s: two votes. The page opens at 1.000s, where S1 forgets its vote. Look first at Beat \
+             (a.go:3): `a.go:5: rf.vote = -1`. To repeat it: squall lab"
+        );
     }
 }

@@ -498,4 +498,8 @@ fn a_chase_brings_a_rival_to_a_server_that_has_erased_its_vote() {
     }
     let result = etcd("forgotten vote given again", "--part elections --seed 19 --no-shrink");
     assert_says(&result, 1, &["two votes", "some messages held back", "look first at: Beat ("]);
+
+    // The lines that erase the vote say more than the one that takes the lock.
+    let (_, summary) = result.1.split_once("look first at:").expect("a suspect");
+    assert!(summary.contains(": rf.oath.backed = 0") && !summary.contains("Lock()"), "{summary}");
 }

@@ -5,12 +5,15 @@
 
 use super::Finding;
 use super::rules::OwnRule;
-use crate::lab::event::{Area, CALLED_FROM, Event, Kind, function_of};
+use crate::lab::event::{Area, CALLED_FROM, Event, Kind, function_of, parts_of};
 use crate::lab::limits::flood_before;
 use squall::check::Property;
 
 /// Maximum number of calls of a panic in the suspect. The innermost are named.
 const MOST_CALLS: usize = 3;
+
+/// Maximum number of lines of source that are shown with the suspect.
+const MOST_LINES: usize = 3;
 
 /// A field of the solution, and the places that may have set it.
 pub(super) struct Assignments<'a> {
@@ -51,6 +54,25 @@ impl Finding<'_> {
             Some(stuck) => stuck.suspect(),
             None => self.suspect_of_rule().or_else(|| self.last_change()),
         }
+    }
+
+    /// The lines of source to show with the suspect. The place of a departure is mostly where the lock was
+    /// taken, so the few lines that may have set its field come in place of that one.
+    pub(in crate::lab) fn lines_of(&self, suspect: &str) -> Vec<String> {
+        let places = &self.solution.places;
+        let is_suspected = |departure: &&Event| self.place_of(departure).as_deref() == Some(suspect);
+        let departure = self.departures().into_iter().find(is_suspected);
+
+        if let Some(assignments) = departure.and_then(|departure| self.assignments_behind(departure))
+            && assignments.places.len() <= MOST_LINES
+        {
+            let numbered = |place: &str| {
+                let (_, file, line) = parts_of(place)?;
+                Some(format!("{file}:{line}: {}", places.source_at(place)?))
+            };
+            return assignments.places.into_iter().filter_map(numbered).collect();
+        }
+        Vec::from_iter(places.source_at(suspect).map(str::to_owned))
     }
 
     /// The save that has left something out, or the statement of a start that has overwritten it, if the
