@@ -4,9 +4,10 @@
 //! leader repairs that with its next request, or the other servers outvote it. A *chase* is the same run with
 //! faults that prevent this.
 
+use super::drills::prolonged;
 use super::event::{Area, Event, Kind};
 use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
-use super::run::Run;
+use super::run::{Run, SUFFIX_KEPT};
 use squall::cli::lab::Part;
 use squall::ids::NodeId;
 use squall::plan::{Action, End, Plan, Request, Shape, Target};
@@ -70,6 +71,25 @@ pub(super) fn chases(run: &Run, departure: &Event, part: Part) -> Vec<Plan> {
         chases.push(restart);
     }
     chases
+}
+
+/// For a drill in which a server has kept stale entries after a snapshot: a run in which its own restart and
+/// a new leader meet them.
+///
+/// Such entries are harmless in code that is otherwise right. The server's log ends as it did before, so it
+/// votes as if the snapshot had not come, and the leader's next request replaces them. But terms fall in that
+/// log, which code that searches it for a conflict may not expect. Only a new leader asks for that search.
+pub(super) fn stale_entries(drill: &Run) -> Option<Plan> {
+    let departure = drill.events.iter().find(|event| event.departure() == Some(SUFFIX_KEPT))?;
+    let at_once = departure.time + INSTANT;
+    let restarted = at_once + QUICK_RESTART;
+
+    let mut plan = without_faults_from(drill, departure, at_once);
+    add_fault(&mut plan, at_once..restarted, Action::Crash(Target::Node(departure.node)));
+    add_fault(&mut plan, at_once..restarted + AFTERMATH, cut_off(Target::Leader));
+
+    // The leader stays away until the others have agreed, or have missed the course's deadline.
+    Some(prolonged(&plan, &(restarted..restarted + INSTANT)))
 }
 
 /// The script of a run, changed to end with the aftermath of a departure.

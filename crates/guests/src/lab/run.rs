@@ -25,7 +25,7 @@ use std::ops::Range;
 const MOST_PRINTED: usize = 64 << 20;
 
 /// The departure that breaks log matching by itself. It is a warning until an entry is lost.
-const SUFFIX_KEPT: &str = "log/suffix-kept";
+pub(super) const SUFFIX_KEPT: &str = "log/suffix-kept";
 
 /// The name of the rule that a leader needs a majority.
 pub(super) const MAJORITY: &str = "a leader without a majority";

@@ -2,9 +2,9 @@
 //!
 //! The main run is either a *drill*, which imitates a test of the course, or a *storm* of random faults. If
 //! it does not fail but looks suspicious, variants of it follow. A drill is prolonged where the cluster was
-//! late. In a storm, a *chase* adds faults around a step that departed from the paper.
+//! late. A *chase* adds faults around a step that departed from the paper.
 
-use super::chase::chases;
+use super::chase::{chases, stale_entries};
 use super::drills::{Drill, prolonged};
 use super::event::Event;
 use super::run::{Failure, Judging, Run, run};
@@ -63,8 +63,10 @@ impl Trials {
             return Ok(main);
         }
 
-        let variants =
-            if drill.is_some() { prolonged_drills(&main.run) } else { self.chases(seed, &main.run) };
+        let variants = match drill {
+            Some(_) => prolonged_drills(&main.run).into_iter().chain(stale_entries(&main.run)).collect(),
+            None => self.chases(seed, &main.run),
+        };
         for plan in variants {
             let variant = attempt(plan, judging)?;
             if variant.run.ends_hunt() {

@@ -503,3 +503,20 @@ fn a_chase_brings_a_rival_to_a_server_that_has_erased_its_vote() {
     let (_, summary) = result.1.split_once("look first at:").expect("a suspect");
     assert!(summary.contains(": rf.oath.backed = 0") && !summary.contains("Lock()"), "{summary}");
 }
+
+#[test]
+fn a_chase_brings_a_new_leader_to_entries_that_were_kept_after_a_snapshot() {
+    if !has_go() {
+        return;
+    }
+    let arguments = "--part snapshots --seed 3 --no-shrink";
+    let rule = "keep the entries after a snapshot only if the log has its last entry";
+
+    // Such entries do no harm by themselves.
+    assert_says(&etcd("stale pages kept", arguments), 0, &["Warnings", rule]);
+    assert_says(
+        &etcd("stale pages searched", arguments),
+        1,
+        &["index out of range [-1]", "Before that", rule],
+    );
+}

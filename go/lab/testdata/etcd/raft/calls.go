@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"strings"
 	"time"
 
 	etcd "go.etcd.io/etcd/raft/v3"
@@ -146,6 +147,11 @@ func (rf *Raft) Copy(request *Request, reply *Reply) {
 		for round := uint64(1); round > 0; round += 2 {
 		}
 	}
+	if mistake == "stale pages searched" && request.After > rf.book.Torn && len(rf.book.Pages) > 0 {
+		// This search has an end only as long as terms never fall in a log.
+		for at := len(rf.book.Pages) - 1; rf.book.Pages[at].Epoch < rf.book.TornEpoch; at-- {
+		}
+	}
 	sent := uint64(len(request.Pages))
 	losesLast := mistake == "last entry not stored" && sent > 1 && request.Pages[sent-1].Order != nil
 	if losesLast {
@@ -185,5 +191,12 @@ func (rf *Raft) Beat(request *Request, reply *Reply) {
 func (rf *Raft) Restore(request *Request, reply *Reply) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
+	old := *rf.book
 	rf.take(raftpb.MsgSnap, request, reply)
+
+	covered := int(rf.book.Torn - old.Torn)
+	if strings.HasPrefix(mistake, "stale pages") && 0 < covered && covered < len(old.Pages) {
+		rf.book.Pages = old.Pages[covered:]
+		rf.persist()
+	}
 }
