@@ -58,6 +58,18 @@ func TestACandidateAnswersForWhatItSaysOfItsLog(t *testing.T) {
 	}
 }
 
+func TestACommitIndexIsDoubtedOnlyOnceSomethingWasApplied(t *testing.T) {
+	for applied, doubts := range map[int]int{0: 0, 1: 1} {
+		server := readableServer()
+		server.layout.Commit = parsePath("known")
+		server.commitWitness = commitWitness{highest: -1, appliedEarlier: applied}
+		server.confirmCommit()
+		if len(server.story.counts) != doubts {
+			t.Errorf("with index %d applied: %v", applied, server.story.counts)
+		}
+	}
+}
+
 func TestALogIsDoubtedIfStartPutsACommandInItsMiddle(t *testing.T) {
 	for laterTerm, doubts := range map[int]int{3: 0, 1: 1} {
 		leader := readableServer()
