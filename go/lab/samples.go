@@ -317,7 +317,7 @@ type samples struct {
 	leftovers *leftovers
 	// A server that has just been made.
 	fresh *sample
-	// The answers to servers that did not lead, since the last election.
+	// The answers to servers that did not lead, unless an election has proved them to be votes.
 	ballots []ballot
 }
 
@@ -404,7 +404,7 @@ func (m *member) hasApplied(command int) bool {
 	return slices.ContainsFunc(m.entries, func(applied entry) bool { return applied.command == command })
 }
 
-// Marks the samples of the ballots that are known to be votes, and forgets the others.
+// Marks the samples of the ballots that are known to be votes. The others stay for a later proof.
 func (c *cluster) sampleVotes(isVote func(ballot) bool) {
 	for _, vote := range c.samples.ballots {
 		if isVote(vote) {
@@ -412,7 +412,7 @@ func (c *cluster) sampleVotes(isVote func(ballot) bool) {
 			vote.calls.replies.add(vote.reply, isAgreeing, 1)
 		}
 	}
-	c.samples.ballots = nil
+	c.samples.ballots = slices.DeleteFunc(c.samples.ballots, isVote)
 }
 
 // Returns the position of the last command of the survey in a request's lists, if it has any.

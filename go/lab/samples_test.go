@@ -52,3 +52,17 @@ func TestAFlagHasItsValueExactlyWhereTheTruthHolds(t *testing.T) {
 		t.Errorf("samples of leaders alone give the flag %s", path)
 	}
 }
+
+func TestABallotThatNoLeaderProvesMayStillCountAsTheFirstOfItsTerm(t *testing.T) {
+	empty := func() *sample { return newSample(reflect.ValueOf(struct{}{})) }
+	c := &cluster{}
+	c.samples.ballots = []ballot{{calls: &callSamples{}, voter: empty(), reply: empty(), isFirst: true}}
+
+	c.sampleVotes(func(ballot) bool { return false })
+	for range 2 {
+		c.sampleVotes(func(vote ballot) bool { return vote.isFirst })
+	}
+	if len(c.samples.voters) != 1 {
+		t.Errorf("the ballot counts %d times", len(c.samples.voters))
+	}
+}
