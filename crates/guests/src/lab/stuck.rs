@@ -150,8 +150,9 @@ impl<'a> Stuck<'a> {
             return departure.departs_in(Area::Apply) && is_at_lagging_server;
         }
 
-        // An election begins afresh in each term, so earlier mistakes don't hinder it.
-        if !self.stall.had_leader {
+        // Without commands only a leader and its term are owed. An election begins afresh in each term, so
+        // earlier mistakes don't hinder it.
+        if !self.stall.had_leader || !self.has_commands() {
             return departure.departs_in(Area::Vote) && is_during_stall;
         }
 

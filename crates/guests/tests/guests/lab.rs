@@ -313,6 +313,16 @@ fn a_majority_owes_a_leader_and_agreement_while_others_are_away() {
 }
 
 #[test]
+fn a_server_that_ignores_a_later_term_is_named_and_not_its_leader() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("later leaders ignored", "--part elections --seeds 0..8 --no-shrink");
+    let words = ["no leader that all follow", "Before that", "but stays in term", "look first at: Beat ("];
+    assert_says(&result, 3, &words);
+}
+
+#[test]
 fn the_demands_of_the_course_are_named_as_such() {
     if !has_go() {
         return;

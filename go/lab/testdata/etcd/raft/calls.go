@@ -107,6 +107,9 @@ func (rf *Raft) take(kind raftpb.MessageType, request *Request, reply *Reply) {
 	if kind == raftpb.MsgSnap {
 		message.Snapshot = rf.snapshot(request.After, request.AfterEpoch, request.Image)
 	}
+	if mistake == "later leaders ignored" && kind != raftpb.MsgVote && request.Epoch > rf.oath.epoch {
+		return
+	}
 	must(rf.node.Step(message))
 	answer := rf.advance(!(mistake == "entries not saved" && kind == raftpb.MsgApp))
 	*reply = Reply{answer.Reject || answer.Type == 0, answer.Type, answer.Term, answer.Index,
