@@ -71,7 +71,7 @@ impl Prospect {
         }
         format!(
             "Hardly: this is a real bug, but in Squall's imitation the nearest test, `{test}`, passes \
-             {runs}, and {} pass once. It may still fail now and then.",
+             {runs}, as does one run of {}. It may still fail now and then.",
             counted(self.others, "other test")
         )
     }

@@ -31,7 +31,7 @@ const CALL: Duration = Duration::from_micros(30);
 /// The harness calls `Make` within this time.
 const BOOT: Duration = Duration::from_millis(3);
 
-/// This many bytes of messages are as much work as a record.
+/// This many bytes of messages or prints are as much work as a record.
 const BYTES_PER_WORK: u64 = 80;
 
 /// The harness reads only positive numbers as commands. These can't be taken for indexes either.
@@ -118,6 +118,29 @@ struct Sight {
 }
 
 impl Sight {
+    /// Takes what a server has printed, or what its harness has told.
+    fn take_note(&mut self, time: Time, node: NodeId, topic: Topic, text: &[u8]) {
+        if matches!(topic, Topic::Printed) {
+            self.work += text.len() as u64 / BYTES_PER_WORK;
+        }
+        if !matches!(topic, Topic::Remark) {
+            return;
+        }
+        let Some(event) = Event::read(time, node, &String::from_utf8_lossy(text)) else {
+            return;
+        };
+
+        match event.kind {
+            Kind::Count(Count::Applied) => self.apply(node, event.number(), event.last_index),
+            Kind::Count(Count::Installed) => self.install(node, event.number(), event.last_index == 1),
+            Kind::Count(Count::Answered) => {
+                self.answers += 1;
+                self.answer = (event.last_index == 1).then_some(event.number());
+            }
+            _ => {}
+        }
+    }
+
     /// Takes a command from a server's `applyCh`.
     fn apply(&mut self, node: NodeId, index: u64, command: u64) {
         let last = self.applied.entry(node).or_default();
@@ -158,22 +181,7 @@ impl Observer for Sight {
     }
 
     fn noted(&mut self, note: &Note<'_>) {
-        if !matches!(note.topic, Topic::Remark) {
-            return;
-        }
-        let Some(event) = Event::read(note.time, note.node, &String::from_utf8_lossy(note.text)) else {
-            return;
-        };
-
-        match event.kind {
-            Kind::Count(Count::Applied) => self.apply(note.node, event.number(), event.last_index),
-            Kind::Count(Count::Installed) => self.install(note.node, event.number(), event.last_index == 1),
-            Kind::Count(Count::Answered) => {
-                self.answers += 1;
-                self.answer = (event.last_index == 1).then_some(event.number());
-            }
-            _ => {}
-        }
+        self.take_note(note.time, note.node, note.topic, note.text);
     }
 
     fn is_done(&self) -> bool {
@@ -433,6 +441,14 @@ impl Tester<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn what_a_solution_prints_counts_as_work() {
+        let text = [b'x'; 10 * BYTES_PER_WORK as usize];
+        let mut sight = Sight { most_work: 10, ..Sight::default() };
+        sight.take_note(Time::ZERO, NodeId(1), Topic::Printed, &text);
+        assert!(sight.is_done());
+    }
 
     #[test]
     fn the_tester_sees_gaps_and_other_commands_and_repeats_only_where_they_are_forbidden() {
