@@ -54,11 +54,11 @@ impl Places {
     }
 
     /// The line of source at the first function of a place, without its indentation; `None` for one that only
-    /// takes a lock, since that shows nothing.
+    /// takes a lock or begins a function, since that shows nothing.
     pub(in crate::lab) fn source_at(&self, place: &str) -> Option<&str> {
         let (_, file, line) = parts_of(place)?;
         let source = self.lines.get(file)?.get(line.checked_sub(1)?)?.trim();
-        (!source.contains("Lock()")).then_some(source)
+        (!source.contains("Lock()") && !source.starts_with("func ")).then_some(source)
     }
 
     /// The function that encodes the persistent state, or else the first that handles it.
