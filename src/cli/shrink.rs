@@ -16,6 +16,7 @@ use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{Shrink, Shrunk};
 use squall_fuzzer::runner;
 use squall_fuzzer::runner::shrunk;
+use squall_judges::report::format::{counted, short};
 use squall_judges::report::shell_word;
 use squall_language::adapters::command_in;
 use squall_language::scenario::vocabulary::Language;
@@ -131,6 +132,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         )),
     })?;
 
+    output.diagnose(&format_args!("shrinking {from}, which fails by: {}", failing.failure.signature));
     let watch = Stopwatch::start();
     let is_process = command_in(plan.cluster.implementation.name()).is_some();
     let time = arguments.time.or((is_process && arguments.runs.is_none()).then_some(TIME_FOR_PROCESS));
@@ -159,15 +161,30 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         return Err(trouble.into());
     }
 
+    let sizes = format!("from {}\n  to {}", size(&failing.script), size(&smallest));
     output.print_or_write(&failing.shrunk_text(smallest, failure), arguments.out.as_deref())?;
     let more = match unfinished {
         true if is_late() => "; it may get smaller with more time",
         true => "; it may get smaller with more --runs",
         false => "",
     };
-    let runs = if runs == 1 { "1 run".to_owned() } else { format!("{runs} runs") };
-    output.diagnose(&format_args!("shrunk in {runs}{more}"));
+    output.diagnose(&format_args!("shrunk in {}{more}\n  {sizes}", counted(runs, "run")));
+    output.diagnose(&match &arguments.out {
+        Some(out) => format!("wrote {}", out.display()),
+        None => "the scenario went to standard output; --out FILE writes it to a file".into(),
+    });
     Ok(Status::Held)
+}
+
+/// The parts of a script that shrinking reduces, such as `2 faults, 3 nodes, 1 client and 1.50s`.
+fn size(script: &Plan) -> String {
+    format!(
+        "{}, {}, {} and {}",
+        counted(script.faults.len() as u64, "fault"),
+        counted(script.cluster.nodes().into(), "node"),
+        counted(script.clients.as_ref().map_or(0, |clients| clients.count.into()), "client"),
+        short(script.duration)
+    )
 }
 
 /// Whether the file was written by `squall shrink`, so that it can be shrunk further in place.

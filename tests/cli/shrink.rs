@@ -33,7 +33,10 @@ fn what_fails_is_shrunk_to_a_scenario_that_fails() {
     let out = folder.path().join("small.ron").display().to_string();
     let output = squall(["shrink", &name, "--out", &out]);
     exits(&output, 0);
-    assert!(stderr(&output).contains("shrunk in "), "{}", stderr(&output));
+    let told = stderr(&output);
+    assert!(told.starts_with(&format!("shrinking {name}, which fails by: term and vote\n")), "{told}");
+    assert!(told.contains("shrunk in ") && told.contains(" faults, 5 nodes, "), "{told}");
+    assert!(told.contains("\n  to 0 faults, ") && told.ends_with(&format!("wrote {out}\n")), "{told}");
     let text = fs::read_to_string(&out).expect("written");
     assert!(text.contains("// It fails by: term and vote."), "{text}");
     assert!(text.contains("has written no vote"), "the story is told: {text}");
@@ -43,7 +46,9 @@ fn what_fails_is_shrunk_to_a_scenario_that_fails() {
     let output = squall(["run", &out]);
     exits(&output, 1);
     assert!(text.contains(digest(&stdout(&output))), "{text}");
-    assert_eq!(stdout(&squall(["shrink", &out])).matches("do:").count(), text.matches("do:").count());
+    let piped = squall(["shrink", &out]);
+    assert_eq!(stdout(&piped).matches("do:").count(), text.matches("do:").count());
+    assert!(stderr(&piped).contains("went to standard output; --out FILE"), "{}", stderr(&piped));
 }
 
 /// Clients ask twice, and in sessions, only where it matters.
