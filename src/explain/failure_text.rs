@@ -5,7 +5,7 @@ use super::failures::{Concern, Failed, What, awaited_members};
 use super::periods::{self, Kind, Period, total};
 use super::words;
 use crate::render::page::{BAD, FAINT, ODD, Page};
-use crate::render::text::blamed_faults;
+use crate::render::text::{blamed_faults, cold_start};
 use crate::scene::order_behind;
 use anstyle::Style;
 use squall_core::check::Verdict;
@@ -141,6 +141,7 @@ impl Page<'_> {
         if answer.is_finding {
             return;
         }
+        cold_start(expected, answer.report).iter().for_each(|hint| self.paragraph(hint, ODD));
 
         // The members at the end depend on the last change that failed. Earlier ones may be made up for.
         let awaited = match expected.expectation {

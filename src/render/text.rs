@@ -23,6 +23,7 @@ pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
 pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name, share_done};
 pub(crate) use effects::idle;
+pub(crate) use expected::cold_start;
 pub(crate) use liveness::not_judged;
 pub(crate) use outages::{blamed_faults, failed_operations};
 use squall_core::check::{Check, Verdict, Violation};

@@ -5,8 +5,9 @@ use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, WIDE};
 use anstyle::Style;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Event, Expectation};
-use squall_judges::report::format::{count, wrap};
-use squall_judges::report::{ExtendedReport, Judgement};
+use squall_core::time::Time;
+use squall_judges::report::format::{count, moment, wrap};
+use squall_judges::report::{Expected, ExtendedReport, Judgement};
 
 /// Width of the column of expectations, in narrow and wide terminals.
 const TEXT: (usize, usize) = (34, 54);
@@ -52,9 +53,41 @@ impl Page<'_> {
             };
             self.alert(style, title, "");
             self.paragraph(&format!("{}: {}", expected.text, expected.why), Style::new());
+            cold_start(expected, report).iter().for_each(|hint| self.paragraph(hint, ODD));
             difference(place, report).iter().for_each(|note| self.paragraph(note, FAINT));
         }
     }
+}
+
+/// A hint for an expectation about service that failed while the cluster was starting, before any fault.
+pub(crate) fn cold_start(expected: &Expected, report: &ExtendedReport) -> Option<String> {
+    let has_span = matches!(
+        expected.expectation,
+        Expectation::Downtime { .. }
+            | Expectation::Availability { .. }
+            | Expectation::AvailabilityFor { .. }
+            | Expectation::Latency { .. }
+    );
+    if !has_span || expected.verdict != Judgement::Failed {
+        return None;
+    }
+
+    let place = report.expectations.iter().position(|other| other == expected)?;
+    let (from, to) = report.shortfall(place).filter(|shortfall| !shortfall.is_absence)?.period;
+    let first = report.outages.first().filter(|first| first.from == Time::ZERO && first.leader.is_none())?;
+    let elected = first.from + first.length;
+
+    // Clients may take a while to find the first leader. But a failure that goes on for longer than they had
+    // to wait for it has another cause.
+    let is_start = from < elected && to <= elected + first.length && first.length < report.simulated;
+    let has_fault = report.faults.iter().filter_map(|fault| fault.from_ns).any(|begin| begin < to.nanos());
+    (is_start && !has_fault).then(|| {
+        format!(
+            "That is the cold start: the first leader was elected at {}. To leave it out, give `clients` a \
+             later `start`, or give the expectation a `during: Between(..)` that begins later.",
+            moment(elected)
+        )
+    })
 }
 
 /// How the figure of the expectation at this place differs from a similar one in the report, if it does.
