@@ -1,20 +1,41 @@
 //! The results of a plan over some seeds, and whether they are better than those of another plan.
 //!
 //! **A change helps only if it clearly does.** Over the same seeds its outages have to be shorter by more
-//! than luck explains, and nothing else may get worse.
+//! than luck explains, and nothing else may get worse. Or it has to *cure* a scenario that fails.
 //!
 //! [`Pairs`] compares an old and a new figure seed by seed. Its `rose` and `fell` are significance tests,
 //! which take the least change that counts and the accepted chance of error.
 
-use super::Trial;
+use super::{FEW_SEEDS, Trial};
 use crate::render::paired::{ERROR, Pairs};
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
 use squall_core::time::Duration;
 use squall_judges::report::Report;
+use squall_judges::report::format::counted;
 
 /// A saving below this share of the downtime is not worth a change.
 const WORTH: f64 = 0.02;
+
+/// A cure leaves at most one in this many of the failed runs.
+const FAILURES_PER_REMAINING_ONE: usize = 10;
+
+/// The runs of a plan that did not pass.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub(super) struct Failures {
+    pub(super) failed: u64,
+    /// Number of all runs.
+    pub(super) runs: u64,
+    /// Why the first of them did not pass.
+    pub(super) reason: String,
+}
+
+impl Failures {
+    /// Their share and their reason, to follow "fails in".
+    pub(super) fn words(&self) -> String {
+        format!("{} of {}: {}", self.failed, counted(self.runs, "run"), self.reason)
+    }
+}
 
 /// The means of some runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -116,6 +137,29 @@ impl Runs {
         self.failures.len() > present.failures.len()
     }
 
+    /// The runs that did not pass; `None` if all did.
+    pub(super) fn that_failed(&self) -> Option<Failures> {
+        let reason = self.failures.first()?.clone();
+        Some(Failures { failed: self.failures.len() as u64, runs: self.unserved.len() as u64, reason })
+    }
+
+    /// Whether hardly any of the failures of the `present` runs are left in these first runs.
+    pub(super) fn may_cure(&self, present: &Self) -> bool {
+        let are_gone = self.failures.len() * FAILURES_PER_REMAINING_ONE <= present.failures.len();
+        !present.failures.is_empty() && are_gone && !self.are_spared_faults(present)
+    }
+
+    /// The same, beyond luck. Five runs that all turn from failing to passing are luck in one case of 32.
+    pub(super) fn cures(&self, present: &Self) -> bool {
+        present.failures.len() as u64 >= FEW_SEEDS && self.may_cure(present)
+    }
+
+    /// Whether more scripted faults never began than in the `present` runs. These runs then had less to cope
+    /// with, and prove nothing.
+    pub(super) fn are_spared_faults(&self, present: &Self) -> bool {
+        Pairs::new(&present.skipped, &self.skipped).difference() > 0.5
+    }
+
     /// 95 % confidence interval for the downtime saved against `present`, over the same seeds, in
     /// nanoseconds.
     pub fn spared(&self, present: &Self) -> Option<Interval> {
@@ -157,6 +201,18 @@ mod tests {
             runs.push(&Trial { unserved: unserved + seed % 3, ..figures.clone() });
         }
         runs
+    }
+
+    #[test]
+    fn a_cure_ends_the_failures_without_sparing_the_runs_their_faults() {
+        let present = runs(1_000, &Trial { failure: Some("too slow".into()), ..Trial::default() });
+        let passing = runs(2_000, &Trial::default());
+        assert!(passing.cures(&present));
+        assert!(!present.cures(&present) && !passing.cures(&passing));
+        assert!(!runs(500, &Trial { skipped: 1, ..Trial::default() }).cures(&present));
+
+        let seldom_failing = Runs { failures: vec!["too slow".into()], ..present };
+        assert!(passing.may_cure(&seldom_failing) && !passing.cures(&seldom_failing));
     }
 
     #[test]

@@ -26,6 +26,11 @@ const ROOM: usize = 90;
 const TRADE: &str = "That is a trade, and those stalls are assumed. First count your leader's pauses and syncs \
                      of over a second in a day, and give that number to `squall advise --stalls`.";
 
+/// Follows that for a real system, for which `squall advise` has figures of its own.
+const BEFORE_ROLLOUT: &str = "Its figures differ from these: it simulates which stalls depose a leader, while \
+                              these count all that could. If your machines may stall more often, keep your \
+                              timers. Otherwise:";
+
 /// The results of all trials.
 pub(crate) struct Help {
     seeds: u64,
@@ -127,7 +132,11 @@ impl Page<'_> {
             let style = if ranking.goal.must_pass && !trials.always_pass() { ODD } else { GOOD };
             self.paragraph(&format!("{}. With {name}: {effect}. Price: {price}.", place + 1), style);
             if remedy.price.shortens_timeouts() {
-                self.paragraph(TRADE, ODD);
+                let has_rollout = rollouts[*place].is_some();
+                self.paragraph(
+                    &if has_rollout { format!("{TRADE} {BEFORE_ROLLOUT}") } else { TRADE.into() },
+                    ODD,
+                );
             }
             if let Some(rollout) = &rollouts[*place] {
                 rollout.fill(self);

@@ -3,14 +3,15 @@
 //! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system, `tools`
 //! what reaches the servers, and `members` who they are. For each server a function of `systems` takes what
 //! Squall can simulate, with the defaults of its `release`. `draft` writes the scenario, with the `places`
-//! and `patterns` for advice in these files or their `mounts`. Only values that were taken and the names of
-//! files are ever printed: configurations hold secrets.
+//! and `patterns` for advice in these files or their `mounts`, and a note on unknown `images`. Only values
+//! that were taken and the names of files are ever printed: configurations hold secrets.
 //!
 //! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
 //! refuses is refused.
 
 mod detect;
 mod draft;
+mod images;
 mod members;
 mod mounts;
 mod patterns;
@@ -67,13 +68,18 @@ pub(crate) fn scenario(
     let members = members::members(&mut settings, system)?;
 
     let mut servers = Vec::new();
+    let mut has_own_image = false;
     for member in &members {
         settings.choose(&member.parts);
+        has_own_image |= images::is_own(system, settings.of_member(&member.parts));
         servers.push(systems::server(system, &reading, &mut settings)?);
     }
     let mut written_as = places::written_as(system, &reading, &members, &settings);
     if servers.iter().any(|server| server.predates_pre_vote) {
         written_as.insert(0, spelling::NO_PRE_VOTE.into());
+    }
+    if has_own_image {
+        written_as.insert(0, spelling::OWN_IMAGE.into());
     }
     warn_of_other_files(&mut settings, files, system, &members);
     let servers = Vec::from_iter(members.into_iter().zip(servers));

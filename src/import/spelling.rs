@@ -5,7 +5,8 @@
 //! user's files, in `written_as`. Otherwise the usual ones count.
 //!
 //! There a pattern may begin with a line that names its place, such as `# in compose.yml:4`. An item such as
-//! `# read by Compose` names the [`Tool`], and [`NO_PRE_VOTE`] rules that setting out.
+//! `# read by Compose` names the [`Tool`], [`NO_PRE_VOTE`] rules that setting out, and [`OWN_IMAGE`] says
+//! that the files may not have all settings.
 
 use super::Tool;
 use serde::Serialize;
@@ -20,6 +21,9 @@ const TOOL_MARK: &str = "# read by ";
 
 /// The item of `written_as` for a release that has no pre-vote.
 pub(super) const NO_PRE_VOTE: &str = "# a release without pre-vote";
+
+/// The item of `written_as` for servers whose image is the user's own.
+pub(super) const OWN_IMAGE: &str = "# an image of your own";
 
 /// Lines of configuration, and where they go.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -151,6 +155,11 @@ pub(crate) fn tool(patterns: &[String]) -> Option<&'static Tool> {
 /// Whether a scenario's patterns say that its release has no pre-vote.
 pub(crate) fn predate_pre_vote(patterns: &[String]) -> bool {
     patterns.iter().any(|pattern| pattern == NO_PRE_VOTE)
+}
+
+/// Whether a scenario's patterns say that its servers run an image of the user's own.
+pub(crate) fn name_own_image(patterns: &[String]) -> bool {
+    patterns.iter().any(|pattern| pattern == OWN_IMAGE)
 }
 
 /// A pattern with its place.

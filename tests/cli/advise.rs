@@ -444,3 +444,90 @@ fn remedies_are_accepted_by_the_system_and_by_check() {
         "a round trip and a flush take longer"
     );
 }
+
+/// What a command prints about a scenario, as one line.
+fn answer(command: &str, scenario: &str, more: &[&str]) -> String {
+    let (_folder, file) = written(scenario);
+    stdout(&squall([&[command, &file], more].concat())).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+const FEWEST_SEEDS: [&str; 3] = ["--seeds", "0..10", "--quiet"];
+
+/// An etcd that has to fail over faster than its default timers allow.
+const IMPATIENT: &str = r#"(format: 1, name: "impatient", duration: "8s", cluster: (like: Etcd, voters: 3),
+    clients: (count: 1, arrival: OpenLoop(rate: 20)),
+    faults: [(id: "cut", at: "4s", do: Crash(Leader))], expect: [LeaderWithin(bound: "880ms", after: Fault("cut"))])"#;
+
+#[test]
+fn advice_names_an_expectation_that_fails_and_warns_before_it_undoes_a_remedy() {
+    let advice = answer("advise", IMPATIENT, &FEWEST_SEEDS);
+    assert!(advice.contains("the scenario fails in 10 of 10 runs: LeaderWithin("), "{advice}");
+    assert!(advice.contains("It passes with timeouts of 500ms-1s, but those cause"), "{advice}");
+
+    let folder = tempfile::tempdir().expect("a folder");
+    let out = folder.path().join("cured.ron").display().to_string();
+    let explanation = answer("explain", IMPATIENT, &["--trials", "10", "--out", &out]);
+    assert!(explanation.contains("Its figures differ from these: it simulates"), "{explanation}");
+
+    let advice = answer("advise", &std::fs::read_to_string(out).expect("a remedy"), &FEWEST_SEEDS);
+    let (before_steps, _) = advice.split_once("--election-timeout=").expect("other timers");
+    assert!(
+        before_steps.contains("With your timers the scenario passes, but with these it fails"),
+        "{advice}"
+    );
+}
+
+#[test]
+fn a_change_that_makes_the_scenario_pass_is_advised_although_outages_get_no_shorter() {
+    let pause = r#"(format: 1, name: "pause", duration: "5s", cluster: (voters: 3, first_leader: 1), clients: (count: 1),
+        faults: [(at: "3s", for: "400ms", do: Pause(Leader))], expect: [LeaderChanges(at_most: 0, during: Run)])"#;
+    let advice = answer("advise", pause, &FEWEST_SEEDS);
+    assert!(advice.contains("Recommended: election timeouts from 750ms"), "{advice}");
+    assert!(!advice.contains("still fails"), "{advice}");
+
+    let crash = pause.replace(r#"for: "400ms", do: Pause"#, "do: Crash").replace("\"5s\"", "\"8s\"");
+    let advice = answer("advise", &crash, &FEWEST_SEEDS);
+    assert!(advice.contains("The scenario still fails in 10 of 10 runs: LeaderChanges("), "{advice}");
+}
+
+#[test]
+fn a_downtime_that_is_the_cold_start_says_how_to_leave_it_out() {
+    let cold = r#"(format: 1, name: "cold", duration: "2s", cluster: (voters: 3),
+        clients: (count: 1), expect: [Downtime(at_most: "100ms")])"#;
+    for text in [answer("run", cold, &[]), answer("explain", cold, &["--trials", "0"])] {
+        assert!(text.contains("That is the cold start: the first leader was elected at "), "{text}");
+    }
+
+    for (old, new) in
+        [("count: 1", r#"count: 1, start: "1s""#), (")])", r#", during: Between("1s", "2s"))])"#)]
+    {
+        let (_folder, file) = written(cold.replace(old, new));
+        exits(&squall(["run", &file]), 0);
+    }
+
+    // A later `start` would only hide a fault that delays the first leader.
+    let delayed =
+        cold.replace("expect:", r#"faults: [(at: "1ms", for: "1s", do: Crash(Majority))], expect:"#);
+    let text = answer("run", &delayed, &[]);
+    assert!(text.contains("Expectation failed") && !text.contains("That is the cold start"), "{text}");
+}
+
+#[test]
+fn advice_for_an_image_of_the_users_own_says_what_it_assumes_of_that_image() {
+    let advice = |image: &str, stalls: &str| {
+        let (_folder, file) = written(format!(
+            "services:\n  proxy:\n    build: proxy\n  a:\n    {image}\n    environment:\n      \
+             ETCD_INITIAL_CLUSTER: a=http://a:2380,b=http://b:2380,c=http://c:2380\n"
+        ));
+        let more = [&FEWEST_SEEDS[..], &["--calm", "--stalls", stalls]].concat();
+        answer("advise", &stdout(&squall(["from", &file])), &more)
+    };
+
+    let assumption = "Assumed: your own image adds no settings";
+    for (image, stalls) in [("build: .", "5"), ("build: {context: .}", "1"), ("image: acme/etcd:1", "5")] {
+        let text = advice(image, stalls);
+        assert!(text.split("ETCD_").next().is_some_and(|before| before.contains(assumption)), "{text}");
+    }
+    let text = advice("image: quay.io/coreos/etcd:v3.5.0", "5");
+    assert!(text.contains("ETCD_ELECTION_TIMEOUT") && !text.contains(assumption), "{text}");
+}

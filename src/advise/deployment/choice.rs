@@ -1,16 +1,17 @@
 //! One choice of timers for a real system: how it is measured, what rules it out, and which choice is best.
 //!
 //! A choice *suits* if nothing rules it out, and the [`Stalls`] of real machines cause at most one needless
-//! election a day with it. The best is the one that suits and fails over fastest, with two exceptions. Timers
-//! that clearly shorten the scenario's outages go first, and present timers that suit are not changed for a
-//! small gain.
+//! election a day with it. The best is the one that suits and fails over fastest, with three exceptions.
+//! Timers with which the scenario passes go first, then timers that clearly shorten its outages. Present
+//! timers that suit are not changed for a small gain.
 
 use super::deployable::{Stage, timers_differ};
 use super::fragility::Fragility;
 use super::stalls::{Stalls, TOLERATED};
+use crate::advise::runs::Failures;
 use crate::advise::timers::calm_trials::{crash, failover_time, horizon};
 use crate::advise::validity::new_warning;
-use crate::advise::{Laboratory, Setting};
+use crate::advise::{FEW_SEEDS, Laboratory, Setting};
 use serde::Serialize;
 use squall_core::plan::{Arrival, Clients, Plan, System};
 use squall_core::statistics::Interval;
@@ -51,6 +52,11 @@ pub(super) struct Choice {
     pub(super) ruled_out: Option<String>,
     /// The mean outages in a run of the scenario, if they are clearly shorter than with the present timers.
     pub(super) shorter_outages_ns: Option<u64>,
+    /// The runs of the scenario that fail with it.
+    pub(super) failures: Option<Failures>,
+    /// Whether the scenario was run with it, met its faults, and always passed.
+    #[serde(skip)]
+    pub(super) always_passes: bool,
 }
 
 impl Choice {
@@ -98,6 +104,8 @@ impl Choice {
             outages_ns: None,
             ruled_out,
             shorter_outages_ns: None,
+            failures: None,
+            always_passes: false,
         };
 
         if choice.suits() {
@@ -109,6 +117,11 @@ impl Choice {
     /// Whether these timers may be advised.
     pub(super) fn suits(&self) -> bool {
         self.ruled_out.is_none() && self.needless_per_day <= TOLERATED
+    }
+
+    /// Whether the scenario fails with these timers too often for a pass with others to be luck.
+    pub(super) fn clearly_fails(&self) -> bool {
+        self.failures.as_ref().is_some_and(|failures| failures.failed >= FEW_SEEDS)
     }
 }
 
@@ -179,11 +192,20 @@ fn with_late_load(mut plan: Plan) -> Plan {
 }
 
 /// The index of the choice to advise; `None` if no choice suits. `choices` has the shortest timers first.
+pub(super) fn best(choices: &[Choice]) -> Option<usize> {
+    let best = best_of(choices, Choice::suits)?;
+    if !choices[best].clearly_fails() {
+        return Some(best);
+    }
+    best_of(choices, |choice| choice.suits() && choice.always_passes).or(Some(best))
+}
+
+/// The index of the best of the choices that are suitable, whether or not the scenario passes with it.
 ///
 /// Say all choices suit, none shortens the outages, and the present timers fail over in 1 s. They give way to
 /// timers that take 0.7 s, but not to timers that take 0.8 s.
-pub(super) fn best(choices: &[Choice]) -> Option<usize> {
-    let suitable = || (0..choices.len()).filter(|&index| choices[index].suits());
+fn best_of(choices: &[Choice], is_suitable: fn(&Choice) -> bool) -> Option<usize> {
+    let suitable = || (0..choices.len()).filter(|&index| is_suitable(&choices[index]));
     let fastest = suitable().min_by_key(|&index| choices[index].failover_ns)?;
     let most_helpful = suitable()
         .filter(|&index| choices[index].shorter_outages_ns.is_some())
@@ -255,6 +277,8 @@ mod tests {
             outages_ns: None,
             ruled_out: None,
             shorter_outages_ns: None,
+            failures: None,
+            always_passes: false,
         }
     }
 
@@ -274,6 +298,17 @@ mod tests {
         let refused = Choice { ruled_out: Some("no".into()), ..choice(200) };
         assert_eq!(best(&[fragile(), refused, choice(300), choice(400)]), Some(2));
         assert_eq!(best(&[fragile()]), None);
+    }
+
+    #[test]
+    fn timers_with_which_the_scenario_passes_go_first_if_they_suit() {
+        let failures = |failed| Some(Failures { failed, runs: 40, reason: String::new() });
+        let failing = |failed| Choice { failures: failures(failed), ..present(100) };
+        let passing = |failover_ns| Choice { always_passes: true, ..choice(failover_ns) };
+        assert_eq!(best(&[failing(40), choice(150), passing(200), passing(300)]), Some(2));
+        assert_eq!(best(&[passing(90), failing(40)]), Some(0));
+        assert_eq!(best(&[failing(1), passing(200)]), Some(0), "that may be luck");
+        assert_eq!(best(&[Choice { needless_per_day: 2.0, ..passing(50) }, failing(40)]), Some(1));
     }
 
     #[test]

@@ -5,9 +5,9 @@
 //! 1. If pre-vote is off and clearly helps in the scenario, it is turned on for all that follows.
 //! 2. Each of the system's usual timers near the present ones becomes a [`Choice`]. Trials show its time to
 //!    fail over, and the needless elections a day that the [`Stalls`] of real machines cause with it.
-//! 3. The scenario's own faults can rule shorter timers out, and can call for longer ones
-//!    (`deployment_runs`).
-//! 4. **The advice is the fastest choice with at most one needless election a day**; `deployment_choice` has
+//! 3. The scenario's own faults and expectations can rule shorter timers out, and can call for longer ones
+//!    (`runs`).
+//! 4. **The advice is the fastest choice with at most one needless election a day**; `choice` has
 //!    the exceptions. A [`Rollout`] is the way to the advised settings.
 //!
 //! A [`Laboratory`] makes the runs. Functions that take one return `None` if its runs were interrupted.
@@ -90,6 +90,9 @@ pub(crate) struct Deployment {
     /// Whether that is because the release has none.
     #[serde(skip)]
     predates_pre_vote: bool,
+    /// Whether the servers run an image whose content is not known.
+    #[serde(skip)]
+    has_own_image: bool,
     /// Whether members have different timers at present.
     timers_differ: bool,
     /// The timers that were tried, the shortest first. The present ones are among them.
@@ -127,7 +130,8 @@ impl Deployment {
         for variant in &variants {
             choices.push(Choice::measure(variant, &plan, system, stalls, seeds, laboratory)?);
         }
-        if has_faults {
+        let has_expectations = !is_calm && !original.expectations.is_empty();
+        if has_faults || has_expectations {
             if let Some(best) = best(&choices) {
                 first_answer(choices[best].setting);
             }
@@ -162,6 +166,7 @@ impl Deployment {
             adds_pre_vote,
             lacks_pre_vote: !has_pre_vote(&plan),
             predates_pre_vote: spelling::predate_pre_vote(&plan.extras.written_as),
+            has_own_image: spelling::name_own_image(&plan.extras.written_as),
             timers_differ: deployable::timers_differ(&plan),
             choices,
         })

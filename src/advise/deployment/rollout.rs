@@ -36,6 +36,9 @@ pub(crate) struct Rollout {
     /// Whether that includes the restart of the servers.
     #[serde(skip)]
     pub(super) tool_restarts: bool,
+    /// Whether the servers run an image whose content is not known.
+    #[serde(skip)]
+    pub(super) has_own_image: bool,
     /// The lines of configuration of each step; empty if no way has held. All members get one step before any
     /// gets the next.
     pub(super) steps: Vec<Vec<String>>,
@@ -80,6 +83,7 @@ impl Rollout {
             at_once: goal.edits_from(plan, system),
             apply: tool.map(|tool| tool.how_to_apply(system)),
             tool_restarts: tool.is_some_and(|tool| tool.restarts_servers),
+            has_own_image: spelling::name_own_image(&plan.extras.written_as),
             steps: Vec::new(),
             edits: Vec::new(),
             objection: None,

@@ -10,9 +10,17 @@ use crate::render::page::{Block, ODD, Page, TITLE};
 use anstyle::Style;
 use squall_core::plan::System;
 
+/// Stands beside any advice for servers whose image Squall can't see into.
+pub(super) const OWN_IMAGE: &str = "Assumed: your own image adds no settings, and passes yours on to the \
+                                    server. If it has a configuration file or a start script, import that too, \
+                                    or a change may not take effect.";
+
 impl Rollout {
     /// Adds the settings to a page, with the instructions for deploying them.
     pub(crate) fn fill(&self, page: &mut Page<'_>) {
+        if self.has_own_image {
+            page.paragraph(OWN_IMAGE, ODD);
+        }
         if let Some(objection) = self.objection.as_ref().filter(|_| self.edits.is_empty()) {
             return self.add_full_stop(page, objection);
         }

@@ -133,6 +133,8 @@ fn with_results(
     }
 
     choice.keeps_leader = Some(share_with_one_leader(runs));
+    choice.failures = runs.that_failed();
+    choice.always_passes = choice.failures.is_none() && !runs.are_spared_faults(present_runs);
 
     let outages_ns = runs.mean_unserved().nanos();
     let helps = !fails_more && runs.helps(present_runs, candidates);

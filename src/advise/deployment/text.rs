@@ -6,6 +6,7 @@
 use super::Deployment;
 use super::choice::{Choice, MOST_OPERATIONS};
 use super::fragility::STALL_TRIALS_PER_SEED;
+use super::rollout_text::OWN_IMAGE;
 use super::{deployable, stalls};
 use crate::advise::timers::text::{rate, timeout};
 use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
@@ -82,10 +83,15 @@ impl Deployment {
         }
 
         if let Some(advised) = self.advised() {
+            if let Some(text) = self.about_failures(advised) {
+                page.paragraph(&text, ODD);
+            }
             self.add_assumption(page, advised);
         }
-        if let Some(rollout) = &self.rollout {
-            rollout.fill(page);
+        match &self.rollout {
+            Some(rollout) => rollout.fill(page),
+            None if self.has_own_image => page.paragraph(OWN_IMAGE, ODD),
+            None => {}
         }
 
         if self.adds_pre_vote {
@@ -96,6 +102,34 @@ impl Deployment {
         for caveat in self.caveats() {
             page.paragraph(&caveat, ODD);
         }
+    }
+
+    /// A warning if the scenario fails with the `advised` timers, and what makes it pass.
+    fn about_failures(&self, advised: &Choice) -> Option<String> {
+        let failures = advised.failures.as_ref()?.words();
+        if self.present().always_passes {
+            return Some(format!(
+                "With your timers the scenario passes, but with these it fails in {failures}. If that matters \
+                 more to you, keep your timers."
+            ));
+        }
+
+        // Timers that pass would have been advised, unless they have a drawback or the failure is rare.
+        let way_out = match self.choices.iter().rfind(|choice| choice.always_passes && !choice.suits()) {
+            Some(cure) => {
+                let drawback = match &cure.ruled_out {
+                    Some(why) => format!("are ruled out: {why}"),
+                    None => format!("cause about {} needless elections a day", daily(cure.needless_per_day)),
+                };
+                format!(
+                    "It passes with timeouts of {}, but those {drawback}. `squall explain` also tries other \
+                     measures.",
+                    timeout(cure.setting)
+                )
+            }
+            None => "`squall explain` says why, and tries other measures.".into(),
+        };
+        Some(format!("With these timers the scenario fails in {failures}. {way_out}"))
     }
 
     /// Whether these timers buy a faster failover with elections whose number nobody has measured.
@@ -136,6 +170,8 @@ impl Deployment {
             ""
         } else if !present.suits() {
             " to have fewer needless elections"
+        } else if present.clearly_fails() && advised.always_passes {
+            " to make the scenario pass"
         } else if advised.failover_ns < present.failover_ns {
             " to fail over faster"
         } else {
@@ -233,7 +269,9 @@ impl Deployment {
         }
         page.paragraph(&self.origin_of_stalls(), Style::new());
         let load = format!("In these trials clients make at most {MOST_OPERATIONS} operations in a timeout.");
-        page.paragraph(&format!("{LEGEND} {load}"), FAINT);
+        let has_failures = self.choices.iter().any(|choice| choice.failures.is_some());
+        let fails = if has_failures { " fails: some runs of the scenario do not pass." } else { "" };
+        page.paragraph(&format!("{LEGEND}{fails} {load}"), FAINT);
     }
 
     /// The words in the last column of a choice's row.
@@ -247,6 +285,9 @@ impl Deployment {
         }
         if choice.ruled_out.is_some() {
             marks.push("ruled out");
+        }
+        if choice.failures.is_some() {
+            marks.push("fails");
         }
         marks
     }

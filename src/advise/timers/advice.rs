@@ -9,6 +9,7 @@
 use super::calm_trials::quiet_time;
 use super::choice::{better, steadiest};
 use super::grid::{Setting, in_nanos, one_way, thesis_rule};
+use crate::advise::runs::Failures;
 use crate::advise::{Recommendation, Rehearsal, RuledOut, Tried};
 use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
@@ -99,6 +100,9 @@ pub struct Advice {
     pub recommendation: Option<Recommendation>,
     /// The assumed number of stalls a day that are longer than a second.
     pub(crate) stalls_per_day: f64,
+    /// The runs of the scenario that fail with the recommended settings.
+    #[serde(skip)]
+    pub(super) failures: Option<Failures>,
 }
 
 /// Runs of the whole scenario.
@@ -144,6 +148,7 @@ impl Advice {
             as_it_stands: None,
             recommendation: None,
             stalls_per_day: 0.0,
+            failures: None,
         };
         advice.mark_advised(better(plan, tried, &[]));
         advice

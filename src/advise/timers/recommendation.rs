@@ -5,6 +5,7 @@
 //! candidates looks better than it is on the seeds that chose it.
 
 use crate::advise::deployment::stalls::stands_stalls;
+use crate::advise::runs::Failures;
 use crate::advise::{FEW_SEEDS, Means, Measure, Runs, Setting, other_options, other_timers, rounds};
 use serde::Serialize;
 use squall_core::plan::Plan;
@@ -53,18 +54,19 @@ impl Recommendation {
         seeds: &Range<u64>,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
     ) -> Option<Self> {
-        Self::with_stalls(plan, calm, 0.0, seeds, run)
+        Self::with_stalls(plan, calm, 0.0, seeds, run).map(|(recommendation, _)| recommendation)
     }
 
     /// Like [`search`](Self::search), but for machines on which the leader stalls for over a second this
-    /// often a day. Shorter timeouts are tried only if they stand these stalls.
+    /// often a day. Shorter timeouts are tried only if they stand these stalls. Also returns the runs that
+    /// fail with the recommended settings.
     pub(super) fn with_stalls(
         plan: &Plan,
         calm: Option<Setting>,
         stalls_per_day: f64,
         seeds: &Range<u64>,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
-    ) -> Option<Self> {
+    ) -> Option<(Self, Option<Failures>)> {
         let that_stand_stalls = |mut measures: Vec<Measure>| {
             measures.retain(|measure| stands_stalls(plan, Setting::of(&measure.plan), stalls_per_day));
             measures
@@ -78,11 +80,13 @@ impl Recommendation {
         // The choice has to prove itself with `seeds`. If the timers don't, the options alone may.
         let runs = seeds.end - seeds.start;
         let before = run(&[plan], seeds.start, runs)?.pop()?;
+        let mut failures = before.that_failed();
         let mut change = None;
         let mut winners = contest.winners;
         while let Some(last) = winners.last() {
             let after = run(&[&last.plan], seeds.start, runs)?.pop()?;
-            if after.helps(&before, 1) && !after.fail_more_than(&before) {
+            if after.cures(&before) || after.helps(&before, 1) && !after.fail_more_than(&before) {
+                failures = after.that_failed();
                 let names: Vec<&str> = winners.iter().map(|winner| winner.name.as_str()).collect();
                 change = Some(Change {
                     with: names.join("; "),
@@ -96,7 +100,7 @@ impl Recommendation {
         }
 
         let Contest { tried, against_expectations, .. } = contest;
-        Some(Self { runs, before: before.means(), change, tried, against_expectations })
+        Some((Self { runs, before: before.means(), change, tried, against_expectations }, failures))
     }
 }
 
@@ -150,14 +154,14 @@ impl<'a> Contest<'a> {
 
             // It gets more seeds for as long as it may help.
             for round in rounds(0..SEARCH_SEEDS, FEW_SEEDS).skip(1) {
-                if !runs.may_help(&self.best_runs) {
+                if !runs.may_help(&self.best_runs) && !runs.may_cure(&self.best_runs) {
                     break;
                 }
                 let next_seed = self.first_seed.wrapping_add(round.start);
                 runs.extend((self.run)(&[&measure.plan], next_seed, round.end - round.start)?.pop()?);
             }
             let has_dropped_out = runs.unserved.len() < self.best_runs.unserved.len();
-            if has_dropped_out || !runs.helps(&self.best_runs, count) {
+            if has_dropped_out || !(runs.cures(&self.best_runs) || runs.helps(&self.best_runs, count)) {
                 continue;
             }
 

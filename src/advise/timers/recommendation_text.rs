@@ -1,5 +1,6 @@
 //! A [`Recommendation`] in words: what to change in a scenario, and a table of what that does.
 
+use crate::advise::runs::Failures;
 use crate::advise::{Means, Recommendation};
 use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
 use crate::render::times::short_mean;
@@ -7,13 +8,20 @@ use anstyle::Style;
 use squall_judges::report::format::{counted, percent};
 
 impl Recommendation {
-    /// Adds the recommendation to a page, as a section of its own.
-    pub(crate) fn fill(&self, page: &mut Page<'_>, about_stalls: &str) {
+    /// Adds the recommendation to a page, as a section of its own. `failures` are the runs that fail with it.
+    pub(super) fn fill(&self, page: &mut Page<'_>, failures: Option<&Failures>, about_stalls: &str) {
         page.heading(
             "Advice",
             &format!("from {} of the scenario with all its faults", counted(self.runs, "run")),
         );
         self.add_verdict(page);
+        if let Some(failures) = failures {
+            let text = format!(
+                "The scenario still fails in {}. `squall explain` says why, and tries other measures.",
+                failures.words()
+            );
+            page.paragraph(&text, ODD);
+        }
 
         // Other timeouts rest on the assumed stalls. For any other advice those are only a footnote.
         let mut fields = self.change.iter().flat_map(|change| &change.fields);
@@ -26,8 +34,9 @@ impl Recommendation {
         page.grid(self.table());
         page.gap();
 
+        // A change that makes the scenario pass need not shorten its outages.
         if let Some(change) = &self.change
-            && let Some(spared) = change.spared_ns
+            && let Some(spared) = change.spared_ns.filter(|spared| spared.low > 0.0)
         {
             let low = short_mean(spared.low);
             let high = short_mean(spared.high);

@@ -12,6 +12,7 @@ use super::grid::grid;
 use crate::advise::deployment::stalls::stands_stalls;
 use crate::advise::laboratory::run_trial;
 use crate::advise::paired_runs::{paired_run, paired_runs};
+use crate::advise::runs::Failures;
 use crate::advise::validity::{mistake, new_warning};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better,
@@ -206,7 +207,9 @@ impl<'a> Search<'a> {
         // Those timers then compete with other changes, in the scenario with all its faults.
         if !self.request.is_calm {
             advice.stalls_per_day = self.request.stalls_per_day;
-            advice.recommendation = Some(self.recommend(advised).ok_or(NoAdvice::Interrupted)?);
+            let (recommendation, failures) = self.recommend(advised).ok_or(NoAdvice::Interrupted)?;
+            advice.recommendation = Some(recommendation);
+            advice.failures = failures;
         }
         Ok(advice)
     }
@@ -389,7 +392,7 @@ impl<'a> Search<'a> {
 
     /// Searches the best change for the scenario with all its faults; `None` if that was interrupted. `calm`
     /// holds the timers that are best without those faults.
-    fn recommend(&self, calm: Option<Setting>) -> Option<Recommendation> {
+    fn recommend(&self, calm: Option<Setting>) -> Option<(Recommendation, Option<Failures>)> {
         let Request { seeds, stalls_per_day, threads, shows_progress, .. } = &self.request;
 
         let run = |variants: &[&Plan], first_seed: u64, count: u64| {

@@ -1,0 +1,58 @@
+//! Tells the published images of a system from those that users build.
+//!
+//! An image of the user's own may hold a configuration or a start script. That can overrule the imported
+//! settings, and with them any advice.
+
+use super::settings::Setting;
+use super::syntax::system_of;
+use squall_core::plan::System;
+
+/// The last folders or registries before the names of published images, as in `quay.io/coreos/etcd`.
+const PUBLISHERS: [&str; 12] = [
+    "bitnami",
+    "bitnamilegacy",
+    "coreos",
+    "etcd-development",
+    "google_containers",
+    "hashicorp",
+    "k8s.gcr.io",
+    "library",
+    "milvusdb",
+    "pingcap",
+    "rancher",
+    "registry.k8s.io",
+];
+
+/// Whether the member with these settings is built by Compose, or names no published image of its system
+/// but others. A pod may have other containers beside the server.
+pub(super) fn is_own(system: System, mut of_server: Vec<&Setting>) -> bool {
+    of_server.retain(|setting| !setting.entry.is_for_others);
+
+    // `build` is a path or a mapping, as in `services.a.build.context`.
+    let is_built = |setting: &&Setting| {
+        setting.name.starts_with("services.") && setting.name.split('.').skip(2).any(|key| key == "build")
+    };
+    if of_server.iter().any(is_built) {
+        return true;
+    }
+
+    let names_image = |setting: &&&Setting| {
+        let is_key = setting.last() == "image" || setting.name.ends_with("image.repository");
+        is_key && !setting.entry.value.is_empty()
+    };
+    let images: Vec<&str> =
+        of_server.iter().filter(names_image).map(|setting| setting.entry.value.as_str()).collect();
+    !images.is_empty() && !images.iter().any(|image| is_published(system, image))
+}
+
+fn is_published(system: System, image: &str) -> bool {
+    let mut from_end = image.rsplit('/');
+    let name = from_end.next().and_then(|with_tag| with_tag.split([':', '@']).next());
+
+    // Only HashiCorp's programs have official images on Docker Hub, which need no publisher.
+    let has_known_publisher = match from_end.next() {
+        Some(publisher) => PUBLISHERS.contains(&publisher),
+        None => matches!(system, System::Consul | System::Vault),
+    };
+    has_known_publisher && name.and_then(system_of) == Some(system)
+}
