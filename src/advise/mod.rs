@@ -43,6 +43,7 @@
 //! for runs through a closure or a trait.
 //! Nothing here reads or writes a file, and no result depends on the number of threads or on the real time.
 
+mod cost;
 mod deployment;
 mod laboratory;
 pub(crate) mod paired_runs;
@@ -53,6 +54,7 @@ mod timers;
 mod trial;
 mod validity;
 
+pub(crate) use cost::{BUDGET, cost};
 pub(crate) use deployment::deployable::in_terms_of_system;
 pub(crate) use deployment::fragility::Fragility;
 pub(crate) use deployment::hindsight::Hindsight;

@@ -25,7 +25,7 @@ use std::path::PathBuf;
 /// Arguments of `squall advise`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
-#[command(mut_arg("seeds", noting("By default 0..100")))]
+#[command(mut_arg("seeds", noting("By default 0..100, or fewer for a costly scenario")))]
 pub(super) struct Arguments {
     /// A scenario: a file, or a name that comes with Squall.
     #[arg(value_name = "FILE")]
@@ -115,8 +115,11 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
 
 /// Searches and prints the advice for a cluster that is not like any real system.
 fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Output) -> Result<(), Failure> {
+    let is_only_text = matches!(arguments.printed.form, Form::Text) && arguments.out.is_none();
     let request = Request {
         seeds: arguments.seeds()?,
+        needs_all_seeds: arguments.chosen.range()?.is_some(),
+        needs_table: arguments.calm || arguments.all || !is_only_text,
         is_calm: arguments.calm,
         stalls_per_day: arguments.stalls.unwrap_or(USUAL_STALLS),
         threads: arguments.jobs.threads(),

@@ -6,11 +6,10 @@
 
 use crate::advise::paired_runs::run;
 use crate::advise::thinning::Thinning;
-use crate::advise::{Remedy, Trial, aimed_remedies, remedies};
+use crate::advise::{Remedy, Trial, aimed_remedies, cost, remedies};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::cost_of_run;
 use squall_judges::report::{ExtendedReport, Judges, Livelock};
 use std::num::NonZeroU64;
 use std::sync::OnceLock;
@@ -45,7 +44,7 @@ impl Baseline {
         let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
         let loaded = with_load(plan.clone(), thinning);
         let (mut trial, report, judges) = run(Judges::new(&loaded), &plan, &loaded, outage_threshold(&plan));
-        trial.cost = cost_of_run(&loaded, &report.counters);
+        trial.cost = cost(&loaded, &report);
         let report = ExtendedReport::new(report, &loaded, &judges, None);
         Self {
             plan,
@@ -152,7 +151,7 @@ impl Baseline {
         if limit.is_some() && matches!(report.livelock, Some(Livelock::Events(_))) {
             return None;
         }
-        trial.cost = cost_of_run(&variant, &report.counters);
+        trial.cost = cost(&variant, &report);
         Some(trial.without_idle(self.cut_to.map_or(Duration::ZERO, |cut| cut.idle)))
     }
 }

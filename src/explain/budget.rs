@@ -3,13 +3,10 @@
 //! It is counted in events, not in seconds, so that every machine gives the same answer. Proofs come first,
 //! but leave a part. The measures get all that is left then.
 
+use crate::advise::{BUDGET, cost};
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::cost_of_run;
 use squall_judges::report::Report;
 use std::cell::Cell;
-
-/// The events for one answer: some seconds of one processor.
-const EVENTS: u64 = 16_000_000;
 
 /// A long run may be repeated this often in any case, which is enough to prove one fault.
 const FEWEST_RUNS: u64 = 12;
@@ -24,8 +21,8 @@ pub(super) struct Budget {
 impl Budget {
     /// The budget for an answer about this run.
     pub(super) fn new(plan: &Plan, report: &Report) -> Self {
-        let run = cost_of_run(plan, &report.counters);
-        Self { left: Cell::new(EVENTS.max(run.saturating_mul(FEWEST_RUNS))), run }
+        let run = cost(plan, report);
+        Self { left: Cell::new(BUDGET.max(run.saturating_mul(FEWEST_RUNS))), run }
     }
 
     /// A budget for work that the user has asked for, whatever it takes. It takes nothing from this one.
@@ -35,7 +32,7 @@ impl Budget {
 
     /// The events after which a changed run is given up, so that it can't take those of all others.
     pub(super) fn most_for_one_run(&self) -> u64 {
-        (EVENTS / FEWEST_RUNS).max(self.run.saturating_mul(4))
+        (BUDGET / FEWEST_RUNS).max(self.run.saturating_mul(4))
     }
 
     pub(super) fn left(&self) -> u64 {

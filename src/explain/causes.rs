@@ -40,7 +40,9 @@ impl Causes {
         };
 
         let mut tallies: BTreeMap<Cause, Tally> = BTreeMap::new();
+        let progress = runner::Progress::of_runs(runs);
         runner::in_order(threads, runs, work, |_, outages: Vec<Explained>| {
+            progress.step();
             for outage in outages {
                 let tally = tallies.entry(outage.span.why.cause).or_default();
                 tally.spans += 1;

@@ -47,7 +47,7 @@ pub(crate) struct Help {
 pub(super) fn tried(
     plan: &Plan,
     report: &ExtendedReport,
-    Question { trials: asked_seeds, threads, .. }: Question,
+    Question { trials: asked_seeds, threads, is_for_programs, .. }: Question,
     budget: &Budget,
     hint: &dyn Fn(&str),
 ) -> Option<Help> {
@@ -55,11 +55,11 @@ pub(super) fn tried(
     let hurries = asked_seeds.is_none();
     let budget = if hurries { budget } else { &budget.unlimited() };
 
-    // Each seed takes a run for each measure, and one without any. It is not worth beginning unless all can
-    // have one seed, and the best enough for a verdict.
+    // Each seed takes a run for each measure, and one without any. It is not worth beginning unless a few
+    // can have one seed, and the best enough for a verdict.
     let runs_per_seed = remedies(plan, report, &[]).len() as u64 + 1;
     let affordable_runs = budget.left() / budget.run;
-    if affordable_runs < runs_per_seed + 2 * goal.fewest_seeds() {
+    if affordable_runs < runs_per_seed.min(SHOWN as u64) + 2 * goal.fewest_seeds() {
         let runs = runs_per_seed * FEWEST_SEEDS;
         hint(&format!("help: --trials {FEWEST_SEEDS} finds out what would have helped, in {runs} more runs"));
         return None;
@@ -73,12 +73,25 @@ pub(super) fn tried(
     let seeds = race.present.seeds();
     let ranking = Ranking::new(race);
 
-    let laboratory = Threads::new(plan, threads, false);
+    // A rehearsal takes many runs, so a reader waits only for those that are shown.
+    let laboratory = Threads::new(plan, threads, true);
+    let shown = shown(&ranking.helps);
     let mut rollouts = Vec::new();
-    for (remedy, _) in &ranking.helps {
-        rollouts.push(Rollout::of_timers(plan, &remedy.measure.plan, &laboratory)?);
+    for (place, (remedy, _)) in ranking.helps.iter().enumerate() {
+        let is_needed = is_for_programs || shown.contains(&place);
+        rollouts.push(if is_needed {
+            Rollout::of_timers(plan, &remedy.measure.plan, &laboratory)?
+        } else {
+            None
+        });
     }
     Some(Help { seeds, first: plan.seed, load_divisor, ranking, rollouts })
+}
+
+/// The places of the measures that a reader gets to see. Of several that are alike, only the best is shown.
+fn shown(helps: &[(Remedy, Trials)]) -> Vec<usize> {
+    let is_new = |&place: &usize| helps[..place].iter().all(|(better, _)| !helps[place].0.repeats(better));
+    (0..helps.len()).filter(is_new).take(SHOWN).collect()
 }
 
 impl Help {
@@ -119,13 +132,10 @@ impl Page<'_> {
             self.paragraph(&caveat, ODD);
         }
 
-        // Of several measures that are alike, only the best is shown.
         let helps = &ranking.helps;
-        let is_new = |(place, (remedy, _)): &(usize, &(Remedy, Trials))| {
-            helps[..*place].iter().all(|(better, _)| !remedy.repeats(better))
-        };
-        let shown: Vec<_> = helps.iter().enumerate().filter(is_new).take(SHOWN).collect();
-        for (place, (remedy, trials)) in &shown {
+        let shown = shown(helps);
+        for place in &shown {
+            let (remedy, trials) = &helps[*place];
             let name = &remedy.measure.name;
             let effect = effect(trials, ranking, *first);
             let price = remedy.price.words();

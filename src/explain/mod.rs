@@ -19,6 +19,7 @@ mod answer;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod baseline;
 mod broken_rule;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod budget;
 mod causes;
 mod document;

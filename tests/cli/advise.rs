@@ -531,3 +531,14 @@ fn advice_for_an_image_of_the_users_own_says_what_it_assumes_of_that_image() {
     let text = advice("image: quay.io/coreos/etcd:v3.5.0", "5");
     assert!(text.contains("ETCD_ELECTION_TIMEOUT") && !text.contains(assumption), "{text}");
 }
+
+#[test]
+fn a_costly_scenario_gets_fewer_runs_and_the_flag_for_all() {
+    let busy = REJOINS.replace("storm:", "clients: (count: 4, arrival: OpenLoop(rate: 1200)), storm:");
+    let advice = answer("advise", &busy, &["--quiet"]);
+    assert!(advice.contains("from 20 runs") && advice.contains("`--seeds 0..100` makes them"), "{advice}");
+    assert!(advice.contains("Recommended: pre-vote."), "{advice}");
+
+    let advice = answer("advise", REJOINS, &["--quiet"]);
+    assert!(advice.contains("from 100 runs") && !advice.contains("--seeds"), "{advice}");
+}

@@ -103,6 +103,9 @@ pub struct Advice {
     /// The runs of the scenario that fail with the recommended settings.
     #[serde(skip)]
     pub(super) failures: Option<Failures>,
+    /// Whether the budget has left most seeds out of the recommendation.
+    #[serde(skip)]
+    pub(super) is_hurried: bool,
 }
 
 /// Runs of the whole scenario.
@@ -149,6 +152,7 @@ impl Advice {
             recommendation: None,
             stalls_per_day: 0.0,
             failures: None,
+            is_hurried: false,
         };
         advice.mark_advised(better(plan, tried, &[]));
         advice

@@ -54,17 +54,20 @@ impl Recommendation {
         seeds: &Range<u64>,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
     ) -> Option<Self> {
-        Self::with_stalls(plan, calm, 0.0, seeds, run).map(|(recommendation, _)| recommendation)
+        Self::with_stalls(plan, calm, 0.0, seeds, false, run).map(|(recommendation, _)| recommendation)
     }
 
     /// Like [`search`](Self::search), but for machines on which the leader stalls for over a second this
     /// often a day. Shorter timeouts are tried only if they stand these stalls. Also returns the runs that
     /// fail with the recommended settings.
+    ///
+    /// If it `hurries`, only a change is checked with `seeds`, and only with the [first](hurried) of them.
     pub(super) fn with_stalls(
         plan: &Plan,
         calm: Option<Setting>,
         stalls_per_day: f64,
         seeds: &Range<u64>,
+        hurries: bool,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
     ) -> Option<(Self, Option<Failures>)> {
         let that_stand_stalls = |mut measures: Vec<Measure>| {
@@ -78,8 +81,13 @@ impl Recommendation {
         contest.hold_round(that_stand_stalls(other_timers(contest.best_plan(), calm)))?;
 
         // The choice has to prove itself with `seeds`. If the timers don't, the options alone may.
+        let seeds = if hurries { hurried(seeds) } else { seeds.clone() };
         let runs = seeds.end - seeds.start;
-        let before = run(&[plan], seeds.start, runs)?.pop()?;
+        let before = if hurries && contest.winners.is_empty() {
+            contest.best_runs
+        } else {
+            run(&[plan], seeds.start, runs)?.pop()?
+        };
         let mut failures = before.that_failed();
         let mut change = None;
         let mut winners = contest.winners;
@@ -102,6 +110,11 @@ impl Recommendation {
         let Contest { tried, against_expectations, .. } = contest;
         Some((Self { runs, before: before.means(), change, tried, against_expectations }, failures))
     }
+}
+
+/// The first of these seeds, for a scenario that costs too much for all.
+pub(super) fn hurried(seeds: &Range<u64>) -> Range<u64> {
+    seeds.start..seeds.end.min(seeds.start.saturating_add(SEARCH_SEEDS))
 }
 
 /// Runs each of some plans, from a first seed on and with a number of seeds. Returns the results in the order

@@ -5,18 +5,23 @@
 //! all. The best is then *rehearsed*: the whole scenario runs with it. If it does worse there than the
 //! present setting, it is ruled out, and the next best takes its place.
 //!
+//! **The search is only as wide as its answer.** A recommendation needs only the candidates that stand the
+//! stalls of real machines, and few seeds if the scenario is costly. The other candidates and seeds follow if
+//! the table of timers is wanted, so that table never changes the recommendation.
+//!
 //! Candidates are named by their index in the search's lists.
 
 use super::calm_trials::{crash, horizon, quiet};
 use super::grid::grid;
+use super::recommendation::hurried;
 use crate::advise::deployment::stalls::stands_stalls;
 use crate::advise::laboratory::run_trial;
 use crate::advise::paired_runs::{paired_run, paired_runs};
 use crate::advise::runs::Failures;
 use crate::advise::validity::{mistake, new_warning};
 use crate::advise::{
-    Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better,
-    other_options, other_timers, promising, rounds, thesis_rule,
+    Advice, BUDGET, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better,
+    cost, other_options, other_timers, promising, rounds, thesis_rule,
 };
 use crate::files::go_on_unless;
 use squall_core::plan::{Cell, Plan};
@@ -33,11 +38,18 @@ const CANDIDATES_PER_PROMISING_ONE: u64 = 16;
 /// For the estimate: the whole scenario runs this often with each seed, as it stands and as recommended.
 const SCENARIO_RUNS_PER_SEED: u64 = 2;
 
+/// A search with all its seeds costs about as much as this many runs of the scenario.
+const RUNS_WITH_ALL_SEEDS: u64 = 400;
+
 /// What the user asks of a search.
 #[derive(Clone, Debug)]
 pub(crate) struct Request {
     /// The seeds of the trials; at least [`FIRST`].
     pub(crate) seeds: Range<u64>,
+    /// Whether the user has named these seeds. Otherwise the budget may leave most of them out.
+    pub(crate) needs_all_seeds: bool,
+    /// Whether the table of all timers is shown.
+    pub(crate) needs_table: bool,
     /// Whether to compare only timers, and make no [`Recommendation`] for the scenario with its faults.
     pub(crate) is_calm: bool,
     /// How often a day the leader is assumed to stall for over a second.
@@ -69,6 +81,10 @@ pub(crate) struct Estimate {
 pub(crate) struct Search<'a> {
     plan: &'a Plan,
     request: Request,
+    /// Whether all seeds would exceed the budget, so that the recommendation gets only the first.
+    hurries: bool,
+    /// Whether the search has gone on to the table, for which all candidates and all seeds count.
+    is_wide: bool,
     candidates: Vec<Candidate>,
     /// The results of each candidate, at the same index.
     tried: Vec<Tried>,
@@ -119,7 +135,7 @@ struct Rehearsed {
 }
 
 impl<'a> Search<'a> {
-    /// Prepares the candidates for a plan. It makes no runs yet.
+    /// Prepares the candidates for a plan. It makes at most one run, to see what the scenario costs.
     pub(crate) fn new(plan: &'a Plan, request: Request) -> Self {
         assert!(request.seeds.end - request.seeds.start >= FIRST, "every candidate needs its first seeds");
         let settings = grid(plan);
@@ -142,7 +158,21 @@ impl<'a> Search<'a> {
                 }
             }
         }
-        Self { plan, request, candidates, tried, left_out, ruled_out: Vec::new(), as_it_stands: None }
+
+        let is_wide = request.is_calm;
+        let is_costly = || cost(plan, &paired_run(plan, plan).1) > BUDGET / RUNS_WITH_ALL_SEEDS;
+        let hurries = !is_wide && !request.needs_all_seeds && is_costly();
+        Self {
+            plan,
+            request,
+            hurries,
+            is_wide,
+            candidates,
+            tried,
+            left_out,
+            ruled_out: Vec::new(),
+            as_it_stands: None,
+        }
     }
 
     /// Estimates the cost of the search. `time_trial` runs a trial with a seed, and returns the nanoseconds
@@ -152,9 +182,13 @@ impl<'a> Search<'a> {
         time_trial: impl Fn(&Cell, u64) -> anyhow::Result<u64>,
     ) -> anyhow::Result<Estimate> {
         // All candidates get their first trials, and the promising ones all the others.
-        let candidates = self.candidates.len() as u64;
-        let later_trials =
-            candidates.div_ceil(CANDIDATES_PER_PROMISING_ONE).saturating_mul(self.seed_count());
+        let Request { seeds, needs_table, .. } = &self.request;
+        let (candidates, seed_count) = match self.field().len() as u64 {
+            _ if *needs_table => (self.candidates.len() as u64, seeds.end - seeds.start),
+            1 => (1, 0),
+            field => (field, self.seed_count()),
+        };
+        let later_trials = candidates.div_ceil(CANDIDATES_PER_PROMISING_ONE).saturating_mul(seed_count);
         let crashes = later_trials.saturating_add(candidates * FIRST);
         let quiet_trials = later_trials.saturating_add(candidates * FIRST_QUIET);
         let scenario_runs = self.estimate_scenario_runs();
@@ -198,38 +232,69 @@ impl<'a> Search<'a> {
         first_answer(self.best_remaining().unwrap_or(Setting::of(self.plan)));
         let advised = self.rehearse_until_one_holds()?;
 
+        // Those timers then compete with other changes, in the scenario with all its faults.
+        let mut recommended = None;
+        if !self.request.is_calm {
+            recommended = Some(self.recommend(advised).ok_or(NoAdvice::Interrupted)?);
+            if self.request.needs_table {
+                self.is_wide = true;
+                self.try_all()?;
+                self.try_promising()?;
+            }
+        }
+
+        self.tried.retain(|tried| tried.trials() > 0);
         let mut advice = Advice::new(self.plan, self.request.seeds.start, &self.tried, self.left_out.clone());
         advice.mark_advised(advised);
         if let Some(present) = &self.as_it_stands {
             advice = advice.rehearsed(&present.rehearsal, advised, self.ruled_out.clone());
         }
-
-        // Those timers then compete with other changes, in the scenario with all its faults.
-        if !self.request.is_calm {
+        if let Some((recommendation, failures)) = recommended {
             advice.stalls_per_day = self.request.stalls_per_day;
-            let (recommendation, failures) = self.recommend(advised).ok_or(NoAdvice::Interrupted)?;
+            advice.is_hurried = self.hurries;
             advice.recommendation = Some(recommendation);
             advice.failures = failures;
         }
         Ok(advice)
     }
 
-    fn seed_count(&self) -> u64 {
-        self.request.seeds.end - self.request.seeds.start
+    /// The seeds for this part of the search.
+    fn seeds(&self) -> Range<u64> {
+        if self.hurries && !self.is_wide { hurried(&self.request.seeds) } else { self.request.seeds.clone() }
     }
 
-    /// Gives every candidate its first trials.
-    fn try_all(&mut self) -> Result<(), NoAdvice> {
-        // If the user gives no seeds beyond the first, no later round will add the other quiet trials.
-        let quiet = if self.seed_count() > FIRST { FIRST_QUIET } else { FIRST };
-        let everyone: Vec<usize> = (0..self.candidates.len()).collect();
-        self.make_trials(&everyone, Wanted { crashes: FIRST, quiet })?;
+    fn seed_count(&self) -> u64 {
+        self.seeds().end - self.seeds().start
+    }
 
-        // If no timers ever lead to an election, something else is wrong with the cluster.
-        if self.tried.iter().all(|tried| tried.never() == tried.trials()) {
+    /// The candidates for this part of the search.
+    fn field(&self) -> Vec<usize> {
+        let takes_part = |&index: &usize| {
+            self.is_wide
+                || stands_stalls(self.plan, self.candidates[index].setting, self.request.stalls_per_day)
+        };
+        (0..self.candidates.len()).filter(takes_part).collect()
+    }
+
+    /// Gives every candidate of the field its first trials.
+    fn try_all(&mut self) -> Result<(), NoAdvice> {
+        // Only the table shows the quiet trials of beaten candidates. If the user gives no seeds beyond the
+        // first, no later round will add any.
+        let quiet = match self.seed_count() {
+            _ if !self.is_wide => 0,
+            ..=FIRST => FIRST,
+            _ => FIRST_QUIET,
+        };
+        self.make_trials(&self.field(), Wanted { crashes: FIRST, quiet })?;
+        if self.tried.iter().any(|tried| tried.never() < tried.trials()) {
+            return Ok(());
+        }
+
+        // If no timers at all lead to an election, something else is wrong with the cluster.
+        if std::mem::replace(&mut self.is_wide, true) {
             return Err(NoAdvice::NeverALeader { settings: self.candidates.len() });
         }
-        Ok(())
+        self.try_all()
     }
 
     /// Gives more trials to the promising candidates, until each that is still promising has had all seeds.
@@ -237,6 +302,11 @@ impl<'a> Search<'a> {
     /// Trials with a crash are cheap, so a candidate gets all of them at once. Quiet trials are not, so their
     /// number doubles from round to round, and a candidate that is beaten on the way is spared the rest.
     fn try_promising(&mut self) -> Result<(), NoAdvice> {
+        let has_rival = self.field().len() > 1;
+        if !has_rival && !self.is_wide {
+            return Ok(());
+        }
+
         let all_seeds = self.seed_count();
         for round in rounds(0..all_seeds, FIRST) {
             // Each batch of trials can change which candidates are promising.
@@ -258,7 +328,8 @@ impl<'a> Search<'a> {
         // A candidate that is ruled out must not beat any other, so it is hidden from the comparison.
         let mut indexes = Vec::new();
         let mut remaining = Vec::new();
-        for (index, tried) in self.tried.iter().enumerate() {
+        for index in self.field() {
+            let tried = &self.tried[index];
             if self.ruled_out.iter().all(|out| out.setting != tried.setting) {
                 indexes.push(index);
                 remaining.push(tried.clone());
@@ -266,7 +337,8 @@ impl<'a> Search<'a> {
         }
 
         let rule = thesis_rule(self.plan);
-        let places = promising(&remaining, trials, Setting::of(self.plan), |setting| setting.follows(rule));
+        let is_shown_for_rule = |setting: Setting| self.is_wide && setting.follows(rule);
+        let places = promising(&remaining, trials, Setting::of(self.plan), is_shown_for_rule);
         places.into_iter().map(|place| indexes[place]).collect()
     }
 
@@ -400,13 +472,13 @@ impl<'a> Search<'a> {
             if let Some(present) = &self.as_it_stands
                 && present.objection.is_none()
                 && variants == [self.plan]
-                && (first_seed..first_seed.wrapping_add(count)) == *seeds
+                && (first_seed..first_seed.wrapping_add(count)) == self.seeds()
             {
                 return Some(vec![present.runs.clone()]);
             }
             paired_runs(self.plan, variants, (first_seed, count), *threads, *shows_progress)
         };
-        Recommendation::with_stalls(self.plan, calm, *stalls_per_day, seeds, run)
+        Recommendation::with_stalls(self.plan, calm, *stalls_per_day, seeds, self.hurries, run)
     }
 }
 

@@ -40,6 +40,8 @@ const LEGEND: [&str; 2] = [
      crash, but worse in the whole scenario. rule: follows the thesis. never: trials without a new leader.",
 ];
 
+const HURRIED: &str = "More runs would take long; `--seeds 0..100` makes them, and can show rarer failures.";
+
 const NO_STALLS: &str = "This is for machines that never pause and never wait long for a disk. Real ones do: \
                          deploy only what `squall advise` says by default.";
 
@@ -91,6 +93,9 @@ impl Advice {
         // The recommendation is what most users need, so the timers follow it only on request.
         if let Some(recommendation) = &self.recommendation {
             recommendation.fill(page, self.failures.as_ref(), &self.about_stalls());
+            if self.is_hurried {
+                page.paragraph(HURRIED, FAINT);
+            }
             if !shows_all {
                 return;
             }
