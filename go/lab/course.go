@@ -119,12 +119,3 @@ func (n *node) survivesLabrpc(isReply bool) bool {
 	}
 	return true
 }
-
-// Now and then lets other goroutines overtake the running one, for as long as they might on another core.
-func (n *node) yieldBriefly(bool) {
-	const odds, longestMicros = 16, 50
-
-	if n.chance.IntN(odds) == 0 {
-		time.Sleep(time.Duration(1+n.chance.IntN(longestMicros)) * time.Microsecond)
-	}
-}

@@ -198,6 +198,11 @@ type boundField struct {
 	shift int
 }
 
+// Whether the last field on the path has this name.
+func (steps path) endsWith(name string) bool {
+	return len(steps) > 0 && steps[len(steps)-1].Name == name
+}
+
 // Returns the field at this path in a Raft.
 func (steps path) bind(raft reflect.Value) boundField {
 	if steps == nil {

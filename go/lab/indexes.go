@@ -135,6 +135,13 @@ func (index *watchedIndex) update(now time.Duration) bool {
 
 // Notes the changes by a statement that has just assigned to a field of this name.
 func (n *node) noticeAssignment(field string) {
+	if n.layout.Term.endsWith(field) {
+		n.termSetter.update(n.fields.term.number())
+	}
+	if shim.Guards.Holders == 0 && n.layout.Commit.endsWith(field) {
+		n.commitSetter.update(n.fields.commit.number())
+	}
+
 	isAssigned := func(step pathStep) bool { return step.Name == field }
 	for _, index := range n.indexes {
 		if !slices.ContainsFunc(index.path, isAssigned) {
@@ -149,6 +156,30 @@ func (n *node) noticeAssignment(field string) {
 		}
 	}
 	n.printStateBeforePanic()
+}
+
+// The statement that has given a field its value.
+type setter struct {
+	value int
+	site  *shim.Site
+}
+
+// Notes the statement that has just assigned to the field, if the value is new.
+func (last *setter) update(value int) {
+	if value != last.value {
+		// This function, noticeAssignment and shim.Assigned stand above the statement.
+		const harnessFrames = 3
+		site := shim.Here(harnessFrames)
+		*last = setter{value, &site}
+	}
+}
+
+// Returns the statement if it has set this value, and else the other site.
+func (last *setter) siteOf(value int, other *shim.Site) *shim.Site {
+	if last.site != nil && last.value == value {
+		return last.site
+	}
+	return other
 }
 
 // Notes the changes that no assignment has shown, such as those of atomics.

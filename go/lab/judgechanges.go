@@ -70,6 +70,10 @@ func (n *node) judgeRole(before, now *state, site *shim.Site) {
 		n.depart(stillLeader, site, "takes term %d, but is still leader when it releases its lock", now.term)
 	}
 
+	// Nobody has voted in a term that the server takes as it wins, so the fault is where it takes that term.
+	if leads && now.term > before.term {
+		site = n.termSetter.siteOf(now.term, site)
+	}
 	n.noticeLeadership(now.term, leads, site)
 }
 

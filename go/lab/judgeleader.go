@@ -97,7 +97,7 @@ func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 	// The entries of a snapshot were committed before.
 	isCommitKnown := before.commit >= 0
 	if isCommitKnown && now.commit > before.commit && now.commit > now.base {
-		n.judgeCommit(now, site)
+		n.judgeCommit(now, n.commitSetter.siteOf(now.commit, site))
 	}
 }
 

@@ -40,6 +40,8 @@ type node struct {
 	blocked       blocked
 	indexes       []*watchedIndex
 	commitWitness commitWitness
+	// The statements that have last changed the term, and the commit index without a lock.
+	termSetter, commitSetter setter
 	// The last state that was printed before a panic.
 	printedState string
 
@@ -168,10 +170,12 @@ func (n *node) start(isRestart bool) {
 	}
 	n.recover(isRestart, &beforeMake)
 
-	if n.isCourse {
-		shim.Preempt = n.yieldBriefly
-	} else if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
-		shim.Preempt = func(isBeforeLock bool) { n.preempt(odds, isBeforeLock) }
+	// The course's tests get no preemptions. Computing takes no time here, so even the shortest pause would
+	// let other goroutines get through any amount of work, and open races that a real machine hardly reaches.
+	if !n.isCourse {
+		if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
+			shim.Preempt = func(isBeforeLock bool) { n.preempt(odds, isBeforeLock) }
+		}
 	}
 	n.pollState()
 }

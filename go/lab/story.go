@@ -172,14 +172,18 @@ func (told *event) remark() string {
 	}
 	add("\t", told.rule, told.text)
 
-	// An event without a place of its own gets that of its RPC.
-	place := told.place
+	// An event without a place of its own gets that of its RPC. But a caller may have passed its reply on, so
+	// the event is not said to be in the caller.
+	place, preposition := told.place, "\nin "
 	if cause := told.cause; cause != nil {
 		add("\n", cause.lines()...)
+		if place == "" && !cause.isIncoming && cause.peer >= 0 {
+			preposition = "\nsent in "
+		}
 		place = cmp.Or(place, cause.place)
 	}
 	if place != "" {
-		add("\nin ", place)
+		add(preposition, place)
 	}
 	add("\n", told.notes...)
 	return string(text)
@@ -254,6 +258,8 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 	}
 
 	if now.commit > before.commit {
+		// A change without a lock shows only later, when some other code may be running.
+		site = n.commitSetter.siteOf(now.commit, site)
 		tell(commitEvent, before.commit+1, now.commit, "commits up to index %d", now.commit)
 	}
 }

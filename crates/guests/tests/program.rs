@@ -6,6 +6,7 @@ mod guests {
     mod go;
     mod lab;
     mod lab_fields;
+    mod lab_suspects;
     mod limits;
     mod modules;
     mod openraft;

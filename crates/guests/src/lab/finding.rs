@@ -160,6 +160,14 @@ impl Finding<'_> {
         (last_for_service.kind == Kind::Restart).then_some(last_for_service)
     }
 
+    /// The restart in which the server has lost state, if that is the failure.
+    fn restart_with_loss(&self) -> Option<&Event> {
+        if self.own_rule() != Some(OwnRule::PersistentState) {
+            return None;
+        }
+        self.own_events().rfind(|event| event.kind == Kind::Restart)
+    }
+
     /// Whether the failure points to the code that saves and restores the state.
     fn is_about_saves(&self) -> bool {
         self.own_rule() == Some(OwnRule::PersistentState) || self.restart_before_apply().is_some()

@@ -3,6 +3,8 @@
 //! The stall names that majority as its `group`, and those members that have made no progress as `lagging`.
 //! Shortly before its deadline, each server has told its state, its last calls and its goroutines as events.
 
+mod elections;
+
 use super::event::{Area, Event, Kind};
 use super::progress::Stall;
 use super::run::Run;
@@ -46,16 +48,26 @@ impl<'a> Stuck<'a> {
         ));
 
         // Servers that are together need only one election.
-        let is_election = |event: &&Event| {
-            event.kind == Kind::Leader && group.contains(event.node) && period.contains(&event.time)
-        };
-        let elections = self.run.events.iter().filter(is_election).count();
+        let elections = self.leaders_elected();
         if elections > 1 {
             text.indented(&format!("They elected {elections} leaders in that time."));
         }
 
         self.write_rule(text);
         self.write_missing_applies(text);
+        if let Some(clue) = self.clue_to_elections() {
+            text.indented(&clue.text);
+        }
+    }
+
+    /// The events of the group's members during the stall.
+    fn events(&self) -> impl Iterator<Item = &'a Event> {
+        let Stall { period, group, .. } = self.stall;
+        self.run.events.iter().filter(|event| group.contains(event.node) && period.contains(&event.time))
+    }
+
+    fn leaders_elected(&self) -> usize {
+        self.events().filter(|event| event.kind == Kind::Leader).count()
     }
 
     /// Names the rule that is broken.
@@ -161,22 +173,27 @@ impl<'a> Stuck<'a> {
         is_about_entries && (is_during_stall || is_at_lagging_server)
     }
 
-    /// The code to look at if no departure explains the stall.
+    /// The code to look at if no departure explains the stall; `None` unless the run points to any.
     pub(super) fn suspect(&self) -> Option<String> {
         let places = &self.solution.places;
         if self.committed_but_not_applied().is_some() {
             return places.applier();
         }
 
-        let last_call = self.final_states().into_iter().rfind(|event| matches!(event.kind, Kind::Call(_)))?;
-        let sender = places.without_wrapper(&last_call.place()?).to_owned();
+        if let Some(clue) = self.clue_to_elections() {
+            return clue.place;
+        }
 
-        // If the last call was refused, either side may be wrong. A leader has to cope with refusals, but a
-        // candidate can do nothing about them.
-        Some(match last_call.detail_after("refused in ") {
-            Some(handler) if !self.stall.had_leader => handler,
-            _ => sender,
-        })
+        // A server can do nothing while one of its goroutines waits with the lock.
+        let final_states = self.final_states();
+        if let Some(holder) = final_states.iter().find_map(|event| event.holder_of_lock()) {
+            return Some(holder);
+        }
+
+        // A leader has to cope with refusals, if it stays long enough. A candidate may be refused rightly.
+        let has_lasting_leader = self.stall.had_leader && self.leaders_elected() <= 1;
+        let refused = final_states.into_iter().rfind(|event| event.detail_after("refused in ").is_some())?;
+        if has_lasting_leader { places.behind(refused) } else { None }
     }
 
     /// The states of all servers, then the last calls that should have helped, and then the goroutines of the

@@ -44,6 +44,13 @@ impl Finding<'_> {
 
     /// Whether a departure is in a part of Raft on which the subject depends.
     fn is_in_fitting_area(&self, departure: &Event, subject: Subject) -> bool {
+        // A leader that has slipped into a later term has no vote there, so a restart seems to lose it.
+        if departure.departure() == Some("vote/still-leader")
+            && let Some(restart) = self.restart_with_loss()
+        {
+            return restart.term == departure.term;
+        }
+
         let areas: &[Area] = match subject {
             Subject::Node(_) => match self.own_rule() {
                 Some(rule) => rule.areas(),
@@ -86,6 +93,10 @@ impl Finding<'_> {
             Some("vote/vote-erased" | "vote/vote-unrecorded") => is_about_election,
             // A vote for an outdated log loses entries, but makes no second leader.
             Some("vote/old-log" | "vote/log-overstated") => !is_about_election,
+            // A follower's commit index can't make another server commit without a majority.
+            Some("log/commit-unchecked") if self.property() == Some(Property::DurableCommit) => {
+                departure.node == self.node()
+            }
             // An old `matchIndex` does harm only by a commit that counts it.
             Some("log/match-kept") => self.run.events.iter().any(|event| {
                 event.departure() == Some("log/commit-few")

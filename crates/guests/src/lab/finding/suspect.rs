@@ -2,6 +2,9 @@
 //!
 //! Code is named by its *place*: a function with its line and its callers, as in
 //! `send (raft.go:30), from ticker (raft.go:12)`. A *departure* is a step that does not follow the paper.
+//!
+//! A wrong name costs more time than none. So code is named only if the run shows that it has to do with the
+//! failure, and never just because it ran last.
 
 use super::Finding;
 use super::rules::OwnRule;
@@ -52,7 +55,7 @@ impl Finding<'_> {
 
         match self.stuck() {
             Some(stuck) => stuck.suspect(),
-            None => self.suspect_of_rule().or_else(|| self.last_change()),
+            None => self.suspect_of_rule().or_else(|| self.breaking_step()),
         }
     }
 
@@ -75,14 +78,14 @@ impl Finding<'_> {
         Vec::from_iter(places.source_at(suspect).map(str::to_owned))
     }
 
-    /// The save that has left something out, or the statement of a start that has overwritten it, if the
-    /// harness could tell that at the restart that failed.
+    /// The save that has left something out, or the start that has not restored it, if the harness could tell
+    /// that at the restart that failed.
     fn loser_of_state(&self) -> Option<String> {
-        if self.own_rule() != Some(OwnRule::PersistentState) {
-            return None;
+        let restart = self.restart_with_loss()?;
+        if restart.details.iter().any(|detail| detail.ends_with("the start has not restored it")) {
+            return restart.detail_after("last set in ").or_else(|| self.solution.places.restorer());
         }
-        let restart = self.own_events().rfind(|event| event.kind == Kind::Restart)?;
-        restart.detail_after("left out in ").or_else(|| restart.detail_after("last set in "))
+        restart.detail_after("left out in ")
     }
 
     /// The code that floods the others with RPCs, or else the handler that was running.
@@ -97,19 +100,12 @@ impl Finding<'_> {
     /// The code that is in charge of the broken rule, if the rule points to any.
     fn suspect_of_rule(&self) -> Option<String> {
         let places = &self.solution.places;
-        let in_charge = match self.own_rule() {
-            _ if self.is_about_saves() => places.restorer(),
+        match self.own_rule() {
+            _ if self.restart_before_apply().is_some() => places.restorer(),
             Some(OwnRule::ApplyOrder | OwnRule::ApplyContent) => places.applier(),
             Some(OwnRule::ResultOfStart) => places.of_method("Start"),
             Some(OwnRule::ResultOfGetState) => places.of_method("GetState"),
             _ => self.goroutines().find_map(Event::holder_of_lock),
-        };
-
-        match in_charge {
-            Some(place) => Some(place),
-            // A server that applies wrong entries has mostly just got them, or their commit, in a request.
-            None if self.property() == Some(Property::CommittedChain) => self.last_handler(),
-            None => None,
         }
     }
 
@@ -132,7 +128,7 @@ impl Finding<'_> {
 
         // The survey knows a path such as `state.votedFor`, and assignments are listed by its last name.
         let field = self.survey.field(state)?.rsplit('.').next()?;
-        let locked_at = departure.place()?;
+        let locked_at = self.solution.places.behind(departure)?;
         let places = self.solution.places.assignments_below(function_of(&locked_at), field);
         (!places.is_empty()).then_some(Assignments { field, places })
     }
@@ -140,7 +136,7 @@ impl Finding<'_> {
     /// The code behind a departure. For a wrong commit that may begin with the helper that set the index, as
     /// in `advance (raft.go:90), from replicate (raft.go:60)`.
     fn place_of(&self, departure: &Event) -> Option<String> {
-        let place = departure.place()?;
+        let place = self.solution.places.behind(departure)?;
 
         // A helper that sets the commit index mostly decides on it too, so it is named first. Helpers that
         // set other fields only do what their callers say.
@@ -155,24 +151,28 @@ impl Finding<'_> {
         Some(place)
     }
 
-    /// The code that has deleted the entry in question, or else that behind the last event of the story.
-    fn last_change(&self) -> Option<String> {
-        let mut story = self.story();
-        story.retain(|event| event.place().is_some());
+    /// The code behind the step that has broken the rule, for those rules that a server breaks by a step of
+    /// its own. A leader that lacks an entry, say, may only suffer from the mistake of a voter.
+    fn breaking_step(&self) -> Option<String> {
+        let story = self.story();
+        let by_failing_server =
+            |kind: Kind| story.iter().rfind(|event| event.node == self.node() && event.kind == kind);
 
-        // If logs don't match, the leader's new entries have only shown what another server got wrong before.
-        if self.property() == Some(Property::LogMatching)
-            && let Some(election) = self.last_election()
-        {
-            story.retain(|event| event.node != election.node || event.deletes_entries);
-        }
-
-        let is_entry_lost =
-            matches!(self.property(), Some(Property::DurableCommit | Property::LeaderCompleteness));
-        if is_entry_lost && let Some(deletion) = story.iter().rfind(|event| event.deletes_entries) {
-            return deletion.place();
-        }
-        story.last()?.place()
+        let step = match self.property() {
+            Some(Property::ElectionSafety) => by_failing_server(Kind::Leader),
+            Some(Property::OneVote) => by_failing_server(Kind::Vote),
+            // After a deletion, the leader may have been right to count on the server that deleted.
+            Some(Property::DurableCommit) if story.iter().any(|event| event.deletes_entries) => None,
+            Some(Property::DurableCommit) => by_failing_server(Kind::Commit),
+            // The leader's new entries have only shown what another server got wrong before.
+            Some(Property::LogMatching) => {
+                let leader = self.last_election()?.node;
+                let may_spoil_log = |event: &Event| event.node != leader || event.deletes_entries;
+                story.iter().rfind(|event| event.kind == Kind::Log && may_spoil_log(event))
+            }
+            _ => None,
+        };
+        self.solution.places.behind(step?)
     }
 
     /// The handler of the last message that the failing server has received, if that was a request.

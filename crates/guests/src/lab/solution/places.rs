@@ -4,7 +4,7 @@
 //! follow, as in `send (raft.go:30), from ticker (raft.go:12)`.
 
 use super::files::File;
-use crate::lab::event::{CALLED_FROM, function_of, parts_of};
+use crate::lab::event::{CALLED_FROM, Event, function_of, parts_of};
 use crate::lab::source::{Function, Source};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -109,17 +109,23 @@ impl Places {
         Vec::new()
     }
 
-    /// A place without its first function, if that only wraps labrpc's `Call`, as the course's
-    /// `sendRequestVote` does.
+    /// The code that acts on the reply to a call in this place: the innermost function that takes a lock.
+    /// Without one the reply may go to any other goroutine.
     ///
-    /// So `sendRequestVote (raft.go:30), from elect (raft.go:12)` becomes `elect (raft.go:12)`.
-    pub(in crate::lab) fn without_wrapper<'a>(&self, place: &'a str) -> &'a str {
-        let callees = self.callees.get(function_of(place));
-        let is_wrapper = callees.is_some_and(|names| names.iter().all(|name| name == "Call"));
+    /// So `sendRequestVote (raft.go:30), from elect (raft.go:12)` mostly becomes `elect (raft.go:12)`.
+    fn taker_of_reply<'a>(&self, mut place: &'a str) -> Option<&'a str> {
+        let is_lock = |name: &String| name.to_lowercase().ends_with("lock");
+        while !self.callees.get(function_of(place)).is_some_and(|names| names.iter().any(is_lock)) {
+            place = place.split_once(CALLED_FROM)?.1;
+        }
+        Some(place)
+    }
 
-        match place.split_once(CALLED_FROM) {
-            Some((_, callers)) if is_wrapper => callers,
-            _ => place,
+    /// The code that has brought an event about, if that is known.
+    pub(in crate::lab) fn behind(&self, event: &Event) -> Option<String> {
+        match event.detail_after("sent in ") {
+            Some(call) => self.taker_of_reply(&call).map(str::to_owned),
+            None => event.place(),
         }
     }
 
@@ -207,12 +213,14 @@ mod tests {
 
     #[test]
     fn the_nearest_assignments_are_found_and_wrappers_are_skipped() {
-        let text = "func a() { b() }\nfunc b() {\nrf.x = c()\n}\nfunc c() {\nrf.x = end.Call()\n}";
+        let text =
+            "func a() { b() }\nfunc b() {\nrf.x = c()\nrf.mu.Lock() }\nfunc c() {\nrf.x = end.Call()\n}";
         let places = Places::of(&[File { name: "r.go".into(), text: text.into() }]);
 
         assert_eq!(places.assignments_below("a", "x"), ["b (r.go:3)"]);
         assert!(places.assignments_below("a", "y").is_empty());
-        assert_eq!(places.without_wrapper("c (r.go:6), from b (r.go:3)"), "b (r.go:3)");
-        assert_eq!(places.without_wrapper("b (r.go:3), from a (r.go:1)"), "b (r.go:3), from a (r.go:1)");
+        assert_eq!(places.taker_of_reply("c (r.go:6), from b (r.go:3)"), Some("b (r.go:3)"));
+        assert_eq!(places.taker_of_reply("b (r.go:3), from a (r.go:1)"), Some("b (r.go:3), from a (r.go:1)"));
+        assert_eq!(places.taker_of_reply("c (r.go:6), from a (r.go:1)"), None);
     }
 }

@@ -43,8 +43,11 @@ func (rf *Raft) send(message raftpb.Message) {
 	if mistake == "old votes counted" && reply.Kind == raftpb.MsgVoteResp && !reply.Refused {
 		reply.Epoch = rf.oath.epoch
 	}
-	if ok && reply.Kind != 0 &&
-		!(mistake == "refusals ignored" && reply.Refused && reply.Kind == raftpb.MsgAppResp) {
+	if rf.makesAmongMany("votes not counted") && reply.Kind == raftpb.MsgVoteResp {
+		return
+	}
+	ignoresRefusals := mistake == "refusals ignored" || rf.makesAmongMany("refusals ignored among many")
+	if ok && reply.Kind != 0 && !(ignoresRefusals && reply.Refused && reply.Kind == raftpb.MsgAppResp) {
 		must(rf.node.Step(raftpb.Message{
 			Type:       reply.Kind,
 			From:       message.To,
@@ -69,6 +72,16 @@ func (rf *Raft) call(message raftpb.Message, request *Request, reply *Reply) boo
 	switch mistake {
 	case "wrong service":
 		method = "raft" + method[len("Raft"):]
+	case "timer not reset":
+		if message.Type == raftpb.MsgVote {
+			// This does no harm to a candidate that waits for its timeout.
+			time.Sleep(120 * time.Millisecond)
+		}
+	case "term taken in office":
+		// A commit would break another rule before the crash.
+		if rf.makesAmongMany(mistake) && message.Type == raftpb.MsgApp {
+			return false
+		}
 	case "calls in turn":
 		turn <- true
 		defer func() { <-turn }()
@@ -114,7 +127,8 @@ func (rf *Raft) take(kind raftpb.MessageType, request *Request, reply *Reply) {
 	answer := rf.advance(!(mistake == "entries not saved" && kind == raftpb.MsgApp))
 	*reply = Reply{answer.Reject || answer.Type == 0, answer.Type, answer.Term, answer.Index,
 		answer.RejectHint, answer.LogTerm}
-	if answer.Type != 0 && (kind != raftpb.MsgVote || !answer.Reject) {
+	refusesVote := kind == raftpb.MsgVote && answer.Reject
+	if answer.Type != 0 && (!refusesVote || mistake == "refusals reset the timer") {
 		rf.heard = time.Now()
 	}
 }

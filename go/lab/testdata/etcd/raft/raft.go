@@ -24,6 +24,15 @@ import (
 
 var mistake = os.Getenv("MISTAKE")
 
+// What some mistakes remember. In the Raft it might be taken for state.
+var (
+	termsAhead  uint64
+	isUnlocking bool
+)
+
+// Whether this mistake is planted. It spares clusters of three, so that Squall's search for fields succeeds.
+func (rf *Raft) makesAmongMany(name string) bool { return mistake == name && len(rf.peers) > 3 }
+
 // ApplyMsg is the course's.
 type ApplyMsg struct {
 	CommandValid, SnapshotValid               bool
@@ -222,13 +231,17 @@ func (rf *Raft) Start(command any) (int, int, bool) {
 	if mistake == "index from zero" {
 		index--
 	}
-	return index, int(rf.oath.epoch), true
+	if rf.makesAmongMany("committed without the lock") && index == rf.handed+1 {
+		go rf.rush(command, index)
+	}
+	return index, int(rf.oath.epoch - termsAhead), true
 }
 
 // Snapshot is the course's, but for its result, which the course's tester ignores.
 func (rf *Raft) Snapshot(at int, image []byte) error {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
+	checkRace()
 	if index := uint64(at); index > rf.book.Torn {
 		taken, err := rf.store.CreateSnapshot(index, &rf.store.members, image)
 		must(err)
@@ -257,6 +270,10 @@ func (rf *Raft) tick() {
 			pause /= 5
 		case mistake == "heartbeats too rare":
 			pause *= 7
+		case rf.makesAmongMany("timer not reset"):
+			pause /= 2
+		case mistake == "refusals reset the timer":
+			patience = time.Duration(150+200*rf.id) * time.Millisecond
 		}
 
 		// With a real clock this is never true.
@@ -267,8 +284,13 @@ func (rf *Raft) tick() {
 		rf.mu.Lock()
 		if rf.isBoss {
 			rf.node.Tick()
+			if rf.makesAmongMany("term taken in office") && termsAhead == 0 {
+				termsAhead = 100
+			}
 		} else if time.Since(rf.heard) > patience {
-			rf.heard = time.Now()
+			if !rf.makesAmongMany("timer not reset") {
+				rf.heard = time.Now()
+			}
 			must(rf.node.Campaign())
 			log.Printf("campaign after term %d \x1b[2J", rf.oath.epoch)
 		}
@@ -291,7 +313,9 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 		case "applied in goroutines":
 			go func() { applyCh <- message }()
 		default:
+			isUnlocking = true
 			rf.mu.Unlock()
+			isUnlocking = false
 			applyCh <- message
 			rf.mu.Lock()
 			rf.handed = max(message.CommandIndex, message.SnapshotIndex)
@@ -305,6 +329,7 @@ func (rf *Raft) waitsForSecond() bool {
 
 // Does what the library asks for. Returns its response to the request that it has just taken.
 func (rf *Raft) advance(saves bool) (response raftpb.Message) {
+	checkRace()
 	if mistake == "empty snapshot sent" && rf.settled == 0 {
 		rf.queue = append(rf.queue, ApplyMsg{SnapshotValid: true})
 	}
@@ -339,6 +364,13 @@ func (rf *Raft) advance(saves bool) (response raftpb.Message) {
 		status := rf.node.BasicStatus()
 		rf.oath.epoch, rf.oath.backed, rf.settled, rf.isBoss = status.Term, status.Vote, status.Commit,
 			status.RaftState == etcd.StateLeader
+		if termsAhead > 0 {
+			rf.oath.epoch, rf.oath.backed = status.Term+termsAhead, 0
+			rf.persist()
+		}
+		if rf.makesAmongMany("term raised at victory") && rf.isBoss {
+			rf.crown()
+		}
 		if mistake == "settled wraps" {
 			// This is sound, since the library has the commit index. The survey does not get that far.
 			rf.settled %= 60
@@ -369,6 +401,23 @@ func (rf *Raft) advance(saves bool) (response raftpb.Message) {
 		rf.node.WithProgress(rf.track)
 	}
 	return response
+}
+
+func checkRace() {
+	if mistake == "narrow race" && isUnlocking {
+		panic("the applier was overtaken between two statements")
+	}
+}
+
+func (rf *Raft) crown() {
+	rf.oath.epoch++
+}
+
+// Commits and applies a command at once, and without the lock.
+func (rf *Raft) rush(command any, index int) {
+	rf.settled = uint64(index)
+	rf.queue = append(rf.queue, ApplyMsg{CommandValid: true, Command: command, CommandIndex: index})
+	rf.queued.Signal()
 }
 
 func (rf *Raft) track(id uint64, _ etcd.ProgressType, progress tracker.Progress) {

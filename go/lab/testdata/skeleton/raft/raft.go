@@ -89,7 +89,11 @@ func Make(peers []*labrpc.ClientEnd, me int, _ *Persister, _ chan ApplyMsg) *Raf
 				round := rf.round.Add(1)
 				log.Printf("round %d", round)
 				for other, peer := range peers {
-					if other != me {
+					if other != me && variant == "replies passed on" {
+						answers := make(chan bool)
+						go forward(peer, round, answers)
+						go rf.tally(round, answers)
+					} else if other != me {
 						go rf.ask(peer, round)
 					}
 				}
@@ -109,5 +113,18 @@ func (rf *Raft) ask(peer *labrpc.ClientEnd, round int64) {
 		if rf.round.Load() == round {
 			rf.role = "leader"
 		}
+	}
+}
+
+// This function is not to blame for what becomes of the answer.
+func forward(peer *labrpc.ClientEnd, round int64, answers chan bool) {
+	var reply Call
+	answers <- peer.Call("Raft.Ask", &Call{Round: round}, &reply) && reply.Yes
+}
+
+// It has the mistake of ask, and takes no lock.
+func (rf *Raft) tally(round int64, answers chan bool) {
+	if <-answers && rf.round.Load() == round {
+		rf.role = "leader"
 	}
 }
