@@ -149,7 +149,7 @@ struct Found {
     /// The version of Squall that found it.
     #[value(example = "0.1.0", range = 1..=100)]
     version: String,
-    /// The seed of the run that failed.
+    /// The seed of the hunt that found it. The scenario may have another one, which counts for its run.
     #[value(example = 7)]
     seed: u64,
     /// The digest of the run that failed. In `scenarios/regressions`: of the run that has passed since.
