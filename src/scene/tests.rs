@@ -20,7 +20,7 @@ fn at_end(plan: &Plan) -> Cluster<'_> {
     Cluster::at(plan, Until::Time(Time::ZERO + plan.duration), Time::from_nanos(2_000_000_000))
 }
 
-/// What is said of the link from the leader n2 to n1, once `alter` has changed its last request.
+/// Lets `alter` change the last request of the leader n2 to n1, and returns the sentence about their link.
 fn said_of_link(alter: impl Fn(&mut Message)) -> String {
     let plan = plan(r#"cluster: (voters: 3, first_leader: 1), faults: [(at: "1s", do: Transfer(Node(2)))]"#);
     let mut cluster = at_end(&plan);
