@@ -12,8 +12,8 @@ use std::collections::VecDeque;
 /// Number of messages that are remembered. A message is seldom overtaken by that many others.
 const REMEMBERED: usize = 1 << 16;
 
-/// Number of messages that are searched one by one.
-const RECENT: usize = 16;
+/// Number of records within which a message is found without a search.
+const RECENT: usize = 1 << 11;
 
 /// A message between nodes, as far as its software describes it.
 #[derive(Clone, Copy, Debug)]
@@ -84,12 +84,20 @@ pub(crate) struct Heard {
 }
 
 /// The latest messages.
+///
+/// A new message is written to its place at once, and completed there. To copy it while its fields are
+/// fresh would stall the processor.
 #[derive(Clone, Debug)]
 pub(crate) struct Messages {
-    /// The message whose payload was seen last, until its first record names sender and receiver.
-    unaddressed: Option<Message>,
-    /// Each message by the records that have held or sent it, in order.
-    by_record: VecDeque<(RecordId, Message)>,
+    /// The records that have held or sent a message, in order.
+    records: VecDeque<RecordId>,
+    /// The message of each of these records. One more is *unaddressed*: its payload was seen last, and no
+    /// record has named its sender and receiver yet.
+    messages: VecDeque<Message>,
+    /// Number of records that have been dropped from the front.
+    forgotten: usize,
+    /// By the remainder of a record's id: the place that the last such record got, with forgotten ones.
+    recent: Box<[usize; RECENT]>,
     /// The messages that wait at a serial sender and have no record yet, in order.
     queued: VecDeque<Message>,
     /// By the slots of receiver and sender.
@@ -101,8 +109,11 @@ pub(crate) struct Messages {
 impl Messages {
     pub(crate) fn new(nodes: usize) -> Self {
         Self {
-            unaddressed: None,
-            by_record: VecDeque::new(),
+            // Growing would copy megabytes in each run. Memory that is never written costs nothing.
+            records: VecDeque::with_capacity(REMEMBERED + 1),
+            messages: VecDeque::with_capacity(REMEMBERED + 1),
+            forgotten: 0,
+            recent: Box::new([0; RECENT]),
             queued: VecDeque::new(),
             heard: vec![vec![Heard::default(); nodes]; nodes],
             are_described: false,
@@ -116,14 +127,15 @@ impl Messages {
 
     /// The message that this record has held or sent.
     pub(crate) fn find(&self, record: Option<RecordId>) -> Option<&Message> {
-        Some(&self.by_record[self.place(record?)?].1)
+        Some(&self.messages[self.place(record?)?])
     }
 
     /// A replica has made a message with this payload.
     pub(crate) fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
         let (class, content) = (software.classify(kind, payload), software.content(kind, payload));
         self.are_described |= content.is_some();
-        self.unaddressed = Some(Message {
+        self.messages.truncate(self.records.len());
+        self.messages.push_back(Message {
             from: NodeId(0),
             to: NodeId(0),
             term: class.map_or(Term::ZERO, |class| class.term),
@@ -138,8 +150,8 @@ impl Messages {
 
     /// A serial sender queues a message. Returns it unless it was held before, and so has a record.
     pub(crate) fn queue(&mut self, sender: &Node, to: NodeId) -> Option<&Message> {
-        let message = self.take_made(sender, to)?;
-        self.queued.push_back(message);
+        self.address(sender, to)?;
+        self.queued.extend(self.messages.pop_back());
         self.queued.back()
     }
 
@@ -156,26 +168,30 @@ impl Messages {
         }
 
         let is_sent = matches!(record.body, Body::Sent { .. });
-        if let Some(made) = self.take_made(node, peer) {
-            let made = self.remember(record, made);
+        if self.address(node, peer).is_some() {
+            let made = self.remember(record, node.id, peer);
             return if is_sent { Passage::MadeAndSent(made) } else { Passage::Made(made) };
         }
         match self.take_waiting(node.id, peer, record.cause) {
             // A circuit breaker drops a message that has waited.
             _ if !is_sent => Passage::Nothing,
-            Some(waiting) => Passage::Released(self.remember(record, waiting)),
+            Some(waiting) => {
+                self.messages.push_back(waiting);
+                Passage::Released(self.remember(record, waiting.from, waiting.to))
+            }
             None => Passage::Unknown,
         }
     }
 
+    /// Completes the unaddressed message, if there is one.
     #[inline(always)]
-    fn take_made(&mut self, sender: &Node, to: NodeId) -> Option<Message> {
-        let message = self.unaddressed.take()?;
-        let acknowledged_term = match message.content {
-            Some(Content::Acknowledgement(index)) => sender.memory.log.term_at(index),
-            _ => None,
-        };
-        Some(Message { from: sender.id, to, acknowledged_term, ..message })
+    fn address(&mut self, sender: &Node, to: NodeId) -> Option<()> {
+        let message = self.messages.get_mut(self.records.len())?;
+        (message.from, message.to) = (sender.id, to);
+        if let Some(Content::Acknowledgement(index)) = message.content {
+            message.acknowledged_term = sender.memory.log.term_at(index);
+        }
+        Some(())
     }
 
     /// The message that has waited for the disk, or else for its turn.
@@ -186,23 +202,30 @@ impl Messages {
         })
     }
 
+    /// Gives the last message its record.
     #[inline(always)]
-    fn remember(&mut self, record: &Record, message: Message) -> &Message {
-        if self.by_record.len() == REMEMBERED {
-            self.by_record.pop_front();
+    fn remember(&mut self, record: &Record, from: NodeId, to: NodeId) -> &Message {
+        if self.records.len() == REMEMBERED {
+            self.records.pop_front();
+            self.messages.pop_front();
+            self.forgotten += 1;
         }
-        let news =
-            Heard { sent: record.time, asked: self.heard[message.from.slot()][message.to.slot()].sent };
-        &self.by_record.push_back_mut((record.id, Message { news, ..message })).1
+        let place = self.records.len();
+        self.recent[remainder(record.id)] = self.forgotten + place;
+        self.records.push_back(record.id);
+
+        let message = &mut self.messages[place];
+        message.news = Heard { sent: record.time, asked: self.heard[from.slot()][to.slot()].sent };
+        message
     }
 
     #[inline]
     fn arrival(&mut self, receiver: NodeId, sent: Option<RecordId>) -> Passage<'_> {
         let Some(place) = sent.and_then(|sent| self.place(sent)) else {
-            let is_forgotten = self.by_record.len() == REMEMBERED && sent < Some(self.by_record[0].0);
+            let is_forgotten = self.records.len() == REMEMBERED && sent < Some(self.records[0]);
             return if is_forgotten { Passage::Unknown } else { Passage::Nothing };
         };
-        let (_, message) = &self.by_record[place];
+        let message = &self.messages[place];
         if message.to != receiver {
             return Passage::Nothing;
         }
@@ -213,16 +236,17 @@ impl Messages {
         Passage::Arrived(message)
     }
 
-    #[inline]
+    #[inline(always)]
     fn place(&self, record: RecordId) -> Option<usize> {
-        // Most messages that arrive are among the last few.
-        let (older, newer) = self.by_record.as_slices();
-        let last = if newer.is_empty() { older } else { newer };
-        let recent = &last[last.len().saturating_sub(RECENT)..];
-        if record >= recent.first()?.0 {
-            let place = recent.iter().rposition(|(id, _)| *id == record)?;
-            return Some(self.by_record.len() - recent.len() + place);
-        }
-        self.by_record.binary_search_by_key(&record, |(id, _)| *id).ok()
+        let guess = self.recent[remainder(record)].checked_sub(self.forgotten);
+        guess
+            .filter(|place| self.records.get(*place) == Some(&record))
+            .or_else(|| self.records.binary_search(&record).ok())
     }
+}
+
+/// The part of a record's id that tells it from other recent records.
+#[inline(always)]
+fn remainder(record: RecordId) -> usize {
+    (record.0.get() % RECENT as u64) as usize
 }
