@@ -329,14 +329,15 @@ impl Expectations {
 
     /// Counts what happened at the instant that is over.
     fn settle(&mut self) {
-        let counts = |it: &Happening| self.counts_events || !matches!(it.what, What::Event(_));
-        for happening in self.pending.drain(..).filter(counts) {
+        let counts = |it: &&Happening| self.counts_events || !matches!(it.what, What::Event(_));
+        for happening in self.pending.iter().filter(counts) {
             for (_, _, subject, watch) in &mut self.watches {
                 if subject.includes(happening.node) {
-                    watch.take(&happening, &self.moments);
+                    watch.take(happening, &self.moments);
                 }
             }
         }
+        self.pending.clear();
     }
 
     /// Takes the next record. The view shows the nodes just before it.
