@@ -2,7 +2,6 @@
 """Grades the hunt: drops each condition and each step of Squall's Raft in turn, and hunts for the mistake."""
 
 import argparse
-import json
 import os
 import signal
 import subprocess
@@ -19,7 +18,10 @@ from rewrite import REACHED, rewritten
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 COPY = ROOT / "target/mutants"
-PROGRAM = COPY / "target/release/squall"
+DRIVER = COPY / "target/release/squall-mutants"
+
+# The crates that runs go through.
+HOT_CRATES = ("squall-core", "squall-judges", "squall-fuzzer")
 
 # A mutant may allocate without end.
 MOST_BYTES = 4 << 30
@@ -27,8 +29,11 @@ MOST_BYTES = 4 << 30
 # The outcomes of a hunt that passes: the mutant made a difference, or it never did.
 PASSED = ("survived", "unreached")
 
-# The exit code of a run or a hunt that shows too little.
-NO_VERDICT = 4
+# The exit codes of the driver, besides 0.
+FAILED, NO_VERDICT = 1, 4
+
+# The limit of a hunt that is to end by its other limit.
+ENDLESS_SEEDS, ENDLESS_SECONDS = 1 << 32, 3600
 
 # The beginning of a line that names a mutant in a scenario.
 MARK = "// Mutant: "
@@ -49,12 +54,10 @@ def main() -> None:
 
     texts, names = rewritten(ROOT)
     harmless, sample = listed("harmless.txt", names), listed("sample.txt", names)
-    build(texts)
+    build(texts, is_for_few_runs=arguments.check)
     check_harmful(names, harmless)
 
-    # A hunt with seeds has a limit of time too, so that a step which never returns is a finding.
-    by_seeds = ["--seeds", f"0..{arguments.seeds}", "--for", "1h"]
-    limit = by_seeds if arguments.seeds else ["--for", f"{arguments.seconds}s"]
+    limit = (arguments.seeds, ENDLESS_SECONDS) if arguments.seeds else (ENDLESS_SEEDS, arguments.seconds)
 
     # A hunt that fails the correct Raft would catch every mutant.
     outcome, finding = hunt(0, limit)
@@ -70,6 +73,9 @@ def main() -> None:
         return outcome, finding
 
     chosen = [name for name in (sample if arguments.check else names) if arguments.only in name]
+    if not chosen:
+        sys.exit(f"no mutant has {arguments.only!r} in its name")
+
     tally = Counter[str]()
     with ThreadPoolExecutor(arguments.jobs) as pool:
         for name, (outcome, finding) in zip(chosen, pool.map(judge, chosen), strict=True):
@@ -100,21 +106,25 @@ def listed(file: str, names: list[str]) -> list[str]:
 
 def check_harmful(names: list[str], harmless: list[str]) -> None:
     """Each scenario in harmful/ has to pass, and to fail with each mutant that its first lines name."""
-    for scenario in sorted((HERE / "harmful").glob("*.ron")):
+    scenarios = sorted((HERE / "harmful").glob("*.ron"))
+    if not scenarios:
+        sys.exit(f"{HERE / 'harmful'} has no scenario")
+
+    for scenario in scenarios:
         lines = scenario.read_text().splitlines()
         mutants = [line.removeprefix(MARK) for line in lines if line.startswith(MARK)]
         if not mutants or any(name not in names or name in harmless for name in mutants):
             sys.exit(f"{scenario}:1: name mutants that the code has, and that harmless.txt does not list")
 
         for number in [0] + [names.index(name) + 1 for name in mutants]:
-            result = squall(number, ["run", str(scenario), "--seeds", "0..3"], COPY)
+            result = drive(number, "run", scenario, 3)
             has_to_pass = number == 0
             if (result.returncode == 0) != has_to_pass:
                 sys.exit(f"{scenario} ends with the code {result.returncode} with MUTANT={number}")
 
 
-def build(texts: dict[Path, str]) -> None:
-    """Builds a copy of the project with these files replaced. Unchanged files are not built again."""
+def build(texts: dict[Path, str], is_for_few_runs: bool) -> None:
+    """Builds the driver in a copy of the project with these files replaced, unless nothing has changed."""
     for file in project_files(ROOT):
         path = file.relative_to(ROOT)
         copy = COPY / path
@@ -130,7 +140,11 @@ def build(texts: dict[Path, str]) -> None:
 
     # The rewritten code is not fit for lints.
     environment = {**os.environ, "RUSTC_WORKSPACE_WRAPPER": "", "CARGO_TARGET_DIR": str(COPY / "target")}
-    command = ["cargo", "build", "--release", "--locked", "--quiet", "-p", "squall"]
+    command = ["cargo", "build", "--release", "--locked", "--quiet", "-p", "squall-mutants"]
+
+    # Full optimisation would take longer than the runs that it shortens.
+    if is_for_few_runs:
+        command += [f"--config=profile.release.package.{crate}.opt-level=1" for crate in HOT_CRATES]
     subprocess.run(command, cwd=COPY, env=environment, check=True)
 
 
@@ -145,41 +159,41 @@ def project_files(folder: Path) -> Iterator[Path]:
             yield path
 
 
-def hunt(number: int, limit: list[str]) -> tuple[str, str]:
-    """What becomes of a mutant in a hunt with these flags, and the finding if there is one."""
-    arguments = ["fuzz", "default", "--learn", *limit, "--out", "found"]
-    arguments += ["--jobs", "1", "--max-failures", "1", "--out-limit", "0", "--json"]
+def hunt(number: int, limit: tuple[int, int]) -> tuple[str, str]:
+    """What becomes of a mutant within a limit of seeds and seconds, and the finding if there is one."""
     began = time.monotonic()
-    with tempfile.TemporaryDirectory() as folder:
-        result = squall(number, arguments, Path(folder))
-        took = f"{time.monotonic() - began:.1f} s"
-
-        # A finding that also fails the correct Raft says nothing about the mutant.
-        scenarios = Path(folder).glob("found/*.ron")
-        codes = [squall(0, ["run", str(scenario)], Path(folder)).returncode for scenario in scenarios]
-        fails_when_mended = any(code not in (0, NO_VERDICT) for code in codes)
+    result = drive(number, "hunt", *limit)
+    took = f"{time.monotonic() - began:.1f} s"
 
     if result.returncode == 0:
         return "survived" if REACHED in result.stderr else "unreached", ""
     # Rust can't catch a stack overflow, so an endless recursion ends the whole program.
     if result.returncode == -signal.SIGABRT:
         return "crashed", f"[{took}: {result.stderr.strip().splitlines()[-1]}]"
-    # One run has used up the time.
+    # One run has used up the time, or no run has shown anything.
     if result.returncode == NO_VERDICT:
         return "stalled", f"[{took}]"
-    if result.returncode not in (1, 3):
+    if result.returncode != FAILED:
         sys.exit(f"the hunt for mutant {number} ended with the code {result.returncode}:\n{result.stderr}")
 
-    finding = json.loads(result.stdout)["findings"][0]
-    outcome = "unfounded" if fails_when_mended else "caught"
-    return outcome, f"[{took}, seed {finding['first_seed']}: {finding['signature']}]"
+    # A finding that also fails the correct Raft says nothing about the mutant. An endless step has no
+    # scenario.
+    finding, _, scenario = result.stdout.partition("\n")
+    outcome = "unfounded" if scenario and fails_without_mutant(scenario) else "caught"
+    return outcome, f"[{took}, {finding}]"
 
 
-def squall(mutant: int, arguments: list[str], folder: Path) -> subprocess.CompletedProcess[str]:
-    """Calls the program in a folder, with the mutant of this number. With 0 its Raft is correct."""
+def fails_without_mutant(scenario: str) -> bool:
+    with tempfile.NamedTemporaryFile("w", suffix=".ron") as file:
+        file.write(scenario)
+        file.flush()
+        return drive(0, "run", file.name).returncode not in (0, NO_VERDICT)
+
+
+def drive(mutant: int, *arguments: object) -> subprocess.CompletedProcess[str]:
+    """Calls the driver with the mutant of this number. With 0 its Raft is correct."""
     return subprocess.run(
-        ["sh", "-c", f'ulimit -v {MOST_BYTES // 1024}; exec "$@"', "sh", str(PROGRAM), *arguments],
-        cwd=folder,
+        ["sh", "-c", f'ulimit -v {MOST_BYTES // 1024}; exec "$@"', "sh", DRIVER, *map(str, arguments)],
         env={**os.environ, "MUTANT": str(mutant)},
         capture_output=True,
         text=True,
