@@ -12,7 +12,9 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 runs=(quick --seeds 0..1200)
 
-"$squall" fuzz "${runs[@]}" --shard 1/1 --out "$folder/one" --quiet >/dev/null
+# ONE_MACHINE may name a folder for these results. If they are there already, no run is made again.
+one=${ONE_MACHINE:-$folder/one}
+"$squall" fuzz "${runs[@]}" --shard 1/1 --out "$one" --quiet >/dev/null
 
 # --retries makes a shard again that did not end well.
 parallel --will-cite --jobs 4 --retries 3 echo '$$' ">$folder/pid-{};" \
@@ -28,7 +30,7 @@ before=$(wc -l <"$victim")
 echo "killed shard 3 of 4 after $before lines"
 wait "$all"
 "$squall" merge "$folder/four" --out "$folder/merged" --quiet
-cmp "$folder/merged/results.jsonl" "$folder/one/results-1-of-1.jsonl"
-"$squall" merge "$folder/one" "$folder/merged" "$folder/four" --out "$folder/again" --quiet >/dev/null
+cmp "$folder/merged/results.jsonl" "$one/results-1-of-1.jsonl"
+"$squall" merge "$one" "$folder/merged" "$folder/four" --out "$folder/again" --quiet >/dev/null
 cmp "$folder/again/results.jsonl" "$folder/merged/results.jsonl"
 echo "the merged results of four shards are those of one machine"

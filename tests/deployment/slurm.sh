@@ -65,7 +65,9 @@ done
 sinfo -h -o %T | grep -q -e idle -e mixed || { tail -n 20 "$folder"/*.log >&2; echo "the node did not come up" >&2; exit 1; }
 
 runs=(quick --seeds 0..1200)
-"$squall" fuzz "${runs[@]}" --shard 1/1 --out "$folder/one" --quiet >/dev/null
+# ONE_MACHINE may name a folder for these results. If they are there already, no run is made again.
+one=${ONE_MACHINE:-$folder/one}
+"$squall" fuzz "${runs[@]}" --shard 1/1 --out "$one" --quiet >/dev/null
 # The array begins at 5: a shard's number is its place in the array.
 cat >"$folder/array.sh" <<JOB
 #!/bin/bash
@@ -88,5 +90,5 @@ fi
 job=$(sbatch --parsable "$folder/array.sh")
 while [ -n "$(squeue -h -j "$job" 2>/dev/null)" ]; do sleep 0.5; done
 "$squall" merge "$folder/four" --out "$folder/merged" --quiet
-cmp "$folder/merged/results.jsonl" "$folder/one/results-1-of-1.jsonl"
+cmp "$folder/merged/results.jsonl" "$one/results-1-of-1.jsonl"
 echo "the merged results of a job array are those of one machine"
