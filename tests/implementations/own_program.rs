@@ -39,6 +39,12 @@ fn main() -> ExitCode {
         }
         return ExitCode::SUCCESS;
     }
+
+    // None of these tests is a slow one, so `cargo test -- --ignored` must not repeat them.
+    if std::env::args().any(|argument| argument == "--ignored") {
+        return ExitCode::SUCCESS;
+    }
+
     a_storm_shows_its_progress_and_ends_in_time();
     a_storm_replays_a_seed_without_shrinking();
     runs_what_it_was_handed();
