@@ -13,10 +13,10 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").canonicalize().expect("the repository")
 }
 
-/// The module that this folder of `go` makes with these flags; none, with a notice, if Go is missing.
-fn module(folder: &str, name: &str, flags: &[&str]) -> Option<PathBuf> {
+/// The module that this folder of `go` makes with these flags.
+fn module(folder: &str, name: &str, flags: &[&str]) -> PathBuf {
     let file = root().join("target/squall").join(name).with_extension("wasm");
-    std::fs::create_dir_all(file.parent()?).expect("a folder");
+    std::fs::create_dir_all(file.parent().expect("a folder")).expect("a folder");
     let mut go = Command::new("go");
     go.current_dir(root().join("go").join(folder)).envs([("GOOS", "wasip1"), ("GOARCH", "wasm")]);
     // The same module in any folder: another build may order its goroutines in another way.
@@ -24,33 +24,27 @@ fn module(folder: &str, name: &str, flags: &[&str]) -> Option<PathBuf> {
         .arg(&file)
         .args(flags)
         .arg(".");
-    match go.output() {
-        Ok(Output { status, stderr, .. }) => {
-            assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
-            // Fills the cache, or tests that share the module would each compile it.
-            squall(&["check", "leader-crash"], &file);
-            Some(file)
-        }
-        Err(error) => {
-            eprintln!("Go is missing, so this tests nothing: {error}");
-            None
-        }
-    }
+    let Output { status, stderr, .. } = go.output().expect("these tests need Go on the PATH");
+    assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
+
+    // Fills the cache, or tests that share the module would each compile it.
+    squall(&["check", "leader-crash"], &file);
+    file
 }
 
-fn example() -> Option<&'static Path> {
-    static FILE: OnceLock<Option<PathBuf>> = OnceLock::new();
-    FILE.get_or_init(|| module("example", "example", &[])).as_deref()
+fn example() -> &'static Path {
+    static FILE: OnceLock<PathBuf> = OnceLock::new();
+    FILE.get_or_init(|| module("example", "example", &[]))
 }
 
-fn etcd() -> Option<&'static Path> {
-    static FILE: OnceLock<Option<PathBuf>> = OnceLock::new();
-    FILE.get_or_init(|| module("etcd", "etcd", &[])).as_deref()
+fn etcd() -> &'static Path {
+    static FILE: OnceLock<PathBuf> = OnceLock::new();
+    FILE.get_or_init(|| module("etcd", "etcd", &[]))
 }
 
-fn hashicorp() -> Option<&'static Path> {
-    static FILE: OnceLock<Option<PathBuf>> = OnceLock::new();
-    FILE.get_or_init(|| module("hashicorp", "hashicorp", &[])).as_deref()
+fn hashicorp() -> &'static Path {
+    static FILE: OnceLock<PathBuf> = OnceLock::new();
+    FILE.get_or_init(|| module("hashicorp", "hashicorp", &[]))
 }
 
 /// Runs a scenario, which has to fail with these words.
@@ -68,7 +62,7 @@ fn squall(arguments: &[&str], module: &Path) -> (Option<i32>, String) {
 
 #[test]
 fn the_example_stands_a_crash_and_no_partition() {
-    let Some(example) = example() else { return };
+    let example = example();
     let (code, text) = squall(&["run", "leader-crash"], example);
     assert_eq!(code, Some(0), "{text}");
     let folder = root().join("target/squall/guests");
@@ -79,11 +73,11 @@ fn the_example_stands_a_crash_and_no_partition() {
 
 #[test]
 fn a_late_pre_vote_that_is_counted_as_a_vote_is_found() {
-    let Some(right) = module("testdata/raft", "raft", &[]) else { return };
+    let right = module("testdata/raft", "raft", &[]);
     let wrong = module("testdata/raft", "raft-wrong", &["-ldflags=-X=main.mistake=preVoteAsVote"]);
     let out = concat!(env!("CARGO_TARGET_TMPDIR"), "/late-pre-vote");
     let hunt = ["fuzz", "default", "--seeds", "0..20", "--max-failures", "1", "--out", out];
-    let (code, text) = squall(&hunt, &wrong.expect("Go is there"));
+    let (code, text) = squall(&hunt, &wrong);
     assert!(code == Some(1) && text.contains("election safety"), "{code:?}: {text}");
     let (code, text) = squall(&hunt, &right);
     assert_eq!(code, Some(0), "{text}");
@@ -91,13 +85,13 @@ fn a_late_pre_vote_that_is_counted_as_a_vote_is_found() {
 
 #[test]
 fn garbage_is_collected_and_a_blocked_step_is_named() {
-    let Some(garbage) = module("testdata/garbage", "garbage", &[]) else { return };
+    let garbage = module("testdata/garbage", "garbage", &[]);
     assert_finds("leader-crash", &garbage, "`Settled`");
 }
 
 #[test]
 fn hidden_state_is_not_observable_and_own_rules_are_judged() {
-    let Some(hidden) = module("testdata/hidden", "hidden", &[]) else { return };
+    let hidden = module("testdata/hidden", "hidden", &[]);
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/hidden.ron");
     let write = |duration: &str| {
         let text = format!(
@@ -127,7 +121,7 @@ fn hidden_state_is_not_observable_and_own_rules_are_judged() {
 
 #[test]
 fn a_panic_in_init_shows_its_message() {
-    let Some(panics) = module("testdata/panics", "panics", &[]) else { return };
+    let panics = module("testdata/panics", "panics", &[]);
     let (code, text) = squall(&["run", "leader-crash"], &panics);
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(code == Some(2) && text.contains("panic: no settings, at main.go:10"), "{code:?}: {text}");
@@ -135,7 +129,7 @@ fn a_panic_in_init_shows_its_message() {
 
 #[test]
 fn etcd_passes_and_two_processes_agree() {
-    let Some(etcd) = etcd() else { return };
+    let etcd = etcd();
     let (code, first) = squall(&["run", "leader-crash", "--check-determinism"], etcd);
     assert_eq!(code, Some(0), "{first}");
     assert!(
@@ -175,7 +169,7 @@ fn lead(node: &mut dyn Replica, (now, out): (&mut LocalTime, &mut Effects), step
 fn a_copy_of_a_node_goes_on_as_the_original_also_with_goroutines() {
     let (plan, _) = squall::scenario::read(r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 1))"#)
         .expect("a scenario");
-    for module in [etcd(), hashicorp()].into_iter().flatten() {
+    for module in [etcd(), hashicorp()] {
         let software = Guest::read(module.to_str().expect("a name")).expect("a module");
         let recovered = &Recovered { genesis: Some(Members::of_voters([NodeId(1)])), ..Recovered::default() };
         let (options, stream, mut now) = (&plan.cluster.raft, Stream::new(1, "test", 0, 0), LocalTime::ZERO);
@@ -193,7 +187,7 @@ fn a_copy_of_a_node_goes_on_as_the_original_also_with_goroutines() {
 
 #[test]
 fn etcd_changes_its_members() {
-    let Some(etcd) = etcd() else { return };
+    let etcd = etcd();
     for name in ["new-member", "commit-by-new-members"] {
         let (code, text) = squall(&["run", &format!("crates/guests/tests/{name}.ron")], etcd);
         assert_eq!(code, Some(0), "{text}");
@@ -202,7 +196,7 @@ fn etcd_changes_its_members() {
 
 #[test]
 fn only_modules_that_offer_them_get_more_changes() {
-    let (Some(etcd), Some(hashicorp), Some(example)) = (etcd(), hashicorp(), example()) else { return };
+    let (etcd, hashicorp, example) = (etcd(), hashicorp(), example());
     let joint = "crates/guests/tests/more-changes.ron";
     let single = concat!(env!("CARGO_TARGET_TMPDIR"), "/single-changes.ron");
     std::fs::write(single, include_str!("../more-changes.ron").replace("Joint", "Single")).expect("a file");
@@ -216,7 +210,7 @@ fn only_modules_that_offer_them_get_more_changes() {
 #[test]
 fn explain_names_the_voters() {
     let openraft = cfg!(feature = "openraft").then_some(Path::new("OpenRaft"));
-    for implementation in [etcd(), hashicorp(), openraft].into_iter().flatten() {
+    for implementation in [etcd(), hashicorp()].into_iter().chain(openraft) {
         let (_, text) =
             squall(&["explain", "go/hashicorp/snapshot-files.ron", "--outage", "1"], implementation);
         let line = text.lines().find(|line| line.contains("n1 asks for votes in term 1:"));
@@ -229,7 +223,7 @@ fn explain_names_the_voters() {
 
 #[test]
 fn etcd_has_the_faults_that_the_docs_name() {
-    let Some(etcd) = etcd() else { return };
+    let etcd = etcd();
     let guide = include_str!("../../../../docs/guests.md");
     let opening = guide.lines().find(|line| line.starts_with("Violation of")).expect("a finding");
     assert_finds("go/etcd/vote-before-entries.ron", etcd, opening);
@@ -240,7 +234,7 @@ fn etcd_has_the_faults_that_the_docs_name() {
 
 #[test]
 fn etcd_3_5_has_the_faults_that_3_7_has_not() {
-    let (Some(old), Some(new)) = (module("etcd35", "etcd35", &[]), etcd()) else { return };
+    let (old, new) = (module("etcd35", "etcd35", &[]), etcd());
     let (code, text) =
         squall(&["run", "one-at-a-time", "successor-away", "figure-7", "deposed-leader-index"], &old);
     assert_eq!(code, Some(0), "{text}");
@@ -259,9 +253,7 @@ fn etcd_3_5_has_the_faults_that_3_7_has_not() {
 
 #[test]
 fn etcd_traces_its_events_for_its_model() {
-    let (Some(plain), Some(traced)) = (etcd(), module("etcd", "etcd-tla", &["-tags=with_tla"])) else {
-        return;
-    };
+    let (plain, traced) = (etcd(), module("etcd", "etcd-tla", &["-tags=with_tla"]));
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/trace.ndjson");
     let run = ["run", "go/etcd/for-tla.ron", "--trace", file, "--trace-format", "printed"];
     let (code, text) = squall(&run, &traced);
@@ -278,7 +270,7 @@ fn etcd_traces_its_events_for_its_model() {
 
 #[test]
 fn hashicorp_passes_and_two_processes_agree() {
-    let Some(hashicorp) = hashicorp() else { return };
+    let hashicorp = hashicorp();
     for arguments in [
         &["run", "go/hashicorp/snapshot-files.ron", "--check-determinism"][..],
         &["run", "crates/guests/tests/fewer-voters.ron", "crates/guests/tests/cuts-between-syncs.ron"],
@@ -291,7 +283,7 @@ fn hashicorp_passes_and_two_processes_agree() {
 
 #[test]
 fn hashicorp_shuts_down_before_its_process_ends() {
-    let Some(hashicorp) = hashicorp() else { return };
+    let hashicorp = hashicorp();
     for (time, state) in [("999ms", "n1 up leader"), ("1005ms", "n1 up follower"), ("1011ms", "n1 down")] {
         let (_, text) = squall(&["run", "crates/guests/tests/shutdown.ron", "--at", time], hashicorp);
         assert!(text.split_whitespace().collect::<Vec<_>>().join(" ").contains(state), "{time}: {text}");
@@ -300,7 +292,7 @@ fn hashicorp_shuts_down_before_its_process_ends() {
 
 #[test]
 fn hashicorp_has_the_faults_that_the_docs_name() {
-    let Some(hashicorp) = hashicorp() else { return };
+    let hashicorp = hashicorp();
     assert_finds("go/hashicorp/term-goes-back.ron", hashicorp, "the term of n3 went back from 2 to 1");
     assert_finds(
         "go/hashicorp/votes-twice.ron",
@@ -330,7 +322,7 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
     assert_eq!(squall(&["run", three], hashicorp).0, Some(0), "it needs two voters");
     assert_finds("go/hashicorp/endless-transfer.ron", hashicorp, "expectation failed: Progress");
     let flags = ["-ldflags=-X=main.files=posix -X=main.fastPath=off"];
-    let switched = module("hashicorp", "hashicorp-switched", &flags).expect("Go is there");
+    let switched = module("hashicorp", "hashicorp-switched", &flags);
     assert_finds("go/hashicorp/snapshot-files.ron", &switched, "has lost the snapshot");
     let (code, text) = squall(&["run", "go/hashicorp/term-goes-back.ron"], &switched);
     assert_eq!(code, Some(0), "{text}");
@@ -338,7 +330,7 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
 
 #[test]
 fn unusual_settings_show_faults_that_the_usual_ones_do_not() {
-    let (Some(etcd), Some(hashicorp)) = (etcd(), hashicorp()) else { return };
+    let (etcd, hashicorp) = (etcd(), hashicorp());
     for (library, usual, name, words) in [
         ("etcd", etcd, "zero-message-size", "applying entry size"),
         ("hashicorp", hashicorp, "members-forgotten", "Violation of committed chain"),
@@ -346,7 +338,7 @@ fn unusual_settings_show_faults_that_the_usual_ones_do_not() {
     ] {
         let unusual = module(library, &format!("{library}-unusual"), &["-ldflags=-X=main.settings=unusual"]);
         let scenario = format!("go/{library}/{name}.ron");
-        assert_finds(&scenario, &unusual.expect("Go is there"), words);
+        assert_finds(&scenario, &unusual, words);
         let (code, text) = squall(&["run", &scenario], usual);
         assert_eq!(code, Some(0), "{text}");
     }
@@ -382,7 +374,7 @@ fn failover(system: &str, implementation: &Path) -> f64 {
 
 #[test]
 fn a_system_fails_over_as_fast_as_its_own_library() {
-    let (Some(etcd), Some(hashicorp)) = (etcd(), hashicorp()) else { return };
+    let (etcd, hashicorp) = (etcd(), hashicorp());
     for (system, module) in [("Etcd", etcd), ("Nomad", hashicorp)] {
         let (own, library) = (failover(system, Path::new("Squall")), failover(system, module));
         assert!((own / library - 1.0).abs() < 0.1, "{system}: {own} s, but {library} s with its library");

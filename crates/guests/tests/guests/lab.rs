@@ -15,9 +15,7 @@ pub(super) fn data() -> PathBuf {
 
 pub(super) fn has_go() -> bool {
     let has_go = Command::new("go").arg("version").output().is_ok();
-    if !has_go {
-        eprintln!("Go is missing, so this tests nothing");
-    }
+    assert!(has_go, "these tests need Go on the PATH");
     has_go
 }
 
