@@ -1,5 +1,4 @@
-//! Prints how far failures of random runs shrink, and at what cost: the table in
-//! reports/results/planted-bugs.md. Takes minutes.
+//! Prints how far failures of random runs shrink, and at what cost. Takes minutes.
 
 #[path = "../tests/common/hunt.rs"]
 mod hunt;

@@ -37,6 +37,10 @@ def test_pysyncobj_leaves_a_follower_behind() -> None:
     squall(run("pysyncobj-never-catches-up"), code=0)
 
 
+def test_microraft_answers_nobody() -> None:
+    assert "sends a message to null" in squall(run("microraft-answer-to-nobody"), MICRORAFT, code=1)
+
+
 def test_microraft_reads_and_restores_snapshots() -> None:
     with open("test.ron", "w") as file:
         file.write("""(
