@@ -224,9 +224,9 @@ fn where_nobody_ever_leads_nothing_is_advised() {
 /// Settings that never get a leader are not recommended, however short their timers are.
 #[test]
 fn settings_without_a_leader_are_off_the_front() {
-    // Flushes take up to 40 ms, in which a candidate with short timers times out again.
+    // A candidate and its voter flush for 30 ms each. With short timers it times out again meanwhile.
     let slow = r#"(format: 1, name: "slow disks", duration: "1s",
-        cluster: (voters: 3, disk: (flush: Uniform("1ms", "80ms")), raft: (heartbeat: "500ms", election_timeout: ("2s", "4s"))))"#;
+        cluster: (voters: 3, disk: (flush: Constant("30ms")), raft: (heartbeat: "500ms", election_timeout: ("2s", "4s"))))"#;
     let (_folder, file) = written(slow);
     let output = squall(["advise", &file, "--calm", "--seeds", "0..10", "--json", "--quiet"]);
     exits(&output, 0);
@@ -235,7 +235,10 @@ fn settings_without_a_leader_are_off_the_front() {
     let never = |it: &Value| it["unfinished"].as_u64().expect("a number");
     assert!(settings.iter().all(|it| never(it) == 0 || it["on_front"] == false), "{json}");
     let horizon = number(&json["advice"]["horizon_ns"]);
-    for it in settings.iter().filter(|it| never(it) == number(&it["trials"]) as u64) {
+    let hopeless: Vec<&Value> =
+        settings.iter().filter(|it| never(it) == number(&it["trials"]) as u64).collect();
+    assert!(!hopeless.is_empty(), "every setting got a leader: {json}");
+    for it in hopeless {
         assert_eq!(number(&it["without_ns"]), horizon, "all wait for the same time: {it}");
     }
 }

@@ -343,6 +343,7 @@ fn the_servers_that_a_tool_does_not_start_are_taken_from_the_other_files() {
     let kubeadm = ("kubeadm.yaml", "kind: ClusterConfiguration\netcd: {external: {endpoints: [a]}}");
     let plan = common::plan(&imported(&[kubeadm, ("etcd.env", "ETCD_ELECTION_TIMEOUT=3000")]));
     assert_eq!(plan.cluster.raft.election_timeout.0.to_string(), "3s");
+    assert!(!plan.extras.written_as.is_empty());
     assert!(plan.extras.written_as.iter().all(|pattern| pattern.contains("etcd.env")));
 }
 
@@ -359,6 +360,7 @@ fn a_service_and_the_file_that_it_mounts_are_one_member() {
     ]));
     assert_eq!(plan.cluster.voters, 2);
     assert_eq!(plan.cluster.raft.election_timeout.0.to_string(), "2s");
+    assert!(plan.extras.written_as.iter().any(|pattern| pattern.contains("a.hcl")));
     assert!(plan.extras.written_as.iter().all(|pattern| !pattern.contains("client.hcl")));
 
     let compose = "services: {a: {image: vault, command: server, volumes: [./a.hcl:/vault/config/a.hcl]}}";

@@ -172,6 +172,7 @@ fn the_access_table_fits_a_terminal_and_is_the_same_in_json() {
     exits(&output, 0);
     let document: serde_json::Value = serde_json::from_str(&stdout(&output)).expect("JSON");
     assert_eq!(document["roles"].as_array().map(Vec::len), Some(4));
+    assert!(document["access"][0].is_object(), "no row: {document}");
     for row in document["access"].as_array().expect("rows") {
         let words =
             row["rights"].as_array().expect("rights").iter().map(|right| right.as_str().expect("a word"));

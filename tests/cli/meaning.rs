@@ -100,7 +100,9 @@ fn a_cluster_that_never_recovers_is_not_called_quicker() {
     let (_dead, dead) = with("dead", r#"at: "1950ms""#);
     let (_long, long) = with("long", r#"at: "1s""#);
 
-    for run in ten_seeds("back", &back).1["each"].as_array().unwrap() {
+    let runs = &ten_seeds("back", &back).1["each"];
+    assert_eq!(runs.as_array().map(Vec::len), Some(10));
+    for run in runs.as_array().unwrap() {
         let after_restart = run["longest_ns"].as_u64().unwrap() - 200_000_000;
         assert_eq!(run["recovery"], serde_json::json!({ "time_ns": after_restart, "unfinished": false }));
     }

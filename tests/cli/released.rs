@@ -246,7 +246,9 @@ fn assert_kept(old: &Value, new: &Value, place: &str) {
 #[test]
 fn results_are_merged_to_the_figures_that_they_had() {
     for release in releases() {
-        for results in ["failed", "passed", "learned"].into_iter().filter(|it| release.path(it).exists()) {
+        // The first release could not learn.
+        let learned = release.path("learned").exists().then_some("learned");
+        for results in ["failed", "passed"].into_iter().chain(learned) {
             let mut old = parsed(&release.read(&format!("{results}.json")));
             old.as_object_mut().expect("an object").remove("version");
             // A later version knows more that could have been reached.

@@ -166,7 +166,9 @@ fn single_trials_are_told_by_their_seeds() {
     let json = parsed(&out);
     assert_eq!((&json["each"]["seeds"], &json["study"]["first_seed"]), (&30.into(), &"5".into()));
     let cells = json["study"]["cells"].as_array().expect("cells");
-    for (cell, each) in cells.iter().zip(json["each"]["cells"].as_array().expect("cells")) {
+    let trials = json["each"]["cells"].as_array().expect("cells");
+    assert_eq!((cells.len(), trials.len()), (4, 4));
+    for (cell, each) in cells.iter().zip(trials) {
         let columns = each.as_array().expect("a column for each quantity");
         assert_eq!(columns.len(), cell["figures"].as_array().expect("figures").len());
         for (column, figures) in columns.iter().zip(cell["figures"].as_array().expect("figures")) {

@@ -76,6 +76,7 @@ pub fn scenarios() -> Vec<PathBuf> {
     }
     let mut found = Vec::new();
     collect(&path("scenarios"), &mut found);
+    assert!(found.len() > 100, "only {} scenarios were found", found.len());
     found.sort();
     found
 }

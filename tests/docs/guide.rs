@@ -102,6 +102,7 @@ fn every_profile_reads() {
 fn every_study_reads() {
     let guide = fs::read_to_string(STUDIES).expect("the guide");
     let blocks = blocks(&guide);
+    assert!(blocks.iter().any(|block| block.info == "ron"), "the guide shows no study");
     for block in blocks.iter().filter(|block| block.info == "ron") {
         match read_study(&block.text, &|path| fs::read_to_string(path).map_err(|error| error.to_string())) {
             Ok((_, warnings)) => assert_eq!(warnings, [], "line {}", block.line),

@@ -18,6 +18,7 @@ fn pages(folders: &[&str]) -> Vec<PathBuf> {
     let entries = folders.iter().flat_map(|folder| fs::read_dir(path(folder)).expect(folder));
     let mut pages: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
     pages.retain(|page| page.extension().is_some_and(|ending| ending == "md"));
+    assert!(!pages.is_empty(), "{folders:?} have no page");
     pages.sort();
     pages
 }
@@ -64,6 +65,7 @@ fn links_lead_to_files_and_headings() {
         }
     }
     assert!(broken.is_empty(), "{broken:#?}");
+    assert!(headings.len() > 10, "links lead to headings of only {} pages", headings.len());
 }
 
 #[test]
@@ -81,6 +83,7 @@ fn the_figures_of_the_readme_stand_on_the_pages_that_it_names() {
     let readme = read(&path("README.md"));
     let evidence = readme.split("\n## ").find(|part| part.starts_with("Evidence")).expect("the section");
     let (source, figure) = (pattern(r"\]\(([\w./-]+)"), pattern(r"\d[\d.]*\d|\d %"));
+    assert!(evidence.contains("\n- "), "the section has no list of claims");
     for claim in evidence.split("\n- ").skip(1) {
         let page = read(&path(&source.captures(claim).expect("a link")[1]));
         let figures: Vec<&str> = figure.find_iter(claim).map(|it| it.as_str()).collect();
@@ -119,6 +122,7 @@ fn commands_and_their_flags_exist() {
             assert!(help.as_ref().is_some_and(has), "{}: {}", page.display(), &found[0]);
         }
     }
+    assert!(helps.len() > 10, "only these commands were found: {:?}", helps.keys());
 }
 
 /// Parts of commands that need Go, a kit, `squall-guests`, a browser, or a feature that this build lacks.

@@ -62,8 +62,11 @@ fn first_wrong_step(plan: &Plan) -> Option<String> {
 /// These scenarios bring out the planted bugs, so they are where a right step looks most like a wrong one.
 #[test]
 fn correct_raft_raises_no_doubt() {
-    for file in scenarios().iter().filter(|file| file.parent().is_some_and(|folder| folder.ends_with("bugs")))
-    {
+    let mut files = scenarios();
+    files.retain(|file| file.parent().is_some_and(|folder| folder.ends_with("bugs")));
+    assert_eq!(files.len(), squall::replica::Bug::ALL.len());
+
+    for file in &files {
         let mut plan = plan(&std::fs::read_to_string(file).expect("a scenario"));
         plan.cluster.raft.bug = None;
 

@@ -211,6 +211,7 @@ fn the_scenarios_of_the_table_hold_what_they_expect() {
         for seed in some_of(SEEDS) {
             let report = common::report(&plan, seed);
             let held = |expected: &squall::report::Expected| expected.verdict == Judgement::Held;
+            assert!(!report.expectations.is_empty(), "{topology}-{variant} expects nothing");
             assert!(report.expectations.iter().all(held), "{topology}-{variant}, seed {seed}");
         }
     }

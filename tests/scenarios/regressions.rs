@@ -34,6 +34,7 @@ fn names() -> Vec<String> {
         .map(|entry| entry.expect("an entry").path())
         .map(|path| path.file_stem().expect("a name").to_string_lossy().into_owned())
         .collect();
+    assert!(!names.is_empty(), "the corpus is empty");
     names.sort();
     names
 }

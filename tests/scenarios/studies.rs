@@ -108,7 +108,10 @@ fn split_formula_is_the_tables() {
 #[ignore = "slow"]
 fn first_timeouts_and_split_votes_follow_their_formulas() {
     let study = study("split-votes");
-    for planned in study.cells.iter().filter(|cell| cell.values[1].parse::<f64>().is_ok()) {
+    let with_one_latency = || study.cells.iter().filter(|cell| cell.values[1].parse::<f64>().is_ok());
+    assert!(with_one_latency().count() * 2 > study.cells.len(), "most cells have a constant latency");
+
+    for planned in with_one_latency() {
         let (up, nodes) = up(&planned.values[0]);
         let l: f64 = planned.values[1].parse().expect("a latency");
         let is_told = [(3, 2), (5, 3), (5, 4), (7, 4)].contains(&(nodes, up)) && (l == 0.1 || l == 0.2);

@@ -151,6 +151,7 @@ fn a_timer_waits_for_the_frame_under_service() {
         }
     }
     let taken: Vec<Time> = served(&records, 1).into_iter().map(|(time, _)| time).collect();
+    assert!(!times.is_empty(), "no timer ends during the flood");
     assert!(times.iter().all(|time| taken.contains(time)), "it wakes between two frames: {times:?}");
 }
 

@@ -360,6 +360,7 @@ fn a_wide_link_changes_nothing_but_when_frames_arrive() {
         record.time.since(cause.time)
     };
     let of_nodes = |r: &&Record| matches!(r.body, Body::Delivered { from, .. } if from.as_node().is_some() && r.node.as_node().is_some());
+    assert!(with.iter().filter(of_nodes).count() > 100);
     for record in with.iter().filter(of_nodes) {
         let delay = delay(&with, record);
         assert!(delay > Duration::from_millis(2) && delay < Duration::from_micros(2_001), "{delay}");

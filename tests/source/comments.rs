@@ -17,7 +17,9 @@ fn comments_fit_the_width_of_the_code() {
     let width = setting.and_then(|it| it.parse().ok()).expect("a width");
     let mut wrong = Vec::new();
     for folder in ["benches", "crates", "examples", "scenarios", "site", "src", "tests"] {
-        for file in sources(&path(folder)).iter().filter(|it| !it.starts_with(path("tests/api/released"))) {
+        let files = sources(&path(folder));
+        assert!(!files.is_empty(), "{folder} has no source");
+        for file in files.iter().filter(|it| !it.starts_with(path("tests/api/released"))) {
             let lines = too_wide(&fs::read_to_string(file).expect("a source"), width);
             wrong.extend(lines.iter().map(|line| format!("{}:{line}", file.display())));
         }

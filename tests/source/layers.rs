@@ -337,7 +337,10 @@ fn the_map_shows_the_tree() {
 #[test]
 fn the_modules_that_the_map_points_to_exist() {
     let reasons = MAP.split("## Where to look").nth(1).and_then(|it| it.split("\n## ").next());
-    for name in reasons.expect("the section").split('`').skip(1).step_by(2) {
+    let names: Vec<&str> = reasons.expect("the section").split('`').skip(1).step_by(2).collect();
+    assert!(!names.is_empty(), "the section names no module");
+
+    for name in names {
         let (first, rest) = name.split_once('/').unwrap_or((name, ""));
         let exists = |it: PathBuf| it.exists() || it.with_extension("rs").exists();
         let is_there = exists(path(name)) || exists(path(&format!("crates/{first}/src/{rest}")));

@@ -218,7 +218,11 @@ mod tests {
 
     #[test]
     fn the_answer_fits_a_small_terminal_for_every_fixture() {
-        for folder in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/troubles")).unwrap() {
+        let fixtures = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/troubles");
+        let folders: Vec<_> = fs::read_dir(fixtures).unwrap().collect();
+        assert!(!folders.is_empty());
+
+        for folder in folders {
             let mut logs = squall_logs::Logs::default();
             for file in fs::read_dir(folder.unwrap().path()).unwrap().map(Result::unwrap) {
                 let name = format!("logs/{}", file.file_name().display());

@@ -11,6 +11,7 @@ fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
     let entries = fs::read_dir(&folder).expect("a folder");
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
     files.retain(|file| file.extension().is_some_and(|found| found == extension));
+    assert!(!files.is_empty(), "{} has no file that ends in .{extension}", folder.display());
     files.sort();
     files
 }

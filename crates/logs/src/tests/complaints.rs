@@ -121,6 +121,7 @@ fn what_systemd_and_the_kernel_say_about_the_process_counts_for_its_member() {
     assert_eq!(first(&cluster), (Cause::Memory, "Out of memory: Killed process 7 (etcd) total-vm:2kB"));
     let [member] = &cluster.members[..] else { panic!("{:#?}", cluster.members) };
     assert_eq!(member.states.last().unwrap().state, State::Down);
+    assert!(!cluster.complaints.is_empty());
     assert!(cluster.complaints.iter().all(|complaint| complaint.example.text.contains("etcd")));
 }
 
