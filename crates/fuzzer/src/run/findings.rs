@@ -45,14 +45,15 @@ pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
     judged_attempt(plan, options).0
 }
 
-/// [`attempt_with`], with the report and the judges of the run.
+/// [`attempt_with`], with the judges of the run and its bare report, which has no digest.
 pub(crate) fn judged_attempt(plan: &Plan, options: &Options) -> (Trial, Report, Judges) {
     // A run with expectations is long, and likely to fail again: a second run would cost more than observing
     // the first.
     let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
     let judges = Judges::new(plan).stopping_at_violation(true);
-    let run = Run::new(plan).with_options(options).maybe_observed_by(resolver.as_mut()).judge_with(judges);
-    let report = run.report();
+    let run = Run::new(plan).with_options(options).without_digest();
+    let run = run.maybe_observed_by(resolver.as_mut()).judge_with(judges);
+    let report = run.bare_report();
 
     let failed = Failure::of(&report).filter(|_| is_scenario(plan));
     let failed = failed.map(|failure| {
@@ -71,7 +72,7 @@ pub fn fails(plan: &Plan) -> Option<Failure> {
 fn script(plan: &Plan, options: &Options) -> Plan {
     let mut resolver = Resolver::default();
     let judges = Judges::new(plan).stopping_at_violation(true);
-    Run::new(plan).with_options(options).observed_by(&mut resolver).judge_with(judges);
+    Run::new(plan).with_options(options).without_digest().observed_by(&mut resolver).judge_with(judges);
     resolver.script(plan, plan.seed)
 }
 

@@ -144,7 +144,7 @@ impl Runs<'_> {
     /// The verdict on the expectation in a control run.
     fn verdict(&mut self, plan: Plan, options: &Options) -> Option<Judgement> {
         let plan = Plan { expectations: vec![self.expectation], ..plan };
-        let report = Run::new(&plan).with_options(options).judge().bare_report();
+        let report = Run::new(&plan).with_options(options).without_digest().judge().bare_report();
         self.events += report.events;
         report.expectations.first().map(|expected| expected.verdict)
     }
