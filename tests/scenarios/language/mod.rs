@@ -60,6 +60,7 @@ fn short_forms_mean_what_the_long_ones_do() {
         ("Replace(3, Node(4))", "Replace(old: Node(3), new: 4)"),
         (r#"SlowDisk(Leader, "80ms")"#, r#"SlowDisk(target: Leader, flush: Constant("80ms"))"#),
         (r#"Lose(All, "5%")"#, "Lose(links: All, rate: 0.05)"),
+        ("Lose(isolate: Leader, rate: 0.1)", "Lose(links: Leader, rate: 0.1)"),
         ("Partition(Leader)", "Partition(isolate: Leader)"),
         ("Partition(groups: [[1, 2], [Rest]])", "Partition(groups: [[Node(1), Node(2)], [Rest]])"),
         ("Partition(oneway: (from: 1, to: Rest))", "Partition(oneway: (from: [Node(1)], to: [Rest]))"),
@@ -100,6 +101,26 @@ fn what_can_mean_two_things_has_no_short_form() {
     let errors =
         read(&twofold.replace("names: {", r#"names: {"leader-old": Random, "#)).expect_err("two links");
     assert_eq!(errors.problems()[0].message(), "several pairs of names fit this link");
+}
+
+#[test]
+fn a_heartbeat_may_rely_on_a_timeout_that_is_certain_to_be_in_force() {
+    let is_valid = |first: &str, target: &str| {
+        let text = format!(
+            r#"(format: 1, name: "x", duration: "20s", cluster: (voters: 3), faults: [
+                ({first}, do: Configure(target: {target}, raft: (election_timeout: ("2s", "4s")))),
+                (at: "5s", for: "2s", do: Configure(target: Node(2), raft: (heartbeat: "500ms")))])"#
+        );
+        read(&text).is_ok()
+    };
+    assert!(is_valid(r#"at: "1s""#, "All"));
+    assert!(is_valid(r#"at: "5s", until: "8s""#, "Nodes([1, 2])"));
+
+    assert!(!is_valid(r#"at: "6s""#, "All"));
+    assert!(!is_valid(r#"at: "1s", spread: "5s""#, "All"));
+    assert!(!is_valid(r#"at: "1s", for: "5s""#, "All"));
+    assert!(!is_valid(r#"at: "1s""#, "Node(1)"));
+    assert!(!is_valid(r#"at: "1s""#, "Leader"));
 }
 
 #[test]

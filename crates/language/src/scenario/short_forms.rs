@@ -6,6 +6,7 @@
 //! | `Crash(1)`, `Crash([1, 3])`, `Crash("east")` | `Node(1)`, `Nodes([1, 3])`, `Named("east")` |
 //! | `first_leader: Node(1)` | `first_leader: 1` |
 //! | `Slow(Leader, 10)` | `Slow(target: Leader, factor: 10)` |
+//! | `Lose(isolate: Leader, ..)`, as in a partition | `Lose(links: Leader, ..)` |
 //! | `cut: "1-2"`, `from: Leader` | `cut: ["1-2"]`, `from: [Leader]` |
 //!
 //! They are spelt out in the tree of values before anything reads it, and each value keeps its place in the
@@ -79,6 +80,7 @@ impl Speller {
         match variant.and_then(|variant| variant.rules.inner) {
             Some(inner) if inner.kind == Kind::Struct => {
                 self.name_values(value, inner.entries);
+                spell_isolate(value, inner.entries);
                 self.fields(value, inner.entries);
             }
             Some(inner) if value.wrapped().is_some() => self.value(&mut value.items_mut()[0], inner),
@@ -196,6 +198,19 @@ impl Speller {
 fn is_misplaced_target(value: &Value<'_>, field: &Entry) -> bool {
     let has_it = |section: &Section| position(section.entries, value.word).is_some();
     Target::SECTION.is_some_and(has_it) && field.rules.inner.is_some_and(|section| !has_it(section))
+}
+
+/// Faults of single messages select their links as a partition does, but have the field `links` for its
+/// `isolate`.
+fn spell_isolate(variant: &mut Value<'_>, entries: &[Entry]) {
+    let is_links = |item: &Value<'_>| item.key.as_deref() == Some("links");
+    if position(entries, "links").is_none() || variant.items().iter().any(is_links) {
+        return;
+    }
+
+    if let Some(item) = variant.items_mut().iter_mut().find(|item| item.key.as_deref() == Some("isolate")) {
+        item.key = Some("links".into());
+    }
 }
 
 fn spell_distribution(value: &mut Value<'_>) {

@@ -3,7 +3,10 @@
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{FAULTS, Path, STORM};
-use squall_core::plan::{Action, Cluster, DiskPart, Event, Plan, Start, StateCosts, Target, Trigger, Tuning};
+use squall_core::collections::SharedSort;
+use squall_core::plan::{
+    Action, Cluster, DiskPart, End, Event, Fault, Plan, Start, StateCosts, Target, Trigger, Tuning,
+};
 use squall_core::time::{Duration, Time};
 
 /// Warns of settings for waiting messages where none waits, and of costs that leave no time for Raft itself.
@@ -47,7 +50,7 @@ pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
         Target::Nodes(nodes) => nodes.iter().all(|node| plan.machine(node).cpu.costs()),
         _ => plan.machines().all(|machine| machine.cpu.costs()),
     };
-    let mut check = |path: &Path<'_>, action: &Action, latest: Time| match *action {
+    let mut check = |path: &Path<'_>, action: &Action, latest: Time, place: Option<usize>| match *action {
         Action::Slow { target, .. } if !costs(target) => {
             let message = match plan.machines().any(|machine| machine.cpu.costs()) {
                 true => "this may hit a node at which messages cost nothing, so it can't be slow",
@@ -75,7 +78,13 @@ pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
             notes.warn(&path.field("do"), "the node gets its own disk, so it only crashes", help);
         }
         Action::Configure { ref raft, .. } => {
-            let (action, (options, variations)) = (path.field("do"), plan.tuned(raft));
+            let (action, (mut options, variations)) = (path.field("do"), plan.tuned(raft));
+
+            // Timers that don't fit those of the cluster may fit those that earlier faults have set.
+            if let Some(place) = place.filter(|_| options.election_timeout.0 <= options.heartbeat) {
+                (options.heartbeat, options.election_timeout) = timers_during(plan, place, &setting);
+            }
+
             for name in raft.names.iter().filter(|name| !Tuning::NAMES.contains(name)) {
                 let message = format!("`{name}` is the same for all nodes and the whole run");
                 notes.error(&action.field("raft").field(name), message, "set it in `cluster.raft`");
@@ -101,12 +110,58 @@ pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
     };
     for (place, fault) in plan.faults.iter().enumerate() {
         let latest = if let Start::At(at) = fault.start { at } else { Time::ZERO + setting.stop() };
-        check(&FAULTS.item(place), &fault.action, latest);
+        check(&FAULTS.item(place), &fault.action, latest, Some(place));
     }
     for (place, storm) in plan.storms.iter().enumerate() {
-        check(&STORM.item(place), &storm.action, storm.during.1);
+        check(&STORM.item(place), &storm.action, storm.during.1, None);
     }
     check_restart_loop(plan, notes);
+}
+
+/// The heartbeat and the election timeout of the nodes under the `Configure` at this place, with the changes
+/// of all faults that are certain to be in force on these nodes for all of its time.
+fn timers_during(plan: &Plan, place: usize, setting: &Setting<'_>) -> (Duration, (Duration, Duration)) {
+    let fault = &plan.faults[place];
+    let mut earlier = Vec::new();
+    for (other_place, other) in plan.faults.iter().enumerate() {
+        let (Start::At(from), Start::At(at)) = (other.start, fault.start) else { continue };
+        let began_before = (from + other.spread, other_place) < (at, place);
+        if began_before && outlasts(other, from, fault, at) && configures_all_of(other, fault, setting) {
+            earlier.push((from, other));
+        }
+    }
+    earlier.sort_shared_by_key(|(from, _)| *from);
+
+    let (mut options, mut variations) = (plan.cluster.raft.clone(), plan.extras.raft);
+    for fault in earlier.into_iter().map(|(_, other)| other).chain([fault]) {
+        if let Action::Configure { raft, .. } = &fault.action {
+            raft.apply(&mut options, &mut variations);
+        }
+    }
+    (options.heartbeat, options.election_timeout)
+}
+
+/// Whether a fault that is due at `from` is certain to end after one that is due at `at`, or never.
+fn outlasts(first: &Fault, from: Time, second: &Fault, at: Time) -> bool {
+    let end = |fault: &Fault, start: Time| match fault.end {
+        End::Until(time) => Some(time),
+        End::For(length) => Some(start + length),
+        _ => None,
+    };
+    let ends = end(first, from).zip(end(second, at + second.spread));
+    first.end == End::Never || ends.is_some_and(|(first, second)| first > second)
+}
+
+/// Whether both faults are a `Configure`, and the first is certain to hit all nodes of the second.
+fn configures_all_of(first: &Fault, second: &Fault, setting: &Setting<'_>) -> bool {
+    let (&Action::Configure { target: wide, .. }, &Action::Configure { target: narrow, .. }) =
+        (&first.action, &second.action)
+    else {
+        return false;
+    };
+    let numbered = setting.numbered(wide).zip(setting.numbered(narrow));
+    wide == Target::All
+        || numbered.is_some_and(|(wide, narrow)| narrow.iter().all(|node| wide.contains(node)))
 }
 
 /// Notes a restart loop that is expected of nodes that can't start.
