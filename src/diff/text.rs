@@ -89,9 +89,9 @@ impl Page<'_> {
         let same = if of.same == of.pairs {
             "no change: all runs have the same records".to_owned()
         } else {
-            format!("{} with the same records", count(of.same))
+            format!("{} of them with identical runs", count(of.same))
         };
-        self.heading(&of.scenario, &format!("{} in both, {same}", counted(of.pairs, "seed")));
+        self.heading(&of.scenario, &format!("{} in both reports, {same}", counted(of.pairs, "seed")));
         for (number, which) in [(of.only_old, "old"), (of.only_new, "new")] {
             if number > 0 {
                 let text = format!("not compared: {} in the {which} report only", counted(number, "seed"));
@@ -155,7 +155,7 @@ impl Page<'_> {
             let text = format!("too few: an interval needs {FEWEST} seeds in both reports.");
             self.paragraph(&text, FAINT);
         }
-        self.paragraph(LEGEND, FAINT);
+        self.legend(&LEGEND);
     }
 
     fn counters(&mut self, of: &OfScenario) {
@@ -176,6 +176,7 @@ impl Page<'_> {
             grid.rows.push(vec![words(&it.name), old, new, format!("{:+.1}", it.difference), interval]);
         }
         self.grid(grid);
+        self.paragraph("old, new: the sum over all seeds. each run: the mean difference in one run.", FAINT);
         if let Some(more) = shown.len().checked_sub(COUNTERS).filter(|more| *more > 0) {
             self.paragraph(&format!("{more} more counters changed; the JSON form has all"), FAINT);
         }
@@ -195,9 +196,9 @@ impl Page<'_> {
     }
 }
 
-/// A counter's name as in reports: `frames_lost.partition` becomes "frames lost: partition".
+/// A counter's name as in reports: `frames_lost.partition` becomes "messages lost: partition".
 fn words(name: &str) -> String {
-    name.replacen('.', ": ", 1).replace(['_', '.'], " ")
+    name.replacen('.', ": ", 1).replace(['_', '.'], " ").replace("frames", "messages")
 }
 
 fn seeds(turn: &Turn) -> String {

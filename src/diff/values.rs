@@ -125,6 +125,9 @@ pub(super) fn signed(difference: f64, text: impl Fn(f64) -> String) -> String {
 }
 
 /// Explains a table of differences.
-pub(super) const LEGEND: &str = "Means over the seeds with a value in both reports; difference: the mean over pairs with the same seed. no clear change: \
-    the interval contains 0. may be chance: the interval excludes 0, but among this many figures that can happen by chance. worse: a clear \
-    loss, but one that is tolerated, or in a figure that is not judged.";
+pub(super) const LEGEND: [&str; 4] = [
+    "old, new: means over the seeds of both reports. pp: percentage points.",
+    "no clear change: the interval of the difference contains 0.",
+    "may be chance: the interval excludes 0, but among this many figures that can happen by chance.",
+    "worse: clearly worse, but tolerated, or in a figure that is never a regression.",
+];

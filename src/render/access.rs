@@ -24,13 +24,14 @@ pub(crate) fn table(rows: &[Row], form: &Form<'_>) -> String {
     }
     page.grid(grid);
 
-    page.paragraph(
-        "allow: the node handles the message. redirect: it answers with the leader's address. stale: a reply that this role \
-         no longer waits for; it is counted and dropped, unless its term is higher, which every role must see. deny: the \
-         node drops the message and records it. Messages between nodes are never denied because of membership. \
-         FollowerRead and LocalRead are reads with `follower_reads: true`.",
-        FAINT,
-    );
+    page.legend(&[
+        "allow: the node handles the message.",
+        "redirect: the node answers with the leader's address.",
+        "stale: the node no longer waits for this reply, and drops it unless its term is higher.",
+        "deny: the node drops the message, and records that. Membership is never the reason.",
+        "not the sender's: a function that is not for this kind of sender, such as RequestVote from a client.",
+        "FollowerRead and LocalRead are reads with `follower_reads: true`.",
+    ]);
     page.paragraph(
         "Only Squall's own node redirects and drops stale replies, unless a scenario has `rpc: (skip_role_checks: true)`. \
          Other implementations get these messages in every role, so that their own checks are tested.",

@@ -21,7 +21,7 @@ pub use not_run::{Lacking, NotRun, not_run};
 pub(crate) use side_by_side::SideBySide;
 
 use super::figures::failovers;
-use super::page::{FAINT, Form, Grid, Page, WIDE};
+use super::page::{Form, Grid, Page, WIDE};
 use super::recovery::Recovery;
 use super::text::{idle, verdict_style};
 use super::times::short_ns;
@@ -383,14 +383,15 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
     }
     let has_others = runs.iter().any(|run| run.implementation.other().is_some());
     page.grid(if has_others { grid } else { grid.without(&[1]) });
-    page.paragraph(
-        &format!(
-            "elections: number of elections won. failover: longest time to replace a leader. leader: share of \
-             the run with a leader. clients: share of operations that completed. digest: \
-             a hash of the whole run{}.",
-            if wide { "" } else { ", its first 8 digits" }
-        ),
-        FAINT,
-    );
+    page.legend(&[
+        "elections: how many were won. failover: the longest time to replace a leader.",
+        "leader: the share of the run with a leader.",
+        "clients: the share of operations that completed.",
+        if wide {
+            "digest: a hash of the whole run."
+        } else {
+            "digest: the first 8 digits of a hash of the whole run."
+        },
+    ]);
     page.text
 }

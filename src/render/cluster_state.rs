@@ -1,6 +1,6 @@
 //! The state of every node at one moment of a run, as text.
 
-use super::page::{BAD, FAINT, Form, GOOD, Grid, ODD, Page, TITLE};
+use super::page::{BAD, Form, GOOD, Grid, ODD, Page, TITLE};
 use anstyle::Style;
 use squall_core::host::{NodeView, Power, Queues};
 use squall_core::ids::{Index, NodeId, NodeSet};
@@ -77,12 +77,13 @@ fn nodes(nodes: &[NodeView], page: &mut Page<'_>) {
     }
     page.grid(grid);
 
-    page.paragraph(
-        "term, vote: for a node that is down, those on its disk; a vote may not be durable yet. leader: as known to the \
-         node. last: its last log entry, with that entry's term. waiting: messages that piled up during a pause, messages held \
-         back until a write is durable, writes in progress, and calls without an answer.",
-        FAINT,
-    );
+    page.legend(&[
+        "term, vote: for a node that is down, these are the values on its disk.",
+        "leader: the leader that the node knows of.",
+        "last: its last log entry; `5 t2` is entry 5 of term 2.",
+        "waiting: messages that piled up in a pause, messages `held` until a write is durable, writes that are \
+         not yet flushed, and calls without an answer.",
+    ]);
 }
 
 /// The members of the cluster, as known to each node.
@@ -103,11 +104,11 @@ fn members(nodes: &[NodeView], page: &mut Page<'_>) {
     }
     page.grid(grid);
 
-    page.paragraph(
-        "The configuration that each node uses: that of the last log entry with one, committed or not; \"-\" for the initial \
-         one. Outgoing voters vote until the joint configuration ends. is a: the node's own role in it.",
-        FAINT,
-    );
+    page.legend(&[
+        "Each row shows the membership that this node uses, and its own role in it.",
+        "outgoing: the old voters, which still vote during a joint change.",
+        "by entry: the log entry with that membership; `-` for the initial one.",
+    ]);
 }
 
 /// A node's role in a configuration.

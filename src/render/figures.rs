@@ -145,8 +145,12 @@ impl Table {
         }
         self.count("terms", counters.terms, "highest term of any node");
         self.count("candidacies", counters.candidacies, "how often a node started an election");
-        self.count("elections", counters.elections, "how often a node won one");
-        self.count("leader changes", counters.leader_changes, "including the same leader in a later term");
+        self.count("elections", counters.elections, "how often a node won an election");
+        self.count(
+            "leader changes",
+            counters.leader_changes,
+            "how often a new leader followed; a re-election counts too",
+        );
         let lagging = lagging(report);
         self.count_if_any("members that lagged", lagging.len() as u64, &lagging.join("; "));
     }
@@ -172,7 +176,7 @@ impl Table {
         });
         let unserved = service.windows.iter().fold(Duration::ZERO, |sum, window| sum + window.length());
         let meaning = format!(
-            "times without service of more than {} (the minimum election timeout), {WITHOUT_SERVICE}; {} in total{longest}",
+            "periods of more than {} (the minimum election timeout) {WITHOUT_SERVICE}; {} in total{longest}",
             service.threshold,
             short(unserved)
         );
@@ -186,8 +190,8 @@ impl Table {
             format!(", the longest {} from {} on", short_ns(sums.longest_ns), moment(Time::from_nanos(from)))
         });
         let meaning = format!(
-            "periods of more than {} with a leader in which clients waited, but no entry took effect and no operation \
-             completed; {} in total{longest}",
+            "periods of more than {} in which there was a leader and clients waited, but no entry took effect and \
+             no operation completed; {} in total{longest}",
             report.service.threshold,
             short_ns(sums.total_ns)
         );
@@ -198,16 +202,18 @@ impl Table {
         let Some(latency) = report.service.latency else { return };
         self.add("client latency mean", short_ns(latency.mean), "of completed operations");
         self.add("client latency p50", short_ns(latency.p50), "half took at most this long");
-        self.add("client latency p90", short_ns(latency.p90), "");
-        self.add("client latency p99", short_ns(latency.p99), "");
+        self.add("client latency p90", short_ns(latency.p90), "90 % took at most this long");
+        self.add("client latency p99", short_ns(latency.p99), "99 % took at most this long");
         self.add("client latency max", short_ns(latency.max), "");
     }
 
     fn messages(&mut self, counters: &Counters) {
         self.count("messages sent", counters.frames_sent, "between nodes");
         self.count("messages delivered", counters.frames_delivered, "including duplicates");
-        self.by_reason("messages lost", &counters.frames_lost.by_reason(), "on their way");
-        self.count("messages duplicated", counters.frames_duplicated, "on their way");
+        let lost = counters.frames_lost.by_reason();
+        let why = occurred(&lost).map_or(String::new(), |why| format!("; {why}"));
+        self.count("messages lost", total(&lost), &format!("between nodes{why}"));
+        self.count("messages duplicated", counters.frames_duplicated, "by the network");
         let rejected = counters.frames_rejected.by_reason();
         self.by_reason("messages rejected", &rejected, "by the receiver, before Raft saw them");
         self.count(
@@ -225,7 +231,7 @@ impl Table {
 
     /// Faults that hit messages, and how many of the altered ones were believed.
     fn message_faults(&mut self, faults: &FrameFaults) {
-        self.count_if_any("messages corrupted", faults.corrupted, "number of changes on their way");
+        self.count_if_any("messages corrupted", faults.corrupted, "how often a fault changed a message");
         self.count_if_any("messages misdirected", faults.misdirected, "delivered to the wrong node");
         self.count_if_any("messages replayed", faults.replayed, "old ones of the same link, delivered again");
         self.count_if_any("messages delayed", faults.delayed, "by faults");
@@ -258,15 +264,14 @@ impl Table {
         let meaning = format!("by clients; {each} for each completed operation");
         self.count("requests sent", counters.requests_sent, &meaning);
         let spent = count(counters.retry_budgets_spent);
-        let meaning =
-            format!("early, since clients had reached their limit of retries; budgets spent: {spent}");
+        let meaning = format!("since clients had reached their limit of retries; budgets spent: {spent}");
         self.count_if_any("operations given up", counters.operations_forgone, &meaning);
     }
 
     fn floods(&mut self, floods: &Flooded) {
         let Flooded { sent, lost, turned_away, refused, accepted, acknowledged } = *floods;
         let parts = [
-            ("made entries", accepted),
+            ("appended to the log", accepted),
             ("acknowledged", acknowledged),
             ("refused", refused),
             ("turned away", turned_away),

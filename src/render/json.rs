@@ -447,7 +447,15 @@ fn checked<'a>(check: &'a Check, report: &ExtendedReport) -> Checked<'a> {
     };
     let waived = waiver.map(|waiver| waiver.why);
     let observable = (!report.is_observable(check)).then_some(false);
-    Checked { name: check.name, verdict, examined: check.examined(), violation, excuse, waived, observable }
+    Checked {
+        name: check.name,
+        verdict,
+        examined: super::text::examinations(check),
+        violation,
+        excuse,
+        waived,
+        observable,
+    }
 }
 
 fn expected(expected: &Expected) -> Wanted<'_> {

@@ -122,6 +122,11 @@ impl<'a> Page<'a> {
         self.add(Block::Paragraph(text.into(), style));
     }
 
+    /// Definitions below a table. Each begins a line, so that a reader finds the one that they need.
+    pub(crate) fn legend(&mut self, definitions: &[impl AsRef<str>]) {
+        definitions.iter().for_each(|definition| self.paragraph(definition.as_ref(), FAINT));
+    }
+
     /// A coloured title, followed by the rest of its line.
     pub(crate) fn alert(&mut self, style: Style, title: &str, rest: &str) {
         let text = format!("\n{}{rest}\n", self.styled(style, title));

@@ -30,7 +30,7 @@ use squall_core::check::{Check, Verdict, Violation};
 use squall_core::collections::SortedSet;
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Digest, FaultSource};
+use squall_core::trace::{Digest, FaultSource, Record};
 use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
 use squall_judges::report::{Election, Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
 
@@ -205,19 +205,17 @@ impl Page<'_> {
         }
         let shares = report.causes().into_iter().map(|(cause, time)| format!("{cause} {}", short(time)));
         let shares = shares.collect::<Vec<_>>().join(", ");
-        self.paragraph(
-            &format!("Causes: {shares}. The time of a cause includes any wait for a timeout after it."),
-            Style::new(),
-        );
-        self.paragraph(
-            "from: when the leader was lost; start: the cold start, which no statistic includes. length: time without a leader. \
-             detect: until the first node started an election. elect: from there until a node \
-             won. announce: from there until every member that the leader could reach had heard from it. recover: from the election until a \
-             new client command was committed. terms: number of terms with an election. split: those without a winner. leader, term: who won; none \
-             if the run ended first. cause (if there is room): the main cause; `squall explain` shows the evidence. A node counts as leader if \
-             it has the highest term of all nodes in that role and can exchange messages with a quorum.",
-            FAINT,
-        );
+        self.paragraph(&format!("Time without a leader, by its cause: {shares}."), Style::new());
+        self.legend(&[
+            "from: when the leader was lost. The row `start` is the run's first election.",
+            "length: the time without a leader that can reach a quorum.",
+            "detect: from the loss of the leader until a node began an election.",
+            "elect: from the beginning of that election until a node won.",
+            "announce: from the win until all reachable members had heard from the winner.",
+            "recover: from the win until a new command of a client was committed.",
+            "terms: how many terms had an election. split: how many of them had no winner.",
+            "leader, term: the winner and its term; `none` if the run ended first.",
+        ]);
     }
 
     fn checks(&mut self, report: &ExtendedReport) {
@@ -226,10 +224,15 @@ impl Page<'_> {
         let mut grid = Grid::with_head(["property", "verdict", "examined", "what it demands"]).numbers([2]);
         for check in &report.checks {
             let (word, style) = word(check, report);
-            let row = vec![check.name.into(), word.into(), count(check.examined()), wrap(check.about, room)];
+            let row =
+                vec![check.name.into(), word.into(), count(examinations(check)), wrap(check.about, room)];
             grid.push_styled(row, [(1, style), (3, FAINT)]);
         }
         self.grid(grid);
+        self.paragraph("examined: how often the rule was checked in this run.", FAINT);
+        if report.checks.iter().any(|check| word(check, report).0 == "violated") {
+            self.paragraph("violated: the scenario expects this, or a violation that led to it.", FAINT);
+        }
         if report.checks.iter().any(|it| it.verdict == Verdict::Vacuous && report.is_observable(it)) {
             self.paragraph("vacuous: nothing in this run tested the rule.", FAINT);
         }
@@ -271,7 +274,7 @@ impl Page<'_> {
         let (mut lines, mut text) = (Vec::new(), String::new());
         for record in &evidence.records {
             let led = evidence.chain.contains(&record.id);
-            let line = format!("{} {}", if led { '>' } else { ' ' }, record.line(self.form.kind));
+            let line = format!("{} {}", if led { '>' } else { ' ' }, short_line(record, self.form.kind));
             let style = if led { Style::new() } else { FAINT };
             lines.push((led, line.trim_end().to_string()));
             for line in folded(line.trim_end(), self.form.width.max(80)) {
@@ -279,6 +282,10 @@ impl Page<'_> {
             }
         }
         self.add_as(Block::Lines(lines), &text);
+        self.legend(&[
+            "#9 <- #8: record 9, which record 8 caused. woke: a timer of the node fired.",
+            "write 3: the node's third write to its disk. life 2: after its first restart.",
+        ]);
     }
 
     /// Why a run ended early, or differed when repeated.
@@ -303,13 +310,13 @@ impl Page<'_> {
             None => (BAD, format!("Violation of {name}")),
             Some(Excuse::Expected) => (ODD, format!("Expected violation of {name}")),
             Some(Excuse::Waived) => (ODD, format!("Violation of {name}, which is waived,")),
-            Some(Excuse::Consequence) => (ODD, format!("Violation of {name}, a consequence,")),
+            Some(Excuse::Consequence) => (ODD, format!("Resulting violation of {name}")),
         };
         let more = match violation.count {
             1 => String::new(),
             // Each node shows the loss of an entry again, and reads have entries too.
             count if is_about_writes(name) => format!(" (seen in {} records)", self::count(count)),
-            count => format!(" ({} in all)", self::count(count)),
+            count => format!(" (the first of {})", self::count(count)),
         };
         self.alert(style, &title, &format!(" at {}, record {}{more}", violation.time, violation.record));
         self.paragraph(&violation.message, Style::new());
@@ -327,7 +334,7 @@ impl Page<'_> {
         }
         if let Some(rival) = report.rivals.iter().max_by_key(|it| it.to.since(it.from)) {
             self.note(&format!(
-                "split brain: {} also led, with a quorum, for {} from {} on; figures follow only the other leader",
+                "split brain: {} also led, with a quorum, for {} from {} on; the figures of this report leave that out",
                 rival.leader,
                 short(rival.to.since(rival.from)),
                 moment(rival.from)
@@ -373,9 +380,21 @@ impl Page<'_> {
     }
 }
 
+/// How often a rule was checked. Checks of single steps are not counted unless they find a violation.
+pub(super) fn examinations(check: &Check) -> u64 {
+    check.examined().max(matches!(check.verdict, Verdict::Violated(_)).into())
+}
+
 /// Whether this is the name of the rule that no acknowledged write is lost.
 fn is_about_writes(rule: &str) -> bool {
     rule == Property::AcknowledgedWrites.name()
+}
+
+/// A record without its hashes and its number of a call, which matter only in a trace.
+fn short_line(record: &Record, kind: &dyn Fn(u8) -> String) -> String {
+    let cause = record.cause.map_or(String::new(), |cause| format!("<- {cause}"));
+    let (id, time, node) = (record.id.to_string(), record.time.to_string(), record.node.to_string());
+    format!("{id:>6} {cause:<9} {time:>12} {node:<3} {}", record.body.gist(kind))
 }
 
 fn election_row(election: &Election) -> Vec<String> {

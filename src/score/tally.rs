@@ -143,9 +143,9 @@ pub(crate) fn text(tally: &Tally, runs: u64, overlap: u64, form: &Form<'_>) -> S
     page.paragraph(
         &format!(
             "Of the faults named for these outages {confirmed} are confirmed, {together} are not the only \
-             cause, {chance} could be chance, and {innocent} are innocent. A fault is needed if more than \
-             half of the outage goes with it, whatever the luck. It is innocent if leaving it out saves less \
-             than a tenth, alone and with others. A long outage lasts for two election timeouts or more."
+             cause, {chance} could be chance, and {innocent} are innocent. A fault is needed if leaving it \
+             out removes more than half of the outage. It is innocent if that removes less than a tenth, also \
+             when other faults are left out with it. A long outage lasts for two election timeouts or more."
         ),
         FAINT,
     );

@@ -47,16 +47,17 @@ const fn quantity(name: &'static str, kind: Kind, meaning: &'static str) -> Quan
 pub(super) const TOTAL: &str = "total";
 
 const TERMS: Quantity =
-    quantity("terms", Kind::Count, "terms in which votes were asked for, up to the leader's");
-const SPLIT_VOTES: Quantity = quantity("split votes", Kind::Count, "how many of these had no leader");
+    quantity("terms", Kind::Count, "number of terms with an election, including the new leader's term");
+const SPLIT_VOTES: Quantity =
+    quantity("split votes", Kind::Count, "number of terms whose election had no winner");
 const FIRST_SPLIT: Quantity =
-    quantity("first term split", Kind::YesNo, "whether the first of these had no leader");
+    quantity("first term split", Kind::YesNo, "whether the election of the first term had no winner");
 
 /// Quantities of the first leader's election.
 const FIRST_LEADER: &[Quantity] = &[
     quantity(TOTAL, Kind::Time, "from the beginning of the run until a node became leader"),
     quantity("detect", Kind::Time, "from the beginning of the run until a node asked for votes"),
-    quantity("elect", Kind::Time, "from there until a node became leader"),
+    quantity("elect", Kind::Time, "from the first request for votes until a node became leader"),
     TERMS,
     SPLIT_VOTES,
     FIRST_SPLIT,
@@ -64,13 +65,21 @@ const FIRST_LEADER: &[Quantity] = &[
 
 /// Quantities of the election of the first leader that stays.
 const STABLE_LEADER: &[Quantity] = &[
-    quantity(TOTAL, Kind::Time, "from the beginning of the run until the node became leader that stayed"),
+    quantity(
+        TOTAL,
+        Kind::Time,
+        "from the beginning of the run until the election of a leader that stayed in office",
+    ),
     quantity("detect", Kind::Time, "from the beginning of the run until a node asked for votes"),
-    quantity("elect", Kind::Time, "from there until the node became leader that stayed"),
+    quantity(
+        "elect",
+        Kind::Time,
+        "from the first request for votes until the election of a leader that stayed in office",
+    ),
     TERMS,
     SPLIT_VOTES,
     FIRST_SPLIT,
-    quantity("deposed", Kind::Count, "how many leaders before it did not stay"),
+    quantity("deposed", Kind::Count, "number of earlier leaders that did not stay in office"),
 ];
 
 /// Quantities of an election after a fault.
@@ -81,8 +90,12 @@ const ELECTION: &[Quantity] = &[
         "from the fault until every node that the new leader can reach has received a message from it",
     ),
     quantity("detect", Kind::Time, "from the fault until a node asked for votes"),
-    quantity("elect", Kind::Time, "from there until that leader led"),
-    quantity("announce", Kind::Time, "from there until all have heard"),
+    quantity("elect", Kind::Time, "from the first request for votes until a node became leader"),
+    quantity(
+        "announce",
+        Kind::Time,
+        "from the election until every reachable node had heard from the new leader",
+    ),
     TERMS,
     SPLIT_VOTES,
     FIRST_SPLIT,

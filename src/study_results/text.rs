@@ -20,7 +20,7 @@ pub fn render(results: &Results, form: &Form<'_>) -> String {
         page.heading(quantity.name, "");
         page.paragraph(quantity.meaning, FAINT);
         let table = table(results, (place, quantity), results.cells.len());
-        page.grid(if form.width < WIDE { narrow(table) } else { table });
+        page.grid(without_columns(table, left_out(results, form)));
     }
     page.gap();
     for note in notes(results) {
@@ -48,10 +48,20 @@ pub(super) fn table(results: &Results, (place, quantity): (usize, Quantity), mos
     grid
 }
 
-/// The table without some percentiles, for narrow terminals.
-fn narrow(table: Grid) -> Grid {
-    let place = |name| table.rows[0].iter().position(|it| it == name);
-    let left_out: Vec<usize> = ["p10", "p99.9"].into_iter().filter_map(place).collect();
+/// The percentiles for which a terminal has no room. One without numbers would only make other cells wrap.
+const fn left_out(results: &Results, form: &Form<'_>) -> &'static [&'static str] {
+    if form.width < WIDE {
+        &["p10", "p99.9"]
+    } else if results.trials < 1_000 {
+        &["p99.9"]
+    } else {
+        &[]
+    }
+}
+
+fn without_columns(table: Grid, names: &[&str]) -> Grid {
+    let place = |name: &&str| table.rows[0].iter().position(|it| it == name);
+    let left_out: Vec<usize> = names.iter().filter_map(place).collect();
     table.without(&left_out)
 }
 
@@ -59,7 +69,7 @@ fn narrow(table: Grid) -> Grid {
 pub(super) fn notes(results: &Results) -> Vec<String> {
     let unfinished: u64 = results.cells.iter().map(|cell| cell.unfinished).sum();
     let panicked: u64 = results.cells.iter().map(|cell| cell.panicked).sum();
-    let mut notes = Vec::new();
+    let mut notes = vec!["n: the number of trials in which the quantity could be measured.".to_owned()];
     if panicked > 0 {
         notes.push(format!(
             "In {} the software under test panicked before everything was measured. The run went on without that node.",
@@ -68,13 +78,13 @@ pub(super) fn notes(results: &Results) -> Vec<String> {
     }
     if unfinished > 0 {
         notes.push(format!(
-            "{} did not finish. Percentiles count them as longer than all others, and have no number (–) where they fall on one. The \
-             mean is unknown; ≥ marks a lower bound for the total.",
+            "{} did not finish before the end of the run. They count as longer than all others, so a percentile among \
+             them is shown as –. The mean of their cell is unknown, and ≥ marks a lower bound for it.",
             counted(unfinished, "trial")
         ));
     }
     let few = if results.trials < 1_000 {
-        " –: too few trials; p90 needs 10, p99 needs 100 and p99.9 needs 1,000."
+        " A percentile is shown as – if there are too few trials: p90 needs 10, p99 needs 100 and p99.9 needs 1,000."
     } else {
         ""
     };

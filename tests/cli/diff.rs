@@ -67,7 +67,7 @@ fn the_same_report_twice_is_no_change() {
         let output = diff(&report, &report, &["--tolerate", "0.1%"]);
         exits(&output, 0);
         assert_eq!(last(&output), "outcome: no change");
-        assert!(stdout(&output).contains("12 seeds in both, no change"), "{}", stdout(&output));
+        assert!(stdout(&output).contains("12 seeds in both reports, no change"), "{}", stdout(&output));
     }
 }
 
@@ -276,7 +276,7 @@ fn studies_are_compared_cell_by_cell_and_seed_by_seed() {
         "not compared: 1 cell in the new report only: 7",
         "x: total got worse with voters 3: +",
         "x: total got worse with voters 5: +",
-        " clear change: the interval contains 0.",
+        " clear change: the interval of the difference contains 0.",
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }

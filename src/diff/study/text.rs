@@ -40,7 +40,7 @@ impl OfStudy {
             let text = format!("too few: an interval needs {FEWEST} seeds with a value in both reports.");
             page.paragraph(&text, FAINT);
         }
-        page.paragraph(LEGEND, FAINT);
+        page.legend(&LEGEND);
     }
 
     /// The values of a cell on its axes, such as " with voters 3"; empty without axes.

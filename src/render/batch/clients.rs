@@ -178,17 +178,15 @@ impl Groups {
             grid.rows.push(cells.map(|cell| cell.unwrap_or_else(|| "-".into())).into());
         }
         page.grid(grid);
-        let singles = match self.runs_with_singles {
-            0 => String::new(),
-            runs => format!(
-                " Single clients were cut off in {}; the last row is the worst, in its run.",
-                counted(runs, "run")
-            ),
-        };
-        let legend = format!(
-            "lowest: share done in the worst run. no service: the longest time in any run {WITHOUT_SERVICE}. seed: of that run. \
-             p99: latency of completed operations, the highest of any run.{singles}"
-        );
-        page.paragraph(&legend, FAINT);
+        page.legend(&[
+            "done: the share of operations that completed. lowest: that in the worst run.".into(),
+            format!("no service: the longest time {WITHOUT_SERVICE}. seed: the run that had it."),
+            "p99: the highest 99th percentile of the latency in any run.".into(),
+        ]);
+        if self.runs_with_singles > 0 {
+            let runs = counted(self.runs_with_singles, "run");
+            let note = format!("Single clients were cut off in {runs}. The last row shows the worst case.");
+            page.paragraph(&note, FAINT);
+        }
     }
 }

@@ -117,8 +117,8 @@ impl Standstills {
         });
         let total = short_ns(self.total_ns);
         format!(
-            "periods with a leader in which clients waited longer than the minimum election timeout and no entry \
-             took effect; {total} in total{longest}"
+            "periods in which there was a leader, but clients waited longer than the minimum election timeout and \
+             no entry took effect; {total} in total{longest}"
         )
     }
 }

@@ -135,7 +135,7 @@ impl SideBySide {
         }
 
         page.grid(grid);
-        page.paragraph(&legend.join(" "), FAINT);
+        page.legend(&legend);
     }
 
     fn grid(&self, columns: &[usize], average: Average) -> Grid {

@@ -161,13 +161,13 @@ impl Batch {
             row("client availability", estimated(intervals.clients, &percent), meaning);
             row("leader, no progress", exact(self.standstills.count), self.standstills.text());
         }
-        let meaning = format!("{statistic} time in a run, with the cold start");
+        let meaning = format!("{statistic} time without a leader in a run, including the cold start");
         row("without leader", estimated(intervals.leaderless, &short_mean), meaning);
 
         let most = self.most_elections.filter(|(most, _)| most * runs != self.elections);
         let most =
-            most.map_or(String::new(), |(most, seed)| format!("; most {}, with seed {seed}", count(most)));
-        let meaning = format!("{statistic} number won{most}");
+            most.map_or(String::new(), |(most, seed)| format!("; highest {}, with seed {seed}", count(most)));
+        let meaning = format!("{statistic} number of elections won{most}");
         row("elections per run", estimated(intervals.elections, &|value| format!("{value:.2}")), meaning);
 
         if self.waived.runs > 0 {
@@ -197,11 +197,13 @@ impl Batch {
         if self.vacant.lengths.is_empty() {
             return;
         }
-        let text = format!(
-            "A period that lasts to the end of its run is cut off there. too few: the interval of a mean needs \
-             {FEWEST} runs. That of a percentile needs 20 runs with a period, and ten periods above the percentile."
-        );
-        page.paragraph(&text, FAINT);
+        page.legend(&[
+            "If a run ended without a leader, its last period counts only until then.".into(),
+            format!(
+                "too few: there is too little data for an interval. A mean needs {FEWEST} runs. A percentile needs \
+                 20 runs with such a period, and ten periods that are longer than the percentile."
+            ),
+        ]);
     }
 
     fn causes(&self, page: &mut Page<'_>) {
@@ -217,11 +219,12 @@ impl Batch {
             grid.rows.push(vec![cause.to_string(), time, share, count(sum.spans), count(sum.runs)]);
         }
         page.grid(grid);
-        page.paragraph(
-            "time: in all runs. share: of all time without a leader. periods: those with this main cause. runs: those with any time due to \
-             it. `squall explain` shows the evidence for one run.",
-            FAINT,
-        );
+        page.legend(&[
+            "time: the sum over all runs. share: its part of all time without a leader.",
+            "periods: how many periods without a leader had this as their main cause.",
+            "runs: how many runs lost any time to this cause.",
+            "`squall explain` shows the evidence for one run.",
+        ]);
     }
 
     /// The causes, ordered by their time.

@@ -62,7 +62,8 @@ fn frames_are_counted_by_what_became_of_them() {
     assert_eq!(counters.entries_committed, 7);
     assert_eq!(counters.records, s.records().len() as u64);
     let text = shown(&report(&s, 3, at(2000)), 80, false);
-    assert!(text.contains("at random: 1; the link was cut on the"), "{text}");
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("between nodes; at random: 1; the link was cut on the way: 2"), "{text}");
 }
 
 #[test]

@@ -53,6 +53,17 @@ fn huge_numbers_and_long_names_exceed_no_width() {
 }
 
 #[test]
+fn a_rule_that_a_single_step_broke_was_examined() {
+    let mut report = report(&two_leaders(), 3, at(2000));
+    let squall_core::check::Verdict::Violated(violation) = &mut report.checks[0].verdict else {
+        panic!("two leaders break election safety")
+    };
+    violation.examined = 0;
+    let words = shown(&report, 80, false).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("election safety VIOLATED 1 "), "{words}");
+}
+
+#[test]
 fn a_violation_is_shown_with_its_evidence_and_how_to_replay_it() {
     let text = shown(&report(&two_leaders(), 3, at(2000)), 80, false);
     is_as_in("violation.txt", &text);

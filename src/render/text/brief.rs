@@ -121,7 +121,8 @@ impl Page<'_> {
             |outage| outage.place,
         );
         let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
-        let longest = if all > OUTAGES { format!(", the {OUTAGES} longest") } else { String::new() };
+        let longest =
+            if all > OUTAGES { format!("; these are the {OUTAGES} longest") } else { String::new() };
         self.heading("Outages", &format!("{} in {}{longest}", short(total), counted(all as u64, "period")));
         let mut grid = Grid { right: vec![0, 1], ..Grid::default() };
         for blamed in shown {

@@ -9,8 +9,7 @@ use squall_judges::report::{ExtendedReport, GroupService};
 const SINGLES: usize = 5;
 
 /// The definition of a time without service.
-pub(in crate::render) const WITHOUT_SERVICE: &str =
-    "from the first operation begun after a success to the next success";
+pub(in crate::render) const WITHOUT_SERVICE: &str = "in which clients waited and no operation succeeded";
 
 impl Page<'_> {
     /// Lost writes and a group without service, if there are any. Every form has this directly below its
@@ -50,16 +49,15 @@ impl Page<'_> {
             grid.rows.push(cells.map(|cell| cell.unwrap_or_else(|| "-".into())).into());
         }
         self.grid(grid);
-        let singles = match report.groups.len() - whole {
-            0 => String::new(),
-            1..=SINGLES => format!(" {SINGLE}."),
-            all => format!(" {SINGLE}; JSON has all {all}."),
-        };
-        let legend = format!(
-            "no service: the longest time {WITHOUT_SERVICE}, as `Downtime` measures it. from: its start. p50, p99: latency of \
-             completed operations.{singles}"
-        );
-        self.paragraph(&legend, FAINT);
+        self.legend(&[
+            format!("no service: the longest time {WITHOUT_SERVICE}, as `Downtime` measures it."),
+            "from: when that time began. p50, p99: latency of completed operations.".into(),
+        ]);
+        match report.groups.len() - whole {
+            0 => {}
+            1..=SINGLES => self.paragraph(&format!("{SINGLE}."), FAINT),
+            all => self.paragraph(&format!("{SINGLE}; JSON has all {all}."), FAINT),
+        }
     }
 }
 

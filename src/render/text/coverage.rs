@@ -14,7 +14,7 @@ impl Page<'_> {
         let share =
             format!("{} of {} possible points reached", count(reached.len() as u64), count(all.len() as u64));
         self.heading("Coverage", &share);
-        let mut grid = Grid::with_head(["", "reached", "of", "never"]).numbers([1, 2]);
+        let mut grid = Grid::with_head(["", "reached", "of", "never reached"]).numbers([1, 2]);
         let room = self.room() - 38;
         for group in Group::ALL {
             let of: Vec<Point> = all.iter().copied().filter(|point| point.group() == group).collect();

@@ -100,8 +100,8 @@ fn difference(place: usize, report: &ExtendedReport) -> Option<String> {
     Some(match expected.expectation {
         _ if expected.verdict == Judgement::Vacuous => return None,
         Expectation::Downtime { .. } => format!(
-            "Downtime is what clients saw, {WITHOUT_SERVICE}. An outage is a time in which the cluster had no leader or made no \
-             progress."
+            "Downtime is a time {WITHOUT_SERVICE}. It can differ from an outage, in which the cluster had no \
+             leader or made no progress."
         ),
         Expectation::Count { event: Event::RequestRefused, .. } if counters.floods.refused > 0 => {
             "RequestRefused includes the requests of floods, which the report counts apart.".into()
@@ -112,7 +112,7 @@ fn difference(place: usize, report: &ExtendedReport) -> Option<String> {
             "FrameRejected includes the messages to and from clients, which the report counts apart.".into()
         }
         Expectation::Count { event: Event::RepeatAnswered | Event::SessionExpired, node: None, .. } => {
-            "Count counts an event of a session on every node that applies it. The report counts it once.".into()
+            "`Count` counts an event of a session once for each node, and the report only once.".into()
         }
         Expectation::Lag { .. } if is_other_lag() => {
             "Lag looks only at its span and node, and counts the shortest lags too. The report lists the members that stayed behind \
