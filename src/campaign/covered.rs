@@ -130,7 +130,7 @@ mod tests {
             assert!(!covered.is_complete());
         }
         let text = covered.statement();
-        assert!(text.ends_with("300 runs; coverage has levelled off after 1 more without."), "{text}");
+        assert!(text.ends_with("300 runs; coverage counts as levelled off after 1 more such run."), "{text}");
         covered.add(601, &reached(&[Event::LeaderElected]));
         assert!(covered.is_complete());
         let leader = Reached { runs: 301, first_seed: 0 };

@@ -3,6 +3,7 @@
 
 use super::{Campaign, Group, Smallest};
 use crate::files::kinds::Kind;
+use crate::files::seal::sealed;
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
 use crate::render::page::{FILED, Form};
@@ -11,7 +12,7 @@ use anyhow::Context;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
-use squall_fuzzer::fuzz::{Failure, Signature};
+use squall_fuzzer::fuzz::{Failure, Signature, Strategy};
 use squall_fuzzer::runner;
 use squall_judges::report::format::counted;
 use squall_judges::report::{ExtendedReport, Host, Report, option_of_other, shell_word};
@@ -80,6 +81,7 @@ impl<'a> Findings<'a> {
         let first = campaign.groups.values().next().filter(|group| plans.contains_key(&group.seed));
         if !brief && let Some(Group { seed, .. }) = first {
             text += &format!("{}, seed {seed}: the smallest run of the first finding\n", campaign.profile);
+            text.extend(note_on_own_seed(&plans[seed], *seed).map(|note| note + "\n"));
             let report = first_report.clone().unwrap_or_else(|| runner::extended_report(&plans[seed]));
             text += &text::render_brief_among_others(&report, form);
             text += &format!("replay: {}\n\n", campaign.replay(*seed));
@@ -148,7 +150,7 @@ impl<'a> Findings<'a> {
 
     /// Runs the plan of a finding whose scenario goes to `file`. Returns a text for each of the [`FORMS`].
     fn contents(&mut self, mut plan: Plan, signature: &Signature, group: &Group, file: &str) -> [String; 4] {
-        name_after_campaign(&mut plan, self.campaign, group.seed);
+        name_after_profile(&mut plan, &self.campaign.profile, self.campaign.strategy, group.seed);
         let (mut report, recorder) = run_page::recorded(&plan);
         self.first_report.get_or_insert_with(|| report.clone());
         report.report.file = Some(file.to_owned());
@@ -156,7 +158,7 @@ impl<'a> Findings<'a> {
         let version = self.campaign.implementation.version();
         plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
         [
-            head(self.campaign, signature, group, Some(&report.report)) + &scenario::write(&plan),
+            scenario_text(&plan, self.campaign, signature, group, Some(&report.report)),
             text::full(&report, None, &FILED),
             json::document_of_run(&report, &Host::default()) + "\n",
             run_page::of_run(&plan, &report, recorder),
@@ -176,10 +178,10 @@ pub(crate) fn keep_scenarios(
     for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
         let Some(mut plan) = plans.get(&group.seed).cloned() else { continue };
 
-        name_after_campaign(&mut plan, campaign, group.seed);
+        name_after_profile(&mut plan, &campaign.profile, campaign.strategy, group.seed);
         let version = campaign.implementation.version();
         plan.found = Some(Found { version, seed: group.seed, digest: group.digest });
-        let text = head(campaign, signature, group, None) + &scenario::write(&plan);
+        let text = scenario_text(&plan, campaign, signature, group, None);
         write_file(&path(folder, &name, "ron"), &text)?;
 
         // The reports of an earlier hunt would show another run. There may be none.
@@ -234,19 +236,30 @@ fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
 
 /// Gives a plan the profile that the user has named. A mixture draws it from another one, whose name would
 /// lead to another run with this seed.
-fn name_after_campaign(plan: &mut Plan, campaign: &Campaign, seed: u64) {
-    plan.name.clone_from(&campaign.profile);
-    plan.about = origin(campaign, seed);
+pub(crate) fn name_after_profile(plan: &mut Plan, profile: &str, strategy: Strategy, seed: u64) {
+    let made = if strategy == Strategy::Learning { "Learned" } else { "Drawn" };
+    plan.name = profile.into();
+    plan.about = format!("{made} from the profile {profile} with seed {seed}.");
 }
 
-fn origin(campaign: &Campaign, seed: u64) -> String {
-    let made = if campaign.learns() { "Learned" } else { "Drawn" };
-    format!("{made} from the profile {} with seed {seed}.", campaign.profile)
+/// Why the scenario of a finding has another seed than the hunt gave its run; none if both are the same.
+fn note_on_own_seed(plan: &Plan, seed: u64) -> Option<String> {
+    let own = plan.seed;
+    (own != seed)
+        .then(|| format!("It varies an earlier run of the hunt, and so its scenario has the seed {own}."))
 }
 
-/// The comment above a scenario that was found. With the report of its run, it also says what broke.
-fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: Option<&Report>) -> String {
-    let mut lines = vec![origin(campaign, group.seed), format!("It fails by: {signature}.")];
+/// The file of a scenario that was found. With the report of its run, its comment also says what broke.
+fn scenario_text(
+    plan: &Plan,
+    campaign: &Campaign,
+    signature: &Signature,
+    group: &Group,
+    report: Option<&Report>,
+) -> String {
+    let mut lines = vec![plan.about.clone()];
+    lines.extend(note_on_own_seed(plan, group.seed));
+    lines.push(format!("It fails by: {signature}."));
     for check in report.iter().flat_map(|report| &report.checks) {
         if let Verdict::Violated(violation) = &check.verdict
             && check.name == signature.to_string()
@@ -257,5 +270,21 @@ fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: Optio
     lines.push(format!("found by: {}", campaign.replay(group.seed)));
     lines.push("To replay it with the digest below, give this file to `squall run`.".into());
     lines.push(format!("digest: {:032x}", report.map_or(group.digest, |report| report.digest.value())));
-    lines.iter().flat_map(|text| text.lines()).map(|line| format!("// {line}\n")).collect()
+
+    let head: String =
+        lines.iter().flat_map(|text| text.lines()).map(|line| format!("// {line}\n")).collect();
+    sealed(&(head + &scenario::write(plan)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_second_seed_is_explained() {
+        let text = r#"(format: 1, name: "x", seed: 284, duration: "1s", cluster: (voters: 3))"#;
+        let (plan, _) = scenario::read(text).expect("a scenario");
+        assert_eq!(note_on_own_seed(&plan, 284), None);
+        assert!(note_on_own_seed(&plan, 301).is_some_and(|note| note.ends_with("has the seed 284.")));
+    }
 }

@@ -19,7 +19,7 @@ mod tally;
 mod times;
 
 pub use covered::{Covered, Reached};
-pub(crate) use findings::{Findings, Plans, keep_scenarios};
+pub(crate) use findings::{Findings, Plans, keep_scenarios, name_after_profile};
 pub(crate) use merge::{Merger, help_for_missing, joined_header};
 pub use page::Smallest;
 pub use results::{Header, Mismatch, Missing};

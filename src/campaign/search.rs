@@ -88,9 +88,7 @@ impl Search {
     pub(crate) fn run_regressions(&mut self, scenarios: &[(String, &Plan)], jobs: usize) {
         let run = |number: u64| {
             let (file, plan) = &scenarios[number as usize];
-            let (mut report, wall_ns) = timed(|| runner::report(plan));
-            report.file = Some(file.clone());
-            (Regression::of(file.clone(), plan, &report), wall_ns)
+            timed(|| Regression::run(file.clone(), plan))
         };
 
         runner::in_order(jobs, scenarios.len() as u64, run, |_, (regression, wall_ns)| {

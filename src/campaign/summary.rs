@@ -40,9 +40,9 @@ impl Campaign {
         if !page.text.is_empty() {
             page.gap();
         }
-        page.text.extend(self.liveness().filter(|_| !brief).map(|line| line + "\n"));
-        let without_premise = self.premises_not_met().filter(|_| !brief);
-        let caveats = [without_premise, self.not_tested(), self.unjudged.clone()];
+        let [liveness, without_premise] =
+            [self.liveness(), self.premises_not_met()].map(|it| it.filter(|_| !brief));
+        let caveats = [liveness, without_premise, self.not_tested(), self.unjudged.clone()];
         for line in caveats.iter().flatten().flat_map(|text| text.lines()) {
             page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
         }
@@ -61,7 +61,10 @@ impl Campaign {
         let met = self.pairs.count();
         let all = met + missing.iter().map(|(_, partners)| partners.len() as u64).sum::<u64>();
 
-        page.heading("Pairs", &format!("{met} of {all} met in a run that had to recover from its faults"));
+        page.heading(
+            "Pairs",
+            &format!("{met} of {all} pairs of features came together in a run that had to recover"),
+        );
         for (feature, partners) in missing {
             page.paragraph(&format!("{feature}: never with {}", partners.join(", ")), FAINT);
         }
@@ -89,6 +92,10 @@ impl Campaign {
             if let Some(replay) = &regression.figures.replay {
                 page.text += &format!("  replay: {replay}\n");
             }
+            if regression.stale {
+                page.text += "  help: if it still fails with the bug put back, update its field `found`:\n";
+                page.text += &format!("        digest: \"{}\"\n", regression.figures.digest);
+            }
         }
     }
 
@@ -98,8 +105,8 @@ impl Campaign {
         let rows = [
             ("runs", count(self.total.runs), ended.collect::<Vec<_>>().join("; ")),
             ("simulated", short(self.simulated), "virtual time of all runs".into()),
-            ("faults", count(self.faults), "that happened".into()),
-            ("elections", count(self.elections), "how often a node won one".into()),
+            ("faults", count(self.faults), "sum over all runs".into()),
+            ("elections", count(self.elections), "sum over all runs; only those with a winner".into()),
         ];
         let room = page.room() - 30;
         for (name, value, meaning) in rows {
@@ -152,7 +159,10 @@ impl Campaign {
             if self.hanging == Some(seed) {
                 page.paragraph("  a step of the software did not return; replay it in a debugger", FAINT);
             } else {
-                page.paragraph(&format!("  the smallest with seed {seed}: failed at {at}, {faults}"), FAINT);
+                page.paragraph(
+                    &format!("  the smallest run has seed {seed}, and failed at {at}, {faults}"),
+                    FAINT,
+                );
             }
             page.text += &format!("  replay: {}\n", self.replay(group.seed));
         }
@@ -195,10 +205,10 @@ impl Campaign {
     /// run did.
     fn liveness(&self) -> Option<String> {
         let wants = [
-            (Drawn::OwesLeader, "to elect a leader"),
-            (Drawn::OwesProgress, "to commit"),
-            (Drawn::OwesService, "to serve every request"),
-            (Drawn::OwesSettled, "within a healthy quorum"),
+            (Drawn::OwesLeader, "had to elect a leader"),
+            (Drawn::OwesProgress, "had to commit"),
+            (Drawn::OwesService, "had to serve every request"),
+            (Drawn::OwesSettled, "had to recover with only a quorum healed"),
         ];
         let runs = |drawn: &Drawn| self.drawn.get(drawn).copied().unwrap_or(0);
         if wants.iter().all(|(drawn, _)| runs(drawn) == 0) {
@@ -207,15 +217,28 @@ impl Campaign {
 
         // A zero shows what a pass says nothing about. But most profiles never heal only a quorum.
         let shown = wants.iter().filter(|(drawn, _)| *drawn != Drawn::OwesSettled || runs(drawn) > 0);
-        let owed: Vec<String> = shown.map(|(drawn, what)| format!("{} {what}", count(runs(drawn)))).collect();
-        Some(format!("runs required to recover: {}", owed.join(", ")))
+        let owed: Vec<String> =
+            shown.map(|(drawn, what)| format!("{} {what}", counted(runs(drawn), "run"))).collect();
+        Some(format!("after their faults, {}", owed.join(", ")))
     }
 
     /// The line about features that a pass says nothing about; none if all took effect.
     fn not_tested(&self) -> Option<String> {
-        let features: Vec<String> = self.untested.iter().map(|name| feature_or_fault(name)).collect();
-        let features = features.join(", ");
-        (!features.is_empty()).then(|| format!("not tested, since they took effect in no run: {features}"))
+        // Faults get their names in scenarios. A bare `step` would mean nothing.
+        let (mut features, mut faults) = (Vec::new(), Vec::new());
+        for name in &self.untested {
+            match ActionKind::ALL.iter().find(|kind| kind.name() == *name) {
+                Some(kind) => faults.push(format!("{kind:?}")),
+                None => features.push((*name).to_owned()),
+            }
+        }
+        if !faults.is_empty() {
+            let plural = if faults.len() > 1 { "s" } else { "" };
+            features.push(format!("the fault{plural} {}", faults.join(", ")));
+        }
+
+        let all = features.join(", ");
+        (!all.is_empty()).then(|| format!("not tested, since they took effect in no run: {all}"))
     }
 
     /// The line about checks that some runs went without; none if no run did.
@@ -314,14 +337,6 @@ impl Campaign {
             pairs_never_met: self.covered.as_ref().map(|_| self.pairs.missing().into_iter().collect()),
             host,
         })
-    }
-}
-
-/// The name of a feature as it is, or that of a fault as in a scenario. A bare `step` would mean nothing.
-fn feature_or_fault(name: &str) -> String {
-    match ActionKind::ALL.iter().find(|kind| kind.name() == name) {
-        Some(kind) => format!("the fault {kind:?} ({})", kind.noun()),
-        None => name.into(),
     }
 }
 
@@ -447,14 +462,12 @@ impl Covered {
                 missing.join(", ")
             );
         }
-        text += &format!(
-            "Nothing new in the last {}; coverage has levelled off",
-            counted(self.level_for(), "run")
-        );
-        if !self.is_level() {
-            text += &format!(" after {} more without", count(self.level_after() - self.level_for()));
+        text += &format!("Nothing new in the last {}; coverage ", counted(self.level_for(), "run"));
+        if self.is_level() {
+            return text + "has levelled off.";
         }
-        text + "."
+        let more = counted(self.level_after() - self.level_for(), "more such run");
+        text + &format!("counts as levelled off after {more}.")
     }
 }
 

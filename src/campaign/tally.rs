@@ -63,6 +63,13 @@ pub struct Regression {
 }
 
 impl Regression {
+    /// Runs the plan of this file.
+    pub(crate) fn run(file: String, plan: &Plan) -> Self {
+        let mut report = squall_fuzzer::runner::report(plan);
+        report.file = Some(file.clone());
+        Self::of(file, plan, &report)
+    }
+
     /// Takes it from a plan and its report.
     pub fn of(file: String, plan: &Plan, report: &Report) -> Self {
         let failure = Failure::of(report);

@@ -24,6 +24,9 @@ pub(super) struct Arguments {
     whose: Whose,
     #[command(flatten)]
     printed: Printed,
+    /// Print only errors and warnings.
+    #[arg(long, short)]
+    quiet: bool,
 }
 
 /// A file with its errors and warnings.
@@ -53,6 +56,7 @@ pub(super) fn check(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     let mut status = Status::Held;
     for (path, result) in paths.iter().zip(results) {
         match result {
+            Ok(()) if arguments.quiet => {}
             Ok(()) => output.print(format_args!("{}: ok\n", path.display()))?,
             Err(failure) => {
                 output.diagnose(&failure);

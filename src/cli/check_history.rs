@@ -20,7 +20,7 @@ use std::sync::Arc;
 #[derive(Debug, clap::Args)]
 #[command(after_help = FORMS)]
 pub(super) struct Arguments {
-    /// The history.
+    /// A file with the operations of clients, from Jepsen or as JSON.
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// Initial value of every key, written as in the history; by default nothing.
@@ -54,10 +54,13 @@ enum Failed {
 }
 
 const FORMS: &str = "\
-Forms, told apart by how the file begins:
-  Jepsen's EDN     {:process 0, :type :invoke, :f :write, :value 1}; [key value] for independent keys
-  Jepsen's log     INFO jepsen.util - 4 :invoke :read nil, after a date or a thread's name or not; and history.txt
-  JSON             objects one a line, as `squall run FILE --history OUT` writes them, or in an array";
+Squall recognises these forms by the beginning of the file:
+  Jepsen's EDN    {:process 0, :type :invoke, :f :write, :value 1}
+                  With independent keys, each value is [key value].
+  Jepsen's log    INFO jepsen.util - 4 :invoke :read nil
+                  The lines of history.txt are read too.
+  JSON            One object a line, or an array of objects.
+                  `squall run FILE --history OUT` writes this form.";
 
 /// The longest history that is read, in bytes.
 const MAX_BYTES: u64 = 256 << 20;

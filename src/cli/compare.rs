@@ -1,6 +1,6 @@
 //! `squall compare`: runs the same scenarios with several implementations, side by side.
 
-use super::implementation::one_of_some;
+use super::implementation::{of_argument, one_of_some};
 use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
@@ -27,6 +27,9 @@ pub(super) struct Arguments {
     /// build has. Each is compared with the first.
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = one_of_some)]
     implementations: Vec<Implementation>,
+    /// One of the implementations, as in `squall run`. Repeat the option for the others.
+    #[arg(long, value_name = "NAME", value_parser = of_argument, conflicts_with = "implementations")]
+    implementation: Vec<Implementation>,
     #[command(flatten)]
     chosen: Chosen,
     #[command(flatten)]
@@ -46,13 +49,13 @@ Examples:
   squall compare leader-crash --implementations Squall,RaftRs
   squall compare 'scenarios/partial/*.ron' --seeds 0..20 --out compared
 
-A scenario that an implementation can't express is marked, not run. With at least 10 seeds, figures have 95 % \
-intervals, and each implementation is compared with the first, seed by seed. The exit code is 0 whatever the verdicts \
+A scenario that an implementation can't express is marked, not run. Each implementation is compared with the \
+first, seed by seed; with at least 10 seeds, the differences have 95 % intervals. The exit code is 0 whatever the verdicts \
 are, and 2 if nothing could be run; `squall run --implementation`, as in the `replay` lines, exits with the verdict of one \
 run. After an interrupt the report covers the seeds that every implementation has run, and the exit code is 6.";
 
 pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let implementations = chosen(&arguments.implementations)?;
+    let implementations = chosen(&[&arguments.implementations[..], &arguments.implementation].concat())?;
     let seeds = arguments.chosen.range()?;
     // Squall's own Raft can express every scenario.
     let scenarios =
@@ -104,7 +107,13 @@ fn command(arguments: &Arguments, implementations: &[Implementation], seeds: Opt
     let files = files.collect::<Vec<_>>().join(" ");
     // Guests come last in the order, and their program runs the others too.
     let program = implementations.iter().max().copied().unwrap_or_default().program();
-    format!("{program} compare {files} --implementations {}{seeds}", shell_word(&names.join(",")))
+
+    // The command of a process may contain a comma.
+    let named = match names.iter().any(|name| name.contains(',')) {
+        true => names.iter().map(|name| format!(" --implementation {}", shell_word(name))).collect(),
+        false => format!(" --implementations {}", shell_word(&names.join(","))),
+    };
+    format!("{program} compare {files}{named}{seeds}")
 }
 
 /// The implementations to compare: the named ones, or all that this build has.

@@ -88,7 +88,7 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
         ))
     })?;
     if let Some((out, incident)) = arguments.out.as_ref().zip(incident.as_ref()) {
-        write_file(out, &incident.scenario)?;
+        output.print_or_write(&incident.scenario, Some(out))?;
     }
 
     // The runs take seconds, in which the user can read what the logs show.

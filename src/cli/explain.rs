@@ -7,6 +7,7 @@ use super::shrink::Given;
 use super::{Failure, Output, Status, answer, inputs};
 use crate::explain::{Causes, Explanation, Help, Question};
 use crate::files::kinds::Kind;
+use crate::files::seal::sealed;
 use crate::files::write_file;
 use squall_core::plan::Plan;
 use squall_fuzzer::runner;
@@ -28,6 +29,7 @@ Examples:
 /// Arguments of `squall explain`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_arg("events", |events| events.conflicts_with("seeds")))]
+#[command(mut_arg("seeds", |seeds| seeds.conflicts_with_all(["learn", "recover_within"])))]
 #[command(mut_arg("seeds", noting("It gives a table of causes")))]
 pub(super) struct Arguments {
     #[command(flatten)]
@@ -102,7 +104,7 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
 /// Writes the scenario with the measure that has this number in the ranking.
 fn write_measure(help: Option<&Help>, number: usize, out: &Path) -> Result<(), Failure> {
     if let Some(text) = help.and_then(|help| help.scenario(number - 1)) {
-        return Ok(write_file(out, &text)?);
+        return Ok(write_file(out, &sealed(&text))?);
     }
 
     let reason = match help.map(Help::count) {

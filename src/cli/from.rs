@@ -2,7 +2,7 @@
 
 use super::{Failure, Output, Status};
 use crate::files::kinds::Kind;
-use crate::import::{self, SYSTEMS};
+use crate::import::{self, Recipe, SYSTEMS};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use squall_core::plan::System;
 use squall_judges::report::format::wrap;
@@ -14,6 +14,7 @@ const MAX_BYTES: u64 = 4 << 20;
 const EXAMPLES: &str = "\
 Examples:
   squall from etcd.conf.yml --out mine.ron
+  squall from etcd.conf.yml --recipe rolling-upgrade | squall run -
   squall from /etc/consul.d/*.hcl | squall run -
   squall from -- etcd --heartbeat-interval 250 --election-timeout 2500
   env | squall from -";
@@ -31,6 +32,9 @@ pub(super) struct Arguments {
     /// The system, if the settings don't show it. Without a file you get its defaults.
     #[arg(long, value_parser = system(), ignore_case = true)]
     system: Option<System>,
+    /// Rehearse this operation with your settings. By default the leader crashes.
+    #[arg(long, value_name = "NAME", value_parser = recipe())]
+    recipe: Option<Recipe>,
     /// Write the scenario to this file instead of printing it.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -43,6 +47,11 @@ fn system() -> impl TypedValueParser<Value = System> {
     })
 }
 
+fn recipe() -> impl TypedValueParser<Value = Recipe> {
+    PossibleValuesParser::new(Recipe::all().map(|recipe| recipe.name))
+        .map(|given| Recipe::all().find(|recipe| recipe.name == given).expect("one of the possible values"))
+}
+
 pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let mut files = Vec::new();
     for path in &arguments.files {
@@ -53,7 +62,8 @@ pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         files.push((import::COMMAND_LINE.into(), arguments.command.join(" ")));
     }
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Imported))?;
-    let (scenario, warnings) = import::scenario(&files, arguments.system).map_err(Failure::bad_input)?;
+    let (scenario, warnings) =
+        import::scenario(&files, arguments.system, arguments.recipe).map_err(Failure::bad_input)?;
     for warning in warnings {
         output.diagnose(&wrap(&format!("warning: {warning}"), output.width_of_diagnostics()));
     }

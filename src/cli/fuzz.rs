@@ -3,7 +3,8 @@
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, whole};
-use super::options::{Chosen, Jobs, Printed, noting};
+use super::options::{Chosen, Jobs, Printed, bound, noting};
+use super::output::AN_ERROR;
 use super::{Failure, Output, Status, answer, junit};
 use crate::campaign::scheduler::{self, Share};
 use crate::campaign::{
@@ -42,19 +43,19 @@ pub(super) struct Arguments {
     /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
     learn: bool,
-    /// Number of seeds in a series. Longer ones reach rarer situations. By default 1,000, and up to 40,000 in
-    /// a long hunt that is no shard.
+    /// With --learn, the number of seeds after which learning begins anew. Longer series reach rarer
+    /// situations. By default 1,000; a long search without --shard takes up to 40,000.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, requires = "learn")]
     series: Option<NonZeroU64>,
     #[command(flatten)]
     whose: Whose,
-    /// Use fresh seeds for each commit: those of --seeds, counted from a number derived from this hash. The
-    /// same commit always gets the same seeds.
+    /// Use fresh seeds for each commit: a number derived from this hash is added to each seed. The same
+    /// commit always gets the same seeds.
     #[arg(long, value_name = "HASH", value_parser = first_seed_of_commit)]
     commit: Option<u64>,
     /// Run one shard of the seeds, such as 2/4, and keep its results in the folder of --out; `squall merge`
     /// combines all shards. Repeat the command to resume after an interrupt. In a Slurm job array write
-    /// slurm.
+    /// `--shard slurm`.
     #[arg(long, value_name = "I/N", value_parser = scheduler::share, requires = "seeds")]
     shard: Option<Share>,
     /// Run one of N shards in an Indexed Job of Kubernetes with N completions.
@@ -68,8 +69,8 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
     /// Time within which a leader must be elected once the faults are over, such as 30s. By default it
-    /// follows from the software's timeouts; software with its own gets at least 120s.
-    #[arg(long, value_name = "TIME", value_parser = bound)]
+    /// follows from the election timeouts. Software that ignores the profile's timers gets at least 120s.
+    #[arg(long, value_name = "T", value_parser = bound)]
     recover_within: Option<Duration>,
     /// Stop after K failed runs.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroU64>)]
@@ -78,16 +79,16 @@ pub(super) struct Arguments {
     /// down.
     #[arg(long)]
     coverage: bool,
-    /// Run until everything in the profile's `sometimes` has happened. If run N was the last to reach
-    /// anything new, stop after N more (at least 100). It is no pass if seeds or time run out first, or if
-    /// something is still missing after ten times as many runs.
+    /// Run until all events in the profile's `sometimes` have happened, and the later half of the runs (at
+    /// least 100) has reached nothing new. The search does not pass if seeds or time run out first. It gives
+    /// up on a missing event after ten times that many runs without anything new.
     #[arg(long)]
     until_covered: bool,
     #[command(flatten)]
     jobs: Jobs,
     /// Folder for the smallest run of each way of failing: its scenario, its report as text and JSON, and an
     /// HTML page to move through it.
-    #[arg(long, short, value_name = "DIR", default_value = "target/squall/fuzz")]
+    #[arg(long, short, value_name = "DIR", default_value = FINDINGS)]
     out: PathBuf,
     /// Write a JUnit XML file with a case for each way of failing.
     #[arg(long, value_name = "FILE")]
@@ -112,12 +113,15 @@ Examples:
   squall fuzz --seeds 0..2000 --commit $(git rev-parse HEAD)
   squall fuzz --seeds 0..1000000 --shard 2/4 --out results; squall merge results
 
-The scenarios in your folder scenarios/regressions are run first, if their nodes run the same implementation. Those that fail are findings, too; those \
-that pass, but no longer simulate the run that was found, are reported as stale.
+The scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails is a finding too. \
+One that passes with another digest than in its field `found` is reported as stale.
 
 After an interrupt the report covers the runs made so far. The exit code is then 6 unless a run failed; for an unfinished shard it is always 6. \
 The `replay` line repeats a failing run. `squall run` shows its file in --out, `squall shrink` makes it smaller, and `squall resolve` \
 writes it down as a script.";
+
+/// The usual folder for the scenarios of random runs.
+pub(super) const FINDINGS: &str = "target/squall/fuzz";
 
 /// Folder of regression scenarios, relative to the working directory.
 const REGRESSIONS: &str = "scenarios/regressions";
@@ -134,7 +138,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let seeds = arguments.chosen_seeds()?;
     let jobs = arguments.jobs.threads();
 
-    // Shards leave regressions out: running them on one machine is enough.
+    // Shards leave regressions to `squall merge`: running them on one machine is enough.
     let Inputs { scenarios: regressions, invalid, .. } = if arguments.is_shard() {
         Inputs::default()
     } else {
@@ -176,12 +180,12 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         });
     }
     let mut searched = search.end(&profile);
-    searched.campaign.undone = undone(&searched, &invalid);
-
     let mut troubles = Vec::from_iter(searched.trouble.take());
+    troubles.extend(tell_ci(&searched, &invalid, arguments, output));
+    searched.campaign.undone = undone(&searched, &invalid, &troubles);
+
     let findings = Findings::new(&searched.campaign, &profile, std::mem::take(&mut searched.plans));
     troubles.extend(tell_findings(findings, &Host { wall_ns: searched.wall_ns }, arguments, output));
-    troubles.extend(tell_ci(&searched, &invalid, arguments, output));
     print_last_notes(&searched, planned, arguments, output);
     Ok(output.settle(status(&searched, &invalid), &troubles))
 }
@@ -310,15 +314,9 @@ fn note_on_timers(note: &str, campaign: &Campaign) -> String {
     format!("note: {}", wrap(&format!("{note}{other}"), 74).replace('\n', "\n      "))
 }
 
-/// Reads a time above 0.
-fn bound(text: &str) -> Result<Duration, String> {
-    let bound = text.parse::<Duration>().map_err(|error| error.to_string())?;
-    if bound == Duration::ZERO { Err("write a time above 0, such as 30s".into()) } else { Ok(bound) }
-}
-
 /// The regression scenarios of an implementation, if there is a folder of them. With a JUnit file invalid
 /// ones don't stop the hunt.
-fn regressions(
+pub(super) fn regressions(
     implementation: Implementation,
     junit: Option<&Path>,
     output: &Output,
@@ -436,11 +434,12 @@ fn note_on_early_end(searched: &Searched, planned: Option<u64>) -> Option<String
 }
 
 /// What the hunt has left undone, if that decides its exit code.
-fn undone(searched: &Searched, invalid: &[Invalid]) -> Option<&'static str> {
+fn undone(searched: &Searched, invalid: &[Invalid], troubles: &[anyhow::Error]) -> Option<&'static str> {
     match status(searched, invalid) {
         Status::Failed if searched.is_unfinished_shard => Some("the shard has seeds left"),
         Status::Failed => Some("interrupted"),
         Status::BadInput => Some("some inputs are invalid"),
+        Status::Held if !troubles.is_empty() => Some(AN_ERROR),
         _ => None,
     }
 }

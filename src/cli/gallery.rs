@@ -8,36 +8,38 @@ use super::{Failure, Output, Status, answer};
 use crate::gallery::bugs_report::{self, APART, Effort};
 use crate::gallery::{Exhibit, GALLERY, OutagesReport, RaceReport, Verdict};
 use crate::render::json::versioned;
-use clap::builder::PossibleValuesParser;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
+use squall_language::scenario::nearest;
+use std::path::Path;
 
 /// Arguments of `squall gallery`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
-#[command(mut_arg("seeds", noting("By default 0..20")))]
+#[command(mut_arg("seeds", noting("Only with --outages; by default 0..20")))]
 #[command(mut_arg("seeds", |it| it.requires("outages")), mut_arg("seed", |it| it.requires("outages")))]
 pub(super) struct Arguments {
-    /// Bugs to plant, such as CommitOldTermByCount; by default all.
-    #[arg(value_name = "BUG", value_parser = names(), hide_possible_values = true, ignore_case = true)]
-    bugs: Vec<String>,
-    /// Profile of the random runs: a name, or a file.
-    #[arg(long, value_name = "PROFILE", default_value = "default")]
-    profile: String,
+    /// Bugs to plant, such as CommitOldTermByCount, and the profile of the random runs. By default all bugs,
+    /// and the profile `default`.
+    #[arg(value_name = "BUG|PROFILE")]
+    names: Vec<String>,
+    /// The released way to name the profile.
+    #[arg(long, value_name = "PROFILE", hide = true)]
+    profile: Option<String>,
     /// Number of searches for each bug, each with other seeds; 0 runs only the scripts.
     #[arg(long, value_name = "N", default_value = "20", value_parser = between(0, 1000))]
     starts: u64,
     /// Maximum number of seeds in a search.
     #[arg(long, value_name = "N", default_value = "5000", value_parser = between(1, APART))]
     within: u64,
-    /// Measure instead the processor time until each bug is caught, with and without `fuzz --learn`.
+    /// Measure the processor time until each bug is caught, with and without `fuzz --learn`.
     #[arg(long, conflicts_with_all = ["within", "outages"])]
     race: bool,
     /// Processor time after which a search of --race is given up.
     #[arg(long = "for", alias = "limit", value_name = "TIME", default_value = "10s", requires = "race")]
     time: Duration,
-    /// Run outages whose cause is known instead, and count how often it is named.
-    #[arg(long, conflicts_with_all = ["bugs", "profile", "starts", "within"])]
+    /// Plant no bugs, but run outages whose cause is known, and count how often the report names it.
+    #[arg(long, conflicts_with_all = ["names", "profile", "starts", "within"])]
     outages: bool,
     #[command(flatten)]
     chosen: Chosen,
@@ -52,19 +54,46 @@ Examples:
   squall gallery
   squall gallery --starts 1 --within 1000
   squall gallery CommitOldTermByCount --json
+  squall gallery leases TimersByWallClock
   squall gallery --race LongerLogWins
   squall gallery --outages
 
 Each bug has a script in scenarios/bugs. With the bug, the run has to break the rule that the bug is known to break; without it, the rule \
 has to hold. Then the bug is planted in random runs, and the seeds and simulated time until the first failure are counted. \
-Exit code 0: every bug was caught, by its script and in at least half of the hunts. 1: a bug survived.
+Exit code 0: every bug was caught, by its script and in at least half of the searches. 1: a bug survived.
 
 With --outages the scenarios in scenarios/outages are run, whose causes are known. Exit code 0: the right cause and fault were named in \
 at least 95 % of the runs. 1: in fewer.";
 
-/// The names of all bugs.
-fn names() -> PossibleValuesParser {
-    PossibleValuesParser::new(GALLERY.iter().map(|exhibit| exhibit.name))
+impl Arguments {
+    /// The bugs to plant, and the name of the profile.
+    fn bugs_and_profile(&self) -> Result<(Vec<Exhibit>, &str), Failure> {
+        let is_bug = |name: &str| GALLERY.iter().any(|exhibit| exhibit.name.eq_ignore_ascii_case(name));
+        let others = self.names.iter().filter(|name| !is_bug(name));
+
+        // Only the names of bugs begin with a capital, so a misspelt one is not taken for a profile.
+        let is_misspelt = |name: &&String| name.starts_with(char::is_uppercase) && !Path::new(name).exists();
+        if let Some(name) = others.clone().find(is_misspelt) {
+            let help = match nearest(name, &GALLERY.map(|exhibit| exhibit.name)) {
+                Some(meant) => format!("did you mean `{meant}`?"),
+                None => "`squall list --vocabulary bug` shows all".into(),
+            };
+            return Err(Failure::bad_input(format!("there is no bug `{name}`\nhelp: {help}")));
+        }
+
+        let mut profiles = others.chain(&self.profile);
+        let profile = profiles.next().map_or("default", String::as_str);
+        if let Some(second) = profiles.next() {
+            let message =
+                format!("neither `{profile}` nor `{second}` is a bug\nhelp: name at most one profile");
+            return Err(Failure::bad_input(message));
+        }
+
+        let is_named =
+            |exhibit: &Exhibit| self.names.iter().any(|name| name.eq_ignore_ascii_case(exhibit.name));
+        let named: Vec<Exhibit> = GALLERY.into_iter().filter(is_named).collect();
+        Ok((if named.is_empty() { GALLERY.into() } else { named }, profile))
+    }
 }
 
 pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
@@ -72,23 +101,20 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
         return outages(arguments, output);
     }
 
-    let asked = |exhibit: &Exhibit| {
-        let is_it = |name: &String| name.eq_ignore_ascii_case(exhibit.name);
-        arguments.bugs.is_empty() || arguments.bugs.iter().any(is_it)
-    };
-    let exhibits: Vec<Exhibit> = GALLERY.into_iter().filter(asked).collect();
-    let (profile, _) = profile(&arguments.profile, output)?;
+    let (exhibits, name) = arguments.bugs_and_profile()?;
+    let (profile, _) = profile(name, output)?;
     if arguments.race {
         race(&exhibits, &profile, arguments, output)
     } else {
-        bugs(&exhibits, profile, arguments, output)
+        bugs(&exhibits, profile, name, arguments, output)
     }
 }
 
-/// Prints what catches each of these bugs.
+/// Prints what catches each of these bugs. The user calls the profile `name`.
 fn bugs(
     exhibits: &[Exhibit],
     profile: Profile,
+    name: &str,
     arguments: &Arguments,
     output: &Output,
 ) -> Result<Status, Failure> {
@@ -100,7 +126,7 @@ fn bugs(
     if arguments.printed.is_json() {
         answer::give_judged(versioned(&bugs_report::Document::new(&verdicts, profile.name, effort)), status);
     } else {
-        output.print(bugs_report::table(&verdicts, &arguments.profile, effort, &output.form()))?;
+        output.print(bugs_report::table(&verdicts, name, effort, &output.form()))?;
     }
     Ok(status)
 }

@@ -1,19 +1,23 @@
 //! Reads the input files of a command, and prints their errors and warnings.
 
 use super::implementation::Whose;
+use super::options::Drawing;
 use super::{Failure, Output};
+use crate::campaign::name_after_profile;
 use crate::catalogue::built_in;
 use crate::catalogue::names::{ANY, Unread, called, unknown, with_ending};
 use crate::catalogue::patterns::paths_for;
 use crate::ci::Invalid;
 use crate::render::batch::{NotRun, lacking};
 use squall_core::plan::{Implementation, Plan, Profile};
+use squall_fuzzer::fuzz::Strategy;
 use squall_fuzzer::runner::{Hunt, is_standard_input};
 use squall_judges::report::Report;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Errors, Meant, Warning};
 use std::collections::BTreeSet;
 use std::io::ErrorKind;
+use std::num::NonZeroU64;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Once};
 
@@ -155,16 +159,35 @@ pub(super) fn is_profile(name: &Path, output: &Output) -> bool {
     text.is_ok_and(|text| scenario::language(&text) == Some(Language::Profile))
 }
 
-/// The run that a seed selects: that of a scenario, or the one that it draws from a profile.
+/// The run that a seed selects: that of a scenario, or the one that it draws from a profile. `events`
+/// limits the earlier runs from which a guided run learns.
 pub(super) fn one_run(
     name: &Path,
     seed: Option<u64>,
     whose: Whose,
+    drawing: Drawing,
+    events: Option<NonZeroU64>,
     output: &Output,
 ) -> Result<Plan, Failure> {
     match (either(name, whose, output)?, seed) {
+        (Meant::Scenario(_), _) if drawing.is_given() => Err(Failure::bad_input(format!(
+            "{} is a scenario, but --learn and --recover-within choose a run of a profile\n\
+             help: leave them out",
+            name.display()
+        ))),
         (Meant::Scenario(plan), seed) => Ok(Plan { seed: seed.unwrap_or(plan.seed), ..*plan }),
-        (Meant::Profile(profile), Some(seed)) => Ok(hunt(&profile, name, output).hunter().plan(seed)),
+        (Meant::Profile(profile), Some(seed)) => {
+            let mut hunt = hunt(&profile, name, output);
+            hunt.recover_within = drawing.recover_within.or(hunt.recover_within);
+            if drawing.learn {
+                (hunt.strategy, hunt.events, hunt.has_blame) = (Strategy::Learning, events, false);
+                hunt.series = drawing.series.unwrap_or(hunt.series);
+            }
+
+            let mut plan = hunt.hunter().plan(seed);
+            name_after_profile(&mut plan, &profile.name, hunt.strategy, seed);
+            Ok(plan)
+        }
         (Meant::Profile(_), None) => Err(Failure::bad_input(format!(
             "{} is a profile: each seed gives another run\n\
              help: choose a run with `--seed N`; `squall fuzz` finds seeds that fail",
@@ -175,7 +198,7 @@ pub(super) fn one_run(
 
 /// The blind hunt in a profile that was read from this file, or has this name.
 pub(super) fn hunt<'a>(profile: &'a Profile, name: &Path, output: &Output) -> Hunt<'a> {
-    let mut hunt = Hunt::new(profile, squall_fuzzer::fuzz::Strategy::Blind);
+    let mut hunt = Hunt::new(profile, Strategy::Blind);
     hunt.recover_within =
         text_of(name, &[Language::Profile], output).ok().and_then(|it| scenario::recover_within(&it));
     hunt

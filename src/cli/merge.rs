@@ -1,18 +1,23 @@
 //! `squall merge`: combines the results of shards into one report.
 
-use super::fuzz::print_findings;
+use super::fuzz::{print_findings, regressions};
 use super::implementation::{implementation, of_argument};
-use super::options::Printed;
+use super::inputs::Scenario;
+use super::options::{Jobs, Printed};
 use super::{Failure, Output, Status};
-use crate::campaign::{Campaign, Findings, Merger, Missing, Plans, Shard, help_for_missing, joined_header};
+use crate::campaign::{
+    Campaign, Findings, Merger, Missing, Plans, Regression, Shard, help_for_missing, joined_header,
+};
 use crate::files::kinds::Kind;
 use crate::files::results::ResultsReader;
 use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
+use squall_fuzzer::runner;
 use squall_judges::report::Host;
 use squall_language::scenario;
 use std::io::Write;
+use std::ops::ControlFlow;
 use std::path::PathBuf;
 
 /// Arguments of `squall merge`.
@@ -30,6 +35,8 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "NAME", value_parser = of_argument)]
     implementation: Option<Implementation>,
     #[command(flatten)]
+    jobs: Jobs,
+    #[command(flatten)]
     printed: Printed,
     /// Print only failures and the last lines.
     #[arg(long, short)]
@@ -42,7 +49,7 @@ Examples:
   squall merge machine-*/results-*.jsonl --out merged --json
 
 `squall fuzz --seeds A..B --shard I/N` writes the results. Merging all shards gives the same report as a single machine, whatever the order of \
-the files, and even if some are merged twice. Results already in the folder of --out are included. If seeds are missing, the report \
+the files, and even if some are merged twice. Results already in the folder of --out are included, and the scenarios in your folder scenarios/regressions are run. If seeds are missing, the report \
 names them and the exit code is 4. If a seed has two digests, the runs are not deterministic: nothing is written, and the exit code is 5.";
 
 /// The file with all results.
@@ -85,6 +92,12 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         )));
     }
 
+    // The regressions of this version say nothing about the runs of another.
+    let regressions = match header.other_version() {
+        None => regressions(profile.implementation, None, output)?.scenarios,
+        Some(_) => Vec::new(),
+    };
+
     if let Some(out) = &arguments.out {
         // The earlier merged file is an input, and part of the file that replaces it.
         if earlier.is_none() {
@@ -113,6 +126,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     }
     file.map_or(Ok(()), NewFile::commit)?;
 
+    campaign.regressions = run_all(&regressions, arguments.jobs.threads());
     campaign.missing = missing.end();
     campaign.conclude(&profile);
     let status = report(&campaign, &profile, arguments, output)?;
@@ -120,6 +134,21 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         output.diagnose(&help_for_missing(&campaign.missing, &readers));
     }
     Ok(status)
+}
+
+/// Runs regression scenarios on this many threads.
+fn run_all(scenarios: &[Scenario], threads: usize) -> Vec<Regression> {
+    let run = |number: u64| {
+        let scenario = &scenarios[number as usize];
+        Regression::run(scenario.name(), &scenario.plan)
+    };
+
+    let mut results = Vec::new();
+    runner::in_order(threads, scenarios.len() as u64, run, |_, result| {
+        results.push(result);
+        ControlFlow::Continue(())
+    });
+    results
 }
 
 /// The results files: those named, and those in the folders named.

@@ -1,13 +1,14 @@
 //! Options that several commands share. Each is defined once, so that it works alike everywhere.
 
 use super::Failure;
-use super::numbers::{seed, seeds};
+use super::numbers::{positive, seed, seeds};
 use crate::files::together;
 use crate::render::page::FILED;
 use crate::render::text;
 use clap::{Arg, Args, ValueEnum};
+use squall_core::time::Duration;
 use squall_fuzzer::runner::FileError;
-use std::num::NonZeroUsize;
+use std::num::{NonZeroU64, NonZeroUsize};
 use std::ops::Range;
 use std::path::Path;
 
@@ -63,6 +64,33 @@ impl Chosen {
             ))),
         }
     }
+}
+
+/// The options of `squall fuzz` that decide which run a seed of a profile is.
+#[derive(Clone, Copy, Debug, Args)]
+pub(super) struct Drawing {
+    /// With a profile: the run that `squall fuzz --learn` makes for the seed.
+    #[arg(long)]
+    pub(super) learn: bool,
+    /// Number of seeds in a series, as in the `replay` line of a finding.
+    #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, requires = "learn")]
+    pub(super) series: Option<NonZeroU64>,
+    /// With a profile: the time for electing a leader after the faults, as in `squall fuzz`.
+    #[arg(long, value_name = "T", value_parser = bound)]
+    pub(super) recover_within: Option<Duration>,
+}
+
+impl Drawing {
+    /// Whether the run differs from the one that the profile and the seed alone give.
+    pub(super) const fn is_given(self) -> bool {
+        self.learn || self.recover_within.is_some()
+    }
+}
+
+/// Reads a time above 0.
+pub(super) fn bound(text: &str) -> Result<Duration, String> {
+    let bound = text.parse::<Duration>().map_err(|error| error.to_string())?;
+    if bound == Duration::ZERO { Err("write a time above 0, such as 30s".into()) } else { Ok(bound) }
 }
 
 /// Adds what holds only for one command, such as a default, to the help of a shared option.

@@ -3,6 +3,7 @@
 use super::options::Form as Printed;
 use super::{Color, Failure, Status, answer};
 use crate::ci::{Annotations, as_text};
+use crate::files::seal::sealed;
 use crate::files::uses::Files;
 use crate::files::write_file;
 use crate::render::page::{Form, PIPED_WIDTH, Page, kind_name};
@@ -24,6 +25,9 @@ pub(super) struct Output {
 
 /// Minimum and maximum width of a report on a terminal: tables need the one, longer lines are hard to read.
 const WIDTHS: (usize, usize) = (80, 120);
+
+/// Why a command is incomplete if it made all runs, but something else failed, such as writing a file.
+pub(super) const AN_ERROR: &str = "see the error";
 
 impl Output {
     pub(super) fn new(color: Color) -> Self {
@@ -52,9 +56,10 @@ impl Output {
         Ok(())
     }
 
-    /// Writes a result to this file, or prints it if there is none.
-    pub(super) fn print_or_write(&self, text: &str, file: Option<&Path>) -> anyhow::Result<()> {
-        file.map_or_else(|| self.print(text), |path| write_file(path, text))
+    /// Writes a scenario to this file, or prints it if there is none.
+    pub(super) fn print_or_write(&self, scenario: &str, file: Option<&Path>) -> anyhow::Result<()> {
+        let text = sealed(scenario);
+        file.map_or_else(|| self.print(&text), |path| write_file(path, &text))
     }
 
     /// Prints a diagnostic. Errors are ignored: there is nowhere to report them.

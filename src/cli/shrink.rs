@@ -4,7 +4,7 @@
 use super::implementation::Whose;
 use super::inputs::{language_of, one_run, text_of};
 use super::numbers::{positive, whole};
-use super::options::Chosen;
+use super::options::{Chosen, Drawing, Jobs};
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
@@ -30,13 +30,15 @@ const TIME_FOR_PROCESS: Duration = Duration::from_secs(60);
 /// The run to work on.
 #[derive(Debug, clap::Args)]
 pub(super) struct Given {
-    /// A scenario, or, with --seed, a profile: a file, or a name that comes with Squall.
+    /// A scenario, or a profile together with --seed. Give a file, or a name from `squall list`.
     #[arg(value_name = "FILE")]
     pub(super) file: PathBuf,
     #[command(flatten)]
     pub(super) chosen: Chosen,
     #[command(flatten)]
     pub(super) whose: Whose,
+    #[command(flatten)]
+    pub(super) drawing: Drawing,
     /// Maximum number of events, instead of the scenario's; a run that needs more fails as a livelock.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
@@ -44,13 +46,18 @@ pub(super) struct Given {
 
 impl Given {
     pub(super) fn read(&self, output: &Output) -> Result<Plan, Failure> {
-        let plan = one_run(&self.file, self.chosen.one()?, self.whose, output)?;
+        let plan = one_run(&self.file, self.chosen.one()?, self.whose, self.drawing, self.events, output)?;
         Ok(Plan { events: self.events.or(plan.events), ..plan })
     }
 
-    /// The file's name for a comment in a scenario, which a line break would end.
+    /// The run's origin for a comment in a scenario, which a line break would end.
     fn name(&self) -> String {
-        printable(&self.file.to_string_lossy())
+        let file = printable(&self.file.to_string_lossy());
+        match self.chosen.one() {
+            // A guided run may keep the seed of the run that it varies.
+            Ok(Some(seed)) if self.drawing.learn => format!("guided run {seed} of {file}"),
+            _ => file,
+        }
     }
 
     /// A command that looks for a failing seed.
@@ -79,7 +86,7 @@ Examples:
 pub(super) struct ResolveArguments {
     #[command(flatten)]
     given: Given,
-    /// Write it to this file instead of printing it.
+    /// Write the scenario to this file instead of printing it.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
 }
@@ -87,21 +94,27 @@ pub(super) struct ResolveArguments {
 /// Arguments of `squall shrink`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = SHRUNKEN, mut_arg("seeds", |seeds| seeds.hide(true)))]
+#[command(mut_arg("jobs", |jobs| jobs.help("At most this many runs at a time. Shrinking needs only one")))]
 pub(super) struct ShrinkArguments {
     #[command(flatten)]
     given: Given,
-    /// Write it to this file instead of printing it. The file always contains the smallest scenario so far;
-    /// to resume after an interrupt, shrink that file.
+    /// Write the scenario to this file instead of printing it. The file always contains the smallest
+    /// scenario so far; to resume after an interrupt, shrink that file.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Maximum number of runs. Without it shrinking stops after 40 million events, which take Squall's Raft
-    /// less than a minute.
+    /// Maximum number of runs. By default shrinking stops after 40 million simulated events, which take less
+    /// than a minute with Squall's Raft.
     #[arg(long, value_name = "N", value_parser = whole)]
     runs: Option<u64>,
     /// Try nothing new after this much real time, such as 60s. Finishing can take some seconds more. The
     /// result then depends on the machine. For 'exec:COMMAND' it is 60s, unless --runs is given.
     #[arg(long = "for", value_name = "TIME")]
     time: Option<Duration>,
+    #[command(flatten)]
+    _jobs: Jobs,
+    /// Print nothing on standard error but errors and warnings.
+    #[arg(long, short)]
+    quiet: bool,
 }
 
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
@@ -132,7 +145,9 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         )),
     })?;
 
-    output.diagnose(&format_args!("shrinking {from}, which fails by: {}", failing.failure.signature));
+    if !arguments.quiet {
+        output.diagnose(&format_args!("shrinking {from}, which fails by: {}", failing.failure.signature));
+    }
     let watch = Stopwatch::start();
     let is_process = command_in(plan.cluster.implementation.name()).is_some();
     let time = arguments.time.or((is_process && arguments.runs.is_none()).then_some(TIME_FOR_PROCESS));
@@ -163,6 +178,10 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
 
     let sizes = format!("from {}\n  to {}", size(&failing.script), size(&smallest));
     output.print_or_write(&failing.shrunk_text(smallest, failure), arguments.out.as_deref())?;
+    if arguments.quiet {
+        return Ok(Status::Held);
+    }
+
     let more = match unfinished {
         true if is_late() => "; it may get smaller with more time",
         true => "; it may get smaller with more --runs",

@@ -4,6 +4,7 @@
 //! `--page logs/*.log` the shell makes the first log the page. The marks below are in the files of every
 //! release, so a writer that changes its mark has to add the new one here, and keep the old.
 
+use super::seal;
 use squall_fuzzer::runner::{MARK, shrunk};
 use std::fs::File;
 use std::io::{self, Read};
@@ -62,7 +63,7 @@ impl Kind {
     }
 
     /// The kind in words, for a message.
-    pub(super) const fn description(self) -> &'static str {
+    const fn description(self) -> &'static str {
         match self {
             Self::Page => "a page from Squall",
             Self::Picture => "a picture from Squall",
@@ -81,10 +82,20 @@ impl Kind {
         }
     }
 
-    /// Whether an output of this kind at `path` would destroy nothing but an earlier one.
-    pub(super) fn may_replace(self, path: &Path) -> io::Result<bool> {
-        let text = beginning(path)?;
-        Ok(text.trim().is_empty() || self.recognises(&text, path))
+    /// Why an output of this kind must not replace the file at `path`; none if that would destroy nothing but
+    /// an earlier output.
+    pub(super) fn objection(self, path: &Path) -> Option<String> {
+        let is_scenario = matches!(self, Self::Script | Self::Imported | Self::Incident | Self::Remedied);
+        match beginning(path) {
+            Err(error) => Some(format!("can't be read to see what it contains: {error}")),
+            Ok(text) if text.trim().is_empty() => None,
+            Ok(text) if !self.recognises(&text, path) => {
+                Some(format!("does not look like {}", self.description()))
+            }
+            Ok(text) => {
+                (is_scenario && seal::is_edited(&text)).then(|| "was edited after Squall wrote it".into())
+            }
+        }
     }
 
     /// Whether the file at `path`, which begins with `text`, is of this kind.

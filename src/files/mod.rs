@@ -5,6 +5,7 @@ pub(crate) mod logs;
 pub(crate) mod page;
 pub(crate) mod reports;
 pub(crate) mod results;
+pub(crate) mod seal;
 pub(crate) mod together;
 pub(crate) mod trace;
 pub(crate) mod uses;

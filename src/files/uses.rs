@@ -142,7 +142,7 @@ impl Files {
 
     /// Whether an output of this kind may go to this path. For outputs that can take another name.
     pub(crate) fn is_free(&self, path: &Path, kind: Kind) -> bool {
-        !self.has(path) && may_replace(path, kind).unwrap_or(false)
+        !self.has(path) && objection(path, kind).is_none()
     }
 
     /// Whether the command reads or writes this file.
@@ -190,11 +190,7 @@ impl Files {
 
 /// Fails if the output of this option would destroy content of another kind.
 pub(crate) fn refuse_other_kind(option: &str, path: &Path, kind: Kind) -> Result<(), Refusal> {
-    let reason = match may_replace(path, kind) {
-        Ok(true) => return Ok(()),
-        Ok(false) => format!("does not look like {}", kind.description()),
-        Err(error) => format!("can't be read to see what it contains: {error}"),
-    };
+    let Some(reason) = objection(path, kind) else { return Ok(()) };
     Err(Refusal(format!(
         "{option} would replace {}\nnote: this file {reason}\n\
          help: write another name after {option}, or remove the file first",
@@ -202,13 +198,13 @@ pub(crate) fn refuse_other_kind(option: &str, path: &Path, kind: Kind) -> Result
     )))
 }
 
-fn may_replace(path: &Path, kind: Kind) -> io::Result<bool> {
+fn objection(path: &Path, kind: Kind) -> Option<String> {
     if is_stream(path) {
-        return Ok(true);
+        return None;
     }
 
     // `new/../old` leads to a file only once the command has created the folder `new`.
-    kind.may_replace(resolved(path).as_deref().unwrap_or(path))
+    kind.objection(resolved(path).as_deref().unwrap_or(path))
 }
 
 /// Fails if nothing can be written to the folder of this option. To be called before the runs, which may take

@@ -71,7 +71,7 @@ pub(crate) fn table(gallery: &[Verdict], profile: &str, effort: Effort, form: &F
 
     page.gap();
     page.paragraph(
-        "caught by: the rule that the bug breaks in its script, scenarios/bugs/*.ron, and when; without the bug the same run \
+        "caught by: the rule that the bug breaks in its script, scenarios/bugs/*.ron. after: when it does so. Without the bug the same run \
          keeps the rule.",
         FAINT,
     );
@@ -91,7 +91,7 @@ pub(crate) fn table(gallery: &[Verdict], profile: &str, effort: Effort, form: &F
     let survivors: Vec<&str> =
         gallery.iter().filter(|verdict| !verdict.caught()).map(|verdict| verdict.exhibit.name).collect();
     let (style, verdict) = match survivors.is_empty() {
-        true => (GOOD, format!("all of {} caught", counted(gallery.len() as u64, "bug"))),
+        true => (GOOD, format!("{} of {} caught", gallery.len(), counted(gallery.len() as u64, "bug"))),
         false => {
             (BAD, format!("{} survived: {}", counted(survivors.len() as u64, "bug"), survivors.join(", ")))
         }

@@ -1,6 +1,7 @@
 //! Writes an imported cluster as a scenario, with the origin of each value above it.
 
 use super::members::Member;
+use super::recipe::{Recipe, stretch};
 use super::settings::{Settings, Value};
 use squall_core::collections::SharedSort;
 use squall_core::plan::System;
@@ -15,6 +16,9 @@ const RUN_FOR: u64 = 10;
 
 /// The width of an item's text in the comment above the scenario.
 const ITEM_WIDTH: usize = 74;
+
+/// The origin of a value that the settings leave open.
+const ASSUMED: &str = "assumed: the settings don't say";
 
 /// What the settings of one server say.
 pub(super) struct Server {
@@ -122,13 +126,7 @@ pub(super) fn write(
 ) -> String {
     let usual = most_common(servers);
     let voters = voters(servers, settings);
-    let nodes = nodes(servers, usual, voters.value, settings);
-    let raft = raft_fields(system, servers, usual);
-
-    let mut cluster = format!("like: {system:?},\n{}", lines([Field::new("voters", voters)]));
-    cluster += &format!("raft: (\n{}),\n{nodes}", prefixed("    ", &lines(raft)));
-    cluster += &written_as(patterns);
-    cluster += &lines(usual.blocking_disk.clone());
+    let cluster = cluster(system, servers, voters, raft_fields(system, servers, usual), patterns, settings);
 
     // All times follow from the election timeout, so that the example fits any timers.
     let (shortest, longest) = usual.election_timeout.value;
@@ -139,18 +137,15 @@ pub(super) fn write(
     let failover = Duration::from_nanos(down.nanos() - shortest.nanos());
     let rate = example_rate(shortest);
     let mut faults = format!(r#"(id: "power cut", at: "{crash}", for: "{down}", do: Crash(Leader))"#);
-
-    // Without fsync a flush takes no time, and makes nothing durable.
-    if let Some(origin) = usual.without_fsync.clone() {
-        let disk = Value { value: r#"(flush: Constant("0s"))"#, origin: origin.clone() };
-        cluster += &lines([Field::new("disk", disk)]);
-        let lost =
-            lines([Field { text: r#"(id: "no fsync", at: "0s", do: LoseFlush(All))"#.into(), origin }]);
+    if let Some(lost) = lost_flushes(usual) {
         faults = format!("\n{}    ", prefixed("        ", &format!("{lost}{faults},")));
     }
 
     // The head lists the warnings, so it is made after the steps that add some.
-    let head = prefixed("// ", &head(system, usual, settings));
+    let head = prefixed(
+        "// ",
+        &head(system, usual, "Network, disks, load and the fault are examples. Put in your own.", settings),
+    );
     let name = system.name();
     format!(
         r#"{head}(
@@ -169,6 +164,75 @@ pub(super) fn write(
         name.to_lowercase(),
         prefixed("        ", &cluster)
     )
+}
+
+/// A recipe with the settings of these servers.
+pub(super) fn adapt(
+    recipe: Recipe,
+    system: System,
+    servers: &[(Member, Server)],
+    patterns: &[String],
+    settings: &mut Settings,
+) -> String {
+    let usual = most_common(servers);
+    let origin = format!("from the recipe {}", recipe.name);
+
+    // The recipe's faults name nodes and wait for snapshots, so its voters and options prevail.
+    let own_voters = voters(servers, settings);
+    if own_voters.value != recipe.voters() && own_voters.origin != ASSUMED {
+        settings.warn(format!(
+            "the recipe has {} voters, and your cluster {}",
+            recipe.voters(),
+            own_voters.value
+        ));
+    }
+    let mut raft = raft_fields(system, servers, usual);
+    for option in recipe.options() {
+        raft.retain(|field| field.text.split(':').next() != option.split(':').next());
+        raft.push(Field { text: option.into(), origin: origin.clone() });
+    }
+    let voters = Value { value: recipe.voters(), origin: origin.clone() };
+    let mut cluster = cluster(system, servers, voters, raft, patterns, settings);
+    cluster += &lines(recipe.roles().map(|text| Field { text, origin: origin.clone() }));
+
+    let factor = stretch(usual.shortest_timeout());
+    let mut rest = format!("Network, load, faults and expectations are {origin}, which is written for etcd.");
+    if factor > 1.0 {
+        rest +=
+            &format!(" To fit your election timeout, its times are {factor} times as long as `about` says.");
+    }
+    let faults =
+        lost_flushes(usual).map_or(String::new(), |lost| format!("\n{}", prefixed("        ", &lost)));
+    prefixed("// ", &head(system, usual, &rest, settings))
+        + &recipe.adapted(&prefixed("        ", &cluster), &faults, factor)
+}
+
+/// The fields of `cluster`.
+fn cluster(
+    system: System,
+    servers: &[(Member, Server)],
+    voters: Value<u64>,
+    raft: Vec<Field>,
+    patterns: &[String],
+    settings: &mut Settings,
+) -> String {
+    let usual = most_common(servers);
+    let nodes = nodes(servers, usual, voters.value, settings);
+
+    let mut cluster = format!("like: {system:?},\n{}", lines([Field::new("voters", voters)]));
+    cluster += &format!("raft: (\n{}),\n{nodes}", prefixed("    ", &lines(raft)));
+    cluster += &written_as(patterns);
+    cluster += &lines(usual.blocking_disk.clone());
+
+    // Without fsync a flush takes no time.
+    let instant = |origin| Field::new("disk", Value { value: r#"(flush: Constant("0s"))"#, origin });
+    cluster + &lines(usual.without_fsync.clone().map(instant))
+}
+
+/// The fault by which nothing becomes durable, if the server has fsync turned off.
+fn lost_flushes(server: &Server) -> Option<String> {
+    let origin = server.without_fsync.clone()?;
+    Some(lines([Field { text: r#"(id: "no fsync", at: "0s", do: LoseFlush(All))"#.into(), origin }]))
 }
 
 /// The first of the servers whose timers and pre-vote are the most common.
@@ -230,7 +294,7 @@ fn voters(servers: &[(Member, Server)], settings: &mut Settings) -> Value<u64> {
             voters
         }
         None if count > 1 => Value { value: count, origin: "the servers that the settings describe".into() },
-        None => Value { value: 3, origin: "assumed: the settings don't say".into() },
+        None => Value { value: 3, origin: ASSUMED.into() },
     }
 }
 
@@ -273,10 +337,10 @@ fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &m
 }
 
 /// The text of the comment above the scenario: warnings, settings that were not imported, and where the real
-/// cluster may differ.
-fn head(system: System, usual: &Server, settings: &Settings) -> String {
+/// cluster may differ. `rest` says where all that is no setting comes from.
+fn head(system: System, usual: &Server, rest: &str, settings: &Settings) -> String {
     let item = |text: &str| format!("- {}\n", wrap(text, ITEM_WIDTH).trim_end().replace('\n', "\n  "));
-    let mut head = format!("Made by `squall from` of the settings of {}.\n", system.name());
+    let mut head = format!("Made by `squall from` with the settings of {}.\n", system.name());
     if !settings.warnings.is_empty() {
         head += "\nWarnings:\n";
         head.extend(settings.warnings.iter().map(|warning| item(warning)));
@@ -289,7 +353,7 @@ fn head(system: System, usual: &Server, settings: &Settings) -> String {
     }
 
     head += "\nWhere your cluster may differ:\n";
-    head += &item("Network, disks, load and the fault are examples. Put in your own.");
+    head += &item(rest);
     head.extend(usual.differences.iter().copied().map(item));
     head
 }

@@ -2,9 +2,10 @@
 //!
 //! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system, `tools`
 //! what reaches the servers, and `members` who they are. For each server a function of `systems` takes what
-//! Squall can simulate, with the defaults of its `release`. `draft` writes the scenario, with the `places`
-//! and `patterns` for advice in these files or their `mounts`, and a note on unknown `images`. Only values
-//! that were taken and the names of files are ever printed: configurations hold secrets.
+//! Squall can simulate, with the defaults of its `release`. `draft` writes the scenario or adapts a `recipe`,
+//! with the `places` and `patterns` for advice in these files or their `mounts`, and a note on unknown
+//! `images`. Only values that were taken and the names of files are ever printed: configurations hold
+//! secrets.
 //!
 //! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
 //! refuses is refused.
@@ -16,6 +17,7 @@ mod members;
 mod mounts;
 mod patterns;
 mod places;
+mod recipe;
 mod release;
 mod settings;
 pub(crate) mod spelling;
@@ -23,6 +25,7 @@ mod syntax;
 mod systems;
 mod tools;
 
+pub(crate) use recipe::Recipe;
 pub(crate) use tools::Tool;
 
 use members::Member;
@@ -53,13 +56,14 @@ pub(crate) struct Mistake {
 }
 
 /// The scenario for files, each given by name and text, and warnings about them. Later files override earlier
-/// ones.
+/// ones. Its load, faults and expectations are those of the recipe, if there is one.
 ///
 /// # Errors
 /// If a file is malformed, the system would refuse a value, or the system is neither given nor evident.
 pub(crate) fn scenario(
     files: &[(String, String)],
     system: Option<System>,
+    recipe: Option<Recipe>,
 ) -> Result<(String, Vec<String>), Mistake> {
     let mut settings = Settings::read(files)?;
     let system = system.map_or_else(|| detect::system(&mut settings), Ok)?;
@@ -85,7 +89,10 @@ pub(crate) fn scenario(
     let servers = Vec::from_iter(members.into_iter().zip(servers));
 
     // Squall has limits of its own, which show when the scenario is read back.
-    let text = draft::write(system, &servers, &written_as, &mut settings);
+    let text = match recipe {
+        Some(recipe) => draft::adapt(recipe, system, &servers, &written_as, &mut settings),
+        None => draft::write(system, &servers, &written_as, &mut settings),
+    };
     match squall_language::scenario::read(&text) {
         Ok(_) => Ok((text, settings.warnings)),
         Err(errors) => Err(settings.mistake(

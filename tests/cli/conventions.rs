@@ -64,6 +64,8 @@ fn each_option_is_spelt_alike_in_all_commands() {
 
         let has_seeds = lists(&help, "--seed") || lists(&help, "--seeds");
         assert_eq!([takes("--seed 3"), takes("--seeds 3..4")], [has_seeds; 2], "{command}");
+        // Only `resolve` never makes more than one run.
+        assert!(takes("--jobs 1") || !has_seeds || command == "resolve", "{command}");
         assert_eq!(takes("-o x"), lists(&help, "--out"), "{command}");
         assert_eq!(takes("--for 1m"), help.contains(" <TIME>"), "{command}");
 
@@ -72,7 +74,7 @@ fn each_option_is_spelt_alike_in_all_commands() {
         assert_eq!(["--json", "--form json", "--form text"].map(takes), [has_forms; 3], "{command}");
         assert_eq!(takes("--form html"), takes("--form markdown"), "{command}");
 
-        for second_spelling in ["--report", "--limit", "--json"] {
+        for second_spelling in ["--report", "--limit", "--json", "--profile"] {
             assert!(!lists(&help, second_spelling), "{command} {second_spelling}");
         }
     }
@@ -177,6 +179,50 @@ fn a_profile_and_a_seed_name_the_same_run_in_all_commands() {
         exits(&output, 2);
         assert!(stderr(&output).contains(help), "{}", stderr(&output));
     }
+}
+
+#[test]
+fn a_seed_names_the_same_guided_run_in_all_commands() {
+    let desk = Desk::new();
+    let named = "canary --learn --series 50 --seed 75";
+    let found = desk.json(&format!("fuzz {named} --json"), 1)["findings"][0]["smallest"].take();
+    let guided = found["digest"].as_str().expect("a digest");
+    assert_ne!(digest(&stdout(&desk.squall("run canary --seed 75"))), guided);
+
+    let report = stdout(&desk.squall(&format!("run {named}")));
+    assert_eq!(digest(&report), guided);
+    let replay = report.lines().find_map(|line| line.strip_prefix("replay: squall ")).expect("a command");
+    assert_eq!(digest(&stdout(&desk.squall(replay))), guided);
+
+    assert!(stdout(&desk.squall(&format!("resolve {named}"))).contains(&format!("// digest: {guided}\n")));
+    assert_eq!(desk.json(&format!("explain {named} --trials 0 --json"), 0)["digest"], guided);
+    let shrunk = desk.squall(&format!("shrink {named} --runs 1 --jobs 2 --quiet"));
+    assert!(stdout(&shrunk).starts_with("// Shrunk from guided run 75 of canary "), "{}", stdout(&shrunk));
+    assert_eq!(stderr(&shrunk), "");
+
+    // This run branches off an earlier one, and so keeps the seed of that.
+    let branch = "flurries --learn --seed 301";
+    let script = stdout(&desk.squall(&format!("resolve {branch}")));
+    assert!(script.starts_with("// guided run 301 of flurries with seed 284,"), "{script}");
+    let report = stdout(&desk.squall(&format!("run {branch}")));
+    assert!(script.contains(&format!("// digest: {}\n", digest(&report))), "{report}");
+
+    for wrong in ["run good.ron --learn", "run canary --learn", "run good.ron unsafe.ron --learn --seed 1"] {
+        exits(&desk.squall(wrong), 2);
+    }
+}
+
+#[test]
+fn merged_shards_have_the_regressions_of_one_machine() {
+    let desk = Desk::new();
+    let regressions = desk.0.path().join("scenarios/regressions");
+    fs::create_dir_all(&regressions).expect("made");
+    fs::copy(desk.0.path().join("unsafe.ron"), regressions.join("old.ron")).expect("copied");
+
+    exits(&desk.squall("fuzz quick --seeds 1..2 --shard 1/1 --out shards"), 0);
+    let (merged, alone) = (desk.json("merge shards --json", 1), desk.json("fuzz quick --seed 1 --json", 1));
+    assert_eq!(merged["regressions"][0]["signature"], "durable commit");
+    assert_eq!(merged["regressions"], alone["regressions"]);
 }
 
 #[test]

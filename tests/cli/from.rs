@@ -1,6 +1,6 @@
 //! `squall from`: the settings of real clusters, as people keep them.
 
-use super::{common, exits, path, squall, stderr, stdout, written};
+use super::{common, exits, path, squall, stderr, stdout, without_checksum, written};
 use crate::common::some_of;
 use std::fs;
 use std::process::Output;
@@ -26,6 +26,49 @@ fn cluster(output: &Output) -> String {
 fn import(text: &str) -> Output {
     let (_folder, file) = written(text);
     squall(["from", &file])
+}
+
+#[test]
+fn each_recipe_passes_with_slower_and_faster_timers() {
+    let recipes = fs::read_dir(path("scenarios/recipes")).expect("a folder");
+    let recipes: Vec<_> = recipes.map(|entry| entry.expect("an entry").path()).collect();
+    assert!(recipes.len() >= 4);
+
+    for file in recipes {
+        let name = file.file_stem().and_then(|name| name.to_str()).expect("a name");
+        let (recipe, _) =
+            squall::scenario::read(&fs::read_to_string(&file).expect("a file")).expect("a recipe");
+        for (flags, timers, stretch) in [
+            ("--heartbeat-interval 500 --election-timeout 5000 --snapshot-count 9", "500ms 5s..10s true", 5),
+            ("--heartbeat-interval 50 --election-timeout 500", "50ms 500ms..1s true", 1),
+        ] {
+            let output = squall(format!("from --recipe {name} -- etcd {flags}").split(' '));
+            assert_eq!(cluster(&output), format!("{} {timers}", recipe.cluster.voters));
+
+            let (plan, _) = squall::scenario::read(&stdout(&output)).expect("a scenario");
+            assert_eq!(plan.duration, recipe.duration.saturating_mul(stretch), "{name}");
+            assert_eq!(plan.expectations.len(), recipe.expectations.len(), "{name}");
+            assert_eq!(
+                (plan.cluster.spares, &plan.network),
+                (recipe.cluster.spares, &recipe.network),
+                "{name}"
+            );
+            let (_folder, adapted) = written(stdout(&output));
+            exits(&squall(["run", &adapted]), 0);
+        }
+    }
+}
+
+#[test]
+fn a_recipe_says_where_it_differs_from_the_cluster() {
+    let output = squall(["from", "--recipe", "slow-disk", "tests/fixtures/settings/etcd.conf.yml"]);
+    assert_eq!(cluster(&output), "3 250ms 2.5s..5s false");
+    assert_eq!(stderr(&output), "warning: the recipe has 3 voters, and your cluster 5\n");
+    assert!(stdout(&output).contains(r#"at: "12.5s", for: "37.5s""#), "{}", stdout(&output));
+    assert!(stdout(&output).contains(r#"Uniform("20ms", "80ms")"#), "disks get no slower");
+
+    let output = squall(["from", "--recipe", "slow-disk", "--", "etcd", "--unsafe-no-fsync"]);
+    assert!(stdout(&output).contains("LoseFlush(All)"), "{}", stderr(&output));
 }
 
 #[test]
@@ -55,8 +98,8 @@ fn each_form_of_settings_gives_its_cluster() {
         let saved = fs::read_to_string(path(&file)).expect("a file").replace('\n', "\r\n");
         let (_folder, copy) = written(format!("\u{feff}{saved}"));
         assert_eq!(
-            stdout(&squall(["from", &copy])).replace(&copy, &file),
-            text,
+            without_checksum(&stdout(&squall(["from", &copy]))).replace(&copy, &file),
+            without_checksum(&text),
             "{file} from Windows, by another name"
         );
     }

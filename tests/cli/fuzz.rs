@@ -17,7 +17,7 @@ fn a_hunt_whose_runs_may_all_end_early_says_that_none_had_to_serve_every_request
     let (_folder, output) = fuzz(&["quick", "--learn", "--seeds", "0..7"]);
     exits(&output, 0);
     let text = stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(text.contains("to commit, 0 to serve every request"), "{text}");
+    assert!(text.contains("had to commit, 0 runs had to serve every request"), "{text}");
 }
 
 #[test]

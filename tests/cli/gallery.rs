@@ -7,7 +7,7 @@ fn the_scripts_catch_every_bug() {
     let output = squall(["gallery", "--starts", "0"]);
     exits(&output, 0);
     let text = stdout(&output);
-    for line in ["  CommitOldTermByCount ", "  RetryWithoutBackoff ", "verdict: all of 47 bugs caught\n"] {
+    for line in ["  CommitOldTermByCount ", "  RetryWithoutBackoff ", "verdict: 47 of 47 bugs caught\n"] {
         assert!(text.contains(line), "{text}");
     }
     assert!(!text.contains("seeds"), "nothing was looked for in random runs: {text}");
@@ -38,7 +38,6 @@ fn the_gallery_is_one_document() {
         "2",
         "--within",
         "100",
-        "--profile",
         "leases",
         "--json",
     ]);
@@ -81,7 +80,9 @@ fn an_unknown_bug_is_bad_usage() {
     exits(&output, 2);
     assert!(stderr(&output).contains("CommitOldTermByCount"), "{}", stderr(&output));
     exits(&squall(["gallery", "--within", "0"]), 2);
-    let output = squall(["gallery", "--profile", "lease"]);
-    exits(&output, 2);
-    assert!(stderr(&output).contains("did you mean `leases`?"), "{}", stderr(&output));
+    exits(&squall(["gallery", "quick", "leases"]), 2);
+    for output in [squall(["gallery", "lease"]), squall(["gallery", "--profile", "lease"])] {
+        exits(&output, 2);
+        assert!(stderr(&output).contains("did you mean `leases`?"), "{}", stderr(&output));
+    }
 }

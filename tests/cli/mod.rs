@@ -106,6 +106,11 @@ fn commands_in(overview: &str) -> Vec<&str> {
     listed.chain(rest.lines().next().expect("a line").split(", ")).collect()
 }
 
+/// A generated scenario without its last line, which depends on the names of files in it.
+fn without_checksum(scenario: &str) -> &str {
+    scenario.rsplit_once("Checksum: ").expect("a checksum").0
+}
+
 fn digest(text: &str) -> &str {
     text.lines().find_map(|line| line.strip_prefix("digest: ")).expect("a digest line").trim()
 }
@@ -275,7 +280,23 @@ fn files_that_cannot_be_written_exit_with_6_and_are_named() {
         let output = squall(["run", "scenarios/cold-start.ron", "--trace", "/dev/full"]);
         exits(&output, 6);
         assert!(stderr(&output).contains("/dev/full"), "{}", stderr(&output));
-        assert!(stdout(&output).contains("verdict: pass"), "the report is printed all the same");
+        assert!(stdout(&output).contains("rules held"), "the report is printed all the same");
+
+        for line in [
+            "run cold-start --trace /dev/full",
+            "run cold-start --full --page /dev/full",
+            "run cold-start --quiet --junit /dev/full",
+            "run cold-start --seeds 0..2 --junit /dev/full",
+            "fuzz quick --seed 1 --junit /dev/full",
+        ] {
+            let output = squall(line.split(' '));
+            exits(&output, 6);
+            let text = stdout(&output);
+            assert!(
+                text.lines().rev().nth(1).is_some_and(|it| it.starts_with("verdict: incomplete")),
+                "{text}"
+            );
+        }
     }
     let folder = tempfile::tempdir().expect("a folder");
     let name = folder.path().to_str().expect("a plain name");

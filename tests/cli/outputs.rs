@@ -159,8 +159,8 @@ fn each_flag_that_takes_a_path_is_tested() {
         offered.extend(flag.captures_iter(&help).map(|flag| format!("{command} {}", &flag[1])));
     }
 
-    // The first has a test of its own, and the others name inputs.
-    let mut known = BTreeSet::from(["lab --out", "lab --play", "gallery --profile"].map(String::from));
+    // The first has a test of its own, and the other names an input.
+    let mut known = BTreeSet::from(["lab --out", "lab --play"].map(String::from));
     for line in REFUSING {
         let words: Vec<&str> = line.split(' ').collect();
         known.insert(format!("{} {}", words[0], words[words.len() - 1]));
@@ -187,6 +187,34 @@ fn no_output_replaces_one_of_another_kind() {
             desk.assert_refuses(second, &desk.path("out"), &text);
         }
     }
+}
+
+#[test]
+fn a_generated_scenario_is_kept_once_it_is_edited() {
+    let writes_scenario = |line: &&&str| {
+        ["resolve", "explain", "shrink", "from", "diagnose m1.log --seeds"]
+            .iter()
+            .any(|it| line.starts_with(it))
+    };
+    let commands: Vec<_> = REFUSING.iter().filter(writes_scenario).collect();
+    assert_eq!(commands.len(), 5);
+
+    for command in commands {
+        let (desk, line) = (Desk::new(), format!("{command} out"));
+        exits(&desk.squall(&line), 0);
+        let text = fs::read_to_string(desk.path("out")).expect("a scenario");
+        for edited in [text.replace("format: 1,", "format: 1, // mine"), text.clone() + "// mine\n"] {
+            desk.assert_refuses(&line, &desk.path("out"), &edited);
+        }
+    }
+
+    let (desk, line) = (Desk::new(), "fuzz canary --seed 3 --quiet --out out");
+    exits(&desk.squall(line), 1);
+    let finding = desk.path("out/canary-durable-commit.ron");
+    let edited = fs::read_to_string(&finding).expect("a finding").replace("bug: AckBeforeFlush,", "");
+    fs::write(&finding, &edited).expect("written");
+    assert!(stdout(&desk.squall(line)).contains("-2.ron\n"));
+    assert_eq!(fs::read_to_string(&finding).expect("still there"), edited);
 }
 
 #[test]

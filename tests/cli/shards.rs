@@ -109,7 +109,7 @@ fn whatever_the_shards_the_merged_results_are_those_of_one_machine() {
     let part_of = |document: &str| {
         let mut document: serde_json::Value = serde_json::from_str(document).expect("JSON");
         let object = document.as_object_mut().expect("an object");
-        object.retain(|name, _| name != "host" && name != "regressions");
+        object.retain(|name, _| name != "host");
         document
     };
     assert_eq!(part_of(&stdout(&fuzz)), part_of(&of_one.1));

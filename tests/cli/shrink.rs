@@ -1,6 +1,6 @@
 //! `squall resolve` and `squall shrink`.
 
-use super::{digest, exits, squall, stderr, stdout, written};
+use super::{digest, exits, squall, stderr, stdout, without_checksum, written};
 use std::fs;
 
 const STORMY: &str = r#"(format: 1, name: "stormy", seed: 3, duration: "8s", cluster: (voters: 5),
@@ -103,6 +103,7 @@ fn a_drawn_run_is_resolved_and_shrunk_by_its_profile_and_seed() {
             text.starts_with(&format!("// default with seed {seed}, every fault as it happened.\n")),
             "{text}"
         );
+        assert!(text.contains(&format!("Drawn from the profile default with seed {seed}.")), "{text}");
         assert!(!text.contains("storm: ["), "{text}");
         let run = squall(["run", &script]);
         exits(&run, 0);
@@ -110,8 +111,8 @@ fn a_drawn_run_is_resolved_and_shrunk_by_its_profile_and_seed() {
         assert_eq!(drawn["runs"], 1);
         let by_file = stdout(&squall(["resolve", profile, "--seed", &number]));
         assert_eq!(
-            by_file.split_once('\n').map(|(_, rest)| rest),
-            text.split_once('\n').map(|(_, rest)| rest)
+            without_checksum(&by_file).split_once('\n').map(|(_, rest)| rest),
+            without_checksum(&text).split_once('\n').map(|(_, rest)| rest)
         );
     }
     let out = folder.path().join("small.ron").display().to_string();

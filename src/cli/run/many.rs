@@ -2,6 +2,7 @@
 
 use super::{Arguments, begin_report};
 use crate::cli::options::Form;
+use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::files;
 use crate::render::batch::Batch;
@@ -41,11 +42,9 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
     let watch = Stopwatch::start();
     let make = |number| Ran::new(work, number, wanted);
     runner::in_order(jobs, work.count(), make, |number, ran| printer.take(number, ran));
-    let mut results = printer.end(wanted.implementation, &Host { wall_ns: watch.nanos() });
+    let results = printer.end(wanted.implementation, &Host { wall_ns: watch.nanos() });
 
-    output.annotations.end();
     print_skipped(work, wanted.implementation, output);
-    results.end(&output.annotations);
     if arguments.check_determinism && results.troubles.is_empty() {
         let runs = results.total.runs;
         output.diagnose(&format_args!("determinism: {runs} runs were the same in a second process"));
@@ -135,6 +134,10 @@ impl<'a> Printer<'a> {
         }
         self.progress = None;
 
+        // The verdict says whether all files were written.
+        self.output.annotations.end();
+        self.results.end(&self.output.annotations);
+
         if self.arguments.is_json() {
             let Work { not_run, invalid, .. } = self.work;
             let before = if self.results.total.runs == 0 { json::opening() } else { String::new() };
@@ -208,14 +211,16 @@ impl<'a> Printer<'a> {
         self.section(&lines);
     }
 
-    /// Why not all runs were made that were asked for.
+    /// Why not all was done that was asked for.
     fn undone(&self) -> Option<&'static str> {
         if self.results.interruption().is_some() {
             Some("interrupted")
         } else if !self.work.invalid.is_empty() {
             Some("some inputs are invalid")
+        } else if !self.work.not_run.is_empty() {
+            Some("some scenarios were not run")
         } else {
-            (!self.work.not_run.is_empty()).then_some("some scenarios were not run")
+            (!self.results.troubles.is_empty()).then_some(AN_ERROR)
         }
     }
 

@@ -4,11 +4,13 @@ mod focus;
 mod many;
 mod one;
 
+use super::fuzz::FINDINGS;
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, is_profile, one_run};
 use super::numbers::positive;
-use super::options::{Chosen, Form, Jobs, Printed, noting};
+use super::options::{Chosen, Drawing, Form, Jobs, Printed, noting};
 use super::{Failure, Output, Status, junit};
+use crate::campaign::Group;
 use crate::files::kinds::Kind;
 use crate::files::reports::{FORMS, name_of_not_run};
 use crate::files::uses::refuse_unwritable;
@@ -20,6 +22,8 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner;
 use squall_judges::report::{Judges, shell_word};
+use squall_language::scenario;
+use squall_logs::printable;
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use std::path::{Path, PathBuf};
@@ -29,13 +33,15 @@ use std::path::{Path, PathBuf};
 #[command(after_help = EXAMPLES)]
 #[command(mut_arg("seeds", noting("By default each scenario's own seed")))]
 pub(super) struct Arguments {
-    /// Scenario files, or patterns in quotes such as 'scenarios/**/*.ron'. With --seed, a profile.
+    /// Scenario files, or patterns in quotes such as 'scenarios/**/*.ron'; or a profile together with --seed.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]
     chosen: Chosen,
     #[command(flatten)]
     whose: Whose,
+    #[command(flatten)]
+    drawing: Drawing,
     #[command(flatten)]
     jobs: Jobs,
     #[command(flatten)]
@@ -49,8 +55,8 @@ pub(super) struct Arguments {
     /// Stop a run at its first broken rule, and stop after the first failed run.
     #[arg(long)]
     fail_fast: bool,
-    /// Also write the report to this folder as .txt, .json, .md, .html and .svg, with the page of --page,
-    /// named after the scenario's file; with --seeds a summary.
+    /// Also write the report to this folder as .txt, .json, .md, .html and .svg, named after the scenario's
+    /// file. A single run also gets the page of --page, and many seeds get one summary.
     #[arg(long, short, alias = "report", value_name = "DIR")]
     out: Option<PathBuf>,
     /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an
@@ -87,11 +93,11 @@ struct Closer {
     /// Report which events, faults, role changes and refusals the run reached, and which never.
     #[arg(long, conflicts_with = "at")]
     coverage: bool,
-    /// Write every record to a file.
+    /// Write everything that happens in the run to a file, as numbered records.
     #[arg(long, value_name = "FILE")]
     trace: Option<PathBuf>,
-    /// Format of the trace; by default chosen by the file's name: .txt is text, .json chrome, .log shiviz,
-    /// all others jsonl.
+    /// Format of the trace. By default it is text for a .txt file, chrome for .json, shiviz for .log, and
+    /// jsonl for all others.
     #[arg(long, value_name = "FORMAT", value_enum, requires = "trace")]
     trace_format: Option<trace::Format>,
     /// Write an HTML page to move through the run: who led, each message, and what led to an event. It needs
@@ -119,7 +125,10 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
     let Inputs { scenarios, not_run, invalid } = read(arguments, output)?;
     junit::refuse_unwritable(arguments.junit.as_deref())?;
 
-    let Chosen { seed, seeds } = arguments.chosen.clone();
+    // A guided run may keep the seed of the run that it varies.
+    let of_scenario = Chosen { seed: None, seeds: None };
+    let Chosen { seed, seeds } =
+        if arguments.drawing.is_given() { of_scenario } else { arguments.chosen.clone() };
     let work = Work { scenarios, not_run, invalid, seed, seeds };
     if arguments.is_page() && work.asked() > work.seeds() {
         return Err(Failure::bad_input(
@@ -146,14 +155,21 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
 
 /// Reads the scenarios, or draws the run that the seed selects from a profile.
 fn read(arguments: &Arguments, output: &Output) -> Result<Inputs, Failure> {
-    let Arguments { files, chosen, whose, junit, .. } = arguments;
+    let Arguments { files, chosen, whose, drawing, junit, .. } = arguments;
     let has_seed = chosen.seed.is_some() || chosen.seeds.is_some();
     let name = match files.as_slice() {
-        [name] if has_seed && is_profile(name, output) => name,
+        [name] if drawing.is_given() || has_seed && is_profile(name, output) => name,
+        _ if drawing.is_given() => {
+            return Err(Failure::bad_input(
+                "--learn and --recover-within choose a run of one profile\nhelp: name one profile and one --seed",
+            ));
+        }
         _ => return Scenario::read_all(files, whose.implementation, junit.is_some(), output),
     };
 
-    if let Some(seeds) = chosen.seeds.as_ref().filter(|seeds| seeds.end - seeds.start > 1) {
+    if let Some(seeds) =
+        chosen.seeds.as_ref().filter(|seeds| seeds.end - seeds.start > 1 && !drawing.is_given())
+    {
         let (name, program) =
             (name.display().to_string(), whose.implementation.unwrap_or_default().program());
         let command = format!("{program} fuzz {}{} --seeds {seeds:?}", shell_word(&name), whose.option());
@@ -161,8 +177,27 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Inputs, Failure> {
             "{name} is a profile\nhelp: make many of its runs with `{command}`"
         )));
     }
-    let plan = one_run(name, chosen.one()?, *whose, output)?;
-    Ok(Inputs { scenarios: vec![Scenario { path: name.clone(), plan }], ..Inputs::default() })
+    let seed = chosen.one()?;
+    let plan = one_run(name, seed, *whose, *drawing, arguments.closer.events, output)?;
+    let path = match seed.filter(|_| drawing.is_given()) {
+        Some(seed) => save_drawn(&plan, seed, output)?,
+        None => name.clone(),
+    };
+    Ok(Inputs { scenarios: vec![Scenario { path, plan }], ..Inputs::default() })
+}
+
+/// Writes a random run to a file, and returns its path. The commands in a report name a file and a seed, and
+/// with the profile as that file they would lead to another run.
+fn save_drawn(plan: &Plan, seed: u64, output: &Output) -> Result<PathBuf, Failure> {
+    let folder = Path::new(FINDINGS);
+    let path = folder.join(format!("{}-seed-{seed}.ron", Group::slug_of(&plan.name)));
+    output.files.writes("this run", &path, Kind::Script)?;
+    create_folder(folder)?;
+
+    let head = format!("// {}\n", printable(&plan.about));
+    output.print_or_write(&(head + &scenario::write(plan)), Some(&path))?;
+    output.diagnose(&format_args!("note: the scenario of this run is in {}", path.display()));
+    Ok(path)
 }
 
 impl Arguments {

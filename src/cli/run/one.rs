@@ -3,6 +3,7 @@
 use super::{Arguments, begin_report, focus};
 use crate::ci::Cases;
 use crate::cli::options::Form;
+use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status};
 use crate::explain::likelihood;
 use crate::files::page::PageFile;
@@ -10,8 +11,7 @@ use crate::files::reports::write_run_report;
 use crate::files::trace::{Format, NoTrace, TraceFile};
 use crate::render::batch::Figures;
 use crate::render::links::Links;
-use crate::render::page::Page;
-use crate::render::page::kind_name;
+use crate::render::page::{ODD, Page, kind_name};
 use crate::render::{html, json, markdown, run_page, text};
 use crate::scenario_runs::{CheckedRun, Reported, Scenario};
 use crate::stopwatch::timed;
@@ -65,12 +65,6 @@ pub(super) fn run(
     }
     troubles.extend(trouble);
 
-    // Files that can't be written must not hide the verdict.
-    troubles.extend(print(&report, &Host { wall_ns }, arguments, output).err());
-    if closer.until.is_none() && closer.events.is_none() && !arguments.fail_fast {
-        scenario.note_other_run(&report, output);
-    }
-
     if let Some(mut trace) = trace {
         trace.write_excerpt(plan, &judges, &report, focus, options.until, &warn);
         troubles.extend(trace.end().err());
@@ -86,6 +80,13 @@ pub(super) fn run(
     }
 
     troubles.extend(tell_ci(&scenario.name(), &report, wall_ns, arguments, output));
+
+    // The report comes last, since its verdict says whether all files were written.
+    let is_complete = troubles.is_empty() || report.failed();
+    troubles.extend(print(&report, &Host { wall_ns }, is_complete, arguments, output).err());
+    if closer.until.is_none() && closer.events.is_none() && !arguments.fail_fast {
+        scenario.note_other_run(&report, output);
+    }
     Ok(output.settle(report.verdict.into(), &troubles))
 }
 
@@ -131,16 +132,31 @@ fn tell_ci(
     cases.end("squall run", &statement, arguments.junit.as_deref(), &output.annotations)
 }
 
-fn print(report: &ExtendedReport, host: &Host, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {
+/// Prints the report. Unless the command `is_complete`, its verdict is not that of the run.
+fn print(
+    report: &ExtendedReport,
+    host: &Host,
+    is_complete: bool,
+    arguments: &Arguments,
+    output: &Output,
+) -> anyhow::Result<()> {
     match arguments.printed.form {
-        Form::Text => print_text(report, arguments, output),
+        Form::Text if is_complete => output.print(as_text(report, arguments, output)),
+        Form::Text => {
+            let (whole, form) = (as_text(report, arguments, output), output.form());
+            let body =
+                whole.strip_suffix(&text::render_end(report, &form)).expect("it ends with the verdict");
+            let verdict = form.styled(ODD, &format!("incomplete, {AN_ERROR}"));
+            output.print(format_args!("{body}verdict: {verdict}\ndigest: {}\n", report.digest))
+        }
         Form::Json => output.print_as(Form::Json, json::document_of_run(report, host)),
         Form::Markdown => output.print(markdown::render_linked(report, &kind_name, &Links::default())),
         Form::Html => output.print(html::render_linked(report, &kind_name, &Links::default())),
     }
 }
 
-fn print_text(report: &ExtendedReport, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {
+/// The report for a terminal. With --quiet, notes on a pass go to standard error.
+fn as_text(report: &ExtendedReport, arguments: &Arguments, output: &Output) -> String {
     if arguments.quiet && !report.failed() {
         let form = output.form();
         let mut page = Page::new(&form);
@@ -151,11 +167,11 @@ fn print_text(report: &ExtendedReport, arguments: &Arguments, output: &Output) -
         if let Some(why) = report.liveness_not_judged() {
             output.diagnose(&text::not_judged("", why));
         }
-        output.print(text::quiet(report, &form))
+        text::quiet(report, &form)
     } else if arguments.full || arguments.closer.coverage {
-        output.print(text::full(report, None, &output.form()))
+        text::full(report, None, &output.form())
     } else {
-        output.print(text::brief(report, &output.form()))
+        text::brief(report, &output.form())
     }
 }
 
