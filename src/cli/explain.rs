@@ -29,7 +29,6 @@ Examples:
 /// Arguments of `squall explain`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_arg("events", |events| events.conflicts_with("seeds")))]
-#[command(mut_arg("seeds", |seeds| seeds.conflicts_with_all(["learn", "recover_within"])))]
 #[command(mut_arg("seeds", noting("It gives a table of causes")))]
 pub(super) struct Arguments {
     #[command(flatten)]
@@ -62,8 +61,9 @@ pub(super) struct Arguments {
 
 pub(super) fn explain(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     match &arguments.given.chosen.seeds {
-        Some(seeds) => many(arguments, seeds, output),
-        None => one(arguments, output),
+        // The `replay` line of a guided finding names its one run by a range.
+        Some(seeds) if !arguments.given.drawing.is_given() => many(arguments, seeds, output),
+        _ => one(arguments, output),
     }
 }
 

@@ -184,7 +184,7 @@ fn a_profile_and_a_seed_name_the_same_run_in_all_commands() {
 #[test]
 fn a_seed_names_the_same_guided_run_in_all_commands() {
     let desk = Desk::new();
-    let named = "canary --learn --series 50 --seed 75";
+    let named = "canary --series 50 --learn --seeds 75..76";
     let found = desk.json(&format!("fuzz {named} --json"), 1)["findings"][0]["smallest"].take();
     let guided = found["digest"].as_str().expect("a digest");
     assert_ne!(digest(&stdout(&desk.squall("run canary --seed 75"))), guided);
@@ -195,7 +195,7 @@ fn a_seed_names_the_same_guided_run_in_all_commands() {
     assert_eq!(digest(&stdout(&desk.squall(replay))), guided);
 
     assert!(stdout(&desk.squall(&format!("resolve {named}"))).contains(&format!("// digest: {guided}\n")));
-    assert_eq!(desk.json(&format!("explain {named} --trials 0 --json"), 0)["digest"], guided);
+    assert_eq!(desk.json(&format!("explain {named} --json"), 0)["digest"], guided);
     let shrunk = desk.squall(&format!("shrink {named} --runs 1 --jobs 2 --quiet"));
     assert!(stdout(&shrunk).starts_with("// Shrunk from guided run 75 of canary "), "{}", stdout(&shrunk));
     assert_eq!(stderr(&shrunk), "");
