@@ -37,6 +37,7 @@ impl<'a> Findings<'a> {
     /// Makes the plans that are not `known` again, which takes a while if they were learned. Of another
     /// version's runs it keeps only those that this version repeats.
     pub(crate) fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
+        let _progress = runner::Progress::of_wait("drawing the failed runs again");
         let mut hunter = campaign.hunt(profile).hunter();
         for seed in campaign.groups.values().map(|group| group.seed).collect::<SortedSet<_>>() {
             if campaign.hanging != Some(seed) {
@@ -122,6 +123,7 @@ impl<'a> Findings<'a> {
     /// Writes each run's scenario, its report as text and JSON, and the page to move through it. Returns how
     /// many reports were left out because `limit` bytes were reached.
     pub(crate) fn write(&mut self, folder: &Path, known: &Files, limit: u64) -> anyhow::Result<u64> {
+        let _progress = runner::Progress::of_wait("writing the findings");
         let campaign = self.campaign;
         let mut files = BTreeMap::new();
         let mut bytes = 0;

@@ -71,7 +71,10 @@ pub(super) fn explain(arguments: &Arguments, output: &Output) -> Result<Status, 
 fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let plan = arguments.given.read(output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out, Kind::Remedied))?;
+    let progress = runner::Progress::of_wait("running the scenario");
     let report = runner::extended_report(&plan);
+    drop(progress);
+
     let question = Question {
         outage: chosen(arguments, &report)?,
         is_for_programs: arguments.printed.is_json(),

@@ -6,6 +6,7 @@
 
 use crate::machine_code::{MachineCode, cache};
 use crate::prepare::{Prepared, prepare};
+use squall::runner::Progress;
 use std::fs::File;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
@@ -57,8 +58,12 @@ impl Compiled {
         }
         let mark = cache().map(|it| it.directory().join(format!("squall-{:016x}", xxh3_64(bytes))));
         if mark.as_ref().is_some_and(|mark| mark.exists()) {
+            // The process that left the mark may have ended before its compiler did.
+            let _progress = Progress::of_wait("optimising the module, once for all later runs");
             return Ok(Self::of(&prepared, MachineCode::pooled(&prepared)?));
         }
+
+        let _progress = Progress::of_wait("compiling the module");
         Self::in_two_steps(prepared, move |instances| {
             for _ in 0..MOST_WAITS {
                 std::thread::sleep(LONG_USE);

@@ -18,6 +18,9 @@ pub struct Progress {
 /// Seconds between two lines, if there is no bar.
 const EVERY: u64 = 30;
 
+/// The time between two updates of a bar that takes no step.
+const TICK: std::time::Duration = std::time::Duration::from_millis(200);
+
 /// Whether the user has forbidden escape codes, which a bar needs to redraw itself.
 static IS_PLAIN: AtomicBool = AtomicBool::new(false);
 
@@ -64,10 +67,28 @@ impl Progress {
         Self::ticking(count, "scripts and hunts", template)
     }
 
+    /// A line for work whose steps can't be counted, such as "proving the causes". It appears only once the
+    /// work keeps the user waiting.
+    #[doc(hidden)]
+    pub fn of_wait(work: &'static str) -> Self {
+        let progress = Self::new(0, "", "");
+        let line = move |state: &ProgressState, out: &mut dyn std::fmt::Write| {
+            if let seconds @ 1.. = state.elapsed().as_secs() {
+                let _ = write!(out, "{work}, for {seconds}s");
+            }
+        };
+        if let Some(style) = ProgressStyle::with_template("{line}").ok().filter(|_| !progress.bar.is_hidden())
+        {
+            progress.bar.set_style(style.with_key("line", line));
+            progress.bar.enable_steady_tick(TICK);
+        }
+        progress
+    }
+
     /// A bar that updates its times between steps too.
     fn ticking(steps: u64, what: &'static str, template: &str) -> Self {
         let progress = Self::new(steps, what, template);
-        progress.bar.enable_steady_tick(std::time::Duration::from_millis(200));
+        progress.bar.enable_steady_tick(TICK);
         progress
     }
 
