@@ -73,8 +73,8 @@ impl Rollout {
 
     /// Adds how to put the printed lines into the user's files, and what makes them take effect.
     fn add_how_to_apply(&self, page: &mut Page<'_>) {
-        let text = "Don't paste these lines over yours: add or change only these values, and keep all other \
-                    keys, items and YAML anchors.";
+        let text = "Don't paste these lines over yours: add or change only these values, and keep everything \
+                    else.";
         page.paragraph(text, Style::new());
         if self.at_once.iter().flat_map(|edit| &edit.lines).any(|line| line.contains("-hcl=")) {
             page.paragraph("Consul before 1.0 does not start with the flag -hcl.", ODD);

@@ -254,12 +254,14 @@ const BITNAMI_CONSUL_IMAGE: Tool = Tool {
     ..COMPOSE
 };
 
-/// By the help of `docker compose up`.
+/// By the help of `docker compose up`, and the source of `docker compose cp`.
 const COMPOSE: Tool = Tool {
     name: "Compose",
     weak_signs: &["services.*.image", "services.*.build"],
     apply: "`docker compose restart` keeps the old flags and variables. Restart a server with `docker compose up \
-            -d --no-deps --force-recreate SERVICE`, but only if its data is in a volume. In a swarm use \
+            -d --no-deps --force-recreate SERVICE`, which deletes all data that is not in a volume. \
+            Without a volume, first stop the server, copy its data folder out with `docker compose cp`, restore \
+            the files' owner, and mount the copy at the same path. In a swarm use \
             `docker stack deploy`.",
     ..ANY
 };
