@@ -4,7 +4,8 @@
 //! interrupts. A *trial* is a short run that measures one thing, such as an election; a [`Cell`] holds its
 //! plan and says what to measure.
 
-use super::{Runs, paired_runs};
+use super::Runs;
+use super::paired_runs::paired_runs_within;
 use crate::files;
 use squall_core::plan::{Cell, Plan};
 use squall_core::trace::Observer;
@@ -14,7 +15,8 @@ use squall_judges::report::{Judges, Report};
 use std::cell::OnceCell;
 use std::ops::Range;
 
-/// Makes runs. Each method returns `None` if the user has interrupted it, or if a trial has panicked.
+/// Makes runs. Each method returns `None` if the user has interrupted it, if a trial has panicked, or if
+/// the events for whole runs are used up.
 pub(crate) trait Laboratory {
     /// Runs `count` trials. `trial` gets the number of each, and gives its cell and its seed.
     fn trials(&self, count: u64, trial: &(dyn Fn(u64) -> (Cell, u64) + Sync)) -> Option<Vec<Trial>>;
@@ -47,13 +49,31 @@ pub(crate) struct Threads<'a> {
     threads: usize,
     shows_progress: bool,
     hurries: bool,
+    /// The events that further runs of variants may take.
+    events: std::cell::Cell<u64>,
     /// The error of the first trial that panicked.
     panic: OnceCell<anyhow::Error>,
 }
 
 impl<'a> Threads<'a> {
     pub(crate) const fn new(plan: &'a Plan, threads: usize, shows_progress: bool) -> Self {
-        Self { plan, threads, shows_progress, hurries: true, panic: OnceCell::new() }
+        Self {
+            plan,
+            threads,
+            shows_progress,
+            hurries: true,
+            events: std::cell::Cell::new(u64::MAX),
+            panic: OnceCell::new(),
+        }
+    }
+
+    /// Gives up once the runs of variants have taken this many events.
+    pub(crate) fn within(self, events: u64) -> Self {
+        Self { events: events.into(), ..self }
+    }
+
+    pub(crate) fn events_left(&self) -> u64 {
+        self.events.get()
     }
 
     /// Makes all trials with all seeds, even where the result is clear sooner.
@@ -99,7 +119,11 @@ impl Laboratory for Threads<'_> {
 
     fn runs(&self, variants: &[&Plan], seeds: Range<u64>) -> Option<Vec<Runs>> {
         let first_and_count = (seeds.start, seeds.end - seeds.start);
-        paired_runs::paired_runs(self.plan, variants, first_and_count, self.threads, self.shows_progress)
+        let mut events = Some(self.events.get()).filter(|events| *events > 0)?;
+        let Self { plan, threads, shows_progress, .. } = *self;
+        let runs = paired_runs_within(plan, variants, first_and_count, threads, shows_progress, &mut events);
+        self.events.set(events);
+        runs
     }
 
     fn figures<O: Observer + Default, T: Send>(

@@ -54,7 +54,7 @@ mod timers;
 mod trial;
 mod validity;
 
-pub(crate) use cost::{BUDGET, cost};
+pub(crate) use cost::cost;
 pub(crate) use deployment::deployable::in_terms_of_system;
 pub(crate) use deployment::fragility::Fragility;
 pub(crate) use deployment::hindsight::Hindsight;

@@ -1,6 +1,6 @@
 //! Runs variants of a plan with the same seeds.
 
-use super::{Runs, Trial, counted_service};
+use super::{Runs, Trial, cost, counted_service};
 use crate::files::{go_on_unless, was_interrupted};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -18,20 +18,35 @@ pub fn paired_runs(
     threads: usize,
     shows_progress: bool,
 ) -> Option<Vec<Runs>> {
+    let mut events = u64::MAX;
+    paired_runs_within(original, variants, (first, seeds), threads, shows_progress, &mut events)
+}
+
+/// The same, but the cost of the runs is taken from `events`. None also if those run out.
+pub(super) fn paired_runs_within(
+    original: &Plan,
+    variants: &[&Plan],
+    (first, seeds): (u64, u64),
+    threads: usize,
+    shows_progress: bool,
+    events: &mut u64,
+) -> Option<Vec<Runs>> {
     let runs = (variants.len() as u64).saturating_mul(seeds);
     let progress = shows_progress.then(|| Progress::of_runs(runs));
     let one = |number: u64| {
         let seed = first.wrapping_add(number % seeds);
         let variant = Plan { seed, ..variants[(number / seeds) as usize].clone() };
-        paired_run_by(Judges::new(&variant).without_causes(), original, &variant).0
+        let (trial, report) = paired_run_by(Judges::new(&variant).without_causes(), original, &variant);
+        Trial { cost: cost(&variant, &report), ..trial }
     };
     let mut all = vec![Runs::default(); variants.len()];
     in_order(threads, runs, one, |number, trial| {
         all[(number / seeds) as usize].push(&trial);
         progress.iter().for_each(Progress::step);
-        go_on_unless(false)
+        *events = events.saturating_sub(trial.cost);
+        go_on_unless(*events == 0)
     });
-    (!was_interrupted()).then_some(all)
+    (*events > 0 && !was_interrupted()).then_some(all)
 }
 
 /// One of these runs, and its report, which has no digest.

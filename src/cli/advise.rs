@@ -155,7 +155,11 @@ fn advise_for_system(
     output: &Output,
 ) -> Result<(), Failure> {
     let (plan, seeds) = (&scenario.plan, arguments.seeds()?);
-    let conditions = Conditions { stalls: Stalls::of(plan, arguments.stalls), is_calm: arguments.calm };
+    let conditions = Conditions {
+        stalls: Stalls::of(plan, arguments.stalls),
+        is_calm: arguments.calm,
+        needs_all_seeds: arguments.chosen.range()?.is_some(),
+    };
     let threads = Threads::new(plan, arguments.jobs.threads(), !arguments.quiet);
 
     files::report_when_interrupted();
@@ -169,7 +173,7 @@ fn advise_for_system(
     // Only JSON has the advice in the general form too, which takes further runs.
     let mut advice = None;
     if matches!(arguments.printed.form, Form::Json) || arguments.out.is_some() {
-        let general = deployment.advice(plan, arguments.calm, &seeds, &threads);
+        let general = deployment.advice(plan, conditions, &seeds, &threads);
         advice = Some(general.ok_or_else(|| threads.failure(INTERRUPTED))?);
     }
     let host = Host { wall_ns: watch.nanos() };

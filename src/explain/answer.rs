@@ -1,17 +1,16 @@
 //! Decides what `explain` says about a run: what failed, and the stories that fit on two screens with it.
 
 use super::budget::Budget;
+use super::evidence::Evidence;
 use super::failures::{self, Failed};
 use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
 use super::stories::{self, Story};
 use super::words;
 use crate::render::page::{Form, NO_KINDS, Page};
-use crate::scene::Inspection;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::BrokenRules;
-use squall_judges::report::{ExtendedReport, RunVerdict, Suspect};
+use squall_judges::report::{ExtendedReport, RunVerdict};
 use std::cmp::Reverse;
 
 /// The lines that failures and stories may take, at 80 columns. The rest of two screens is for what would
@@ -43,77 +42,60 @@ pub(crate) struct Question {
 pub(super) struct Answer<'a> {
     pub(super) plan: &'a Plan,
     pub(super) report: &'a ExtendedReport,
-    pub(super) broken: &'a BrokenRules,
-    pub(super) inspection: &'a Inspection,
+    pub(super) evidence: &'a Evidence,
     /// Whether the answer is only about the mistake that a random run has found. The outages and refusals
     /// that its many faults cause on the way would hide that mistake from a reader.
     pub(super) is_finding: bool,
     pub(super) failed: Vec<Failed<'a>>,
-    /// The stories that are shown, in that order.
+    /// The stories that are shown. They are in order of importance until they are proved.
     pub(super) stories: Vec<(Story<'a>, Proofs)>,
     /// The outages and slow periods that found no room. The usual first election is not among them.
     pub(super) left_out: Vec<Period<'a>>,
 }
 
 impl<'a> Answer<'a> {
-    /// The answer about the whole run, or about the outage that the question names. If the proofs are slow,
-    /// `hint` gets a first answer before them.
+    /// What the run itself shows: about all of it, or about the outage that the question names.
     pub(super) fn new(
         plan: &'a Plan,
         report: &'a ExtendedReport,
-        broken: &'a BrokenRules,
-        inspection: &'a Inspection,
+        evidence: &'a Evidence,
         question: Question,
-        budget: &Budget,
-        hint: &dyn Fn(&str),
     ) -> Self {
         let periods = periods::all(report);
         let failed = failures::all(plan, report, &periods);
 
         // Programs get all outages, as for any other run.
-        let has_mistake = report.verdict != RunVerdict::Pass && inspection.scene.is_some();
+        let has_mistake = report.verdict != RunVerdict::Pass && evidence.inspection.scene.is_some();
         let is_finding = plan.found.is_some() && has_mistake && !question.is_for_programs;
-        let mut answer = Self {
-            plan,
-            report,
-            broken,
-            inspection,
-            is_finding,
-            failed,
-            stories: Vec::new(),
-            left_out: Vec::new(),
-        };
+        let mut answer =
+            Self { plan, report, evidence, is_finding, failed, stories: Vec::new(), left_out: Vec::new() };
 
         let shown = match question.outage {
             Some(place) => periods.get(place).copied().map(Story::single).into_iter().collect(),
             None => answer.choose(stories::all(plan, &periods)),
         };
+        for story in shown {
+            let proofs = Proofs::none(&story);
+            answer.stories.push((story, proofs));
+        }
+        answer
+    }
 
+    /// Proves the blame of the stories, and puts them in the order in which they are told. If the proofs are
+    /// slow, `hint` gets a first answer before them.
+    pub(super) fn prove(&mut self, budget: &Budget, hint: &dyn Fn(&str)) {
+        let shown: Vec<Story<'a>> = self.stories.drain(..).map(|(story, _)| story).collect();
         if proofs::are_slow(budget)
             && let Some(line) = shown.first().and_then(first_answer)
         {
             hint(&line);
         }
-        let budget = if question.proves_all { &budget.unlimited() } else { budget };
-        let proofs = proofs::all(plan, report, &shown, budget);
-        answer.stories = shown.into_iter().zip(proofs).collect();
+
+        let proofs = proofs::all(self.plan, self.report, &shown, budget);
+        self.stories = shown.into_iter().zip(proofs).collect();
 
         // Lags are told first, and then all else in order of time.
-        answer
-            .stories
-            .sort_shared_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
-        answer
-    }
-
-    /// Whether the proofs refute this fault for all of these periods that blame it.
-    pub(super) fn refutes(&self, fault: &Suspect, periods: &[Period<'_>]) -> bool {
-        let is_refuted_for = |period: &Period<'_>| {
-            let is_tested =
-                |story: &Story<'_>| story.claim().iter().any(|claimed| claimed.id() == period.id());
-            self.stories.iter().any(|(story, proofs)| is_tested(story) && proofs.refutes(fault))
-        };
-        let blames = |period: &&Period<'_>| period.blame.faults().any(|blamed| blamed.source == fault.source);
-        periods.iter().filter(blames).all(is_refuted_for)
+        self.stories.sort_shared_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
     }
 
     /// The stories that find room, the most important first: those behind a failure, then the longest.
@@ -133,7 +115,8 @@ impl<'a> Answer<'a> {
         // Every run begins with an election. A lag harms no client, so it is told only if it explains a
         // failure, or if nothing else happened.
         all.retain(|story| has_any(story, &behind) || !story.is_usual_start(self.plan));
-        let is_calm = self.failed.is_empty() && self.broken.told.is_empty() && all.iter().all(is_lag);
+        let is_calm =
+            self.failed.is_empty() && self.evidence.broken.told.is_empty() && all.iter().all(is_lag);
         all.retain(|story| is_calm || has_any(story, &behind) || !is_lag(story));
 
         all.sort_by_cached_key(|story| {
@@ -154,7 +137,7 @@ impl<'a> Answer<'a> {
                 lines(|page| page.story(self, &story, None)) + LINES_OF_PROOF * story.suspects().len();
             is_full |= used + needed > LINES;
 
-            let would_say_nothing = shown.is_empty() && self.broken.told.is_empty();
+            let would_say_nothing = shown.is_empty() && self.evidence.broken.told.is_empty();
             if !is_full || has_any(&story, worst) || would_say_nothing {
                 used += needed;
                 shown.push(story);

@@ -97,7 +97,12 @@ impl Baseline {
         let Some([first, second]) = remedy.parts.as_deref().filter(|_| self.aims_anew(remedy)) else {
             return match self.plan_with(remedy, usual) {
                 Some(plan) => self.trial_of(plan, most_events),
-                None => Some(self.trial.clone()),
+                None => {
+                    // It takes no run, so it costs nothing.
+                    let mut same = self.trial.clone();
+                    same.cost = 0;
+                    Some(same)
+                }
             };
         };
 

@@ -1,14 +1,14 @@
 //! What went wrong in the software, with the records that show it: broken safety rules, and a campaign that
 //! never came.
 
+use super::evidence::Evidence;
 use crate::render::page::{BAD, FAINT, ODD, Page, kind_name};
 use anstyle::Style;
 use serde_json::{Value, json};
 use squall_core::ids::RecordId;
-use squall_core::plan::Plan;
 use squall_core::replica::Content;
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, Record};
-use squall_fuzzer::runner::{BrokenRule, BrokenRules, IdleCandidate, decisive_record};
+use squall_fuzzer::runner::{BrokenRule, BrokenRules, Decisive, IdleCandidate};
 use squall_judges::report::format::{counted, moment, short, wrap};
 use std::collections::BTreeMap;
 
@@ -23,8 +23,13 @@ struct Listing<'a> {
 
 impl Page<'_> {
     /// Each rule, and the records that lead to it.
-    pub(super) fn broken_rules(&mut self, plan: &Plan, broken: &BrokenRules) {
-        broken.told.iter().for_each(|broken| self.broken_rule(plan, broken));
+    pub(super) fn broken_rules(&mut self, Evidence { broken, decisive, .. }: &Evidence) {
+        for (place, (rule, decisive)) in broken.told.iter().zip(decisive).enumerate() {
+            self.broken_rule(rule, decisive.as_ref());
+            if place == 0 {
+                self.paragraph(arrows(broken), FAINT);
+            }
+        }
         if !broken.more.is_empty() {
             let rules = counted(broken.more.len() as u64, "rule");
             self.paragraph(&format!("{rules} more broke later: {}.", broken.more.join(", ")), FAINT);
@@ -32,13 +37,12 @@ impl Page<'_> {
     }
 
     /// A rule, and the records that lead to it.
-    fn broken_rule(&mut self, plan: &Plan, broken: &BrokenRule) {
+    fn broken_rule(&mut self, broken: &BrokenRule, decisive: Option<&Decisive>) {
         let violation = &broken.violation;
         self.heading("Broken rule", &format!("{} at {}", broken.check, moment(violation.time)));
         self.paragraph(&format!("{}.", violation.message), BAD);
 
-        let decisive = decisive_record(plan, broken);
-        if let Some(decisive) = &decisive {
+        if let Some(decisive) = decisive {
             let lead = match (decisive.linked, decisive.record > violation.record) {
                 (true, false) => "The decisive record is",
                 (true, true) => "The decisive record comes after the chain. It is",
@@ -57,7 +61,7 @@ impl Page<'_> {
         self.paragraph(&chain_title(broken), FAINT);
         self.listing(Listing::of_rule(broken), |record| match record.body {
             Body::FaultStarted { .. } => ODD,
-            _ if decisive.as_ref().is_some_and(|decisive| decisive.record == record.id) => ODD,
+            _ if decisive.is_some_and(|decisive| decisive.record == record.id) => ODD,
             _ if record.id == violation.record => BAD,
             _ => Style::new(),
         });
@@ -161,6 +165,15 @@ impl<'a> Listing<'a> {
     }
 }
 
+/// What the arrows in the chains of these rules mean.
+fn arrows(broken: &BrokenRules) -> &'static str {
+    if broken.told.iter().all(|rule| rule.built_upon.is_empty()) {
+        r#"The arrow <- means "is caused by"."#
+    } else {
+        r#"The arrow <- means "is caused by", and <~ means "builds on the state left by"."#
+    }
+}
+
 /// A sentence that introduces the chain of records.
 fn chain_title(broken: &BrokenRule) -> String {
     match (broken.fault, broken.linked) {
@@ -178,9 +191,9 @@ fn chain_title(broken: &BrokenRule) -> String {
 }
 
 /// The broken rule for the JSON document.
-pub(super) fn value(plan: &Plan, broken: &BrokenRule) -> Value {
-    let decisive = decisive_record(plan, broken)
-        .map(|step| json!({ "record": step.record, "what": step.what, "linked": step.linked }));
+pub(super) fn value(broken: &BrokenRule, decisive: Option<&Decisive>) -> Value {
+    let decisive =
+        decisive.map(|step| json!({ "record": step.record, "what": step.what, "linked": step.linked }));
     json!({
         "check": broken.check,
         "message": broken.violation.message,

@@ -1,12 +1,22 @@
 //! The one limit to the runs behind an answer.
 //!
-//! It is counted in events, not in seconds, so that every machine gives the same answer. Proofs come first,
-//! but leave a part. The measures get all that is left then.
+//! It is counted in events, not in seconds, so that every machine gives the same answer. The most useful
+//! parts come first: proofs, which leave half of it; then measures and their rollouts; last the time at which
+//! the failure was decided.
 
-use crate::advise::{BUDGET, cost};
+use crate::advise::cost;
 use squall_core::plan::Plan;
 use squall_judges::report::Report;
 use std::cell::Cell;
+
+/// The events for one answer: a few seconds of one processor.
+///
+/// With 4.5 million, one drawn scenario in fifteen loses its first measure.
+const BUDGET: u64 = 7_000_000;
+
+/// The events for the elections that only JSON repeats. They come on top if none are left, so that JSON and
+/// text have the same proofs and measures.
+const FOR_SPANS: u64 = BUDGET / 8;
 
 /// A long run may be repeated this often in any case, which is enough to prove one fault.
 const FEWEST_RUNS: u64 = 12;
@@ -35,8 +45,22 @@ impl Budget {
         (BUDGET / FEWEST_RUNS).max(self.run.saturating_mul(4))
     }
 
+    /// The number of runs for repeating elections without their obstacles; at least one.
+    pub(super) fn runs_for_spans(&self) -> u64 {
+        self.left().max(FOR_SPANS).div_ceil(self.run)
+    }
+
     pub(super) fn left(&self) -> u64 {
         self.left.get()
+    }
+
+    /// Does some work that has to leave these events for later.
+    pub(super) fn keeping<T>(&self, events: u64, work: impl FnOnce() -> T) -> T {
+        let kept = events.min(self.left());
+        self.spend(kept);
+        let result = work();
+        self.left.set(self.left() + kept);
+        result
     }
 
     pub(super) fn spend(&self, events: u64) {
@@ -46,8 +70,10 @@ impl Budget {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{periods, proofs, stories};
+    use super::super::{periods, proofs, spans, stories};
     use super::*;
+    use crate::advise::{Rollout, Threads};
+    use squall_core::time::Duration;
     use squall_fuzzer::runner::extended_report;
 
     fn plan(raft: &str, faults: &str) -> Plan {
@@ -73,6 +99,35 @@ mod tests {
         assert!(is_proved(&budget));
         budget.left.set(budget.run * FEWEST_RUNS);
         assert!(!is_proved(&budget));
+    }
+
+    #[test]
+    fn a_rehearsal_ends_with_its_events() {
+        let text = r#"(format: 1, name: "test", duration: "3s", cluster: (voters: 3, like: Etcd))"#;
+        let (plan, _) = squall_language::scenario::read(text).unwrap();
+        let mut variant = plan.clone();
+        variant.cluster.raft.election_timeout = (Duration::from_secs(2), Duration::from_secs(4));
+        let rehearse = |events: u64| {
+            let laboratory = Threads::new(&plan, 1, false).within(events);
+            let rollout = Rollout::of_timers(&plan, &variant, &laboratory);
+            (rollout.flatten().is_some(), events - laboratory.events_left())
+        };
+
+        let (is_found, spent) = rehearse(BUDGET);
+        assert!(is_found && spent > 0);
+        assert_eq!(rehearse(spent / 2), (false, spent / 2));
+    }
+
+    #[test]
+    fn elections_are_repeated_as_far_as_the_runs_go_and_the_longest_first() {
+        let crashes = r#"(at: "2s", for: "100ms", do: Crash(Leader)), (at: "2400ms", do: Crash(All))"#;
+        let plan = plan("", crashes);
+        let report = extended_report(&plan);
+        let tried = |runs: u64| -> Vec<bool> {
+            spans::explained(&plan, &report, None, runs).iter().map(|span| span.tried.is_some()).collect()
+        };
+        assert_eq!(tried(3), [true, true, true]);
+        assert_eq!(tried(1), [false, false, true]);
     }
 
     #[test]

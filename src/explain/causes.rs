@@ -36,7 +36,7 @@ impl Causes {
         let runs = seeds.end - seeds.start;
         let work = |number: u64| {
             let plan = plan_of(seeds.start + number);
-            explained(&plan, &runner::report(&plan), None)
+            explained(&plan, &runner::report(&plan), None, u64::MAX)
         };
 
         let mut tallies: BTreeMap<Cause, Tally> = BTreeMap::new();

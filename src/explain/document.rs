@@ -2,6 +2,7 @@
 
 use super::answer::Answer;
 use super::broken_rule;
+use super::evidence::Evidence;
 use super::failures::{Failed, What};
 use super::help::{self, Help};
 use super::periods::{self, Kind, Period};
@@ -23,7 +24,9 @@ pub(super) fn document(
     all: &[Explained],
     likelihood: Option<&Likelihood>,
 ) -> String {
-    let Answer { plan, report, broken, inspection, .. } = *answer;
+    let Answer { plan, report, evidence: Evidence { broken, decisive, idle, inspection }, .. } = *answer;
+    let violations =
+        broken.told.iter().zip(decisive).map(|(rule, step)| broken_rule::value(rule, step.as_ref()));
     let spans = all.iter().map(|explained| {
         let span = &explained.span;
         json!({
@@ -34,6 +37,7 @@ pub(super) fn document(
             "candidacies": span.why.candidacies,
             "remedy": runner::remedy(span.why.cause).map(|(_, words)| words),
             "vacant_without_ns": explained.tried.and_then(|tried| tried.vacant).map(Duration::nanos),
+            "tried": explained.tried.is_some(),
             "helps": explained.helps(),
         })
     });
@@ -46,8 +50,8 @@ pub(super) fn document(
         "lost_writes": report.lost_writes,
         "client_groups": client_groups(report),
         "panicked": report.panicked,
-        "violations": broken.told.iter().map(|rule| broken_rule::value(plan, rule)).collect::<Vec<_>>(),
-        "idle_candidate": runner::idle_candidate(plan, report).as_ref().map(broken_rule::idle_value),
+        "violations": violations.collect::<Vec<_>>(),
+        "idle_candidate": idle.as_ref().map(broken_rule::idle_value),
         "stuck": inspection.stuck.as_ref().map(|stuck| &stuck.nodes),
         "scene": inspection.scene,
         "more_violations": broken.more,

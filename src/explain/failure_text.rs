@@ -2,10 +2,10 @@
 
 use super::answer::Answer;
 use super::failures::{Concern, Failed, What, awaited_members};
-use super::periods::{self, Kind, Period, total};
+use super::periods::{Kind, Period, total};
 use super::words;
 use crate::render::page::{BAD, FAINT, ODD, Page};
-use crate::render::text::{blamed_faults, cold_start};
+use crate::render::text::cold_start;
 use crate::scene::order_behind;
 use anstyle::Style;
 use squall_core::check::Verdict;
@@ -26,7 +26,7 @@ impl Page<'_> {
     /// The title, then all that failed, with the scene of the first failure.
     pub(super) fn failures(&mut self, answer: &Answer<'_>) {
         self.run_title(answer);
-        let inspection = answer.inspection;
+        let inspection = &answer.evidence.inspection;
         if answer.is_finding {
             self.paragraph(&answer.plan.about, FAINT);
         } else {
@@ -53,7 +53,7 @@ impl Page<'_> {
 
     /// The nodes involved in the first failure, and those of a stuck cluster.
     pub(super) fn nodes(&mut self, answer: &Answer<'_>) {
-        let inspection = answer.inspection;
+        let inspection = &answer.evidence.inspection;
         inspection.scene.iter().for_each(|scene| self.scene(scene));
         if inspection.is_about_end || !answer.is_finding {
             inspection.stuck.iter().for_each(|stuck| self.stuck(stuck));
@@ -109,12 +109,12 @@ impl Page<'_> {
     }
 
     /// The rules that broke, also those that were waived.
-    pub(super) fn rules(&mut self, Answer { plan, report, broken, .. }: &Answer<'_>) {
-        if let Some(why) = report.panicked.as_ref().filter(|_| broken.told.is_empty()) {
+    pub(super) fn rules(&mut self, Answer { report, evidence, .. }: &Answer<'_>) {
+        if let Some(why) = report.panicked.as_ref().filter(|_| evidence.broken.told.is_empty()) {
             self.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
         }
-        self.broken_rules(plan, broken);
-        squall_fuzzer::runner::idle_candidate(plan, report).iter().for_each(|idle| self.idle_candidate(idle));
+        self.broken_rules(evidence);
+        evidence.idle.iter().for_each(|idle| self.idle_candidate(idle));
 
         for waiver in &report.waivers {
             let rules: Vec<_> = report
@@ -183,17 +183,14 @@ impl Page<'_> {
         self.behind(answer, failed);
     }
 
-    /// The periods behind a failure, or else the faults that were active in its time.
+    /// The periods behind a failure, or else the faults that were active in its time. The faults behind a
+    /// period are left to its story, which has their proofs.
     fn behind(&mut self, answer: &Answer<'_>, failed: &Failed<'_>) {
         let concern = failed.what.concern();
         let Some(period) = failed.period.filter(|_| concern != Concern::Nothing) else { return };
         if failed.behind.is_empty() {
             return self.paragraph(&unexplained(answer.report, failed, period), Style::new());
         }
-
-        let mut suspects = periods::suspects(&failed.behind);
-        suspects.retain(|fault| !answer.refutes(fault, &failed.behind));
-        let faults = blamed_faults(&suspects.iter().map(|fault| fault.name.as_str()).collect::<Vec<_>>());
 
         let label = match failed.what {
             What::Expectation(Expected {
@@ -210,7 +207,7 @@ impl Page<'_> {
             _ => "Behind it".into(),
         };
 
-        let mut text = format!("{label}: {}{faults}.", words::periods(&failed.behind));
+        let mut text = format!("{label}: {}.", words::periods(&failed.behind));
         if concern == Concern::Service {
             text += &clients_wait(answer.plan, &failed.behind, period.1.since(period.0)).unwrap_or_default();
         }

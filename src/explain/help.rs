@@ -4,6 +4,7 @@ use super::answer::Question;
 use super::budget::Budget;
 use super::remedy_runs::{Request, try_all};
 use crate::advise::{FEW_SEEDS, Goal, Ranking, Remedy, Rollout, Threads, Trials, Trouble, remedies};
+use crate::files::was_interrupted;
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::times::short_mean;
 use serde_json::{Value, json};
@@ -15,6 +16,9 @@ use squall_language::scenario;
 /// Minimum and default number of seeds for each measure.
 const FEWEST_SEEDS: u64 = 10;
 const USUAL_SEEDS: u64 = 20;
+
+/// For a real system, the measures leave one in this many events for the rehearsal of other timers.
+const PART_FOR_ROLLOUTS: u64 = 5;
 
 /// How many of the measures that help are shown.
 const SHOWN: usize = 3;
@@ -31,6 +35,10 @@ const BEFORE_ROLLOUT: &str = "Its figures differ from these: it simulates which 
                               these count all that could. If your machines may stall more often, keep your \
                               timers. Otherwise:";
 
+/// Stands in place of a rollout that the budget did not last for.
+const UNREHEARSED: &str = "Changing timers one server at a time can be unsafe. Rehearsing that needs too many \
+                           runs; `--trials 10` makes them, and gives the settings.";
+
 /// The results of all trials.
 pub(crate) struct Help {
     seeds: u64,
@@ -40,6 +48,8 @@ pub(crate) struct Help {
     ranking: Ranking,
     /// For each measure that helps, the way to it if it changes the timers of a real system.
     rollouts: Vec<Option<Rollout>>,
+    /// The places of the measures whose rollout the budget did not last for.
+    unrehearsed: Vec<usize>,
 }
 
 /// Tries the measures, with seeds from the plan's own on. Returns none if the run had no trouble, or if no
@@ -68,24 +78,29 @@ pub(super) fn tried(
     // After a failure most measures drop out at once, which leaves more seeds for the others.
     let usual_seeds = if goal.must_pass { USUAL_SEEDS } else { affordable_runs * 3 / 4 / runs_per_seed };
     let seeds = asked_seeds.unwrap_or(usual_seeds.clamp(FEWEST_SEEDS, USUAL_SEEDS));
-    let (race, thinning) = try_all(Request { plan, goal, seeds, hurries, threads, budget }, report)?;
+    let for_rollouts = if plan.extras.system.is_some() { budget.left() / PART_FOR_ROLLOUTS } else { 0 };
+    let request = Request { plan, goal, seeds, hurries, threads, budget };
+    let (race, thinning) = budget.keeping(for_rollouts, || try_all(request, report))?;
     let load_divisor = thinning.map_or(1, |thinning| thinning.divisor);
     let seeds = race.present.seeds();
     let ranking = Ranking::new(race);
 
     // A rehearsal takes many runs, so a reader waits only for those that are shown.
-    let laboratory = Threads::new(plan, threads, true);
+    let laboratory = Threads::new(plan, threads, true).within(budget.left());
     let shown = shown(&ranking.helps);
-    let mut rollouts = Vec::new();
-    for (place, (remedy, _)) in ranking.helps.iter().enumerate() {
-        let is_needed = is_for_programs || shown.contains(&place);
-        rollouts.push(if is_needed {
-            Rollout::of_timers(plan, &remedy.measure.plan, &laboratory)?
-        } else {
-            None
-        });
+    let hidden = (0..ranking.helps.len()).filter(|place| is_for_programs && !shown.contains(place));
+    let mut rollouts: Vec<Option<Rollout>> = ranking.helps.iter().map(|_| None).collect();
+    let mut unrehearsed = Vec::new();
+    for place in shown.iter().copied().chain(hidden) {
+        match Rollout::of_timers(plan, &ranking.helps[place].0.measure.plan, &laboratory) {
+            Some(rollout) => rollouts[place] = rollout,
+            None if was_interrupted() => return None,
+            None => unrehearsed.push(place),
+        }
     }
-    Some(Help { seeds, first: plan.seed, load_divisor, ranking, rollouts })
+    budget.spend(budget.left() - laboratory.events_left());
+
+    Some(Help { seeds, first: plan.seed, load_divisor, ranking, rollouts, unrehearsed })
 }
 
 /// The places of the measures that a reader gets to see. Of several that are alike, only the best is shown.
@@ -122,10 +137,10 @@ impl Help {
 impl Page<'_> {
     /// Prints the best measures with their prices, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
-        let Help { seeds, first, load_divisor, ranking, rollouts } = help;
+        let Help { seeds, first, load_divisor, ranking, rollouts, unrehearsed } = help;
         self.heading(
             "What would have helped",
-            &format!("means of {} from {first} on", counted(*seeds, "seed")),
+            &format!("means of {}, from seed {first} on", counted(*seeds, "run")),
         );
 
         if let Some(caveat) = caveat(ranking) {
@@ -150,6 +165,8 @@ impl Page<'_> {
             }
             if let Some(rollout) = &rollouts[*place] {
                 rollout.fill(self);
+            } else if unrehearsed.contains(place) {
+                self.paragraph(UNREHEARSED, ODD);
             }
         }
 
@@ -251,7 +268,7 @@ fn effect(trials: &Trials, ranking: &Ranking, seed: u64) -> String {
 
     let now = trials.runs();
     let before = present.runs();
-    let label = if before.served().is_some() { "downtime " } else { "leaderless " };
+    let label = if before.served().is_some() { "mean downtime " } else { "mean time without a leader " };
     let outages = [now.mean_unserved(), before.mean_unserved()];
     add(label, "", outages.map(|mean| if mean.nanos() == 0 { time(0.0) } else { short(mean) }));
     if let (Some(now), Some(before)) = (now.served(), before.served()) {
@@ -290,6 +307,7 @@ pub(super) fn value(help: &Help) -> Value {
         "present": means(present),
         "helps": helps.collect::<Vec<_>>(),
         "left_out": left_out.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
+        "unrehearsed": help.unrehearsed.iter().map(|place| &help.ranking.helps[*place].0.measure.name).collect::<Vec<_>>(),
         "no_help": others.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
     })
 }

@@ -7,12 +7,9 @@ use serde_json::{Value, json};
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::Record;
-use squall_fuzzer::runner::{Jump, Likelihood};
+use squall_fuzzer::runner::{Jump, Likelihood, Progress};
 use squall_judges::report::Report;
 use squall_judges::report::format::{counted, moment};
-
-/// The most events that the runs for a curve take from the budget.
-const EVENTS: u64 = 6_000_000;
 
 /// Maximum number of jumps that are named, and of events for each.
 const JUMPS: usize = 3;
@@ -27,13 +24,15 @@ pub(crate) fn measured(plan: &Plan, report: &Report) -> Option<Likelihood> {
     within(plan, report, &Budget::new(plan, report))
 }
 
-/// The same, paid from the budget of an answer.
+/// The same with what is left of the budget of an answer, of which it is the last part.
 pub(super) fn within(plan: &Plan, report: &Report, budget: &Budget) -> Option<Likelihood> {
-    let events = EVENTS.min(budget.left());
-    let likelihood = Likelihood::of(plan, report, events / budget.run)?;
-    let runs = likelihood.curve.len() as u64 * u64::from(Likelihood::RUNS);
-    budget.spend(events.min(runs.saturating_mul(budget.run)));
-    Some(likelihood)
+    let _progress = Progress::of_wait("finding when the failure was decided");
+    Likelihood::of(plan, report, budget.left() / budget.run)
+}
+
+/// Whether a run has a curve, given enough runs.
+pub(super) fn is_measurable(report: &Report) -> bool {
+    report.failed() && report.panicked.is_none() && report.livelock.is_none()
 }
 
 impl Page<'_> {
@@ -86,7 +85,7 @@ fn sentence(Jump { from, to, events, .. }: &Jump) -> String {
     } else {
         named.join("; ")
     };
-    format!("{when}, from {} to {}: {what}.", from.1, to.1)
+    format!("{when} the failures rose from {} to {}: {what}.", from.1, to.1)
 }
 
 fn event(record: &Record) -> String {

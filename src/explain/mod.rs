@@ -2,12 +2,14 @@
 //!
 //! An [`Explanation`] is made in these steps:
 //!
-//! 1. `periods` lists the outages, slow periods and lags of the run in one form.
-//! 2. `failures` lists what failed, each with the periods that can have caused it.
-//! 3. `stories` joins the periods that have one cause.
-//! 4. `answer` chooses the stories that fit on two screens.
-//! 5. `proofs` tests their blame, by repeating the run without each blamed fault.
-//! 6. `help` tries measures such as other timers in `remedy_runs`, and `likelihood` finds when the failure
+//! 1. `evidence` fetches the records that led to broken rules and to a standstill.
+//! 2. `periods` lists the outages, slow periods and lags of the run in one form.
+//! 3. `failures` lists what failed, each with the periods that can have caused it.
+//! 4. `stories` joins the periods that have one cause.
+//! 5. `answer` chooses the stories that fit on two screens. A reader now gets what failed.
+//! 6. `proofs` tests their blame, by repeating the run without each blamed fault. A reader now gets the
+//!    stories.
+//! 7. `help` tries measures such as other timers in `remedy_runs`, and `likelihood` finds when the failure
 //!    was decided.
 //!
 //! The files that end in `_text` put the result into words, and `document` into JSON. [`Causes`] sums up why
@@ -23,6 +25,7 @@ mod broken_rule;
 mod budget;
 mod causes;
 mod document;
+mod evidence;
 mod explanation;
 mod failure_text;
 mod failures;

@@ -6,12 +6,12 @@ use super::stories::Story;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::runner::{self, Harm, Proof, Proven, Prover, Tried};
+use squall_fuzzer::runner::{self, Harm, Progress, Proof, Proven, Prover, Tried};
 use squall_judges::report::{Report, Suspect};
 use std::cmp::Reverse;
 
 /// This many events take about a second.
-const NOTICEABLE_EVENTS: u64 = 3_000_000;
+const NOTICEABLE_EVENTS: u64 = 2_000_000;
 
 /// An outage is long from this many maximum election timeouts on.
 const LONG: u64 = 2;
@@ -50,6 +50,11 @@ pub(super) struct Tested {
 }
 
 impl Proofs {
+    /// The proofs of a story before any run.
+    pub(super) fn none(story: &Story<'_>) -> Self {
+        Self { harm: story.harm(), faults: Vec::new(), also_needed: Vec::new(), without_obstacle: None }
+    }
+
     /// Whether all runs were made for this fault, and show that it makes no difference.
     pub(super) fn refutes(&self, fault: &Suspect) -> bool {
         let Some(tested) = self.faults.iter().find(|tested| tested.suspect.source == fault.source) else {
@@ -101,6 +106,8 @@ pub(super) const fn are_slow(budget: &Budget) -> bool {
 
 /// The proofs for these stories, the most important first.
 pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], budget: &Budget) -> Vec<Proofs> {
+    let _progress = Progress::of_wait("repeating the run without each blamed fault");
+
     // Half of the budget is kept for remedies. Only the cause of a long outage matters more than they do.
     let share = Share { budget, reserved: budget.left() / 2, simulated: report.simulated };
     let whole = Share { reserved: 0, ..share };
@@ -164,13 +171,7 @@ impl<'a> Inquiry<'a> {
         let outages = total(story.claim().iter().filter(|period| period.kind == Kind::Outage));
         let is_long = outages >= plan.cluster.raft.election_timeout.1.saturating_mul(LONG);
 
-        let proofs = Proofs {
-            harm: story.harm(),
-            faults: Vec::new(),
-            also_needed: Vec::new(),
-            without_obstacle: None,
-        };
-        Self { prover: Prover::new(plan, report, end), end, is_long, proofs }
+        Self { prover: Prover::new(plan, report, end), end, is_long, proofs: Proofs::none(story) }
     }
 
     /// Repeats the run without the obstacle of an election, if no fault is blamed and that election is at

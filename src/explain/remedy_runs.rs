@@ -172,11 +172,21 @@ impl<'a> RemedyRuns<'a> {
         self.cut(Cut { idle: Duration::ZERO, length })
     }
 
-    /// The first few runs with this cut; `None` if it changes their loss. For example, single operations may
-    /// fail outside of any outage.
+    /// The first few runs with this cut; `None` if it saves too little, or changes their loss. For example,
+    /// single operations may fail outside of any outage.
     fn cut(&self, cut: Cut) -> Option<Self> {
-        let first: Vec<Baseline> = self.first.iter().map(|whole| whole.cut(cut)).collect();
-        self.request.budget.spend(first.iter().map(|short| short.trial.cost).sum());
+        let mut first = Vec::new();
+        for whole in &self.first {
+            let short = whole.cut(cut);
+            self.pay(Some(&short.trial));
+
+            // Most events may be in the trouble itself, as in a flood.
+            if first.is_empty() && short.trial.cost > whole.trial.cost / 3 * 2 {
+                return None;
+            }
+            first.push(short);
+        }
+
         let trials = |runs: &[Baseline]| Trials(runs.iter().map(|run| run.trial.clone()).collect());
         if !trials(&first).lose_as_much_as(&trials(&self.first)) {
             return None;
@@ -280,6 +290,10 @@ impl Track for RemedyRuns<'_> {
 
     fn events_left(&self) -> u64 {
         self.request.budget.left().saturating_sub(self.reserved)
+    }
+
+    fn seeds_ahead(&self) -> u64 {
+        self.first.len() as u64
     }
 
     fn usual_cost(&self) -> u64 {

@@ -83,9 +83,9 @@ fn step_text(step: &Step) -> String {
     match step.times {
         1 => step.what.clone(),
         _ if step.first < step.time => {
-            format!("{} [{times} like it since {}]", step.what, moment(step.first))
+            format!("{} [{times} such steps since {}]", step.what, moment(step.first))
         }
-        _ if step.may_go_on => format!("{} [at least {times} like it]", step.what),
-        _ => format!("{} [{times} like it until {}]", step.what, moment(step.last)),
+        _ if step.may_go_on => format!("{} [at least {times} such steps]", step.what),
+        _ => format!("{} [{times} such steps until {}]", step.what, moment(step.last)),
     }
 }

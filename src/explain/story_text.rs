@@ -295,7 +295,8 @@ fn details(answer: &Answer<'_>) -> Option<String> {
 /// A sentence for a run in which nothing failed and no client was harmed.
 fn calm(answer: &Answer<'_>) -> Option<String> {
     let are_lags = answer.stories.iter().all(|(story, _)| story.first().laggard().is_some());
-    let has_failed = answer.report.failed() || !answer.failed.is_empty() || !answer.broken.told.is_empty();
+    let has_failed =
+        answer.report.failed() || !answer.failed.is_empty() || !answer.evidence.broken.told.is_empty();
     (are_lags && answer.left_out.is_empty() && !has_failed).then(|| {
         let done = answer
             .report

@@ -137,7 +137,11 @@ impl Recurrence {
         let comes_back = with_symptom * ONE_IN >= runs.len() as u64;
         let (mut deployment, mut hindsight) = (None, None);
         if comes_back {
-            let conditions = Conditions { stalls: incident.stalls(), is_calm: false };
+            let conditions = Conditions {
+                stalls: incident.stalls(),
+                is_calm: false,
+                needs_all_seeds: !laboratory.hurries(),
+            };
             let found =
                 Deployment::search(plan, incident.system, conditions, scope, seeds, laboratory, |_| {})?;
             let is_known_stall = |fault: &Fault<'_>| fault.kind.is_stall() && fault.has_length;

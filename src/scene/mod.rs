@@ -82,16 +82,23 @@ impl Suspicion {
 }
 
 impl Inspection {
-    /// Inspects a run. `broken` has the rules that it broke, and then its panic.
-    pub(crate) fn new(plan: &Plan, report: &ExtendedReport, broken: &BrokenRules) -> Self {
+    /// Inspects a run. `broken` has the rules that it broke, and then its panic; `decisive` has the
+    /// record that shows the mistake of each.
+    pub(crate) fn new(
+        plan: &Plan,
+        report: &ExtendedReport,
+        broken: &BrokenRules,
+        decisive: &[Option<Decisive>],
+    ) -> Self {
         let end = stuck::cluster_at_end(plan, report);
         let stuck = end.as_ref().map(Stuck::new);
 
         // A waived rule was broken by a fault that no software survives.
         let is_waived =
             |name| report.checks.iter().any(|check| check.name == name && report.waiver(check).is_some());
-        if let Some(broken) = broken.told.iter().find(|broken| !is_waived(broken.check)) {
-            return Self { scene: Some(Scene::of_rule(plan, report, broken)), stuck, is_about_end: false };
+        if let Some(place) = broken.told.iter().position(|broken| !is_waived(broken.check)) {
+            let scene = Scene::of_rule(plan, report, &broken.told[place], decisive[place].as_ref());
+            return Self { scene: Some(scene), stuck, is_about_end: false };
         }
 
         let failure = first_failure(report).filter(|_| report.livelock.is_none());
@@ -171,9 +178,14 @@ impl Scene {
     }
 
     /// The nodes at the wrong step behind a violation, or else at the violation, and their steps up to there.
-    fn of_rule(plan: &Plan, report: &ExtendedReport, broken: &BrokenRule) -> Self {
+    fn of_rule(
+        plan: &Plan,
+        report: &ExtendedReport,
+        broken: &BrokenRule,
+        decisive: Option<&Decisive>,
+    ) -> Self {
         let violation = &broken.violation;
-        let decisive = runner::decisive_record(plan, broken).filter(|decisive| decisive.linked);
+        let decisive = decisive.filter(|decisive| decisive.linked);
         let pinned: Vec<RecordId> =
             decisive.iter().map(|decisive| decisive.record).chain([violation.record]).collect();
 
@@ -184,7 +196,7 @@ impl Scene {
             None => (violation.time, Until::Record(violation.record)),
         };
         let cluster = Cluster::at(plan, until, time);
-        let nodes = portraits(&cluster, nodes_of_rule(plan, broken, decisive.as_ref()));
+        let nodes = portraits(&cluster, nodes_of_rule(plan, broken, decisive));
 
         // Where no record shows the mistake, any of the last steps may hold it.
         let has_panicked = broken.check == Property::SoundImplementation.name();

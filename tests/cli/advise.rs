@@ -16,6 +16,20 @@ fn number(value: &Value) -> f64 {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_costly_search_gets_only_its_first_seeds_and_says_so() {
+    for cluster in ["voters: 5", r#"voters: 3, like: Etcd, raft: (heartbeat: "1ms")"#] {
+        let (_folder, file) = written(format!(
+            r#"(format: 1, name: "busy", duration: "4s", cluster: ({cluster}),
+                clients: (count: 4, arrival: OpenLoop(rate: 500)), expect: [Linearizable])"#
+        ));
+        let calm: &[&str] = if cluster.contains("like") { &[] } else { &["--calm"] };
+        let text = stdout(&squall([&["advise", &file], calm].concat()));
+        assert!(text.contains("More runs would take long; `--seeds 0..100`"), "{text}");
+    }
+}
+
+#[test]
 fn the_front_is_one_and_the_present_setting_is_marked() {
     let (_folder, file) = written(LOSSY);
     let run = |jobs: &str| {

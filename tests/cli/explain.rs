@@ -159,6 +159,29 @@ fn the_causes_are_printed_before_measures_are_tried() {
 }
 
 #[test]
+fn what_failed_is_printed_before_the_proofs() {
+    let (_folder, file) = super::written(
+        r#"(format: 1, name: "late", duration: "60s", cluster: (voters: 5, first_leader: 1),
+            clients: (count: 4, arrival: OpenLoop(rate: 400)), faults: [(at: "58s", do: Crash(Leader))],
+            expect: [TermAtMost(1)])"#,
+    );
+    let early = printed_until("Evidence: ", &["explain", &file, "--prove"]);
+    assert!(early.contains("Expectation failed") && !early.contains("Fault "), "{early}");
+}
+
+#[test]
+fn a_curve_that_the_budget_leaves_out_is_named_with_its_flag() {
+    let (_folder, file) = super::written(
+        r#"(format: 1, name: "late", duration: "60s", cluster: (voters: 3, first_leader: 1),
+            clients: (count: 4, arrival: OpenLoop(rate: 200)), expect: [Linearizable],
+            faults: [(at: "58s", for: "100ms", do: Amnesia(All))])"#,
+    );
+    let text = stdout(&squall(["explain", &file, "--trials", "0"]));
+    assert!(text.contains("Broken rule") && !text.contains("Decided  "), "{text}");
+    assert!(text.contains("when the failure was decided needs too many runs; `--prove`"), "{text}");
+}
+
+#[test]
 fn only_a_long_run_gets_a_first_answer_before_its_proofs() {
     let first_answer = |duration: &str| {
         let (_folder, file) = super::written(format!(

@@ -92,8 +92,8 @@ fn steps_that_were_not_read_to_the_end_are_not_said_to_stop() {
         ))
     };
     let (short, long) = (lasting("3s"), lasting("90s"));
-    assert!(short.contains("like it until") && !short.contains("[at least"), "{short}");
-    assert!(long.contains("[at least") && !long.contains("like it until"), "{long}");
+    assert!(short.contains("such steps until") && !short.contains("[at least"), "{short}");
+    assert!(long.contains("[at least") && !long.contains("such steps until"), "{long}");
 }
 
 #[test]

@@ -5,24 +5,31 @@
 //! runs were interrupted.
 
 use super::deployable::{with_pre_vote, with_timers};
+use crate::advise::cost::{BUDGET, cost_of_scenario, cost_of_trial, hurried};
 use crate::advise::timers::calm_trials::{crash, horizon, quiet};
 use crate::advise::timers::recommendation::changed_fields;
 use crate::advise::timers::text::timeout;
 use crate::advise::{
-    Advice, AsItStands, Change, Deployment, Laboratory, Recommendation, RuledOut, Setting, Tried,
+    Advice, AsItStands, Change, Conditions, Deployment, Laboratory, Recommendation, RuledOut, Setting, Tried,
 };
 use squall_core::plan::Plan;
 use std::ops::Range;
 
 impl Deployment {
-    /// The same choices and the same result as an [`Advice`]. With `is_calm` the whole scenario is not run.
+    /// The same choices and the same result as an [`Advice`]. Its runs have the scenario's full load, so they
+    /// may get fewer seeds than the deployment had.
     pub(crate) fn advice(
         &self,
         plan: &Plan,
-        is_calm: bool,
+        Conditions { is_calm, needs_all_seeds, .. }: Conditions<'_>,
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
     ) -> Option<Advice> {
+        let is_costly =
+            || self.cost_per_seed(plan, is_calm, seeds.start) > BUDGET / (seeds.end - seeds.start);
+        let seeds =
+            &if self.is_hurried || !needs_all_seeds && is_costly() { hurried(seeds) } else { seeds.clone() };
+
         let tried = self.calm_trials(plan, seeds, laboratory)?;
         let mut advice = Advice::new(plan, seeds.start, &tried, Vec::new());
         advice.stalls_per_day = self.stalls_per_day;
@@ -44,6 +51,13 @@ impl Deployment {
             advice.recommendation = Some(recommendation);
         }
         Some(advice)
+    }
+
+    /// The likely cost of each seed: a quiet trial of each choice, and two runs of the whole scenario.
+    fn cost_per_seed(&self, plan: &Plan, is_calm: bool, seed: u64) -> u64 {
+        let quiet_trial = cost_of_trial(&quiet(plan, Setting::of(plan)), seed);
+        let scenario = if is_calm { 0 } else { cost_of_scenario(plan) };
+        quiet_trial.saturating_mul(self.choices.len() as u64).saturating_add(scenario.saturating_mul(2))
     }
 
     /// Tries each choice with all seeds, once with a crash of the leader and once without faults.

@@ -6,8 +6,9 @@
 //! timers that suit are not changed for a small gain.
 
 use super::deployable::{Stage, timers_differ};
-use super::fragility::Fragility;
+use super::fragility::{Fragility, usual_trial};
 use super::stalls::{Stalls, TOLERATED};
+use crate::advise::cost::cost_of_trial;
 use crate::advise::runs::Failures;
 use crate::advise::timers::calm_trials::{crash, failover_time, horizon};
 use crate::advise::validity::new_warning;
@@ -112,6 +113,14 @@ impl Choice {
             choice.ruled_out = lack_of_margin(variant, present, system, stalls);
         }
         Some(choice)
+    }
+
+    /// What [`measure`](Self::measure) costs for each seed: a trial with a crash, and about one with a stall.
+    pub(super) fn cost_per_seed(variant: &Plan, seed: u64) -> u64 {
+        let setting = Setting::of(variant);
+        let plan = with_late_load(lightly_loaded(variant));
+        let with_crash = crash(&plan, setting, horizon(&plan, &[setting]));
+        cost_of_trial(&with_crash, seed).saturating_add(cost_of_trial(&usual_trial(&plan), seed))
     }
 
     /// Whether these timers may be advised.

@@ -161,6 +161,12 @@ impl Fragility {
     }
 }
 
+/// A trial of the usual cost: its stall lasts for half a minimum election timeout.
+pub(super) fn usual_trial(plan: &Plan) -> Cell {
+    let length = Duration::from_nanos(Setting::of(plan).least.nanos() / 2);
+    stall_trial(plan, length, Action::Pause(Target::Leader))
+}
+
 /// A trial in which `stall` hits the leader for this length of time.
 fn stall_trial(plan: &Plan, length: Duration, stall: Action) -> Cell {
     // Leave time for the first election, the stall, and the election after it.

@@ -97,6 +97,7 @@ impl Hindsight {
             }
             rollout.fill(page);
         }
+        deployment.add_hurry(page);
     }
 }
 

@@ -10,6 +10,9 @@
 //! 4. **The advice is the fastest choice with at most one needless election a day**; `choice` has
 //!    the exceptions. A [`Rollout`] is the way to the advised settings.
 //!
+//! If the search would exceed the budget, it gets only its first seeds. The rollout is always rehearsed in
+//! full, since settings without a safe way to them are no advice.
+//!
 //! A [`Laboratory`] makes the runs. Functions that take one return `None` if its runs were interrupted.
 
 mod advice;
@@ -25,12 +28,13 @@ pub(super) mod stalls;
 mod text;
 mod threshold;
 
+use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
 use crate::advise::{Laboratory, SEARCH_SEEDS, Setting};
 use crate::import::spelling;
 use choice::{Choice, best, lack_of_margin};
 use deployable::{Stage, has_pre_vote, with_pre_vote, with_timers};
 use rollout::Rollout;
-use runs::{add_scenario_results, first_and_later};
+use runs::{FIRST_SEEDS, add_scenario_results, first_and_later};
 use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, System};
@@ -50,6 +54,8 @@ pub(crate) struct Conditions<'a> {
     pub(crate) stalls: Stalls<'a>,
     /// Whether the scenario's own faults are left out.
     pub(crate) is_calm: bool,
+    /// Whether the user has named the seeds. Otherwise the budget may leave most of them out.
+    pub(crate) needs_all_seeds: bool,
 }
 
 /// How much of a [`Deployment`] its reader gets to see.
@@ -79,6 +85,9 @@ pub(crate) struct Deployment {
     assumed_stalls_per_day: Option<f64>,
     /// Number of seeds for the trials.
     seeds: u64,
+    /// Whether the budget has left most seeds out.
+    #[serde(skip)]
+    is_hurried: bool,
     /// The lines of configuration to deploy; empty if nothing suits.
     settings: Vec<String>,
     /// The way to these settings, if they are not the present ones.
@@ -111,8 +120,14 @@ impl Deployment {
         laboratory: &impl Laboratory,
         first_answer: impl FnOnce(Setting),
     ) -> Option<Self> {
-        let Conditions { stalls, is_calm } = conditions;
+        let Conditions { stalls, is_calm, needs_all_seeds } = conditions;
         let has_faults = !is_calm && original.actions().next().is_some();
+        let has_expectations = !is_calm && !original.expectations.is_empty();
+        let runs_scenario = has_faults || has_expectations;
+
+        let is_hurried =
+            !needs_all_seeds && likely_cost(original, system, stalls, runs_scenario, seeds) > BUDGET;
+        let seeds = &if is_hurried { hurried(seeds) } else { seeds.clone() };
 
         // Pre-vote comes first, because it changes how the timers do.
         let adds_pre_vote = has_faults && pre_vote_helps(original, system, seeds, laboratory)?;
@@ -130,8 +145,7 @@ impl Deployment {
         for variant in &variants {
             choices.push(Choice::measure(variant, &plan, system, stalls, seeds, laboratory)?);
         }
-        let has_expectations = !is_calm && !original.expectations.is_empty();
-        if has_faults || has_expectations {
+        if runs_scenario {
             if let Some(best) = best(&choices) {
                 first_answer(choices[best].setting);
             }
@@ -161,6 +175,7 @@ impl Deployment {
             stalls_are_measured: matches!(stalls, Stalls::Measured(_)),
             assumed_stalls_per_day: stalls.assumed_per_day(),
             seeds: seeds.end - seeds.start,
+            is_hurried,
             settings,
             rollout,
             adds_pre_vote,
@@ -181,6 +196,26 @@ impl Deployment {
     fn advised(&self) -> Option<&Choice> {
         self.choices.iter().find(|choice| choice.is_advised)
     }
+}
+
+/// What a search with all these seeds is likely to cost, by a sample of its runs. The present timers and one
+/// rival get all seeds of the scenario, and the others their first.
+fn likely_cost(
+    plan: &Plan,
+    system: System,
+    stalls: Stalls<'_>,
+    runs_scenario: bool,
+    seeds: &Range<u64>,
+) -> u64 {
+    let variants = with_other_timers(plan, system, stalls);
+    let per_seed = variants.iter().map(|variant| Choice::cost_per_seed(variant, seeds.start));
+    let trials = per_seed.fold(0, u64::saturating_add).saturating_mul(seeds.end - seeds.start);
+    if !runs_scenario {
+        return trials;
+    }
+
+    let runs = variants.len() as u64 * FIRST_SEEDS + 2 * (MOST_SCENARIO_SEEDS - FIRST_SEEDS);
+    trials.saturating_add(cost_of_scenario(plan).saturating_mul(runs))
 }
 
 /// The first of these seeds, for runs of the whole scenario.
@@ -269,7 +304,8 @@ mod tests {
         );
         let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
         let search = |scope, threads: Threads<'_>| {
-            let conditions = Conditions { stalls: Stalls::Assumed(1.0), is_calm: false };
+            let conditions =
+                Conditions { stalls: Stalls::Assumed(1.0), is_calm: false, needs_all_seeds: true };
             Deployment::search(&plan, system, conditions, scope, &(0..100), &threads, |_| {}).expect("advice")
         };
         let quick = search(Scope::Whole, Threads::new(&plan, 1, false));

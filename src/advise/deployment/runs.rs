@@ -15,7 +15,7 @@ use squall_core::statistics::FEWEST_PAIRS;
 use std::ops::Range;
 
 /// Number of seeds that every choice gets. They are the fewest that give a confidence interval.
-const FIRST_SEEDS: u64 = FEWEST_PAIRS as u64;
+pub(super) const FIRST_SEEDS: u64 = FEWEST_PAIRS as u64;
 
 /// Timers that keep the leader in this share of the first runs may turn out to keep it nearly always.
 const MAY_KEEP_LEADER: f64 = 0.6;

@@ -8,6 +8,7 @@ use super::choice::{Choice, MOST_OPERATIONS};
 use super::fragility::STALL_TRIALS_PER_SEED;
 use super::rollout_text::OWN_IMAGE;
 use super::{deployable, stalls};
+use crate::advise::cost::HURRIED;
 use crate::advise::timers::text::{rate, timeout};
 use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::times::short_ns;
@@ -101,6 +102,14 @@ impl Deployment {
         }
         for caveat in self.caveats() {
             page.paragraph(&caveat, ODD);
+        }
+        self.add_hurry(page);
+    }
+
+    /// Says so if the budget has left seeds out.
+    pub(super) fn add_hurry(&self, page: &mut Page<'_>) {
+        if self.is_hurried {
+            page.paragraph(HURRIED, FAINT);
         }
     }
 

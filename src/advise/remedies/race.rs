@@ -6,6 +6,7 @@
 //!
 //! If the events don't last for all remedies, the most promising get them, and the others are left out.
 
+use super::measures::Kind;
 use super::trials::{Goal, Trials};
 use crate::advise::{Remedy, rounds};
 use squall_core::collections::SharedSort;
@@ -35,6 +36,9 @@ pub(crate) trait Track {
 
     /// The cost of a run without a remedy.
     fn usual_cost(&self) -> u64;
+
+    /// Number of seeds, from the first on, whose runs without a remedy are made and paid for already.
+    fn seeds_ahead(&self) -> u64;
 }
 
 /// The runs with some seeds.
@@ -72,7 +76,7 @@ pub(crate) enum State {
 }
 
 impl Race {
-    /// A race without any runs. If events are short, the first of these remedies get the first runs.
+    /// A race without any runs. If events are short, repairs get the first runs, and then the first remedies.
     pub(crate) fn new(goal: Goal, remedies: Vec<Remedy>, hurries: bool) -> Self {
         let mut race = Self { goal, hurries, present: Trials::default(), entrants: Vec::new() };
         for remedy in remedies {
@@ -137,7 +141,11 @@ impl Race {
             let Entrant { remedy, trials, .. } = &self.entrants[place];
             let passes = self.goal.must_pass.then(|| trials.passes());
             let price = (self.goal.must_pass && trials.always_pass()).then(|| remedy.price.order());
-            (Reverse(passes), price, trials.change_from(&self.present, self.goal.loss()).difference() as i64)
+            let change = trials.change_from(&self.present, self.goal.loss()).difference() as i64;
+
+            // Before any run, the likeliest help is to end a fault that is blamed.
+            let is_repair = matches!(remedy.kind, Kind::Repair(_));
+            (Reverse(passes), price, change, Reverse(is_repair))
         });
 
         let ranked = places.clone();
@@ -157,9 +165,10 @@ impl Race {
         let this_round = round.end - round.start;
         let to_verdict = round.end.max(self.goal.fewest_seeds()) - round.start;
 
-        // Before the first runs nothing speaks for any remedy, so a wide field matters more than finalists.
+        // Before the first runs little speaks for any remedy, so a wide field matters more than finalists.
         let finalists = if round.start == 0 { 1 } else { FINALISTS };
-        let mut left = track.events_left().saturating_sub(track.usual_cost().saturating_mul(to_verdict));
+        let without_remedy = to_verdict.saturating_sub(track.seeds_ahead().saturating_sub(round.start));
+        let mut left = track.events_left().saturating_sub(track.usual_cost().saturating_mul(without_remedy));
         let mut field = Vec::new();
         for place in self.by_promise() {
             let Entrant { trials, state, .. } = &self.entrants[place];
@@ -266,6 +275,10 @@ mod tests {
 
         fn usual_cost(&self) -> u64 {
             1
+        }
+
+        fn seeds_ahead(&self) -> u64 {
+            0
         }
     }
 

@@ -106,6 +106,9 @@ pub struct Advice {
     /// Whether the budget has left most seeds out of the recommendation.
     #[serde(skip)]
     pub(super) is_hurried: bool,
+    /// Whether it has left them out of the table of timers.
+    #[serde(skip)]
+    pub(super) is_table_hurried: bool,
 }
 
 /// Runs of the whole scenario.
@@ -153,6 +156,7 @@ impl Advice {
             stalls_per_day: 0.0,
             failures: None,
             is_hurried: false,
+            is_table_hurried: false,
         };
         advice.mark_advised(better(plan, tried, &[]));
         advice

@@ -4,6 +4,7 @@
 //! the best timers second. **Its choice then has to prove itself with other seeds**, because the best of many
 //! candidates looks better than it is on the seeds that chose it.
 
+use crate::advise::cost::hurried;
 use crate::advise::deployment::stalls::stands_stalls;
 use crate::advise::runs::Failures;
 use crate::advise::{FEW_SEEDS, Means, Measure, Runs, Setting, other_options, other_timers, rounds};
@@ -110,11 +111,6 @@ impl Recommendation {
         let Contest { tried, against_expectations, .. } = contest;
         Some((Self { runs, before: before.means(), change, tried, against_expectations }, failures))
     }
-}
-
-/// The first of these seeds, for a scenario that costs too much for all.
-pub(super) fn hurried(seeds: &Range<u64>) -> Range<u64> {
-    seeds.start..seeds.end.min(seeds.start.saturating_add(SEARCH_SEEDS))
 }
 
 /// Runs each of some plans, from a first seed on and with a number of seeds. Returns the results in the order

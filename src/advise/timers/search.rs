@@ -6,22 +6,23 @@
 //! present setting, it is ruled out, and the next best takes its place.
 //!
 //! **The search is only as wide as its answer.** A recommendation needs only the candidates that stand the
-//! stalls of real machines, and few seeds if the scenario is costly. The other candidates and seeds follow if
-//! the table of timers is wanted, so that table never changes the recommendation.
+//! stalls of real machines, and few seeds if the scenario is costly. The other candidates follow if the
+//! table of timers is wanted, so that table never changes the recommendation. It gets few seeds too if its
+//! trials are costly.
 //!
 //! Candidates are named by their index in the search's lists.
 
 use super::calm_trials::{crash, horizon, quiet};
 use super::grid::grid;
-use super::recommendation::hurried;
+use crate::advise::cost::{BUDGET, cost_of_scenario, cost_of_trial, hurried};
 use crate::advise::deployment::stalls::stands_stalls;
 use crate::advise::laboratory::run_trial;
 use crate::advise::paired_runs::{paired_run, paired_runs};
 use crate::advise::runs::Failures;
 use crate::advise::validity::{mistake, new_warning};
 use crate::advise::{
-    Advice, BUDGET, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better,
-    cost, other_options, other_timers, promising, rounds, thesis_rule,
+    Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better,
+    other_options, other_timers, promising, rounds, thesis_rule,
 };
 use crate::files::go_on_unless;
 use squall_core::plan::{Cell, Plan};
@@ -83,7 +84,9 @@ pub(crate) struct Search<'a> {
     request: Request,
     /// Whether all seeds would exceed the budget, so that the recommendation gets only the first.
     hurries: bool,
-    /// Whether the search has gone on to the table, for which all candidates and all seeds count.
+    /// The same for the table.
+    table_hurries: bool,
+    /// Whether the search has gone on to the table, for which all candidates count.
     is_wide: bool,
     candidates: Vec<Candidate>,
     /// The results of each candidate, at the same index.
@@ -135,7 +138,7 @@ struct Rehearsed {
 }
 
 impl<'a> Search<'a> {
-    /// Prepares the candidates for a plan. It makes at most one run, to see what the scenario costs.
+    /// Prepares the candidates for a plan. It makes at most two runs, to see what the search costs.
     pub(crate) fn new(plan: &'a Plan, request: Request) -> Self {
         assert!(request.seeds.end - request.seeds.start >= FIRST, "every candidate needs its first seeds");
         let settings = grid(plan);
@@ -160,12 +163,15 @@ impl<'a> Search<'a> {
         }
 
         let is_wide = request.is_calm;
-        let is_costly = || cost(plan, &paired_run(plan, plan).1) > BUDGET / RUNS_WITH_ALL_SEEDS;
-        let hurries = !is_wide && !request.needs_all_seeds && is_costly();
+        let may_hurry = !request.needs_all_seeds;
+        let hurries = may_hurry && !is_wide && cost_of_scenario(plan) > BUDGET / RUNS_WITH_ALL_SEEDS;
+        let table_hurries = hurries
+            || may_hurry && request.needs_table && cost_of_table(&candidates, &request.seeds) > BUDGET;
         Self {
             plan,
             request,
             hurries,
+            table_hurries,
             is_wide,
             candidates,
             tried,
@@ -182,9 +188,9 @@ impl<'a> Search<'a> {
         time_trial: impl Fn(&Cell, u64) -> anyhow::Result<u64>,
     ) -> anyhow::Result<Estimate> {
         // All candidates get their first trials, and the promising ones all the others.
-        let Request { seeds, needs_table, .. } = &self.request;
+        let seeds = self.seeds_if(self.table_hurries);
         let (candidates, seed_count) = match self.field().len() as u64 {
-            _ if *needs_table => (self.candidates.len() as u64, seeds.end - seeds.start),
+            _ if self.request.needs_table => (self.candidates.len() as u64, seeds.end - seeds.start),
             1 => (1, 0),
             field => (field, self.seed_count()),
         };
@@ -246,6 +252,7 @@ impl<'a> Search<'a> {
         self.tried.retain(|tried| tried.trials() > 0);
         let mut advice = Advice::new(self.plan, self.request.seeds.start, &self.tried, self.left_out.clone());
         advice.mark_advised(advised);
+        advice.is_table_hurried = self.table_hurries;
         if let Some(present) = &self.as_it_stands {
             advice = advice.rehearsed(&present.rehearsal, advised, self.ruled_out.clone());
         }
@@ -260,7 +267,11 @@ impl<'a> Search<'a> {
 
     /// The seeds for this part of the search.
     fn seeds(&self) -> Range<u64> {
-        if self.hurries && !self.is_wide { hurried(&self.request.seeds) } else { self.request.seeds.clone() }
+        self.seeds_if(if self.is_wide { self.table_hurries } else { self.hurries })
+    }
+
+    fn seeds_if(&self, hurries: bool) -> Range<u64> {
+        if hurries { hurried(&self.request.seeds) } else { self.request.seeds.clone() }
     }
 
     fn seed_count(&self) -> u64 {
@@ -480,6 +491,15 @@ impl<'a> Search<'a> {
         };
         Recommendation::with_stalls(self.plan, calm, *stalls_per_day, seeds, self.hurries, run)
     }
+}
+
+/// The likely cost of the table with all these seeds. Nearly all of it is in the quiet trials, and the
+/// candidate in the middle stands for all.
+fn cost_of_table(candidates: &[Candidate], seeds: &Range<u64>) -> u64 {
+    let Some(middle) = candidates.get(candidates.len() / 2) else { return 0 };
+    let count = candidates.len() as u64;
+    let later_trials = count.div_ceil(CANDIDATES_PER_PROMISING_ONE).saturating_mul(seeds.end - seeds.start);
+    cost_of_trial(&middle.quiet, seeds.start).saturating_mul(later_trials.saturating_add(count * FIRST_QUIET))
 }
 
 impl Candidate {

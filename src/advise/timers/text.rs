@@ -8,6 +8,7 @@
 use super::advice::{Advice, AsItStands, OfSetting, Versus};
 use super::picture::picture;
 use crate::advise::Setting;
+use crate::advise::cost::HURRIED;
 use crate::advise::deployment::stalls;
 use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, WIDE, blocks};
 use crate::render::times::{short_mean, short_ns};
@@ -39,8 +40,6 @@ const LEGEND: [&str; 2] = [
      scenario's own. advised: significantly better, also in the whole scenario. ruled out: better after a \
      crash, but worse in the whole scenario. rule: follows the thesis. never: trials without a new leader.",
 ];
-
-const HURRIED: &str = "More runs would take long; `--seeds 0..100` makes them, and can show rarer failures.";
 
 const NO_STALLS: &str = "This is for machines that never pause and never wait long for a disk. Real ones do: \
                          deploy only what `squall advise` says by default.";
@@ -103,6 +102,9 @@ impl Advice {
         }
 
         page.paragraph(&self.about_trials(), Style::new());
+        if self.is_table_hurried && !self.is_hurried {
+            page.paragraph(HURRIED, FAINT);
+        }
         self.add_front(page);
         if shows_all {
             page.heading("All settings", "");
