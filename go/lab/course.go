@@ -2,10 +2,12 @@ package lab
 
 // This file is the harness while Squall plays one of the course's tests. crates/guests/src/lab/course has
 // the tester, which gives each server orders and judges only what the course would see. So the harness
-// judges nothing here. It calls the solution, passes on what comes on applyCh, and behaves like labrpc.
+// neither reads the solution's memory here, nor describes its calls, which leaves the time for more runs. It
+// calls the solution, passes on what comes on applyCh, and behaves like labrpc.
 
 import (
 	"encoding/binary"
+	"reflect"
 	"slices"
 	"time"
 
@@ -31,6 +33,15 @@ const (
 	// It also holds most replies back.
 	reordering
 )
+
+// Makes the solution's Raft, and the service that reads its applyCh.
+//
+// Its goroutines get no preemptions. Computing takes no time here, so even the shortest pause would let other
+// goroutines get through any amount of work, and open races that a real machine hardly reaches.
+func (n *node) startForTester() {
+	go n.serveTester()
+	n.make(n.me, n.servers, n.callLikeLabrpc)
+}
 
 // Carries out an order. Its answer is a remark, so the request itself is always refused.
 func (n *node) obey(order squall.Propose) {
@@ -98,6 +109,35 @@ func (n *node) serveTester() {
 			}
 		}
 	}
+}
+
+// Carries out a Call on the course's network. Returns whether a reply came.
+func (n *node) callLikeLabrpc(to int, method string, args, reply any) bool {
+	n.network.lastCall++
+	body := encode(make([]byte, 0, usualBodyBytes), reflect.ValueOf(args))
+	request := &letter{envelope: envelope{Call: n.network.lastCall, Method: method, Body: body}}
+	if !n.survivesLabrpc(false) {
+		return false
+	}
+	n.send(to, squall.Message{Kind: n.layoutOf(method).kind}, request, 0)
+
+	answer := n.await(request.Call, 0)
+	if answer == nil || !n.survivesLabrpc(true) {
+		return false
+	}
+	decode(answer.Body, reflect.ValueOf(reply))
+	return true
+}
+
+// Runs the solution's handler for a request, and sends its reply.
+func (n *node) handleLikeLabrpc(from int, request *letter) {
+	handler, args, reply := n.prepare(request.Method, request.Body)
+	stopNotices := n.noticeWhileHandling(from, request)
+	handler.Call([]reflect.Value{args, reply})
+	stopNotices()
+
+	answer := envelope{Call: request.Call, Body: encode(make([]byte, 0, usualBodyBytes), reply)}
+	n.send(from, squall.Message{Kind: n.layoutOf(request.Method).kind + 1}, &letter{envelope: answer}, 0)
 }
 
 // Lets a request or a reply take its chances on the course's network. Returns whether it arrives.

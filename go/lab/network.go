@@ -160,7 +160,11 @@ func (n *node) deliver(message squall.Receive) {
 	decode(encoded, reflect.ValueOf(&content.envelope))
 
 	if isRequest := content.Method != ""; isRequest {
-		if n.isUp() {
+		switch {
+		case !n.isUp():
+		case n.isCourse:
+			go n.handleLikeLabrpc(labNumber(message.From), content)
+		default:
 			go n.handle(labNumber(message.From), content)
 		}
 		return
@@ -203,9 +207,6 @@ func (n *node) call(to int, method string, args, reply any) bool {
 		request.LastIndex = len(n.memory.log)
 		request.LastTerm = n.memory.lastTerm()
 	}
-	if !n.survivesLabrpc(false) {
-		return false
-	}
 	n.send(to, squall.Message{Kind: layout.kind, Term: uint64(max(0, sent.term))}, request, 0)
 
 	lateness := time.Duration(request.Lateness) * time.Millisecond
@@ -223,7 +224,7 @@ func (n *node) call(to int, method string, args, reply any) bool {
 		handler: layout.handler,
 	}
 	network.recent[to].add(told, n.now)
-	if answer == nil || !n.survivesLabrpc(true) {
+	if answer == nil {
 		return false
 	}
 

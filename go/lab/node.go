@@ -103,7 +103,9 @@ func (shared *setup) boot(boot squall.Boot, out *squall.Effects) (squall.Node, e
 	n.story.isOver = shared.isCourse
 
 	out.Status.Term = boot.Term
-	out.Deadline = boot.Now + pollEvery
+	if !shared.isCourse {
+		out.Deadline = boot.Now + pollEvery
+	}
 
 	shuffleRuntime(n.chance)
 	go n.start(isRestart)
@@ -136,7 +138,7 @@ func shuffleRuntime(chance *rand.Rand) {
 // The odds of a preemption at each occasion, as one in this number; 0 for never. Each life draws one of them.
 var preemptionOdds = [...]int{0, 40, 8}
 
-// Makes the solution's Raft from what the server has saved, and then watches it. It never returns.
+// Makes the solution's Raft from what the server has saved, and then watches it for the rest of its life.
 func (n *node) start(isRestart bool) {
 	// Some solutions draw their timeouts from the clock, so servers must not start at the same instant.
 	time.Sleep(time.Duration(n.chance.IntN(int(2 * time.Millisecond))))
@@ -148,10 +150,10 @@ func (n *node) start(isRestart bool) {
 	n.memory.learn(n.storedSnapshot())
 	n.restoreService(n.storedSnapshot())
 	if n.isCourse {
-		go n.serveTester()
-	} else {
-		go n.serve()
+		n.startForTester()
+		return
 	}
+	go n.serve()
 
 	beforeMake := n.storage.saved
 	n.printStateBeforePanic()
@@ -170,12 +172,8 @@ func (n *node) start(isRestart bool) {
 	}
 	n.recover(isRestart, &beforeMake)
 
-	// The course's tests get no preemptions. Computing takes no time here, so even the shortest pause would
-	// let other goroutines get through any amount of work, and open races that a real machine hardly reaches.
-	if !n.isCourse {
-		if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
-			shim.Preempt = func(isBeforeLock bool) { n.preempt(odds, isBeforeLock) }
-		}
+	if odds := preemptionOdds[n.chance.IntN(len(preemptionOdds))]; odds > 0 {
+		shim.Preempt = func(isBeforeLock bool) { n.preempt(odds, isBeforeLock) }
 	}
 	n.pollState()
 }
@@ -295,6 +293,11 @@ func (n *node) inspect() {
 
 // Settled implements [squall.Settler]. It ends a step, and hands Squall what the server has done in it.
 func (n *node) Settled(out *squall.Effects) {
+	if n.isCourse {
+		n.story.publish(out)
+		return
+	}
+
 	n.inspect()
 	n.grace = noGrace
 	n.network.steps++
