@@ -8,7 +8,7 @@ use crate::machine_code::{MachineCode, cache};
 use crate::prepare::{Prepared, prepare};
 use squall::runner::Progress;
 use std::fs::File;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use wasmtime::{Result, Strategy};
@@ -40,6 +40,8 @@ pub(super) struct Compiled {
     optimised: Arc<OnceLock<MachineCode>>,
     /// How often its code was asked for.
     instances: Arc<AtomicUsize>,
+    /// The fuel that the steps of all its instances have used.
+    fuel_used: Arc<AtomicU64>,
     /// Whether an image can hold all that the module changes.
     pub(super) fits_an_image: bool,
     pub(super) is_go: bool,
@@ -118,9 +120,21 @@ impl Compiled {
             first: Arc::new(first),
             optimised: Arc::default(),
             instances: Arc::default(),
+            fuel_used: Arc::default(),
             fits_an_image,
             is_go,
         }
+    }
+
+    /// The fuel that the steps of all its instances have used: a measure of time that is the same on every
+    /// machine.
+    pub(super) fn fuel_used(&self) -> u64 {
+        self.fuel_used.load(Relaxed)
+    }
+
+    /// Adds the fuel of a step to that.
+    pub(super) fn count_fuel(&self, fuel: u64) {
+        self.fuel_used.fetch_add(fuel, Relaxed);
     }
 
     /// The fastest code that there is, for a new instance.

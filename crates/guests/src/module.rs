@@ -39,7 +39,7 @@ pub(super) struct Loaded {
     /// Where standard output goes, if it is captured.
     pub(super) output: Mutex<Option<Capture>>,
     pub(super) endless: EndlessSteps,
-    compiled: Compiled,
+    pub(super) compiled: Compiled,
     start: Start,
     /// `None` if an image can't hold all that the module changes. Then each instance is initialised anew.
     image: Option<Image>,

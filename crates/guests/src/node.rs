@@ -2,6 +2,7 @@
 //! it with a message. An impossible effect ends the run, as for any adapter.
 
 use crate::file_system::FileSystem;
+use crate::fuel;
 use crate::input;
 use crate::module::{Loaded, Parts, at};
 use crate::output::{Storage, Wrong, output};
@@ -167,9 +168,15 @@ impl Node {
         }
         let Parts { store, memory, .. } = parts;
         memory.write(&mut *store, self.room.0, &self.input)?;
-        let place = self.step.call(&mut *store, length as u32)?;
-        self.budget.set_fuel(store.get_fuel()?);
-        Ok(place)
+        let place = self.step.call(&mut *store, length as u32);
+
+        // A step that ends in a trap has taken its time too.
+        let fuel_left = store.get_fuel()?;
+        self.loaded.compiled.count_fuel(fuel::STEP + self.budget.fuel().saturating_sub(fuel_left));
+        if place.is_ok() {
+            self.budget.set_fuel(fuel_left);
+        }
+        place
     }
 
     /// The process ends with this message.

@@ -1,6 +1,6 @@
 //! The end of a test: warnings, missed demands, the last lines that say it all, and the same as JSON.
 
-use super::course::Prospect;
+use super::course::{Bug, Prospect};
 use super::event::{Event, Kind, function_of, parts_of};
 use super::hunt::{FEWEST_REACHING, FEWEST_RUNS, Hunted, Recurring, goal};
 use super::limits::Missed;
@@ -92,7 +92,9 @@ pub(super) struct Problem {
     pub(super) suspect: Option<String>,
     /// The lines of source that show what it did.
     pub(super) source: Vec<String>,
-    /// What the course's tests make of it, if they were played.
+    /// Its bug, if the course's tests are to be played for it.
+    pub(super) bug: Option<Bug>,
+    /// What those tests make of it, once they are played.
     pub(super) prospect: Option<Prospect>,
     /// Its report.
     pub(super) report: Text,
@@ -119,6 +121,7 @@ impl Problem {
             title: String::new(),
             suspect: None,
             source: Vec::new(),
+            bug: None,
             prospect: None,
             report,
             attachments: Vec::new(),

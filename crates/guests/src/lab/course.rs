@@ -2,155 +2,149 @@
 //!
 //! The run that has found a failure says little on this: it has other faults than the course, and Squall
 //! judges steps that the course never looks at. So the `scripts` bring about what the course's do, and the
-//! `tester` fails them only for what the course's tester can see.
+//! `tester` fails them only for what the course's tester can see. The `prospect` sums their runs up.
 
+mod prospect;
 mod scripts;
 mod tester;
 
 use super::Lab;
 use super::drills::reliable;
+use super::parts::{PARTS, share_of_time};
 use super::run::{Failure, Run};
 use super::storms::Storms;
 use super::survey::Harness;
-use super::text::{TITLE, Text};
+use prospect::RUNS;
 use scripts::{TESTS, Test};
 use squall::cli::lab::{Part, Trouble};
 use squall::plan::{Action, Plan};
 use squall::report::RunVerdict;
-use squall::report::format::counted;
-use squall::runner;
+use squall::runner::{self, Progress};
 use std::collections::BTreeMap;
 use tester::{Ending, Symptom};
 
-/// The nearest test is played this often, unless the work runs out.
-const MOST_RUNS: u64 = 10;
+pub(super) use prospect::Prospect;
 
-/// With fewer runs of the nearest test, it means little that none has failed.
-const FEWEST_RUNS: u64 = 2;
+/// The fuel for all runs after a failure in the last part: about ten seconds. With a limit on real time the
+/// same solution would get another answer on a busy machine.
+const LEAST_FUEL: u64 = 120_000_000_000;
 
-/// The work for all runs, as the tester counts it: about 20 seconds. With a limit on real time the same
-/// solution would get another answer on a busy machine.
-const WORK: u64 = 1_500_000;
+/// An earlier failure leaves the time of the later parts unused, and the runs get that too. This is the fuel
+/// for the whole minute of a test, at the pace of code that is not optimised yet.
+const FUEL_OF_TEST: u64 = 300_000_000_000;
 
-/// What the course's tests make of a solution with a bug.
-pub(super) struct Prospect {
-    /// The first test that has failed, or else the one that comes nearest to the bug.
-    pub(super) test: &'static str,
-    /// How often that test was played, and how often it failed.
-    pub(super) runs: u64,
-    pub(super) failed: u64,
-    /// How it failed first, and whether the reported failure would show in that way.
-    symptom: Option<(Symptom, bool)>,
-    /// The number of other tests that were played once, and passed.
-    others: u64,
+/// With less fuel than this left, the other tests get their turn before the nearest one goes on.
+const FUEL_FOR_OTHERS: u64 = LEAST_FUEL / 4;
+
+/// What a failing run tells of its bug.
+pub(super) struct Bug {
+    part: Part,
+    needs_crash: bool,
+    failure: Failure,
 }
 
-impl Prospect {
-    /// Writes its section of a report.
-    pub(super) fn write(&self, text: &mut Text) {
-        text.heading(TITLE, "Would the course's tests see it?");
-        text.indented(&self.answer());
-    }
-
-    fn answer(&self) -> String {
-        let Self { test, failed, .. } = self;
-        let runs = counted(self.runs, "run");
-
-        if let Some((symptom, fits)) = self.symptom {
-            let word = if self.failed * 2 >= self.runs { "Yes" } else { "Sometimes" };
-            let caveat = if fits { "" } else { " That may come from another bug." };
-            return format!(
-                "{word}: in Squall's imitation, `{test}` fails in {failed} of {runs}, since {}.{caveat}",
-                symptom.describe()
-            );
-        }
-        if self.runs < FEWEST_RUNS {
-            return format!(
-                "Squall can't tell, since your code takes long to simulate. The nearest test is `{test}`."
-            );
-        }
-        format!(
-            "Hardly: this is a real bug, but in Squall's imitation the nearest test, `{test}`, passes \
-             {runs}, as does one run of {}. It may still fail now and then.",
-            counted(self.others, "other test")
-        )
+impl Bug {
+    /// The bug behind a shrunk run of this part. `None` for a departure that has done no harm, which is
+    /// nothing that the course could see.
+    pub(super) fn behind(part: Part, run: &Run) -> Option<Self> {
+        let failure = run.failure.clone().filter(|failure| !matches!(failure, Failure::Departed(_)))?;
+        let needs_crash = run.script.actions().any(|action| matches!(action, Action::Crash(_)));
+        Some(Self { part, needs_crash, failure })
     }
 }
 
-/// Plays tests until its work is used up.
+/// Plays tests until its fuel is used up.
 struct Player<'a> {
     lab: &'a Lab<'a>,
+    bug: &'a Bug,
     /// A plan without faults for each part whose tests have been played.
     plans: BTreeMap<Part, Plan>,
-    work_left: u64,
+    /// The tests end once the solution has used this much fuel, with that of the hunts.
+    fuel_limit: u64,
+    progress: Progress,
 }
 
 impl Player<'_> {
-    /// Plays a test with a seed.
-    fn play(&mut self, test: &Test, seed: u64) -> Result<Ending, Trouble> {
-        if self.work_left == 0 || runner::was_interrupted() {
-            return Ok(Ending::Unfinished);
+    fn fuel_left(&self) -> u64 {
+        self.fuel_limit.saturating_sub(self.lab.survey.fuel_used())
+    }
+
+    fn has_to_stop(&self) -> bool {
+        self.fuel_left() == 0 || runner::was_interrupted()
+    }
+
+    /// Plays a test with its next seed, and counts the run in its prospect unless it has to stop.
+    fn play(&mut self, test: &Test, prospect: &mut Prospect) -> Result<(), Trouble> {
+        if self.has_to_stop() {
+            return Ok(());
         }
         if !self.plans.contains_key(&test.part) {
             let software = self.lab.survey.software(test.part, Harness::COURSE)?;
             self.plans.insert(test.part, reliable(Storms::new(test.part, software).plan(0)));
         }
-        Ok(tester::play(test, &self.plans[&test.part], seed, self.lab.solution.year, &mut self.work_left))
+
+        let (plan, year) = (&self.plans[&test.part], self.lab.solution.year);
+        match tester::play(test, plan, prospect.runs, year, &|| self.has_to_stop()) {
+            Ending::Unfinished => return Ok(()),
+            Ending::Passed => {}
+            Ending::Failed(symptom) => {
+                prospect.failed += 1;
+                prospect.symptom.get_or_insert((symptom, may_show_as(&self.bug.failure, symptom)));
+            }
+        }
+        prospect.runs += 1;
+        self.progress.step();
+        Ok(())
     }
 
-    /// Plays the test of a prospect with further seeds, until it has this many runs.
-    fn repeat(
-        &mut self,
-        test: &Test,
-        prospect: &mut Prospect,
-        runs: u64,
-        failure: &Failure,
-    ) -> Result<(), Trouble> {
-        while prospect.runs < runs {
-            match self.play(test, prospect.runs)? {
-                Ending::Unfinished => break,
-                Ending::Passed => {}
-                Ending::Failed(symptom) => {
-                    prospect.failed += 1;
-                    prospect.symptom.get_or_insert((symptom, may_show_as(failure, symptom)));
-                }
+    /// Plays a test until it has all its runs. It begins none once only `reserve` is left of the fuel.
+    fn repeat(&mut self, test: &Test, prospect: &mut Prospect, reserve: u64) -> Result<(), Trouble> {
+        for _ in prospect.runs..RUNS {
+            if self.fuel_left() > reserve {
+                self.play(test, prospect)?;
             }
-            prospect.runs += 1;
         }
         Ok(())
     }
 }
 
 impl Lab<'_> {
-    /// Plays the tests that may reach the failure of a shrunk run in this part.
-    pub(super) fn prospect(&self, part: Part, run: &Run, failure: &Failure) -> Result<Prospect, Trouble> {
-        let has_crash = run.script.actions().any(|action| matches!(action, Action::Crash(_)));
+    /// Plays the tests that may reach a bug.
+    pub(super) fn prospect(&self, bug: &Bug) -> Result<Prospect, Trouble> {
         let is_taken = |test: &Test| self.obstacle(test.part).is_none() && test.since <= self.solution.year.0;
-        let (nearest, others) = candidates(part, has_crash, is_taken);
+        let (nearest, others) = candidates(bug.part, bug.needs_crash, is_taken);
 
-        let mut player = Player { lab: self, plans: BTreeMap::new(), work_left: WORK };
-        let untried =
-            |test: &Test| Prospect { test: test.name, runs: 0, failed: 0, symptom: None, others: 0 };
-        let mut prospect = untried(nearest);
-        player.repeat(nearest, &mut prospect, FEWEST_RUNS, failure)?;
+        let progress = Progress::of_runs(RUNS + others.len() as u64);
+        let written = PARTS.into_iter().filter(|part| self.obstacle(*part).is_none());
+        let fuel_limit = self.survey.fuel_used() + fuel_after_failure(bug.part, written);
+        let mut player = Player { lab: self, bug, plans: BTreeMap::new(), fuel_limit, progress };
+        let mut prospect = Prospect::untried(nearest.name);
+        player.repeat(nearest, &mut prospect, FUEL_FOR_OTHERS)?;
 
-        // The nearest test is only a guess. Another that fails at once is nearer.
+        // The nearest test is only a guess. If it passes, another that fails at once is nearer.
         for test in others {
             if prospect.failed > 0 {
                 break;
             }
-            let mut other = untried(test);
-            player.repeat(test, &mut other, 1, failure)?;
+            let mut other = Prospect::untried(test.name);
+            player.play(test, &mut other)?;
             if other.failed > 0 {
-                player.repeat(test, &mut other, MOST_RUNS, failure)?;
+                player.repeat(test, &mut other, 0)?;
                 return Ok(other);
             }
             prospect.others += other.runs;
         }
 
-        player.repeat(nearest, &mut prospect, MOST_RUNS, failure)?;
+        player.repeat(nearest, &mut prospect, 0)?;
         Ok(prospect)
     }
+}
+
+/// The fuel for all runs after a failure in one of the written parts.
+fn fuel_after_failure(failing: Part, written: impl Iterator<Item = Part> + Clone) -> u64 {
+    let all_shares: u32 = written.clone().map(share_of_time).sum();
+    let unused_shares: u32 = written.filter(|part| *part > failing).map(share_of_time).sum();
+    LEAST_FUEL + FUEL_OF_TEST * u64::from(unused_shares) / u64::from(all_shares)
 }
 
 /// The test that is likeliest to reach a bug of this part, and the others that may: those of the same part.
@@ -193,6 +187,15 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_tests_get_the_time_of_the_parts_that_are_not_tried() {
+        let extra =
+            |failing, written| fuel_after_failure(failing, PARTS.into_iter().take(written)) - LEAST_FUEL;
+        assert_eq!(extra(Part::Snapshots, 4), 0);
+        assert_eq!(extra(Part::Log, 2), 0);
+        assert_eq!(extra(Part::Log, 3), FUEL_OF_TEST / 2);
+    }
+
+    #[test]
     fn the_nearest_test_is_one_that_the_solution_has_to_pass() {
         let nearest = |part, written, year| {
             candidates(part, false, |test| test.part <= written && test.since <= year).0.name
@@ -201,11 +204,5 @@ mod tests {
         assert_eq!(nearest(Part::Log, Part::Log, 2023), "Backup");
         assert_eq!(nearest(Part::Log, Part::Persistence, 2023), "Figure8Unreliable");
         assert_eq!(nearest(Part::Snapshots, Part::Snapshots, 2021), "SnapshotInstallUnreliable");
-    }
-
-    #[test]
-    fn too_few_runs_promise_nothing() {
-        let passed = |runs| Prospect { test: "Backup", runs, failed: 0, symptom: None, others: 2 }.answer();
-        assert!(passed(1).starts_with("Squall can't tell") && passed(2).starts_with("Hardly"));
     }
 }

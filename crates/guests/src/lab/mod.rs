@@ -15,8 +15,8 @@
 //!    imitates a test of the course (`drills`), or a *storm* of random faults (`storms`). Each `run` is held
 //!    to the rules of Raft and to deadlines (`progress`), and a drill also to the course's `limits`.
 //! 4. **Report.** The first failing run is made small and repeated in detail (`problems`). `finding`
-//!    explains it, with `stuck` and `prints`, `course` says whether the course's tests would see it, and
-//!    the `conclusion` sums up.
+//!    explains it, with `stuck` and `prints`, and the `conclusion` sums up. Once that is printed, `course`
+//!    finds out whether the course's tests would see it.
 //!
 //! Three things can be wrong with a solution:
 //!
@@ -104,8 +104,8 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
 
     runner::report_when_interrupted();
     lab.introduce()?;
-    let conclusion = lab.test_parts(start)?;
-    lab.print_conclusion(&conclusion)?;
+    let mut conclusion = lab.test_parts(start)?;
+    lab.report(&mut conclusion)?;
     Ok(conclusion.verdict())
 }
 
@@ -227,15 +227,25 @@ impl Lab<'_> {
         })
     }
 
-    /// Prints the end of the report, as text or as JSON.
-    fn print_conclusion(&self, conclusion: &Conclusion) -> Result<(), Trouble> {
-        if self.arguments.json {
-            return self.terminal.print_json(&conclusion.json());
-        }
-
+    /// Prints the end of the report, as text or as JSON, with the answer about the course.
+    fn report(&self, conclusion: &mut Conclusion) -> Result<(), Trouble> {
+        // The course's tests take a while, in which the user can already read of the failure.
         let mut text = self.text();
         conclusion.write(&mut text);
-        self.terminal.print(&text.lines)
+        self.print_unless_json(&text)?;
+
+        if let Some((problem, _)) = &mut conclusion.failure {
+            self.ask_course(problem)?;
+        }
+        if self.arguments.json {
+            self.terminal.print_json(&conclusion.json())?;
+        }
+        Ok(())
+    }
+
+    /// Prints a piece of the report, unless the JSON document has it.
+    fn print_unless_json(&self, text: &Text) -> Result<(), Trouble> {
+        if self.arguments.json { Ok(()) } else { self.terminal.print(&text.lines) }
     }
 
     /// An empty text as wide as the terminal.

@@ -2,6 +2,7 @@
 
 use super::Lab;
 use super::conclusion::{Attachment, Problem};
+use super::course::Bug;
 use super::event::Event;
 use super::finding::Finding;
 use super::hunt::{self, FailingSeed, Seen};
@@ -9,7 +10,7 @@ use super::parts::name_of;
 use super::prints;
 use super::run::{self, Failure, Judging, Run};
 use super::survey::Harness;
-use super::text::{seconds, server};
+use super::text::{TITLE, seconds, server};
 use squall::cli::lab::{Part, Trouble};
 use squall::plan::Plan;
 use squall::report::{RunVerdict, shell_word};
@@ -39,11 +40,8 @@ impl Lab<'_> {
         problem.suspect = finding.suspect();
         problem.source = problem.suspect.as_deref().map_or(Vec::new(), |suspect| finding.lines_of(suspect));
 
-        // A departure that has done no harm is nothing that the course could see.
-        if !self.arguments.no_shrink && !matches!(failure, Failure::Departed(_)) {
-            let prospect = self.prospect(*part, &run, failure)?;
-            prospect.write(&mut problem.report);
-            problem.prospect = Some(prospect);
+        if !self.arguments.no_shrink {
+            problem.bug = Bug::behind(*part, &run);
         }
 
         let stem = format!("{}-{seed}", problem.part);
@@ -51,6 +49,25 @@ impl Lab<'_> {
         self.attach(&mut problem, "page", &format!("{stem}.html"), &page)?;
         self.attach(&mut problem, "prints", &format!("{stem}.txt"), &prints::all_prints(&run))?;
         Ok((problem, failure.verdict()))
+    }
+
+    /// Plays the course's tests for a problem that calls for them, and adds the answer to its report.
+    pub(super) fn ask_course(&self, problem: &mut Problem) -> Result<(), Trouble> {
+        let Some(bug) = &problem.bug else { return Ok(()) };
+
+        // The question tells the user what the wait is for.
+        let mut question = self.text();
+        question.heading(TITLE, "Would the course's tests see it?");
+        self.print_unless_json(&question)?;
+
+        let prospect = self.prospect(bug)?;
+        let mut answer = self.text();
+        answer.indented(&prospect.answer());
+        self.print_unless_json(&answer)?;
+
+        problem.report.lines += &(question.lines + &answer.lines);
+        problem.prospect = Some(prospect);
+        Ok(())
     }
 
     /// The missed demands of the course, each with a page that ends where it was missed.

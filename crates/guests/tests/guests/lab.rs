@@ -409,10 +409,12 @@ fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
     assert_says(&found, 1, &words);
     let (report, repeat) =
         found.1.rsplit_once("repeat: squall-guests lab skeleton/raft ").expect("a command");
+    let (repeat, answer) = repeat.split_once(" Would the course's").expect("an answer");
     let repeat = repeat.split(" Also seen").next().expect("a command");
     let failure = |text: &str| text[text.find("Failure at").expect("a failure")..].to_owned();
     let again = skeleton("", &format!("{repeat} --jobs 1"));
     assert!(failure(&again.1).starts_with(&failure(report)), "{}", again.1);
+    assert!(again.1.ends_with(answer), "{}", again.1);
     let page = report.rsplit("page: ").next().and_then(|it| it.split(" prints:").next()).expect("a page");
     assert!(std::fs::read_to_string(page).expect("a page").starts_with("<!DOCTYPE html>"));
 
@@ -497,6 +499,42 @@ fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
     // The course crashes no server between two saves. So this also shows that a sound Raft passes.
     let unseen = etcd("two saves", "--part snapshots --seeds 0..200");
     assert_says(&unseen, 1, &["see it? Hardly: this is a real bug", "`SnapshotInstallUnCrash`, passes"]);
+}
+
+#[test]
+#[cfg(unix)]
+fn the_failure_is_printed_before_the_tests_of_the_course_are_played() {
+    if !has_go() {
+        return;
+    }
+    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    command.current_dir(data()).args(["lab", "etcd", "--part", "d", "--seeds", "0..200", "--out", OUT]);
+    command.env("MISTAKE", "two saves").stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut lab = command.spawn().expect("it starts");
+    let mut lines = BufReader::new(lab.stdout.take().expect("a pipe")).lines().map_while(Result::ok);
+
+    // The tests take seconds. If the report waited for them, this interrupt would come too late to stop them.
+    assert!(lines.any(|line| line.starts_with("repeat: ")), "no failure");
+    Command::new("kill").args(["-INT", &lab.id().to_string()]).status().expect("it runs");
+
+    let rest = lines.collect::<Vec<_>>().join(" ");
+    assert!(rest.contains("see it?   Squall can't tell"), "{rest}");
+    let output = lab.wait_with_output().expect("it ends");
+    assert_eq!((output.status.code(), &*String::from_utf8_lossy(&output.stderr)), (Some(1), ""));
+}
+
+#[test]
+fn json_has_the_answer_about_the_course() {
+    if !has_go() {
+        return;
+    }
+    let (_, text) = etcd("lock held", "--part snapshots --seed 0 --json");
+    let mut documents = serde_json::Deserializer::from_str(&text).into_iter::<serde_json::Value>();
+    let failure = &documents.next().expect("a document").expect("JSON")["failure"];
+
+    let course = serde_json::json!({ "test": "SnapshotInstallUnreliable", "runs": 10, "failed": 10 });
+    assert_eq!(failure["course"], course);
+    assert!(failure["report"].as_str().is_some_and(|report| report.contains("see it?\n Yes: ")), "{failure}");
 }
 
 #[test]

@@ -12,7 +12,7 @@ use squall::adapters;
 use squall::cli::lab::Part;
 use squall::ids::NodeId;
 use squall::plan::Plan;
-use squall::replica::{Software, Topic};
+use squall::replica::Topic;
 use squall::rng::{Expansion, below};
 use squall::time::{Duration, Time};
 use squall::trace::{Body, Note, Observer, Record};
@@ -30,9 +30,6 @@ const CALL: Duration = Duration::from_micros(30);
 
 /// The harness calls `Make` within this time.
 const BOOT: Duration = Duration::from_millis(3);
-
-/// This many bytes of messages or prints are as much work as a record.
-const BYTES_PER_WORK: u64 = 80;
 
 /// The harness reads only positive numbers as commands. These can't be taken for indexes either.
 const FIRST_COMMAND: u64 = 1_000_000;
@@ -74,7 +71,7 @@ impl Symptom {
 pub(super) enum Ending {
     Passed,
     Failed(Symptom),
-    /// The work for it was used up.
+    /// It had to stop before its end.
     Unfinished,
 }
 
@@ -113,16 +110,11 @@ struct Sight {
     answers: u64,
     answer: Option<u64>,
     symptom: Option<Symptom>,
-    work: u64,
-    most_work: u64,
 }
 
 impl Sight {
-    /// Takes what a server has printed, or what its harness has told.
+    /// Takes what the harness of a server has told.
     fn take_note(&mut self, time: Time, node: NodeId, topic: Topic, text: &[u8]) {
-        if matches!(topic, Topic::Printed) {
-            self.work += text.len() as u64 / BYTES_PER_WORK;
-        }
         if !matches!(topic, Topic::Remark) {
             return;
         }
@@ -166,7 +158,6 @@ impl Sight {
 
 impl Observer for Sight {
     fn observe(&mut self, record: &Record) {
-        self.work += 1;
         match record.body {
             Body::Panicked { .. } => _ = self.symptom.get_or_insert(Symptom::Panic),
             Body::Booted { .. } if self.forgets_applied => {
@@ -176,22 +167,20 @@ impl Observer for Sight {
         }
     }
 
-    fn payload(&mut self, _: &dyn Software, _: u8, payload: &[u8]) {
-        self.work += payload.len() as u64 / BYTES_PER_WORK;
-    }
-
     fn noted(&mut self, note: &Note<'_>) {
         self.take_note(note.time, note.node, note.topic, note.text);
     }
 
     fn is_done(&self) -> bool {
-        self.symptom.is_some() || self.work >= self.most_work
+        self.symptom.is_some()
     }
 }
 
 /// A cluster in the hands of a test.
 pub(super) struct Tester<'a> {
     world: World<'a, Sight>,
+    /// Whether the test has to be left unfinished.
+    has_to_stop: &'a dyn Fn() -> bool,
     luck: Expansion,
     pub(super) servers: usize,
     /// The servers that are cut off, and those that are down. The latter are cut off too.
@@ -201,19 +190,25 @@ pub(super) struct Tester<'a> {
     last_command: u64,
 }
 
-/// Plays a test with the software of a plan without faults, and subtracts its work.
-pub(super) fn play(test: &Test, plan: &Plan, seed: u64, year: Year, work_left: &mut u64) -> Ending {
+/// Plays a test with the software of a plan without faults.
+pub(super) fn play(
+    test: &Test,
+    plan: &Plan,
+    seed: u64,
+    year: Year,
+    has_to_stop: &dyn Fn() -> bool,
+) -> Ending {
     let mut plan = Plan { seed, clients: None, duration: TIME_LIMIT, ..plan.clone() };
     plan.cluster.voters = test.servers;
 
     let sight = Sight {
         forbids_repeats: test.part == Part::Snapshots && !year.allows_repeats(),
         forgets_applied: year.forgets_applied(),
-        most_work: *work_left,
         ..Sight::default()
     };
     let mut tester = Tester {
         world: World::new(&plan, adapters::of(plan.cluster.implementation), seed, sight),
+        has_to_stop,
         luck: Expansion::new(seed),
         servers: test.servers as usize,
         away: BTreeSet::new(),
@@ -223,7 +218,6 @@ pub(super) fn play(test: &Test, plan: &Plan, seed: u64, year: Year, work_left: &
     };
 
     let ending = tester.wait(BOOT).and_then(|()| (test.script)(&mut tester)).err();
-    *work_left = work_left.saturating_sub(tester.world.observer().work);
     ending.unwrap_or(Ending::Passed)
 }
 
@@ -264,7 +258,7 @@ impl Tester<'_> {
         let goes_on = self.world.run_until(self.world.now() + span);
         match self.world.observer().symptom {
             Some(symptom) => Err(Ending::Failed(symptom)),
-            None if !goes_on => Err(Ending::Unfinished),
+            None if !goes_on || (self.has_to_stop)() => Err(Ending::Unfinished),
             None if self.world.now() > Time::ZERO + TIME_LIMIT => Err(Ending::Failed(Symptom::TooSlow)),
             None => Ok(()),
         }
@@ -441,14 +435,6 @@ impl Tester<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn what_a_solution_prints_counts_as_work() {
-        let text = [b'x'; 10 * BYTES_PER_WORK as usize];
-        let mut sight = Sight { most_work: 10, ..Sight::default() };
-        sight.take_note(Time::ZERO, NodeId(1), Topic::Printed, &text);
-        assert!(sight.is_done());
-    }
 
     #[test]
     fn the_tester_sees_gaps_and_other_commands_and_repeats_only_where_they_are_forbidden() {

@@ -72,6 +72,11 @@ impl Survey {
         Ok(Implementation::Guest(adapters::guest(&name)))
     }
 
+    /// The fuel that the solution and its harness have used in all runs.
+    pub(in crate::lab) fn fuel_used(&self) -> u64 {
+        self.compiled.fuel_used()
+    }
+
     /// The environment variables of the module, each as `NAME=value`.
     fn environment(&self, part: Part, harness: Harness) -> Vec<String> {
         // The harness gets back what it has found in the survey.
