@@ -25,6 +25,10 @@ pub(super) const IDLE: Range<Time> = at(13_500)..at(14_500);
 pub(super) const COMMANDS_IN_TURN: u64 = 10;
 pub(super) const COMMANDS_AT_ONCE: u64 = 12;
 
+/// The time between the commands in turn, which no usual period of heartbeats divides. Otherwise each command
+/// might meet a heartbeat that carries it again, while in the course only a few do.
+const BETWEEN_TURNS: Duration = Duration::from_millis(239);
+
 /// The length of the other drills without faults.
 const FAULTLESS: Duration = Duration::from_secs(12);
 
@@ -87,7 +91,7 @@ impl Drill {
             Self::Counted => {
                 plan.duration = IDLE.end.since(Time::ZERO);
                 give(&mut plan, [FIRST_COMMAND]);
-                give(&mut plan, evenly(IN_TURN, COMMANDS_IN_TURN));
+                give(&mut plan, turns());
                 give(&mut plan, (0..COMMANDS_AT_ONCE).map(|_| AT_ONCE));
             }
             Self::LongLog => {
@@ -239,6 +243,11 @@ fn give_steadily(plan: &mut Plan, after: Time) {
     give(plan, times.take_while(|time| *time < end));
 }
 
+/// The times of the commands that come one after the other.
+fn turns() -> impl Iterator<Item = Time> {
+    (0..COMMANDS_IN_TURN).map(|number| IN_TURN.start + BETWEEN_TURNS.saturating_mul(number))
+}
+
 /// `count` times with equal gaps. The first is the start of the span, and the last is a gap before its end.
 fn evenly(span: Range<Time>, count: u64) -> impl Iterator<Item = Time> {
     let gap = Duration::from_nanos(span.end.since(span.start).nanos() / count);
@@ -248,4 +257,19 @@ fn evenly(span: Range<Time>, count: u64) -> impl Iterator<Item = Time> {
 /// The time that is this many milliseconds into a run.
 const fn at(milliseconds: u64) -> Time {
     Time::from_nanos(milliseconds * 1_000_000)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn no_two_commands_in_turn_come_at_the_same_moment_between_heartbeats() {
+        assert!(turns().all(|time| IN_TURN.contains(&time)));
+        for period in (10..=300).step_by(5).map(Duration::from_millis) {
+            let phases: BTreeSet<u64> = turns().map(|time| time.nanos() % period.nanos()).collect();
+            assert_eq!(phases.len() as u64, COMMANDS_IN_TURN, "heartbeats every {period}");
+        }
+    }
 }
