@@ -13,12 +13,6 @@ pub(super) fn data() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../go/lab/testdata")
 }
 
-pub(super) fn has_go() -> bool {
-    let has_go = Command::new("go").arg("version").output().is_ok();
-    assert!(has_go, "these tests need Go on the PATH");
-    has_go
-}
-
 /// The exit code, and all words of the output with one blank between them.
 pub(super) fn lab(folder: &Path, arguments: &str, variable: (&str, &str)) -> (Option<i32>, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
@@ -49,9 +43,6 @@ fn place(file: &str, text: &str) -> String {
 
 #[test]
 fn a_sound_raft_holds_and_its_state_is_found_under_any_name() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("", "--seeds 0..20");
     let fields = "term=oath.epoch vote=oath.backed log=book.Pages base=book.Torn commit=settled";
     let holds = ["elections", "persistence", "snapshots"].map(|part| format!("{part} holds in 20 runs"));
@@ -68,9 +59,6 @@ fn a_sound_raft_holds_and_its_state_is_found_under_any_name() {
 
 #[test]
 fn a_black_box_is_not_accused_and_still_shows_harm() {
-    if !has_go() {
-        return;
-    }
     let blind = "--field log=none --field vote=none --no-shrink --part";
     let sound = etcd("", &format!("{blind} snapshots --seeds 0..12"));
     assert_says(
@@ -85,9 +73,6 @@ fn a_black_box_is_not_accused_and_still_shows_harm() {
 
 #[test]
 fn each_mistake_is_told_with_its_rule_and_place() {
-    if !has_go() {
-        return;
-    }
     let (raft, calls) = ("etcd/raft/raft.go", "etcd/raft/calls.go");
     for (mistake, part, code, words) in [
         ("vote not saved", "c", 1, ["it had more then than now", &place(raft, ") readPersist(")]),
@@ -114,9 +99,6 @@ fn each_mistake_is_told_with_its_rule_and_place() {
 
 #[test]
 fn missing_progress_is_told_with_the_indexes_and_the_lines_that_set_them() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("refusals ignored", "--part log --seed 1 --no-shrink");
     assert_says(&result, 3, &["no agreement", "reply{Refused:true", "After:16", "wanted[2] = 17"]);
 
@@ -127,9 +109,6 @@ fn missing_progress_is_told_with_the_indexes_and_the_lines_that_set_them() {
 
 #[test]
 fn a_panic_is_told_with_its_callers_and_the_indexes_of_its_last_moment() {
-    if !has_go() {
-        return;
-    }
     let raft = "etcd/raft/raft.go";
     let result = etcd("next index too high", "--part log --seed 2 --no-shrink");
     let (line, caller) = (place(raft, "Pages[rf.wanted"), place(raft, "WithProgress"));
@@ -156,9 +135,6 @@ fn assert_set_by(report: &str, index: &str, code: &str) {
 
 #[test]
 fn a_chase_brings_about_the_harm_of_a_vote_from_an_earlier_term() {
-    if !has_go() {
-        return;
-    }
     let arguments = "--part elections --seed 17 --no-shrink";
     let departure = "S0 becomes leader of term 3 with votes of that term from no other server";
 
@@ -176,9 +152,6 @@ fn a_chase_brings_about_the_harm_of_a_vote_from_an_earlier_term() {
 
 #[test]
 fn a_second_vote_is_not_explained_by_the_lost_votes_of_other_servers() {
-    if !has_go() {
-        return;
-    }
     let arguments = "--part elections --seed 2 --no-shrink";
     let lost = "Figure 2, votedFor";
     assert_says(&etcd("S0 votes twice", &format!("{arguments} --strict")), 1, &[lost]);
@@ -194,9 +167,6 @@ fn a_second_vote_is_not_explained_by_the_lost_votes_of_other_servers() {
 
 #[test]
 fn a_snapshot_on_apply_ch_is_judged_only_in_its_own_part() {
-    if !has_go() {
-        return;
-    }
     let in_part = |part| etcd("empty snapshot sent", &format!("--part {part} --seed 0 --no-shrink"));
     assert_says(&in_part("persistence"), 0, &["no failure in 1 run"]);
     assert_says(&in_part("snapshots"), 1, &["0 bytes are no snapshot"]);
@@ -204,18 +174,12 @@ fn a_snapshot_on_apply_ch_is_judged_only_in_its_own_part() {
 
 #[test]
 fn a_command_has_to_be_applied_without_the_help_of_a_second() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("first command waits", "--part log --seed 0");
     assert_says(&result, 3, &["slow agreement", "was started at 5.000s", "All had it in their logs"]);
 }
 
 #[test]
 fn the_limit_on_work_is_not_told_as_a_rule_of_raft() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("too much work", "--part log --seed 2 --no-shrink");
     assert_says(&result, 1, &["fails: too much work", "a limit of Squall", "look first at: Copy ("]);
     assert!(!result.1.contains("Broken rule"), "{}", result.1);
@@ -223,9 +187,6 @@ fn the_limit_on_work_is_not_told_as_a_rule_of_raft() {
 
 #[test]
 fn saves_are_told_as_they_happened() {
-    if !has_go() {
-        return;
-    }
     let arguments = "--part persistence --seeds 0..40 --no-shrink";
     let last_save = format!("): persist ({})", place("etcd/raft/raft.go", "The same bytes again"));
     assert_says(
@@ -246,9 +207,6 @@ fn saves_are_told_as_they_happened() {
 
 #[test]
 fn a_follower_that_spoils_its_log_is_named_and_not_its_leader() {
-    if !has_go() {
-        return;
-    }
     for (mistake, part, rule, suspect) in [
         ("appended twice", "log", "append only the entries that are not already in the log", "Copy"),
         ("last entry not stored", "log", "append any new entries not already in the log", "Copy"),
@@ -261,18 +219,12 @@ fn a_follower_that_spoils_its_log_is_named_and_not_its_leader() {
 
 #[test]
 fn servers_that_call_each_other_with_their_locks_are_deadlocked() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("calls with lock", "--part elections --seeds 8..40 --no-shrink");
     assert_says(&result, 1, &["fails: deadlock", "waiting for a reply in call", "look first at: call ("]);
 }
 
 #[test]
 fn a_departure_without_harm_is_a_warning_and_fails_a_strict_test() {
-    if !has_go() {
-        return;
-    }
     let rule = "a vote stays for the rest of its term";
     let warned = etcd("vote forgotten", "--part elections --seeds 0..5");
     assert_says(
@@ -296,9 +248,6 @@ fn a_departure_without_harm_is_a_warning_and_fails_a_strict_test() {
 
 #[test]
 fn a_majority_owes_a_leader_and_agreement_while_others_are_away() {
-    if !has_go() {
-        return;
-    }
     for (mistake, part, words) in [
         ("needs everyone", "a", ["fails: no leader", "as long as any majority"]),
         ("commits need everyone", "b", ["fails: no agreement", "as long as any majority"]),
@@ -312,9 +261,6 @@ fn a_majority_owes_a_leader_and_agreement_while_others_are_away() {
 
 #[test]
 fn a_server_that_ignores_a_later_term_is_named_and_not_its_leader() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("later leaders ignored", "--part elections --seeds 0..8 --no-shrink");
     let words = ["no leader that all follow", "Before that", "but stays in term", "look first at: Beat ("];
     assert_says(&result, 3, &words);
@@ -322,9 +268,6 @@ fn a_server_that_ignores_a_later_term_is_named_and_not_its_leader() {
 
 #[test]
 fn the_demands_of_the_course_are_named_as_such() {
-    if !has_go() {
-        return;
-    }
     for (mistake, part, title) in [
         ("heartbeats too rare", "a", "needless elections"),
         ("heartbeats too often", "b", "too many RPCs when idle"),
@@ -349,18 +292,12 @@ fn the_demands_of_the_course_are_named_as_such() {
 
 #[test]
 fn a_part_holds_only_after_enough_runs_however_short_the_time() {
-    if !has_go() {
-        return;
-    }
     assert_says(&etcd("", "--part elections --for 1ms"), 0, &["elections holds in 20 runs"]);
     assert_says(&etcd("", "--part elections --seed 1"), 0, &["no failure in 1 run, too few to hold"]);
 }
 
 #[test]
 fn the_result_can_be_read_as_json() {
-    if !has_go() {
-        return;
-    }
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
     command.current_dir(data()).args(["lab", "skeleton", "--seeds", "0..20", "--json", "--out", OUT]);
     let output = command.output().expect("it runs");
@@ -385,9 +322,6 @@ fn the_result_can_be_read_as_json() {
 
 #[test]
 fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
-    if !has_go() {
-        return;
-    }
     let skeleton =
         |variant, arguments: &str| lab(&data(), &format!("skeleton {arguments}"), ("SKELETON", variant));
     // The first seeds are drills with up to seven servers. One vote is no majority there.
@@ -440,10 +374,8 @@ fn what_is_no_lab_or_does_not_compile_is_told() {
     std::fs::create_dir_all(here.join("my läb/raft")).expect("a folder");
     std::fs::write(here.join("my läb/raft/raft.go"), &faulty).expect("a file");
     assert_says(&lab(here, ".", ("PATH", "")), 2, &["`go` is not installed", "help: install Go"]);
-    if has_go() {
-        let place = format!("my läb/raft/{}:", place("skeleton/raft/raft.go", "rf.round.Add(1)"));
-        assert_says(&lab(here, ".", ("A", "")), 2, &["does not compile", &place, "rf.rounds undefined"]);
-    }
+    let place = format!("my läb/raft/{}:", place("skeleton/raft/raft.go", "rf.round.Add(1)"));
+    assert_says(&lab(here, ".", ("A", "")), 2, &["does not compile", &place, "rf.rounds undefined"]);
     assert_eq!(std::fs::read_dir(here.join("my läb/raft")).expect("a folder").count(), 1);
 }
 
@@ -467,9 +399,6 @@ pub(super) fn played<const N: usize>(arguments: &[&str], questions: [&str; N]) -
 
 #[test]
 fn a_solution_can_be_played_with() {
-    if !has_go() {
-        return;
-    }
     let crash = r#"{"edit": {"at": 5000000000, "do": "crash", "node": 1}}"#;
     let [answer, read] = played(&["lab", "etcd", "--play"], [crash, &crash.replace("crash", "get")]);
     assert!(read.contains("the lab takes only writes"), "{read:.500}");
@@ -486,9 +415,6 @@ fn a_solution_can_be_played_with() {
 
 #[test]
 fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
-    if !has_go() {
-        return;
-    }
     let seen = etcd("lock held", "--part snapshots --seed 0");
     assert_says(
         &seen,
@@ -504,9 +430,6 @@ fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
 #[test]
 #[cfg(unix)]
 fn the_failure_is_printed_before_the_tests_of_the_course_are_played() {
-    if !has_go() {
-        return;
-    }
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
     command.current_dir(data()).args(["lab", "etcd", "--part", "d", "--seeds", "0..200", "--out", OUT]);
     command.env("MISTAKE", "two saves").stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -525,9 +448,6 @@ fn the_failure_is_printed_before_the_tests_of_the_course_are_played() {
 
 #[test]
 fn json_has_the_answer_about_the_course() {
-    if !has_go() {
-        return;
-    }
     let (_, text) = etcd("lock held", "--part snapshots --seed 0 --json");
     let mut documents = serde_json::Deserializer::from_str(&text).into_iter::<serde_json::Value>();
     let failure = &documents.next().expect("a document").expect("JSON")["failure"];
@@ -539,9 +459,6 @@ fn json_has_the_answer_about_the_course() {
 
 #[test]
 fn a_chase_brings_a_rival_to_a_server_that_has_erased_its_vote() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("forgotten vote given again", "--part elections --seed 19 --no-shrink");
     assert_says(&result, 1, &["two votes", "some messages held back", "look first at: Beat ("]);
 
@@ -552,9 +469,6 @@ fn a_chase_brings_a_rival_to_a_server_that_has_erased_its_vote() {
 
 #[test]
 fn a_chase_brings_a_new_leader_to_entries_that_were_kept_after_a_snapshot() {
-    if !has_go() {
-        return;
-    }
     let arguments = "--part snapshots --seed 3 --no-shrink";
     let rule = "keep the entries after a snapshot only if the log has its last entry";
 

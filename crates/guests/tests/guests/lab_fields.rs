@@ -1,7 +1,7 @@
 //! How `squall-guests lab` finds the state of a faulty solution, and what it says of state that it can't
 //! read. No field of the test data has the paper's name, so only behaviour tells them.
 
-use super::lab::{assert_says, data, etcd, has_go, lab};
+use super::lab::{assert_says, data, etcd, lab};
 use std::fs;
 
 /// One run that is quick whatever the mistake is. The head of the report does not depend on the runs.
@@ -11,9 +11,6 @@ const UP_TO_THE_LOG: &str = "term=oath.epoch vote=oath.backed log=book.Pages";
 
 #[test]
 fn a_field_is_found_although_a_mistake_breaks_its_laws() {
-    if !has_go() {
-        return;
-    }
     for (mistake, part, rest) in [
         ("vote erased at once", "elections", "base=book.Torn commit=settled"),
         ("appended twice", "log", "base=book.Torn commit=settled"),
@@ -29,9 +26,6 @@ fn a_field_is_found_although_a_mistake_breaks_its_laws() {
 
 #[test]
 fn what_is_not_read_is_said_with_its_loss_and_its_remedy() {
-    if !has_go() {
-        return;
-    }
     let (_, uncounted) = etcd("empty entries not counted", &format!("--part log {ONE_RUN}"));
     let line = "Not found: log, since book.Pages has entries that the indexes of Start do not count. So your \
                 log is a black box.";
@@ -48,9 +42,6 @@ fn what_is_not_read_is_said_with_its_loss_and_its_remedy() {
 
 #[test]
 fn a_named_field_is_used_or_refused_with_the_reason() {
-    if !has_go() {
-        return;
-    }
     // The log is within `book`, and no snapshot shows the base of a solution that applies nothing.
     let named = format!("--field log=book --field base=rf.book.Torn --part log {ONE_RUN}");
     let (_, used) = etcd("applyCh unused", &named);
@@ -86,9 +77,6 @@ fn edited(replacements: &[(&str, &str)]) -> tempfile::TempDir {
 
 #[test]
 fn snapshots_that_need_another_tester_are_not_tested() {
-    if !has_go() {
-        return;
-    }
     let method =
         "func (rf *Raft) CondInstallSnapshot(a, b, c int, d []byte) bool { return true }\nfunc must(";
     let folder = edited(&[("func must(", method)]);
@@ -99,9 +87,6 @@ fn snapshots_that_need_another_tester_are_not_tested() {
 
 #[test]
 fn a_saved_snapshot_may_be_wrapped_in_2021() {
-    if !has_go() {
-        return;
-    }
     let folder = edited(&[
         ("Save(", "SaveStateAndSnapshot("),
         ("func must(", "var applierSnap int\nfunc must("),
@@ -115,9 +100,6 @@ fn a_saved_snapshot_may_be_wrapped_in_2021() {
 
 #[test]
 fn an_empty_snapshot_is_not_written_even_if_nothing_is_applied() {
-    if !has_go() {
-        return;
-    }
     let folder = edited(&[(") Snapshot(", ") Snapshot(at int, image []byte) {}\nfunc (rf *Raft) cut(")]);
 
     let result = lab(folder.path(), &format!(". --part snapshots {ONE_RUN}"), ("MISTAKE", "applyCh unused"));
@@ -126,9 +108,6 @@ fn an_empty_snapshot_is_not_written_even_if_nothing_is_applied() {
 
 #[test]
 fn only_an_error_that_webassembly_causes_is_blamed_on_it() {
-    if !has_go() {
-        return;
-    }
     let folder = tempfile::tempdir().expect("a folder");
     let source = fs::read_to_string(data().join("skeleton/raft/raft.go")).expect("a file");
     fs::write(folder.path().join("raft.go"), source + "var _ = helper\n").expect("a file");
@@ -145,9 +124,6 @@ fn only_an_error_that_webassembly_causes_is_blamed_on_it() {
 
 #[test]
 fn a_log_that_ends_before_its_slice_is_not_read() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("dead pages", "--part log --seed 2 --no-shrink");
     let line =
         "Not found: log, since book.Pages has entries after the last one that a server tells its voters";
@@ -156,9 +132,6 @@ fn a_log_that_ends_before_its_slice_is_not_read() {
 
 #[test]
 fn a_field_that_disagrees_with_its_server_in_a_run_is_given_up_with_its_warnings() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("settled wraps", "--part log --seed 2 --no-shrink");
     let line = "Not read: commit=settled, since a server applied index";
     assert_says(&result, 0, &[line, "no failure in 1 run"]);

@@ -1,6 +1,6 @@
 //! `squall-guests lab` names the code that a run points to, and no other.
 
-use super::lab::{assert_says, data, etcd, has_go, lab};
+use super::lab::{assert_says, data, etcd, lab};
 
 fn assert_names_nobody((_, text): &(Option<i32>, String)) {
     assert!(text.contains("fails:") && !text.contains("look first at"), "{text}");
@@ -8,9 +8,6 @@ fn assert_names_nobody((_, text): &(Option<i32>, String)) {
 
 #[test]
 fn the_elections_of_a_stall_tell_why_it_has_no_leader() {
-    if !has_go() {
-        return;
-    }
     for (mistake, part, clue, suspect) in [
         ("timer not reset", "elections", "reset the election timer when an election starts", "tick"),
         ("refusals reset the timer", "persistence", "and started no election itself", "Ballot"),
@@ -28,9 +25,6 @@ fn the_elections_of_a_stall_tell_why_it_has_no_leader() {
 
 #[test]
 fn a_stall_is_blamed_on_the_last_call_only_if_that_was_refused() {
-    if !has_go() {
-        return;
-    }
     let refused = etcd("refusals ignored among many", "--part log --seed 3 --no-shrink");
     assert_says(&refused, 3, &["refused in Copy (", "look first at: call ("]);
     assert_names_nobody(&etcd("commits need everyone", "--part log --seeds 0..8 --no-shrink"));
@@ -38,9 +32,6 @@ fn a_stall_is_blamed_on_the_last_call_only_if_that_was_refused() {
 
 #[test]
 fn a_caller_that_passes_its_reply_on_is_not_named() {
-    if !has_go() {
-        return;
-    }
     let result = lab(&data(), "skeleton --seeds 0..8 --no-shrink", ("SKELETON", "replies passed on"));
     assert_says(&result, 1, &["two leaders", "sent in forward ("]);
     assert_names_nobody(&result);
@@ -48,18 +39,12 @@ fn a_caller_that_passes_its_reply_on_is_not_named() {
 
 #[test]
 fn a_server_that_applies_other_commands_is_not_blamed_for_its_last_request() {
-    if !has_go() {
-        return;
-    }
     let blind = "--field log=none --field vote=none --no-shrink --part log --seeds 0..100";
     assert_names_nobody(&etcd("logs not compared", blind));
 }
 
 #[test]
 fn a_start_is_not_blamed_for_what_was_never_saved() {
-    if !has_go() {
-        return;
-    }
     let arguments = "--part persistence --seeds 0..20 --no-shrink";
     let words = ["state lost in a crash", "is still leader when it releases", "look first at: tick ("];
     assert_says(&etcd("term taken in office", arguments), 1, &words);
@@ -70,9 +55,6 @@ fn a_start_is_not_blamed_for_what_was_never_saved() {
 
 #[test]
 fn the_statement_is_named_where_the_lock_would_mislead() {
-    if !has_go() {
-        return;
-    }
     let raised = etcd("term raised at victory", "--part elections --seeds 0..8 --no-shrink --strict");
     assert_says(&raised, 1, &["look first at: crown (", "rf.oath.epoch++"]);
 
@@ -82,9 +64,6 @@ fn the_statement_is_named_where_the_lock_would_mislead() {
 
 #[test]
 fn a_race_that_needs_a_preemption_does_not_fail_the_tests_of_the_course() {
-    if !has_go() {
-        return;
-    }
     let result = etcd("narrow race", "--part snapshots --seeds 0..40");
     assert_says(&result, 1, &["overtaken between two statements", "see it? Hardly"]);
 }
