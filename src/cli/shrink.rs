@@ -154,7 +154,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     let is_late = || time.is_some_and(|time| watch.nanos() >= time.nanos());
     let mut trouble = None;
     let Shrunk { plan: smallest, failure, runs, unfinished, .. } = {
-        let _progress = runner::Progress::of_wait("trying smaller scenarios");
+        let _progress = (!arguments.quiet).then(|| runner::Progress::of_wait("trying smaller scenarios"));
         let mut kept = |smaller: &Plan| {
             if let Some(out) = &arguments.out {
                 let text = scripts::unfinished_text(smaller, &from);
