@@ -18,7 +18,7 @@ fn number(value: &Value) -> f64 {
 #[test]
 #[ignore = "slow"]
 fn a_costly_search_gets_only_its_first_seeds_and_says_so() {
-    for cluster in ["voters: 5", r#"voters: 3, like: Etcd, raft: (heartbeat: "1ms")"#] {
+    for cluster in ["voters: 5", r#"voters: 3, like: Etcd, raft: (heartbeat: "400us")"#] {
         let (_folder, file) = written(format!(
             r#"(format: 1, name: "busy", duration: "4s", cluster: ({cluster}),
                 clients: (count: 4, arrival: OpenLoop(rate: 500)), expect: [Linearizable])"#
