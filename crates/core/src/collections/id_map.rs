@@ -1,6 +1,5 @@
 //! A hash map for numbers that a run hands out itself, such as those of operations and calls.
 
-use super::SharedSort;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 
 /// A map with constant cost for each access. Its inner order can't be seen, so it can't reach a record.
@@ -69,7 +68,9 @@ impl<K: Copy + Ord + Hash, V> IdMap<K, V> {
     /// All entries, sorted by key.
     pub fn sorted(&self) -> impl Iterator<Item = (K, &V)> {
         let mut entries: Vec<_> = self.0.iter().map(|(key, value)| (*key, value)).collect();
-        entries.sort_shared_by_key(|(key, _)| *key);
+
+        // Each snapshot sorts all keys, and a shared sort would take several times as long.
+        entries.sort_unstable_by_key(|(key, _)| *key);
         entries.into_iter()
     }
 }

@@ -38,9 +38,14 @@ impl Disk {
 
     /// The bytes of the last durable record of a part.
     pub(crate) fn find(&self, part: DiskPart) -> Option<Range<usize>> {
-        if part == DiskPart::Snapshot && !self.may_have_snapshot {
+        let may_have_it = match part {
+            DiskPart::Snapshot => self.may_have_snapshot,
+            DiskPart::LogTail => self.may_have_entries,
+        };
+        if !may_have_it {
             return None;
         }
+
         let found = self.records().filter(|(kind, bytes)| match part {
             DiskPart::Snapshot => matches!(*kind, SNAPSHOT | SNAPSHOT_WITH_MEMBERS),
             DiskPart::LogTail => *kind == APPEND && bytes.len() > APPEND_HEAD,

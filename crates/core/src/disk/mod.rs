@@ -91,8 +91,10 @@ pub struct Disk {
     faults: Faults,
     /// The bits of the image that are flipped, by their numbers.
     flipped: BTreeSet<u64>,
-    /// Whether the image may hold a snapshot. Saves searching a long log for one.
+    /// Whether the image may hold a snapshot, and entries. A fault that waits for one of them asks after
+    /// each event, and would search a long image each time.
     may_have_snapshot: bool,
+    may_have_entries: bool,
     /// Whether a start fails at a torn write, instead of removing it.
     pub(crate) refuses_torn_tail: bool,
     /// Whether a write that fails for lack of room is left torn.
@@ -152,6 +154,7 @@ impl Disk {
             faults: Faults::default(),
             flipped: BTreeSet::new(),
             may_have_snapshot: false,
+            may_have_entries: false,
             refuses_torn_tail: false,
             tears_when_full: false,
         }
@@ -166,6 +169,7 @@ impl Disk {
             self.record(HARD_STATE, |image| put_hard_state(state, image));
         }
         if !entries.is_empty() {
+            self.may_have_entries = true;
             self.record(APPEND, |image| put_entries(1, entries, image));
         }
         self.durable = self.image.len();
@@ -178,6 +182,7 @@ impl Disk {
 
     /// Writes encoded entries from index `first` on.
     pub fn write_entries(&mut self, id: WriteId, first: u64, entries: &[u8]) {
+        self.may_have_entries = true;
         self.write(id, APPEND, |image| put_entries(first, entries, image));
     }
 
@@ -335,7 +340,8 @@ impl Disk {
         self.wipe();
         self.image.extend_from_slice(&backup.image);
         (self.intact, self.durable) = (backup.intact, backup.image.len());
-        (self.flipped, self.may_have_snapshot) = (backup.flipped.clone(), true);
+        self.flipped.clone_from(&backup.flipped);
+        (self.may_have_snapshot, self.may_have_entries) = (true, true);
     }
 
     /// Sets the latency of flushes to a nanosecond.
