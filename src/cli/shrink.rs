@@ -184,7 +184,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     }
 
     let more = match unfinished {
-        true if is_late() => "; it may get smaller with more time",
+        true if is_late() => "; it may get smaller with more time in --for",
         true => "; it may get smaller with more --runs",
         false => "",
     };

@@ -184,7 +184,8 @@ impl Page<'_> {
 
     fn conclusion(&mut self, difference: &Difference) {
         if difference.tolerated > 0.0 {
-            self.text += &format!("tolerated: {}\n", percent(difference.tolerated));
+            let share = percent(difference.tolerated);
+            self.text += &format!("tolerated: any loss that is not clearly above {share}\n");
         }
         for regression in &difference.regressions {
             for line in wrap(regression, self.room()).lines() {

@@ -198,8 +198,7 @@ pub(super) fn adapt(
     let factor = stretch(usual.shortest_timeout());
     let mut rest = format!("Network, load, faults and expectations are {origin}, which is written for etcd.");
     if factor > 1.0 {
-        rest +=
-            &format!(" To fit your election timeout, its times are {factor} times as long as `about` says.");
+        rest += &format!(" To fit your election timeout, its times are {factor} times as long.");
     }
     let faults =
         lost_flushes(usual).map_or(String::new(), |lost| format!("\n{}", prefixed("        ", &lost)));

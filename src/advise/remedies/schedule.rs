@@ -131,7 +131,11 @@ impl Work<'_> {
         let last = maintenance.next_back()?;
         let of_leader = maintenance.find(|step| self.hit_leader(step).is_some())?;
         let (_, price, changed) = self.swapped(*of_leader, *last)?;
-        Some((format!("{} done last, as it hits the leader", of_leader.fault.name), price, changed))
+        Some((
+            format!("doing the step `{}` last, as it hits the leader", of_leader.fault.name),
+            price,
+            changed,
+        ))
     }
 
     /// Two steps change their times, but keep their nodes.
