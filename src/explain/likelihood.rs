@@ -31,7 +31,7 @@ pub(super) fn within(plan: &Plan, report: &Report, budget: &Budget) -> Option<Li
 }
 
 /// Whether a run has a curve, given enough runs.
-pub(super) fn is_measurable(report: &Report) -> bool {
+pub(crate) fn is_measurable(report: &Report) -> bool {
     report.failed() && report.panicked.is_none() && report.livelock.is_none()
 }
 

@@ -335,3 +335,24 @@ fn the_files_of_a_hunt_do_not_depend_on_its_jobs() {
     };
     assert!(files(1) == files(3));
 }
+
+#[test]
+fn the_report_comes_before_the_runs_for_its_page_and_a_missing_curve_is_named() {
+    let costly = r#"(format: 1, name: "costly", duration: "30s", cluster: (voters: 5),
+        clients: (count: 4, arrival: OpenLoop(rate: 1000.0)), expect: [Availability(at_most: 0.5, during: Run)])"#;
+
+    for (scenario, lacks_curve) in [(costly, true), (STOPPED, false)] {
+        let (folder, file) = super::written(scenario);
+        let log = folder.path().join("log");
+        let both = fs::File::create(&log).expect("a file");
+        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        command.args(["run", &file, "--page", "page.html"]).current_dir(&folder);
+        let status = command.stdout(both.try_clone().expect("a handle")).stderr(both).status();
+        assert_eq!(status.expect("it runs").code(), Some(3));
+
+        let text = fs::read_to_string(log).expect("text");
+        let [report, note, verdict] = ["Outages", "with --prove", "verdict:"].map(|part| text.find(part));
+        assert!(report.is_some() && report < verdict, "{text}");
+        assert_eq!(report < note && note < verdict, lacks_curve, "{text}");
+    }
+}

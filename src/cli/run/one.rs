@@ -21,6 +21,11 @@ use squall_fuzzer::runner::{Options, Progress, Run};
 use squall_judges::report::{Coverage, ExtendedReport, Host, Report, Timeline, with_other};
 use std::path::Path;
 
+/// Says that the budget has left a part of the page out.
+const CURVE_LEFT_OUT: &str = "\
+note: the page lacks when the failure was decided, which needs too many runs
+help: `squall explain` makes them with --prove";
+
 pub(super) fn run(
     scenario: &Scenario,
     plan: &Plan,
@@ -65,6 +70,12 @@ pub(super) fn run(
     }
     troubles.extend(trouble);
 
+    // The files may take further runs, during which the report can be read.
+    let beginning = match arguments.printed.form {
+        Form::Text => output.print(text_before_verdict(&report, arguments, output)),
+        _ => Ok(()),
+    };
+
     if let Some(mut trace) = trace {
         trace.write_excerpt(plan, &judges, &report, focus, options.until, &warn);
         troubles.extend(trace.end().err());
@@ -72,6 +83,9 @@ pub(super) fn run(
     troubles.extend(history.and_then(|history| history.end().err()));
     if let Some(recorder) = recorder {
         let likelihood = likelihood::measured(plan, &report);
+        if likelihood.is_none() && likelihood::is_measurable(&report) && !arguments.quiet {
+            output.diagnose(&CURVE_LEFT_OUT);
+        }
         let text = run_page::with_likelihood(plan, &report, recorder, likelihood);
         troubles.extend(page.and_then(|page| page.end(&text).err()));
         if let Some(folder) = &arguments.out {
@@ -81,9 +95,11 @@ pub(super) fn run(
 
     troubles.extend(tell_ci(&scenario.name(), &report, wall_ns, arguments, output));
 
-    // The report comes last, since its verdict says whether all files were written.
+    // The verdict comes last, since it says whether all files were written.
     let is_complete = troubles.is_empty() || report.failed();
-    troubles.extend(print(&report, &Host { wall_ns }, is_complete, arguments, output).err());
+    let printed =
+        beginning.and_then(|()| print_rest(&report, &Host { wall_ns }, is_complete, arguments, output));
+    troubles.extend(printed.err());
     if closer.until.is_none() && closer.events.is_none() && !arguments.fail_fast {
         scenario.note_other_run(&report, output);
     }
@@ -132,8 +148,9 @@ fn tell_ci(
     cases.end("squall run", &statement, arguments.junit.as_deref(), &output.annotations)
 }
 
-/// Prints the report. Unless the command `is_complete`, its verdict is not that of the run.
-fn print(
+/// Prints the verdict of a text, or a whole document. Unless the command `is_complete`, that verdict is not
+/// the run's.
+fn print_rest(
     report: &ExtendedReport,
     host: &Host,
     is_complete: bool,
@@ -141,18 +158,21 @@ fn print(
     output: &Output,
 ) -> anyhow::Result<()> {
     match arguments.printed.form {
-        Form::Text if is_complete => output.print(as_text(report, arguments, output)),
+        Form::Text if is_complete => output.print(text::render_end(report, &output.form())),
         Form::Text => {
-            let (whole, form) = (as_text(report, arguments, output), output.form());
-            let body =
-                whole.strip_suffix(&text::render_end(report, &form)).expect("it ends with the verdict");
-            let verdict = form.styled(ODD, &format!("incomplete, {AN_ERROR}"));
-            output.print(format_args!("{body}verdict: {verdict}\ndigest: {}\n", report.digest))
+            let verdict = output.form().styled(ODD, &format!("incomplete, {AN_ERROR}"));
+            output.print(format_args!("verdict: {verdict}\ndigest: {}\n", report.digest))
         }
         Form::Json => output.print_as(Form::Json, json::document_of_run(report, host)),
         Form::Markdown => output.print(markdown::render_linked(report, &kind_name, &Links::default())),
         Form::Html => output.print(html::render_linked(report, &kind_name, &Links::default())),
     }
+}
+
+/// The report for a terminal, without its last lines.
+fn text_before_verdict(report: &ExtendedReport, arguments: &Arguments, output: &Output) -> String {
+    let (whole, end) = (as_text(report, arguments, output), text::render_end(report, &output.form()));
+    whole.strip_suffix(&end).expect("it ends with the verdict").to_owned()
 }
 
 /// The report for a terminal. With --quiet, notes on a pass go to standard error.
