@@ -5,13 +5,13 @@
 #
 # Both programs run with an allocator that keeps the memory it is given back, and ours after a warm-up of the same
 # length: so what is measured is work, not the operating system's handing out of pages, as in a process that runs many
-# seeds. With COLD=1 neither is done.
+# seeds. With COLD=1 neither is done. CLUSTER may name another build of the benchmark `cluster`.
 set -euo pipefail
 rounds=${1:-5}
 cd "$(dirname "$0")/.."
 cargo build --profile peer --locked --target-dir target -p squall-peer
 peer=target/peer/squall-peer
-bench=$(cargo bench --no-run --bench cluster --locked 2>&1 | sed -n 's/.*(\(target[^)]*\)).*/\1/p')
+bench=${CLUSTER:-$(cargo bench --no-run --bench cluster --locked 2>&1 | sed -n 's/.*(\(target[^)]*\)).*/\1/p')}
 warm=warm
 if [ -n "${COLD:-}" ]; then
     warm=
