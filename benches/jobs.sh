@@ -15,7 +15,7 @@ cat > "$scenario" <<'RON'
 RON
 TIMEFORMAT='%R %U %S'
 measure() {
-    { time target/release/squall run "$scenario" --seeds 0..1000 --jobs "$1" --quiet > /dev/null; } 2>&1 |
+    { time target/release/squall run "$scenario" --seeds 0..1000 --jobs "$1" --quiet > /dev/null 2>&1; } 2>&1 |
         awk '{ print $1, $2 + $3 }'
 }
 median() { sort -n | sed -n 2p; }
