@@ -81,7 +81,7 @@ impl<'a> Answer<'a> {
         answer
     }
 
-    /// Proves the blame of the stories, and puts them in the order in which they are told. If the proofs are
+    /// Proves the blame of the stories, and puts them in the order in which they are printed. If proofs are
     /// slow, `hint` gets a first answer before them.
     pub(super) fn prove(&mut self, budget: &Budget, hint: &dyn Fn(&str)) {
         let shown: Vec<Story<'a>> = self.stories.drain(..).map(|(story, _)| story).collect();
@@ -94,7 +94,7 @@ impl<'a> Answer<'a> {
         let proofs = proofs::all(self.plan, self.report, &shown, budget);
         self.stories = shown.into_iter().zip(proofs).collect();
 
-        // Lags are told first, and then all else in order of time.
+        // Lags come first, and then all else in order of time.
         self.stories.sort_shared_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
     }
 

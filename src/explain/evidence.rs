@@ -13,7 +13,7 @@ use squall_judges::report::ExtendedReport;
 pub(super) struct Evidence {
     /// The rules that broke, and then the panic.
     pub(super) broken: BrokenRules,
-    /// For each rule that is told, the record that shows the mistake.
+    /// For each rule in `broken.told`, the record that shows the mistake.
     pub(super) decisive: Vec<Option<Decisive>>,
     /// The node that could have ended the longest outage by a campaign.
     pub(super) idle: Option<IdleCandidate>,
