@@ -302,3 +302,31 @@ fn each_outage_of_the_gallery_is_worded_as_its_scenario_says() {
         assert!((0..3).filter(is_worded).count() >= 2, "{}: {:?}", situation.name, situation.tell(0));
     }
 }
+
+#[test]
+fn a_node_that_only_lags_after_a_crash_of_a_storm_is_not_said_to_crash_again() {
+    // With this bug a crash takes acknowledged entries from a follower, which then lags for long.
+    let storm = plan(
+        r#"(format: 1, name: "test", duration: "5s",
+            cluster: (voters: 3, bug: AckBeforeFlush, disk: (flush: Constant("15ms"))),
+            clients: (count: 2, arrival: OpenLoop(rate: 200)),
+            storm: [(every: Uniform("300ms", "900ms"), for: Uniform("50ms", "300ms"), do: Crash(Random))])"#,
+    );
+
+    let mut lags = 0;
+    for seed in 0..100 {
+        let report = runner::extended_report(&Plan { seed, ..storm.clone() });
+        for outage in &report.outages {
+            let Some((_, rest)) = outage.why.split_once(" crashed while ") else { continue };
+            let (lagging, _) = rest.split_once(" had yet to catch up").expect("a lag");
+            lags += 1;
+
+            let began = outage.from.nanos();
+            let down = report.faults.iter().filter(|it| it.from_ns <= Some(began) && it.to_ns > Some(began));
+            for node in down.flat_map(|fault| fault.nodes.iter()) {
+                assert!(!lagging.contains(&node.to_string()), "seed {seed}: {}", outage.why);
+            }
+        }
+    }
+    assert!(lags > 0);
+}

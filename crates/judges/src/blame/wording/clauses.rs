@@ -12,6 +12,7 @@ use crate::blame::period::Period;
 use crate::measure::ledger::{Grip, OPEN};
 use crate::words::format::moment;
 use squall_core::collections::SharedSort;
+use squall_core::ids::NodeSet;
 use squall_core::time::Time;
 use squall_core::trace::{Origin, Setting};
 
@@ -44,15 +45,17 @@ impl History<'_> {
     /// A fault that began before the time `old_before` is worded as a state, not as an event: "n1 was down"
     /// instead of "n1 crashed".
     pub(super) fn clause(&self, share: &Share, old_before: Time) -> String {
-        let described = described_evidence(share);
+        let mut described = described_evidence(share);
         if share.fault().is_none() {
             return self.describe_setting(&described.evidence, described.within);
         }
 
-        match self.describe_faults(&described.evidence, old_before) {
-            Some(clause) => self.with_aftermath(clause, &described, share.period, old_before),
-            None => String::new(),
-        }
+        let lagging = take_lags_of_earlier_faults(&mut described.evidence, old_before);
+        let Some(clause) = self.describe_faults(&described.evidence, old_before) else {
+            return String::new();
+        };
+        let clause = self.with_aftermath(clause, &described, share.period, old_before);
+        if lagging.is_empty() { clause } else { format!("{clause} while {lagging} had yet to catch up") }
     }
 
     /// What the faults behind this evidence did. They are one scripted fault, or the faults of one storm.
@@ -124,13 +127,34 @@ impl History<'_> {
             Origin::Setting(_) => {
                 format!("{clause}, so {}", self.describe_setting(&[*aftermath], described.within))
             }
-            // The stretch is the lag of a member, and the fault that caused the lag is over.
-            _ if is_all_indirect && stretch.from <= old_before && root.to <= old_before => {
+            _ if is_all_indirect && is_old_lag(aftermath, old_before) => {
                 format!("{} had yet to catch up after {clause}", nodes_of([stretch.channel]))
             }
             _ => clause,
         }
     }
+}
+
+/// Whether the evidence is the lag of a member, and the fault that caused the lag was over by this time.
+fn is_old_lag(piece: &Evidence, time: Time) -> bool {
+    let is_lag = piece.is_indirect() && !matches!(piece.stretch.by, Origin::Setting(_));
+    is_lag && piece.stretch.from <= time && piece.root.to <= time
+}
+
+/// Takes the lags out of a storm's evidence that its earlier faults have left, if a later fault did more.
+/// Returns the members that only lagged: "n1 n2 crashed" would say that they were down, too.
+fn take_lags_of_earlier_faults(evidence: &mut Vec<Evidence>, old_before: Time) -> NodeSet {
+    let (lags, others): (Vec<Evidence>, Vec<Evidence>) =
+        evidence.iter().partition(|piece| is_old_lag(piece, old_before));
+    let is_of_other_fault = |lag: &Evidence| others.iter().all(|piece| piece.root.by != lag.root.by);
+    if others.is_empty() || !lags.iter().all(is_of_other_fault) {
+        return NodeSet::EMPTY;
+    }
+
+    let lagging = nodes_of(lags.iter().map(|lag| lag.stretch.channel));
+    let hit = nodes_of(others.iter().map(|piece| piece.root.channel));
+    *evidence = others;
+    lagging.iter().filter(|node| !hit.contains(*node)).collect()
 }
 
 /// The evidence that the clause of a share describes. For a source that prolonged a period, that is only what
