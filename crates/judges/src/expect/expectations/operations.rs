@@ -23,7 +23,7 @@ struct Tally {
     refused: u64,
     unknown: u64,
     open: u64,
-    /// Those that had just begun when the run ended, and don't count.
+    /// Those that were open at the end, but not overdue. They don't count.
     ignored: u64,
     /// The highest latency of those that were done.
     longest: Duration,
@@ -50,7 +50,7 @@ impl Tally {
     fn ignored_text(&self) -> String {
         match self.ignored {
             0 => String::new(),
-            ignored => format!("; not counted: {} more that had just begun at the end", count(ignored)),
+            ignored => format!("; not counted: {} more that still waited at the end", count(ignored)),
         }
     }
 

@@ -317,7 +317,7 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
     // It has waited for 199 ms, and another one took 200.
     is(&s, returns(100, Moment::Settle), Held, "the one operation that began after 5.1s was done");
     let why = "1 done of 1 operation that began from 5s to the end, 100 %; refused: 0, without answer in time: 0; \
-               not counted: 1 more that had just begun at the end";
+               not counted: 1 more that still waited at the end";
     is(&s, available, Held, why);
     let mut dead = Script::of(3);
     dead.ms(5500).invokes(1, 1).ms(5700).done(1, 1).ms(5800).invokes(2, 2).ms(9000).invokes(1, 3);
