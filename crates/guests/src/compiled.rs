@@ -1,29 +1,21 @@
 //! Which compiler a module gets, and when.
 //!
 //! The quick compiler, Winch, takes a fifth of the time of the optimising one, Cranelift, and its code takes
-//! two or three times as long. So only a module that is used for long is worth optimising. It gets a mark in
-//! the cache, and later processes wait for its optimised code, which they mostly find there.
+//! two or three times as long. So only a module that is used for long is worth optimising, and most are
+//! edited before that. A module begins with the quick code, and the [`Optimiser`] follows in the
+//! background. Optimised code stays in the cache, where later processes find it.
 
-use crate::machine_code::{MachineCode, cache};
+use crate::machine_code::MachineCode;
+use crate::optimiser::{Mark, Optimiser, PastUse};
 use crate::prepare::{Prepared, prepare};
 use squall::runner::Progress;
-use std::fs::File;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use wasmtime::{Result, Strategy};
-use xxhash_rust::xxh3::xxh3_64;
 
 /// A module of at most this many bytes is optimised at once, which takes less than half a second.
 const SMALL: usize = 1 << 18;
-
-/// A module gets optimised once it has had this many instances, and has been in use for [`LONG_USE`]. A
-/// running instance keeps its code, so a single run would gain little.
-const MANY_INSTANCES: usize = 30;
-const LONG_USE: Duration = Duration::from_secs(3);
-
-/// After this many times [`LONG_USE`] it gets optimised in any case, for the sake of the next process.
-const MOST_WAITS: usize = 10;
 
 /// Optimising pays if a module is used for this many times as long as its quick compilation has taken. That
 /// measure takes in the size of the module, and the number and the load of the cores.
@@ -48,69 +40,41 @@ pub(super) struct Compiled {
 }
 
 impl Compiled {
-    /// Compiles a module for any use. One that is large and has never been used for long gets the quick
-    /// compiler first.
+    /// Compiles a module. `planned_use` is the real time for which it is expected to run, if that is known.
     ///
     /// # Errors
     /// If the bytes are no module, or none for Squall.
-    pub(super) fn new(bytes: &[u8]) -> Result<Self> {
+    #[expect(clippy::disallowed_methods, reason = "it chooses a compiler, and both give the same runs")]
+    pub(super) fn new(bytes: &[u8], planned_use: Option<Duration>) -> Result<Self> {
+        let start = Instant::now();
         let prepared = Arc::new(prepare(bytes)?);
         if bytes.len() <= SMALL {
             return Ok(Self::of(&prepared, MachineCode::plain(&prepared, Strategy::Cranelift)?));
         }
-        let mark = cache().map(|it| it.directory().join(format!("squall-{:016x}", xxh3_64(bytes))));
-        if mark.as_ref().is_some_and(|mark| mark.exists()) {
-            // The process that left the mark may have ended before its compiler did.
-            let _progress = Progress::of_wait("optimising the module, once for all later runs");
-            return Ok(Self::of(&prepared, MachineCode::pooled(&prepared)?));
-        }
 
         let _progress = Progress::of_wait("compiling the module");
-        Self::in_two_steps(prepared, move |instances| {
-            for _ in 0..MOST_WAITS {
-                std::thread::sleep(LONG_USE);
-                if instances.load(Relaxed) >= MANY_INSTANCES {
-                    break;
-                }
-            }
-            // Without the mark the next process only begins with the quick compiler, too.
-            let _ = mark.map(File::create);
-        })
-    }
+        let optimised = || Ok(Self::of(&prepared, MachineCode::pooled(&prepared)?));
+        let mark = Mark::of(bytes);
+        if mark.read() == PastUse::Optimised {
+            return optimised();
+        }
 
-    /// Compiles a module with the quick compiler. The optimising one follows in the background: at once if
-    /// that pays within `planned_use`, and otherwise only if the module stays in use for longer.
-    ///
-    /// # Errors
-    /// As for [`new`](Self::new).
-    #[expect(clippy::disallowed_methods, reason = "it chooses a compiler, and both give the same runs")]
-    pub(super) fn quickly(bytes: &[u8], planned_use: Duration) -> Result<Self> {
-        let start = Instant::now();
-        Self::in_two_steps(Arc::new(prepare(bytes)?), move |_| {
-            let paying_use = start.elapsed() * PAYS_AFTER;
-            if planned_use < paying_use {
-                std::thread::sleep(paying_use);
-            }
-        })
-    }
-
-    /// The optimising compiler begins after `wait`, which sees the number of instances.
-    fn in_two_steps(
-        prepared: Arc<Prepared>,
-        wait: impl FnOnce(&AtomicUsize) + Send + 'static,
-    ) -> Result<Self> {
         // The quick compiler does not know all processors and instructions.
-        let Ok(first) = MachineCode::plain(&prepared, Strategy::Winch) else {
-            return Ok(Self::of(&prepared, MachineCode::pooled(&prepared)?));
-        };
+        let Ok(first) = MachineCode::plain(&prepared, Strategy::Winch) else { return optimised() };
+
         let compiled = Self::of(&prepared, first);
-        let (place, instances) = (compiled.optimised.clone(), compiled.instances.clone());
-        let optimise = move || {
-            wait(&instances);
-            MachineCode::pooled(&prepared).map(|code| _ = place.set(code))
+        let optimiser = Optimiser {
+            prepared,
+            place: compiled.optimised.clone(),
+            instances: compiled.instances.clone(),
+            mark,
+            start,
+            paying_use: start.elapsed() * PAYS_AFTER,
+            planned_use,
         };
+
         // Without that thread the first code stays.
-        let _ = std::thread::Builder::new().name("compiler".into()).spawn(optimise);
+        let _ = std::thread::Builder::new().name("compiler".into()).spawn(|| optimiser.run());
         Ok(compiled)
     }
 

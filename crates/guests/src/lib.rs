@@ -32,6 +32,7 @@ mod limits;
 mod machine_code;
 mod module;
 mod node;
+mod optimiser;
 mod out_of_fuel;
 mod output;
 mod prepare;
@@ -42,4 +43,6 @@ mod work_budget;
 
 #[doc(hidden)]
 pub use lab::lab;
+#[doc(hidden)]
+pub use optimiser::finish_optimising;
 pub use software::{Files, Guest};

@@ -136,7 +136,7 @@ pub(super) fn cache() -> Option<&'static Cache> {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
     use crate::prepare::prepare;
     use wasm_encoder::{
@@ -146,7 +146,7 @@ mod tests {
     use wasmtime::{Instance, Store, Val};
 
     /// A module whose function fills and copies a given number of bytes, three times.
-    fn module() -> Result<Arc<Prepared>> {
+    pub(crate) fn module() -> Result<Arc<Prepared>> {
         let mut function = Function::new([(1, ValType::I32)]);
         let mut code = function.instructions();
         code.i32_const(3).local_set(1).loop_(BlockType::Empty);

@@ -11,5 +11,8 @@ fn main() -> ExitCode {
     let thread = std::thread::Builder::new().name("main".into()).stack_size(STACK);
     let program = thread.spawn(|| squall::cli::main_with_guests(&squall_guests::Files));
     // A panic that reaches this point is Squall's own bug: panics within a run are caught there.
-    program.expect("a thread can be started").join().unwrap_or_else(|_| ExitCode::from(6))
+    let code = program.expect("a thread can be started").join().unwrap_or_else(|_| ExitCode::from(6));
+
+    squall_guests::finish_optimising();
+    code
 }

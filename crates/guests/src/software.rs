@@ -54,7 +54,7 @@ impl Guest {
                 MOST_MODULE_BYTES / MIB
             ));
         }
-        let loaded = Compiled::new(bytes).and_then(|compiled| Loaded::new(compiled, Start::default()));
+        let loaded = Compiled::new(bytes, None).and_then(|compiled| Loaded::new(compiled, Start::default()));
         Self::of(loaded.map_err(|error| format!("{error:#}"))?, xxh3_64(bytes))
     }
 

@@ -63,8 +63,8 @@ impl Survey {
         named: &Named,
         planned_use: std::time::Duration,
     ) -> Result<Self, Trouble> {
-        let compiled =
-            Compiled::quickly(module, planned_use).map_err(|error| Trouble::Failed(format!("{error:#}")))?;
+        let compiled = Compiled::new(module, Some(planned_use))
+            .map_err(|error| Trouble::Failed(format!("{error:#}")))?;
         Self::of_compiled(compiled, xxh3_64(module), solution, named)
     }
 
