@@ -28,8 +28,8 @@ pub(crate) fn write_run_report(
     let mut forms = vec![
         ("txt", text::full(report, None, &FILED)),
         ("json", document),
-        ("md", markdown::render_linked(report, &kind_name, &links)),
-        ("html", html::render_linked(report, &kind_name, &links)),
+        ("md", markdown::render_linked(report, &kind_name, &links, None)),
+        ("html", html::render_linked(report, &kind_name, &links, None)),
         (run_page::FORM, page),
     ];
     forms.extend(picture);

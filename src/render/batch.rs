@@ -222,6 +222,8 @@ pub struct Batch {
     seeds: Range<u64>,
     /// Whether the user interrupted the runs.
     was_interrupted: bool,
+    /// Why else the command has not done all that was asked for.
+    pub(crate) other_undone: Option<&'static str>,
     total: Total,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     leader: Shares,
@@ -326,6 +328,11 @@ impl Batch {
     pub(super) fn interruption(&self) -> Option<Interruption> {
         let (runs, planned) = (self.total.runs, self.seeds.end - self.seeds.start);
         (self.was_interrupted && runs < planned).then_some(Interruption { runs, planned: Some(planned) })
+    }
+
+    /// Why the command has not done all that was asked for, if it has not.
+    pub(super) fn undone(&self) -> Option<&'static str> {
+        self.interruption().map(|_| "interrupted").or(self.other_undone)
     }
 
     /// Whether any run failed.

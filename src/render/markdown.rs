@@ -3,19 +3,23 @@
 use super::batch::{Batch, NotRun};
 use super::links::{Links, PAGE_LINK};
 use super::page::{BAD, Block, Grid, ODD};
-use super::without_further_facts;
-use super::{over_time, text};
+use super::{over_time, text, verdict_words, without_further_facts};
 use squall_core::plan::Implementation;
 use squall_judges::report::format::short;
 use squall_judges::report::{ExtendedReport, Report, with_other};
 
 /// The report as Markdown, verdict first. `kind` names kinds of message.
 pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(&without_further_facts(report), kind, &Links::default())
+    render_linked(&without_further_facts(report), kind, &Links::default(), None)
 }
 
-/// The same with its picture, and a link to the page of the run.
-pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
+/// The same with its picture, and a link to the page of the run. `undone` is as for [`verdict_words`].
+pub(crate) fn render_linked(
+    report: &ExtendedReport,
+    kind: &dyn Fn(u8) -> String,
+    links: &Links,
+    undone: Option<&str>,
+) -> String {
     let parts = text::parts(report, kind);
     let mut page = format!("# {}\n\n", prose(&report.scenario));
     page += &blocks(&parts.harm);
@@ -23,7 +27,9 @@ pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String
     let with = with_other(report.implementation);
     page += &format!(
         "**Verdict: {}**, digest `{}`; {file}seed {}{with}.\n\n",
-        report.verdict, report.digest, report.seed
+        verdict_words(report.verdict, undone),
+        report.digest,
+        report.seed
     );
     if let Some(replay) = report.replay() {
         page += &format!("Repeat this run: {}\n\n", code(&replay));
@@ -88,7 +94,7 @@ pub(crate) fn render_batch_linked(
     page += &blocks(&parts.lost_writes);
     page += &format!(
         "**Verdict: {}** ({}), digest `{}`; {}, {}{}.\n\n",
-        total.verdict,
+        verdict_words(total.verdict, batch.undone()),
         prose(&batch.statement()),
         total.digest,
         code(&batch.file),

@@ -297,6 +297,15 @@ fn files_that_cannot_be_written_exit_with_6_and_are_named() {
                 "{text}"
             );
         }
+
+        for seeds in ["0..1", "0..2"] {
+            for (form, verdict) in [("markdown", "**Verdict: incomplete"), ("html", "\"odd\">incomplete")] {
+                let output =
+                    squall(["run", "cold-start", "--seeds", seeds, "--form", form, "--junit", "/dev/full"]);
+                exits(&output, 6);
+                assert!(stdout(&output).contains(verdict), "{}", stdout(&output));
+            }
+        }
     }
     let folder = tempfile::tempdir().expect("a folder");
     let name = folder.path().to_str().expect("a plain name");

@@ -37,6 +37,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
         progress: (!arguments.quiet).then(|| Progress::of_runs(work.count())),
         is_mute: false,
         has_printed: false,
+        page: None,
     };
 
     let watch = Stopwatch::start();
@@ -91,6 +92,8 @@ struct Printer<'a> {
     /// Whether printing failed, so that nothing more is printed.
     is_mute: bool,
     has_printed: bool,
+    /// The runs for a page in Markdown or HTML. It is printed last, since its verdict covers the files.
+    page: Option<Batch>,
 }
 
 impl<'a> Printer<'a> {
@@ -120,7 +123,7 @@ impl<'a> Printer<'a> {
             progress.step();
         }
         if let Some(batch) = completed {
-            self.print_batch(&batch);
+            self.take_batch(batch);
         }
 
         let ends = has_failed && self.arguments.fail_fast;
@@ -130,7 +133,7 @@ impl<'a> Printer<'a> {
     /// Prints what follows the last run, and returns the results.
     fn end(mut self, implementation: Implementation, host: &Host) -> Results<'a> {
         if let Some(unfinished) = self.results.end_batch() {
-            self.print_batch(&unfinished);
+            self.take_batch(unfinished);
         }
         self.progress = None;
 
@@ -143,6 +146,11 @@ impl<'a> Printer<'a> {
             let before = if self.results.total.runs == 0 { json::opening() } else { String::new() };
             let closing = json::closing_with(not_run, invalid, self.results.interruption(), host);
             answer::give(json::with_key(&(before + &closing), "verdict", self.results.total.verdict));
+        } else if let Some(mut batch) = self.page.take() {
+            batch.other_undone = self.undone();
+            let is_html = self.arguments.printed.form == Form::Html;
+            let render = if is_html { html::render_batch } else { markdown::render_batch };
+            self.section(&render(&batch, &kind_name));
         } else if self.work.count() > 0 && !self.arguments.is_page() {
             self.print_failures_and_table(implementation);
             self.print_total();
@@ -150,16 +158,15 @@ impl<'a> Printer<'a> {
         self.results
     }
 
-    /// Prints the summary of one scenario's runs.
-    fn print_batch(&mut self, batch: &Batch) {
+    /// Prints the summary of one scenario's runs, or keeps it for the page.
+    fn take_batch(&mut self, batch: Batch) {
         let first = if self.arguments.full { text::full_among_others } else { text::render_brief_of_many };
-        self.section(&match self.arguments.printed.form {
-            Form::Text => batch.render_with(&self.output.form(), self.arguments.quiet, first),
-            Form::Markdown => markdown::render_batch(batch, &kind_name),
-            Form::Html => html::render_batch(batch, &kind_name),
+        match self.arguments.printed.form {
+            Form::Text => self.section(&batch.render_with(&self.output.form(), self.arguments.quiet, first)),
+            Form::Markdown | Form::Html => self.page = Some(batch),
             // The document has each run instead.
-            Form::Json => return,
-        });
+            Form::Json => {}
+        }
     }
 
     fn print_failures_and_table(&mut self, implementation: Implementation) {

@@ -12,7 +12,7 @@ use crate::files::trace::{Format, NoTrace, TraceFile};
 use crate::render::batch::Figures;
 use crate::render::links::Links;
 use crate::render::page::{ODD, Page, kind_name};
-use crate::render::{html, json, markdown, run_page, text};
+use crate::render::{html, json, markdown, run_page, text, verdict_words};
 use crate::scenario_runs::{CheckedRun, Reported, Scenario};
 use crate::stopwatch::timed;
 use squall_core::plan::Plan;
@@ -96,9 +96,8 @@ pub(super) fn run(
     troubles.extend(tell_ci(&scenario.name(), &report, wall_ns, arguments, output));
 
     // The verdict comes last, since it says whether all files were written.
-    let is_complete = troubles.is_empty() || report.failed();
-    let printed =
-        beginning.and_then(|()| print_rest(&report, &Host { wall_ns }, is_complete, arguments, output));
+    let undone = (!troubles.is_empty() && !report.failed()).then_some(AN_ERROR);
+    let printed = beginning.and_then(|()| print_rest(&report, &Host { wall_ns }, undone, arguments, output));
     troubles.extend(printed.err());
     if closer.until.is_none() && closer.events.is_none() && !arguments.fail_fast {
         scenario.note_other_run(&report, output);
@@ -148,24 +147,26 @@ fn tell_ci(
     cases.end("squall run", &statement, arguments.junit.as_deref(), &output.annotations)
 }
 
-/// Prints the verdict of a text, or a whole document. Unless the command `is_complete`, that verdict is not
-/// the run's.
+/// Prints the verdict of a text, or a whole document. `undone` says why a run that has passed leaves the
+/// command incomplete.
 fn print_rest(
     report: &ExtendedReport,
     host: &Host,
-    is_complete: bool,
+    undone: Option<&str>,
     arguments: &Arguments,
     output: &Output,
 ) -> anyhow::Result<()> {
     match arguments.printed.form {
-        Form::Text if is_complete => output.print(text::render_end(report, &output.form())),
+        Form::Text if undone.is_none() => output.print(text::render_end(report, &output.form())),
         Form::Text => {
-            let verdict = output.form().styled(ODD, &format!("incomplete, {AN_ERROR}"));
+            let verdict = output.form().styled(ODD, &verdict_words(report.verdict, undone));
             output.print(format_args!("verdict: {verdict}\ndigest: {}\n", report.digest))
         }
         Form::Json => output.print_as(Form::Json, json::document_of_run(report, host)),
-        Form::Markdown => output.print(markdown::render_linked(report, &kind_name, &Links::default())),
-        Form::Html => output.print(html::render_linked(report, &kind_name, &Links::default())),
+        Form::Markdown => {
+            output.print(markdown::render_linked(report, &kind_name, &Links::default(), undone))
+        }
+        Form::Html => output.print(html::render_linked(report, &kind_name, &Links::default(), undone)),
     }
 }
 

@@ -1,9 +1,10 @@
 //! The summary of many runs as an HTML page.
 
 use super::tables::blocks;
-use super::{charts, class, page};
+use super::{charts, page, verdict};
 use crate::render::batch::Batch;
 use crate::render::times::short_ns;
+use crate::render::verdict_words;
 use maud::{Markup, html};
 use squall_judges::report::format::count;
 
@@ -23,7 +24,7 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
         (blocks(&parts.causes))
         (causes(batch))
     };
-    page(&format!("{}: {}", title(batch), batch.total().verdict), &body)
+    page(&format!("{}: {}", title(batch), verdict_words(batch.total().verdict, batch.undone())), &body)
 }
 
 /// The distribution of failovers, or else of cold starts, as an SVG file; none if there are too few.
@@ -41,7 +42,7 @@ fn title(batch: &Batch) -> String {
 fn opening(batch: &Batch) -> Markup {
     let total = batch.total();
     html! {
-        p.verdict { "Verdict: " strong class=(class(total.verdict)) { (total.verdict) } " (" (batch.statement()) ")" }
+        p.verdict { "Verdict: " (verdict(total.verdict, batch.undone())) " (" (batch.statement()) ")" }
         p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (batch.seeds_text()) (batch.with()) }
         div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (batch.replay()) } }
     }

@@ -14,7 +14,7 @@ use super::batch::NotRun;
 use super::links::{Links, PAGE_LINK};
 use super::page::Block;
 use super::text;
-use crate::render::without_further_facts;
+use crate::render::{verdict_words, without_further_facts};
 pub use batch::{picture as picture_batch, render as render_batch};
 pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
@@ -31,17 +31,22 @@ const PICTURE_STYLE: &str = include_str!("picture.css");
 
 /// The report as a self-contained page. `kind` names kinds of message.
 pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(&without_further_facts(report), kind, &Links::default())
+    render_linked(&without_further_facts(report), kind, &Links::default(), None)
 }
 
-/// The same with links to the files beside it.
-pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
+/// The same with links to the files beside it. `undone` is as for [`verdict_words`].
+pub(crate) fn render_linked(
+    report: &ExtendedReport,
+    kind: &dyn Fn(u8) -> String,
+    links: &Links,
+    undone: Option<&str>,
+) -> String {
     let parts = text::parts(report, kind);
     let lengths = super::figures::failovers(report);
     let body = html! {
         h1 { (report.scenario) }
         (blocks(&parts.harm))
-        (opening(report))
+        (opening(report, undone))
         @if let Some(page) = &links.page { p { a href=(page) { (PAGE_LINK) } } }
         (blocks(&parts.notes))
         @if !report.about.is_empty() { p { (code(&report.about)) } }
@@ -62,7 +67,8 @@ pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String
         h2 { "Parameters" }
         (blocks(&parts.parameters))
     };
-    page(&format!("{}{}: {}", report.scenario, with_other(report.implementation), report.verdict), &body)
+    let verdict = verdict_words(report.verdict, undone);
+    page(&format!("{}{}: {verdict}", report.scenario, with_other(report.implementation)), &body)
 }
 
 /// The page about a scenario that was not run because this implementation can't express it.
@@ -99,10 +105,10 @@ pub fn picture(report: &Report) -> Option<String> {
 }
 
 /// The verdict and how to repeat the run.
-fn opening(report: &Report) -> Markup {
+fn opening(report: &Report, undone: Option<&str>) -> Markup {
     html! {
         p.verdict {
-            "Verdict: " strong class=(class(report.verdict)) { (report.verdict) }
+            "Verdict: " (verdict(report.verdict, undone))
             @if let Some(reason) = report.reason() { " (" (reason) ")" }
         }
         p {
@@ -114,6 +120,13 @@ fn opening(report: &Report) -> Markup {
             div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (replay) } }
         }
     }
+}
+
+/// The [words](verdict_words) of a verdict, in their colour.
+fn verdict(verdict: RunVerdict, undone: Option<&str>) -> Markup {
+    let is_incomplete = verdict == RunVerdict::Pass && undone.is_some();
+    let class = if is_incomplete { "odd" } else { class(verdict) };
+    html! { strong class=(class) { (verdict_words(verdict, undone)) } }
 }
 
 /// The CSS class of a verdict.
