@@ -16,7 +16,7 @@ use std::path::Path;
 #[derive(Clone, Copy, Debug, Args)]
 pub(super) struct Jobs {
     /// Number of runs at a time; by default one for each core. The results do not depend on it.
-    #[arg(long, value_name = "N", value_parser = jobs)]
+    #[arg(long, short, value_name = "N", value_parser = jobs)]
     jobs: Option<NonZeroUsize>,
 }
 

@@ -66,6 +66,7 @@ fn each_option_is_spelt_alike_in_all_commands() {
         assert_eq!([takes("--seed 3"), takes("--seeds 3..4")], [has_seeds; 2], "{command}");
         // Only `resolve` never makes more than one run.
         assert!(takes("--jobs 1") || !has_seeds || command == "resolve", "{command}");
+        assert_eq!(takes("-j1"), takes("--jobs 1"), "{command}");
         assert_eq!(takes("-o x"), lists(&help, "--out"), "{command}");
         assert_eq!(takes("--for 1m"), help.contains(" <TIME>"), "{command}");
 
