@@ -24,6 +24,7 @@ use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
 use squall_fuzzer::runner::{Progress, in_order};
 use squall_judges::report::ExtendedReport;
+use squall_judges::report::format::counted;
 use std::num::NonZeroU64;
 use std::ops::Range;
 
@@ -270,7 +271,9 @@ impl<'a> RemedyRuns<'a> {
 
 impl Track for RemedyRuns<'_> {
     fn run(&self, remedies: &[&Remedy], seeds: Range<u64>) -> Option<Round> {
-        let progress = Progress::of_runs(remedies.len() as u64 * (seeds.end - seeds.start));
+        let title = format!("trying measures with {}", counted(seeds.end, "seed"));
+        let progress = Progress::of_stage(&title, remedies.len() as u64 * (seeds.end - seeds.start));
+
         let mut round =
             Round { present: Trials::default(), with_remedy: vec![Trials::default(); remedies.len()] };
         for start in seeds.clone().step_by(SEEDS_AT_A_TIME as usize) {

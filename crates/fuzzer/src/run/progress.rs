@@ -44,7 +44,15 @@ impl Progress {
 
     /// A bar for this many runs.
     pub fn of_runs(count: u64) -> Self {
-        Self::ticking(count, "runs", "{wide_bar} {human_pos} of {human_len} runs, {rate}{msg}{left}")
+        Self::ticking(count, "runs", "{prefix}{wide_bar} {human_pos} of {human_len} runs, {rate}{msg}{left}")
+    }
+
+    /// The same for one of several stages, whose title says what the runs are for.
+    #[doc(hidden)]
+    pub fn of_stage(title: &str, count: u64) -> Self {
+        let progress = Self::of_runs(count);
+        progress.bar.set_prefix(format!("{title} "));
+        progress
     }
 
     /// A bar for random runs. Without a `count` it shows no remaining time.

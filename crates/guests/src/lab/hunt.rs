@@ -211,6 +211,7 @@ fn reaches(part: Part, events: &[Event]) -> bool {
 pub(super) fn shrink(original: &Tried) -> Plan {
     let Some(failure) = &original.run.failure else { return original.plan.clone() };
     let script = &original.run.script;
+    let _progress = Progress::of_wait("making the failing run smaller");
 
     // Squall's shrinker proposes ever smaller plans, and keeps those that fail like the original.
     let mut attempt = |smaller: &Plan| try_smaller(smaller, original);
