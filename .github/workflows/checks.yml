@@ -32,13 +32,11 @@ jobs:
           rustup component add clippy rustfmt
           apt-get update -qq
           apt-get install -y -qq python3-venv
-      # Only builds of other people's crates are used again: a checkout is newer than the cache, so Cargo builds ours anew.
+      # .ci/kept-builds puts the builds of other people's crates there.
       - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: |
             /usr/local/cargo/registry
-            target/debug
-            target/other-crates
-            site/target
+            ~/.cache/squall
           key: checks-1.95.0-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml') }}
       - run: .ci/run
