@@ -103,7 +103,11 @@ impl<'a> Findings<'a> {
                 file += &option_of_other(campaign.implementation);
             }
             text += &format!("see its cause: {program} explain {file}\n");
-            text += &format!("make it small: {program} shrink {file} --out small.ron\n\n");
+            text += &format!("make it small: {program} shrink {file} --out small.ron\n");
+            if files.len() > 1 {
+                text += "these commands work for each written file\n";
+            }
+            text += "\n";
         }
 
         text + &campaign.render(form, brief)

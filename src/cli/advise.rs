@@ -68,7 +68,7 @@ Examples:
   squall advise mine.ron --form html > timers.html
 
 It tries pre-vote, check-quorum, leader stickiness and other timers in the scenario with all its faults. \
-The best change is then run again with other seeds, and recommended only if outages get shorter and nothing gets worse. \
+The best change is then run again with other seeds, and recommended only if it shortens outages or cures a failure, and nothing gets worse. \
 Shorter timeouts also have to stand the stalls of real machines. For a cluster `like` a real system it tries only settings which that system accepts.";
 
 /// Parses the value of `--stalls`. A day has no room for more stalls of a second than it has seconds.
@@ -265,7 +265,7 @@ fn estimate(search: &Search<'_>, seeds: &Range<u64>) -> Result<String, Failure> 
     let runs = count(estimate.runs);
     let time = counted(estimate.seconds.ceil() as u64, "second");
     let hint = if seeds.end - seeds.start > FIRST { "; fewer --seeds take less" } else { "" };
-    Ok(format!("about {runs} runs, {time} of processor time{hint}"))
+    Ok(format!("expect about {runs} runs, and roughly {time} of processor time{hint}"))
 }
 
 /// The error to print if the search for the scenario in this file has no result.

@@ -177,7 +177,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         return Err(trouble.into());
     }
 
-    let sizes = format!("from {}\n  to {}", size(&failing.script), size(&smallest));
+    let (before, after) = (size(&failing.script), size(&smallest));
     output.print_or_write(&failing.shrunk_text(smallest, failure), arguments.out.as_deref())?;
     if arguments.quiet {
         return Ok(Status::Held);
@@ -188,7 +188,12 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         true => "; it may get smaller with more --runs",
         false => "",
     };
-    output.diagnose(&format_args!("shrunk in {}{more}\n  {sizes}", counted(runs, "run")));
+    let runs = counted(runs, "run");
+    output.diagnose(&if after == before {
+        format!("tried {runs}{more}\n  it still has {after}")
+    } else {
+        format!("shrunk in {runs}{more}\n  from {before}\n  to {after}")
+    });
     output.diagnose(&match &arguments.out {
         Some(out) => format!("wrote {}", out.display()),
         None => "the scenario went to standard output; --out FILE writes it to a file".into(),

@@ -222,7 +222,7 @@ fn rest(Ranking { goal, helps, others, left_out, .. }: &Ranking, helping: usize)
     let mut sentences = Vec::new();
     if !names.is_empty() {
         let more = if more > 0 { format!("; {more} more") } else { String::new() };
-        let label = if goal.must_pass { "Not enough" } else { "No clear help" };
+        let label = if goal.must_pass { "Tried, but not enough" } else { "No clear help" };
         sentences.push(format!("{label}: {}{more}.", names.join("; ")));
     }
     if helping > 0 {

@@ -37,7 +37,7 @@ fn the_front_is_one_and_the_present_setting_is_marked() {
         exits(&output, 0);
         let told = stderr(&output);
         assert!(
-            told.starts_with("about ") && told.contains(" of processor time; fewer --seeds take less"),
+            told.starts_with("expect about ") && told.contains(" of processor time; fewer --seeds take less"),
             "{told}"
         );
         assert!(told.contains("\nfirst answer, without your faults: "), "{told}");

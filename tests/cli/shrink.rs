@@ -47,6 +47,7 @@ fn what_fails_is_shrunk_to_a_scenario_that_fails() {
     exits(&output, 1);
     assert!(text.contains(digest(&stdout(&output))), "{text}");
     let piped = squall(["shrink", &out]);
+    assert!(stderr(&piped).contains("\n  it still has 0 faults, "), "{}", stderr(&piped));
     assert_eq!(stdout(&piped).matches("do:").count(), text.matches("do:").count());
     assert!(stderr(&piped).contains("went to standard output; --out FILE"), "{}", stderr(&piped));
 }
@@ -128,7 +129,11 @@ fn shrinking_that_runs_out_of_time_leaves_a_failing_scenario() {
     let out = folder.path().join("small.ron").display().to_string();
     let shrunk = squall(["shrink", "canary", "--seed", "0", "--for", "1ns", "--out", &out]);
     exits(&shrunk, 0);
-    assert!(stderr(&shrunk).contains("in 0 runs; it may get smaller with more time"), "{}", stderr(&shrunk));
+    assert!(
+        stderr(&shrunk).contains("tried 0 runs; it may get smaller with more time"),
+        "{}",
+        stderr(&shrunk)
+    );
     exits(&squall(["run", &out]), 1);
 }
 
