@@ -54,8 +54,8 @@ both() { # NAME TIMES PROGRAM ARGUMENTS..
     done
 }
 
-# This is long enough for the module to be optimised.
-both warm-up 1 squall-guests fuzz quick --seeds 0..60 --jobs 1 --implementation etcd.wasm
+# A module is optimised in its second long use.
+both warm-up 2 squall-guests fuzz quick --seeds 0..60 --jobs 1 --implementation etcd.wasm
 
 for round in $(seq "$rounds"); do
     echo "round $round of $rounds" >&2
