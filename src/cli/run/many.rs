@@ -7,7 +7,7 @@ use crate::cli::{Failure, Output, Status, answer};
 use crate::files;
 use crate::render::batch::Batch;
 use crate::render::page::{ODD, Page, kind_name};
-use crate::render::{batch, html, json, markdown, text};
+use crate::render::{batch, html, json, markdown, text, verdict_words};
 use crate::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
@@ -213,7 +213,7 @@ impl<'a> Printer<'a> {
         }
 
         let undone = self.undone().filter(|_| total.failed == 0);
-        let verdict = undone.map(|why| form.styled(ODD, &format!("incomplete, {why}")));
+        let verdict = undone.map(|why| form.styled(ODD, &verdict_words(total.verdict, Some(why))));
         lines += &total.render_as(verdict.as_deref(), &form);
         self.section(&lines);
     }
