@@ -239,6 +239,11 @@ impl<T: Ord> SortedSet<T> {
         self.0.binary_search(item).is_ok()
     }
 
+    /// The items that the other set lacks, in order.
+    pub fn difference<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> {
+        self.0.iter().filter(|item| !other.contains(item))
+    }
+
     /// Adds an item, and returns whether it is new.
     pub fn insert(&mut self, item: T) -> bool {
         let Err(at) = self.0.binary_search(&item) else { return false };
@@ -326,6 +331,9 @@ mod tests {
                 }
                 prop_assert!(set.iter().eq(&tree));
             }
+
+            let even = (0..24).step_by(2);
+            prop_assert!(set.difference(&even.clone().collect()).eq(tree.difference(&even.collect())));
         }
     }
 }

@@ -12,6 +12,7 @@ use crate::cause::Cause;
 use crate::diagnosis::{Campaigns, Explanation};
 use crate::event::{Event, Fact, Id};
 use crate::time::{Span, Time};
+use squall_core::collections::SharedSort;
 
 /// Maximum number of rows of campaigns of a member; the latest are judged.
 const MOST_ROWS: usize = 2_000;
@@ -37,7 +38,7 @@ pub(super) fn in_vain(history: &History, office: &Office<'_>) -> Vec<Campaigns> 
         }
     }
 
-    all.sort_by_key(|campaigns| campaigns.from);
+    all.sort_shared_by_key(|campaigns| campaigns.from);
     all
 }
 

@@ -16,6 +16,7 @@ use crate::event::{Event, Fact, Id};
 use crate::known::{self, Match, Weight};
 use crate::read::Run;
 use crate::time::{MINUTE, SECOND, Span, Time};
+use squall_core::collections::SharedSort;
 
 /// Complaints go on if the next would not be due yet: within this many of their usual pauses, or this time.
 const PAUSES: i64 = 3;
@@ -58,7 +59,7 @@ pub(super) fn groups(history: &History) -> Vec<Group<'_>> {
     let row = |run: &Run| run.known.map(|known| known.place);
     let key = |run: &Run| (run.quote.own, run.pattern, row(run), run.level, run.quote.peer.ok_or(run.about));
     let mut runs: Vec<&Run> = history.runs.iter().collect();
-    runs.sort_by_key(|run| (key(run), run.first));
+    runs.sort_shared_by_key(|run| (key(run), run.first));
 
     // Files that overlap have the same runs twice.
     runs.dedup_by(|one, other| {

@@ -19,6 +19,7 @@ use crate::event::{Event, Fact, Id};
 use crate::state::State;
 use crate::text::listed;
 use crate::time::{Span, Time};
+use squall_core::collections::SharedSort;
 
 /// Maximum number of absent members whose lines are cited.
 const MOST_CITED: usize = 4;
@@ -158,7 +159,7 @@ impl<'a> Quorum<'a, '_> {
         }
 
         outages.extend(added);
-        outages.sort_by_key(|outage| outage.from);
+        outages.sort_shared_by_key(|outage| outage.from);
     }
 
     /// The spells of the voters that were surely away at a time.
@@ -190,7 +191,7 @@ impl<'a> Quorum<'a, '_> {
         // A shortage can begin or end only where a member's state or the configuration changes.
         let mut times: Vec<Time> = self.states.steps.iter().flatten().map(|step| step.from).collect();
         times.extend(self.voters.configurations.iter().map(|configuration| configuration.line.time));
-        times.sort_unstable();
+        times.sort_shared();
         times.dedup();
 
         let mut shortages = Vec::new();
@@ -431,7 +432,7 @@ impl<'a> Quorum<'a, '_> {
             _ => spell.state.to_string(),
         };
         let mut away = away.to_vec();
-        away.sort_by_key(|spell| (words(spell), self.history.name(spell.member)));
+        away.sort_shared_by_key(|spell| (words(spell), self.history.name(spell.member)));
 
         let mut parts = Vec::new();
         for alike in away.chunk_by(|one, next| words(one) == words(next)) {

@@ -17,8 +17,8 @@ use crate::diagnosis::{Campaigns, Evidence, Explanation, FailedWrites, Finding, 
 use crate::event::{Event, Fact};
 use crate::state::State;
 use crate::time::{SECOND, Span, Time};
+use squall_core::collections::{SharedSort, SortedSet};
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 /// Maximum number of complaints that a finding quotes.
 const MOST_QUOTED: usize = 4;
@@ -222,7 +222,7 @@ impl<'a> Cases<'a> {
         self.join_outage_and_absence();
 
         // Complaints keep their order, and stand before the outages that they explain.
-        self.list.sort_by_key(|case| {
+        self.list.sort_shared_by_key(|case| {
             let harm = (case.why.certainty, case.outage, case.without_writes, case.campaigns);
             let harm = (!case.is_complaint).then_some(harm);
             (Reverse(Importance::new(case.rank, case.goes_on)), !case.is_complaint, Reverse(harm))
@@ -230,7 +230,7 @@ impl<'a> Cases<'a> {
 
         // Where no cause is known, what happened says more than a complaint that follows from it.
         if self.list.iter().all(|case| case.rank <= Rank::Effect) {
-            self.list.sort_by_key(|case| case.why.cause == Cause::Unknown && case.is_complaint);
+            self.list.sort_shared_by_key(|case| case.why.cause == Cause::Unknown && case.is_complaint);
         }
 
         // Each cause takes the place of its first case.
@@ -280,7 +280,7 @@ impl<'a> Cases<'a> {
 
         // Two cases are taken for the same fate if they have one member, and both go on or both are over.
         let fate = |case: &Case| (case.why.member.clone(), case.goes_on);
-        let explained: BTreeSet<_> =
+        let explained: SortedSet<_> =
             self.list.iter().filter(|case| case.rank == Rank::Harm).map(fate).collect();
 
         let adds_nothing = |case: &Case| match case.rank {
@@ -455,7 +455,7 @@ fn quotes(best: &Case, cases: &[&Case]) -> Vec<Evidence> {
 /// The names of the members that these cases happened to. The most important case is first.
 ///
 /// If n1 and n2 both complain of n3, or n3 complains of both, this returns only n3.
-fn concerned<'a>(cases: &[&'a Case]) -> BTreeSet<&'a String> {
+fn concerned<'a>(cases: &[&'a Case]) -> SortedSet<&'a String> {
     // If one member logs the harm itself, lesser complaints come from members that only feel its effects.
     let mut cases = cases.to_vec();
     if cases[0].rank == Rank::Harm {
@@ -469,8 +469,8 @@ fn concerned<'a>(cases: &[&'a Case]) -> BTreeSet<&'a String> {
 
     // Where members complain of each other, the fault is with the only one that is a party to every
     // complaint. If there is no such member, it is with those that are complained of.
-    let mut common = BTreeSet::from([&first.writer, &first.peer]);
-    common.retain(|name| disputes.iter().all(|parties| parties.include(name)));
+    let is_party_to_all = |name: &&String| disputes.iter().all(|parties| parties.include(name));
+    let common: SortedSet<_> = [&first.writer, &first.peer].into_iter().filter(is_party_to_all).collect();
     if common.len() == 1 { common } else { disputes.iter().map(|parties| &parties.peer).collect() }
 }
 

@@ -5,7 +5,7 @@ use crate::diagnosis::{Evidence, Origin, System};
 use crate::event::{Event, Fact, Id};
 use crate::read::{Run, Settings};
 use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
-use std::collections::BTreeMap;
+use squall_core::collections::SortedMap;
 use std::rc::Rc;
 
 /// A rule looks at no more than this many events around a moment, so that time stays linear.
@@ -158,10 +158,10 @@ impl History {
         }
 
         let mut restarts = Vec::new();
-        let mut members = BTreeMap::<Id, Progress>::new();
+        let mut members = SortedMap::<Id, Progress>::new();
         for event in &self.events {
             let Some(own) = event.own else { continue };
-            let member = members.entry(own).or_default();
+            let member = members.get_or_default(own);
             match event.fact {
                 Fact::Started => member.started = member.started.or(Some(event.time)),
                 Fact::Won(Some(term)) | Fact::Follows(term) => match member.started.take() {

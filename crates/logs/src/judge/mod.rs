@@ -44,6 +44,7 @@ use history::History;
 use office::{Office, Voters};
 use outages::Gap;
 use reigns::Reign;
+use squall_core::collections::SharedSort;
 use states::{Sources, States};
 use troubles::Troubles;
 use weighing::Scales;
@@ -88,7 +89,7 @@ pub(crate) fn diagnose(mut logs: Logs) -> Diagnosis {
             process.member.clone_from(&member.name);
         }
     }
-    metrics.sort_by(|one, other| one.member.cmp(&other.member));
+    metrics.sort_shared_by(|one, other| one.member.cmp(&other.member));
     Diagnosis { clusters, metrics, files: logs.files }
 }
 

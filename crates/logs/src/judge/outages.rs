@@ -9,7 +9,7 @@ use super::history::{History, NEAR};
 use super::reigns::Reign;
 use crate::event::{Event, Fact, Id};
 use crate::time::{Span, Time};
-use std::collections::{BTreeMap, BTreeSet};
+use squall_core::collections::{SortedMap, SortedSet};
 
 /// Within this many election timeouts of a leader's fault, every follower has campaigned.
 pub(super) const TIMEOUTS_TO_CAMPAIGN: i64 = 3;
@@ -98,7 +98,7 @@ struct Ending<'a> {
     /// The events from the start of the reign until `end`.
     events: &'a [Event],
     stepped_down: Option<&'a Event>,
-    losses: BTreeMap<Id, Loss<'a>>,
+    losses: SortedMap<Id, Loss<'a>>,
 }
 
 impl<'a> Ending<'a> {
@@ -303,12 +303,12 @@ fn is_loss(event: &Event, reign: Reign) -> bool {
 /// The followers that are without the leader at the end of these events.
 ///
 /// If n2 and n3 both campaign, and n2 then follows the same leader in the same term again, only n3 is left.
-fn losses(events: &[Event], reign: Reign) -> BTreeMap<Id, Loss<'_>> {
-    let mut losses = BTreeMap::new();
-    let mut restarted = BTreeSet::new();
+fn losses(events: &[Event], reign: Reign) -> SortedMap<Id, Loss<'_>> {
+    let mut losses = SortedMap::new();
+    let mut restarted = SortedSet::new();
     // HashiCorp's candidate that becomes a follower has heard the leader, or else a higher term. It rests
     // here until a line of it names the leader.
-    let mut resting = BTreeSet::new();
+    let mut resting = SortedSet::new();
 
     for event in events {
         let Some(own) = event.own.filter(|own| *own != reign.leader) else { continue };
@@ -329,7 +329,7 @@ fn losses(events: &[Event], reign: Reign) -> BTreeMap<Id, Loss<'_>> {
         } else if event.fact == Fact::Follower(None) {
             resting.insert(own);
         } else if is_loss(event, reign) {
-            losses.entry(own).or_insert(Loss { first: event, restarted: restarted.contains(&own) });
+            losses.get_or_insert(own, Loss { first: event, restarted: restarted.contains(&own) });
         }
     }
     losses

@@ -7,6 +7,7 @@ use super::history::History;
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
 use crate::time::{SECOND, Span, Time};
+use squall_core::collections::{SharedSort, SortedMap};
 use std::collections::BTreeMap;
 
 /// Lines about one win, such as the two that HashiCorp's Raft logs, are at most this far apart.
@@ -74,9 +75,9 @@ struct Participant {
 impl Stated {
     fn read(history: &History) -> Self {
         let mut stated = Self::default();
-        let mut participants = BTreeMap::<Option<Id>, Participant>::new();
+        let mut participants = SortedMap::<Option<Id>, Participant>::new();
         for event in &history.events {
-            let member = participants.entry(event.own).or_default();
+            let member = participants.get_or_default(event.own);
             let is_within = |span, time: Option<Time>| time.is_some_and(|time| event.time - time <= span);
 
             match event.fact {
@@ -134,7 +135,7 @@ impl Stated {
         make_starts_ascend(&mut reigns);
 
         reigns.extend(self.termless);
-        reigns.sort_by_key(|reign| reign.from);
+        reigns.sort_shared_by_key(|reign| reign.from);
         reigns
     }
 }
@@ -147,8 +148,8 @@ fn with_inferred(history: &History, stated: Vec<Reign>) -> Vec<Reign> {
     let mut stated = stated.into_iter().peekable();
     let mut reigns: Vec<Reign> = Vec::new();
     // These hold the leader that each member named last, and when it last became a follower.
-    let mut named = BTreeMap::new();
-    let mut settled = BTreeMap::new();
+    let mut named = SortedMap::new();
+    let mut settled = SortedMap::new();
 
     for event in &history.events {
         while let Some(reign) = stated.next_if(|reign| has_begun(reign, event)) {

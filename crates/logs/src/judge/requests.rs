@@ -13,6 +13,7 @@ use crate::event::{Event, Fact, Id};
 use crate::state::State;
 use crate::text::listed;
 use crate::time::{SECOND, Span, Time};
+use squall_core::collections::SharedSort;
 
 /// A member is stuck from this many failures on, if they go on for this long.
 const FEWEST_FAILURES: usize = 3;
@@ -143,7 +144,7 @@ pub(super) fn explain(history: &History, stuck: &[Spell<'_>], leader: Option<Id>
     let of_leader = stuck.iter().find(|spell| Some(spell.member) == leader);
     let spell = of_leader.unwrap_or(&stuck[0]);
     let mut names: Vec<String> = stuck.iter().map(|spell| history.name(spell.member).to_owned()).collect();
-    names.sort();
+    names.sort_shared();
     let what = match leader {
         Some(leader) => {
             format!("{} stayed in office, but requests failed at {}", history.name(leader), listed(&names))

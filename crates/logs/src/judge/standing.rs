@@ -13,7 +13,7 @@ use crate::known::{Weight, Writer};
 use crate::state::{Standing, State};
 use crate::text::listed;
 use crate::time::{MINUTE, SECOND, Span, Time};
-use std::collections::BTreeSet;
+use squall_core::collections::{SharedSort, SortedSet};
 
 /// An election in a sound cluster takes up to this many timeouts.
 const ELECTION_TIMEOUTS: i64 = 2;
@@ -94,10 +94,11 @@ impl Quorum<'_, '_> {
     /// themselves while all is calm.
     fn has_nameless_majority(&self) -> bool {
         let events = &self.history.events;
-        let streams = |part: &[Event]| part.iter().map(|event| event.stream).collect::<BTreeSet<_>>();
+        let streams = |part: &[Event]| part.iter().map(|event| event.stream).collect::<SortedSet<_>>();
         let (earlier, later) = events.split_at(events.len() / 2);
-        self.history.members.is_empty()
-            && self.is_majority(streams(earlier).intersection(&streams(later)).count())
+        let (earlier, later) = (streams(earlier), streams(later));
+        let in_both = earlier.iter().filter(|stream| later.contains(stream));
+        self.history.members.is_empty() && self.is_majority(in_both.count())
     }
 
     /// Whether Raft itself complains in the last second. A log that was cut there is not calm, however long.
@@ -127,7 +128,7 @@ impl Quorum<'_, '_> {
     fn names(&self, members: &[Id]) -> String {
         let mut names: Vec<String> =
             members.iter().map(|member| self.history.name(*member).to_owned()).collect();
-        names.sort();
+        names.sort_shared();
         listed(&names)
     }
 

@@ -16,6 +16,7 @@ use crate::event::{Event, Fact, Id};
 use crate::known::{Weight, Writer};
 use crate::state::State;
 use crate::time::Time;
+use squall_core::collections::SharedSort;
 use std::collections::BTreeSet;
 
 /// Only this many members get states. No cluster has more.
@@ -329,7 +330,7 @@ impl<'a> Sources<'a, '_> {
 
         // As time goes on, spells move from the end of `coming` into `current`, and then drop out.
         let mut coming = spells.to_vec();
-        coming.sort_by_key(|spell| std::cmp::Reverse(spell.from));
+        coming.sort_shared_by_key(|spell| std::cmp::Reverse(spell.from));
         let mut current = Vec::new();
 
         let mut steps: Vec<Step<'a>> = Vec::new();
@@ -376,7 +377,7 @@ impl<'a> Sources<'a, '_> {
         times.extend(unfinished_start);
 
         times.retain(|time| *time <= history.end());
-        times.sort_unstable();
+        times.sort_shared();
         times.dedup();
         times
     }

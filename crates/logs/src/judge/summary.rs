@@ -12,6 +12,7 @@ use crate::event::{Event, Fact, Id};
 use crate::state::{State, StatePeriod};
 use crate::text::listed;
 use crate::time::{SECOND, Span, Time};
+use squall_core::collections::SharedSort;
 use std::ops::Range;
 
 /// HashiCorp's programs give up a call to a peer after this time.
@@ -56,7 +57,7 @@ pub(super) fn survived_stalls(history: &History, office: &Office<'_>) -> Vec<Spa
         let of_each = members.map(|member| stalls_of_follower(history, office, member));
         of_each.max_by_key(Vec::len).unwrap_or_default()
     };
-    stalls.sort_unstable();
+    stalls.sort_shared();
     stalls
 }
 
@@ -113,7 +114,7 @@ pub(super) fn members(history: &History, states: &States<'_>) -> Vec<Member> {
         .filter(|number| !history.members[*number].may_be_another)
         .map(|number| member(history, states, number))
         .collect();
-    members.sort_by(|one, other| one.name.cmp(&other.name));
+    members.sort_shared_by(|one, other| one.name.cmp(&other.name));
     members
 }
 

@@ -18,6 +18,7 @@ use crate::diagnosis::{Bound, Campaigns, Explanation, FailedWrites, Finding, Lev
 use crate::event::{Fact, Id};
 use crate::state::State;
 use crate::time::{SECOND, Span, Time};
+use squall_core::collections::SharedSort;
 
 /// Members that have no leader say so at least this often, if they don't campaign.
 const LONGEST_SILENCE: Span = Span(60 * SECOND.0);
@@ -114,7 +115,7 @@ impl<'a> Troubles<'a> {
             periods.push(Trouble { from, until, is_open, member: Some(spell.member), is_explained });
         }
 
-        periods.sort_by_key(|trouble| trouble.from);
+        periods.sort_shared_by_key(|trouble| trouble.from);
         periods
     }
 

@@ -18,6 +18,7 @@ use crate::event::{Event, Fact};
 use crate::known::Weight;
 use crate::state::State;
 use crate::time::{MINUTE, Span, Time};
+use squall_core::collections::SharedSort;
 
 /// Maximum number of periods; the latest are judged.
 const MOST: usize = 2_000;
@@ -54,7 +55,7 @@ pub(super) fn failed(
     stuck.retain(|one| !periods.iter().any(|other| overlaps(other, one.from, one.from + one.length)));
     stuck.retain(|period| period.goes_on || outage_at(outages, period.from + period.length / 2).is_none());
     periods.extend(stuck);
-    periods.sort_by_key(|period| period.from);
+    periods.sort_shared_by_key(|period| period.from);
     periods
 }
 
@@ -68,7 +69,7 @@ fn while_stuck(quorum: &Quorum<'_, '_>, charges: &[Charge<'_, '_>]) -> Vec<Faile
     let history = quorum.history;
     let mut times: Vec<Time> = quorum.states.steps.iter().flatten().map(|step| step.from).collect();
     times.extend(quorum.office.without_leader.iter().map(|period| *period.start()));
-    times.sort_unstable();
+    times.sort_shared();
 
     let mut periods = Vec::new();
     for during in times
@@ -143,7 +144,7 @@ fn alarms(history: &History, charges: &[Charge<'_, '_>]) -> Vec<FailedWrites> {
     for charge in charges.iter().filter(|charge| charge.group.weight() == Some(Weight::Alarm)) {
         episodes.extend(charge.group.episodes(history).into_iter().map(|episode| (episode, &charge.why)));
     }
-    episodes.sort_by_key(|(episode, why)| (why.cause, episode.from));
+    episodes.sort_shared_by_key(|(episode, why)| (why.cause, episode.from));
 
     let mut periods: Vec<FailedWrites> = Vec::new();
     for (Episode { from, until }, why) in episodes {

@@ -12,6 +12,7 @@ use crate::diagnosis::Level;
 use crate::event::{Event, Fact, Id};
 use crate::known::{self, Match, Weight, Writer};
 use crate::time::{DAY, SECOND, Span, Time};
+use squall_core::collections::SharedSort;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -204,7 +205,7 @@ impl Runs {
     }
 
     fn make_room(&mut self) {
-        self.list.sort_by_key(|run| (run.kind(), run.first));
+        self.list.sort_shared_by_key(|run| (run.kind(), run.first));
         let mut pause = self.pause.unwrap_or(PAUSE);
         let has_repeats = |list: &[Run]| list.windows(2).any(|pair| pair[0].kind() == pair[1].kind());
         while self.list.len() > MOST / 2 && pause < DAY * 365 && has_repeats(&self.list) {
@@ -215,7 +216,7 @@ impl Runs {
 
         // What is left is of different kinds. A flood of them has few lines of each, and no row.
         if self.list.len() > MOST / 2 {
-            self.list.sort_by_key(|run| Reverse(run.worth()));
+            self.list.sort_shared_by_key(|run| Reverse(run.worth()));
             self.list.truncate(MOST / 2);
             self.is_incomplete = true;
         }

@@ -40,6 +40,7 @@ use crate::cause::Certainty::{self, Likely, Shown, Unknown};
 use crate::diagnosis::Explanation;
 use crate::event::{Event, Fact, Id};
 use crate::time::{Span, Time};
+use squall_core::collections::SharedSort;
 
 /// A rule answers if the lines fit its cause.
 type Rule = fn(&Case<'_>) -> Option<Answer>;
@@ -136,7 +137,7 @@ impl Verdict {
         lines: impl IntoIterator<Item = Option<&'a Event>>,
     ) -> Explanation {
         let mut lines: Vec<&Event> = lines.into_iter().flatten().collect();
-        lines.sort_by_key(|event| event.position);
+        lines.sort_shared_by_key(|event| event.position);
         lines.dedup_by_key(|event| (event.stream, event.line));
         self.citing(history, member, &lines)
     }

@@ -11,7 +11,7 @@ use crate::event::{Event, Fact, Id};
 use crate::judge::outages::{Gap, TIMEOUTS_TO_CAMPAIGN};
 use crate::text::listed;
 use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
-use std::collections::BTreeSet;
+use squall_core::collections::SortedSet;
 
 /// An etcd leader that runs steps down within this many timeouts of losing its quorum.
 const TIMEOUTS_TO_STEP_DOWN: i64 = 2;
@@ -195,7 +195,7 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
 /// The names of the peers that a member asked for their votes in a gap, and that gave none.
 fn asked_in_vain(gap: &Gap<'_>, member: Id) -> Vec<String> {
     let history = gap.history;
-    let peers = |is_sought: fn(Fact) -> bool| -> BTreeSet<Id> {
+    let peers = |is_sought: fn(Fact) -> bool| -> SortedSet<Id> {
         let lines = history.by(member, gap.noticed, Time::LAST).filter(|event| is_sought(event.fact));
         lines.filter_map(|event| event.peer).collect()
     };

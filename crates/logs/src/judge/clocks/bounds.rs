@@ -3,6 +3,7 @@
 use super::NEAR_ZONE;
 use crate::event::{Event, Fact, Id};
 use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
+use squall_core::collections::{SharedSort, SortedMap};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -128,7 +129,7 @@ impl Bounds {
 
         // The mildest guesses go first. A guess that contradicts is dropped: the news was late.
         let mut guessed = self.guessed.between(members);
-        guessed.sort_by_key(|(_, most)| most.abs());
+        guessed.sort_shared_by_key(|(_, most)| most.abs());
         for (pair, most) in guessed {
             if !all.contradicts(pair, most) {
                 all.add_with_chains(pair, most, members);
@@ -194,7 +195,7 @@ impl Bounds {
     /// `route` goes from the leader to the follower, and `delays` is not empty. If n2 logs three wins of n1
     /// each 5 s after n1 does, n2's clock is taken to be at least 5 s ahead.
     fn add_late_news(&mut self, route: Pair, mut delays: Vec<Span>) {
-        delays.sort();
+        delays.sort_shared();
         let shortest = delays[0];
 
         // News also comes late to a member that was away. The clock is to blame only if the news is always
@@ -218,11 +219,11 @@ impl Bounds {
 
     /// Adds the limits from Consul's gossip, which announces a leader without a term.
     fn add_announcements(&mut self, events: &[Event]) {
-        let mut wins = BTreeMap::<Id, Vec<Time>>::new();
+        let mut wins = SortedMap::<Id, Vec<Time>>::new();
         let mut heard = BTreeMap::<Pair, Vec<Time>>::new();
         for event in events {
             let times = match (event.fact, event.own, event.peer) {
-                (Fact::Won(None), Some(own), _) => wins.entry(own).or_default(),
+                (Fact::Won(None), Some(own), _) => wins.get_or_default(own),
                 (Fact::Announced, Some(own), Some(leader)) if own != leader => {
                     heard.entry(Pair { from: leader, to: own }).or_default()
                 }
@@ -249,7 +250,7 @@ impl Bounds {
     /// Say n1 wins at 0 s and 100 s, and n2 logs announcements at 30 s and 130 s. The possible delays are
     /// -70, 30, 30 and 130 s. Only 30 s repeats, so n2's clock is about that far ahead.
     fn add_gossip(&mut self, route: Pair, mut delays: Vec<Span>) {
-        delays.sort();
+        delays.sort_shared();
 
         // One prompt announcement is enough to believe that the clocks agree.
         if let Some(&prompt) = delays.iter().find(|delay| PROMPT_GOSSIP.contains(delay)) {
@@ -278,8 +279,8 @@ impl Bounds {
 /// The first win of each term; none if a member's terms go back, as they do after a restore.
 fn terms_won(events: &[Event]) -> BTreeMap<u64, &Event> {
     let mut wins = BTreeMap::new();
-    let mut sought = BTreeMap::new();
-    let mut latest = BTreeMap::new();
+    let mut sought = SortedMap::new();
+    let mut latest = SortedMap::new();
     for event in events {
         let term = match event.fact {
             Fact::Campaigned(term) => {

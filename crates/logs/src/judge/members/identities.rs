@@ -6,6 +6,7 @@
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
 use crate::read::Logs;
+use squall_core::collections::SharedSort;
 use std::collections::BTreeSet;
 
 /// Maximum number of members of a configuration that are compared with each other.
@@ -54,7 +55,7 @@ impl Identities {
         let is_of_system = |stream: usize| logs.streams[stream].system == Some(system);
         let mut links: Vec<_> =
             logs.names.links.iter().filter(|(link, _)| is_of_system(link.stream)).collect();
-        links.sort_by_key(|(_, time)| **time);
+        links.sort_shared_by_key(|(_, time)| **time);
         for (link, _) in links {
             if system != System::Etcd || identities.kind(link.words[1]) != Kind::Name {
                 identities.join(link.words[0], link.words[1]);

@@ -20,7 +20,8 @@ use crate::text::host;
 use crate::time::Time;
 use identities::Kind;
 use owners::{Owners, only};
-use std::collections::{BTreeMap, BTreeSet};
+use squall_core::collections::{SharedSort, SortedMap, SortedSet};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// The clusters in the logs, with sorted events. Takes the events and the complaints out of `logs`.
@@ -62,13 +63,13 @@ fn clusters(events: Vec<Event>) -> Vec<Vec<Event>> {
     let first = cluster_of.values().min().copied();
 
     // One cluster is the rule, and needs no second list of all events.
-    let mut clusters = BTreeMap::<Option<Id>, Vec<Event>>::new();
+    let mut clusters = SortedMap::<Option<Id>, Vec<Event>>::new();
     if cluster_of.values().all(|cluster| Some(*cluster) == first) {
         clusters.insert(first, events);
     } else {
         for event in events {
             let cluster = event.own.or(event.peer).and_then(|member| cluster_of.get(&member).copied());
-            clusters.entry(cluster.or(first)).or_default().push(event);
+            clusters.get_or_default(cluster.or(first)).push(event);
         }
     }
 
@@ -78,13 +79,14 @@ fn clusters(events: Vec<Event>) -> Vec<Vec<Event>> {
 }
 
 /// The cluster of each member that names another or is named by one. A cluster is known by its lowest member.
-fn cluster_of_members(events: &[Event]) -> BTreeMap<Id, Id> {
+fn cluster_of_members(events: &[Event]) -> SortedMap<Id, Id> {
     // The peer of `Named` is a word for the writer itself.
     let naming = events.iter().filter(|event| event.fact != Fact::Named);
-    let pairs: BTreeSet<_> = naming.filter_map(|event| event.own.zip(event.peer)).collect();
+    let mut pairs = BTreeSet::new();
+    pairs.extend(naming.filter_map(|event| event.own.zip(event.peer)));
 
     // Each cluster is a tree, as in union-find. A parent is lower than its child, so there are no cycles.
-    let mut parents = BTreeMap::new();
+    let mut parents = SortedMap::new();
     for (own, peer) in pairs {
         let one = root_of_tree(&parents, own);
         let other = root_of_tree(&parents, peer);
@@ -93,7 +95,7 @@ fn cluster_of_members(events: &[Event]) -> BTreeMap<Id, Id> {
         }
     }
 
-    let mut clusters = BTreeMap::new();
+    let mut clusters = SortedMap::new();
     for &member in parents.keys() {
         let root = root_of_tree(&parents, member);
         clusters.insert(member, root);
@@ -102,7 +104,7 @@ fn cluster_of_members(events: &[Event]) -> BTreeMap<Id, Id> {
     clusters
 }
 
-fn root_of_tree(parents: &BTreeMap<Id, Id>, mut member: Id) -> Id {
+fn root_of_tree(parents: &SortedMap<Id, Id>, mut member: Id) -> Id {
     while let Some(&parent) = parents.get(&member) {
         member = parent;
     }
@@ -134,9 +136,9 @@ fn fill(history: &mut History, mut events: Vec<Event>, owners: &Owners<'_>, runs
 ///
 /// For example, lines mention both `server-2` and `10.0.0.2:8300`, and none tells whether they are one
 /// server. Then `server-2` is marked, so that it does not count as a further voter.
-fn mark_possible_doubles(members: &mut [Known], numbers: &BTreeMap<Id, Id>, owners: &Owners<'_>) {
-    for (&word, &number) in numbers.iter().take(MOST_MEMBERS) {
-        for (&other_word, &other) in numbers.iter().take(MOST_MEMBERS) {
+fn mark_possible_doubles(members: &mut [Known], numbers: &SortedMap<Id, Id>, owners: &Owners<'_>) {
+    for &(word, number) in numbers.iter().take(MOST_MEMBERS) {
+        for &(other_word, other) in numbers.iter().take(MOST_MEMBERS) {
             // Two members that each have a log are taken to be different.
             let have_two_logs = members[number].period.is_some() && members[other].period.is_some();
             if !have_two_logs && owners.may_stand_for(word, other_word) {
@@ -149,9 +151,9 @@ fn mark_possible_doubles(members: &mut [Known], numbers: &BTreeMap<Id, Id>, owne
 
 /// Tells members with the same name apart, as in `etcd` and `etcd (2)`.
 fn number_namesakes(members: &mut [Known]) {
-    let mut counts = BTreeMap::<String, usize>::new();
+    let mut counts = SortedMap::<String, usize>::new();
     for member in members {
-        let count = counts.entry(member.name.clone()).or_default();
+        let count = counts.get_or_default(member.name.clone());
         *count += 1;
         if *count > 1 {
             member.name += &format!(" ({count})");
@@ -161,10 +163,10 @@ fn number_namesakes(members: &mut [Known]) {
 
 /// Makes a member of each word that the events have as writer or peer, and puts the member's number in the
 /// word's place. Returns the number for each word.
-fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BTreeMap<Id, Id> {
+fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> SortedMap<Id, Id> {
     // A member is active if it has a log, or if a line does more than list it.
     let has_nameless = events.iter().filter_map(|event| event.own).any(|own| owners.is_nameless(own));
-    let mut active = BTreeSet::new();
+    let mut active = SortedSet::new();
     for event in events.iter() {
         active.extend(event.own);
         if !event.fact.is_introduction() {
@@ -173,8 +175,8 @@ fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BT
     }
 
     // Rotated files come in any order, so the time decides which address of a member is the last.
-    let mut claimed_at = BTreeMap::new();
-    let mut numbers = BTreeMap::new();
+    let mut claimed_at = SortedMap::new();
+    let mut numbers = SortedMap::new();
     for event in events {
         // What a member calls itself is no further member.
         let claimed = if event.fact == Fact::Named { event.peer.take() } else { None };
@@ -186,7 +188,7 @@ fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BT
         }
 
         for member in [&mut event.own, &mut event.peer].into_iter().flatten() {
-            *member = *numbers.entry(*member).or_insert_with(|| {
+            *member = *numbers.get_or_insert_with(*member, || {
                 history.members.push(owners.describe(*member));
                 history.members.len() - 1
             });
@@ -213,19 +215,19 @@ fn only_member_at(history: &History, address: &str) -> Option<Id> {
 
 /// Adds what the streams of these events say about the cluster and its members.
 fn add_streams(history: &mut History, events: &[Event], owners: &Owners<'_>) {
-    let mut streams = BTreeMap::<usize, BTreeSet<Id>>::new();
+    let mut streams = SortedMap::<usize, SortedSet<Id>>::new();
     for event in events {
-        streams.entry(event.stream).or_default().extend(event.own);
+        streams.get_or_default(event.stream).extend(event.own);
     }
 
-    for (number, members) in &streams {
+    for (number, members) in streams.iter() {
         let stream = &owners.logs.streams[*number];
         let file = &owners.logs.files[stream.file].name;
 
         history.program = history.program.or(stream.program);
 
         let is_mixed = owners.interleaved.contains(number);
-        for member in members {
+        for member in members.iter() {
             let member = &mut history.members[*member];
             if member.files.last() != Some(file) {
                 member.files.push(file.clone());
@@ -250,7 +252,7 @@ fn add_streams(history: &mut History, events: &[Event], owners: &Owners<'_>) {
 
     // The latest settings count, in whatever order the files were read.
     let mut by_age: Vec<_> = streams.keys().map(|number| &owners.logs.streams[*number]).collect();
-    by_age.sort_by_key(|stream| stream.period);
+    by_age.sort_shared_by_key(|stream| stream.period);
     for stream in by_age {
         history.settings.update(stream.settings.clone());
     }

@@ -15,8 +15,9 @@ use crate::judge::history::Known;
 use crate::judge::office::USUAL_VOTERS;
 use crate::read::{Logs, Program};
 use crate::time::{MILLISECOND, SECOND, Span};
+use squall_core::collections::{SharedSort, SortedMap, SortedSet};
 use std::cmp::{Ordering, Reverse};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The name that etcd has if it is given none.
 const DEFAULT_NAME: &str = "default";
@@ -36,12 +37,12 @@ pub(super) struct Owners<'a> {
     pub(super) logs: &'a Logs,
     pub(super) identities: Identities,
     /// The streams whose members are interleaved.
-    pub(super) interleaved: BTreeSet<usize>,
+    pub(super) interleaved: SortedSet<usize>,
     system: System,
     /// The member behind each source that has only one.
-    sources: BTreeMap<String, Id>,
+    sources: SortedMap<String, Id>,
     /// The names that members of etcd gave for themselves, by a word of theirs.
-    own_names: BTreeMap<Id, Id>,
+    own_names: SortedMap<Id, Id>,
 }
 
 impl<'a> Owners<'a> {
@@ -51,10 +52,10 @@ impl<'a> Owners<'a> {
         let mut owners = Self {
             logs,
             identities,
-            interleaved: BTreeSet::new(),
+            interleaved: SortedSet::new(),
             system,
-            sources: BTreeMap::new(),
-            own_names: BTreeMap::new(),
+            sources: SortedMap::new(),
+            own_names: SortedMap::new(),
         };
         owners.join_by_gossip(events);
 
@@ -147,8 +148,8 @@ impl<'a> Owners<'a> {
     fn name_in_prefix(&self, member: Id) -> Option<&str> {
         // A source is either a prefix or the path of a file.
         let is_prefix = |source: &str| self.logs.streams.iter().any(|stream| stream.source == source);
-        for (source, &own) in &self.sources {
-            if self.identities.root(own) == member && is_prefix(source) {
+        for (source, own) in self.sources.iter() {
+            if self.identities.root(*own) == member && is_prefix(source) {
                 return Some(short(source));
             }
         }
@@ -237,7 +238,7 @@ impl<'a> Owners<'a> {
         }
 
         // Otherwise the logs of several members follow each other, or are interleaved.
-        let has_one_block_each = blocks.len() == BTreeSet::from_iter(&blocks).len();
+        let has_one_block_each = blocks.len() == SortedSet::from_iter(&blocks).len();
         if has_one_block_each || are_concatenated(stream, blocks.len()) {
             by_neighbours(stream);
         } else {
@@ -273,7 +274,7 @@ impl<'a> Owners<'a> {
         let Some(creation) = stream.iter().find(|event| event.own.is_some()) else { return };
         let Some(id) = creation.own.filter(|_| creation.text.starts_with("creating Raft")) else { return };
 
-        let others: BTreeSet<Id> =
+        let others: SortedSet<Id> =
             stream.iter().filter_map(|event| event.own).filter(|own| *own != id).collect();
         if let Some(address) = only(others.into_iter())
             && self.identities.kind(address) == Kind::Address
@@ -287,7 +288,7 @@ impl<'a> Owners<'a> {
     fn learn_from(&mut self, stream: &[Event]) {
         // A member differs from the peers that it calls, and from the leader that it loses. Only a leader of
         // etcd logs the loss of itself too.
-        let mut called = BTreeSet::new();
+        let mut called = SortedSet::new();
         for event in stream {
             let is_loss_of_another = self.system != System::Etcd && event.fact == Fact::Lost;
             if is_about_another(event.fact) || is_loss_of_another {
@@ -424,8 +425,8 @@ impl<'a> Owners<'a> {
     /// Say the configuration lists n1, n2 and n3, and n1's log is known. A nameless log that calls n2 is
     /// n3's.
     fn join_by_elimination(&mut self, events: &[Event]) {
-        let mut writers = BTreeSet::new();
-        let mut campaigners = BTreeSet::new();
+        let mut writers = SortedSet::new();
+        let mut campaigners = SortedSet::new();
         for event in events {
             let Some(own) = event.own else { continue };
             let writer = self.identities.root(own);
@@ -454,9 +455,9 @@ impl<'a> Owners<'a> {
     }
 
     /// The members that configurations list, or a guess at them. `None` if the guess probably misses some.
-    fn listed_members(&self, events: &[Event], writers: &BTreeSet<Id>) -> Option<BTreeSet<Id>> {
-        let mut listed = BTreeSet::new();
-        let mut guessed = BTreeSet::new();
+    fn listed_members(&self, events: &[Event], writers: &SortedSet<Id>) -> Option<SortedSet<Id>> {
+        let mut listed = SortedSet::new();
+        let mut guessed = SortedSet::new();
         for event in events {
             let Some(peer) = event.peer else { continue };
             if matches!(event.fact, Fact::Voter | Fact::Nonvoter) {
@@ -470,7 +471,7 @@ impl<'a> Owners<'a> {
         }
 
         // Without a configuration, the members are those that are called and the writers that lines name.
-        guessed.extend(writers.iter().filter(|writer| !self.is_nameless(**writer)));
+        guessed.extend(writers.iter().copied().filter(|writer| !self.is_nameless(*writer)));
         (guessed.len() >= USUAL_VOTERS).then_some(guessed)
     }
 }
@@ -505,9 +506,9 @@ fn put_in_order(stream: &mut [Event]) {
     let forwards = steps(Ordering::Greater);
     let backwards = steps(Ordering::Less);
     if backwards > forwards * CLEAR_MAJORITY {
-        stream.sort_by_key(|event| Reverse(event.line));
+        stream.sort_shared_by_key(|event| Reverse(event.line));
     } else if backwards * CLEAR_MAJORITY > forwards {
-        stream.sort_by_key(|event| (event.time, event.fact));
+        stream.sort_shared_by_key(|event| (event.time, event.fact));
     }
 
     for (position, event) in (0..).zip(stream) {

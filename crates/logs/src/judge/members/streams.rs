@@ -8,7 +8,7 @@ use crate::known::Weight;
 use crate::read::{Logs, Program, Run};
 use crate::text::begins;
 use crate::time::{Span, Time};
-use std::collections::BTreeSet;
+use squall_core::collections::SortedSet;
 
 /// Gives streams their system, drops the events of those that have none, and completes all times.
 pub(super) fn settle(logs: &mut Logs, runs: &[Run], events: &mut Vec<Event>) {
@@ -27,7 +27,7 @@ pub(super) fn settle(logs: &mut Logs, runs: &[Run], events: &mut Vec<Event>) {
 /// Gives a system to streams that have complaints, but no line that states a system.
 fn guess_missing_systems(logs: &mut Logs, runs: &[Run]) {
     // `HashiCorp` stands for any program with that Raft, so it does not count as a second system.
-    let stated: BTreeSet<System> = logs.streams.iter().filter_map(|stream| stream.system).collect();
+    let stated: SortedSet<System> = logs.streams.iter().filter_map(|stream| stream.system).collect();
     let distinct = stated.iter().filter(|system| **system != System::HashiCorp).count();
     let only_system = if distinct <= 1 { stated.first().copied() } else { None };
 
