@@ -45,16 +45,18 @@ fn main() -> ExitCode {
         return ExitCode::SUCCESS;
     }
 
-    a_storm_shows_its_progress_and_ends_in_time();
-    a_storm_replays_a_seed_without_shrinking();
-    runs_what_it_was_handed();
-    finds_and_replays();
-    compares_with_squall();
-    the_workflow_tests_this_program_and_keeps_pages();
     std::thread::scope(|scope| {
+        // These three mostly wait, so the others run meanwhile.
         scope.spawn(a_step_that_never_returns_is_a_finding);
         scope.spawn(a_hunt_whose_first_run_outlasts_it_has_no_verdict);
         scope.spawn(a_hunt_that_spends_its_time_on_one_run_has_no_verdict);
+
+        a_storm_shows_its_progress_and_ends_in_time();
+        a_storm_replays_a_seed_without_shrinking();
+        runs_what_it_was_handed();
+        finds_and_replays();
+        compares_with_squall();
+        the_workflow_tests_this_program_and_keeps_pages();
         a_hunt_names_what_it_has_not_tested();
         a_stuck_follower_is_explained();
     });
