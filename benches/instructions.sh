@@ -4,8 +4,8 @@
 # that to a bare run is what judging takes. The program itself is counted for each operation of `whole.ron`, and for each seed of
 # a hunt, and whole for `--page`, `explain` and `advise` of `short-crash.ron`.
 #
-#   benches/instructions.sh            of the program as it is released
-#   benches/instructions.sh --check    of the build that the tests use, against the figures in
+#   benches/instructions.sh            of the program in the release archive
+#   benches/instructions.sh --check    of the build with `--release`, against the figures in
 #                                      benches/instructions.txt: fails where one is more than 5 % off
 #   benches/instructions.sh --write    writes these figures
 #
@@ -22,7 +22,7 @@ if ! get_from_debian valgrind valgrind; then
     exit
 fi
 build=(--profile bench)
-[ -z "$mode" ] || build=(--profile test --all-features)
+[ -z "$mode" ] || build=(--release --all-features)
 
 executable() { sed -n 's/.*"executable":"\([^"]*\/'"$1"'[^"\/]*\)".*/\1/p'; }
 bench() { # NAME: Cargo's messages. A benchmark has a copy of the world of its own, so it is optimised in any profile.

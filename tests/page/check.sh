@@ -3,12 +3,12 @@
 #
 # usage: tests/page/check.sh [SQUALL]        SITE=DIR names a static site that is built already
 #
-# The pages of the lab come from the example `lab-pages`, which `cargo test` builds. LAB_PAGES=FILE names another build of it.
+# The pages of the lab come from the example `lab-pages`, which `cargo test --release` builds. LAB_PAGES=FILE names another build.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source .ci/tools
 squall=$(realpath "${1:-target/release/squall}")
-lab_pages=$(realpath -m "${LAB_PAGES:-target/debug/examples/lab-pages}")
+lab_pages=$(realpath -m "${LAB_PAGES:-target/release/examples/lab-pages}")
 cd tests/page
 
 has node npm || { skip "the page's code, and the page in a browser" "Node.js is missing"; exit; }
