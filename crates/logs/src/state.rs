@@ -15,7 +15,7 @@ pub enum State {
     Serving,
     /// It runs, but there is no leader.
     Waiting,
-    /// It answers nobody and logs nothing.
+    /// It answers nobody and logs nothing, or it waits for its disk for longer than the election timeout.
     Silent,
     /// It runs, but it and a peer that it needs don't reach each other.
     CutOff,
