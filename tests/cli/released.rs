@@ -82,6 +82,22 @@ impl Release {
         assert!(matches!(output.status.code(), Some(0 | 1 | 3 | 4)), "{}", stderr(&output));
         parsed(&stdout(&output))
     }
+
+    /// The JSON that a line of `keys.txt` stands for: `COMMAND`, `COMMAND -> FILE` for a file that it writes,
+    /// or `! COMMAND` if its input is refused.
+    fn document(&self, line: &str) -> Value {
+        if let Some((command, file)) = line.split_once(" -> ") {
+            let output = self.squall(command);
+            assert!(self.path(file).exists(), "{}", stderr(&output));
+            parsed(&self.read(file))
+        } else if let Some(command) = line.strip_prefix("! ") {
+            let output = self.squall(command);
+            exits(&output, 2);
+            parsed(&stdout(&output))
+        } else {
+            self.json(line)
+        }
+    }
 }
 
 /// The releases whose runs this version does not promise to repeat.
@@ -169,6 +185,10 @@ fn the_outputs_of_a_release_are_replaced_by_those_of_today() {
             let old = fs::read_to_string(release.path(file)).unwrap_or_default();
             let output = release.squall(command);
             assert_ne!(release.read(file), old, "{}", stderr(&output));
+        }
+
+        if release.path("remedied.ron").exists() {
+            exits(&release.squall("explain cases/pinned-client.ron --out remedied.ron"), 0);
         }
 
         release.write("new/cold-start.json", &release.read("report.json"));
@@ -420,7 +440,7 @@ fn every_json_key_is_still_written_with_its_type() {
                 Some(key) => lost.push(format!("{}: squall {command}: {key}", release.commit)),
                 None => {
                     (command, today) = (line, BTreeSet::new());
-                    keys(&release.json(command), "", &mut today);
+                    keys(&release.document(command), "", &mut today);
                 }
             }
         }

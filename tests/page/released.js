@@ -12,6 +12,7 @@ import { Driver, addressOf, serve, launch } from './driver.js';
 const SESSIONS = {
   lesson: { address: '#lesson=5', act: (user) => user.goTo(0.1) },
   step: { address: '#lesson=2', act: (user) => user.type('a', 'Enter').then(() => user.watch()) },
+  backoff: { address: '#lesson=16', act: (user) => user.type('a', 'Enter').then(() => user.watch()) },
   faults: { address: '#t=0.6s', act: makeFaults },
   changes: { address: '#t=0.6s', act: makeChanges },
 };

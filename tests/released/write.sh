@@ -14,7 +14,8 @@ cd "$folder"
 
 # Exit codes 1, 3 and 4 are verdicts.
 squall() { "$program" "$@" || [[ $? == [134] ]]; }
-has() { "$program" "${@:1:$#-1}" -h | grep -e "^ *${*: -1} " >/dev/null; }
+# Whether the program has a command, or a command has a flag.
+has() { [[ ! $("$program" "$@" --help 2>&1) =~ unrecognized\ subcommand|unexpected\ argument ]]; }
 
 squall list leader-crash >scenario.ron
 squall list cold-start >cold-start.ron
@@ -35,6 +36,31 @@ if has diagnose; then
     cp -r "$tests/fixtures/logs" "${troubles[@]/#/$tests/fixtures/troubles/}" .
     cp "$tests/real/etcd-slow-tail.prom" metrics.prom
     squall diagnose logs --out incident.ron --seeds 0..10 --quiet >/dev/null
+fi
+
+# Together these scenarios bring out the keys that only some runs have. They are copied, since a later version may change its own.
+explained=(
+    reads/{deposed-leader-local,by-lease} incidents/reads-wait-for-a-snapshot outages/voter-that-never-starts
+    bugs/{snapshot-ignored-in-votes,snapshot-names-latest-members,timer-reset-on-refusal,transfer-forgotten}
+)
+summarised=(recipes/three-sites corruption/flips-to-clients)
+others=(
+    bugs/{joint-commit-by-new-voters,follower-read-joins-question,compacted-entries-conflict}
+    outages/{majority-disks-full,frozen-beside-duplicates,timers-too-short,leader-too-slow}
+    incidents/{defragmented-leader,leader-out-of-disk,pinned-client} corruption/{misdirected,forged-crc32c}
+    graceful/spike-backoff recipes/slow-disk storms/everything disk/rot overload/flood-two-lanes
+)
+if has explain --out; then
+    mkdir cases
+    for name in "${explained[@]}" "${summarised[@]}" "${others[@]}"; do
+        squall list "$name" >"cases/${name#*/}.ron"
+    done
+    squall explain cases/pinned-client.ron --out remedied.ron >/dev/null
+    squall from --system etcd --recipe slow-disk --out recipe.ron
+    cp "$tests/real/consul-without-pre-vote.hcl" "$tests"/fixtures/histories/{stale-read.edn,cas-in-doubt.log} .
+    squall from consul-without-pre-vote.hcl --out consul.ron
+    sed s/voters:/votres:/ scenario.ron >scenario.misspelt
+    sed 's/expect: \[/& Downtime(of: Writes, at_most: "100ms", during: Between("1s", "4s")),/' scenario.ron >met.ron
 fi
 if has play; then
     BROWSER_PROGRAM=${BROWSER_PROGRAM:-$(command -v chromium)} SQUALL=$program node "$tests/page/released.js" .
@@ -63,18 +89,32 @@ for command in $(squall -h | sed -n -e '1,/^Options:/s/^  \([a-z-]\+\) .*/\1/p' 
     echo "$command" $(squall "$command" --help | awk '
         /^  (-[a-z], |    )--[a-z]/ { if ($1 ~ /,$/) { print substr($1, 1, 2); flag = $2 } else flag = $1; print flag }
         /^          - [a-z-]+:/ && flag { print flag "=" substr($2, 1, length($2) - 1) }
-        flag && sub(/.*\[possible values:/, "") { gsub(/[],]/, ""); for (at = 1; at <= NF; at++) print flag "=" $at }')
+        flag && /\[possible/ { while ($0 !~ /\[possible.*\]/ && (getline more) > 0) $0 = $0 more }
+        flag && sub(/.*\[possible +values:/, "") { gsub(/[],]/, ""); for (at = 1; at <= NF; at++) print flag "=" $at }')
 done >flags.txt
 [ -s flags.txt ] || { echo "error: found no command in the help" >&2; exit 1; }
 
 # Commands, each followed by the keys of its JSON with their types. Left out are keys that depend on what happened in a run.
 cp -r . "$scratch"
-keys() {
-    echo "$*"
-    (cd "$scratch" && squall "$@") | jq -r '
-        paths(. != null) as $path | select($path[:-1] | any(IN("drawn", "verdicts", "reached", "never", "records")) | not)
+list_keys() {
+    jq -r '
+        paths(. != null) as $path
+        | select($path[:-1] | any(IN("drawn", "verdicts", "reached", "never", "records", "premises_not_met")) | not)
         | "  " + ($path | map(if type == "number" then "[]" else "." + . end) | add) + " " + (getpath($path) | type)' |
         LC_ALL=C sort -u
+}
+keys() {
+    echo "$*"
+    (cd "$scratch" && squall "$@") | list_keys
+}
+# The first argument is a file that the command writes.
+keys_of_file() {
+    echo "${*:2} -> $1"
+    (cd "$scratch" && squall "${@:2}" >/dev/null && list_keys <"$1")
+}
+keys_of_refusal() {
+    echo "! $*"
+    (cd "$scratch" && "$program" "$@" 2>/dev/null && exit 1 || [[ $? == 2 ]]) | list_keys
 }
 {
     keys run scenario.ron --json
@@ -108,5 +148,33 @@ keys() {
         keys advise imported.ron --seeds 0..10 --json
         keys compare scenario.ron --implementations Squall,RaftRs --seeds 0..2 --json
         keys list --incidents --json
+    fi
+    if has explain --out; then
+        keys run cases/*.ron --json
+        for name in "${explained[@]#*/}"; do
+            keys explain "cases/$name.ron" --trials 0 --json
+        done
+        keys explain cases/pinned-client.ron --trials 20 --json
+        keys advise consul.ron --seeds 0..10 --json
+        keys advise recipe.ron --seeds 0..10 --json
+        keys fuzz profile.ron --seeds 0..30 --out new-hunt --json
+        keys fuzz canary.ron --learn --seeds 0..4 --shard 1/2 --out new-shard --json
+        keys merge failed/results-1-of-2.jsonl --json
+        keys study study.ron --seeds 0..20 --out longer-study --json
+        keys compare shrunk.ron --implementations Squall,RaftRs --seeds 0..2 --json
+        keys gallery AckBeforeFlush --race --starts 1 --json
+        keys check-history stale-read.edn --json
+        keys check-history cas-in-doubt.log --initial 7 --json
+
+        keys_of_file one/scenario.json run scenario.ron --out one
+        keys_of_file many/shrunk.json run shrunk.ron --seeds 0..2 --out many
+        keys_of_file many/met.json run met.ron --seeds 0..40 --out many
+        for name in "${summarised[@]#*/}"; do
+            keys_of_file "many/$name.json" run "cases/$name.ron" --seeds 0..20 --out many
+        done
+
+        keys_of_refusal check scenario.misspelt --json
+        keys_of_refusal check-history scenario.misspelt --json
+        keys_of_refusal run scenario.ron shrunk.ron scenario.misspelt --implementation RaftRs --json
     fi
 } >keys.txt

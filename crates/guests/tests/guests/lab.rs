@@ -313,7 +313,7 @@ fn the_result_can_be_read_as_json() {
     for (object, keys) in [
         (&result, "format version verdict parts failure missed warnings"),
         (&result["parts"][0], "part result text runs"),
-        (&result["failure"], "part seed title suspect report page prints command"),
+        (&result["failure"], "part seed title suspect course report page prints command"),
         (&result["failure"]["suspect"], "function file line"),
     ] {
         assert_eq!(keys.split(' ').find(|key| object.get(*key).is_none()), None);
