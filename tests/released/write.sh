@@ -40,7 +40,7 @@ fi
 
 # Together these scenarios bring out the keys that only some runs have. They are copied, since a later version may change its own.
 explained=(
-    reads/{deposed-leader-local,by-lease} incidents/reads-wait-for-a-snapshot outages/voter-that-never-starts
+    reads/by-lease incidents/reads-wait-for-a-snapshot outages/voter-that-never-starts
     bugs/{snapshot-ignored-in-votes,snapshot-names-latest-members,timer-reset-on-refusal,transfer-forgotten}
 )
 summarised=(recipes/three-sites corruption/flips-to-clients)
@@ -48,7 +48,7 @@ others=(
     bugs/{joint-commit-by-new-voters,follower-read-joins-question,compacted-entries-conflict}
     outages/{majority-disks-full,frozen-beside-duplicates,timers-too-short,leader-too-slow}
     incidents/{defragmented-leader,leader-out-of-disk,pinned-client} corruption/{misdirected,forged-crc32c}
-    graceful/spike-backoff recipes/slow-disk storms/everything disk/rot overload/flood-two-lanes
+    graceful/spike-backoff recipes/slow-disk storms/everything disk/rot overload/flood-two-lanes reads/deposed-leader-local
 )
 if has explain --out; then
     mkdir cases
@@ -60,7 +60,20 @@ if has explain --out; then
     cp "$tests/real/consul-without-pre-vote.hcl" "$tests"/fixtures/histories/{stale-read.edn,cas-in-doubt.log} .
     squall from consul-without-pre-vote.hcl --out consul.ron
     sed s/voters:/votres:/ scenario.ron >scenario.misspelt
-    sed 's/expect: \[/& Downtime(of: Writes, at_most: "100ms", during: Between("1s", "4s")),/' scenario.ron >met.ron
+    cat >met.ron <<'RON'
+(
+    format: 1, name: "met", duration: "30s", cluster: (like: Consul, voters: 3, first_leader: 1),
+    clients: (count: 1, arrival: OpenLoop(rate: 5)),
+    faults: [(at: "15s", do: DiskStall(Leader))], expect: [Downtime(at_most: "12s")],
+)
+RON
+    cat >stuck-clients.ron <<'RON'
+(
+    format: 1, name: "stuck-clients", seed: 3, duration: "8s", cluster: (voters: 3, first_leader: 1),
+    clients: (count: 12, start: "1s", arrival: ClosedLoop(think: "50ms"), timeout: "5s"),
+    faults: [(at: "500ms", do: Pause(Node(3)))],
+)
+RON
 fi
 if has play; then
     BROWSER_PROGRAM=${BROWSER_PROGRAM:-$(command -v chromium)} SQUALL=$program node "$tests/page/released.js" .
@@ -155,6 +168,7 @@ keys_of_refusal() {
             keys explain "cases/$name.ron" --trials 0 --json
         done
         keys explain cases/pinned-client.ron --trials 20 --json
+        keys explain stuck-clients.ron --trials 0 --json
         keys advise consul.ron --seeds 0..10 --json
         keys advise recipe.ron --seeds 0..10 --json
         keys fuzz profile.ron --seeds 0..30 --out new-hunt --json
@@ -168,7 +182,8 @@ keys_of_refusal() {
 
         keys_of_file one/scenario.json run scenario.ron --out one
         keys_of_file many/shrunk.json run shrunk.ron --seeds 0..2 --out many
-        keys_of_file many/met.json run met.ron --seeds 0..40 --out many
+        keys_of_file many/scenario.json run scenario.ron --seeds 0..40 --out many
+        keys_of_file many/met.json run met.ron --seeds 0..2 --out many
         for name in "${summarised[@]#*/}"; do
             keys_of_file "many/$name.json" run "cases/$name.ron" --seeds 0..20 --out many
         done
