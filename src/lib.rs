@@ -149,14 +149,14 @@ pub mod report {
     #[cfg(feature = "program")]
     pub use crate::render::{batch, html, json, markdown, text};
     pub use squall_judges::report::{
-        Aborts, Announced, Answer, Awaited, Believed, Blame, Breakers, Bucket, Candidacy, Cause, Counters,
-        Coverage, Denials, Election, Evidence, Excuse, Expected, Explanation, ExtendedReport, FaultSpan,
-        Flooded, FrameFaults, Group, GroupService, Host, Inbox, Interruption, Judgement, Judges, Lag,
-        Laggard, Lane, LastRecords, Leadership, Livelock, Losses, LostWrites, Metrics, NoChanges,
-        NoTransfers, OfNode, OneBreaker, Order, OrderState, Outage, Outcome, Point, Reached, Rejections,
-        Reply, Report, RunVerdict, Served, Share, SlowPeriod, Source, Standstill, StandstillSums, State,
-        Stretch, Summary, Suspect, Task, Timeline, Timelines, Waits, Waived, Waiver, Window, WriteAudit,
-        kept_apart, option_of_other, shell_word, with_other,
+        Aborts, Announced, Answer, Awaited, Believed, Blame, Breakers, Bucket, Candidacy, Cause,
+        ClientOutage, Counters, Coverage, Denials, Election, Evidence, Excuse, Expected, Explanation,
+        ExtendedReport, FaultSpan, Flooded, FrameFaults, Group, GroupService, Host, Inbox, Interruption,
+        Judgement, Judges, Lag, Laggard, Lane, LastRecords, Leadership, Livelock, Losses, LostWrites,
+        Metrics, NoChanges, NoTransfers, OfNode, OneBreaker, Order, OrderState, Outage, Outcome, Point,
+        Reached, Rejections, Reply, Report, RunVerdict, Served, ServiceFigures, Share, SlowPeriod, Source,
+        Standstill, StandstillSums, State, Stretch, Summary, Suspect, Task, Timeline, Timelines, Waits,
+        Waived, Waiver, Window, WriteAudit, kept_apart, option_of_other, shell_word, with_other,
     };
     #[doc(hidden)]
     pub use squall_judges::report::{Shortfall, format, parameters};

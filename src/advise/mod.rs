@@ -79,4 +79,4 @@ pub use timers::recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use timers::rehearsal::{Rehearsal, RuledOut};
 pub(crate) use timers::search::{NoAdvice, Request, Search};
 pub use timers::tried::Tried;
-pub(crate) use trial::{Trial, counted_service};
+pub(crate) use trial::Trial;

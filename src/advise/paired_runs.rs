@@ -1,16 +1,16 @@
 //! Runs variants of a plan with the same seeds.
 
-use super::{Runs, Trial, cost, counted_service};
+use super::trial::start_of_counting;
+use super::{Runs, Trial, cost};
 use crate::files::{go_on_unless, was_interrupted};
 use squall_core::plan::Plan;
-use squall_core::time::Duration;
+use squall_core::time::Time;
 use squall_fuzzer::runner::{Progress, Run, in_order};
 use squall_judges::report::{Judges, Report};
 
 /// Runs each variant of `original` with `seeds` seeds from `first` on. None if interrupted.
 ///
-/// Outages count by the original's threshold. Otherwise longer election timeouts would seem to cure stalls
-/// that they only hide. A usual first election counts only in a scenario without faults, which has no other.
+/// A usual first election counts only in a scenario without faults, which has no other.
 pub fn paired_runs(
     original: &Plan,
     variants: &[&Plan],
@@ -56,22 +56,21 @@ pub(crate) fn paired_run(original: &Plan, variant: &Plan) -> (Trial, Report) {
 
 /// The same with these judges. A trial needs no causes, but the blame in a report does.
 fn paired_run_by(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Report) {
-    let (trial, report, _) = run(judges, original, variant, original.cluster.raft.election_timeout.0);
-    (if original.actions().next().is_some() { trial } else { Trial::whole(&report) }, report)
+    let (trial, report, judges) = run(judges, original, variant);
+    if original.actions().next().is_some() {
+        return (trial, report);
+    }
+    let account = judges.metrics().account(Time::ZERO + report.simulated);
+    (Trial::since(Time::ZERO, variant, &report, &account), report)
 }
 
-/// One run of the variant under its judges, in which stalls count from this threshold on.
-pub(crate) fn run(
-    judges: Judges,
-    original: &Plan,
-    variant: &Plan,
-    threshold: Duration,
-) -> (Trial, Report, Judges) {
-    let mut judges = judges.with_outage_threshold(threshold);
-    judges.counted_service = Some(Box::new(counted_service(original, variant)));
+/// One run of the variant under its judges.
+pub(crate) fn run(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Report, Judges) {
     let run = Run::new(variant).without_digest().judge_with(judges);
     let report = run.report();
-    (Trial::counted(&report, run.judges.counted_service.as_ref().expect("set above")), report, run.judges)
+    let account = run.judges.metrics().account(Time::ZERO + report.simulated);
+    let trial = Trial::since(start_of_counting(original, variant, &report), variant, &report, &account);
+    (trial, report, run.judges)
 }
 
 #[cfg(test)]

@@ -7,16 +7,16 @@
 use squall_core::plan::{Plan, Start};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{CountedService, Report, RunVerdict};
+use squall_judges::report::{Account, Report, RunVerdict, ServiceFigures};
 
 /// The figures of one run. Times are in nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Trial {
     /// The length of the run.
     pub(super) length: u64,
-    /// Total length of the outages, with the waits that follow elections.
+    /// The time without service; in a run without operations, the time without a leader.
     pub(super) unserved: u64,
-    /// Number of operations that clients began.
+    /// Number of operations that count.
     pub(super) begun: u64,
     /// Number of operations that were done.
     pub(super) done: u64,
@@ -38,10 +38,25 @@ pub(crate) struct Trial {
 }
 
 impl Trial {
-    /// The figures of a whole run, with its first election.
+    /// The figures of a whole run of which only the report is left.
     pub(crate) fn whole(report: &Report) -> Self {
+        let (_, service) = report.service.estimate(Time::ZERO + report.simulated);
+        Self::new(report, &service, Time::ZERO)
+    }
+
+    /// The figures of a run of this plan from `start` on, which is no later than its first leader.
+    pub(crate) fn since(start: Time, plan: &Plan, report: &Report, account: &Account<'_>) -> Self {
+        let worst_group = account.worst_group_downtime(plan, start).nanos();
+        Self { worst_group, ..Self::new(report, &account.availability_since(start), start) }
+    }
+
+    fn new(report: &Report, service: &ServiceFigures, start: Time) -> Self {
+        let unserved = match report.service.invoked {
+            0 => report.leaderless().nanos().saturating_sub(start.nanos()),
+            _ => service.downtime.nanos(),
+        };
+
         let end_of_run = Time::ZERO + report.simulated;
-        let outages = total(report.outages.iter().map(|outage| outage.length));
         let lagging = total(report.lags.iter().map(|lag| lag.to.unwrap_or(end_of_run).since(lag.from)));
 
         let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
@@ -49,9 +64,9 @@ impl Trial {
 
         Self {
             length: report.simulated.nanos(),
-            unserved: outages.saturating_add(waits_after_elections(report)).nanos(),
-            begun: report.service.invoked,
-            done: report.service.done,
+            unserved,
+            begun: service.operations,
+            done: service.done,
             worst_group: 0,
             lagging: lagging.nanos(),
             elections: report.counters.elections,
@@ -60,30 +75,6 @@ impl Trial {
             is_unsafe: report.verdict >= RunVerdict::Panicked,
             failure: report.failed().then(|| report.reason().unwrap_or_default()),
             cost: 0,
-        }
-    }
-
-    /// The figures of a run without its first election. `service` has watched the run, as set up by
-    /// [`counted_service`].
-    pub(crate) fn counted(report: &Report, service: &CountedService) -> Self {
-        // Counting starts when the first leader is there, but no later than `service` allows.
-        let end_of_first_election = match report.outages.first() {
-            Some(outage) if outage.from == Time::ZERO && outage.leader.is_none() => {
-                outage.from + outage.length
-            }
-            _ => Time::ZERO,
-        };
-        let start = end_of_first_election.min(service.latest_start);
-
-        // All the time before `start` was an outage, so it is subtracted in full, with its operations.
-        let whole = Self::whole(report);
-        let (done_before, begun_before) = service.before(start);
-        Self {
-            unserved: whole.unserved.saturating_sub(start.nanos()),
-            begun: whole.begun.saturating_sub(begun_before),
-            done: whole.done.saturating_sub(done_before),
-            worst_group: service.worst_group(start, Time::ZERO + report.simulated).nanos(),
-            ..whole
         }
     }
 
@@ -116,44 +107,16 @@ pub(super) fn first_election_deadline(plan: &Plan) -> Time {
     Time::ZERO + longest_timeout.saturating_mul(2)
 }
 
-/// The total time for which clients went on waiting after each election but the first, outside of all
-/// outages.
-///
-/// A wait under a leader is an outage only if it is long. Longer timeouts shorten these waits until they are
-/// no outages, and would seem to save them whole if the short waits were not counted here.
-fn waits_after_elections(report: &Report) -> Duration {
-    let waits = &report.service.windows;
-    let mut sum = Duration::ZERO;
-    for (place, outage) in report.outages.iter().enumerate() {
-        let is_later_election = outage.leader.is_none() && outage.from > Time::ZERO;
-        if !is_later_election {
-            continue;
-        }
-
-        // Find the wait of clients that was going on when the new leader came. Waits are in order of time.
-        let elected = outage.from + outage.length;
-        let first_unfinished = waits.partition_point(|wait| wait.to <= elected);
-        let Some(wait) = waits.get(first_unfinished).filter(|wait| wait.from < elected) else { continue };
-
-        // The next outage is counted anyway, so the wait counts only until that begins.
-        let until = match report.outages.get(place + 1) {
-            Some(next) => next.from.clamp(elected, wait.to),
-            None => wait.to,
-        };
-        sum = sum.saturating_add(until.since(elected));
-    }
-    sum
-}
-
 fn total(times: impl Iterator<Item = Duration>) -> Duration {
     times.fold(Duration::ZERO, Duration::saturating_add)
 }
 
-/// The observer that [`Trial::counted`] needs for a run of `variant`, which is compared with `original`.
+/// The time from which a run of `variant` counts when it is compared with `original`: its first leader, or
+/// else a deadline.
 ///
-/// It sets the latest time at which counting starts. If the first election is due by 2 s in the original and
-/// by 10 s in the variant, and the first fault comes at 5 s, that time is 5 s.
-pub(crate) fn counted_service(original: &Plan, variant: &Plan) -> CountedService {
+/// If the first election is due by 2 s in the original and by 10 s in the variant, and the first fault comes
+/// at 5 s, the deadline is 5 s.
+pub(super) fn start_of_counting(original: &Plan, variant: &Plan, report: &Report) -> Time {
     let original_deadline = first_election_deadline(original);
     let later_deadline = original_deadline.max(first_election_deadline(variant));
 
@@ -163,9 +126,7 @@ pub(crate) fn counted_service(original: &Plan, variant: &Plan) -> CountedService
         None => later_deadline,
     };
 
-    // Waits count by the original's timeout in all variants, so that longer timeouts can't hide any.
-    let threshold = original.cluster.raft.election_timeout.0;
-    CountedService::new(variant, latest_start, threshold)
+    report.leaderships.first().map_or(latest_start, |first| first.from.min(latest_start))
 }
 
 /// The earliest time at which a storm begins, or a fault that has a fixed time.

@@ -33,10 +33,10 @@ Examples:
 pub(super) struct Arguments {
     #[command(flatten)]
     given: Given,
-    /// Explain only this outage, in detail; 1 is the first.
+    /// Explain only this phase of the outages, in detail; 1 is the first.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with_all = ["seeds", "span"])]
     outage: Option<NonZeroUsize>,
-    /// Like --outage, but counts only the outages without a leader.
+    /// Like --outage, but counts only the phases without a leader.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with = "seeds")]
     span: Option<NonZeroUsize>,
     /// Number of seeds with which to try what would have helped; 0 skips it. By default up to 20, as far
@@ -140,14 +140,14 @@ fn many(arguments: &Arguments, seeds: &Range<u64>, output: &Output) -> Result<St
     Ok(Status::Held)
 }
 
-/// The place of the outage that `--outage` or `--span` names.
+/// The place of the phase that `--outage` or `--span` names.
 fn chosen(arguments: &Arguments, report: &Report) -> Result<Option<usize>, Failure> {
     let Some(number) = arguments.outage.or(arguments.span) else { return Ok(None) };
     let counts = |place: &usize| arguments.span.is_none() || report.outages[*place].leader.is_none();
     let all: Vec<usize> = (0..report.outages.len()).filter(counts).collect();
     all.get(number.get() - 1).copied().map(Some).ok_or_else(|| {
         let kind = if arguments.span.is_some() { " without a leader" } else { "" };
-        let outages = counted(all.len() as u64, "outage");
-        Failure::bad_input(format!("there is no outage {number}{kind}: the run has {outages}{kind}"))
+        let phases = counted(all.len() as u64, "phase");
+        Failure::bad_input(format!("there is no phase {number}{kind}: the run has {phases}{kind}"))
     })
 }

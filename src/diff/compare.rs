@@ -349,7 +349,8 @@ fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
     let together = scenarios * names.len();
     let each = names.into_iter().filter_map(|name| {
         let of = |run: &OfRun| run.counters.get(name).copied();
-        let values = Pairs::known(pairs.iter().map(|(_, old, new)| (of(old), of(new))));
+        let alike = pairs.iter().filter(|(_, old, new)| old.measures_alike(new, name));
+        let values = Pairs::known(alike.map(|(_, old, new)| (of(old), of(new))));
         let Values { difference, interval, ruling, .. } =
             Values::new(&values, Wish::Neither, together, None)?;
         let [old, new] = [values.old, values.new].map(|all| all.into_iter().fold(0, u64::saturating_add));

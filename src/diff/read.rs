@@ -12,6 +12,11 @@ use std::collections::BTreeMap;
 /// The format that this version reads.
 const FORMAT: u64 = 1;
 
+/// The names of counters that follow from the service of a run, and from its recovery.
+const DOWNTIME: &str = "ms_of_downtime";
+const TIME_TO_RECOVER: &str = "ms_to_recover";
+const NOT_RECOVERED: &str = "not_recovered";
+
 /// The remedy if a file is no report.
 const HELP: &str = "name the output of `squall run FILE --seeds A..B --json`, the .json file of `--out DIR`, or the results.json of \
                     `squall study FILE --out DIR`";
@@ -51,6 +56,15 @@ pub struct OfRun {
     pub parameters: BTreeMap<String, String>,
     /// Counters, with dots in the names of groups. A summary has only those that show waste.
     pub counters: BTreeMap<String, u64>,
+}
+
+impl OfRun {
+    /// Whether a counter was measured in the same way for another run. In reports without a downtime, a
+    /// recovery may end while clients still wait.
+    pub(super) fn measures_alike(&self, other: &Self, counter: &str) -> bool {
+        ![TIME_TO_RECOVER, NOT_RECOVERED].contains(&counter)
+            || self.counters.contains_key(DOWNTIME) == other.counters.contains_key(DOWNTIME)
+    }
 }
 
 impl Document {
@@ -154,6 +168,7 @@ struct OfSeed {
     #[serde(default)]
     counters: BTreeMap<String, u64>,
     recovery: Option<Recovery>,
+    service: Option<Service>,
 }
 
 /// Whole reports.
@@ -178,6 +193,14 @@ struct Run {
     simulated_ns: u64,
     events: u64,
     recovery: Option<Recovery>,
+    service: Option<Service>,
+}
+
+/// Reports have it from version 0.1.9 on.
+#[derive(Deserialize)]
+struct Service {
+    downtime_ns: u64,
+    longest_outage_ns: u64,
 }
 
 #[derive(Deserialize)]
@@ -254,7 +277,7 @@ impl From<OfSeed> for OfRun {
             figures: known(figures),
             judged: BTreeMap::new(),
             parameters: BTreeMap::new(),
-            counters: with_waste(run.counters, run.invoked, run.recovery),
+            counters: with_waste(run.counters, run.invoked, run.recovery, run.service),
         }
     }
 }
@@ -288,7 +311,7 @@ impl From<Run> for OfRun {
             figures: known(figures),
             judged: judged.map(|it| (it.name, it.verdict)).collect(),
             parameters: run.parameters,
-            counters: with_waste(counters, invoked, run.recovery),
+            counters: with_waste(counters, invoked, run.recovery, run.service),
         }
     }
 }
@@ -298,13 +321,18 @@ fn with_waste(
     mut counters: BTreeMap<String, u64>,
     invoked: u64,
     recovery: Option<Recovery>,
+    service: Option<Service>,
 ) -> BTreeMap<String, u64> {
     if let Some(sent) = counters.get("requests_sent") {
         counters.insert("requests_repeated".into(), sent.saturating_sub(invoked));
     }
+    if let Some(service) = service {
+        counters.insert(DOWNTIME.into(), service.downtime_ns / 1_000_000);
+        counters.insert("ms_of_longest_outage".into(), service.longest_outage_ns / 1_000_000);
+    }
     if let Some(Recovery { time_ns, unfinished }) = recovery {
-        counters.insert("ms_to_recover".into(), time_ns / 1_000_000);
-        counters.insert("not_recovered".into(), unfinished.into());
+        counters.insert(TIME_TO_RECOVER.into(), time_ns / 1_000_000);
+        counters.insert(NOT_RECOVERED.into(), unfinished.into());
     }
     counters
 }

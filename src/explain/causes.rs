@@ -60,14 +60,14 @@ impl Causes {
         let mut page = Page::new(form);
         let spans: u64 = self.tallies.values().map(|tally| tally.spans).sum();
         let scope =
-            format!("of {} without a leader in {}", counted(spans, "outage"), counted(self.runs, "run"));
+            format!("of {} without a leader in {}", counted(spans, "period"), counted(self.runs, "run"));
         page.heading("Causes", &scope);
 
         let mut rows: Vec<(&Cause, &Tally)> = self.tallies.iter().collect();
         rows.sort_shared_by_key(|(_, tally)| std::cmp::Reverse(tally.spans));
         let share = |part: u64, all: u64| format!("{:.1} %", part as f64 * 100.0 / all.max(1) as f64);
         let mut grid =
-            Grid::with_head(["cause", "outages", "share", "time", "shorter without it"]).numbers(1..5);
+            Grid::with_head(["cause", "periods", "share", "time", "shorter without it"]).numbers(1..5);
         for (cause, tally) in rows {
             grid.rows.push(vec![
                 cause.to_string(),

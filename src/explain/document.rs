@@ -12,6 +12,7 @@ use super::stories::Story;
 use super::story_text::corrected_why;
 use crate::render::blame_json;
 use crate::render::json::{client_groups, versioned_sorted};
+use crate::render::service_json::Service;
 use serde_json::{Value, json};
 use squall_core::time::Duration;
 use squall_fuzzer::runner::{self, Likelihood, Proof};
@@ -48,6 +49,7 @@ pub(super) fn document(
         "implementation": plan.cluster.implementation.name(),
         "digest": report.digest,
         "lost_writes": report.lost_writes,
+        "service": Service::with_outages(report),
         "client_groups": client_groups(report),
         "panicked": report.panicked,
         "violations": violations.collect::<Vec<_>>(),

@@ -86,23 +86,30 @@ impl Page<'_> {
     /// The first line, with the harm that every report shows below it.
     pub(super) fn run_title(&mut self, answer: &Answer<'_>) {
         let Answer { plan, report, .. } = answer;
-        let outages = counted(report.outages.len() as u64, "outage");
-        let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
+        let harm = match (report.service.invoked, report.clients.outages) {
+            (0, _) => format!("no leader for {} of", short(report.leaderless())),
+            (_, 0) => "no outage in".into(),
+            (_, outages) => format!("{}, {} of", counted(outages, "outage"), short(report.clients.downtime)),
+        };
         let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
-        self.title(
-            &plan.name,
-            &format!("{whose}: {outages}, {} of {}", short(total), short(report.simulated)),
-        );
+        self.title(&plan.name, &format!("{whose}: {harm} {}", short(report.simulated)));
         self.harm(report);
 
-        // The title counts the cold start, so a reader would look for it in vain among the stories.
+        if let Some(outage) = report.client_outages.iter().max_by_key(|outage| outage.length()) {
+            let which = if report.clients.outages == 1 { "The" } else { "The longest" };
+            let numbers: Vec<usize> = report.phases_of(outage).map(|phase| phase.place + 1).collect();
+            let time = words::lasting(outage.length(), outage.from);
+            self.paragraph(&format!("{which} outage took {time}: {}.", words::phases(&numbers)), FAINT);
+        }
+
+        // The cold start has a number, so a reader would look for it in vain among the stories.
         let mut told = answer.stories.iter().flat_map(|(story, _)| story.periods()).chain(&answer.left_out);
         if let [first, _, ..] = report.outages.as_slice()
             && first.from == Time::ZERO
             && !told.any(|period| period.id() == (Kind::Outage, 0))
         {
             self.paragraph(
-                &format!("Outage 1 is the wait for the first leader: {}.", short(first.length)),
+                &format!("Phase 1 is the wait for the first leader: {}.", short(first.length)),
                 FAINT,
             );
         }

@@ -33,7 +33,7 @@ impl Page<'_> {
 
         match (period.election, outage.leader) {
             (Some(span), _) => {
-                let title = format!("Outage {number}  {}", span.why.cause);
+                let title = format!("Phase {number}  {}", span.why.cause);
                 self.heading(&title, &format!("{length} without a leader from {from} on"));
                 self.paragraph(&leaders(span), FAINT);
                 self.paragraph(&why, Style::new());
@@ -42,7 +42,7 @@ impl Page<'_> {
             (None, leader) => {
                 let led = leader.map_or(String::new(), |leader| format!("  while {leader} led"));
                 self.heading(
-                    &format!("Outage {number}{led}"),
+                    &format!("Phase {number}{led}"),
                     &format!("{length} without progress from {from} on"),
                 );
                 self.paragraph(&why, Style::new());
@@ -137,7 +137,7 @@ fn took_a_vote(fault: &FaultSpan, period: &Period<'_>) -> bool {
 pub(super) fn rerun_line(span: &Election, tried: Tried) -> Option<String> {
     let (_, words) = runner::remedy(span.why.cause)?;
     let outcome = match tried.vacant.filter(|vacant| vacant.saturating_mul(2) <= span.vacant)? {
-        Duration::ZERO => "no outage".into(),
+        Duration::ZERO => "no time without a leader".into(),
         vacant => format!("a leader after {} instead of {}", short(vacant), short(span.vacant)),
     };
     Some(format!("The same run again, but {words}. Result: {outcome}."))

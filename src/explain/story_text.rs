@@ -275,7 +275,7 @@ fn left_out(answer: &Answer<'_>) -> Option<String> {
         };
         parts.push(format!(
             "{}, {} in all ({which})",
-            counted(outages.len() as u64, "outage"),
+            counted(outages.len() as u64, "phase"),
             short(total(&outages))
         ));
     }
@@ -288,8 +288,7 @@ fn left_out(answer: &Answer<'_>) -> Option<String> {
 /// How to see more of an outage, if one was mentioned.
 fn details(answer: &Answer<'_>) -> Option<String> {
     let mut all = answer.stories.iter().flat_map(|(story, _)| story.periods()).chain(&answer.left_out);
-    all.any(|period| period.kind == Kind::Outage)
-        .then(|| "`--outage K` shows the details of one outage.".into())
+    all.any(|period| period.kind == Kind::Outage).then(|| "`--outage K` shows the details of phase K.".into())
 }
 
 /// A sentence for a run in which nothing failed and no client was harmed.
@@ -300,7 +299,8 @@ fn calm(answer: &Answer<'_>) -> Option<String> {
     (are_lags && answer.left_out.is_empty() && !has_failed).then(|| {
         let done = answer
             .report
-            .client_availability()
+            .clients
+            .share_of_operations()
             .map(|share| format!(" {} of the operations were done.", percent(share)));
         format!(
             "Nothing failed, and there was no outage after the first election.{}",

@@ -7,7 +7,7 @@ use squall_core::trace::FaultSource;
 use squall_judges::report::format::{counted, moment, short};
 use squall_judges::report::{FaultSpan, Report, Suspect};
 
-/// Maximum number of outages that are listed by their numbers.
+/// Maximum number of phases that are listed by their numbers.
 const NUMBERS: usize = 4;
 
 /// "a", "a and b", "a, b and c".
@@ -22,17 +22,17 @@ pub(super) fn lasting(length: Duration, from: Time) -> String {
     format!("{} from {} on", short(length), moment(from))
 }
 
-/// These outages by their numbers, or else how many there are.
-fn outages(numbers: &[usize]) -> String {
+/// These phases by their numbers, or else how many there are.
+pub(super) fn phases(numbers: &[usize]) -> String {
     match *numbers {
-        [one] => format!("outage {one}"),
-        [first, _, .., last] if last - first + 1 == numbers.len() => format!("outages {first} to {last}"),
-        _ if numbers.len() <= NUMBERS => format!("outages {}", listed(numbers)),
-        _ => counted(numbers.len() as u64, "outage"),
+        [one] => format!("phase {one}"),
+        [first, _, .., last] if last - first + 1 == numbers.len() => format!("phases {first} to {last}"),
+        _ if numbers.len() <= NUMBERS => format!("phases {}", listed(numbers)),
+        _ => counted(numbers.len() as u64, "phase"),
     }
 }
 
-/// "outages 2 and 3, a slow period and the lag of n4".
+/// "phases 2 and 3, a slow period and the lag of n4".
 pub(super) fn periods(all: &[Period<'_>]) -> String {
     let numbers: Vec<usize> =
         all.iter().filter(|period| period.kind == Kind::Outage).map(Period::number).collect();
@@ -48,9 +48,9 @@ pub(super) fn periods(all: &[Period<'_>]) -> String {
 
     match (numbers.len(), others.is_empty()) {
         (0, _) => others,
-        (_, true) => outages(&numbers),
-        (1, false) => format!("{} and {others}", outages(&numbers)),
-        (_, false) => format!("{}, and {others}", outages(&numbers)),
+        (_, true) => phases(&numbers),
+        (1, false) => format!("{} and {others}", phases(&numbers)),
+        (_, false) => format!("{}, and {others}", phases(&numbers)),
     }
 }
 

@@ -11,6 +11,7 @@ mod idle;
 mod intervals;
 mod not_run;
 mod periods;
+mod service;
 mod shares;
 mod side_by_side;
 mod summary;
@@ -23,14 +24,16 @@ pub(crate) use side_by_side::SideBySide;
 use super::figures::failovers;
 use super::page::{Form, Grid, Page, WIDE};
 use super::recovery::Recovery;
-use super::text::{idle, verdict_style};
+use super::text::{idle, is_cold_start, verdict_style};
 use super::times::short_ns;
+use super::without_further_facts;
 use clients::{Groups, Lost};
 use each::{Effort, Traffic};
 use idle::AlwaysIdle;
 use intervals::Intervals;
 use periods::Periods;
 use serde::Serialize;
+use service::Services;
 use shares::{MetDespiteOutage, Share, Shares, Standstills, Waived, greatest};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
@@ -38,7 +41,7 @@ use squall_core::trace::Digest;
 use squall_judges::report::format::count;
 use squall_judges::report::{
     Cause, Effect, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict,
-    StandstillSums, Summary, with_other,
+    ServiceFigures, StandstillSums, Summary, with_other,
 };
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -70,10 +73,11 @@ pub struct Figures {
     cold_start: Option<u64>,
     /// The lengths of the later periods without a leader, in nanoseconds.
     failovers: Vec<u64>,
-    /// The longest outage, apart from a cold start that came to an end.
+    /// The longest outage, apart from a cold start that ended before any fault.
     longest_outage: Duration,
+    service: ServiceFigures,
     effort: Effort,
-    /// Each `Downtime` that was met beside a longer outage, with the reason.
+    /// Each `Downtime` that only reads have met, with its evidence.
     met_despite_outage: Vec<String>,
     invoked: u64,
     done: u64,
@@ -99,9 +103,13 @@ pub struct Figures {
 impl Figures {
     /// The figures of a run.
     pub fn of(report: &Report) -> Self {
+        Self::of_extended(&without_further_facts(report))
+    }
+
+    /// The figures of a run, with its lost writes, groups of clients and slow periods.
+    pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
         let cold_start = report.elections.first().filter(|election| !election.is_failover());
-        let has_started = cold_start.is_some_and(|election| election.leader.is_some());
-        let later_outages = report.outages.iter().skip(usize::from(has_started));
+        let later_outages = report.client_outages.iter().filter(|outage| !is_cold_start(outage, report));
 
         Self {
             scenario: report.scenario.clone(),
@@ -115,10 +123,11 @@ impl Figures {
             leaderless: report.leaderless(),
             cold_start: cold_start.map(|election| election.vacant.nanos()),
             failovers: failovers(report),
-            longest_outage: later_outages.map(|outage| outage.length).max().unwrap_or_default(),
-            effort: Effort { counters: Traffic::of(&report.counters), recovery: Recovery::of(report, &[]) },
+            longest_outage: later_outages.map(|outage| outage.length()).max().unwrap_or_default(),
+            service: report.clients,
+            effort: Effort { counters: Traffic::of(&report.counters), recovery: Recovery::of(report) },
             met_despite_outage: report
-                .met_despite_outage()
+                .met_by_reads()
                 .map(|met| format!("{}: {}", met.text, met.why))
                 .collect(),
             invoked: report.service.invoked,
@@ -132,17 +141,10 @@ impl Figures {
             standstills: report.standstill_sums(),
             waived: report.waived().map(|check| check.name).collect(),
             unjudged: report.liveness_not_judged(),
-            lost_writes: None,
-            groups: Vec::new(),
-            idle: Vec::new(),
+            lost_writes: report.lost_writes,
+            groups: report.groups.clone(),
+            idle: idle(report),
         }
-    }
-
-    /// The figures of a run, with its lost writes, groups of clients and slow periods.
-    pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
-        let mut figures = Self::of(report);
-        figures.effort.recovery = Recovery::of(report, &report.slow_periods);
-        Self { lost_writes: report.lost_writes, groups: report.groups.clone(), idle: idle(report), ..figures }
     }
 
     /// Whether the run did not pass.
@@ -160,6 +162,7 @@ impl Figures {
         Share { part: u128::from(all - self.leaderless.nanos().min(all)), whole: u128::from(all) }
     }
 
+    /// The share of all operations that were done, with those in flight at the end.
     fn served(&self) -> Share {
         Share { part: u128::from(self.done), whole: u128::from(self.invoked) }
     }
@@ -228,6 +231,7 @@ pub struct Batch {
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     leader: Shares,
     clients: Shares,
+    services: Services,
     cold_starts: Periods,
     failovers: Periods,
     /// Both kinds together, for JSON.
@@ -282,6 +286,7 @@ impl Batch {
         *self.verdicts.entry(run.verdict).or_default() += 1;
         self.leader.add(run.with_leader(), seed);
         self.clients.add(run.served(), seed);
+        self.services.add(run.service, seed);
         self.cold_starts.add(run.cold_start, seed);
         self.failovers.add(run.failovers.iter().copied(), seed);
         self.vacant.add(run.vacant(), seed);
@@ -383,7 +388,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
             count(run.elections),
             run.failovers.iter().max().map_or("-".into(), |longest| short_ns(*longest)),
             run.with_leader().text(),
-            run.served().text(),
+            Share::availability(&run.service).text(),
             if wide { digest } else { digest[..8].to_owned() },
         ];
         grid.push_styled(row, [(3, verdict_style(run.verdict))]);
@@ -393,7 +398,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
     page.legend(&[
         "elections: how many were won. failover: the longest time to replace a leader.",
         "leader: the share of the run with a leader.",
-        "clients: the share of operations that completed.",
+        "clients: the share of operations that succeeded, or of the time with service if that is lower.",
         if wide {
             "digest: a hash of the whole run."
         } else {

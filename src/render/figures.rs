@@ -1,12 +1,12 @@
 //! The figures of a run, each with its definition.
 
 use super::page::{FAINT, Grid};
-use super::text::{WITHOUT_SERVICE, blamed_faults};
+use super::text::blamed_faults;
 use super::times::short_ns;
 use squall_core::collections::SortedSet;
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
+use squall_judges::report::format::{count, counted, percent, short, wrap};
 use squall_judges::report::{
     Breakers, Counters, Election, ExtendedReport, Flooded, FrameFaults, Inbox, Lag, Report, Summary,
 };
@@ -22,7 +22,6 @@ pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
     table.leadership(report);
     if has_clients {
         table.service(report);
-        table.standstills(report);
         table.latency(report);
     }
     table.messages(counters);
@@ -155,64 +154,60 @@ impl Table {
         self.count_if_any("members that lagged", lagging.len() as u64, &lagging.join("; "));
     }
 
-    fn service(&mut self, report: &Report) {
-        let service = &report.service;
-        let available = report.client_availability().map_or("-".into(), percent);
+    fn service(&mut self, report: &ExtendedReport) {
+        let clients = &report.clients;
+        let share = |share: Option<f64>| share.map_or("-".into(), percent);
         let meaning =
-            format!("{} completed, of {}", count(service.done), counted(service.invoked, "operation"));
-        self.add("client availability", available, &meaning);
-        let [refused, unknown, open] = [service.refused, service.unknown, service.open].map(count);
-        let meaning =
-            format!("refused: {refused}; without an answer in time: {unknown}; open at the end: {open}");
-        self.count("not done", service.invoked - service.done, &meaning);
-        let longest = service.windows.iter().max_by_key(|window| (window.length(), Reverse(window.from)));
-        let longest = longest.map_or(String::new(), |window| {
-            format!(
-                ", the longest {} from {} to {}",
-                short(window.length()),
-                moment(window.from),
-                moment(window.to)
-            )
-        });
-        let unserved = service.windows.iter().fold(Duration::ZERO, |sum, window| sum + window.length());
+            format!("{} completed, of {}", count(clients.done), counted(clients.operations, "operation"));
+        self.add("client availability", share(clients.share_of_operations()), &meaning);
+
+        let (failed, refused, unknown) =
+            (clients.operations - clients.done, report.service.refused, report.service.unknown);
+        let [refused, unknown, overdue] =
+            [refused, unknown, failed.saturating_sub(refused + unknown)].map(count);
         let meaning = format!(
-            "periods of more than {} (the minimum election timeout) {WITHOUT_SERVICE}; {} in total{longest}",
-            service.threshold,
-            short(unserved)
+            "refused: {refused}; without an answer in time: {unknown}; still waiting at the end: {overdue}"
         );
-        self.count("unavailable windows", service.windows.len() as u64, &meaning);
+        self.count("not done", failed, &meaning);
+
+        let meaning = "share of the time since the first operation; stuck clients count too";
+        self.add("time with service", share(clients.share_of_time()), meaning);
+        self.add("downtime", short(clients.downtime), &format!("in {}", counted(clients.outages, "outage")));
+        if clients.outages > 1 {
+            self.add("longest outage", short(clients.longest_outage), "");
+        }
     }
 
-    /// The periods with a leader but without progress.
-    fn standstills(&mut self, report: &Report) {
-        let sums = report.standstill_sums();
-        let longest = sums.longest_from_ns.map_or(String::new(), |from| {
-            format!(", the longest {} from {} on", short_ns(sums.longest_ns), moment(Time::from_nanos(from)))
-        });
-        let meaning = format!(
-            "periods of more than {} in which there was a leader and clients waited, but no entry took effect and \
-             no operation completed; {} in total{longest}",
-            report.service.threshold,
-            short_ns(sums.total_ns)
-        );
-        self.count("leader, no progress", sums.count, &meaning);
-    }
+    fn latency(&mut self, report: &ExtendedReport) {
+        let clients = &report.clients;
+        if clients.latency_p50.is_some() {
+            for (rank, latency) in
+                [(50, clients.latency_p50), (90, clients.latency_p90), (99, clients.latency_p99)]
+            {
+                let meaning = match latency {
+                    Some(_) => format!("{rank} % of all operations succeeded within this time"),
+                    None => format!("over {} % failed, or could not begin while one failed", 100 - rank),
+                };
+                self.add(&format!("client latency p{rank}"), latency.map_or("-".into(), short), &meaning);
+            }
+        }
 
-    fn latency(&mut self, report: &Report) {
-        let Some(latency) = report.service.latency else { return };
-        self.add("client latency mean", short_ns(latency.mean), "of completed operations");
-        self.add("client latency p50", short_ns(latency.p50), "half took at most this long");
-        self.add("client latency p90", short_ns(latency.p90), "90 % took at most this long");
-        self.add("client latency p99", short_ns(latency.p99), "99 % took at most this long");
-        self.add("client latency max", short_ns(latency.max), "");
+        if let Some(latency) = report.service.latency {
+            self.add("client latency mean", short_ns(latency.mean), "of completed operations only");
+            self.add("client latency max", short_ns(latency.max), "of completed operations only");
+        }
     }
 
     fn messages(&mut self, counters: &Counters) {
         self.count("messages sent", counters.frames_sent, "between nodes");
         self.count("messages delivered", counters.frames_delivered, "including duplicates");
         let lost = counters.frames_lost.by_reason();
-        let why = occurred(&lost).map_or(String::new(), |why| format!("; {why}"));
-        self.count("messages lost", total(&lost), &format!("between nodes{why}"));
+        let why = occurred(&lost).map_or(String::new(), |why| format!(" ({why})"));
+        let meaning = match counters.client_frames_lost {
+            0 => format!("between nodes{why}"),
+            clients => format!("{} between nodes{why}, {} of clients", count(total(&lost)), count(clients)),
+        };
+        self.count("messages lost", total(&lost) + counters.client_frames_lost, &meaning);
         self.count("messages duplicated", counters.frames_duplicated, "by the network");
         let rejected = counters.frames_rejected.by_reason();
         self.by_reason("messages rejected", &rejected, "by the receiver, before Raft saw them");

@@ -7,7 +7,7 @@ use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};
 use super::over_time_json::OverTime;
 use super::recovery::Recovery;
-use super::text::share_done;
+use super::service_json::Service;
 use super::without_further_facts;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
@@ -184,6 +184,7 @@ struct Run<'a> {
     /// The distribution of periods without a leader: for each length the number of longer ones.
     vacant_longer: Vec<Longer>,
     liveness: Liveness,
+    service: Service,
     /// Left out if the scenario names no group and no client was cut off.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     client_groups: Vec<ClientGroup>,
@@ -344,6 +345,7 @@ pub(crate) struct ClientGroup {
     downtime_ns: u64,
     downtime_from_ns: Option<u64>,
     latency_ns: Option<Summary>,
+    service: Service,
 }
 
 /// The groups of clients of a run.
@@ -354,10 +356,11 @@ pub(crate) fn client_groups(report: &ExtendedReport) -> Vec<ClientGroup> {
         clients: group.clients,
         invoked: group.invoked,
         done: group.done,
-        availability: share_done(group),
+        availability: (group.invoked > 0).then(|| group.done as f64 / group.invoked as f64),
         downtime_ns: group.downtime().nanos(),
         downtime_from_ns: group.longest.map(|window| window.from.nanos()),
         latency_ns: group.latency,
+        service: Service::new(&group.figures),
     };
     report.groups.iter().map(group).collect()
 }
@@ -389,9 +392,10 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         rivals: report.rivals.iter().map(rival).collect(),
         election_summary: phases(report, |_| true),
         failover_summary: phases(report, Election::is_failover),
-        recovery: Recovery::of(report, &report.slow_periods),
+        recovery: Recovery::of(report),
         vacant_longer: longer(report),
         liveness: liveness(report),
+        service: Service::with_outages(report),
         client_groups: client_groups(report),
         inboxes: report.inboxes.as_ref().map(inboxes),
         breakers: &report.breakers,

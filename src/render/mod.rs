@@ -17,6 +17,7 @@ pub(crate) mod paired;
 pub(crate) mod problems;
 pub(crate) mod recovery;
 pub(crate) mod run_page;
+pub(crate) mod service_json;
 mod terminal;
 #[cfg(test)]
 pub(crate) mod tests;

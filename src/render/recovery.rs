@@ -1,9 +1,10 @@
 //! The time that a cluster takes to serve well again after its faults.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{Report, SlowPeriod};
+use squall_judges::report::{ExtendedReport, NOTICEABLE_WAIT};
 
-/// The time from the last beginning or end of a fault to the end of the last outage or slow period.
+/// The time from the last beginning or end of a fault to the end of the last outage or slow period. In a
+/// run without operations, periods without a leader take their place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Recovery {
     /// 0 if all was well by then.
@@ -13,18 +14,23 @@ pub(crate) struct Recovery {
 }
 
 impl Recovery {
-    /// The recovery in a run with these slow periods; none if no fault began.
-    pub(crate) fn of(report: &Report, slow_periods: &[SlowPeriod]) -> Option<Self> {
+    /// The recovery in a run; none if no fault began.
+    pub(crate) fn of(report: &ExtendedReport) -> Option<Self> {
         let end = report.simulated.nanos();
         let begun = report.faults.iter().filter(|fault| fault.from_ns.is_some());
         let changes = begun.flat_map(|fault| [fault.from_ns, fault.to_ns]).flatten();
         let last_change = changes.filter(|time| *time < end).max()?;
 
-        let outages = report.outages.iter().map(|outage| outage.from + outage.length);
-        let well_from = outages.chain(slow_periods.iter().map(|period| period.to)).max().unwrap_or_default();
+        let last_outage = report.client_outages.last();
+        let last_trouble = match report.service.invoked {
+            0 => report.elections.last().map(|election| election.from + election.vacant),
+            _ => last_outage.map(|outage| outage.to).max(report.slow_periods.last().map(|period| period.to)),
+        };
+        let well_from = last_trouble.unwrap_or_default();
 
         // A calm that is too short to hold an outage does not show that the trouble is over.
-        let unfinished = (well_from + report.service.threshold).nanos() >= end;
+        let unfinished = (well_from + NOTICEABLE_WAIT).nanos() >= end
+            || last_outage.is_some_and(|outage| outage.is_lasting);
         Some(Self { time_ns: well_from.nanos().saturating_sub(last_change), unfinished })
     }
 }
@@ -41,7 +47,7 @@ mod tests {
                     faults: [(at: "1s", do: Crash(Leader)), {more}])"#
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("valid");
-            Recovery::of(&squall_fuzzer::runner::report(&plan), &[]).expect("a fault").time_ns
+            Recovery::of(&squall_fuzzer::runner::extended_report(&plan)).expect("a fault").time_ns
         };
         assert!(recovery("") > 0);
         assert_eq!(recovery(r#"(when: Elected(9), until: "3s", do: Pause(Leader))"#), recovery(""));

@@ -236,7 +236,10 @@ impl Scene {
             | Expectation::InState { state: NodeState::LogLength(_), .. } => {
                 (stuck::cluster_after(plan, from, to), duties::long_log)
             }
-            Expectation::Availability { .. } | Expectation::Returns { .. } | Expectation::Count { .. } => {
+            Expectation::Availability { .. }
+            | Expectation::Latency { .. }
+            | Expectation::Returns { .. }
+            | Expectation::Count { .. } => {
                 let end = Time::ZERO + report.simulated;
                 (Cluster::at(plan, Until::Time(end), from), |cluster| {
                     stalls::suspicion(cluster).or_else(|| duties::unserved_request(cluster))

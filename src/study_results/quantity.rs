@@ -107,6 +107,8 @@ const AVAILABILITY: &[Quantity] = &[
     quantity("client availability", Kind::Share, "share of client operations that completed"),
     quantity("longest without a leader", Kind::Time, "longest period without such a leader"),
     quantity("leader changes", Kind::Count, "how often another leader followed"),
+    quantity("time with service", Kind::Share, "share of the time in which clients had service"),
+    quantity("longest outage", Kind::Time, "longest period in which clients wanted service and got none"),
 ];
 
 /// The quantities of a measure. A trial without the first one is unfinished.

@@ -29,7 +29,7 @@ fn the_examples_of_the_guides_are_what_is_printed() {
         let text = stdout(&squall(arguments));
         text.split("\n\n").find(|it| it.contains(words)).expect(words).to_owned()
     };
-    let outages = paragraph(&["run", "incidents/defragmented-leader", "--full"], "Outages  ");
+    let outages = paragraph(&["run", "leader-crash"], "Outages  ");
     let answer = stdout(&squall(["explain", REFUSED, "--trials", "0"]));
     let detail = stdout(&squall(["explain", CHAINED, "--outage", "2"]));
     let helped = paragraph(&["explain", REJOINING], "What would have helped");
@@ -131,7 +131,7 @@ fn what_many_seeds_come_to_does_not_depend_on_jobs() {
 #[test]
 fn what_can_not_be_explained_is_said() {
     for (arguments, said) in [
-        (&["explain", CHAINED, "--span", "99"][..], "there is no outage 99"),
+        (&["explain", CHAINED, "--span", "99"][..], "there is no phase 99"),
         (&["explain", "default"][..], "choose a run with"),
         (&["explain", CHAINED, "--span", "0"][..], "invalid value '0'"),
         (&["explain", "no-such-profile", "--seed", "1"][..], "no-such-profile"),
@@ -147,9 +147,9 @@ fn what_can_not_be_explained_is_said() {
 fn outages_are_numbered_as_the_report_lists_them() {
     let explain = |option, number| squall(["explain", "leader-crash", option, number]);
     let third = stdout(&explain("--outage", "3"));
-    assert!(third.contains("Outage 3  while n2 led") && !third.contains("Outage 2"), "{third}");
+    assert!(third.contains("Phase 3  while n2 led") && !third.contains("Phase 2"), "{third}");
     assert_eq!(stdout(&explain("--span", "2")), stdout(&explain("--outage", "2")));
-    assert!(stderr(&explain("--span", "3")).contains("the run has 2 outages without a leader"));
+    assert!(stderr(&explain("--span", "3")).contains("the run has 2 phases without a leader"));
 }
 
 #[test]
@@ -195,5 +195,5 @@ fn only_a_long_run_gets_a_first_answer_before_its_proofs() {
 
     assert_eq!(first_answer("3s"), "");
     let line = first_answer("60s");
-    assert!(line.starts_with("first answer for outage") && line.contains("n2 crashed"), "{line}");
+    assert!(line.starts_with("first answer for phase") && line.contains("n2 crashed"), "{line}");
 }

@@ -40,7 +40,7 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 fn a_failed_expectation_comes_first_with_the_outages_behind_it() {
     let fields = format!(r#"duration: "8s", {CLUSTER}, {TWO_FAULTS}, expect: [Downtime(at_most: "1s")]"#);
     let text = said("explain", &fields, &[]);
-    assert_in_order(&text, &["Expectation failed Downtime(", "Evidence: ", "Behind it: outage", "Outage"]);
+    assert_in_order(&text, &["Expectation failed Downtime(", "Evidence: ", "Behind it: phase", "Phase"]);
     assert!(text.contains("Fault cut (partition): confirmed"), "{text}");
     assert!(text.contains("Fault down (crash n3): confirmed"), "{text}");
     assert!(!text.contains("nobody had led") && !text.contains("asks for votes"), "{text}");
@@ -110,15 +110,15 @@ fn changes_and_handovers_that_are_done_are_no_failures() {
 #[test]
 fn an_election_and_the_wait_after_it_are_one_story() {
     let text = stdout(&squall(["explain", "leader-crash", "--trials", "0"]));
-    assert!(text.contains("\nOutages 2 and 3  ") && !text.contains("\nOutage 1"), "{text}");
-    assert!(text.contains("\n  Outage 1 is the wait for the first leader: 198ms.\n"), "{text}");
+    assert!(text.contains("\nPhases 2 and 3  ") && !text.contains("\nPhase 1"), "{text}");
+    assert!(text.contains("\n  Phase 1 is the wait for the first leader: 198ms.\n"), "{text}");
     assert_eq!(text.matches("Why: ").count(), 1, "{text}");
 }
 
 #[test]
 fn the_stalls_of_one_storm_are_one_story() {
     let text = stdout(&squall(["explain", "storms/leaders-only", "--trials", "0"]));
-    assert!(text.contains("in all, with one cause") && text.contains("The longest, outage"), "{text}");
+    assert!(text.contains("in all, with one cause") && text.contains("The longest, phase"), "{text}");
     assert!(text.lines().count() < 12, "{text}");
 }
 
@@ -131,10 +131,10 @@ fn a_run_with_many_causes_fits_two_screens_and_counts_the_rest() {
 #[test]
 fn the_first_election_is_told_only_if_something_hindered_it() {
     let calm = said("explain", &format!(r#"duration: "2s", {CLUSTER}"#), &[]);
-    assert!(calm.contains("Nothing failed") && !calm.contains("Outage 1"), "{calm}");
+    assert!(calm.contains("Nothing failed") && !calm.contains("Phase 1"), "{calm}");
     let fields = r#"duration: "4s", cluster: (voters: 3),
         faults: [(id: "late", at: "0s", for: "2s", do: Crash(Nodes([2, 3])))]"#;
-    assert_in_order(&said("explain", fields, &[]), &["Outage 1", "Fault late (crash n2 n3): confirmed"]);
+    assert_in_order(&said("explain", fields, &[]), &["Phase 1", "Fault late (crash n2 n3): confirmed"]);
 }
 
 #[test]
@@ -256,10 +256,10 @@ fn every_form_names_all_blamed_faults() {
 #[test]
 fn operations_that_fail_under_a_working_leader_are_told_in_every_form() {
     let fields = r#"duration: "30s",
-        clients: (count: 1, arrival: OpenLoop(rate: 10), timeout: "2s", mix: (put: 1.0)),
+        clients: (count: 1, arrival: OpenLoop(rate: 150), timeout: "180ms", mix: (put: 1.0)),
         cluster: (voters: 3, first_leader: 1,
             raft: (heartbeat: "1s", election_timeout: ("6s", "9s"), wait_for_own_disk: true)),
-        faults: [(id: "backup", at: "5s", do: SlowDisk(target: Node(1), flush: Constant("1500ms")))]"#;
+        faults: [(id: "backup", at: "5s", do: SlowDisk(target: Node(1), flush: Constant("100ms")))]"#;
     assert_in_order(
         &said("run", fields, &[]),
         &["operations failed in", "(fault: backup)", "squall explain"],

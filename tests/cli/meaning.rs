@@ -118,7 +118,7 @@ fn a_cluster_that_never_recovers_is_not_called_quicker() {
 
 #[test]
 fn every_form_says_that_reads_hid_an_outage_and_its_advice_finds_it() {
-    const REASON: &str = "reads succeeded in the outage of";
+    const REASON: &str = "writes waited for";
     let with = |of| {
         let frozen = r#"duration: "30s", cluster: (like: Consul, voters: 3, first_leader: 1),
             clients: (count: 1, arrival: OpenLoop(rate: 5)), faults: [(at: "15s", do: DiskStall(Leader))]"#;

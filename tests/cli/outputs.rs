@@ -351,7 +351,7 @@ fn the_report_comes_before_the_runs_for_its_page_and_a_missing_curve_is_named() 
         assert_eq!(status.expect("it runs").code(), Some(3));
 
         let text = fs::read_to_string(log).expect("text");
-        let [report, note, verdict] = ["Outages", "with --prove", "verdict:"].map(|part| text.find(part));
+        let [report, note, verdict] = ["rules held", "with --prove", "verdict:"].map(|part| text.find(part));
         assert!(report.is_some() && report < verdict, "{text}");
         assert_eq!(report < note && note < verdict, lacks_curve, "{text}");
     }

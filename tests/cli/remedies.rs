@@ -399,7 +399,7 @@ fn clients_avoid_a_sick_member_or_wait_for_a_short_stall() {
         let (name, _) = cure(&format!(
             r#"cluster: ({like} voters: 3, first_leader: 2), faults: [(at: "1s", {fault})],
             clients: (count: 6, arrival: OpenLoop(rate: 60), timeout: "1s"),
-            expect: [Availability(at_least: 0.99, during: Between("1s", "5s"))]"#
+            expect: [Latency(percentile: 99, at_most: "2s", during: Between("1s", "5s"))]"#
         ));
         assert_eq!(name, expected);
     }

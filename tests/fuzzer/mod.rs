@@ -1,7 +1,7 @@
 //! Random runs: how they are drawn, what they owe, which bugs they find, and how their failures shrink.
 
 mod hunts;
-mod innocents;
+pub(crate) mod innocents;
 mod recovery;
 mod settled_core;
 mod shrink;

@@ -92,16 +92,18 @@ fn a_backlog_is_followed_to_what_built_it_up() {
         0,
     );
     let report = runner::extended_report(&plan);
-    let period = report.slow_periods.last().expect("operations fail");
-    assert!(period.to > Time::ZERO + Duration::from_secs(4), "{period:?}");
-    assert_eq!(period.blame.faults().map(|it| it.name.as_str()).collect::<Vec<_>>(), ["flood"]);
+    let outage = report.client_outages.last().expect("operations fail");
+    assert!(outage.to > Time::ZERO + Duration::from_secs(4), "{outage:?}");
+    assert_eq!(report.phases_of(outage).last().expect("a phase").faults(), ["flood"]);
 }
 
 #[test]
 fn a_slow_period_has_a_blame_although_there_is_no_outage() {
     let cluster = r#"raft: (heartbeat: "1s", election_timeout: ("5s", "9s"), wait_for_own_disk: true)"#;
-    let faults = r#"(id: "disk", at: "2s", do: SlowDisk(target: Node(1), flush: Constant("300ms")))"#;
-    let report = runner::extended_report(&scenario(cluster, faults, 0));
+    let faults = r#"(id: "disk", at: "2s", do: SlowDisk(target: Node(1), flush: Constant("100ms")))"#;
+    let mut plan = scenario(cluster, faults, 0);
+    plan.clients.as_mut().expect("clients").timeout = Duration::from_millis(180);
+    let report = runner::extended_report(&plan);
     let [period] = &report.slow_periods[..] else { panic!("{:?}", report.slow_periods) };
     assert_eq!(period.blame.awaited, Awaited::Operation(NodeId(1)));
     assert_eq!(period.blame.shares[0].channels(), [Channel::Disk(NodeId(1))]);
@@ -291,7 +293,7 @@ fn an_overload_outlasts_its_fault_only_in_an_outage_that_does() {
     let early: Vec<_> = report.outages.iter().filter(|it| is_early(it.from, it.length)).collect();
     assert!(!early.is_empty() && early.iter().all(|it| it.why.ends_with(" slow")), "{early:?}");
     let last = report.outages.last().expect("an outage");
-    assert!(last.why.ends_with("until 5.000s, and the overload outlasted that"), "{last:?}");
+    assert!(last.why.contains("until 5.000s, and the overload outlasted that"), "{last:?}");
 }
 
 #[test]

@@ -28,7 +28,10 @@ fn only_an_undisturbed_transfer_has_to_succeed() {
     assert_eq!(transfer("", "100ms"), (Held, "each undisturbed transfer succeeded: once".into()));
     assert_eq!(transfer("", "1ms").0, Failed);
     for other in [r#"(at: "2.001s", do: Crash(Node(2)))"#, r#"(at: "1s", for: "1ms", do: Wipe(Node(2)))"#] {
-        assert_eq!(transfer(other, "100ms"), (Held, "there was no undisturbed transfer".into()));
+        assert_eq!(
+            transfer(other, "100ms"),
+            (squall::report::Judgement::Waived, "not tested: there was no undisturbed transfer".into())
+        );
     }
 }
 

@@ -81,19 +81,12 @@ fn groups_have_the_figures_that_their_expectations_measure() {
         assert_says(&report, 0, &format!("without service was {longest} "));
         assert_says(&report, 1, &format!("without service was {} ", east.downtime()));
         assert_says(&report, 2, &format!("{} done of", east.done));
-        assert_says(
-            &report,
-            3,
-            &format!("without them p50 was {}", Duration::from_nanos(east.latency.expect("some").p50)),
-        );
-        let why = &report.expectations[4].why;
-        let ignored = why
-            .split_once("not counted: ")
-            .map_or(0, |(_, it)| it.split(' ').next().unwrap().parse().unwrap());
+        let median = east.figures.latency_p50.map_or("p50 is a failed".into(), |it| format!("p50 was {it}"));
+        assert_says(&report, 3, &median);
         assert_says(
             &report,
             4,
-            &format!("{} done of {} operations", service.done, service.invoked - ignored),
+            &format!("{} done of {} operations", service.done, report.clients.operations),
         );
     }
 }
@@ -128,35 +121,11 @@ fn a_downtime_of_writes_is_that_of_the_clients_who_write() {
     let report = run(rest, 0);
     let of_writers = report.shortfall(0).expect("writes stall");
     assert_eq!([report.shortfall(1), report.shortfall(2)], [Some(of_writers); 2]);
-    assert_says(&report, 3, "these clients only read");
+    assert_eq!(report.shortfall(3), None, "readers are served");
 
     // Shrinking writes plans as text.
     let read = plan(&format!(r#"(format: 1, name: "test", {rest})"#));
     assert_eq!(plan(&squall::scenario::write(&read)).expectations, read.expectations);
-}
-
-#[test]
-fn a_met_downtime_says_why_a_longer_outage_does_not_count() {
-    for (clients, during, reason) in [
-        ("", r#"Between("0s", "900ms")"#, "lies outside `during`"),
-        ("", r#"Between("0s", "1100ms")"#, "only 100ms of the outage"),
-        (r#"start: "2500ms""#, "Run", "began before the first operation"),
-        (
-            r#"arrival: ClosedLoop(think: "950ms")"#,
-            "Run",
-            "begins only with the first operation after a success",
-        ),
-    ] {
-        let rest = format!(
-            r#"duration: "3s", cluster: (voters: 3, first_leader: 1), clients: (count: 1, mix: (put: 1.0), {clients}),
-            faults: [(at: "1s", for: "600ms", do: Crash(All))],
-            expect: [Downtime(at_most: "500ms", during: {during}), Downtime(at_most: "2s")]"#
-        );
-        let report = run(&rest, 0);
-        assert_says(&report, 0, reason);
-        assert_eq!(report.met_despite_outage().count(), 1);
-        assert!(!report.expectations[1].why.contains("outage"));
-    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Verdicts and explanations: what a report measures, which expectations hold, and which fault is blamed.
 
+mod blackouts;
 mod blame;
 mod causes;
 mod decisive;
@@ -13,6 +14,7 @@ mod leaders;
 mod lost_writes;
 mod nothing_shown;
 mod outages;
+mod service;
 mod single_steps;
 mod statistics;
 mod twin;

@@ -110,7 +110,8 @@ fn a_new_leader_serves_when_its_system_would() {
 fn the_report_names_the_wait_of_a_new_leader_of_nomad() {
     let plan = like("Nomad", "", r#"faults: [(at: "20s", do: Crash(Leader))]"#);
     let outages = (0..5).flat_map(|seed| report(&plan, seed).outages);
-    let reasons: Vec<String> = outages.filter(|it| it.leader.is_some()).map(|it| it.why).collect();
+    let reasons: Vec<String> =
+        outages.filter(|it| it.leader.is_some() && it.length.as_secs_f64() > 1.0).map(|it| it.why).collect();
 
     let is_named = |why: &String| why.ends_with("waited for all members to answer before it served");
     assert!(!reasons.is_empty() && reasons.iter().all(is_named), "{reasons:?}");

@@ -163,11 +163,14 @@ impl Watch {
         }
 
         let service = metrics.service(end);
+        let clients = metrics.account(end).availability_since(Time::ZERO);
         vec![
             share(end.nanos() - leaderless, end.nanos()),
             share(service.done, service.invoked),
             Some(longest),
             Some(metrics.counters().leader_changes),
+            share(clients.uptime.nanos(), clients.observed.nanos()),
+            (service.invoked > 0).then_some(clients.longest_outage.nanos()),
         ]
     }
 

@@ -42,8 +42,9 @@ export function headUpTo(head, horizon) {
   // That nobody leads is plain at once. Its reason, and whether anything else is an outage, depend on its
   // end.
   const outages = head.outages.filter(hasBegun).flatMap((outage) => {
-    if (isPast(outage.to)) return [outage];
-    return outage.leader === null ? [{ ...outage, to: horizon, why: null, faults: [] }] : [];
+    const whole = outage.whole && isPast(outage.whole[1]) ? outage.whole : null;
+    if (isPast(outage.to)) return [{ ...outage, whole }];
+    return outage.leader === null ? [{ ...outage, to: horizon, whole, why: null, faults: [] }] : [];
   });
 
   return {

@@ -13,6 +13,7 @@ import {
   outageName,
   say,
   troubleNote,
+  wholeOutageName,
 } from './words.js';
 
 /** The pixels left of the run, for the names of the rows, and those right of it. */
@@ -507,7 +508,7 @@ export class Timeline {
     /** The labels of outages that touch each other stand together, behind the last. @type {string[]} */
     let labels = [];
     outages.forEach((outage, place) => {
-      // A time without a leader is filled, and shades the lanes. Any other outage is only framed.
+      // A time without a leader is filled, and shades the lanes. The clients' outage is framed as a whole.
       const { x, width } = this.barOf(outage.from, outage.to);
       const isLeaderless = outage.leader === null;
       if (isLeaderless) {
@@ -515,7 +516,11 @@ export class Timeline {
         context.fillRect(x, tops.lanes, width, bottom - tops.lanes);
         context.globalAlpha = 1;
         context.fillRect(x, tops.outages + 3, width, HEIGHT.row - 7);
-      } else context.strokeRect(x, tops.outages + 3.5, width, HEIGHT.row - 8);
+      }
+      const { whole } = outage;
+      const frame = whole ? this.barOf(...whole) : { x, width };
+      if (whole || !isLeaderless)
+        context.strokeRect(frame.x, tops.outages + 3.5, frame.width, HEIGHT.row - 8);
 
       const title = outageName(outage);
       const choose = () => troubleNote(outage);
@@ -524,14 +529,18 @@ export class Timeline {
       // Only the first label of a group names the reason.
       labels.push(labels.length > 0 || outage.why === null ? title : `${outage.why}: ${title}`);
       const next = outages[place + 1];
-      const gap = (next ? this.x(next.from) : this.width) - x - width;
+      const right = Math.max(x + width, frame.x + frame.width);
+      const gap = (next ? this.x(next.from) : this.width) - right;
       const touchesNext = gap < 4;
       if (touchesNext) return;
 
       const long = labels.join(', then ');
       const short = labels.length > 1 ? `${labels[0]}, …` : title;
-      const fitting = [long, short].find((label) => context.measureText(label).width < gap - 10);
-      context.fillText(fitting ?? '', x + width + 5, tops.outages + HEIGHT.row / 2);
+      const choices = whole
+        ? [`${labels[0]}; ${wholeOutageName(whole)}`, wholeOutageName(whole)]
+        : [long, short];
+      const fitting = choices.find((label) => context.measureText(label).width < gap - 10);
+      context.fillText(fitting ?? '', right + 5, tops.outages + HEIGHT.row / 2);
       labels = [];
     });
   }

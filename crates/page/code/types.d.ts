@@ -76,6 +76,8 @@ interface Outage {
   from: number;
   to: number;
   leader: number | null;
+  /** The beginning and the end of the clients' outage that it is a phase of. */
+  whole: [number, number] | null;
   why: string | null;
   faults: string[];
 }

@@ -424,6 +424,11 @@ export function outageName({ leader, from, to }) {
   return `${leader === null ? 'no leader' : 'nobody served'} for ${lasting(to - from)}`;
 }
 
+/** @param {[number, number]} whole The beginning and the end of an outage of the clients. */
+export function wholeOutageName([from, to]) {
+  return `an outage of ${lasting(to - from)}`;
+}
+
 /**
  * What a click on an outage or a slow period tells.
  * @param {Outage | SlowPeriod} period
@@ -436,7 +441,8 @@ export function troubleNote(period) {
   const blamed =
     faults.length === 0 ? '' : ` (${faults.length === 1 ? 'fault' : 'faults'}: ${faults.join(', ')})`;
   const reason = why === null ? '' : `: ${why}${blamed}`;
-  return { title, text: `From ${moment(from)} to ${moment(to)}${reason}.`, record: 0 };
+  const whole = 'whole' in period && period.whole ? ` Clients had ${wholeOutageName(period.whole)}.` : '';
+  return { title, text: `From ${moment(from)} to ${moment(to)}${reason}.${whole}`, record: 0 };
 }
 
 /**

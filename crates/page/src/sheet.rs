@@ -142,6 +142,7 @@ impl Head<'_> {
         // Blame rests on the timers of the plan, and service on those of Squall's clients.
         self.outages.retain(|outage| outage.leader.is_none());
         for outage in &mut self.outages {
+            outage.whole = None;
             outage.why = None;
             outage.faults.clear();
         }
@@ -161,12 +162,14 @@ struct Reign {
     to: u64,
 }
 
-/// When no client could be served, or none was.
+/// A period without a leader, or a phase of an outage under one.
 #[derive(Serialize)]
 struct Span<'a> {
     from: u64,
     to: u64,
     leader: Option<u32>,
+    /// The beginning and the end of the clients' outage that it is a phase of.
+    whole: Option<(u64, u64)>,
     why: Option<&'a str>,
     /// The names of the blamed faults.
     faults: Vec<&'a str>,
@@ -328,7 +331,11 @@ fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
         for (led_from, led_to) in rivals.iter().copied().filter(|_| leader.is_none()).chain([(end, end)]) {
             let to = led_from.min(end);
             if from < to {
-                spans.push(Span { from, to, leader, why: Some(&outage.why), faults: blamed.faults() });
+                let next = report.client_outages.partition_point(|whole| whole.to.nanos() <= from);
+                let whole =
+                    report.client_outages.get(next).map(|whole| (whole.from.nanos(), whole.to.nanos()));
+                let whole = whole.filter(|(begins, _)| *begins < to);
+                spans.push(Span { from, to, leader, whole, why: Some(&outage.why), faults: blamed.faults() });
             }
             from = from.max(led_to);
         }

@@ -106,6 +106,7 @@ impl OfStudy {
 
         // Reports of older versions lack the scenario's text.
         let has_both_scenarios = !old.scenario.is_empty() && !new.scenario.is_empty();
+        let shared_quantities = old.quantities.len().min(new.quantities.len());
         Ok(Self {
             study: new.name.clone(),
             axes: new.axes.clone(),
@@ -116,7 +117,7 @@ impl OfStudy {
             panicked: panicked(old, new),
             lacks: !gone.is_empty(),
             unpaired,
-            quantities: compare_quantities(&new.quantities, &common, tolerated),
+            quantities: compare_quantities(&new.quantities[..shared_quantities], &common, tolerated),
         })
     }
 
@@ -213,7 +214,12 @@ fn comparable(old: &Study, new: &Study) -> Result<(), String> {
     let names = |study: &Study| Vec::from_iter(study.quantities.iter().map(|quantity| quantity.name.clone()));
     let old = names(old);
     let new = names(new);
-    if old != new {
+
+    // Earlier versions measured availability by its first four quantities alone.
+    let is_availability = |names: &[String]| names.first().is_some_and(|name| name == "leader availability");
+    let is_extended =
+        is_availability(&old) && is_availability(&new) && old.iter().zip(&new).all(|(old, new)| old == new);
+    if old != new && !is_extended {
         let differs = |all: &[String], others: &[String]| {
             all.iter().find(|name| !others.contains(name)).cloned().unwrap_or_else(|| "less".into())
         };

@@ -78,7 +78,11 @@ pub(super) struct Groups {
 struct Group {
     /// Its figures in the first run.
     first: GroupService,
+    /// Of all operations, with those in flight at the end.
     done: Shares,
+    /// Of the operations that count.
+    succeeded: Shares,
+    time: Shares,
     /// The longest time without service in nanoseconds, and the seed.
     downtime: Option<(u64, u64)>,
     /// The highest 99th percentile of latency in nanoseconds, and the seed.
@@ -97,6 +101,7 @@ pub(super) struct Element {
     done: u128,
     availability: Option<f64>,
     least_availability: Option<f64>,
+    share_of_time: Option<f64>,
     /// The longest time without service in any run, and the seed of that run.
     downtime_ns: u64,
     downtime_seed: Option<String>,
@@ -105,11 +110,20 @@ pub(super) struct Element {
 
 impl Group {
     fn new(first: GroupService) -> Self {
-        Self { first, done: Shares::default(), downtime: None, p99: None }
+        Self {
+            first,
+            done: Shares::default(),
+            succeeded: Shares::default(),
+            time: Shares::default(),
+            downtime: None,
+            p99: None,
+        }
     }
 
     fn add(&mut self, run: &GroupService, seed: u64) {
         self.done.add(Share { part: run.done.into(), whole: run.invoked.into() }, seed);
+        self.succeeded.add(Share::of_operations(&run.figures), seed);
+        self.time.add(Share::of_time(&run.figures), seed);
         run.longest.iter().for_each(|window| greatest(&mut self.downtime, window.length().nanos(), seed));
         run.latency.iter().for_each(|latency| greatest(&mut self.p99, latency.p99, seed));
     }
@@ -142,7 +156,7 @@ impl Groups {
     }
 
     pub(super) fn elements(&self) -> Vec<Element> {
-        let element = |Group { first, done, downtime, p99 }| Element {
+        let element = |Group { first, done, time, downtime, p99, .. }| Element {
             name: first.name,
             client: first.client.map(|client| client.0),
             clients: first.clients,
@@ -150,6 +164,7 @@ impl Groups {
             done: done.all.part,
             availability: done.all.float(),
             least_availability: done.least.and_then(|(share, _)| share.float()),
+            share_of_time: time.all.float(),
             downtime_ns: downtime.map_or(0, |(nanos, _)| nanos),
             downtime_seed: downtime.map(|(_, seed)| seed.to_string()),
             highest_latency_p99_ns: p99.map(|(nanos, _)| nanos),
@@ -163,14 +178,15 @@ impl Groups {
             return;
         }
         page.heading("Clients", "the service of each group in all runs");
-        let names = ["group", "operations", "done", "lowest", "no service", "seed", "p99"];
-        let mut grid = Grid::with_head(names).numbers(1..7);
-        for Group { first, done, downtime, p99 } in rows {
+        let names = ["group", "operations", "done", "lowest", "time", "no service", "seed", "p99"];
+        let mut grid = Grid::with_head(names).numbers(1..8);
+        for Group { first, succeeded: done, time, downtime, p99, .. } in rows {
             let cells = [
                 Some(group_name(&first)),
                 u64::try_from(done.all.whole).ok().map(count),
                 Some(done.all.text()),
                 done.least.map(|(share, _)| share.text()),
+                Some(time.all.text()),
                 downtime.map(|(nanos, _)| short_ns(nanos)),
                 downtime.map(|(_, seed)| seed.to_string()),
                 p99.map(|(nanos, _)| short_ns(nanos)),
@@ -180,8 +196,9 @@ impl Groups {
         page.grid(grid);
         page.legend(&[
             "done: the share of operations that completed. lowest: that in the worst run.".into(),
+            "time: the share of the time with service.".into(),
             format!("no service: the longest time {WITHOUT_SERVICE}. seed: the run that had it."),
-            "p99: the highest 99th percentile of the latency in any run.".into(),
+            "p99: the highest 99th percentile of the latency of completed operations in any run.".into(),
         ]);
         if self.runs_with_singles > 0 {
             let runs = counted(self.runs_with_singles, "run");

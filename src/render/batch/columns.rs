@@ -29,13 +29,13 @@ pub(super) struct Column {
     pub(super) is_lower_bound: fn(&Figures) -> bool,
 }
 
-pub(super) const COLUMNS: [Column; 10] = [
+pub(super) const COLUMNS: [Column; 11] = [
     Column {
         table: Table::Service,
         head: "outage",
         name: "the longest outage",
-        meaning: "the longest time in which no write was served, apart from the cold start",
-        of: |run| Some(run.longest_outage.nanos()),
+        meaning: "the longest time in which clients wanted service and got none, apart from the cold start",
+        of: |run| (run.invoked > 0).then_some(run.longest_outage.nanos()),
         text: short_mean,
         is_lower_bound: |_| false,
     },
@@ -53,14 +53,23 @@ pub(super) const COLUMNS: [Column; 10] = [
         head: "not done",
         name: "operations not done",
         meaning: "share of operations that did not complete",
-        of: |run| (run.invoked.saturating_sub(run.done) * MILLION).checked_div(run.invoked),
+        of: |run| ((run.service.operations - run.service.done) * MILLION).checked_div(run.service.operations),
         text: |parts| percent(parts / MILLION as f64),
         is_lower_bound: |_| false,
     },
     Column {
         table: Table::Service,
-        head: "p99",
-        name: "the p99 latency",
+        head: "time down",
+        name: "the time without service",
+        meaning: "share of the time in which clients had no service",
+        of: |run| run.service.share_of_time().map(|share| ((1.0 - share) * MILLION as f64).round() as u64),
+        text: |parts| percent(parts / MILLION as f64),
+        is_lower_bound: |_| false,
+    },
+    Column {
+        table: Table::Waste,
+        head: "p99 of done",
+        name: "the p99 latency of completed operations",
         meaning: "the time within which 99 % of the completed operations ended",
         of: |run| run.latency.map(|latency| latency.p99),
         text: short_mean,

@@ -3,8 +3,10 @@
 use super::clients::{Element, Lost};
 use super::intervals::Estimate;
 use super::periods::Statistics;
+use super::service::Services;
 use super::{Batch, CauseSum, Effort, MetDespiteOutage, OfSeed, Shares, Standstills, Waived};
 use crate::render::json::versioned;
+use crate::render::service_json::Service;
 use serde::Serialize;
 use squall_core::statistics::{Interval, Missing};
 use squall_core::trace::Digest;
@@ -21,7 +23,9 @@ impl Batch {
             reason: run.reason.as_deref(),
             replay: run.replay.as_deref(),
         });
-        let each = self.each.iter().zip(&self.efforts).map(|(figures, effort)| Run { figures, effort });
+        let each = self.each.iter().zip(&self.efforts).zip(&self.services.each);
+        let each =
+            each.map(|((figures, effort), service)| Run { figures, effort, service: Service::new(service) });
         versioned(&Document {
             scenario: &self.scenario,
             file: &self.file,
@@ -39,6 +43,7 @@ impl Batch {
             verdicts: self.verdicts.clone(),
             leader_availability: Availability::new(&self.leader, intervals.leader),
             client_availability: Availability::new(&self.clients, intervals.clients),
+            service: ServiceOfRuns::new(&self.services),
             client_groups: self.groups.elements(),
             vacant: self.vacant.statistics(),
             cold_starts: self.cold_starts.statistics(),
@@ -88,6 +93,7 @@ struct Document<'a> {
     verdicts: BTreeMap<RunVerdict, u64>,
     leader_availability: Availability,
     client_availability: Availability,
+    service: ServiceOfRuns,
     /// Left out if the scenario names no group and no client was cut off.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     client_groups: Vec<Element>,
@@ -120,6 +126,30 @@ struct Run<'a> {
     figures: &'a OfSeed,
     #[serde(flatten)]
     effort: &'a Effort,
+    service: Service,
+}
+
+/// What clients got in all runs.
+#[derive(Serialize)]
+struct ServiceOfRuns {
+    share_of_operations: Availability,
+    share_of_time: Availability,
+    downtime_ns_per_run: Mean,
+    longest_outage_ns: u64,
+    longest_outage_seed: Option<String>,
+}
+
+impl ServiceOfRuns {
+    fn new(services: &Services) -> Self {
+        let estimates = services.estimates();
+        Self {
+            share_of_operations: Availability::new(&services.operations, estimates.operations),
+            share_of_time: Availability::new(&services.time, estimates.time),
+            downtime_ns_per_run: Mean::new(estimates.downtime),
+            longest_outage_ns: services.longest_outage.map_or(0, |(nanos, _)| nanos),
+            longest_outage_seed: services.longest_outage.map(|(_, seed)| seed.to_string()),
+        }
+    }
 }
 
 /// A mean over runs.

@@ -54,6 +54,13 @@ impl Estimate {
         }
     }
 
+    /// The same for ratios that can't exceed 1.
+    pub(super) fn of_shares(runs: impl Iterator<Item = (u64, u64)>) -> Self {
+        let estimate = Self::of_ratios(runs);
+        let up_to_one = |Interval { low, high }| Interval { low: low.min(1.0), high: high.min(1.0) };
+        Self { mean_interval: estimate.mean_interval.map(up_to_one), ..estimate }
+    }
+
     /// A statistic and the interval of that same statistic.
     pub(super) fn get(&self, average: Average) -> (Option<f64>, Result<Interval, Missing>) {
         match average {
@@ -81,11 +88,7 @@ pub(super) struct Intervals {
 impl Intervals {
     pub(super) fn new(batch: &Batch) -> Self {
         let ratio = |of: fn(&OfSeed) -> (u64, u64)| Estimate::of_ratios(batch.each.iter().map(of));
-        let share = |of: fn(&OfSeed) -> (u64, u64)| {
-            let estimate = ratio(of);
-            let up_to_one = |Interval { low, high }| Interval { low: low.min(1.0), high: high.min(1.0) };
-            Estimate { mean_interval: estimate.mean_interval.map(up_to_one), ..estimate }
-        };
+        let share = |of: fn(&OfSeed) -> (u64, u64)| Estimate::of_shares(batch.each.iter().map(of));
         Self {
             failed: Interval::of_rate(batch.total.failed, batch.total.runs, Z_95),
             leader: share(OfSeed::with_leader),

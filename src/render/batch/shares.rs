@@ -1,10 +1,9 @@
 //! Sums over runs, with the seeds of extreme runs.
 
 use super::Figures;
-use crate::render::times::short_ns;
 use serde::Serialize;
-use squall_judges::report::StandstillSums;
 use squall_judges::report::format::{count, counted, percent};
+use squall_judges::report::{ServiceFigures, StandstillSums};
 use std::collections::BTreeMap;
 
 /// A share as two integers.
@@ -15,6 +14,20 @@ pub(super) struct Share {
 }
 
 impl Share {
+    pub(super) fn of_operations(service: &ServiceFigures) -> Self {
+        Self { part: service.done.into(), whole: service.operations.into() }
+    }
+
+    pub(super) fn of_time(service: &ServiceFigures) -> Self {
+        Self { part: service.uptime.nanos().into(), whole: service.observed.nanos().into() }
+    }
+
+    /// The lower of both, as `Availability` judges it.
+    pub(super) fn availability(service: &ServiceFigures) -> Self {
+        let (operations, time) = (Self::of_operations(service), Self::of_time(service));
+        if time.is_below(operations) { time } else { operations }
+    }
+
     pub(super) fn is_below(self, other: Self) -> bool {
         // The factors are sums of 64-bit numbers of a single run each.
         self.part * other.whole < other.part * self.whole
@@ -74,7 +87,7 @@ impl Waived {
     }
 }
 
-/// The runs that met a `Downtime` beside a longer outage.
+/// The runs that met a `Downtime` only by their reads.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct MetDespiteOutage {
     pub(super) runs: u64,
@@ -88,14 +101,14 @@ pub(super) struct MetDespiteOutage {
 impl MetDespiteOutage {
     pub(super) fn text(&self) -> String {
         let (runs, why) = (counted(self.runs, "run"), self.why.join(". "));
-        format!("{runs} met a Downtime despite a longer outage. With seed {}, {why}.", self.seed)
+        format!("{runs} met a Downtime only by their reads. With seed {}, {why}.", self.seed)
     }
 }
 
 /// Periods with a leader but without progress, over all runs.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Standstills {
-    pub(super) count: u64,
+    count: u64,
     total_ns: u64,
     longest_ns: u64,
     /// Seed of the first run with the longest, as text.
@@ -109,17 +122,6 @@ impl Standstills {
         if sums.count > 0 && (self.seed.is_none() || sums.longest_ns > self.longest_ns) {
             (self.longest_ns, self.seed) = (sums.longest_ns, Some(seed.to_string()));
         }
-    }
-
-    pub(super) fn text(&self) -> String {
-        let longest = self.seed.as_ref().map_or(String::new(), |seed| {
-            format!("; the longest {}, with seed {seed}", short_ns(self.longest_ns))
-        });
-        let total = short_ns(self.total_ns);
-        format!(
-            "periods in which there was a leader, but clients waited longer than the minimum election timeout and \
-             no entry took effect; {total} in total{longest}"
-        )
     }
 }
 

@@ -156,10 +156,17 @@ impl Batch {
         let meaning = format!("{statistic} share of time with a leader{}", self.leader.least_text());
         row("leader availability", estimated(intervals.leader, &percent), meaning);
         if self.clients.all.whole > 0 {
+            let (services, estimates) = (&self.services, self.services.estimates());
             let meaning =
-                format!("{statistic} share of operations that completed{}", self.clients.least_text());
-            row("client availability", estimated(intervals.clients, &percent), meaning);
-            row("leader, no progress", exact(self.standstills.count), self.standstills.text());
+                format!("{statistic} share of operations that succeeded{}", services.operations.least_text());
+            row("client availability", estimated(estimates.operations, &percent), meaning);
+            let meaning = format!("{statistic} share of the time{}", services.time.least_text());
+            row("time with service", estimated(estimates.time, &percent), meaning);
+            let meaning = format!("{statistic} total of all outages in a run, also at the cold start");
+            row("downtime", estimated(estimates.downtime, &short_mean), meaning);
+            if let Some((longest, seed)) = services.longest_outage {
+                row("longest outage", [short_ns(longest), String::new()], format!("with seed {seed}"));
+            }
         }
         let meaning = format!("{statistic} time without a leader in a run, including the cold start");
         row("without leader", estimated(intervals.leaderless, &short_mean), meaning);

@@ -14,12 +14,11 @@ fn clients_are_unserved_from_the_first_operation_after_a_success() {
     s.ms(500).invokes(1, 2).ms(600).invokes(2, 3).ms(700).done(2, 3);
     // The first one is still open and fails; the next one begins at 840 ms and is served at 1000 ms.
     s.ms(800).returns(1, 2, Returned::Unknown).ms(840).invokes(1, 4).ms(1000).done(1, 4);
-    // Refused, and then nobody asks: nobody knows whether anybody would have been served, but the last word
-    // was no.
+    // Refused, and then nobody asks.
     s.ms(1200).invokes(1, 5).ms(1210).returns(1, 5, Returned::Refused);
     let service = measured(&s, 3).service(at(2000));
     let window = |from, to| Window { from: at(from), to: at(to) };
-    assert_eq!(service.windows, [window(500, 700), window(840, 1000), window(1200, 2000)]);
+    assert_eq!(service.windows, [window(500, 700), window(840, 1000)]);
     assert_eq!((service.invoked, service.done, service.refused, service.unknown), (5, 3, 1, 1));
     assert_eq!(service.open, 0);
     let latency = service.latency.expect("some were done");
@@ -63,7 +62,10 @@ fn frames_are_counted_by_what_became_of_them() {
     assert_eq!(counters.records, s.records().len() as u64);
     let text = shown(&report(&s, 3, at(2000)), 80, false);
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(words.contains("between nodes; at random: 1; the link was cut on the way: 2"), "{text}");
+    assert!(
+        words.contains("4 3 between nodes (at random: 1; the link was cut on the way: 2), 1 of"),
+        "{text}"
+    );
 }
 
 #[test]

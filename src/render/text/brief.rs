@@ -1,11 +1,10 @@
 //! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to
 //! type next.
 
-use super::clients::{group_line, share_done, unserved_group};
-use super::outages::{blamed_faults, failed_operations};
+use super::clients::{availability_line, group_line, latency_line, unserved_group};
+use super::outages::{blamed_faults, failed_operations, lists_leaderless};
 use crate::render::figures::lagging;
 use crate::render::page::{FAINT, Form, Grid, Page};
-use crate::render::times::{longest, short_ns};
 use crate::render::without_further_facts;
 use squall_core::check::Verdict;
 use squall_core::collections::SharedSort;
@@ -13,9 +12,9 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::Implementation;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Record;
-use squall_judges::report::format::{count, counted, folded, moment, percent, short, wrap};
+use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
 use squall_judges::report::{
-    ExtendedReport, FaultSpan, Judgement, Leadership, Report, RunVerdict, with_other,
+    ExtendedReport, FaultSpan, GroupService, Judgement, Leadership, Report, RunVerdict, with_other,
 };
 
 /// How many outages, faults, lagging members, broken rules and records are shown.
@@ -71,7 +70,7 @@ impl Page<'_> {
         self.harm(report);
         self.package(report.implementation);
         self.picture(report);
-        self.longest_outages(report);
+        self.longest_outages(report, OUTAGES);
         self.clients_and_rules(report);
         self.broken(report);
         self.text.push('\n');
@@ -109,47 +108,14 @@ impl Page<'_> {
         }
     }
 
-    fn longest_outages(&mut self, report: &ExtendedReport) {
-        let all = report.outages.len();
-        if all == 0 {
-            return;
-        }
-        let shown = longest(
-            report.outages_with_blame(),
-            OUTAGES,
-            |outage| outage.period.length,
-            |outage| outage.place,
-        );
-        let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
-        let longest =
-            if all > OUTAGES { format!("; these are the {OUTAGES} longest") } else { String::new() };
-        self.heading("Outages", &format!("{} in {}{longest}", short(total), counted(all as u64, "period")));
-        let mut grid = Grid { right: vec![0, 1], ..Grid::default() };
-        for blamed in shown {
-            let outage = blamed.period;
-            let why = format!("{}{}", outage.why, blamed_faults(&blamed.faults()));
-            grid.rows.push(vec![moment(outage.from), short(outage.length), wrap(&why, self.room() - 20)]);
-        }
-        self.grid(grid);
-    }
-
     fn clients_and_rules(&mut self, report: &ExtendedReport) {
         self.text.push('\n');
         let mut grid = Grid::default();
         let room = self.room() - 10;
         let mut row = |name: &str, text: String| grid.faint_first(vec![name.to_string(), wrap(&text, room)]);
-        let service = &report.service;
-        if let Some(share) = report.client_availability() {
-            let latency = service.latency.map_or(String::new(), |latency| {
-                let time = |nanos| match nanos {
-                    0 => "at once".into(),
-                    _ => format!("within {}", short_ns(nanos)),
-                };
-                format!("; half {}, 99 % {}", time(latency.p50), time(latency.p99))
-            });
-            let all = counted(service.invoked, "operation");
-            row("clients", format!("{} of {all} done{latency}", percent(share)));
-        }
+        availability_line(&report.clients).into_iter().for_each(|line| row("clients", line));
+        latency_line(&report.clients).into_iter().for_each(|line| row("latency", line));
+        leaderless_line(report).into_iter().for_each(|line| row("leader", line));
         slow_line(report).into_iter().for_each(|line| row("slow", line));
         if let Some(worst) = report.worst_group() {
             let mut name = "worst";
@@ -157,7 +123,7 @@ impl Page<'_> {
                 row(std::mem::take(&mut name), group_line(worst));
             }
             // A group that is served now and then may fail far more often than one that was cut off once.
-            let failed = |group| 1.0 - share_done(group).unwrap_or(1.0);
+            let failed = |group: &GroupService| 1.0 - group.figures.share_of_operations().unwrap_or(1.0);
             let least =
                 report.least_served_group().filter(|least| failed(least) > failed(worst) + CLEARLY_MORE);
             least.into_iter().for_each(|least| row(name, group_line(least)));
@@ -188,9 +154,16 @@ impl Page<'_> {
         let others: String = others.map(|(rules, how)| format!(", {} {how}", count(*rules))).collect();
         row("safety", format!("{held} of {} rules held{others}", report.checks.len()));
         if !report.expectations.is_empty() {
-            let held = report.expectations.iter().filter(|it| it.verdict == Judgement::Held).count();
-            row("expected", format!("{held} of {} met", report.expectations.len()));
-            report.met_despite_outage().for_each(|met| row("", format!("{}: {}", met.text, met.why)));
+            let number = |verdict| report.expectations.iter().filter(|it| it.verdict == verdict).count();
+            let untested = match number(Judgement::Vacuous) + number(Judgement::Waived) {
+                0 => String::new(),
+                untested => format!(", {untested} not tested"),
+            };
+            row(
+                "expected",
+                format!("{} of {} met{untested}", number(Judgement::Held), report.expectations.len()),
+            );
+            report.met_by_reads().for_each(|met| row("", format!("{}: {}", met.text, met.why)));
         }
         self.grid(grid);
     }
@@ -267,6 +240,17 @@ impl Page<'_> {
     }
 }
 
+/// The time without a leader in a line; none if there was none, or if its periods are listed.
+fn leaderless_line(report: &ExtendedReport) -> Option<String> {
+    let first = report.elections.first().filter(|_| !lists_leaderless(report))?;
+    let total = short(report.leaderless());
+    Some(match (first.is_failover(), report.elections.len()) {
+        (true, _) => format!("none for {total}"),
+        (false, 1) => format!("none for the first {total}"),
+        (false, _) => format!("none for {total}, {} of it at the cold start", short(first.vacant)),
+    })
+}
+
 /// The slow periods in a line, with the reason for the one in which most operations failed.
 fn slow_line(report: &ExtendedReport) -> Option<String> {
     let all = &report.slow_periods;
@@ -293,8 +277,8 @@ fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
             None => rows.push((name, vec![(from, to, '━')])),
         }
     }
-    if !report.outages.is_empty() {
-        let spans = report.outages.iter().map(|it| (it.from, it.from + it.length, '×'));
+    if !report.client_outages.is_empty() {
+        let spans = report.client_outages.iter().map(|outage| (outage.from, outage.to, '×'));
         rows.push(("outages".into(), spans.collect()));
     }
     if !report.slow_periods.is_empty() {

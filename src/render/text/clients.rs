@@ -1,9 +1,9 @@
 //! The harm done to clients: lost writes, and groups without service.
 
 use crate::render::page::{BAD, Block, FAINT, Grid, Page};
-use crate::render::times::short_ns;
+use squall_core::time::Duration;
 use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
-use squall_judges::report::{ExtendedReport, GroupService};
+use squall_judges::report::{ExtendedReport, GroupService, NOTICEABLE_WAIT, ServiceFigures};
 
 /// Maximum number of single clients in the table.
 const SINGLES: usize = 5;
@@ -32,26 +32,27 @@ impl Page<'_> {
             return;
         }
         self.heading("Clients", "the service of each group");
-        let names = ["group", "clients", "operations", "done", "no service", "from", "p50", "p99"];
+        let names = ["group", "clients", "operations", "done", "time", "no service", "from", "p99"];
         let mut grid = Grid::with_head(names).numbers(1..8);
         let whole = report.groups.iter().filter(|group| group.client.is_none()).count();
         for group in report.groups.iter().take(whole + SINGLES) {
             let cells = [
                 Some(group_name(group)),
                 Some(count(group.clients.into())),
-                Some(count(group.invoked)),
-                share_done(group).map(percent),
+                Some(count(group.figures.operations)),
+                group.figures.share_of_operations().map(percent),
+                group.figures.share_of_time().map(percent),
                 group.longest.map(|window| short(window.length())),
                 group.longest.map(|window| moment(window.from)),
-                group.latency.map(|latency| short_ns(latency.p50)),
-                group.latency.map(|latency| short_ns(latency.p99)),
+                group.figures.latency_p99.map(short),
             ];
             grid.rows.push(cells.map(|cell| cell.unwrap_or_else(|| "-".into())).into());
         }
         self.grid(grid);
         self.legend(&[
+"time: the share of the time with service.".into(),
             format!("no service: the longest time {WITHOUT_SERVICE}, as `Downtime` measures it."),
-            "from: when that time began. p50, p99: latency of completed operations.".into(),
+            "from: when that time began. p99: the time within which 99 % of all operations succeeded, if they did.".into(),
         ]);
         match report.groups.len() - whole {
             0 => {}
@@ -74,9 +75,32 @@ pub(in crate::render) fn group_name(group: &GroupService) -> String {
     }
 }
 
-/// The share of a group's operations that were done; none if it began none.
-pub(in crate::render) fn share_done(group: &GroupService) -> Option<f64> {
-    (group.invoked > 0).then(|| group.done as f64 / group.invoked as f64)
+/// Both shares of availability in a line; none if no operation counts.
+pub(super) fn availability_line(clients: &ServiceFigures) -> Option<String> {
+    let (done, time) = (percent(clients.share_of_operations()?), percent(clients.share_of_time()?));
+    Some(format!(
+        "{done} of {} done; service for {time} of the time",
+        counted(clients.operations, "operation")
+    ))
+}
+
+/// The median latency, and the highest percentile that was reached; none if most operations failed.
+pub(super) fn latency_line(clients: &ServiceFigures) -> Option<String> {
+    let time = |latency| match latency {
+        Duration::ZERO => "at once".into(),
+        _ => format!("within {}", short(latency)),
+    };
+    let tail = match (clients.latency_p90, clients.latency_p99) {
+        (_, Some(p99)) => format!(", 99 % {}", time(p99)),
+        (Some(p90), None) => format!(", 90 % {}, over 1 % never", time(p90)),
+        (None, None) => ", over 10 % never".into(),
+    };
+
+    // Otherwise the tail would seem to contradict the share of operations.
+    let missed = if clients.latency_p90.is_none() { 0.9 } else { 0.99 };
+    let has_omitted = clients.latency_p99.is_none() && clients.share_of_operations() >= Some(missed);
+    let omitted = if has_omitted { ", counting those that stuck clients could not begin" } else { "" };
+    Some(format!("half {}{tail}{omitted}", time(clients.latency_p50?)))
 }
 
 /// The service of a group in a line.
@@ -87,16 +111,15 @@ pub(super) fn group_line(group: &GroupService) -> String {
         (Some(_), _) => format!("client {}", group_name(group)),
     };
     let from = group.longest.map_or(String::new(), |window| format!(" from {} on", moment(window.from)));
-    let done = percent(share_done(group).unwrap_or(0.0));
-    let operations = counted(group.invoked, "operation");
+    let done = percent(group.figures.share_of_operations().unwrap_or(0.0));
+    let operations = counted(group.figures.operations, "operation");
     format!("{who} had no service for {}{from}; {done} of {operations} done", short(group.downtime()))
 }
 
-/// A sentence about the worst group, if it waited over twice as long as all clients together, or else as the
-/// minimum election timeout.
+/// A sentence about the worst group, if it had an outage over twice as long as any of all clients together.
 pub(crate) fn unserved_group(report: &ExtendedReport) -> Option<String> {
-    let service = &report.service;
-    let usual = service.windows.iter().map(|window| window.length()).max().unwrap_or(service.threshold);
-    let worst = report.worst_group().filter(|group| group.downtime() > usual.saturating_mul(2))?;
+    let usual = report.clients.longest_outage.max(NOTICEABLE_WAIT);
+    let worst =
+        report.worst_group().filter(|group| group.figures.longest_outage > usual.saturating_mul(2))?;
     Some(format!("Worst served: {}.", group_line(worst)))
 }

@@ -1,6 +1,5 @@
 //! The table of expectations.
 
-use super::WITHOUT_SERVICE;
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, WIDE};
 use anstyle::Style;
 use squall_core::collections::SortedSet;
@@ -99,10 +98,6 @@ fn difference(place: usize, report: &ExtendedReport) -> Option<String> {
     };
     Some(match expected.expectation {
         _ if expected.verdict == Judgement::Vacuous => return None,
-        Expectation::Downtime { .. } => format!(
-            "Downtime is a time {WITHOUT_SERVICE}. It can differ from an outage, in which the cluster had no \
-             leader or made no progress."
-        ),
         Expectation::Count { event: Event::RequestRefused, .. } if counters.floods.refused > 0 => {
             "RequestRefused includes the requests of floods, which the report counts apart.".into()
         }

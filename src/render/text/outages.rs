@@ -1,18 +1,57 @@
-//! The tables of outages and slow periods.
+//! The tables of outages, their phases, and slow periods.
 
 use super::SPANS;
 use crate::render::page::{FAINT, Grid, Page};
 use crate::render::times::longest;
+use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, short, wrap};
-use squall_judges::report::{ExtendedReport, SlowPeriod};
+use squall_judges::report::{ClientOutage, ExtendedReport, Outage, SlowPeriod, WithBlame};
+
+/// The phases with or without a leader are named only if they took one part in this many of their outage.
+const NOTABLE_PART: u64 = 20;
 
 impl Page<'_> {
+    /// At most this many outages, each with its main causes; or else the periods without a leader.
+    pub(super) fn longest_outages(&mut self, report: &ExtendedReport, most: usize) {
+        if lists_leaderless(report) {
+            let phases = report.outages_with_blame().filter(|phase| phase.period.leader.is_none());
+            let shown = longest(phases, most, |phase| phase.period.length, |phase| phase.place);
+            let rows = shown.iter().map(|phase| (phase.period.from, phase.period.length, reason(phase)));
+            self.periods("No leader", (report.elections.len(), report.leaderless()), rows.collect());
+        } else {
+            let shown = longest(&report.client_outages, most, |outage| outage.length(), |outage| outage.from);
+            let rows = shown.iter().map(|outage| (outage.from, outage.length(), causes(outage, report)));
+            self.periods("Outages", (report.client_outages.len(), report.clients.downtime), rows.collect());
+        }
+    }
+
+    /// A table of some of `all` periods with this `total` length. A reason may have several lines.
+    fn periods(&mut self, title: &str, (all, total): (usize, Duration), rows: Vec<(Time, Duration, String)>) {
+        if rows.is_empty() {
+            return;
+        }
+        let which =
+            if rows.len() < all { format!("; these are the {} longest", rows.len()) } else { String::new() };
+        self.heading(title, &format!("{} in {}{which}", short(total), counted(all as u64, "period")));
+
+        let mut grid = Grid { right: vec![0, 1], names: &["from", "length", "why"], ..Grid::default() };
+        for (from, length, why) in rows {
+            let lines: Vec<String> = why.lines().map(|line| wrap(line, self.room() - 20)).collect();
+            grid.rows.push(vec![moment(from), short(length), lines.join("\n")]);
+        }
+        self.grid(grid);
+    }
+
+    /// The outages, and then their phases.
     pub(super) fn outages(&mut self, report: &ExtendedReport) {
+        if !report.client_outages.is_empty() {
+            self.longest_outages(report, SPANS);
+        }
         if report.outages.is_empty() {
             return;
         }
-        let all = counted(report.outages.len() as u64, "period");
-        self.heading("Outages", &format!("{all} in which no write was served, and why"));
+
+        self.heading("Phases", "periods without a leader, or in which the leader served nobody");
         let shown =
             longest(report.outages_with_blame(), SPANS, |outage| outage.period.length, |outage| outage.place);
         let rows = shown.iter().map(|blamed| {
@@ -53,6 +92,57 @@ impl Page<'_> {
             self.paragraph(&format!("Shown are the {SPANS} longest, in order of time."), FAINT);
         }
     }
+}
+
+/// Whether a short report lists the periods without a leader: no client had an outage, and there is more to
+/// say than that the cluster started.
+pub(super) fn lists_leaderless(report: &ExtendedReport) -> bool {
+    report.client_outages.is_empty() && (report.service.invoked == 0 || report.elections.len() > 1)
+}
+
+/// Whether an outage is the wait for the first leader: it ended under that leader, and no fault had begun.
+pub(crate) fn is_cold_start(outage: &ClientOutage, report: &ExtendedReport) -> bool {
+    let has_fault =
+        report.faults.iter().filter_map(|fault| fault.from_ns).any(|from| from < outage.to.nanos());
+    let precedes_leader =
+        report.leaderships.first().is_some_and(|first| outage.from < first.from && outage.to <= first.to);
+    precedes_leader && !has_fault && !outage.is_lasting
+}
+
+/// The main reason of an outage for its time without a leader, and that for its time with one.
+fn causes(outage: &ClientOutage, report: &ExtendedReport) -> String {
+    let overlap =
+        |phase: &Outage| (phase.from + phase.length).min(outage.to).since(phase.from.max(outage.from));
+    let longest_phase = |has_leader| {
+        let phases = report.phases_of(outage).filter(|phase| phase.period.leader.is_some() == has_leader);
+        phases.max_by_key(|phase| overlap(phase.period))
+    };
+    let elections = report.phases_of(outage).filter(|phase| phase.period.leader.is_none());
+    let leaderless = elections.fold(Duration::ZERO, |sum, phase| sum + overlap(phase.period));
+    let led = outage.to.since(outage.from + leaderless);
+
+    let mut lines = match (longest_phase(false), longest_phase(true)) {
+        (Some(without), Some(with)) if leaderless.min(led).saturating_mul(NOTABLE_PART) < outage.length() => {
+            vec![reason(if leaderless > led { &without } else { &with })]
+        }
+        (Some(without), Some(with)) => {
+            let election = format!("{} without a leader: {}", short(leaderless), reason(&without));
+            let rest = format!("{} with a leader: {}", short(led), reason(&with));
+            if without.place < with.place { vec![election, rest] } else { vec![rest, election] }
+        }
+        (without, with) => without.or(with).iter().map(reason).collect(),
+    };
+    if outage.served_reads {
+        lines.push("some reads succeeded".into());
+    }
+    if outage.is_lasting {
+        lines.push("service did not return".into());
+    }
+    lines.join("\n")
+}
+
+fn reason(phase: &WithBlame<'_, Outage>) -> String {
+    format!("{}{}", phase.period.why, blamed_faults(&phase.faults()))
 }
 
 /// The end of a sentence that names these faults, such as " (faults: a, b)"; empty if there are none.

@@ -27,22 +27,22 @@ const USUAL: [&str; 8] = ["seed", "spares", "raft", "snapshot_every", "rpc", "cl
 const MOST_DRAFTS: u64 = 2_000;
 
 /// A field or a variant that a scenario has to have.
-pub(super) struct Aim {
-    pub(super) entry: &'static Entry,
+pub(crate) struct Aim {
+    pub(crate) entry: &'static Entry,
     /// For each entry that holds it, the entries from the top of a file down to it. It may be valid in only
     /// one of these places.
     ways: Vec<Vec<&'static Entry>>,
 }
 
 /// A valid scenario.
-pub(super) struct Drawn {
-    pub(super) text: String,
+pub(crate) struct Drawn {
+    pub(crate) text: String,
     /// The fields and variants that were drawn for it.
-    pub(super) entries: Vec<&'static Entry>,
+    pub(crate) entries: Vec<&'static Entry>,
 }
 
 /// All entries of the schema that are worth aiming at. The others are drawn only by chance.
-pub(super) fn aims() -> Vec<Aim> {
+pub(crate) fn aims() -> Vec<Aim> {
     let at_top = drawable(top()).filter(|entry| !is_fixed(entry));
     let mut aims: Vec<Aim> = at_top.map(|entry| Aim { entry, ways: vec![vec![entry]] }).collect();
 
@@ -63,7 +63,7 @@ pub(super) fn aims() -> Vec<Aim> {
 }
 
 /// The scenario of a seed; `None` if no valid draft has the entry that it aims at.
-pub(super) fn draw(seed: u64, aim: &Aim) -> Option<Drawn> {
+pub(crate) fn draw(seed: u64, aim: &Aim) -> Option<Drawn> {
     let mut stream = Stream::new(seed, "drafts", 0, 0);
     (0..MOST_DRAFTS).find_map(|_| {
         let mut draft = Draft { text: String::from("("), parts: Vec::new(), stream: &mut stream };

@@ -2,7 +2,7 @@
 //! that it spares a Raft without any.
 
 mod any_scenario;
-mod drafts;
+pub(crate) mod drafts;
 mod examples;
 mod lawful;
 mod lawful_hunts;
@@ -11,7 +11,7 @@ mod mended;
 use std::ops::Range;
 
 /// The seeds in the variable `SEEDS`, such as `0..10000`, for a longer search than that of CI.
-fn asked_seeds() -> Option<Range<u64>> {
+pub(crate) fn asked_seeds() -> Option<Range<u64>> {
     let text = std::env::var_os("SEEDS")?.into_string().expect("SEEDS is text");
     let range = text.split_once("..").and_then(|(from, to)| Some(from.parse().ok()?..to.parse().ok()?));
     Some(range.expect("SEEDS is a range, such as 0..10000"))

@@ -3,7 +3,7 @@
 use squall::ids::{Address, Index, NodeId, OperationId, RecordId, Term};
 use squall::plan::Plan;
 use squall::replica::ReadBy;
-use squall::time::{Duration, Time};
+use squall::time::Time;
 use squall::trace::{Body, CLIENT_REQUEST, Operation, Outcome, Record};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +11,6 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Copy, Debug)]
 pub struct Asked {
     pub client: Address,
-    pub began: Time,
     /// The record of its beginning.
     pub id: RecordId,
     pub is_command: bool,
@@ -33,8 +32,8 @@ pub fn operations(plan: &Plan, records: &[Record]) -> Vec<Asked> {
             Body::Invoked { operation, request } => {
                 let is_read = matches!(request, Operation::Get { .. });
                 let is_command = !is_read || plan.cluster.raft.reads.by == ReadBy::Log;
-                let (client, began, id) = (record.node, record.time, record.id);
-                all.insert(operation, Asked { client, began, id, is_command, ended: None });
+                let (client, id) = (record.node, record.id);
+                all.insert(operation, Asked { client, id, is_command, ended: None });
             }
             Body::Returned { operation, outcome } => {
                 let asked = all.get_mut(&operation).expect("it began");
@@ -44,27 +43,6 @@ pub fn operations(plan: &Plan, records: &[Record]) -> Vec<Asked> {
         }
     }
     all.into_values().collect()
-}
-
-/// The `meant` operations that count. Those that began just before the run ended are left out.
-pub fn counted(
-    all: &[Asked],
-    is_meant: impl Fn(&Asked) -> bool,
-    patience: Duration,
-    end: Time,
-) -> Vec<Asked> {
-    let took = |asked: &Asked| asked.ended.map(|(at, ..)| at.since(asked.began)).filter(|_| asked.is_done());
-    let last =
-        all.iter().filter(|asked| asked.is_done()).max_by_key(|asked| asked.ended.map(|(_, id, _)| id));
-    let meant: Vec<Asked> = all.iter().filter(|asked| is_meant(asked)).copied().collect();
-    let longest = meant.iter().filter_map(took).max().unwrap_or_default();
-    let waits_too_long = |asked: &Asked| {
-        let waited = end.since(asked.began);
-        let is_slower_than_last = last.is_none_or(|last| took(last).is_some_and(|took| waited > took));
-        let none_served_since = last.and_then(|last| last.ended).is_none_or(|(at, ..)| at <= asked.began);
-        waited > patience && (waited > longest || none_served_since && is_slower_than_last)
-    };
-    meant.into_iter().filter(|asked| asked.ended.is_some() || waits_too_long(asked)).collect()
 }
 
 /// The requests for commands.
@@ -147,24 +125,4 @@ pub fn commands(records: &[Record]) -> Vec<Command> {
         accepted.get(&(index, term)).map(|accepted| Command { index, accepted: *accepted, committed })
     };
     committed.into_iter().filter_map(command).collect()
-}
-
-/// The spans of more than `patience` in which clients asked and none was served.
-pub fn windows(operations: &[Asked], patience: Duration, end: Time) -> Vec<(Time, Time)> {
-    let done = operations.iter().filter(|asked| asked.is_done()).filter_map(|asked| asked.ended);
-    let mut done: Vec<(RecordId, Time)> = done.map(|(at, id, _)| (id, at)).collect();
-    done.sort();
-    let mut windows = Vec::new();
-    for place in 0..=done.len() {
-        let last = place.checked_sub(1).map(|place| done[place]);
-        let next =
-            || operations.iter().find(|asked| last.is_none_or(|(id, _)| asked.id > id)).map(|it| it.began);
-        let to = done.get(place).map_or(end, |(_, at)| *at);
-        let earliest = last.map_or(Time::ZERO, |(_, at)| at);
-        if to.since(earliest) <= patience {
-            continue;
-        }
-        windows.extend(next().filter(|from| *from < to && to.since(*from) > patience).map(|from| (from, to)));
-    }
-    windows
 }

@@ -1,11 +1,10 @@
-//! Latency, downtime, lag and counts of events in a span. `None` means that there was nothing to measure.
+//! Lag and counts of events in a span. `None` means that there was nothing to measure.
 
-use super::clients::Asked;
 use super::{Twin, events, settled};
 use squall::ids::NodeId;
 use squall::plan::{Event, Expectation};
 use squall::replica::Role;
-use squall::time::{Duration, Time};
+use squall::time::Time;
 use squall::trace::Body;
 use std::ops::Range;
 
@@ -13,12 +12,6 @@ use std::ops::Range;
 pub fn holds(twin: &Twin<'_>, expectation: Expectation) -> Option<bool> {
     let span = |during| twin.span(during).map(|(from, to)| from..to);
     Some(match expectation {
-        Expectation::Latency { clients: None, thousandths, at_least, at_most, during } => {
-            fits(latency(twin, thousandths, span(during)?)?, at_least, at_most)
-        }
-        Expectation::Downtime { clients: None, at_least, at_most, during } => {
-            fits(downtime(twin, span(during)?)?, at_least, at_most)
-        }
         Expectation::Lag { node, at_least, at_most, during } => {
             fits(lag(twin, node, span(during)?)?, at_least, at_most)
         }
@@ -31,28 +24,6 @@ pub fn holds(twin: &Twin<'_>, expectation: Expectation) -> Option<bool> {
 
 fn fits<T: Copy + Ord>(value: T, least: Option<T>, most: Option<T>) -> bool {
     (least.unwrap_or(value)..=most.unwrap_or(value)).contains(&value)
-}
-
-fn latency(twin: &Twin<'_>, thousandths: u32, span: Range<Time>) -> Option<Duration> {
-    let took = |asked: &Asked| match asked.ended {
-        Some((at, ..)) if asked.is_done() => at.since(asked.began),
-        _ => Duration::from_nanos(u64::MAX),
-    };
-    let mut all: Vec<Duration> = twin.counted(|began| span.contains(began)).iter().map(took).collect();
-    all.sort_unstable();
-    (1..=all.len()).find(|rank| rank * 100_000 >= all.len() * thousandths as usize).map(|rank| all[rank - 1])
-}
-
-fn downtime(twin: &Twin<'_>, span: Range<Time>) -> Option<Duration> {
-    let mut successes: Vec<_> =
-        twin.operations.iter().filter(|it| it.is_done()).filter_map(|it| it.ended).collect();
-    successes.sort_by_key(|(_, id, _)| *id);
-    let wait = |asked: &Asked| {
-        let next = successes.get(successes.partition_point(|(_, id, _)| *id < asked.id));
-        let (from, to) = (asked.began.max(span.start), next.map_or(twin.end, |(at, ..)| *at).min(span.end));
-        (from < to || span.contains(&asked.began)).then(|| to.since(from))
-    };
-    twin.operations.iter().filter_map(wait).max()
 }
 
 fn lag(twin: &Twin<'_>, node: Option<NodeId>, span: Range<Time>) -> Option<u64> {

@@ -3,20 +3,23 @@
 //! where both differ one of them is wrong, or the sentence is.
 #![allow(unreachable_pub, reason = "the modules of a test are its own")]
 
+mod any_scenario;
 mod clients;
 mod events;
 mod leaders;
 mod measures;
+mod service;
 mod settled;
 
 use crate::common;
 use clients::{Asked, Command, Requests};
 use leaders::{Moment as Led, Span as Vacancy, Turn};
+use service::History;
 use squall::check::Verdict;
 use squall::fuzz::draw;
 use squall::ids::{Address, Index, NodeId, Term};
 use squall::plan::{Arrival, Event, Expectation, Goodput, Moment, Plan, Property, Span};
-use squall::report::{Judgement, Judges, Outcome, Report};
+use squall::report::{ExtendedReport, Judgement, Judges, Outcome, Report};
 use squall::rng::{Rate, Stream, below};
 use squall::time::{Duration, Time};
 use squall::trace::{Body, FaultSource, Observer, Record};
@@ -41,6 +44,7 @@ pub struct Twin<'a> {
     moments: Vec<Led>,
     turns: Vec<Turn>,
     operations: Vec<Asked>,
+    history: History<'a>,
     requests: Requests,
     commands: Vec<Command>,
 }
@@ -64,6 +68,7 @@ impl<'a> Twin<'a> {
             moments,
             turns,
             operations,
+            history: History::new(plan, records, end.nanos()),
             requests,
             commands,
         }
@@ -120,9 +125,19 @@ impl<'a> Twin<'a> {
         Some((self.moment(from)?, to.unwrap_or(later)))
     }
 
-    /// The operations that count among those that began at such a time.
-    fn counted(&self, is_meant: impl Fn(&Time) -> bool) -> Vec<Asked> {
-        clients::counted(&self.operations, |asked| is_meant(&asked.began), self.patience, self.end)
+    /// Whether a leader was lost in the wake of a moment, and none came for longer than `bound`.
+    fn relapses(&self, after: Moment, from: Time, bound: Duration) -> bool {
+        let own = if let Moment::Fault(place) = after { Some(place) } else { None };
+        let is_other_fault = |record: &&Record| matches!(record.body, Body::FaultStarted { source, .. } if Some(source) != own.map(FaultSource::Fault));
+        let next_fault = self.notable.iter().filter(is_other_fault).map(|it| it.time).find(|at| *at > from);
+        let fault_ends = own.and_then(|place| self.span(Span::Fault(place))).map_or(from, |span| span.1);
+
+        let losses =
+            self.moments.windows(2).filter(|pair| pair[0].leader.is_some() && pair[1].leader.is_none());
+        let mut in_wake = losses
+            .map(|pair| pair[1].at)
+            .filter(|at| from < *at && (*at <= from + bound || *at < fault_ends));
+        in_wake.any(|at| at + bound < next_fault.unwrap_or(self.end) && !self.leader_between(at, at + bound))
     }
 
     fn judge(&self, expectation: Expectation, report: &Report) -> Judgement {
@@ -134,49 +149,59 @@ impl<'a> Twin<'a> {
     fn judged(&self, expectation: Expectation, report: &Report) -> Option<Judgement> {
         let is = |held| Some(if held { Judgement::Held } else { Judgement::Failed });
         let inside = |(from, to): (Time, Time)| move |time: &Time| from <= *time && *time < to;
-        let count_done = |all: &[Asked]| all.iter().filter(|asked| asked.is_done()).count() as f64;
         match expectation {
             Expectation::LeaderWithin { bound, after } => {
                 let from = self.moment(after)?;
                 let led = self.leader_between(from, from + bound);
-                if !led && from + bound > self.end { None } else { is(led) }
+                if !led && from + bound > self.end {
+                    None
+                } else {
+                    is(led && !self.relapses(after, from, bound))
+                }
             }
             Expectation::Progress { during } | Expectation::NoProgress { during } => {
                 let wanted = matches!(expectation, Expectation::Progress { .. });
                 let span = self.span(during)?;
-                if self.commands.iter().any(|command| inside(span)(&command.committed)) {
+                let is_new = |it: &&Command| {
+                    it.accepted >= span.0 || it.committed.since(span.0) > Duration::from_secs(1)
+                };
+                if self.commands.iter().filter(is_new).any(|command| inside(span)(&command.committed)) {
                     return is(wanted);
                 }
                 let asked = self.requests.asked.iter().find(|at| inside(span)(at))?;
-                let next = self.commands.iter().map(|command| command.committed).find(|at| at > asked);
-                let is_too_late = next.unwrap_or(self.end).since(*asked) <= self.patience;
+                let next = self.commands.iter().map(|command| command.committed).find(|at| *at >= span.1);
+                let is_too_late = next.unwrap_or(self.end).since(*asked)
+                    <= self.patience.min(Duration::from_nanos(self.history.patience));
                 if wanted && is_too_late { None } else { is(!wanted) }
             }
             Expectation::Returns { within, after, to: None } => {
-                let due = self.moment(after)? + within;
-                let later = self.counted(|began| *began > due);
-                if later.is_empty() { None } else { is(later.iter().all(Asked::is_done)) }
+                is(self.history.returns(self.moment(after)?.nanos(), within.nanos())?)
             }
             Expectation::Returns { within, after, to: Some(Goodput { share, before }) } => {
+                if self.history.has_outage_over(self.moment(after)?.nanos(), within.nanos()) {
+                    return is(false);
+                }
                 let (due, before) = (self.moment(after)? + within, self.moment(before)?);
-                let (then, later) =
-                    (self.counted(|began| *began < before), self.counted(|began| *began > due));
-                if later.is_empty() || count_done(&then) == 0.0 {
+                let (then, _) = self.history.share(&(0..before.nanos()));
+                let (later, counted) = self.history.served_after(self.moment(after)?.nanos(), within.nanos());
+                if counted == 0 || then == 0 {
                     return None;
                 }
-                let rate = |all: &[Asked], span: Duration| count_done(all) / span.nanos() as f64;
-                let (rate_then, rate_later) =
-                    (rate(&then, before.since(Time::ZERO)), rate(&later, self.end.since(due)));
+                let rate = |done: u64, from: Time, to: Time| {
+                    let quiet =
+                        self.plan.settle.map_or(0, |it| it.loaded().min(to).since(it.from.max(from)).nanos());
+                    done as f64 / (to.since(from).nanos() - quiet) as f64
+                };
+                let (rate_then, rate_later) = (rate(then, Time::ZERO, before), rate(later, due, self.end));
                 let arrival = self.plan.clients.as_ref().map(|clients| &clients.arrival);
-                let is_paced = matches!(arrival, Some(Arrival::OpenLoop { .. }));
-                let asked_for_no_more = is_paced && later.iter().all(Asked::is_done);
+                let asked_for_no_more = matches!(arrival, Some(Arrival::OpenLoop { .. })) && later == counted;
                 is(asked_for_no_more || rate_later >= share.as_f64() * rate_then)
             }
-            Expectation::Availability { at_least, at_most, during } => {
-                let all = self.counted(inside(self.span(during)?));
-                let share = count_done(&all) / all.len() as f64;
-                let is_enough = at_least.is_none_or(|least| share >= least.as_f64());
-                is(is_enough && at_most.is_none_or(|most| share <= most.as_f64())).filter(|_| !all.is_empty())
+            Expectation::Availability { during, .. }
+            | Expectation::Latency { during, .. }
+            | Expectation::Downtime { during, .. } => {
+                let (from, to) = self.span(during)?;
+                is(self.history.holds(expectation, &(from.nanos()..to.nanos()))?)
             }
             Expectation::LeaderChanges { at_least, at_most, during } => {
                 let span = self.span(during)?;
@@ -238,8 +263,8 @@ impl<'a> Twin<'a> {
             &(service.refused + service.unknown),
             &(count(&|_| true) - done - open),
         );
-        let windows: Vec<(Time, Time)> = service.windows.iter().map(|it| (it.from, it.to)).collect();
-        let own = clients::windows(&self.operations, self.patience, self.end);
+        let windows: Vec<_> = service.windows.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
+        let own = self.history.windows(self.patience.nanos());
         differ.note("windows without service", &windows, &own);
     }
 }
@@ -318,9 +343,10 @@ pub fn compare(plan: &Plan, verdicts: &mut Verdicts) -> Vec<String> {
     records.iter().for_each(|record| judges.observe(record));
     let outcome =
         Outcome { digest: ended.digest, end: ended.time, events: ended.events, ..Outcome::default() };
-    let report = Report::new(plan, &judges, outcome);
+    let report = ExtendedReport::new(Report::new(plan, &judges, outcome), plan, &judges, None);
     let twin = Twin::new(plan, &records, ended.time);
     let mut differ = Differences { run: format!("{}, seed {}", plan.name, plan.seed), all: Vec::new() };
+    twin.history.compare(&report, &mut differ);
     twin.compare_figures(&report, &mut differ);
     for expected in &report.expectations {
         let own = twin.judge(expected.expectation, &report);

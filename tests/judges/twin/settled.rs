@@ -63,7 +63,9 @@ pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
     };
     let drains = !has_queues && is_applied && !twin.records.iter().any(is_left);
 
-    if leads && agrees && serves && rests && drains {
+    let answers = answers(twin, loaded, twin.requests.arrived.iter().find(reaches).map(|it| it.0), within);
+
+    if leads && agrees && serves && rests && drains && answers {
         return asked.map(|_| Judgement::Held);
     }
     let voters: Vec<NodeId> = self::members(twin, twin.end).voters.iter().collect();
@@ -80,6 +82,16 @@ pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
     let led = twin.leaders_between(from, twin.end);
     let is_led_astray = led.iter().any(|(node, _)| beset.contains(node) && !all.contains(node));
     Some(if 2 * left <= voters.len() || is_led_astray { Judgement::Waived } else { Judgement::Failed })
+}
+
+/// Whether clients were served once they went on, or for a part of the nodes, once they had reached it.
+fn answers(twin: &Twin<'_>, loaded: Time, reached: Option<Time>, within: Duration) -> bool {
+    let is_served = |start: Time| !twin.history.has_outage_over(start.nanos(), within.nanos());
+    if twin.notable.iter().any(|record| matches!(record.body, Body::SettledFor { .. })) {
+        return reached.is_none_or(is_served);
+    }
+    let (done, counted) = twin.history.share(&((loaded + within).nanos()..u64::MAX));
+    !twin.history.has_anybody_outage_over(loaded.nanos(), within.nanos()) && 2 * done >= counted
 }
 
 /// Whether every member has applied, at the end, what was committed this long before; none if nothing was.

@@ -8,7 +8,6 @@ use super::script::{Demand, Script, without};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Shape, Span, Target};
 use squall_core::replica::{Flow, ReadBy};
-use squall_core::rng::Rate;
 use squall_core::time::Duration;
 use std::num::NonZeroU32;
 
@@ -91,7 +90,7 @@ fn serve_bursts(script: &mut Script<'_>, member: NodeId, leader: NodeId) {
         script.wait(2);
     }
     let during = Span::Between(from, script.now);
-    script.expect(Expectation::Availability { at_least: Some(Rate::ONE), at_most: None, during });
+    script.expect_answers(during);
 
     // The reads that arrive during a round share the next one (thesis, section 6.4). The round of a sole
     // voter takes no time.

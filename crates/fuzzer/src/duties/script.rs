@@ -229,6 +229,19 @@ impl<'a> Script<'a> {
         self.plan.expectations.push(expectation);
     }
 
+    /// Expects each operation that begins in this span to succeed before its client gives up. `Availability`
+    /// would demand more: correct software may let a request wait for its next heartbeat.
+    pub(super) fn expect_answers(&mut self, during: Span) {
+        let at_most = self.plan.clients.as_ref().map(|clients| clients.timeout);
+        self.expect(Expectation::Latency {
+            clients: None,
+            thousandths: 100_000,
+            at_least: None,
+            at_most,
+            during,
+        });
+    }
+
     /// Expects an event at least once, at this node or at any.
     pub(super) fn expect_event(&mut self, event: Event, node: Option<NodeId>, during: Span) {
         self.expect(Expectation::Count { node, event, at_least: Some(1), at_most: None, during });

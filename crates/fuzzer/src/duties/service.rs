@@ -6,7 +6,6 @@ use crate::shrink::remove::target_for;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Settle, Shape, Span, Target};
 use squall_core::replica::{Flow, ReadBy, Reads};
-use squall_core::rng::Rate;
 use squall_core::time::Duration;
 use std::num::NonZeroU64;
 
@@ -57,7 +56,7 @@ pub(super) fn ask_every_member(script: &mut Script<'_>, members: NodeSet) -> Spa
         }
     }
     let during = Span::Between(from, script.now + pause);
-    script.expect(Expectation::Availability { at_least: Some(Rate::ONE), at_most: None, during });
+    script.expect_answers(during);
 
     // The last operation has ended before the next step begins.
     script.wait(2);
@@ -178,8 +177,7 @@ pub(super) fn read_locally(script: &mut Script<'_>) -> Demand {
     script.plan.extras.requests.push(Request::get(script.now, node, 0));
     script.wait(2);
 
-    let (at_least, at_most) = (Some(Rate::ONE), None);
-    script.expect(Expectation::Availability { at_least, at_most, during: Span::Run });
+    script.expect_answers(Span::Run);
     Some("a node that is cut off has to answer a local read")
 }
 

@@ -570,7 +570,7 @@ fn harms(
     if !reached.is_ok_and(|reached| reached >= end) {
         return broken_off(end).into();
     }
-    let [outages, slow] = metrics.downtimes(plan, end);
+    let [outages, slow] = metrics.phases_and_slow_periods(end);
     let outages = outages.into_iter().map(|(from, to)| Harm::outage(from, to));
     let leaderless = metrics
         .elections(end)

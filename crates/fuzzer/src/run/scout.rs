@@ -11,7 +11,7 @@ use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{self, Act, Body, Observer, Record};
+use squall_core::trace::{self, Act, Observer, Record};
 use squall_judges::report::{Coverage, Judges};
 
 /// Whether an expectation asks that every operation succeeds. Only the whole calm can show that.
@@ -35,8 +35,8 @@ pub(super) struct Scout {
     all_catch_up: bool,
     /// The highest index that a node had applied at the last look.
     goal: Option<Index>,
-    /// The time after which an operation has yet to succeed.
-    unserved_since: Option<Time>,
+    /// An operation has to succeed that began at this time or later; `None` without clients.
+    serves_from: Option<Time>,
     pub(super) has_recovered: bool,
 }
 
@@ -52,7 +52,7 @@ impl Scout {
         let owed_from = plan.settle.filter(|_| owes_success).map_or(Time::ZERO, |settle| settle.from);
 
         Self {
-            unserved_since: plan.clients.is_some().then_some(owed_from),
+            serves_from: plan.clients.is_some().then_some(owed_from),
             judges: judges.stopping_at_violation(true),
             situations: None,
             probes: Probes::new(plan),
@@ -75,7 +75,7 @@ impl Scout {
         // Even if a follower need not catch up, its repair may break a rule or deserve a probe.
         self.has_recovered = have_caught_up
             && !self.probes.is_follower_behind()
-            && self.unserved_since.is_none()
+            && self.serves_from.is_none_or(|from| self.judges.metrics().account(now).has_served_since(from))
             && self.judges.have_seen_recovery(now);
 
         self.next_look = Some(now + self.wait);
@@ -100,9 +100,6 @@ impl Observer for Scout {
 
         self.probes.observe(self.judges.view(), record);
         self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
-        if let Body::Returned { outcome: trace::Outcome::Done { .. }, .. } = record.body {
-            self.unserved_since.take_if(|since| *since <= record.time);
-        }
         if self.next_look.is_some_and(|look| look <= record.time) {
             self.look(record.time);
         }

@@ -133,7 +133,12 @@ impl Runs<'_> {
         for offset in 0..CONTROL_SEEDS {
             let mut plan = Plan { seed: self.plan.seed.wrapping_add(offset), ..self.plan.clone() };
             (plan.cluster.implementation, plan.cluster.raft.bug) = (Implementation::Squall, None);
-            misses += u64::from(self.verdict(plan, &Options::default()) != Some(Judgement::Held));
+            let is_met = match self.verdict(plan, &Options::default()) {
+                // With another seed the transfer may be disturbed, but then none has failed.
+                Some(Judgement::Waived) => matches!(self.expectation, Expectation::NoFailedTransfer { .. }),
+                verdict => verdict == Some(Judgement::Held),
+            };
+            misses += u64::from(!is_met);
             if misses > allowed {
                 break;
             }

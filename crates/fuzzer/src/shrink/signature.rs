@@ -180,7 +180,13 @@ fn without_bounds(expectation: &str) -> String {
     }
 
     let mut text = expectation.to_owned();
-    for field in ["bound: \"", "within: \"", "Downtime(at_most: \"", "Writes, at_most: \""] {
+    for field in [
+        "bound: \"",
+        "within: \"",
+        "Downtime(at_most: \"",
+        "Writes, at_most: \"",
+        "percentile: 100, at_most: \"",
+    ] {
         let Some(start) = text.find(field).map(|at| at + field.len()) else { continue };
         if let Some(length) = text[start..].find('"') {
             text.replace_range(start..start + length, "..");

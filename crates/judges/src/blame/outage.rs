@@ -1,11 +1,13 @@
-//! Outages: periods without an effective leader, and periods with one in which clients waited and nothing was
-//! done.
+//! The phases that get a blame: periods without an effective leader, and those under a leader that
+//! `measure/phases` finds. The modules of `blame` call them outages, after the released type.
 
 use serde::{Serialize, Serializer};
 use squall_core::ids::NodeId;
 use squall_core::time::{Duration, Time};
 
 /// A period in which no client could be served, or none was, and what was behind it.
+///
+/// Reports call it a *phase*. One [`ClientOutage`](crate::report::ClientOutage) may have several.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Outage {
     /// When it began.

@@ -16,6 +16,7 @@ use crate::measure::faults::FaultSpan;
 use crate::measure::lags::Lag;
 use crate::measure::leadership::Leadership;
 use crate::measure::metrics::Metrics;
+use crate::measure::phases::LedPhase;
 use crate::measure::standstills::Standstill;
 use squall_core::ids::{ClientId, NodeId};
 use squall_core::plan::Plan;
@@ -107,18 +108,19 @@ impl Run<'_> {
     /// that members were behind.
     fn outages(&self, history: &History<'_>, lags: &[Evidence]) -> Vec<(Outage, Blame)> {
         let clients: Vec<ClientId> = (1..=history.client_count()).map(ClientId).collect();
-        let mut standstills = self.metrics.unserved(self.plan, self.end).into_iter().peekable();
+        let mut led = self.metrics.led_phases(self.elections, self.end).into_iter().peekable();
 
         let mut outages = Vec::new();
         for (place, election) in self.elections.iter().enumerate() {
             let past = Past { outages: &outages, lags };
             outages.push(self.outage_without_leader(history, election, past));
 
-            // A standstill is an outage under a leader. Take those that began before the next election.
+            // Take the phases under a leader that began before the next election.
             let Some((elected, _)) = election.leader else { continue };
             let next_election = self.elections.get(place + 1);
             let comes_first = |stall: &Standstill| next_election.is_none_or(|next| stall.from < next.from);
-            while let Some((stall, has_committed)) = standstills.next_if(|(stall, _)| comes_first(stall)) {
+            while let Some(LedPhase { stall, has_committed }) = led.next_if(|phase| comes_first(&phase.stall))
+            {
                 // A leader can follow another one without a gap, and so without an election in the list.
                 let leader = history.last_leader(stall.from).unwrap_or(elected);
                 let service = Service::during(&stall, has_committed);
@@ -183,7 +185,7 @@ impl Run<'_> {
         let outage_times: Vec<_> = outages.iter().map(|(outage, _)| (outage.from, outage.end())).collect();
 
         let mut slow_periods = Vec::new();
-        for failing in self.metrics.failures.outside(&outage_times) {
+        for failing in self.metrics.account(self.end).failures_outside(&outage_times) {
             // Take the leader at its beginning, or the one at its end if nobody had led by then.
             let Some(leader_at_end) = history.last_leader(failing.to) else { continue };
             let leader = history.last_leader(failing.from).unwrap_or(leader_at_end);

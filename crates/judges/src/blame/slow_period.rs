@@ -1,7 +1,7 @@
 //! Slow periods: operations of clients fail, although there is a leader and it makes progress.
 
 use super::Blame;
-use crate::measure::failed_operations::Failing;
+use crate::measure::service::Failing;
 use squall_core::ids::ClientId;
 use squall_core::time::{Duration, Time};
 

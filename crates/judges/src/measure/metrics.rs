@@ -3,11 +3,9 @@
 use super::acts::Acts;
 use super::adapter_hints::Mistakes;
 use super::breakers::{EachBreaker, OneBreaker};
-use super::client_groups::GroupService;
 use super::clocks::Clocks;
 use super::counters::Counters;
 use super::elections::{Announced, Arrival, Election, Elections};
-use super::failed_operations::Failures;
 use super::faults::{FaultSpan, Faults};
 use super::floods_and_forgeries::{Floods, Forgeries};
 use super::headway::Headway;
@@ -16,10 +14,11 @@ use super::laggards::{Laggard, Laggards};
 use super::lags::{Lag, Lags};
 use super::leadership::{Change, Places};
 use super::ledger::Ledger;
-use super::service::{Served, Service};
+use super::phases::{Course, LedPhase};
+use super::service::{Account, Failing, Log, NOTICEABLE_WAIT, Served};
 use super::standstills::{Standstill, Standstills};
 use squall_core::collections::{SharedSort, SortedSet};
-use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, OperationId, RecordId, Term};
+use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Refusal, Role};
 use squall_core::time::{Duration, Time};
@@ -51,10 +50,12 @@ pub struct Metrics {
     elections: Elections,
     pub(crate) faults: Faults,
     pub(crate) acts: Acts,
-    service: Service,
+    operations: Log,
     standstills: Standstills,
-    /// Spans in which no client got an answer, whether or not entries were committed.
-    unanswered: Standstills,
+    /// The threshold of the windows in [`Served`], which is the minimum election timeout.
+    window_threshold: Duration,
+    /// The threshold of the standstills that are reported. Shorter ones may still explain an outage.
+    standstill_threshold: Duration,
     breakers: EachBreaker,
     inboxes: Inboxes,
     laggards: Laggards,
@@ -63,7 +64,6 @@ pub struct Metrics {
     pub(crate) memberships: Vec<(Time, Members)>,
     pub(crate) ledger: Ledger,
     pub(crate) headway: Headway,
-    pub(crate) failures: Failures,
     floods: Floods,
     forgeries: Forgeries,
     /// When an altered or forged message was first accepted.
@@ -81,8 +81,7 @@ pub struct Metrics {
 }
 
 impl Metrics {
-    /// The measurements of a run of this plan, before its first record. Clients count as unserved after the
-    /// least election timeout: no fault-free operation should take that long, and every election does.
+    /// The measurements of a run of this plan, before its first record.
     pub fn new(plan: &Plan) -> Self {
         let threshold = plan.cluster.raft.election_timeout.0;
         Self {
@@ -91,9 +90,10 @@ impl Metrics {
             elections: Elections::new(plan),
             faults: Faults::new(plan),
             acts: Acts::new(),
-            service: Service::new(plan, threshold),
-            standstills: Standstills::new(threshold),
-            unanswered: Standstills::new(threshold),
+            operations: Log::new(plan),
+            standstills: Standstills::new(threshold.min(NOTICEABLE_WAIT)),
+            window_threshold: threshold,
+            standstill_threshold: threshold,
             breakers: EachBreaker::default(),
             inboxes: Inboxes::new(plan),
             laggards: Laggards::new(plan),
@@ -101,7 +101,6 @@ impl Metrics {
             memberships: vec![(Time::ZERO, plan.cluster.members())],
             ledger: Ledger::new(plan),
             headway: Headway::new(plan),
-            failures: Failures::new(plan),
             floods: Floods::default(),
             forgeries: Forgeries::default(),
             first_believed: Believed::default(),
@@ -163,62 +162,65 @@ impl Metrics {
 
     /// The service in a run that ended at `end`.
     pub fn service(&self, end: Time) -> Served {
-        self.service.all(end)
+        self.account(end).served(self.window_threshold)
     }
 
-    /// The service of groups and of clients that were cut off, in a run that ended at `end`.
-    pub(crate) fn groups(&self, end: Time) -> Vec<GroupService> {
-        self.service.groups(end)
+    /// The account of service of a run that ended at `end`.
+    #[doc(hidden)]
+    pub const fn account(&self, end: Time) -> Account<'_> {
+        Account::new(&self.operations, end)
     }
 
     /// The spans with an effective leader and without progress, in a run that ended at `end`.
     pub fn standstills(&self, end: Time) -> Vec<Standstill> {
-        self.with_last_leader(&self.standstills).all(end)
-    }
-
-    /// The outages under a leader in order of time, each with whether the leader went on committing. Commits
-    /// are progress for as long as their clients may still get the answers.
-    pub(crate) fn unserved(&self, plan: &Plan, end: Time) -> Vec<(Standstill, bool)> {
-        let standstills = self.standstills(end);
-        let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
-        let unanswered = self.with_last_leader(&self.unanswered).all_outside(&standstills, end);
-        let in_vain = unanswered.into_iter().filter(|it| it.length() > timeout).map(|it| (it, true));
-        let mut all: Vec<_> = standstills.into_iter().map(|it| (it, false)).chain(in_vain).collect();
-        all.sort_shared_by_key(|(it, _)| it.from.nanos());
+        let mut all = self.all_standstills(end);
+        all.retain(|standstill| standstill.length() > self.standstill_threshold);
         all
     }
 
-    /// The beginning and the end of each outage in a run of this plan that ended at `end`, and those of each
-    /// slow period.
+    /// The phases under a leader, in a run with these elections that ended at `end`.
+    pub(crate) fn led_phases(&self, elections: &[Election], end: Time) -> Vec<LedPhase> {
+        let course = Course {
+            elections,
+            standstills: &self.all_standstills(end),
+            long_standstill: self.standstill_threshold,
+            negligible: self.operations.threshold,
+        };
+        course.led_phases(&self.account(end))
+    }
+
+    /// The beginning and the end of each phase with or without a leader in a run that ended at `end`, and
+    /// those of each slow period.
     #[doc(hidden)]
-    pub fn downtimes(&self, plan: &Plan, end: Time) -> [Vec<(Time, Time)>; 2] {
-        let led = self.unserved(plan, end).into_iter().map(|(it, _)| it.period());
-        let mut outages: Vec<_> = self.elections(end).iter().map(Election::period).chain(led).collect();
-        outages.sort_shared();
-        let slow = self.failures.outside(&outages).into_iter().map(|it| (it.from, it.to)).collect();
-        [outages, slow]
+    pub fn phases_and_slow_periods(&self, end: Time) -> [Vec<(Time, Time)>; 2] {
+        let elections = self.elections(end);
+        let led = self.led_phases(&elections, end).into_iter().map(|phase| phase.stall.period());
+        let mut phases: Vec<_> = elections.iter().map(Election::period).chain(led).collect();
+        phases.sort_shared();
+        let slow = self.account(end).failures_outside(&phases);
+        [phases, slow.into_iter().map(|Failing { from, to, .. }| (from, to)).collect()]
     }
 
     /// The periods by this time that may get a blame: outages, lags, and failures of operations.
     fn troubles(&self, now: Time) -> Vec<(Time, Time)> {
-        let led = self.standstills.all(now).into_iter().chain(self.unanswered.all(now)).map(|it| it.period());
+        let led = self.standstills.all(now).into_iter().map(|it| it.period());
         let lags = self.lags(now).into_iter().map(|it| (it.from, it.to.unwrap_or(now)));
         self.elections(now)
             .iter()
             .map(Election::period)
             .chain(led)
             .chain(lags)
-            .chain(self.failures.periods())
+            .chain(self.account(now).times_of_failures())
             .collect()
     }
 
-    /// A copy of these standstills that knows the leader of the last instant.
-    fn with_last_leader(&self, standstills: &Standstills) -> Standstills {
-        let mut standstills = standstills.clone();
+    /// All standstills that were tracked, given the leader of the last instant.
+    fn all_standstills(&self, end: Time) -> Vec<Standstill> {
+        let mut standstills = self.standstills.clone();
         if let Some(at) = self.unsettled {
             standstills.led(at, self.settled().leader());
         }
-        standstills
+        standstills.all(end)
     }
 
     /// The circuit breakers that ever opened, in a run that ended at `end`.
@@ -244,7 +246,8 @@ impl Metrics {
 
     pub(crate) fn set_outage_threshold(&mut self, threshold: Duration) {
         self.standstills.threshold = threshold;
-        self.unanswered.threshold = threshold;
+        self.standstill_threshold = threshold;
+        self.operations.set_threshold(threshold);
     }
 
     /// The members according to the leader of the highest term, or else to the last leader.
@@ -267,7 +270,6 @@ impl Metrics {
         if let Some(at) = self.unsettled.take() {
             self.elections.settle(at, &self.places);
             self.standstills.led(at, self.elections.leader());
-            self.unanswered.led(at, self.elections.leader());
             if let Some(members) = self.places.highest_leader().map(|leader| self.places.members(leader))
                 && self.memberships.last().is_some_and(|(_, last)| last != members)
             {
@@ -454,20 +456,6 @@ impl Metrics {
         }
     }
 
-    #[inline]
-    fn returned(&mut self, now: Time, client: Address, operation: OperationId, outcome: Outcome) {
-        let is_done = matches!(outcome, Outcome::Done { .. });
-        self.service.returned(now, client, operation, outcome);
-        self.standstills.returned(now, is_done);
-        self.unanswered.returned(now, is_done);
-        if is_done {
-            self.failures.succeed(now);
-        } else {
-            self.failures.add(now, client.as_client());
-            self.unanswered.copy_backlog(&self.standstills);
-        }
-    }
-
     /// Handles the rare records that bear on lags and standstills.
     fn note_progress(&mut self, record: &Record) {
         if let (Body::RoleChanged { .. } | Body::Booted { .. }, Some(node)) =
@@ -622,13 +610,13 @@ impl Observer for Metrics {
                 counters.requests_acknowledged += u64::from(!is_flood);
             }
             Body::Committed { index, .. } => self.committed(record.time, record.node, index),
-            Body::Invoked { operation, .. } => {
-                self.service.invoked(record.time, record.node, operation);
+            Body::Invoked { operation, request } => {
+                self.operations.invoked(&record.apart(), operation, request);
                 self.standstills.invoked(record.time);
-                self.unanswered.invoked(record.time);
             }
             Body::Returned { operation, outcome } => {
-                self.returned(record.time, record.node, operation, outcome)
+                self.operations.returned(&record.apart(), operation, outcome);
+                self.standstills.returned(record.time, matches!(outcome, Outcome::Done { .. }));
             }
             _ => {
                 let record = &record.apart();

@@ -1,4 +1,4 @@
-//! Spans with a leader and without progress.
+//! Spans with a leader and without progress. They explain outages, which `service` finds.
 
 use serde::Serialize;
 use squall_core::collections::SortedMap;
@@ -69,7 +69,7 @@ impl StandstillSums {
 /// Tracks whether there is a leader, whether clients wait and when something is done.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Standstills {
-    /// Clients count as unserved after this time.
+    /// Shorter standstills are left out.
     pub(crate) threshold: Duration,
     /// The effective leader.
     leader: Option<NodeId>,
@@ -86,8 +86,6 @@ pub(crate) struct Standstills {
     busy: Option<Time>,
     /// Since when the leader's commands have waited to be committed; none if none wait.
     stuck: Option<Time>,
-    /// The greatest number of uncommitted entries that was copied since the last progress.
-    backlog: u64,
     /// How many operations are open.
     open: u64,
     /// When the last open operation ended.
@@ -161,12 +159,6 @@ impl Standstills {
         self.busy = Some(now);
     }
 
-    /// Copies how full the leader is from a tracker that is told of commits.
-    pub(crate) fn copy_backlog(&mut self, other: &Self) {
-        self.backlog = self.backlog.max(other.accepted.0.saturating_sub(other.commit.0));
-        self.busy = other.busy;
-    }
-
     /// Notes a commit or a completed operation.
     #[inline]
     fn progress(&mut self, now: Time) {
@@ -175,7 +167,6 @@ impl Standstills {
                 self.end(now);
             }
             self.since = (self.open > 0).then_some(now);
-            self.backlog = 0;
         }
     }
 
@@ -228,28 +219,13 @@ impl Standstills {
         let length = to.since(from);
         let is_stuck = self.stuck.is_some_and(|since| to.since(since).nanos() >= length.nanos() / 2);
         let (uncommitted, was_busy) =
-            (self.accepted.0.saturating_sub(self.commit.0).max(self.backlog), self.busy >= Some(from));
+            (self.accepted.0.saturating_sub(self.commit.0), self.busy >= Some(from));
         (length > self.threshold).then_some(Standstill { from, to, is_stuck, uncommitted, was_busy })
     }
 
     /// All standstills of a run that ended at `end`.
     pub(crate) fn all(&self, end: Time) -> Vec<Standstill> {
         self.all.iter().copied().chain(self.ended(end)).collect()
-    }
-
-    /// Their parts outside these `others`, as far as they are still long enough.
-    pub(crate) fn all_outside(&self, others: &[Standstill], end: Time) -> Vec<Standstill> {
-        let mut parts = Vec::new();
-        for mut rest in self.all(end) {
-            let first = others.partition_point(|other| other.to <= rest.from);
-            for other in others[first..].iter().take_while(|other| other.from < rest.to) {
-                parts.push(Standstill { to: other.from.max(rest.from), ..rest });
-                rest.from = other.to.min(rest.to);
-            }
-            parts.push(rest);
-        }
-        parts.retain(|part| part.length() > self.threshold);
-        parts
     }
 }
 

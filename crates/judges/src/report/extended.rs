@@ -7,10 +7,10 @@ use super::run_report::Report;
 use crate::blame::outage::Outage;
 use crate::blame::slow_period::SlowPeriod;
 use crate::blame::{Blame, Blamed};
-use crate::expect::expectations::{Measured, Shortfall};
-use crate::measure::client_groups::GroupService;
+use crate::expect::expectations::{Expected, Measured, Shortfall};
 use crate::measure::lags::Lag;
 use crate::measure::orders::Order;
+use crate::measure::service::{ClientOutage, GroupService, ServiceFigures};
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
 use squall_core::replica::{Hidden, Members};
@@ -27,6 +27,10 @@ pub struct ExtendedReport {
     pub report: Report,
     /// The acknowledged writes that were lost; none if there are none, or if they were not counted.
     pub lost_writes: Option<LostWrites>,
+    /// What all clients together got.
+    pub clients: ServiceFigures,
+    /// The whole periods in which they got no service, in order of time.
+    pub client_outages: Vec<ClientOutage>,
     /// The service of each named group of clients, then of the clients in no group, then of single clients
     /// that were cut off.
     pub groups: Vec<GroupService>,
@@ -58,12 +62,15 @@ impl ExtendedReport {
         let (blames, lag_blames);
         (report.outages, blames) = outages.into_iter().unzip();
         (report.lags, lag_blames) = lags.into_iter().unzip();
+        let account = metrics.account(end);
         Self {
             // The audit reads the logs.
             lost_writes: lost_writes.filter(|_| !judges.hidden().log),
             hidden: judges.hidden(),
             effects: effects::of_run(plan, metrics, &report),
-            groups: metrics.groups(end),
+            clients: account.figures(),
+            client_outages: account.outages(),
+            groups: account.group_services(plan),
             blames,
             lag_blames,
             slow_periods,
@@ -104,6 +111,25 @@ impl ExtendedReport {
             place,
             blame: self.blames.get(place),
         })
+    }
+
+    /// The phases that overlap an outage, in order of time.
+    #[doc(hidden)]
+    pub fn phases_of(&self, outage: &ClientOutage) -> impl Iterator<Item = WithBlame<'_, Outage>> {
+        let first = self.outages.partition_point(|phase| phase.from + phase.length <= outage.from);
+        let end = self.outages.partition_point(|phase| phase.from < outage.to);
+        (first..end).map(|place| WithBlame {
+            period: &self.outages[place],
+            place,
+            blame: self.blames.get(place),
+        })
+    }
+
+    /// Each `Downtime` that only reads have met: with `of: Writes` it would have failed.
+    #[doc(hidden)]
+    pub fn met_by_reads(&self) -> impl Iterator<Item = &Expected> {
+        let all = self.expectations.iter().zip(&self.measured);
+        all.filter(|(_, measured)| measured.is_met_by_reads).map(|(expected, _)| expected)
     }
 
     /// Each lag beside its blame, in the order of the report.
@@ -189,7 +215,10 @@ fn by_share(a: &GroupService, b: &GroupService) -> Ordering {
 /// The report without further facts.
 impl From<Report> for ExtendedReport {
     fn from(report: Report) -> Self {
+        let (client_outages, clients) = report.service.estimate(report.end());
         Self {
+            clients,
+            client_outages,
             effects: effects::of_skipped_faults(&report),
             report,
             lost_writes: None,

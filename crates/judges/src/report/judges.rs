@@ -3,8 +3,6 @@
 use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
-use crate::measure::counted_service::CountedService;
-use crate::measure::downtime::Window;
 use crate::measure::metrics::Metrics;
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::{Address, RecordId};
@@ -27,9 +25,6 @@ pub struct Judges {
     excuses_violations: bool,
     stops_at_violation: bool,
     keeps_hindrances: bool,
-    /// Only for runs that are compared with each other.
-    #[doc(hidden)]
-    pub counted_service: Option<Box<CountedService>>,
 }
 
 impl Judges {
@@ -69,7 +64,6 @@ impl Judges {
             excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
             keeps_hindrances: true,
-            counted_service: None,
         }
     }
 
@@ -85,8 +79,7 @@ impl Judges {
         Self { metrics: self.metrics.without_causes(), keeps_hindrances: false, ..self }
     }
 
-    /// Sets how long clients have to wait under a leader before it is an outage. The default is the minimum
-    /// election timeout, so set it to compare runs with different timers.
+    /// Sets how long clients have to wait at least before it is an outage. The default is 150 ms.
     pub fn with_outage_threshold(mut self, threshold: Duration) -> Self {
         self.metrics.set_outage_threshold(threshold);
         self
@@ -138,7 +131,7 @@ impl Judges {
 
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
     pub(crate) fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
-        let judged = |it: &Expectations| it.judged(end, self.view(), &self.metrics.settled().reigns, checks);
+        let judged = |it: &Expectations| it.judged(end, self.view(), &self.metrics, checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
     }
 
@@ -156,31 +149,18 @@ impl Judges {
     /// When the first failed expectation of a run that ended at `end` failed, and by how much.
     #[doc(hidden)]
     pub fn shortfall(&self, end: Time) -> Option<Shortfall> {
-        let all = self.expectations.as_ref()?.measured(
-            end,
-            self.view(),
-            &self.metrics.settled().reigns,
-            &self.verdicts(),
-        );
+        let all = self.expectations.as_ref()?.measured(end, self.view(), &self.metrics, &self.verdicts());
         all.into_iter().find(|it| it.has_failed)?.shortfall
     }
 
     /// The figures behind each expectation of this report; none if no expectation has any.
     pub(crate) fn measured(&self, end: Time, expected: &[Expected], checks: &[Check]) -> Vec<Measured> {
         let has_figures = |it: &Expected| {
-            it.verdict == Judgement::Failed || matches!(it.expectation, Expectation::Lag { .. })
+            it.verdict == Judgement::Failed
+                || matches!(it.expectation, Expectation::Lag { .. } | Expectation::Downtime { .. })
         };
         let all = self.expectations.as_ref().filter(|_| expected.iter().any(has_figures));
-        all.map_or(Vec::new(), |it| it.measured(end, self.view(), &self.metrics.settled().reigns, checks))
-    }
-
-    /// Adds to the evidence for each met `Downtime` why a longer outage did not count.
-    pub(crate) fn explain_met_downtimes(&self, results: &mut [Expected], plan: &Plan, end: Time) {
-        let Some(expectations) = &self.expectations else { return };
-        expectations.explain_met_downtimes(results, end, || {
-            let [outages, _] = self.metrics.downtimes(plan, end);
-            outages.into_iter().map(|(from, to)| Window { from, to }).collect()
-        });
+        all.map_or(Vec::new(), |it| it.measured(end, self.view(), &self.metrics, checks))
     }
 
     /// The record that showed the first violation of safety, if there was one.
@@ -212,11 +192,6 @@ impl Observer for Judges {
             && let Some(promised) = &mut self.promised_options
         {
             promised.observe(&record.apart(), &mut self.checkers);
-        }
-        if let Body::Invoked { .. } | Body::Returned { .. } = record.body
-            && let Some(service) = &mut self.counted_service
-        {
-            service.take(&record.apart());
         }
     }
 

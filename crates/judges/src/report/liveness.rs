@@ -27,16 +27,6 @@ impl Report {
             _ => "a cluster that hangs would pass too; add `Downtime(of: Writes, at_most: \"5s\")` to `expect`",
         })
     }
-
-    /// Each `Downtime` that was met although an outage is longer than its limit. Its evidence says why.
-    #[doc(hidden)]
-    pub fn met_despite_outage(&self) -> impl Iterator<Item = &Expected> {
-        let longest = self.outages.iter().map(|outage| outage.length).max().unwrap_or_default();
-        self.expectations.iter().filter(move |expected| {
-            expected.verdict == Judgement::Held
-                && matches!(expected.expectation, Expectation::Downtime { at_most: Some(limit), .. } if limit < longest)
-        })
-    }
 }
 
 /// Whether this fails in a cluster that stops electing or serving.

@@ -24,11 +24,7 @@ pub use crate::expect::expectations::Shortfall;
 pub use crate::expect::expectations::{Excuse, Expected, Judgement};
 pub use crate::expect::waivers::{Waived, Waiver};
 pub use crate::measure::breakers::OneBreaker;
-pub use crate::measure::client_groups::GroupService;
-#[doc(hidden)]
-pub use crate::measure::counted_service::CountedService;
 pub use crate::measure::counters::{Breakers, Counters, Denials, FrameFaults, Losses, Rejections};
-pub use crate::measure::downtime::Window;
 pub use crate::measure::elections::{Announced, Election};
 pub use crate::measure::faults::FaultSpan;
 pub use crate::measure::floods_and_forgeries::Flooded;
@@ -42,7 +38,9 @@ pub use crate::measure::obstacles::{Answer, Candidacy, Cause, Explanation, Reply
 pub use crate::measure::options_in_force::options_at;
 pub use crate::measure::orders::{Order, OrderState, Task};
 pub use crate::measure::refusal_counts::{Aborts, NoChanges, NoTransfers};
-pub use crate::measure::service::Served;
+#[doc(hidden)]
+pub use crate::measure::service::{Account, NOTICEABLE_WAIT};
+pub use crate::measure::service::{ClientOutage, GroupService, Served, ServiceFigures, Window};
 pub use crate::measure::standstills::{Standstill, StandstillSums};
 pub use crate::measure::statistics::Summary;
 pub use crate::measure::timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};

@@ -80,7 +80,8 @@ pub struct Report {
     pub leaderships: Vec<Leadership>,
     /// The periods in which a node led with a quorum beside the effective leader: a split brain.
     pub rivals: Vec<Leadership>,
-    /// The periods in which no client could be served or none was, with their causes.
+    /// The periods in which no client could be served or none was, with their causes. These are phases:
+    /// [`ExtendedReport::client_outages`](super::ExtendedReport::client_outages) has the whole outages.
     pub outages: Vec<Outage>,
     /// The members that lacked, at the end, entries that had been committed for longer than the maximum
     /// election timeout.
@@ -116,9 +117,8 @@ pub struct Host {
 }
 
 /// The results of the expectations that apply to a run.
-fn expectations_of(plan: &Plan, judges: &Judges, checks: &[Check], outcome: &Outcome) -> Vec<Expected> {
+fn expectations_of(judges: &Judges, checks: &[Check], outcome: &Outcome) -> Vec<Expected> {
     let mut all = judges.expected(outcome.end, checks);
-    judges.explain_met_downtimes(&mut all, plan, outcome.end);
     if outcome.cut {
         // Expectations are about the whole run. Keep only those that excuse a violation.
         all.retain(|it| matches!(it.expectation, Expectation::Violates(_)) && it.verdict == Judgement::Held);
@@ -142,7 +142,7 @@ impl Report {
         let (metrics, end) = (judges.metrics(), outcome.end);
         let checks = judges.verdicts();
         let counters = metrics.counters();
-        let expectations = expectations_of(plan, judges, &checks, &outcome);
+        let expectations = expectations_of(judges, &checks, &outcome);
         let faults = metrics.faults();
         let believed = metrics.first_believed();
         let waivers = waivers::waivers(plan, &faults, believed, metrics.clocks.apart());

@@ -1,21 +1,21 @@
 //! Turns records into happenings, which expectations count.
 
 use super::requests::Requests;
-use squall_core::ids::{Address, Epoch, Index, OperationId, RecordId, Term};
+use squall_core::ids::{Address, Epoch, Index, RecordId, Term};
 use squall_core::plan::Event;
 use squall_core::replica::{ChangeStep, Members, ReadRight, Refusal, Role, TransferStep};
-use squall_core::time::{Duration, Time};
+use squall_core::time::Time;
 use squall_core::trace::{
     Body, BreakerState, Forgone, Loss, MembersPart, Outcome, Record, Rejection, StopReason,
 };
 use squall_core::view::Process;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::fmt;
 
 /// Something that an expectation may count.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Happening {
-    /// The record's time; for an operation that ended, the time when it began.
+    /// The record's time.
     pub(super) time: Time,
     /// The record that shows it.
     pub(super) record: RecordId,
@@ -38,19 +38,7 @@ pub(crate) enum What {
     /// A request for a command arrives at the node.
     Reached,
     /// An entry that was accepted as a request is known to be committed, by the first node to know it.
-    Committed(Index),
-    /// A client's operation ended, with this latency.
-    Ended(OperationId, Ending, Duration),
-}
-
-/// The outcome of an operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Ending {
-    Done,
-    Refused,
-    Unknown,
-    /// It had not ended when the run did.
-    Open,
+    Committed { index: Index, accepted: Time },
 }
 
 /// Finds happenings in records, and keeps the state needed for that.
@@ -60,10 +48,10 @@ pub(crate) struct Happenings {
     highest: Term,
     /// Entries that were accepted as requests, and are neither committed nor overtaken. A cluster that has
     /// lost its disks uses indexes again, so they may lie below `committed`.
-    accepted: BTreeSet<(Index, Term)>,
+    accepted: BTreeMap<(Index, Term), Time>,
     committed: Index,
     /// The clients' operations and requests.
-    pub(super) requests: Requests,
+    requests: Requests,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -80,7 +68,7 @@ impl Happenings {
         Self {
             nodes: vec![standing; voters as usize],
             highest: Term::ZERO,
-            accepted: BTreeSet::new(),
+            accepted: BTreeMap::new(),
             committed: Index::ZERO,
             requests: Requests::new(logs_reads),
         }
@@ -178,44 +166,36 @@ impl Happenings {
     /// Whether this is the commit of an entry that another node has committed before.
     #[inline(always)]
     pub(super) fn knows(&self, body: &Body) -> bool {
-        let is_awaited = |index| self.accepted.first().is_some_and(|(first, _)| *first <= index);
+        let is_awaited =
+            |index| self.accepted.first_key_value().is_some_and(|((first, _), _)| *first <= index);
         matches!(*body, Body::Committed { index, .. } if index <= self.committed && !is_awaited(index))
     }
 
     /// Adds this record's happenings to `found`.
     pub(crate) fn take(&mut self, record: &Record, found: &mut Vec<Happening>) {
-        let at = |time, what| Happening { time, record: record.id, node: record.node, what };
-        let now = |what| at(record.time, what);
-        let event = |event| at(record.time, What::Event(event));
+        let now = |what| Happening { time: record.time, record: record.id, node: record.node, what };
+        let event = |event| now(What::Event(event));
         found.extend(plain(record).map(event));
         match record.body {
             Body::Proposed { .. } => found.push(now(What::Asked)),
             Body::Invoked { operation, request } => {
-                let began = now(What::Asked);
-                found.extend(self.requests.begin(operation, request, began).then_some(began));
+                found.extend(self.requests.begin(operation, request, record).then(|| now(What::Asked)));
             }
-            Body::Returned { operation, outcome } => {
-                if let Some(began) = self.requests.end(operation) {
-                    let (ending, took) = (Ending::new(outcome), record.time.since(began.time));
-                    if ending == Ending::Done {
-                        self.requests.serve(record.time, took);
-                    }
-                    found.push(at(began.time, What::Ended(operation, ending, took)));
-                }
-            }
+            Body::Returned { operation, .. } => self.requests.end(operation, record.node),
             Body::Sent { .. } => found.extend(self.requests.sent(record).map(now)),
             Body::Delivered { .. } => found.extend(self.requests.arrives(record).then(|| now(What::Reached))),
             Body::Lost { why: Loss::InboxFull, .. } => found.push(event(Event::InboxOverflowed)),
             Body::Refused { reason: Refusal::Busy, .. } => found.push(event(Event::RequestPutOff)),
             Body::Rejected { why, .. } => found.push(event(rejected(why))),
             Body::Accepted { index, term, .. } => {
-                self.accepted.insert((index, term));
+                self.accepted.insert((index, term), record.time);
             }
             Body::Committed { index, term, .. } if index > self.committed => {
                 found.extend(self.commits(index, term).map(now));
             }
             Body::Committed { index, term, .. } => {
-                found.extend(self.accepted.remove(&(index, term)).then(|| now(What::Committed(index))));
+                let accepted = self.accepted.remove(&(index, term));
+                found.extend(accepted.map(|accepted| now(What::Committed { index, accepted })));
             }
             Body::Booted { .. } | Body::Crashed | Body::Stopped { .. } | Body::RoleChanged { .. } => {
                 let events = self.standing(record.node).map(|standing| standing.follow(record.body));
@@ -236,11 +216,11 @@ impl Happenings {
     /// Handles the first commit of an entry. Returns a happening if the entry was accepted as a request.
     fn commits(&mut self, index: Index, term: Term) -> Option<What> {
         self.committed = index;
-        let is_new = self.accepted.contains(&(index, term));
-        while self.accepted.first().is_some_and(|(first, _)| *first <= index) {
+        let accepted = self.accepted.get(&(index, term)).copied();
+        while self.accepted.first_key_value().is_some_and(|((first, _), _)| *first <= index) {
             self.accepted.pop_first();
         }
-        is_new.then_some(What::Committed(index))
+        accepted.map(|accepted| What::Committed { index, accepted })
     }
 
     fn reaches(&mut self, term: Term) -> Option<What> {
@@ -360,16 +340,6 @@ const fn rejected(why: Rejection) -> Event {
         Rejection::Entries => Event::EntriesWrong,
         Rejection::TermJump => Event::TermImpossible,
         Rejection::TooLong => Event::FrameTooLong,
-    }
-}
-
-impl Ending {
-    fn new(outcome: Outcome) -> Self {
-        match outcome {
-            Outcome::Done { .. } => Self::Done,
-            Outcome::Refused => Self::Refused,
-            Outcome::Unknown => Self::Unknown,
-        }
     }
 }
 

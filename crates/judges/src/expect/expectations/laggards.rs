@@ -60,7 +60,7 @@ impl NoLaggards {
     /// Without an entry of its own term a leader can't learn what is committed (Raft paper, 5.4.2), and
     /// it need not append one by itself. So while clients are silent, a member may lag as far as its leader.
     fn may_be_unknown_to_leader(&self, run: &Run<'_>) -> bool {
-        let are_clients_silent = self.resumed.is_some_and(|resumed| run.end < resumed + run.patience);
+        let are_clients_silent = self.resumed.is_some_and(|resumed| run.end < resumed + run.election_timeout);
         let leader = run.view.latest_leader.map(|(_, leader)| leader);
         are_clients_silent && leader.is_none_or(|leader| run.view.applied(leader) < self.committed)
     }

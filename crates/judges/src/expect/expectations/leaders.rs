@@ -5,11 +5,13 @@ use super::shortfall::Shortfall;
 use super::words::times;
 use super::{Judged, Miss, Run};
 use crate::measure::elections::Reign;
+use crate::measure::service::Window;
 use squall_core::ids::{NodeId, Term};
-use squall_core::plan::Moment;
+use squall_core::plan::{Moment, Span};
 use squall_core::time::{Duration, Time};
 
-/// At some time within `bound` after the moment there is an effective leader.
+/// Within `bound` after the moment there is an effective leader. If it is lost in the wake of that moment,
+/// the next one comes within `bound` too.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderWithin {
     pub(super) bound: Duration,
@@ -17,9 +19,44 @@ pub(super) struct LeaderWithin {
 }
 
 impl LeaderWithin {
+    pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
+        let why = self.judge_first_leader(run)?;
+        match self.relapse(run) {
+            None => Ok(why),
+            Some(leaderless) => {
+                let (length, from) = (leaderless.length(), leaderless.from);
+                Err(Miss::Failed(format!("{why}; but then nobody led for {length}, from {from} on")))
+            }
+        }
+    }
+
+    /// The first period without a leader that begins in the wake of the moment, and exceeds the bound.
+    ///
+    /// Faults such as delays take a while to depose a leader. So the wake lasts for the bound, and for as
+    /// long as the fault that the moment names. It ends when another fault begins, which may do harm itself.
+    fn relapse(&self, run: &Run<'_>) -> Option<Window> {
+        let after = run.moments.time(self.after)?;
+        let next_fault = run.moments.next_fault(self.after).unwrap_or(run.end);
+        let is_in_wake = |time| {
+            let fault_lasts =
+                matches!(self.after, Moment::Fault(place) if run.moments.contains(Span::Fault(place), time));
+            after < time && (time <= after + self.bound || fault_lasts)
+        };
+
+        for (index, reign) in run.reigns.iter().enumerate() {
+            if reign.leader.is_none() && is_in_wake(reign.from) {
+                let to = run.reigns.get(index + 1).map_or(run.end, |next| next.from);
+                if to.min(next_fault).since(reign.from) > self.bound {
+                    return Some(Window { from: reign.from, to });
+                }
+            }
+        }
+        None
+    }
+
     /// A reign gives the leader after all records of an instant. So a leader present at the moment counts,
     /// and one lost in that very instant doesn't.
-    pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
+    fn judge_first_leader(&self, run: &Run<'_>) -> Judged {
         let (bound, end) = (self.bound, run.end);
         let after = run.moments.came(self.after, end)?;
         let begun = run.reigns.partition_point(|reign| reign.from <= after);
@@ -48,6 +85,11 @@ impl LeaderWithin {
     }
 
     pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        if self.judge_first_leader(run).is_ok() {
+            let Window { from, to } = self.relapse(run)?;
+            return Some(Shortfall::between(from, to).by(to.since(from).nanos()).lasting(to == run.end));
+        }
+
         let after = run.moments.time(self.after)?;
         let next = run.reigns.iter().find(|reign| reign.from > after && reign.leader.is_some());
         let to = next.map_or(run.end, |reign| reign.from);

@@ -9,9 +9,8 @@
 //! |---|---|
 //! | `LeaderWithin`, `LeaderChanges` | the effective leaders, as the elections have them |
 //! | `Progress`, `NoProgress` | requests for commands, and first commits of their entries |
-//! | `Returns`, `Availability`, `Latency` | operations, by when they began |
-//! | `Downtime` | beginnings and successes of operations |
-//! | `Settled` | effective leaders, requests, and what each node of the core commits and applies |
+//! | `Returns`, `Availability`, `Latency`, `Downtime` | the account of service |
+//! | `Settled` | effective leaders, requests, what the core commits and applies, and that account |
 //! | `NoLaggards`, `Lag` | what each member applies |
 //! | `NoFailedTransfer` | transfers, roles, the ends of logs, and whatever disturbs a cluster |
 //! | `NoLeaderWithoutQuorum` | the messages that reach leaders |
@@ -24,20 +23,22 @@
 //! later one does not fail the run, since a cluster that broke one rule can't be held to the others. Earlier
 //! violations are failures.
 
+mod availability;
 mod downtime;
 mod event_stream;
 mod events;
 mod lag;
 mod laggards;
+mod latency;
 mod leaders;
 mod limits;
 mod members;
 mod moments;
-mod operations;
 mod premises;
 mod progress;
 mod quorums;
 mod requests;
+mod returns;
 mod settled;
 mod shortfall;
 mod states;
@@ -48,21 +49,23 @@ mod transfers;
 mod unstated_premises;
 mod words;
 
-use crate::measure::downtime::Window;
 use crate::measure::elections::Reign;
+use crate::measure::metrics::Metrics;
+use crate::measure::service::{Account, Selection};
+use availability::Availability;
 use downtime::Downtime;
 pub(crate) use event_stream::{Happening, Happenings, What};
 use events::{Count, Sighted, Terms};
 use lag::Lag;
 use laggards::NoLaggards;
+use latency::Latency;
 use leaders::{LeaderChanges, LeaderWithin};
 use limits::Limits;
 use moments::Moments;
-use operations::{Availability, Latency, Returns};
 use premises::Premises;
 use progress::Progress;
 use quorums::Quorums;
-use requests::Requests;
+use returns::Returns;
 use serde::Serialize;
 use settled::Settled;
 pub(crate) use shortfall::Measured;
@@ -111,7 +114,7 @@ pub enum Judgement {
     Failed,
     /// Nothing happened in it that could show it: no pass.
     Vacuous,
-    /// It did not have to: a premise did not hold, or the leader had a lasting fault.
+    /// It did not have to: a premise did not hold, nothing tested it, or the leader had a lasting fault.
     Waived,
 }
 
@@ -161,8 +164,8 @@ pub(crate) struct Expectations {
     counts_events: bool,
     /// Whether there is an effective leader.
     is_led: bool,
-    /// The time within which a healthy cluster answers.
-    patience: Duration,
+    /// The minimum election timeout.
+    election_timeout: Duration,
 }
 
 /// The state kept for an expectation.
@@ -179,7 +182,7 @@ enum Watch {
     Transfers(Transfers),
     Quorums(Box<Quorums>),
     Latency(Latency),
-    Downtime(Box<Downtime>),
+    Downtime(Downtime),
     Lag(Box<Lag>),
     InState(Box<InState>),
     Members(Members),
@@ -193,14 +196,20 @@ enum Watch {
 struct Run<'a> {
     end: Time,
     view: &'a View,
-    /// The time within which a healthy cluster answers: no fault-free operation takes longer than the minimum
-    /// election timeout.
-    patience: Duration,
+    /// The minimum election timeout.
+    election_timeout: Duration,
     moments: &'a Moments,
-    requests: &'a Requests,
+    account: &'a Account<'a>,
     reigns: &'a [Reign],
     checks: &'a [Check],
     subject: &'a Subject,
+}
+
+impl<'a> Run<'a> {
+    /// The operations of the clients that the expectation is about.
+    fn operations(&self) -> Selection<'a> {
+        self.subject.select(self.account.all())
+    }
 }
 
 impl Expectations {
@@ -232,21 +241,27 @@ impl Expectations {
                             | Expectation::NoLaggards { .. }
                             | Expectation::Lag { .. }
                             | Expectation::InState { .. }
-                            | Expectation::Downtime { .. }
                     )
                 }),
-            patience: plan.cluster.raft.election_timeout.0,
+            election_timeout: plan.cluster.raft.election_timeout.0,
         })
     }
 
-    /// The result of each expectation in a run that ended at `end`, given its effective leaders and the
+    /// The result of each expectation in a run that ended at `end`, given its measurements and the
     /// checkers' verdicts.
-    pub(crate) fn judged(&self, end: Time, view: &View, reigns: &[Reign], checks: &[Check]) -> Vec<Expected> {
+    pub(crate) fn judged(
+        &self,
+        end: Time,
+        view: &View,
+        metrics: &Metrics,
+        checks: &[Check],
+    ) -> Vec<Expected> {
         let mut settled = self.clone();
         settled.settle();
-        let (patience, moments, requests) = (self.patience, &settled.moments, &settled.happenings.requests);
+        let (election_timeout, moments) = (self.election_timeout, &settled.moments);
+        let (account, reigns) = (&metrics.account(end), &metrics.settled().reigns);
         let judged = |(expectation, text, subject, watch): &(Expectation, String, Subject, Watch)| {
-            let run = Run { end, view, patience, moments, requests, reigns, checks, subject };
+            let run = Run { end, view, election_timeout, moments, account, reigns, checks, subject };
             let (verdict, why) = match self.judge(*expectation, watch, &run) {
                 Ok(why) => (Judgement::Held, why),
                 Err(Miss::Failed(why)) => (Judgement::Failed, why),
@@ -263,23 +278,6 @@ impl Expectations {
         match &self.unstated_premises {
             Some(unstated) => unstated.excuse(expectation, watch.judge(run)),
             None => watch.judge(run),
-        }
-    }
-
-    /// Adds to the evidence for each met `Downtime` why a longer outage did not count. `results` are those of
-    /// [`judged`](Self::judged).
-    pub(crate) fn explain_met_downtimes(
-        &self,
-        results: &mut [Expected],
-        end: Time,
-        outages: impl Fn() -> Vec<Window>,
-    ) {
-        for ((.., watch), result) in self.watches.iter().zip(results) {
-            if let (Watch::Downtime(downtime), Judgement::Held) = (watch, result.verdict)
-                && let Some(why) = downtime.why_met_despite(&outages(), end, &self.moments)
-            {
-                result.why += &format!("; {why}");
-            }
         }
     }
 
@@ -304,13 +302,12 @@ impl Expectations {
     #[cold]
     fn look_closely(&mut self, view: &View, record: &Record) {
         self.premises.take(record, &self.moments);
-        for (_, _, subject, watch) in &mut self.watches {
+        for (.., watch) in &mut self.watches {
             match watch {
                 Watch::Settled(it) if Settled::concerns(&record.body) => it.take(view, record),
                 Watch::NoLaggards(it) => it.take(record),
                 Watch::InState(it) => it.take(record, &self.moments),
                 Watch::Lag(it) => it.take(view, record, &self.moments),
-                Watch::Downtime(it) if subject.includes(record.node) => it.take(record, &self.moments),
                 _ => {}
             }
         }
@@ -343,9 +340,8 @@ impl Expectations {
     /// Takes the next record. The view shows the nodes just before it.
     #[inline(always)]
     pub(crate) fn observe(&mut self, view: &View, record: &Record) {
-        let is_measured =
-            matches!(record.body, Body::Invoked { .. } | Body::Returned { .. } | Body::StateChanged { .. });
-        if (is_measured || Settled::concerns(&record.body)) && self.looks_closely {
+        let changes_state = matches!(record.body, Body::StateChanged { .. });
+        if (changes_state || Settled::concerns(&record.body)) && self.looks_closely {
             self.look_closely(view, &record.apart());
         }
         if let Body::FaultStarted { source, .. } = record.body
@@ -373,7 +369,7 @@ impl Watch {
             }
             Expectation::Availability { at_least, at_most, during }
             | Expectation::AvailabilityFor { at_least, at_most, during, .. } => {
-                Self::Availability(Availability::new(Limits { at_least, at_most, during }))
+                Self::Availability(Availability::new(Limits { at_least, at_most, during }, plan))
             }
             Expectation::LeaderChanges { at_least, at_most, during } => {
                 Self::LeaderChanges(LeaderChanges(Limits { at_least, at_most, during }))
@@ -381,11 +377,11 @@ impl Watch {
             Expectation::Settled { within } => Self::Settled(Box::new(Settled::new(within, plan))),
             Expectation::NoLaggards { within } => Self::NoLaggards(Box::new(NoLaggards::new(within, plan))),
             Expectation::Latency { thousandths, at_least, at_most, during, .. } => {
-                Self::Latency(Latency::new(thousandths, Limits { at_least, at_most, during }))
+                Self::Latency(Latency { thousandths, limits: Limits { at_least, at_most, during } })
             }
             Expectation::Downtime { at_least, at_most, during, .. } => {
                 let limits = Limits { at_least, at_most, during };
-                Self::Downtime(Box::new(Downtime::new(limits, expectation.counts_only_writes())))
+                Self::Downtime(Downtime::new(limits, expectation.counts_only_writes()))
             }
             Expectation::Lag { node, at_least, at_most, during } => {
                 Self::Lag(Box::new(Lag::new(node, Limits { at_least, at_most, during }, plan)))
@@ -417,9 +413,6 @@ impl Watch {
     fn take(&mut self, happening: &Happening, moments: &Moments) {
         match self {
             Self::Progress(it) => it.take(happening, moments),
-            Self::Returns(it) => it.take(happening, moments),
-            Self::Availability(it) => it.take(happening, moments),
-            Self::Latency(it) => it.take(happening, moments),
             Self::Count(it) => it.take(happening, moments),
             Self::Settled(it) => it.reached(happening),
             Self::Terms(it) => it.take(happening),
@@ -432,6 +425,9 @@ impl Watch {
             | Self::Lag(_)
             | Self::InState(_)
             | Self::Members(..)
+            | Self::Returns(_)
+            | Self::Availability(_)
+            | Self::Latency(_)
             | Self::Downtime(_)
             | Self::Holds(_)
             | Self::Violates(_) => {}

@@ -1,6 +1,7 @@
 //! The times of the moments and spans that a plan names.
 
 use super::Miss;
+use crate::measure::service::Window;
 use squall_core::plan::{Moment, Plan, Span};
 use squall_core::time::Time;
 use squall_core::trace::{Body, FaultSource, Record};
@@ -12,6 +13,8 @@ pub(super) struct Moments {
     settle: Option<Time>,
     /// The plan's scripted faults.
     faults: Vec<Course>,
+    /// Each beginning of a fault, also in a storm.
+    beginnings: Vec<(Time, FaultSource)>,
 }
 
 /// The course of a fault.
@@ -44,11 +47,16 @@ impl Moments {
         Self {
             settle: plan.settle.map(|settle| settle.from),
             faults: plan.faults.iter().enumerate().map(course).collect(),
+            beginnings: Vec::new(),
         }
     }
 
-    /// Handles records of scripted faults.
+    /// Handles records of faults.
     pub(super) fn take(&mut self, record: &Record) {
+        if let Body::FaultStarted { source, .. } = record.body {
+            self.beginnings.push((record.time, source));
+        }
+
         let (Body::FaultStarted { source: FaultSource::Fault(place), .. }
         | Body::FaultEnded { source: FaultSource::Fault(place), .. }
         | Body::FaultSkipped { source: FaultSource::Fault(place), .. }) = record.body
@@ -75,6 +83,13 @@ impl Moments {
         }
     }
 
+    /// When the first fault after a moment began, other than the one that the moment names.
+    pub(super) fn next_fault(&self, moment: Moment) -> Option<Time> {
+        let after = self.time(moment)?;
+        let is_own = |source| matches!(moment, Moment::Fault(place) if source == FaultSource::Fault(place));
+        self.beginnings.iter().find(|(time, source)| *time > after && !is_own(*source)).map(|(time, _)| *time)
+    }
+
     /// Whether a span contains this time, as far as that is known.
     pub(super) fn contains(&self, span: Span, time: Time) -> bool {
         self.stretch(span).is_some_and(|stretch| stretch.contains(time))
@@ -85,11 +100,6 @@ impl Moments {
         let stretch = self.stretch(span)?;
         let part = (from.max(stretch.from), stretch.to.map_or(to, |end| end.min(to)));
         (part.0 < part.1 || stretch.contains(from)).then_some(part)
-    }
-
-    /// Whether this time lies before a span, as far as that is known.
-    pub(super) fn is_before(&self, time: Time, span: Span) -> bool {
-        self.stretch(span).is_none_or(|stretch| time < stretch.from)
     }
 
     /// Whether this time lies after a span, as far as that is known.
@@ -149,6 +159,10 @@ fn beginning(span: Span) -> Moment {
 }
 
 impl Stretch {
+    pub(super) fn window(self) -> Window {
+        self.to.map_or(Window::since(self.from), |to| Window { from: self.from, to })
+    }
+
     fn contains(self, time: Time) -> bool {
         self.from <= time && self.to.is_none_or(|to| time < to)
     }

@@ -1,4 +1,7 @@
 //! Whether new commands were committed.
+//!
+//! A command that was in flight when a fault began says nothing about the cluster under that fault. So early
+//! in the span a commit counts only if its command was accepted within the span.
 
 use super::event_stream::{Happening, What};
 use super::events::Seen;
@@ -7,7 +10,11 @@ use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run, held_if};
 use crate::words::format::counted;
 use squall_core::plan::Span;
-use squall_core::time::Time;
+use squall_core::time::{Duration, Time};
+
+/// A command that is committed this far into the span was not merely in flight: the cluster works off a
+/// backlog.
+const LONGEST_FLIGHT: Duration = Duration::from_secs(1);
 
 /// Counts new commands in a span.
 #[derive(Clone, Debug)]
@@ -21,7 +28,7 @@ pub(super) struct Progress {
     /// The time of the first request.
     since: Option<Time>,
     committed: Seen,
-    /// The last commit before the span, and the first after it.
+    /// The last commit of an earlier command, and the first commit after the span.
     before: Option<Happening>,
     later: Option<Happening>,
 }
@@ -39,15 +46,22 @@ impl Progress {
                 *(if happening.what == What::Asked { &mut self.asked } else { &mut self.again }) += 1;
                 self.since.get_or_insert(happening.time);
             }
-            What::Committed(_) if is_inside => self.committed.add(happening),
-            What::Committed(_) if moments.is_before(happening.time, self.during) => {
-                self.before = Some(*happening);
+            What::Committed { accepted, .. }
+                if is_inside && self.is_new(accepted, happening.time, moments) =>
+            {
+                self.committed.add(happening);
             }
-            What::Committed(_) => {
+            What::Committed { .. } if moments.is_after(happening.time, self.during) => {
                 self.later.get_or_insert(*happening);
             }
+            What::Committed { .. } => self.before = Some(*happening),
             _ => {}
         }
+    }
+
+    fn is_new(&self, accepted: Time, committed: Time, moments: &Moments) -> bool {
+        let in_span = moments.overlap(self.during, (accepted, committed));
+        in_span.is_some_and(|(from, to)| from == accepted || to.since(from) > LONGEST_FLIGHT)
     }
 
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
@@ -70,8 +84,8 @@ impl Progress {
             };
             return Ok(format!("no new command was committed {span}; {asked}"));
         }
-        let answered = self.later.map_or(run.end, |later| later.time);
-        if answered.since(since) <= run.patience {
+        let waited = self.later.map_or(run.end, |later| later.time).since(since);
+        if waited <= run.election_timeout && !run.account.exceeds_patience(waited) {
             let why = format!("clients asked for a command {span} only at {since}, too late to tell");
             return Err(Miss::Vacuous(why));
         }
@@ -101,7 +115,7 @@ impl Progress {
 
 fn entry(committed: &Happening) -> String {
     match committed.what {
-        What::Committed(index) => format!("{index} by {committed}"),
+        What::Committed { index, .. } => format!("{index} by {committed}"),
         _ => committed.to_string(),
     }
 }

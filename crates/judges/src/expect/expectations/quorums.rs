@@ -1,8 +1,8 @@
 //! Whether leaders that hear from no quorum step down (Raft thesis, section 6.2).
 //!
-//! Any message of a node counts as hearing from it. A leader is accused only when it is woken for the second
-//! time after its time has run out, so it had a chance to step down. Its time starts anew after a pause and
-//! with other members.
+//! Any message of a node counts as hearing from it, unless the leader rejects it as invalid. A leader is
+//! accused only when it is woken for the second time after its time has run out, so it had a chance to step
+//! down. Its time starts anew after a pause and with other members.
 
 use super::shortfall::Shortfall;
 use super::{Judged, Miss};
@@ -10,7 +10,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, Record};
+use squall_core::trace::{Body, Record, Rejection};
 use squall_core::view::View;
 
 #[derive(Clone, Debug)]
@@ -26,6 +26,8 @@ pub(super) struct Quorums {
 struct Leader {
     /// When each node was last heard.
     heard: Vec<Time>,
+    /// When the sender of the latest message was heard before. A rejection follows its delivery at once.
+    heard_before: Time,
     is_overdue: bool,
 }
 
@@ -45,6 +47,7 @@ impl Quorums {
         matches!(
             body,
             Body::Delivered { .. }
+                | Body::Rejected { .. }
                 | Body::Woke
                 | Body::RoleChanged { .. }
                 | Body::Booted { .. }
@@ -58,14 +61,23 @@ impl Quorums {
         let Some(node) = record.node.as_node().filter(|node| node.slot() < nodes) else { return };
         match (record.body, &mut self.leaders[node.slot()]) {
             (Body::RoleChanged { role, .. }, leader) => {
-                *leader =
-                    (role == Role::Leader).then(|| Leader { heard: vec![now; nodes], is_overdue: false });
+                *leader = (role == Role::Leader).then(|| Leader {
+                    heard: vec![now; nodes],
+                    heard_before: now,
+                    is_overdue: false,
+                });
             }
             (Body::Booted { .. }, leader) => *leader = None,
             (Body::Resumed | Body::Membership { .. }, Some(leader)) => leader.heard.fill(now),
             (Body::Delivered { from, .. }, Some(leader)) => {
                 if let Some(heard) = from.as_node().and_then(|from| leader.heard.get_mut(from.slot())) {
-                    *heard = now;
+                    leader.heard_before = std::mem::replace(heard, now);
+                }
+            }
+            // A reply that is only late does show that its sender is there.
+            (Body::Rejected { from, why }, Some(leader)) if why != Rejection::Late => {
+                if let Some(heard) = from.as_node().and_then(|from| leader.heard.get_mut(from.slot())) {
+                    *heard = leader.heard_before;
                 }
             }
             (Body::Woke, Some(leader)) if self.failure.is_none() => {

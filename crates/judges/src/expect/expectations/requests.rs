@@ -1,12 +1,11 @@
-//! The requests of clients, and how long they wait.
+//! Which requests of clients are for commands.
 //!
 //! A command takes a log entry, so reads are commands only with `read: Log`. An operation's first request is
 //! recognised by its cause. A retry counts as a command's if its client waits only for commands.
 
-use super::event_stream::{Happening, What};
+use super::event_stream::What;
 use squall_core::collections::IdMap;
 use squall_core::ids::{Address, OperationId, RecordId};
-use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, CLIENT_REQUEST, Operation, Record};
 
 /// Tracks the operations of clients, and their requests.
@@ -14,22 +13,14 @@ use squall_core::trace::{Body, CLIENT_REQUEST, Operation, Record};
 pub(super) struct Requests {
     /// Whether reads take an entry of the log.
     logs_reads: bool,
-    open: IdMap<OperationId, Open>,
+    /// For each open operation, whether it is a command.
+    open: IdMap<OperationId, bool>,
     /// For how many commands each client waits, and for how many other operations.
     waiting: IdMap<Address, (u64, u64)>,
     /// The operation that began last.
     latest: Option<(RecordId, bool)>,
-    /// The end and the latency of the last operation that was done.
-    served: Option<(Time, Duration)>,
     /// Requests for commands that have not arrived. Empty if every request is for a command.
     on_their_way: IdMap<RecordId, ()>,
-}
-
-/// An operation that has not ended.
-#[derive(Clone, Copy, Debug)]
-struct Open {
-    began: Happening,
-    is_command: bool,
 }
 
 impl Requests {
@@ -44,37 +35,22 @@ impl Requests {
     }
 
     /// Begins an operation, and returns whether it is a command.
-    pub(super) fn begin(&mut self, operation: OperationId, request: Operation, began: Happening) -> bool {
+    pub(super) fn begin(&mut self, operation: OperationId, request: Operation, began: &Record) -> bool {
         let is_command = self.logs_reads || !matches!(request, Operation::Get { .. });
-        self.open.insert(operation, Open { began, is_command });
+        self.open.insert(operation, is_command);
         let (commands, others) = self.waiting.entry(began.node).or_default();
         *(if is_command { commands } else { others }) += 1;
-        self.latest = Some((began.record, is_command));
+        self.latest = Some((began.id, is_command));
         is_command
     }
 
-    /// Ends an operation, and returns its beginning.
-    pub(super) fn end(&mut self, operation: OperationId) -> Option<Happening> {
-        let Open { began, is_command } = self.open.remove(&operation)?;
-        if let Some((commands, others)) = self.waiting.get_mut(&began.node) {
+    /// Ends an operation of this client.
+    pub(super) fn end(&mut self, operation: OperationId, client: Address) {
+        if let Some(is_command) = self.open.remove(&operation)
+            && let Some((commands, others)) = self.waiting.get_mut(&client)
+        {
             *(if is_command { commands } else { others }) -= 1;
         }
-        Some(began)
-    }
-
-    /// Notes that an operation was done, with its latency.
-    pub(super) fn serve(&mut self, at: Time, took: Duration) {
-        self.served = Some((at, took));
-    }
-
-    /// Whether no operation was done since `began`, and the last one took less than `waited`.
-    pub(super) fn none_served_since(&self, began: Time, waited: Duration) -> bool {
-        self.served.is_none_or(|(at, took)| at <= began && took < waited)
-    }
-
-    /// Operations that have not ended, in the order in which they began.
-    pub(super) fn open(&self) -> impl Iterator<Item = (OperationId, Happening)> {
-        self.open.sorted().map(|(operation, open)| (operation, open.began))
     }
 
     /// Handles a sent request. Returns a happening for a flood's request and for the retry of a command. The

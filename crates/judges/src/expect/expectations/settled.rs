@@ -8,6 +8,8 @@
 //! - From then on no node of the core changes its term.
 //! - At the end nothing is overdue by more than the bound: committed entries are applied on the whole core,
 //!   the leader's accepted entries are committed, and no message has waited longer in an inbox of the core.
+//! - No outage of the clients lasts longer. If the run settles for all nodes, that holds for each single
+//!   client, and most later operations succeed.
 //!
 //! If a run settles for all nodes, the core is the voters and learners that stay members from then to the
 //! end.
@@ -16,9 +18,12 @@
 //! expectation is waived.
 
 use super::event_stream::{Happening, What};
+use super::returns::{describe, overlong_outage};
 use super::{Judged, Miss, Run};
 use crate::expect::waivers::not_held_up_to;
 use crate::measure::elections::Reign;
+use crate::measure::service::Window;
+use crate::words::format::{count, counted};
 use squall_core::collections::SortedMap;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::plan::{Plan, Settle};
@@ -39,6 +44,7 @@ pub(super) enum Step {
     Serves,
     Rests,
     Drains,
+    Answers,
 }
 
 impl Step {
@@ -50,6 +56,7 @@ impl Step {
             Self::Serves => "no new command on the whole core",
             Self::Rests => "unstable terms",
             Self::Drains => "queues",
+            Self::Answers => "no service",
         }
     }
 
@@ -60,7 +67,15 @@ impl Step {
 
     /// The step whose label [`Step::labelled`] has put in front of this evidence.
     pub(super) fn labelling(evidence: &str) -> Option<Self> {
-        let all = [Self::Leads, Self::Agrees, Self::Commits, Self::Serves, Self::Rests, Self::Drains];
+        let all = [
+            Self::Leads,
+            Self::Agrees,
+            Self::Commits,
+            Self::Serves,
+            Self::Rests,
+            Self::Drains,
+            Self::Answers,
+        ];
         all.into_iter().find(|step| evidence.starts_with(&step.labelled("")))
     }
 }
@@ -273,7 +288,8 @@ impl Settled {
             self.serves(run.view, asked, settle)?;
         }
         self.rests(settle)?;
-        self.drains(run)
+        self.drains(run)?;
+        self.answers(settle, run).map_err(|why| (Step::Answers, why))
     }
 
     fn leads(&self, settle: Settle, run: &Run<'_>) -> Result<(), (Step, String)> {
@@ -358,6 +374,25 @@ impl Settled {
             }
             None => Ok(()),
         }
+    }
+
+    fn answers(&self, settle: Settle, run: &Run<'_>) -> Result<(), String> {
+        // While nodes outside the core stay faulty, clients may lose any time and any operation with those.
+        let start = if self.for_all { Some(settle.loaded()) } else { self.first_asked() };
+        let Some(start) = start else { return Ok(()) };
+
+        let operations = run.operations();
+        if let Some((who, outage)) = overlong_outage(&operations, start, self.within, self.for_all) {
+            return Err(describe(&who, &outage));
+        }
+
+        let due = start + self.within;
+        let tally = operations.tally(Window::since(due));
+        if self.for_all && 2 * tally.done < tally.counted() {
+            let all = counted(tally.counted(), "operation");
+            return Err(format!("only {} of {all} that began from {due} on succeeded", count(tally.done)));
+        }
+        Ok(())
     }
 
     /// The nodes of the core that are not lost.

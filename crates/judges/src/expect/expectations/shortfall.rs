@@ -1,7 +1,8 @@
 //! When an expectation failed and by how much, as data. Shrinking compares runs by it.
 
 use super::{Expectations, Miss, Run, Watch};
-use crate::measure::elections::Reign;
+use crate::measure::metrics::Metrics;
+use crate::measure::service::{ClientOutage, Operation, Selection, Window};
 use squall_core::check::{Check, Verdict};
 use squall_core::plan::Span;
 use squall_core::replica::Members;
@@ -41,6 +42,37 @@ impl Shortfall {
         Some(Self { period, is_absence: true, ..Self::default() })
     }
 
+    pub(super) fn of_outage(outage: &ClientOutage) -> Self {
+        Self::between(outage.from, outage.to).lasting(outage.is_lasting)
+    }
+
+    /// The worst time for these operations in a period: the largest burst of those that were not `is_good`.
+    /// If all were good, it is the longest outage of a client, which may have been stuck since before.
+    pub(super) fn worst_time(
+        operations: &Selection<'_>,
+        period: Window,
+        is_good: impl Fn(&Operation) -> bool,
+        run: &Run<'_>,
+    ) -> Option<Self> {
+        let mut bursts = Bursts::default();
+        for operation in operations.counted(period) {
+            bursts.add(operation.began, run.account.duration_of(operation), is_good(operation));
+        }
+        if bursts.largest.operations > 0 {
+            return Some(bursts.largest(run.end));
+        }
+        Self::longest_outage(operations, period)
+    }
+
+    /// The outage of these clients, or of one of them, that took most of a period.
+    pub(super) fn longest_outage(operations: &Selection<'_>, period: Window) -> Option<Self> {
+        let clients = operations.by_client();
+        let outages = clients.iter().chain([operations]).flat_map(Selection::outages);
+        let parts = outages.filter_map(|outage| Some((outage.window().within(period)?, outage.is_lasting)));
+        let (longest, is_lasting) = parts.max_by_key(|(part, _)| part.length())?;
+        Some(Self::between(longest.from, longest.to).lasting(is_lasting))
+    }
+
     /// Adds an amount.
     pub(super) fn by(mut self, amount: u64) -> Self {
         self.amounts.push(amount);
@@ -54,12 +86,12 @@ impl Shortfall {
 
 /// A share in millionths.
 pub(super) fn millionths(part: u64, whole: u64) -> u64 {
-    part.saturating_mul(1_000_000) / whole.max(1)
+    (u128::from(part) * 1_000_000 / u128::from(whole.max(1))) as u64
 }
 
 /// Finds the largest burst of bad operations: those that failed or were too slow.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Bursts {
+struct Bursts {
     current: Burst,
     largest: Burst,
     /// When the last good operation began.
@@ -79,8 +111,8 @@ impl Bursts {
     /// The longest pause within a burst.
     const PAUSE: Duration = Duration::from_millis(100);
 
-    /// Adds an operation that has ended.
-    pub(super) fn add(&mut self, began: Time, took: Duration, is_good: bool) {
+    /// Adds the next operation.
+    fn add(&mut self, began: Time, took: Duration, is_good: bool) {
         if is_good {
             self.good = self.good.max(began);
             return;
@@ -99,7 +131,7 @@ impl Bursts {
 
     /// The largest burst. It lasts if no good operation follows it, or if one of its own is open at the `end`
     /// of the run.
-    pub(super) fn largest(&self, end: Time) -> Shortfall {
+    fn largest(&self, end: Time) -> Shortfall {
         let Burst { from, last_begun, to, .. } = self.largest;
         Shortfall::between(from, to).lasting(self.good < last_begun || to >= end)
     }
@@ -112,6 +144,8 @@ pub(crate) struct Measured {
     pub(crate) shortfall: Option<Shortfall>,
     /// The greatest lag in entries, for a `Lag`.
     pub(crate) greatest_lag: Option<u64>,
+    /// Whether it is a `Downtime` that writes alone would have missed.
+    pub(crate) is_met_by_reads: bool,
 }
 
 impl Expectations {
@@ -120,20 +154,22 @@ impl Expectations {
         &self,
         end: Time,
         view: &View,
-        reigns: &[Reign],
+        metrics: &Metrics,
         checks: &[Check],
     ) -> Vec<Measured> {
         let mut settled = self.clone();
         settled.settle();
-        let (patience, moments, requests) = (self.patience, &settled.moments, &settled.happenings.requests);
+        let (election_timeout, moments) = (self.election_timeout, &settled.moments);
+        let (account, reigns) = (&metrics.account(end), &metrics.settled().reigns);
         let all = settled.watches.iter().map(|(expectation, _, subject, watch)| {
-            let run = Run { end, view, patience, moments, requests, reigns, checks, subject };
+            let run = Run { end, view, election_timeout, moments, account, reigns, checks, subject };
             let has_failed = matches!(self.judge(*expectation, watch, &run), Err(Miss::Failed(_)));
             let greatest_lag = if let Watch::Lag(lag) = watch { lag.greatest(&run) } else { None };
             Measured {
                 has_failed,
                 shortfall: has_failed.then(|| watch.shortfall(&run)).flatten(),
                 greatest_lag,
+is_met_by_reads: matches!(watch, Watch::Downtime(downtime) if !has_failed && downtime.hidden_wait(&run).is_some()),
             }
         });
         all.collect()

@@ -1,5 +1,6 @@
 //! The clients or the node that an expectation is about.
 
+use crate::measure::service::Selection;
 use squall_core::collections::SortedSet;
 use squall_core::ids::Address;
 use squall_core::plan::{Expectation, Plan};
@@ -17,6 +18,14 @@ impl Subject {
             let clients = plan.extras.grouped_clients().filter(|(_, group)| group.name == name);
             clients.map(|(client, _)| client.into()).collect()
         }))
+    }
+
+    /// The operations of its clients.
+    pub(super) fn select<'a>(&self, all: Selection<'a>) -> Selection<'a> {
+        match &self.0 {
+            Some(clients) => all.only(|operation| clients.contains(&operation.client.into())),
+            None => all,
+        }
     }
 
     pub(super) fn includes(&self, address: Address) -> bool {

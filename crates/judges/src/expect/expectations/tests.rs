@@ -146,8 +146,9 @@ fn one_command() -> Script {
 fn progress_is_a_new_command_committed_in_the_span() {
     let mut s = one_command();
     let during = |from, to| Expectation::Progress { during: between(from, to) };
-    let why = "1 new command committed from 1s to 1.1s, first entry 2 by n1 at 1s, record #18";
-    is(&s, during(1000, 1100), Held, why);
+    let why = "1 new command committed from 900ms to 1.1s, first entry 2 by n1 at 1s, record #18";
+    is(&s, during(900, 1100), Held, why);
+    assert_eq!(judged(&s, during(901, 1100)), Vacuous, "the command was in flight");
     let late = "clients asked for a command from 900ms to 1s only at 900ms, too late to tell";
     is(&s, during(900, 1000), Vacuous, late);
     s.ms(2000).invokes(1, 2);
@@ -316,29 +317,23 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
     s.ms(5500).invokes(1, 1).ms(5700).done(1, 1).ms(9801).invokes(1, 2);
     // It has waited for 199 ms, and another one took 200.
     is(&s, returns(100, Moment::Settle), Held, "the one operation that began after 5.1s was done");
-    let why = "1 done of 1 operation that began from 5s to the end, 100 %; refused: 0, without answer in time: 0; \
-               not counted: 1 more that still waited at the end";
+    let why = "clients had service for 100 % of the time; 1 done of 1 operation that began from 5s to the end, \
+               100 %; refused: 0, without answer in time: 0";
     is(&s, available, Held, why);
     let mut dead = Script::of(3);
     dead.ms(5500).invokes(1, 1).ms(5700).done(1, 1).ms(5800).invokes(2, 2).ms(9000).invokes(1, 3);
     let why = "2 of 3 operations that began after 5.1s were not done, first 2 of c2 begun at 5.8s, which had no answer \
                when the run ended (record #6); the last that was done began at 5.5s";
     is(&dead, returns(100, Moment::Settle), Failed, why);
-    let why = "1 done of 3 operations that began from 5s to the end, 33.33 %; refused: 0, without answer in time: 0, \
+    let why = "clients had service for 6.67 % of the time; \
+               1 done of 3 operations that began from 5s to the end, 33.33 %; refused: 0, without answer in time: 0, \
                still without any: 2";
     is(&dead, available, Failed, why);
-    // An outage of 3 s excuses no other: the one that was done last took 10 ms.
-    let mut twice = Script::of(3);
-    twice.ms(5000).invokes(1, 1).ms(8000).done(1, 1).ms(8100).invokes(1, 2).ms(8110).done(1, 2);
-    assert_eq!(judged(&twice, available), Held);
-    twice.ms(8200).invokes(1, 3).invokes(2, 4);
-    assert_eq!([judged(&twice, available), judged(&twice, returns(100, Moment::Settle))], [Held, Failed]);
-    twice.ms(8300).invokes(3, 5);
-    assert_eq!(judged(&twice, available), Failed);
-    // If others were served since, it may just be slow.
-    twice.ms(9000).done(2, 4);
-    assert_eq!(judged(&twice, available), Held);
-    // If none was ever done, the minimum election timeout decides.
+    // A slow success excuses no backlog.
+    let mut backlog = Script::of(3);
+    backlog.ms(5000).invokes(1, 1).ms(8000).done(1, 1).ms(8200).invokes(1, 2).ms(9500).invokes(1, 3);
+    assert!(expected(&backlog, available).why.ends_with("still without any: 1"));
+    // If none was ever done, any noticeable wait counts.
     let mut never = Script::of(3);
     never.ms(9849).invokes(1, 1);
     assert_eq!([judged(&never, available), judged(&never, returns(0, Moment::Settle))], [Failed; 2]);
@@ -403,14 +398,15 @@ fn availability_is_the_share_done_of_what_began_in_the_span() {
     for operation in 0..10_u64 {
         s.ms(5000 + operation).invokes(1, operation);
     }
-    s.ms(5050).invokes(2, 99).ms(5060).done(2, 99).ms(9900).invokes(2, 100);
+    s.ms(5050).invokes(2, 99).ms(5060).done(2, 99);
     for operation in 0..10_u64 {
         let outcome = if operation < 2 { Returned::Refused } else { Returned::Unknown };
         match operation {
-            0..3 => s.ms(8000).returns(1, operation, outcome),
-            _ => s.ms(8000).done(1, operation),
+            0..3 => s.ms(5100).returns(1, operation, outcome),
+            _ => s.ms(5100).done(1, operation),
         };
     }
+    s.ms(9900).invokes(2, 100);
     let share = |share, during| {
         let at_least = Some(Rate::new(share).expect("a rate"));
         Expectation::Availability { at_least, at_most: None, during }
@@ -420,8 +416,8 @@ fn availability_is_the_share_done_of_what_began_in_the_span() {
         Expectation::Availability { at_least: None, at_most, during }
     };
     let first = between(5000, 5050);
-    let why =
-        "7 done of 10 operations that began from 5s to 5.05s, 70.00 %; refused: 2, without answer in time: 1";
+    let why = "clients had service for 100 % of the time; \
+               7 done of 10 operations that began from 5s to 5.05s, 70.00 %; refused: 2, without answer in time: 1";
     is(&s, share(0.7, first), Held, why);
     is(&s, share(0.700_001, first), Failed, why);
     is(&s, most(0.7, first), Held, why);

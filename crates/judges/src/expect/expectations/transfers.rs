@@ -109,7 +109,7 @@ impl Transfers {
                 "nothing disturbed the transfer at {begun}, but {to} did not lead within {}",
                 self.within
             ))),
-            (None, 0) => Ok("there was no undisturbed transfer".into()),
+            (None, 0) => Err(Miss::Waived("not tested: there was no undisturbed transfer".into())),
             (None, times) => Ok(format!("each undisturbed transfer succeeded: {}", words::times(times))),
         }
     }

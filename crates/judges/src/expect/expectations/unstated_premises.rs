@@ -11,8 +11,14 @@ use squall_core::time::Time;
 use squall_core::trace::FaultSource;
 use squall_core::view::View;
 
-/// The versions that had no field `assume`.
-const EARLIER_VERSIONS: [&str; 7] = ["0.1.0", "0.1.1", "0.1.2", "0.1.3", "0.1.4", "0.1.5", "0.1.6"];
+/// Version 0.1.6 was the last without the field `assume`.
+const LAST_WITHOUT_PREMISES: u32 = 6;
+
+/// Whether a plan is a finding of version 0.1.`patch`, or of an earlier one.
+pub(super) fn was_found_up_to(plan: &Plan, patch: u32) -> bool {
+    let found = plan.found.as_ref().and_then(|found| found.version.strip_prefix("0.1.")?.parse::<u32>().ok());
+    found.is_some_and(|found| found <= patch)
+}
 
 /// The expectations whose node could not have their event when their fault began, each with the reason.
 #[derive(Clone, Debug, Default)]
@@ -23,8 +29,7 @@ pub(super) struct UnstatedPremises {
 impl UnstatedPremises {
     /// `None` unless an earlier release has found the plan.
     pub(super) fn new(plan: &Plan) -> Option<Self> {
-        let found = plan.found.as_ref()?;
-        EARLIER_VERSIONS.contains(&found.version.as_str()).then(Self::default)
+        was_found_up_to(plan, LAST_WITHOUT_PREMISES).then(Self::default)
     }
 
     /// Checks the premises of those `expectations` that are about this fault.

@@ -36,7 +36,8 @@ enum Expected {
         #[value(example = Run)]
         during: plan::Span,
     },
-    /// Clients are served again soon after a moment: every operation that begins later succeeds.
+    /// Clients are served again soon after a moment: none stays stuck, and every operation that begins later
+    /// succeeds.
     #[value(example = Returns(within: "2s", after: At("1s")))]
     Returns {
         /// How long it may take.
@@ -48,8 +49,8 @@ enum Expected {
         #[value(flat)]
         to: Restored,
     },
-    /// A share of the operations that begin in a span of time succeeds, sooner or later. Needs one limit or
-    /// both.
+    /// The share of the operations in a span that succeed, or the share of its time with service if that is
+    /// lower. Needs one limit or both.
     #[value(example = Availability(at_least: 0.95, during: Run))]
     Availability {
         /// The smallest share.
@@ -92,7 +93,8 @@ enum Expected {
         #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
-    /// A percentile of the latency of operations that begin in a span of time. Needs one limit or both.
+    /// A percentile of the latency of operations that begin in a span of time, or that stuck clients could
+    /// not begin. Needs one limit or both.
     #[value(example = Latency(percentile: 99, at_most: "50ms"))]
     Latency {
         /// For which group of clients.
@@ -202,7 +204,7 @@ enum Expected {
         #[value(example = "300ms", range = > "0s"..)]
         within: Duration,
     },
-    /// A running leader that gets no messages from a quorum steps down, as `check_quorum` promises.
+    /// A running leader that gets no valid messages from a quorum steps down, as `check_quorum` promises.
     #[value(example = NoLeaderWithoutQuorum(within: "700ms"))]
     NoLeaderWithoutQuorum {
         /// How soon.

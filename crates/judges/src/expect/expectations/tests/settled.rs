@@ -28,6 +28,7 @@ fn serves(s: &mut Script, ms: u64, nodes: &[u32]) {
     for node in nodes {
         s.wakes(*node).commits(*node, 3).applies(*node, 3);
     }
+    s.done(1, ms);
 }
 
 fn well() -> Script {
@@ -90,9 +91,9 @@ fn the_bound_counts_from_the_first_command() {
     let mut late = s.clone();
     serves(&mut s, 8000, &[1, 2, 3]);
     assert_eq!(judged(&s, SETTLED), Held);
-    late.ms(9500).invokes(1, 1);
+    late.ms(9900).invokes(1, 1);
     asks(&mut late, 1, 1);
-    is(&late, SETTLED, Vacuous, "the first command since clients go on reached the core at 9.5s");
+    is(&late, SETTLED, Vacuous, "the first command since clients go on reached the core at 9.9s");
 }
 
 /// A client gives up a command while there is no leader, and requests to nodes outside the core don't count.
@@ -102,6 +103,7 @@ fn a_command_counts_once_it_can_be_carried_out() {
     s.ms(4900).wakes(1).follows(1, 1, None).ms(5100).invokes(1, 1);
     asks(&mut s, 1, 2);
     s.ms(5500).wakes(3).commits(3, 2).applies(3, 2).ms(5900).wakes(1).leads(1, 1);
+    s.returns(1, 1, Returned::Refused);
     let mut outside = s.clone();
     serves(&mut s, 8000, &[1, 2, 3]);
     assert_eq!(judged(&s, SETTLED), Held);
@@ -109,6 +111,7 @@ fn a_command_counts_once_it_can_be_carried_out() {
     outside.ms(5950).event(Address::WORLD, Body::SettledFor { nodes: core });
     outside.ms(6000).invokes(1, 2);
     asks(&mut outside, 1, 3);
+    outside.done(1, 2);
     is(&outside, SETTLED, Vacuous, "no command reached the core and its leader from 5s on");
 }
 
@@ -125,6 +128,7 @@ fn a_bound_longer_than_the_run_before_it_hides_no_commit() {
     for node in 1..=3 {
         s.wakes(node).commits(node, 2).applies(node, 2);
     }
+    s.done(1, 1);
     let expectation = Expectation::Settled { within: ms(8000) };
     let settle = Some(Settle::at(at(1000)));
     let plan = Plan { settle, ..expecting(&[expectation]) };
@@ -246,4 +250,15 @@ fn who_lost_its_disk_is_left_out_as_long_as_there_is_a_quorum_of_others() {
     asks(&mut few, 1, 1);
     let why = "n2 n3 lost what was on disk, and without them there is no quorum; but no leader: nobody led from 5s to 6s";
     is(&few, SETTLED, Judgement::Waived, why);
+}
+
+#[test]
+fn it_takes_answers_for_the_clients() {
+    let mut stuck = well();
+    stuck.ms(7000).invokes(1, 1);
+    is(&stuck, SETTLED, Failed, "no service: clients had no service from 7s to 10s");
+
+    let mut refused = well();
+    refused.ms(7000).invokes(1, 1).returns(1, 1, Returned::Refused);
+    is(&refused, SETTLED, Failed, "no service: only 0 of 1 operation that began from 6s on succeeded");
 }

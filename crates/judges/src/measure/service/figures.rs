@@ -1,0 +1,152 @@
+//! The figures that sum up the service of some clients.
+
+use super::{Account, ClientOutage, Selection, Window};
+use crate::measure::statistics::Summary;
+use squall_core::time::{Duration, Time};
+
+/// What some clients got in a run. `docs/reference/service.md` defines each figure.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ServiceFigures {
+    /// Number of operations, without those that had just begun when the run ended.
+    pub operations: u64,
+    /// Number of operations that succeeded.
+    pub done: u64,
+    /// The time from the first operation to the end of the run.
+    pub observed: Duration,
+    /// The part of that time with service: it lacks the downtime, or the mean time for which single
+    /// clients were stuck if that is longer.
+    pub uptime: Duration,
+    /// Number of outages.
+    pub outages: u64,
+    /// The total length of the outages.
+    pub downtime: Duration,
+    /// The length of the longest outage.
+    pub longest_outage: Duration,
+    /// The time within which half of all operations succeeded; none if fewer did.
+    pub latency_p50: Option<Duration>,
+    /// The same for 90 % of them.
+    pub latency_p90: Option<Duration>,
+    /// The same for 99 % of them.
+    pub latency_p99: Option<Duration>,
+}
+
+impl ServiceFigures {
+    /// The share of operations that succeeded; none without operations.
+    pub fn share_of_operations(&self) -> Option<f64> {
+        (self.operations > 0).then(|| self.done as f64 / self.operations as f64)
+    }
+
+    /// The share of the time with service; none if nobody asked.
+    pub fn share_of_time(&self) -> Option<f64> {
+        (self.observed > Duration::ZERO).then(|| self.uptime.nanos() as f64 / self.observed.nanos() as f64)
+    }
+
+    /// The figures that follow from the outages within a period in which clients asked.
+    fn of_outages(outages: &[ClientOutage], period: Window) -> Self {
+        let mut figures = Self { observed: period.length(), ..Self::default() };
+        for part in outages.iter().filter_map(|outage| outage.window().within(period)) {
+            figures.outages += 1;
+            figures.downtime = figures.downtime + part.length();
+            figures.longest_outage = figures.longest_outage.max(part.length());
+        }
+        figures.uptime = period.to.since(period.from + figures.downtime);
+        figures
+    }
+}
+
+/// The operations of a whole run, by how they ended. [`ServiceFigures`] also accounts for stuck clients.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Served {
+    /// Operations that clients began.
+    pub invoked: u64,
+    /// Operations that were done.
+    pub done: u64,
+    /// Operations that were refused, without effect.
+    pub refused: u64,
+    /// Operations that had no answer in time.
+    pub unknown: u64,
+    /// Operations that were still open at the end.
+    pub open: u64,
+    /// Spans in which clients asked and nobody was served for longer than the threshold.
+    pub windows: Vec<Window>,
+    /// The threshold of these.
+    pub threshold: Duration,
+    /// From the invocation to the return of operations that were done.
+    pub latency: Option<Summary>,
+}
+
+impl Served {
+    /// The outages and figures of a run that ended at `end`, as far as these sums show them. A plain report
+    /// has no more than that.
+    #[doc(hidden)]
+    pub fn estimate(&self, end: Time) -> (Vec<ClientOutage>, ServiceFigures) {
+        let outage =
+            |&Window { from, to }| ClientOutage { from, to, served_reads: false, is_lasting: to == end };
+        let outages: Vec<_> = self.windows.iter().map(outage).collect();
+        let asked = Window { from: if self.invoked > 0 { Time::ZERO } else { end }, to: end };
+        let figures = ServiceFigures::of_outages(&outages, asked);
+        (outages, ServiceFigures { operations: self.invoked, done: self.done, ..figures })
+    }
+}
+
+impl Account<'_> {
+    /// The figures of all clients in the whole run.
+    pub(crate) fn figures(&self) -> ServiceFigures {
+        self.all().figures()
+    }
+
+    /// The figures of all clients from this time on, without the latencies.
+    pub fn availability_since(&self, start: Time) -> ServiceFigures {
+        self.all().availability(Window::since(start))
+    }
+
+    /// The operations of the run by how they ended, and its waits that are longer than `threshold`.
+    pub(crate) fn served(&self, threshold: Duration) -> Served {
+        let all = self.all();
+        let tally = all.tally(Window::ALWAYS);
+        Served {
+            invoked: all.begun.len() as u64,
+            done: tally.done,
+            refused: tally.refused,
+            unknown: tally.unknown,
+            open: tally.overdue + tally.in_flight,
+            windows: all.waits_longer_than(threshold).iter().map(|wait| wait.window).collect(),
+            threshold,
+            latency: all.latency_of_successes(),
+        }
+    }
+}
+
+impl Selection<'_> {
+    /// The figures of these clients in the whole run.
+    pub(super) fn figures(&self) -> ServiceFigures {
+        let mut latencies = self.latencies(Window::ALWAYS);
+        ServiceFigures {
+            latency_p50: latencies.percentile(50_000),
+            latency_p90: latencies.percentile(90_000),
+            latency_p99: latencies.percentile(99_000),
+            ..self.availability(Window::ALWAYS)
+        }
+    }
+
+    /// Their figures in a period, without the latencies.
+    pub(crate) fn availability(&self, period: Window) -> ServiceFigures {
+        let Some(first) = self.first() else { return ServiceFigures::default() };
+        let observed = Window { from: period.from.max(first.began), to: period.to.min(self.account.end) };
+        let together = ServiceFigures::of_outages(&self.outages(), observed);
+
+        // One client that is served must not hide that the others are stuck.
+        let clients = self.by_client();
+        let stuck: u128 = clients.iter().map(|client| u128::from(client.time_stuck(observed).nanos())).sum();
+        let mean_stuck = Duration::from_nanos(stuck.div_ceil(clients.len() as u128) as u64);
+        let uptime = together.uptime.min(observed.to.since(observed.from + mean_stuck));
+
+        let tally = self.tally(period);
+        ServiceFigures { operations: tally.counted(), done: tally.done, uptime, ..together }
+    }
+
+    pub(super) fn latency_of_successes(&self) -> Option<Summary> {
+        Summary::of(self.success_latencies().map(Duration::nanos).collect())
+    }
+}

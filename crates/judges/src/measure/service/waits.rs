@@ -1,0 +1,309 @@
+//! When clients went without service.
+//!
+//! A *wait* is a period in which clients want service and no operation succeeds. So each lies in a *gap*
+//! between two successes. A wait is an *outage* if it is noticeable, and one of its operations failed or was
+//! late.
+
+use super::{Account, Operation, Selection};
+use squall_core::collections::{IdMap, SharedSort};
+use squall_core::time::{Duration, Time};
+
+/// Unserved operations of different clients belong to one wait if they are at most this far apart.
+const LONGEST_PAUSE: Duration = Duration::from_secs(1);
+
+/// A period of a run, such as one in which clients asked and nobody was served.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Window {
+    /// When it began.
+    pub from: Time,
+    /// When it ended.
+    pub to: Time,
+}
+
+impl Window {
+    /// All of any run.
+    pub(crate) const ALWAYS: Self = Self::since(Time::ZERO);
+
+    /// The rest of any run from this time on.
+    pub(crate) const fn since(from: Time) -> Self {
+        Self { from, to: Time::from_nanos(u64::MAX) }
+    }
+
+    /// How long it was.
+    pub fn length(&self) -> Duration {
+        self.to.since(self.from)
+    }
+
+    /// Its part within a period. A window without length is in the period that contains its instant.
+    pub(crate) fn within(self, period: Self) -> Option<Self> {
+        let part = Self { from: self.from.max(period.from), to: self.to.min(period.to) };
+        (part.from < part.to || (period.from..period.to).contains(&self.from)).then_some(part)
+    }
+}
+
+/// An outage: a whole period in which clients wanted service and got none, or had no write succeed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ClientOutage {
+    /// When it began.
+    pub from: Time,
+    /// When service was back, clients stopped asking, or the run ended.
+    pub to: Time,
+    /// Whether reads succeeded in it.
+    pub served_reads: bool,
+    /// Whether the run ended before service was seen to be back.
+    pub is_lasting: bool,
+}
+
+impl ClientOutage {
+    /// How long it lasted.
+    pub const fn length(&self) -> Duration {
+        self.to.since(self.from)
+    }
+
+    pub(crate) const fn window(&self) -> Window {
+        Window { from: self.from, to: self.to }
+    }
+}
+
+/// The successes that end a wait.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    All,
+    Writes,
+}
+
+/// A period in which clients wanted service and no operation succeeded.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Wait {
+    pub(crate) window: Window,
+    /// Whether no success followed it.
+    pub(crate) is_lasting: bool,
+    /// Whether one of its operations failed or was late.
+    pub(super) has_unserved: bool,
+    has_failure: bool,
+}
+
+impl Account<'_> {
+    /// The outages of all clients, in order of time.
+    pub(crate) fn outages(&self) -> Vec<ClientOutage> {
+        self.all().outages()
+    }
+}
+
+impl Selection<'_> {
+    /// The outages of these clients, in order of time.
+    pub(crate) fn outages(&self) -> Vec<ClientOutage> {
+        let mut outages = Vec::new();
+        for wait in self.unserved_waits() {
+            let Window { from, to } = wait.window;
+            let next_success = self.succeeded.partition_point(|index| self.get(*index).ended <= from);
+            let later_successes = self.succeeded[next_success..].iter().map(|index| self.get(*index));
+
+            // A read that slips through as the outage begins or ends does not show that reads went on.
+            let margin = self.account.log.threshold;
+            let served_reads = later_successes
+                .take_while(|success| success.ended + margin < to)
+                .any(|success| success.ended > from + margin);
+            outages.push(ClientOutage { from, to, served_reads, is_lasting: wait.is_lasting });
+        }
+        outages
+    }
+
+    /// For how much of a period the one client of these operations was stuck. A retry that succeeds soon only
+    /// adds to its latency, and a failure holds up only a closed loop.
+    pub(super) fn time_stuck(&self, period: Window) -> Duration {
+        let is_closed_loop = self.account.log.think.is_some();
+        if !is_closed_loop && !self.account.exceeds_patience(self.longest_time_without_write()) {
+            return Duration::ZERO;
+        }
+
+        let mut waits = self.unserved_waits();
+        waits.retain(|wait| {
+            (wait.has_failure && is_closed_loop) || self.account.exceeds_patience(wait.window.length())
+        });
+        let parts = waits.iter().filter_map(|wait| wait.window.within(period));
+        parts.fold(Duration::ZERO, |sum, part| sum + part.length())
+    }
+
+    /// The longest time in which no write succeeded, asked for or not. No wait is longer.
+    fn longest_time_without_write(&self) -> Duration {
+        let (mut longest, mut last) = (Duration::ZERO, Time::ZERO);
+        for write in self.succeeded.iter().map(|index| self.get(*index)).filter(|success| success.is_write) {
+            longest = longest.max(write.ended.since(last));
+            last = write.ended;
+        }
+        longest.max(self.account.end.since(last))
+    }
+
+    /// The waits that are outages.
+    fn unserved_waits(&self) -> Vec<Wait> {
+        let Account { log, end, .. } = *self.account;
+        if self.begun.len() == log.operations.len() {
+            let (known_end, waits) = log.known_outages.get_or_init(|| (end, self.find_unserved_waits()));
+            if *known_end == end {
+                return waits.clone();
+            }
+        }
+        self.find_unserved_waits()
+    }
+
+    fn find_unserved_waits(&self) -> Vec<Wait> {
+        if !self.begun.iter().any(|index| self.account.is_unserved(self.get(*index), self.account.end)) {
+            return Vec::new();
+        }
+        let of_all = self.waits_longer_than(self.account.log.threshold);
+        let mut waits = joined([self.waits_of_writes(&of_all), of_all].concat());
+        waits.retain(|wait| wait.has_unserved);
+        waits
+    }
+
+    /// The longest part of a wait within a period, however short; the latest of several. None if nobody
+    /// waited then.
+    pub(crate) fn longest_wait(&self, kind: Kind, period: Window) -> Option<Wait> {
+        let longest = |waits: &[Wait]| {
+            let parts =
+                waits.iter().filter_map(|wait| Some(Wait { window: wait.window.within(period)?, ..*wait }));
+            parts.max_by_key(|part| (part.window.length(), part.window.from))
+        };
+
+        let mut waits = self.waits_longer_than(self.account.log.threshold);
+        if kind == Kind::Writes {
+            waits = self.waits_of_writes(&waits);
+        }
+        if longest(&waits).is_none_or(|wait| wait.window.length() <= self.account.log.threshold) {
+            // There is a short wait before nearly every success, so these are looked at only if need be.
+            let is_near = |gap: Window| period.from <= gap.to && gap.from < period.to;
+            waits.extend(
+                self.only(|operation| kind == Kind::All || operation.is_write).waits_in_gaps(is_near),
+            );
+        }
+        longest(&waits)
+    }
+
+    /// The waits of writes above the threshold in order of time, given those of all operations.
+    fn waits_of_writes(&self, of_all: &[Wait]) -> Vec<Wait> {
+        let log = self.account.log;
+        if self.begun_in(Window::ALWAYS).all(|operation| operation.is_write) {
+            return of_all.to_vec();
+        }
+        let mut waits = self.only(|operation| operation.is_write).waits_longer_than(log.threshold);
+
+        // A client that hangs in a read begins no write. So writes also wait while writers get nothing.
+        let is_of_writer = |operation: &Operation| log.is_writer[operation.client.slot()];
+        if self.begun_in(Window::ALWAYS).all(is_of_writer) {
+            waits.extend(of_all);
+        } else {
+            waits.extend(self.only(is_of_writer).waits_longer_than(log.threshold));
+        }
+        joined(waits)
+    }
+
+    /// The waits for any success that are longer than `least`, in order of time.
+    pub(super) fn waits_longer_than(&self, least: Duration) -> Vec<Wait> {
+        let mut waits = self.waits_in_gaps(|gap| gap.length() > least);
+        waits.retain(|wait| wait.window.length() > least);
+        waits
+    }
+
+    /// The waits in the gaps that meet a condition.
+    fn waits_in_gaps(&self, is_meant: impl Fn(Window) -> bool) -> Vec<Wait> {
+        let mut waits = Vec::new();
+        let mut from = Time::ZERO;
+
+        // Once a later operation has succeeded, an open one no longer shows that the cluster is down. Without
+        // this rule one lost request would turn all pauses between the next operations into waits.
+        let mut overtaken = None;
+        let mut candidates = self.begun.as_slice();
+
+        for success in self.succeeded.iter().copied().map(Some).chain([None]) {
+            let to = success.map_or(self.account.end, |index| self.get(index).ended);
+            let gap = Window { from, to };
+            if is_meant(gap) {
+                let passed = candidates.iter().take_while(|index| Some(**index) <= overtaken).count();
+                candidates = &candidates[passed..];
+                self.add_waits(gap, candidates, success.is_none(), &mut waits);
+            }
+            overtaken = overtaken.max(success);
+            from = to;
+        }
+        waits
+    }
+
+    /// Adds the waits of these operations within one gap.
+    fn add_waits(&self, gap: Window, candidates: &[u32], is_last_gap: bool, waits: &mut Vec<Wait>) {
+        let of_earlier_gaps = waits.len();
+        let is_noticeable = gap.length() > self.account.log.threshold;
+        let mut last_failures: IdMap<u32, Time> = IdMap::default();
+
+        let operations = candidates.iter().map(|index| self.get(*index));
+        for operation in operations.take_while(|operation| operation.began <= gap.to) {
+            let to = operation.ended.min(gap.to);
+            let began_with_next_gap = operation.began == gap.to && operation.ended > gap.to;
+            if to < gap.from || began_with_next_gap {
+                continue;
+            }
+            let window = Window { from: operation.began.max(gap.from), to };
+            let has_unserved = self.account.is_unserved(operation, gap.to);
+            let has_failure = operation.has_failed_by(gap.to);
+            let mut wait = Wait { window, is_lasting: is_last_gap, has_unserved, has_failure };
+
+            // Join it with the waits that it continues.
+            let mut since = window.from;
+            if has_unserved {
+                since = self.unserved_since(window.from, last_failures.insert(operation.client.0, to));
+            }
+            while waits.len() > of_earlier_gaps
+                && let Some(earlier) = waits.pop_if(|earlier| earlier.window.to >= since)
+            {
+                wait = earlier.with(wait);
+            }
+            waits.push(wait);
+
+            // Further operations can add nothing, and in a backlog there are very many.
+            if wait.window == gap && (wait.has_failure || !is_noticeable) {
+                break;
+            }
+        }
+    }
+
+    /// The earliest end of a wait that an unserved operation continues. `last_failure` is the end of its
+    /// client's previous one in the same gap.
+    ///
+    /// Clients that fail fast are hardly ever waiting, so the pauses between their failures have to count.
+    /// But rare failures of different clients may each have their own reason, such as an outdated leader.
+    fn unserved_since(&self, began: Time, last_failure: Option<Time>) -> Time {
+        let lately = Time::from_nanos(began.nanos().saturating_sub(LONGEST_PAUSE.nanos()));
+        let since = last_failure.map_or(lately, |failure| failure.min(lately));
+        match self.account.log.quiet {
+            Some(quiet) if quiet.to <= began && since < quiet.to => lately.max(quiet.to),
+            _ => since,
+        }
+    }
+}
+
+impl Wait {
+    /// This wait, continued by one that began no earlier.
+    fn with(self, later: Self) -> Self {
+        Self {
+            window: Window { from: self.window.from, to: self.window.to.max(later.window.to) },
+            is_lasting: self.is_lasting || later.is_lasting,
+            has_unserved: self.has_unserved || later.has_unserved,
+            has_failure: self.has_failure || later.has_failure,
+        }
+    }
+}
+
+/// These waits in order of time, with those that overlap as one. Those that only touch have a success
+/// between them.
+fn joined(mut waits: Vec<Wait>) -> Vec<Wait> {
+    waits.sort_shared_by_key(|wait| wait.window.from);
+    let mut all: Vec<Wait> = Vec::new();
+    for wait in waits {
+        match all.last_mut() {
+            Some(last) if wait.window.from < last.window.to => *last = last.with(wait),
+            _ => all.push(wait),
+        }
+    }
+    all
+}

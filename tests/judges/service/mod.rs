@@ -1,0 +1,123 @@
+//! Runs in which the cluster looks one way from inside, and another way to its clients.
+
+use crate::common::{path, plan, shipped, some_of};
+use Judgement::{Failed, Held, Waived};
+use squall::plan::Plan;
+use squall::report::{ExtendedReport, Judgement};
+use squall::runner::extended_report;
+
+fn case(name: &str, seed: u64) -> ExtendedReport {
+    let text = std::fs::read_to_string(path(&format!("tests/judges/service/{name}.ron"))).expect("a case");
+    extended_report(&Plan { seed, ..plan(&text) })
+}
+
+fn run(fields: &str, seed: u64) -> ExtendedReport {
+    extended_report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {fields})"#)))
+}
+
+fn verdicts(report: &ExtendedReport) -> Vec<Judgement> {
+    report.expectations.iter().map(|expected| expected.verdict).collect()
+}
+
+#[test]
+fn each_case_gets_the_verdict_of_its_clients() {
+    for (name, right) in [
+        ("writes-closed", &[Failed][..]),
+        ("pending", &[Held]),
+        ("avail-waiting", &[Failed]),
+        ("avail-closed", &[Failed, Failed]),
+        ("good-start", &[Held, Failed, Failed, Failed, Failed]),
+        ("returns-closed", &[Failed]),
+        ("settled-overload", &[Failed, Held]),
+        ("leaderwithin-slow", &[Failed]),
+        ("progress-inflight", &[Failed]),
+        ("noprogress", &[Held]),
+        ("quorum-corrupt", &[Failed]),
+        ("transfer", &[Waived]),
+        ("downtime-cold", &[Failed, Failed]),
+    ] {
+        for seed in some_of(0..10) {
+            assert_eq!(verdicts(&case(name, seed)), right, "{name}, seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn long_timers_hide_no_outage() {
+    let outages = case("stalls-consul", 0).client_outages;
+    let seconds: Vec<f64> = outages.iter().map(|outage| outage.length().as_secs_f64().round()).collect();
+    assert_eq!(seconds, [4.0; 9]);
+}
+
+#[test]
+fn commits_that_serve_nobody_split_no_outage() {
+    let report = extended_report(&shipped("cures/overload"));
+    let last = report.client_outages.last().expect("an outage");
+    assert!(last.length().as_secs_f64() > 12.0 && last.is_lasting, "{last:?}");
+    assert!(report.phases_of(last).count() > 1);
+    assert_eq!(report.clients.latency_p50, None, "most operations failed");
+}
+
+#[test]
+fn stuck_clients_count_while_others_are_served() {
+    let fields = r#"duration: "8s", cluster: (voters: 3, first_leader: 1),
+        clients: (count: 6, start: "1s", arrival: ClosedLoop(think: "5ms"), timeout: "30s"),
+        faults: [(at: "500ms", do: Pause(Node(3)))],
+        expect: [Downtime(at_most: "100ms"), Availability(at_least: 0.9, during: Run),
+                 Latency(percentile: 90, at_most: "1s"), Returns(within: "1s", after: At("2s"))]"#;
+    assert_eq!(verdicts(&run(fields, 3)), [Held, Failed, Failed, Failed]);
+}
+
+#[test]
+fn steady_service_over_slow_links_is_no_outage() {
+    for latency in ["100ms", "600ms"] {
+        let fields = format!(
+            r#"duration: "60s", network: (default: (latency: Constant("{latency}"))),
+            cluster: (voters: 3, first_leader: 1, raft: (election_timeout: ("5s", "10s"))),
+            clients: (count: 1, start: "5s", arrival: ClosedLoop(think: "1ms"), timeout: "10s"),
+            expect: [Availability(at_least: 1.0, during: Run), Returns(within: "100ms", after: At("10s"))]"#
+        );
+        assert_eq!(verdicts(&run(&fields, 0)), [Held, Held], "{latency}");
+    }
+}
+
+#[test]
+fn rare_clients_have_an_outage_only_if_they_fail_again() {
+    for (fault, verdict) in [("Crash(Leader)", Held), ("Crash(All)", Failed)] {
+        let fields = format!(
+            r#"duration: "300s", cluster: (voters: 3), clients: (count: 3, arrival: OpenLoop(rate: 0.1)),
+            faults: [(at: "150s", do: {fault})], expect: [Downtime(at_most: "3s")]"#
+        );
+        assert_eq!(verdicts(&run(&fields, 0)), [verdict], "{fault}");
+    }
+}
+
+#[test]
+fn a_cluster_has_not_settled_while_some_clients_are_stuck() {
+    let fields = r#"duration: "12s", cluster: (voters: 3, rpc: (forward: true), first_leader: 1),
+        clients: (count: 4, arrival: ClosedLoop(think: "20ms"), timeout: "60s", groups: [(name: "g", count: 3, nodes: [3])]),
+        faults: [(at: "2s", for: "2s", do: Crash(3))], settle: (from: "5s"), expect: [Settled(within: "3s")]"#;
+    assert_eq!(verdicts(&run(fields, 0)), [Failed]);
+}
+
+#[test]
+fn a_closed_loop_hides_no_lasting_slowness() {
+    let fields = r#"duration: "40s", cluster: (voters: 3), clients: (count: 1, arrival: ClosedLoop(think: "10ms"), timeout: "5s"),
+        faults: [(at: "20s", do: SlowDisk(All, "400ms"))], expect: [Latency(percentile: 75, at_most: "50ms")]"#;
+    assert_eq!(verdicts(&run(fields, 0)), [Failed]);
+}
+
+#[test]
+fn service_has_not_returned_while_operations_wait_in_a_backlog() {
+    let fields = r#"duration: "20s", cluster: (voters: 3), clients: (count: 1, arrival: OpenLoop(rate: 50), timeout: "30s"),
+        faults: [(id: "f", at: "4s", for: "12s", do: SlowStateMachine(target: All, apply: "100ms"))],
+        expect: [Returns(within: "1s", after: Fault("f"), to: 0.95), Returns(within: "1s", after: Fault("f"))]"#;
+    assert_eq!(verdicts(&run(fields, 0)), [Failed, Failed]);
+}
+
+#[test]
+fn quiet_clients_lower_no_goodput() {
+    let fields = r#"duration: "10s", cluster: (voters: 3), clients: (count: 1, arrival: ClosedLoop(think: "10ms")),
+        settle: (from: "4s", quiet: "3s"), expect: [Returns(within: "1s", after: Settle, to: 0.9)]"#;
+    assert_eq!(verdicts(&run(fields, 0)), [Held]);
+}

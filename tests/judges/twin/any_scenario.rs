@@ -1,0 +1,92 @@
+//! The account of service against its twin, for scenarios that are drawn from the schema.
+
+use super::Differences;
+use super::service::History;
+use crate::common::{self, some_of};
+use crate::fuzzer::innocents::asked_seeds;
+use crate::fuzzer::innocents::drafts::{aims, draw};
+use squall::plan::{Expectation, GroupName, Moment, Plan, Span};
+use squall::report::{ExtendedReport, Judgement, Judges, Report};
+use squall::rng::{Rate, Stream, below};
+use squall::runner::{Options, judge};
+use squall::time::{Duration, Time};
+use std::ops::Range;
+
+#[test]
+fn the_service_in_any_scenario_follows_from_its_history() {
+    let aims = aims();
+    let mut differ = Differences::default();
+    let (mut with_operations, mut with_outages) = (0, 0);
+
+    for seed in asked_seeds().unwrap_or_else(|| some_of(0..150)) {
+        // A prime step spreads a small sample over the whole schema.
+        let Some(drawn) = draw(seed, &aims[seed as usize * 7_919 % aims.len()]) else { continue };
+        differ.run = format!("seed {seed}, {}", drawn.text);
+        let report = compare(common::plan(&drawn.text), seed, &mut differ);
+        with_operations += u64::from(report.service.invoked > 0);
+        with_outages += u64::from(report.clients.outages > 0);
+    }
+
+    println!("{with_operations} scenarios had operations, and {with_outages} had outages");
+    assert!(differ.all.is_empty(), "{} differ:\n{}", differ.all.len(), differ.all.join("\n"));
+    assert!((1..with_operations).contains(&with_outages));
+}
+
+fn compare(mut plan: Plan, seed: u64, differ: &mut Differences) -> ExtendedReport {
+    let period = expect_service(&mut plan, seed);
+    let (mut judges, mut records) = (Judges::new(&plan), Vec::new());
+    let outcome = judge(&plan, &mut judges, &mut [&mut records], &Options::default());
+    let report = ExtendedReport::new(Report::new(&plan, &judges, outcome), &plan, &judges, None);
+
+    let history = History::new(&plan, &records, report.simulated.nanos());
+    history.compare(&report, differ);
+    for expected in &report.expectations {
+        let own = match expected.expectation {
+            Expectation::Returns { within, .. } => history.returns(period.start, within.nanos()),
+            other => history.holds(other, &period),
+        };
+        let told = (expected.verdict != Judgement::Vacuous).then_some(expected.verdict == Judgement::Held);
+        differ.note(&format!("{}: {}", expected.text, expected.why), &told, &own);
+    }
+
+    let unexplained = report.client_outages.iter().find(|outage| report.phases_of(outage).next().is_none());
+    differ.note("outage without a phase", &unexplained, &None);
+    report
+}
+
+/// Gives a plan each expectation of service, with drawn limits. Returns their period in nanoseconds.
+fn expect_service(plan: &mut Plan, seed: u64) -> Range<u64> {
+    let mut stream = Stream::new(seed, "twin", 0, 0);
+    let mut draw = |limit| below(stream.word(), limit);
+    let from = Time::ZERO + Duration::from_millis(draw(4_000));
+    let to = from + Duration::from_millis(1 + draw(4_000));
+    let during = Span::Between(from, to);
+
+    let within = Duration::from_millis(1 << draw(12));
+    let at_most = Some(within);
+    let at_least = Rate::new(1.0 - 0.5_f64.powi(1 + draw(8) as i32));
+    let thousandths = 1 + draw(100_000) as u32;
+    let clients = plan.extras.groups.first().map(|group| group.name);
+
+    plan.found = None;
+    plan.extras.premises.clear();
+    plan.expectations = vec![
+        Expectation::Availability { at_least, at_most: None, during },
+        Expectation::Latency { clients, thousandths, at_least: None, at_most, during },
+        Expectation::Downtime { clients, at_least: None, at_most, during },
+        Expectation::Downtime {
+            clients: Some(GroupName::writes_of(clients)),
+            at_least: None,
+            at_most,
+            during,
+        },
+        Expectation::Returns { within, after: Moment::At(from), to: None },
+    ];
+    plan.expectations.extend(clients.map(|clients| Expectation::AvailabilityFor {
+        clients,
+        at_least,
+        at_most: None,
+        during,
+    }));
+    from.nanos()..to.nanos()
+}

@@ -1,0 +1,396 @@
+//! The figures of service from the text of a history, as `docs/reference/service.md` defines them. Times are
+//! in nanoseconds.
+
+use super::Differences;
+use squall::plan::{Arrival, Expectation, GroupName, Plan};
+use squall::report::{ExtendedReport, ServiceFigures};
+use squall::time::Duration;
+use squall::trace::{Format, HistoryLines, Record};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+const SECOND: u64 = 1_000_000_000;
+const NOTICEABLE: u64 = 150_000_000;
+const NEVER: u64 = u64::MAX;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Outcome {
+    Done,
+    Failed,
+    Open,
+}
+
+#[derive(Clone, Copy)]
+struct Operation {
+    client: u32,
+    is_write: bool,
+    began: u64,
+    /// The end of the run if it is open.
+    ended: u64,
+    /// The line of its end.
+    line: usize,
+    outcome: Outcome,
+    /// How long it may take before it is late.
+    limit: u64,
+    /// How long it may take before a closed loop omits further ones.
+    slow: u64,
+}
+
+impl Operation {
+    fn took(&self) -> u64 {
+        self.ended - self.began
+    }
+
+    fn is_done(&self) -> bool {
+        self.outcome == Outcome::Done
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Wait {
+    from: u64,
+    to: u64,
+    has_failure: bool,
+    has_late: bool,
+}
+
+impl Wait {
+    fn length_in(&self, period: &Range<u64>) -> u64 {
+        self.to.min(period.end).saturating_sub(self.from.max(period.start))
+    }
+}
+
+/// The operations of some clients, in the order in which they began.
+pub struct History<'a> {
+    plan: &'a Plan,
+    operations: Vec<Operation>,
+    end: u64,
+    /// One second, or more for a cluster that is always slow.
+    pub patience: u64,
+}
+
+impl<'a> History<'a> {
+    /// Writes the history of these records as `--history` does, and reads it.
+    pub fn new(plan: &'a Plan, records: &[Record], end: u64) -> Self {
+        let (mut text, mut format) = (Vec::new(), HistoryLines::default());
+        records.iter().for_each(|record| format.record(record, &mut text).expect("memory"));
+        let mut operations = parse(&String::from_utf8(text).expect("JSON"), end);
+
+        let tenth_lowest = |is_write| latencies(&operations, |it| it.is_write == is_write).get(9).copied();
+        let patience = SECOND.max(3 * tenth_lowest(true).max(tenth_lowest(false)).unwrap_or(0));
+
+        let mut medians = BTreeMap::new();
+        for index in 0..operations.len() {
+            let kind = (operations[index].client, operations[index].is_write);
+            let of_kind = || median(&latencies(&operations, |it| (it.client, it.is_write) == kind));
+            let median = *medians.entry(kind).or_insert_with(of_kind);
+            let slow = if operations[index].limit == NEVER { NEVER } else { 5 * median };
+            operations[index].slow = slow.min(patience);
+            operations[index].limit = operations[index].limit.max(5 * median).clamp(NOTICEABLE, patience);
+        }
+        Self { plan, operations, end, patience }
+    }
+
+    fn think(&self) -> Option<u64> {
+        match self.plan.clients.as_ref()?.arrival {
+            Arrival::ClosedLoop { think } if !self.plan.extras.only_requests => Some(think.nanos()),
+            _ => None,
+        }
+    }
+
+    fn only(&self, is_meant: impl Fn(&Operation) -> bool) -> Self {
+        Self { operations: self.operations.iter().copied().filter(is_meant).collect(), ..*self }
+    }
+
+    fn of_group(&self, name: Option<&str>) -> Self {
+        let groups =
+            self.plan.extras.grouped_clients().map(|(client, group)| (client.0, group.name.as_str()));
+        let groups: BTreeMap<u32, &str> = groups.collect();
+        self.only(|it| groups.get(&it.client).copied() == name)
+    }
+
+    fn each_client(&self) -> Vec<Self> {
+        let clients: BTreeSet<u32> = self.operations.iter().map(|it| it.client).collect();
+        clients.into_iter().map(|client| self.only(|it| it.client == client)).collect()
+    }
+
+    /// The waits between each success and the next.
+    fn waits(&self) -> Vec<Wait> {
+        let mut successes: Vec<_> =
+            self.operations.iter().enumerate().filter(|(_, it)| it.is_done()).collect();
+        successes.sort_by_key(|(_, it)| it.line);
+
+        let mut waits = Vec::new();
+        let (mut from, mut not_overtaken) = (0, 0);
+        for (index, to) in successes.iter().map(|(index, it)| (*index, it.ended)).chain([(0, self.end)]) {
+            let begun = self.operations[not_overtaken..].iter().take_while(|it| it.began <= to);
+            let open = begun.filter(|it| {
+                it.ended >= from && (it.began < to || (it.ended == to && it.outcome != Outcome::Open))
+            });
+            waits.extend(self.waits_between(from, to, &open.collect::<Vec<_>>()));
+            (from, not_overtaken) = (to, not_overtaken.max(index + 1));
+        }
+        waits
+    }
+
+    fn waits_between(&self, from: u64, to: u64, open: &[&Operation]) -> Vec<Wait> {
+        let quiet = self.plan.settle.filter(|it| it.quiet > Duration::ZERO).map(|it| it.loaded().nanos());
+        let mut pieces = Vec::new();
+        let mut busy_until = from;
+        for (index, it) in open.iter().enumerate() {
+            let has_failure = it.outcome == Outcome::Failed && it.ended <= to;
+            let has_late = it.ended.min(to) - it.began > it.limit;
+            let piece = Wait { from: it.began.max(from), to: it.ended.min(to), has_failure, has_late };
+            pieces.push(piece);
+
+            // Until there has been a pause, there is none to count.
+            if piece.from <= busy_until || index == 0 {
+                busy_until = busy_until.max(piece.to);
+            } else if has_failure || has_late {
+                let counts = |failed: &&&Operation| {
+                    let crosses_quiet = quiet.is_some_and(|end| failed.ended < end && end <= it.began);
+                    (failed.client == it.client || it.began <= failed.ended + SECOND) && !crosses_quiet
+                };
+                let since = open[..index].iter().filter(counts).map(|failed| failed.ended).min();
+                pieces.extend(since.map(|since| Wait { from: since.min(piece.from), ..piece }));
+            }
+        }
+        join(pieces, |end, next| next <= end)
+    }
+
+    fn long_waits(&self) -> Vec<Wait> {
+        self.waits().into_iter().filter(|it| it.to - it.from > NOTICEABLE).collect()
+    }
+
+    fn long_waits_of_writes(&self) -> Vec<Wait> {
+        let writes = self.only(|it| it.is_write);
+        let writers: BTreeSet<u32> = writes.operations.iter().map(|it| it.client).collect();
+        let of_writers = self.only(|it| writers.contains(&it.client));
+        join([writes.long_waits(), of_writers.long_waits()].concat(), |end, next| next < end)
+    }
+
+    fn outages(&self) -> Vec<Wait> {
+        let all = join([self.long_waits(), self.long_waits_of_writes()].concat(), |end, next| next < end);
+        all.into_iter().filter(|it| it.has_failure || it.has_late).collect()
+    }
+
+    /// The waits that are longer than `threshold`.
+    pub fn windows(&self, threshold: u64) -> Vec<(u64, u64)> {
+        self.waits().iter().map(|it| (it.from, it.to)).filter(|(from, to)| to - from > threshold).collect()
+    }
+
+    /// Whether an outage lasts for longer than `limit` after `start`.
+    pub fn has_outage_over(&self, start: u64, limit: u64) -> bool {
+        self.outages().iter().any(|it| it.length_in(&(start..NEVER)) > limit)
+    }
+
+    /// The same for all clients together, or for any single one.
+    pub fn has_anybody_outage_over(&self, start: u64, limit: u64) -> bool {
+        self.each_client().iter().chain([self]).any(|it| it.has_outage_over(start, limit))
+    }
+
+    /// Of the operations later than `within` after a moment: how many succeeded in time, and how many count.
+    pub fn served_after(&self, after: u64, within: u64) -> (u64, u64) {
+        let in_time = self
+            .only(|it| it.began > after + within && it.is_done() && it.took() <= within.max(self.patience));
+        (in_time.operations.len() as u64, self.share(&(after + within + 1..NEVER)).1)
+    }
+
+    fn longest_wait(&self, of_writes: bool, period: &Range<u64>) -> Option<u64> {
+        let waits = match of_writes {
+            true => [self.only(|it| it.is_write).waits(), self.long_waits_of_writes()].concat(),
+            false => self.waits(),
+        };
+        let within = waits.iter().filter(|it| it.length_in(period) > 0 || period.contains(&it.from));
+        within.map(|it| it.length_in(period)).max()
+    }
+
+    /// The time with service in a period, and all its time since the first operation.
+    fn uptime(&self, period: &Range<u64>) -> (u64, u64) {
+        let Some(first) = self.operations.first() else { return (0, 0) };
+        let period = period.start.max(first.began)..period.end.min(self.end);
+        let downtime: u64 = self.outages().iter().map(|it| it.length_in(&period)).sum();
+
+        let clients = self.each_client();
+        let own = clients.iter().flat_map(Self::outages);
+        let stuck =
+            own.filter(|it| (it.has_failure && self.think().is_some()) || it.to - it.from > self.patience);
+        let mean = stuck.map(|it| it.length_in(&period)).sum::<u64>().div_ceil(clients.len() as u64);
+
+        let all = period.end.saturating_sub(period.start);
+        (all - downtime.max(mean), all)
+    }
+
+    /// A test of whether an operation counts as failed.
+    fn has_failed(&self) -> impl Fn(&Operation) -> bool {
+        let slowest = latencies(&self.operations, |_| true).last().copied().unwrap_or(0);
+        let limit = (2 * slowest).clamp(NOTICEABLE, self.patience);
+        move |it| it.outcome == Outcome::Failed || (it.outcome == Outcome::Open && it.took() > limit)
+    }
+
+    /// How many operations of a period succeeded, and how many count.
+    pub fn share(&self, period: &Range<u64>) -> (u64, u64) {
+        let begun = self.only(|it| period.contains(&it.began)).operations;
+        let done = begun.iter().filter(|it| it.is_done()).count() as u64;
+        (done, done + begun.into_iter().filter(self.has_failed()).count() as u64)
+    }
+
+    /// A percentile of the latency, which is `NEVER` for a failed operation.
+    fn latency(&self, thousandths: u64, period: &Range<u64>) -> Option<u64> {
+        let has_failed = self.has_failed();
+        let pace = self.think().map_or(0, |think| think + median(&latencies(&self.operations, |_| true)));
+
+        let mut all = Vec::new();
+        for it in self.operations.iter().filter(|it| it.outcome != Outcome::Open || it.took() > NOTICEABLE) {
+            let mut beginnings = vec![it.began];
+            if pace > 0 && it.took() > NOTICEABLE && (it.outcome == Outcome::Failed || it.took() > it.slow) {
+                beginnings.extend((it.began + pace..it.ended).step_by(pace as usize));
+            }
+            beginnings.retain(|began| period.contains(began));
+            all.extend(beginnings.iter().map(|began| if has_failed(it) { NEVER } else { it.ended - began }));
+        }
+        all.sort_unstable();
+        (1..=all.len())
+            .find(|rank| *rank as u64 * 100_000 >= all.len() as u64 * thousandths)
+            .map(|rank| all[rank - 1])
+    }
+
+    /// Whether an `Availability`, a `Latency` or a `Downtime` holds in its period; none if it is vacuous.
+    pub fn holds(&self, expectation: Expectation, period: &Range<u64>) -> Option<bool> {
+        let group = expectation.group().map(GroupName::as_str).map(|name| self.of_group(Some(name)));
+        let clients = group.as_ref().unwrap_or(self);
+        let fits = |value, least: Option<Duration>, most: Option<Duration>| {
+            Some((least.map_or(0, Duration::nanos)..=most.map_or(NEVER, Duration::nanos)).contains(&value))
+        };
+
+        match expectation {
+            Expectation::Availability { at_least, at_most, .. }
+            | Expectation::AvailabilityFor { at_least, at_most, .. } => {
+                let (done, counted) = clients.share(period);
+                let (uptime, observed) = clients.uptime(period);
+                // Where nothing counts the quotient is no number, which `min` ignores.
+                let share = (done as f64 / counted as f64).min(uptime as f64 / observed as f64);
+                let holds = at_least.is_none_or(|it| share >= it.as_f64())
+                    && at_most.is_none_or(|it| share <= it.as_f64());
+                (counted > 0 || uptime < observed).then_some(holds)
+            }
+            Expectation::Latency { thousandths, at_least, at_most, .. } => {
+                fits(clients.latency(thousandths.into(), period)?, at_least, at_most)
+            }
+            Expectation::Downtime { at_least, at_most, .. } => {
+                fits(clients.longest_wait(expectation.counts_only_writes(), period)?, at_least, at_most)
+            }
+            _ => unreachable!("it measures no service"),
+        }
+    }
+
+    /// Whether a `Returns` without a goodput holds; none if it is vacuous.
+    pub fn returns(&self, after: u64, within: u64) -> Option<bool> {
+        if self.has_anybody_outage_over(after, within) {
+            return Some(false);
+        }
+        let (done, counted) = self.served_after(after, within);
+        (counted > 0).then_some(done == counted)
+    }
+
+    /// Notes where the figures of a report differ.
+    pub fn compare(&self, report: &ExtendedReport, differ: &mut Differences) {
+        let told: Vec<_> = report.client_outages.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
+        differ.note("outages", &told, &self.outages().iter().map(|it| (it.from, it.to)).collect());
+        self.compare_figures(&report.clients, differ);
+
+        for group in &report.groups {
+            let own = match group.client {
+                Some(client) => self.only(|it| it.client == client.0),
+                None => self.of_group(group.name),
+            };
+            own.compare_figures(&group.figures, differ);
+            let longest = group.longest.map(|it| it.length().nanos());
+            differ.note("longest wait of a group", &longest, &own.longest_wait(false, &(0..NEVER)));
+        }
+    }
+
+    fn compare_figures(&self, told: &ServiceFigures, differ: &mut Differences) {
+        let run = 0..NEVER;
+        differ.note("share of operations", &(told.done, told.operations), &self.share(&run));
+        differ.note("time with service", &(told.uptime.nanos(), told.observed.nanos()), &self.uptime(&run));
+
+        let lengths: Vec<u64> = self.outages().iter().map(|it| it.to - it.from).collect();
+        let own = (lengths.len() as u64, lengths.iter().sum(), lengths.iter().copied().max().unwrap_or(0));
+        differ.note("downtime", &(told.outages, told.downtime.nanos(), told.longest_outage.nanos()), &own);
+
+        for (thousandths, told) in
+            [(50_000, told.latency_p50), (90_000, told.latency_p90), (99_000, told.latency_p99)]
+        {
+            let own = self.latency(thousandths, &run).unwrap_or(NEVER);
+            differ.note("latency", &told.map_or(NEVER, Duration::nanos), &own);
+        }
+    }
+}
+
+/// The operations of a history. The limit of each is five times the previous latency.
+fn parse(text: &str, end: u64) -> Vec<Operation> {
+    let mut operations: BTreeMap<u64, Operation> = BTreeMap::new();
+    let mut previous: BTreeMap<(u32, bool), u64> = BTreeMap::new();
+    for (line, text) in text.lines().enumerate() {
+        let event: serde_json::Value = text.parse().expect("JSON");
+        let [id, time] = ["operation", "time_ns"].map(|key| event[key].as_u64().expect("a number"));
+        let client = event["client"].as_str().and_then(|name| name[1..].parse().ok()).expect("such as c1");
+        let is_write = event["f"] != "read";
+
+        if event["type"] == "invoke" {
+            let limit = previous.get(&(client, is_write)).map_or(NEVER, |latency| 5 * latency);
+            operations.insert(
+                id,
+                Operation {
+                    client,
+                    is_write,
+                    began: time,
+                    ended: end,
+                    line,
+                    outcome: Outcome::Open,
+                    limit,
+                    slow: NEVER,
+                },
+            );
+            continue;
+        }
+
+        let it = operations.get_mut(&id).expect("it began");
+        (it.ended, it.line, it.outcome) = (time, line, Outcome::Failed);
+        if event["type"] == "ok" {
+            it.outcome = Outcome::Done;
+            previous.insert((client, is_write), it.took());
+        }
+    }
+    operations.into_values().collect()
+}
+
+/// The latencies of some of the successes, from the lowest on.
+fn latencies(all: &[Operation], is_meant: impl Fn(&Operation) -> bool) -> Vec<u64> {
+    let mut latencies: Vec<u64> =
+        all.iter().filter(|it| it.is_done() && is_meant(it)).map(Operation::took).collect();
+    latencies.sort_unstable();
+    latencies
+}
+
+fn median(sorted: &[u64]) -> u64 {
+    sorted.get(sorted.len().saturating_sub(1) / 2).copied().unwrap_or(0)
+}
+
+/// Joins each wait to the one before it if `continues` holds for the end of that and its own beginning.
+fn join(mut waits: Vec<Wait>, continues: fn(u64, u64) -> bool) -> Vec<Wait> {
+    waits.sort();
+    let mut joined: Vec<Wait> = Vec::new();
+    for wait in waits {
+        match joined.last_mut().filter(|last| continues(last.to, wait.from)) {
+            Some(last) => {
+                last.to = last.to.max(wait.to);
+                last.has_failure |= wait.has_failure;
+                last.has_late |= wait.has_late;
+            }
+            None => joined.push(wait),
+        }
+    }
+    joined
+}
