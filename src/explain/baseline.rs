@@ -10,7 +10,7 @@ use crate::advise::{Remedy, Trial, aimed_remedies, cost, remedies};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_judges::report::{ExtendedReport, Judges, Livelock, NOTICEABLE_WAIT};
+use squall_judges::report::{ExtendedReport, Judges, Livelock};
 use std::num::NonZeroU64;
 use std::sync::OnceLock;
 
@@ -43,7 +43,7 @@ impl Baseline {
     pub(super) fn new(original: &Plan, number: u64, thinning: Option<Thinning>) -> Self {
         let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
         let loaded = with_load(plan.clone(), thinning);
-        let (mut trial, report, judges) = run(judges_of(&loaded), &plan, &loaded);
+        let (mut trial, report, judges) = run(judges_of(&loaded, &plan), &plan, &loaded);
         trial.cost = cost(&loaded, &report);
         let report = ExtendedReport::new(report, &loaded, &judges, None);
         Self {
@@ -151,7 +151,7 @@ impl Baseline {
         let limit = most_events.filter(|most| variant.events.is_none_or(|own| *most < own));
         variant.events = limit.or(variant.events);
 
-        let judges = judges_of(&variant).without_causes();
+        let judges = judges_of(&variant, &self.plan).without_causes();
         let (mut trial, report, _) = run(judges, &self.plan, &variant);
         if limit.is_some() && matches!(report.livelock, Some(Livelock::Events(_))) {
             return None;
@@ -168,8 +168,9 @@ fn with_load(plan: Plan, thinning: Option<Thinning>) -> Plan {
     }
 }
 
-/// Judges for which an outage counts from half of the usual length on. Otherwise halved timeouts would seem
-/// to end the outages that they only shorten.
-fn judges_of(plan: &Plan) -> Judges {
-    Judges::new(plan).with_outage_threshold(Duration::from_nanos(NOTICEABLE_WAIT.nanos() / 2))
+/// Judges that also count every wait above half of the original's election timeout. Otherwise halved timeouts
+/// would seem to end the outages that they only shorten, and no remedy for slow service would seem to help.
+fn judges_of(variant: &Plan, original: &Plan) -> Judges {
+    let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
+    Judges::new(variant).with_outage_threshold(threshold)
 }

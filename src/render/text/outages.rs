@@ -136,7 +136,7 @@ fn causes(outage: &ClientOutage, report: &ExtendedReport) -> String {
         lines.push("some reads succeeded".into());
     }
     if outage.is_lasting {
-        lines.push("service did not return".into());
+        lines.push("no later operation showed that service was back".into());
     }
     lines.join("\n")
 }

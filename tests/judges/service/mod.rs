@@ -83,9 +83,11 @@ fn steady_service_over_slow_links_is_no_outage() {
 
 #[test]
 fn rare_clients_have_an_outage_only_if_they_fail_again() {
-    for (fault, verdict) in [("Crash(Leader)", Held), ("Crash(All)", Failed)] {
+    for (count, fault, verdict) in
+        [(2, "Crash(Leader)", Held), (2, "Crash(All)", Failed), (500, "Crash(All)", Failed)]
+    {
         let fields = format!(
-            r#"duration: "300s", cluster: (voters: 3), clients: (count: 3, arrival: OpenLoop(rate: 0.1)),
+            r#"duration: "300s", cluster: (voters: 3), clients: (count: {count}, arrival: OpenLoop(rate: 0.1)),
             faults: [(at: "150s", do: {fault})], expect: [Downtime(at_most: "3s")]"#
         );
         assert_eq!(verdicts(&run(&fields, 0)), [verdict], "{fault}");
@@ -120,4 +122,24 @@ fn quiet_clients_lower_no_goodput() {
     let fields = r#"duration: "10s", cluster: (voters: 3), clients: (count: 1, arrival: ClosedLoop(think: "10ms")),
         settle: (from: "4s", quiet: "3s"), expect: [Returns(within: "1s", after: Settle, to: 0.9)]"#;
     assert_eq!(verdicts(&run(fields, 0)), [Held]);
+}
+
+#[test]
+fn a_goodput_hides_no_death_at_the_end() {
+    let fields = r#"duration: "30s", cluster: (voters: 3), clients: (count: 1, arrival: OpenLoop(rate: 50)),
+        faults: [(at: "28s", do: Crash(All))], expect: [Returns(within: "3s", after: At("5s"), to: 0.5)]"#;
+    assert_eq!(verdicts(&run(fields, 0)), [Failed]);
+}
+
+#[test]
+fn one_repeated_request_is_no_outage() {
+    for arrival in ["OpenLoop(rate: 1)", r#"ClosedLoop(think: "1s")"#] {
+        let fields = format!(
+            r#"duration: "200s", cluster: (voters: 3), network: (clients: (loss: 0.02)),
+            clients: (count: 1, start: "1s", arrival: {arrival}, timeout: "2s", retry_after: "200ms", sessions: true)"#
+        );
+        let report = run(&fields, 0);
+        assert!(!report.service.windows.is_empty());
+        assert_eq!(report.client_outages, [], "{arrival}");
+    }
 }

@@ -178,7 +178,8 @@ impl<'a> Twin<'a> {
                 is(self.history.returns(self.moment(after)?.nanos(), within.nanos())?)
             }
             Expectation::Returns { within, after, to: Some(Goodput { share, before }) } => {
-                if self.history.has_outage_over(self.moment(after)?.nanos(), within.nanos()) {
+                let ends_down = self.moment(after)? + within < self.end && self.history.ends_down();
+                if ends_down || self.history.has_outage_over(self.moment(after)?.nanos(), within.nanos()) {
                     return is(false);
                 }
                 let (due, before) = (self.moment(after)? + within, self.moment(before)?);

@@ -51,7 +51,8 @@ struct Wait {
     from: u64,
     to: u64,
     has_failure: bool,
-    has_late: bool,
+    /// Number of its operations that failed or were late.
+    unserved: u64,
 }
 
 impl Wait {
@@ -136,26 +137,27 @@ impl<'a> History<'a> {
     fn waits_between(&self, from: u64, to: u64, open: &[&Operation]) -> Vec<Wait> {
         let quiet = self.plan.settle.filter(|it| it.quiet > Duration::ZERO).map(|it| it.loaded().nanos());
         let mut pieces = Vec::new();
-        let mut busy_until = from;
-        for (index, it) in open.iter().enumerate() {
+        let mut series: Vec<&Operation> = Vec::new();
+        for it in open {
             let has_failure = it.outcome == Outcome::Failed && it.ended <= to;
-            let has_late = it.ended.min(to) - it.began > it.limit;
-            let piece = Wait { from: it.began.max(from), to: it.ended.min(to), has_failure, has_late };
-            pieces.push(piece);
+            let is_unserved = has_failure || it.ended.min(to) - it.began > it.limit;
+            let mut piece = Wait {
+                from: it.began.max(from),
+                to: it.ended.min(to),
+                has_failure,
+                unserved: is_unserved.into(),
+            };
 
-            // Until there has been a pause, there is none to count.
-            if piece.from <= busy_until || index == 0 {
-                busy_until = busy_until.max(piece.to);
-            } else if has_failure || has_late {
-                let counts = |failed: &&&Operation| {
-                    let crosses_quiet = quiet.is_some_and(|end| failed.ended < end && end <= it.began);
-                    (failed.client == it.client || it.began <= failed.ended + SECOND) && !crosses_quiet
-                };
-                let since = open[..index].iter().filter(counts).map(|failed| failed.ended).min();
-                pieces.extend(since.map(|since| Wait { from: since.min(piece.from), ..piece }));
+            if is_unserved && (series.len() >= 2 || series.iter().any(|earlier| earlier.client == it.client))
+            {
+                let crosses_quiet = |since: u64| quiet.is_some_and(|end| since < end && end <= it.began);
+                let ends = series.iter().map(|earlier| earlier.ended).filter(|since| !crosses_quiet(*since));
+                piece.from = ends.fold(piece.from, u64::min);
             }
+            series.extend(is_unserved.then_some(it));
+            pieces.push(piece);
         }
-        join(pieces, |end, next| next <= end)
+        join(pieces, true)
     }
 
     fn long_waits(&self) -> Vec<Wait> {
@@ -166,12 +168,15 @@ impl<'a> History<'a> {
         let writes = self.only(|it| it.is_write);
         let writers: BTreeSet<u32> = writes.operations.iter().map(|it| it.client).collect();
         let of_writers = self.only(|it| writers.contains(&it.client));
-        join([writes.long_waits(), of_writers.long_waits()].concat(), |end, next| next < end)
+        join([writes.long_waits(), of_writers.long_waits()].concat(), false)
     }
 
     fn outages(&self) -> Vec<Wait> {
-        let all = join([self.long_waits(), self.long_waits_of_writes()].concat(), |end, next| next < end);
-        all.into_iter().filter(|it| it.has_failure || it.has_late).collect()
+        let all = join([self.long_waits(), self.long_waits_of_writes()].concat(), false);
+        let needed = |it: &Wait| {
+            if it.to - it.from > self.patience.min(self.think().unwrap_or(NEVER)) { 1 } else { 2 }
+        };
+        all.into_iter().filter(|it| it.has_failure || it.unserved >= needed(it)).collect()
     }
 
     /// The waits that are longer than `threshold`.
@@ -184,7 +189,18 @@ impl<'a> History<'a> {
         self.outages().iter().any(|it| it.length_in(&(start..NEVER)) > limit)
     }
 
-    /// The same for all clients together, or for any single one.
+    /// Whether the last outage is a long one, and no success of the kind that it lacked follows.
+    pub fn ends_down(&self) -> bool {
+        let Some(last) = self.outages().pop() else { return false };
+        let of_writes = self.only(|it| it.is_write);
+        let is_unanswered = |kind: &Self| {
+            let wait = kind.long_waits().pop().filter(|it| last.from <= it.from && it.to <= last.to);
+            wait.is_some_and(|wait| !kind.operations.iter().any(|it| it.is_done() && it.ended >= wait.to))
+        };
+        last.to - last.from > self.patience && (is_unanswered(self) || is_unanswered(&of_writes))
+    }
+
+    /// Whether all clients together, or any single one, have an outage of over `limit` after `start`.
     pub fn has_anybody_outage_over(&self, start: u64, limit: u64) -> bool {
         self.each_client().iter().chain([self]).any(|it| it.has_outage_over(start, limit))
     }
@@ -378,16 +394,17 @@ fn median(sorted: &[u64]) -> u64 {
     sorted.get(sorted.len().saturating_sub(1) / 2).copied().unwrap_or(0)
 }
 
-/// Joins each wait to the one before it if `continues` holds for the end of that and its own beginning.
-fn join(mut waits: Vec<Wait>, continues: fn(u64, u64) -> bool) -> Vec<Wait> {
+/// Joins overlapping waits. The pieces of single operations are also joined if they only touch.
+fn join(mut waits: Vec<Wait>, are_pieces: bool) -> Vec<Wait> {
     waits.sort();
     let mut joined: Vec<Wait> = Vec::new();
     for wait in waits {
-        match joined.last_mut().filter(|last| continues(last.to, wait.from)) {
+        match joined.last_mut().filter(|last| wait.from < last.to || (are_pieces && wait.from == last.to)) {
             Some(last) => {
                 last.to = last.to.max(wait.to);
                 last.has_failure |= wait.has_failure;
-                last.has_late |= wait.has_late;
+                last.unserved =
+                    if are_pieces { last.unserved + wait.unserved } else { last.unserved.max(wait.unserved) };
             }
             None => joined.push(wait),
         }

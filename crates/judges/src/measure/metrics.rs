@@ -245,7 +245,7 @@ impl Metrics {
     }
 
     pub(crate) fn set_outage_threshold(&mut self, threshold: Duration) {
-        self.standstills.threshold = threshold;
+        self.standstills.threshold = threshold.min(NOTICEABLE_WAIT);
         self.standstill_threshold = threshold;
         self.operations.set_threshold(threshold);
     }

@@ -79,7 +79,7 @@ impl Judges {
         Self { metrics: self.metrics.without_causes(), keeps_hindrances: false, ..self }
     }
 
-    /// Sets how long clients have to wait at least before it is an outage. The default is 150 ms.
+    /// Makes every wait of clients above this length an outage, even if no operation fails or is late.
     pub fn with_outage_threshold(mut self, threshold: Duration) -> Self {
         self.metrics.set_outage_threshold(threshold);
         self

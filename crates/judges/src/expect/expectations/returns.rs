@@ -36,7 +36,7 @@ impl Returns {
         }
 
         // Stuck clients begin no operation that could fail, and patient ones succeed however late.
-        match self.overlong_outage(&operations, after) {
+        match self.overlong_outage(&operations, after, run) {
             Some((who, outage)) => Err(Miss::Failed(describe(&who, &outage))),
             None => by_operations,
         }
@@ -47,7 +47,7 @@ impl Returns {
         let after = run.moments.time(self.after)?;
         let operations = run.operations();
         if !matches!(self.judge_operations(&operations, after, run), Err(Miss::Failed(_))) {
-            let (_, outage) = self.overlong_outage(&operations, after)?;
+            let (_, outage) = self.overlong_outage(&operations, after, run)?;
             return Some(Shortfall::of_outage(&outage).by(outage.to.since(after).nanos()));
         }
 
@@ -65,8 +65,22 @@ impl Returns {
     }
 
     /// An outage that lasted for too long, and who had it. A goodput allows for single stuck clients.
-    fn overlong_outage(&self, operations: &Selection<'_>, after: Time) -> Option<(String, ClientOutage)> {
-        overlong_outage(operations, after, self.within, self.to.is_none())
+    fn overlong_outage(
+        &self,
+        operations: &Selection<'_>,
+        after: Time,
+        run: &Run<'_>,
+    ) -> Option<(String, ClientOutage)> {
+        let overlong = overlong_outage(operations, after, self.within, self.to.is_none());
+
+        // A goodput is an average, which would hide that the cluster is down at the end.
+        let is_down = |last: &ClientOutage| {
+            self.to.is_some() && last.is_lasting && run.account.exceeds_patience(last.length())
+        };
+        let is_due = after + self.within < run.end;
+        overlong.or_else(|| {
+            Some(("clients".into(), operations.outages().pop().filter(|last| is_due && is_down(last))?))
+        })
     }
 
     /// Whether an operation succeeded without waiting in a backlog.
@@ -124,6 +138,7 @@ impl Returns {
         let back = match last_served {
             Some(done) if done > last => format!("all that began after {last} were done"),
             Some(done) => format!("the last that was done began at {done}"),
+            None if first.is_done() => "none was done in time".into(),
             None => "none was done".into(),
         };
         let were = if failed == 1 { "was" } else { "were" };

@@ -117,7 +117,7 @@ impl Group<'_> {
 
         let mut singles = Vec::new();
         for operations in self.operations.by_client() {
-            if operations.waits_longer_than(limit).iter().any(|wait| wait.has_unserved) {
+            if operations.waits_longer_than(limit).iter().any(|wait| operations.is_outage(wait)) {
                 let client = operations.first().map(|operation| operation.client);
                 let alone = Self { name: self.name, clients: 1, operations };
                 singles.push(GroupService { client, ..alone.service() });

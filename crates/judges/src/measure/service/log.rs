@@ -65,6 +65,8 @@ pub(crate) struct Log {
     pub(super) is_writer: Vec<bool>,
     /// The longest wait that goes unnoticed.
     pub(crate) threshold: Duration,
+    /// A wait above this length is an outage even if clients are used to it.
+    pub(super) longest_tolerated: Option<Duration>,
     /// The time after which a client gives an operation up.
     pub(super) timeout: Duration,
     /// The pause of a closed-loop client between two operations; none if clients ask by the clock.
@@ -89,6 +91,7 @@ impl Log {
             last_latencies: Vec::new(),
             is_writer: Vec::new(),
             threshold: NOTICEABLE_WAIT,
+            longest_tolerated: None,
             timeout: plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout),
             think,
             known_outages: OnceLock::new(),
@@ -96,9 +99,11 @@ impl Log {
         }
     }
 
+    /// Makes every wait above this length an outage.
     pub(crate) fn set_threshold(&mut self, threshold: Duration) {
         self.known_outages.take();
-        self.threshold = threshold;
+        self.threshold = threshold.min(NOTICEABLE_WAIT);
+        self.longest_tolerated = Some(threshold);
     }
 
     /// Notes the beginning of an operation.

@@ -1,15 +1,15 @@
 //! When clients went without service.
 //!
 //! A *wait* is a period in which clients want service and no operation succeeds. So each lies in a *gap*
-//! between two successes. A wait is an *outage* if it is noticeable, and one of its operations failed or was
-//! late.
+//! between two successes. A wait is an *outage* if it is noticeable, and its operations failed or were late.
 
 use super::{Account, Operation, Selection};
-use squall_core::collections::{IdMap, SharedSort};
+use squall_core::collections::SharedSort;
 use squall_core::time::{Duration, Time};
 
-/// Unserved operations of different clients belong to one wait if they are at most this far apart.
-const LONGEST_PAUSE: Duration = Duration::from_secs(1);
+/// This many unserved operations in a row belong to one wait, however far apart they are. Two failures of
+/// different clients may each have their own reason, such as an outdated leader.
+const SERIES: u64 = 3;
 
 /// A period of a run, such as one in which clients asked and nobody was served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,8 +79,8 @@ pub(crate) struct Wait {
     pub(crate) window: Window,
     /// Whether no success followed it.
     pub(crate) is_lasting: bool,
-    /// Whether one of its operations failed or was late.
-    pub(super) has_unserved: bool,
+    /// Number of its operations that failed or were late. Counting may end once one has failed.
+    unserved: u64,
     has_failure: bool,
 }
 
@@ -149,12 +149,14 @@ impl Selection<'_> {
     }
 
     fn find_unserved_waits(&self) -> Vec<Wait> {
-        if !self.begun.iter().any(|index| self.account.is_unserved(self.get(*index), self.account.end)) {
+        if self.account.log.longest_tolerated.is_none()
+            && !self.begun.iter().any(|index| self.account.is_unserved(self.get(*index), self.account.end))
+        {
             return Vec::new();
         }
         let of_all = self.waits_longer_than(self.account.log.threshold);
         let mut waits = joined([self.waits_of_writes(&of_all), of_all].concat());
-        waits.retain(|wait| wait.has_unserved);
+        waits.retain(|wait| self.is_outage(wait));
         waits
     }
 
@@ -234,7 +236,8 @@ impl Selection<'_> {
     fn add_waits(&self, gap: Window, candidates: &[u32], is_last_gap: bool, waits: &mut Vec<Wait>) {
         let of_earlier_gaps = waits.len();
         let is_noticeable = gap.length() > self.account.log.threshold;
-        let mut last_failures: IdMap<u32, Time> = IdMap::default();
+        let mut series = 0;
+        let mut last_client = None;
 
         let operations = candidates.iter().map(|index| self.get(*index));
         for operation in operations.take_while(|operation| operation.began <= gap.to) {
@@ -244,19 +247,24 @@ impl Selection<'_> {
                 continue;
             }
             let window = Window { from: operation.began.max(gap.from), to };
-            let has_unserved = self.account.is_unserved(operation, gap.to);
+            let is_unserved = self.account.is_unserved(operation, gap.to);
             let has_failure = operation.has_failed_by(gap.to);
-            let mut wait = Wait { window, is_lasting: is_last_gap, has_unserved, has_failure };
+            let mut wait =
+                Wait { window, is_lasting: is_last_gap, unserved: is_unserved.into(), has_failure };
 
-            // Join it with the waits that it continues.
+            // Clients that fail fast are hardly ever waiting, so the pauses between failures have to count.
             let mut since = window.from;
-            if has_unserved {
-                since = self.unserved_since(window.from, last_failures.insert(operation.client.0, to));
+            if is_unserved {
+                series += 1;
+                if last_client.replace(operation.client) == Some(operation.client) || series >= SERIES {
+                    let quiet = self.account.log.quiet.filter(|quiet| quiet.to <= window.from);
+                    since = quiet.map_or(gap.from, |quiet| quiet.to);
+                }
             }
             while waits.len() > of_earlier_gaps
                 && let Some(earlier) = waits.pop_if(|earlier| earlier.window.to >= since)
             {
-                wait = earlier.with(wait);
+                wait = Wait { unserved: earlier.unserved + wait.unserved, ..earlier.with(wait) };
             }
             waits.push(wait);
 
@@ -267,28 +275,24 @@ impl Selection<'_> {
         }
     }
 
-    /// The earliest end of a wait that an unserved operation continues. `last_failure` is the end of its
-    /// client's previous one in the same gap.
-    ///
-    /// Clients that fail fast are hardly ever waiting, so the pauses between their failures have to count.
-    /// But rare failures of different clients may each have their own reason, such as an outdated leader.
-    fn unserved_since(&self, began: Time, last_failure: Option<Time>) -> Time {
-        let lately = Time::from_nanos(began.nanos().saturating_sub(LONGEST_PAUSE.nanos()));
-        let since = last_failure.map_or(lately, |failure| failure.min(lately));
-        match self.account.log.quiet {
-            Some(quiet) if quiet.to <= began && since < quiet.to => lately.max(quiet.to),
-            _ => since,
-        }
+    /// Whether a noticeable wait is an outage. One late operation may be bad luck, such as a lost request
+    /// that is repeated. So it is enough only if it holds up a closed loop, or if the wait is long.
+    pub(super) fn is_outage(&self, wait: &Wait) -> bool {
+        let (log, length) = (self.account.log, wait.window.length());
+        let holds_up_loop = log.think.is_some_and(|think| length > think);
+        let one_is_enough = wait.has_failure || holds_up_loop || self.account.exceeds_patience(length);
+        wait.unserved >= if one_is_enough { 1 } else { 2 }
+            || log.longest_tolerated.is_some_and(|limit| length > limit)
     }
 }
 
 impl Wait {
-    /// This wait, continued by one that began no earlier.
+    /// This wait, continued by one that began no earlier. Both may have the same operations.
     fn with(self, later: Self) -> Self {
         Self {
             window: Window { from: self.window.from, to: self.window.to.max(later.window.to) },
             is_lasting: self.is_lasting || later.is_lasting,
-            has_unserved: self.has_unserved || later.has_unserved,
+            unserved: self.unserved.max(later.unserved),
             has_failure: self.has_failure || later.has_failure,
         }
     }
