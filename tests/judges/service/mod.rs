@@ -82,6 +82,24 @@ fn steady_service_over_slow_links_is_no_outage() {
 }
 
 #[test]
+fn clients_do_not_get_used_to_an_outage_that_holds_up_most_of_their_operations() {
+    for fault in [
+        r#"at: "10s", for: "15s", do: Crash([2, 3])"#,
+        r#"at: "6s", for: "20s", do: Pause(All)"#,
+        r#"at: "1s", do: SlowDisk(All, "6s")"#,
+    ] {
+        let fields = format!(
+            r#"duration: "30s", cluster: (voters: 3, first_leader: 1), faults: [({fault})],
+            clients: (count: 4, arrival: OpenLoop(rate: 1), timeout: "60s", retry_after: "1s", sessions: true, start: "5s"),
+            expect: [Availability(at_least: 0.9, during: Run)]"#
+        );
+        for seed in some_of(0..100) {
+            assert_eq!(verdicts(&run(&fields, seed)), [Failed], "{fault}, seed {seed}");
+        }
+    }
+}
+
+#[test]
 fn rare_clients_have_an_outage_only_if_they_fail_again() {
     for (count, fault, verdict) in
         [(2, "Crash(Leader)", Held), (2, "Crash(All)", Failed), (500, "Crash(All)", Failed)]

@@ -77,8 +77,11 @@ impl<'a> History<'a> {
         records.iter().for_each(|record| format.record(record, &mut text).expect("memory"));
         let mut operations = parse(&String::from_utf8(text).expect("JSON"), end);
 
-        let tenth_lowest = |is_write| latencies(&operations, |it| it.is_write == is_write).get(9).copied();
-        let patience = SECOND.max(3 * tenth_lowest(true).max(tenth_lowest(false)).unwrap_or(0));
+        let lowest = |is_write| {
+            let sorted = latencies(&operations, |it| it.is_write == is_write);
+            if sorted.len() >= 10 { sorted[0] } else { 0 }
+        };
+        let patience = (3 * lowest(true).max(lowest(false))).clamp(SECOND, 5 * SECOND);
 
         let mut medians = BTreeMap::new();
         for index in 0..operations.len() {

@@ -43,9 +43,12 @@ const TIMES_USUAL: u64 = 5;
 /// No client gets used to waiting longer than this, unless the cluster is that slow even at its best.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// The rank of the latency that shows a cluster at its best. The very fastest would not do: a few operations
-/// that all waited through one outage would excuse that outage.
-const BEST_RANK: usize = 10;
+/// Nor does any client get used to waiting longer than this, however slow the cluster is.
+const MOST_PATIENCE: Duration = Duration::from_secs(5);
+
+/// It takes this many successes to show a cluster at its best. Otherwise a few operations that all waited
+/// through one outage would excuse that outage.
+const FEWEST_SUCCESSES: usize = 10;
 
 /// Clients are patient for at least this many times the latency of the cluster at its best.
 const TIMES_BEST: u64 = 3;
@@ -112,18 +115,18 @@ impl<'a> Account<'a> {
 
     /// Whether a wait is too long whatever clients are used to.
     pub(crate) fn exceeds_patience(&self, wait: Duration) -> bool {
-        wait > PATIENCE
-            && wait > *self.patience.get_or_init(|| self.best_latency().saturating_mul(TIMES_BEST))
+        let patience = || self.best_latency().saturating_mul(TIMES_BEST).min(MOST_PATIENCE);
+        wait > PATIENCE && wait > *self.patience.get_or_init(patience)
     }
 
-    /// The latency of the cluster at its best, for the slower of reads and writes; zero if too few succeeded.
+    /// The lowest latency, for the slower of reads and writes; zero if too few succeeded.
     fn best_latency(&self) -> Duration {
         let mut by_kind = [Vec::new(), Vec::new()];
         for success in self.log.successes() {
             by_kind[usize::from(success.is_write)].push(self.duration_of(success));
         }
-        let [reads, writes] = by_kind.map(|mut latencies| ranked(&mut latencies, BEST_RANK));
-        reads.max(writes).unwrap_or_default()
+        let known = by_kind.into_iter().filter(|latencies| latencies.len() >= FEWEST_SUCCESSES);
+        known.filter_map(|latencies| latencies.into_iter().min()).max().unwrap_or_default()
     }
 
     fn medians(&self) -> &[[Duration; 2]] {
