@@ -81,6 +81,8 @@ pub mod compare;
 #[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall diff`"))]
 pub mod diff;
 #[cfg(feature = "program")]
+mod experiment;
+#[cfg(feature = "program")]
 mod explain;
 #[cfg(feature = "program")]
 mod files;
@@ -166,7 +168,7 @@ pub mod report {
 pub mod runner {
     #[cfg(feature = "program")]
     #[allow(deprecated, reason = "only its module is deprecated")]
-    pub use crate::advise::paired_runs::paired_runs;
+    pub use crate::advise::released::paired_runs;
     #[cfg(feature = "program")]
     pub use crate::files::{
         LONGEST_REPORT, NewFile, is_stream, read_history, read_report, read_scenario,

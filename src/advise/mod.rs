@@ -35,42 +35,39 @@
 //!
 //! # What would have helped in this run?
 //!
-//! That is a part of `squall explain`, which tries `remedies`. Each of their runs is summed up as a `trial`.
+//! That is a part of `squall explain`, which tries `remedies`.
 //!
 //! # Boundaries
 //!
-//! Only `search` and `laboratory` start runs, those of a whole scenario as `paired_runs`. The other files ask
-//! for runs through a closure or a trait.
+//! `experiment` makes the runs and compares them. This module proposes the variants, and sets the thresholds.
+//! Functions that take its `Runner` return `None` if the runs were interrupted.
 //! Nothing here reads or writes a file, and no result depends on the number of threads or on the real time.
 
+mod contest;
 mod cost;
 mod deployment;
-mod laboratory;
-pub(crate) mod paired_runs;
+pub(crate) mod released;
 mod remedies;
 mod rounds;
-mod runs;
 mod timers;
-mod trial;
 mod validity;
 
-pub(crate) use cost::cost;
+pub(crate) use deployment::choice::TimerCosts;
 pub(crate) use deployment::deployable::in_terms_of_system;
 pub(crate) use deployment::fragility::Fragility;
 pub(crate) use deployment::hindsight::Hindsight;
 pub(crate) use deployment::rollout::Rollout;
 pub(crate) use deployment::stalls::{Stalls, USUAL_STALLS};
 pub(crate) use deployment::{Conditions, Deployment, Scope};
-pub(crate) use laboratory::{Laboratory, Threads, run_trial};
+pub use released::{Means, Runs};
+pub(crate) use remedies::goal::{Goal, Trouble};
 pub use remedies::measures::{Measure, measures, other_options, other_timers};
 pub(crate) use remedies::measures::{Remedy, aimed_remedies, remedies};
 pub(crate) use remedies::race::{Race, Round, State, Track};
 pub(crate) use remedies::ranking::Ranking;
 pub(crate) use remedies::suspects::usual_faults;
 pub(crate) use remedies::thinning;
-pub(crate) use remedies::trials::{Goal, Trials, Trouble};
 pub(crate) use rounds::{FEW_SEEDS, rounds};
-pub use runs::{Means, Runs};
 pub use timers::advice::{Advice, AsItStands, OfSetting, Versus};
 pub use timers::calm_trials::{crash, horizon, quiet};
 pub use timers::choice::{FIRST, better, promising};
@@ -79,4 +76,3 @@ pub use timers::recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use timers::rehearsal::{Rehearsal, RuledOut};
 pub(crate) use timers::search::{NoAdvice, Request, Search};
 pub use timers::tried::Tried;
-pub(crate) use trial::Trial;

@@ -5,30 +5,26 @@
 use squall_core::plan::Plan;
 use squall_language::scenario;
 
-/// Why a plan is not a valid scenario; `None` if it is valid.
-pub(super) fn mistake(plan: &Plan) -> Option<String> {
-    let errors = scenario::read(&scenario::write(plan)).err()?;
-    let message = errors.problems().first().map_or("it is not valid", |problem| problem.message());
-    Some(message.to_owned())
+/// The warnings about a plan, or why it is not a valid scenario.
+pub(super) fn check(plan: &Plan) -> Result<Vec<String>, String> {
+    match scenario::read(&scenario::write(plan)) {
+        Ok((_, warnings)) => Ok(warnings.iter().map(|warning| warning.problem().message().into()).collect()),
+        Err(errors) => {
+            Err(errors.problems().first().map_or("it is not valid", |first| first.message()).into())
+        }
+    }
 }
 
-/// The first warning that only the changed plan has; `None` unless it has more warnings than the original.
-pub(super) fn new_warning(original: &Plan, changed: &Plan) -> Option<String> {
-    let after = warnings(changed);
-    if after.is_empty() {
-        return None;
-    }
+/// Why a changed plan must not be advised: it is invalid, or it has a warning that the original lacks.
+pub(super) fn objection(original: &Plan, changed: &Plan) -> Option<String> {
+    let after = match check(changed) {
+        Ok(warnings) if warnings.is_empty() => return None,
+        Ok(warnings) => warnings,
+        Err(mistake) => return Some(mistake),
+    };
 
     // A warning may quote the changed values, so a different text alone does not make it new.
-    let before = warnings(original);
-    if after.len() <= before.len() {
-        return None;
-    }
-    after.into_iter().find(|warning| !before.contains(warning))
-}
-
-/// The messages of a plan's warnings; empty if the plan is not valid at all.
-fn warnings(plan: &Plan) -> Vec<String> {
-    let Ok((_, warnings)) = scenario::read(&scenario::write(plan)) else { return Vec::new() };
-    warnings.iter().map(|warning| warning.problem().message().to_owned()).collect()
+    let before = check(original).unwrap_or_default();
+    let has_more = after.len() > before.len();
+    after.into_iter().find(|warning| has_more && !before.contains(warning))
 }

@@ -6,9 +6,10 @@ use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
 use crate::advise::{
-    Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search, Setting, Stalls, Threads,
-    USUAL_STALLS, in_terms_of_system, run_trial,
+    Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search, Setting, Stalls, USUAL_STALLS,
+    in_terms_of_system,
 };
+use crate::experiment::{Runner, run_trial};
 use crate::files;
 use crate::files::create_folder;
 use crate::files::uses::refuse_unwritable;
@@ -68,7 +69,7 @@ Examples:
   squall advise mine.ron --form html > timers.html
 
 It tries pre-vote, check-quorum, leader stickiness and other timers in the scenario with all its faults. \
-The best change is then run again with other seeds, and recommended only if it shortens outages or cures a failure, and nothing gets worse. \
+The best change is then run again with other seeds, and recommended only if it shortens outages or cures a failure. The advice names what gets worse. \
 Shorter timeouts also have to stand the stalls of real machines. For a cluster `like` a real system it tries only settings which that system accepts.";
 
 /// Parses the value of `--stalls`. A day has no room for more stalls of a second than it has seconds.
@@ -122,10 +123,9 @@ fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Ou
         needs_table: arguments.calm || arguments.all || !is_only_text,
         is_calm: arguments.calm,
         stalls_per_day: arguments.stalls.unwrap_or(USUAL_STALLS),
-        threads: arguments.jobs.threads(),
-        shows_progress: !arguments.quiet,
     };
-    let search = Search::new(&scenario.plan, request);
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
+    let search = Search::new(&scenario.plan, request, &runner);
     let file = scenario.name();
 
     files::report_when_interrupted();
@@ -134,7 +134,7 @@ fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Ou
         output.diagnose(&estimate(&search, &arguments.seeds()?)?);
     }
     let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
-    let advice = search.run(first_answer).map_err(|reason| failure(reason, &file))?;
+    let advice = search.run(first_answer).map_err(|reason| runner.failure(failure(reason, &file)))?;
     let host = Host { wall_ns: watch.nanos() };
 
     let subject = subject(scenario);
@@ -160,21 +160,21 @@ fn advise_for_system(
         is_calm: arguments.calm,
         needs_all_seeds: arguments.chosen.range()?.is_some(),
     };
-    let threads = Threads::new(plan, arguments.jobs.threads(), !arguments.quiet);
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
 
     files::report_when_interrupted();
     let watch = Stopwatch::start();
     let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
-    let found = Deployment::search(plan, system, conditions, Scope::Whole, &seeds, &threads, first_answer);
+    let found = Deployment::search(plan, system, conditions, Scope::Whole, &seeds, &runner, first_answer);
     let Some(deployment) = found else {
-        return Err(threads.failure(INTERRUPTED));
+        return Err(runner.failure(INTERRUPTED));
     };
 
     // Only JSON has the advice in the general form too, which takes further runs.
     let mut advice = None;
     if matches!(arguments.printed.form, Form::Json) || arguments.out.is_some() {
-        let general = deployment.advice(plan, conditions, &seeds, &threads);
-        advice = Some(general.ok_or_else(|| threads.failure(INTERRUPTED))?);
+        let general = deployment.advice(plan, conditions, &seeds, &runner);
+        advice = Some(general.ok_or_else(|| runner.failure(INTERRUPTED))?);
     }
     let host = Host { wall_ns: watch.nanos() };
 
@@ -272,7 +272,6 @@ fn estimate(search: &Search<'_>, seeds: &Range<u64>) -> Result<String, Failure> 
 fn failure(reason: NoAdvice, file: &str) -> Failure {
     match reason {
         NoAdvice::Interrupted => INTERRUPTED,
-        NoAdvice::Panicked(error) => error.into(),
         NoAdvice::NeverALeader { settings } => Failure::bad_input(format!(
             "{file}: no leader was elected after a crash with any of {settings} settings\n\
              help: fix the cluster's links, disks or options first; `squall explain {}` shows why there \

@@ -7,8 +7,8 @@ use super::{Failure, Output, Status, answer};
 use crate::compare::{self, Work};
 use crate::files;
 use crate::files::create_folder;
-use crate::render::json::versioned;
-use crate::render::text;
+use crate::render::json::{versioned, with_key};
+use crate::render::{html, markdown, text};
 use squall_core::plan::Implementation;
 use squall_judges::report::shell_word;
 use squall_language::adapters;
@@ -69,7 +69,7 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     let scenarios: Vec<_> =
         scenarios.iter().map(|read| compare::Scenario { file: read.name(), plan: &read.plan }).collect();
     let work = Work::new(&scenarios, &implementations, seeds.clone());
-    let ran = work.carry_out(arguments.jobs.threads(), arguments.quiet);
+    let (ran, verdicts) = work.carry_out(arguments.jobs.threads(), arguments.quiet);
     let comparison = work.comparison(&ran, command(arguments, &implementations, seeds));
 
     let status = match comparison.interruption() {
@@ -79,10 +79,12 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     };
 
     let render = |form, layout: &text::Form<'_>| match form {
-        Form::Text => comparison.render(layout),
-        Form::Markdown => comparison.markdown(),
-        Form::Html => comparison.html(),
-        Form::Json => answer::with_verdict(versioned(&comparison), status) + "\n",
+        Form::Text => comparison.text(&verdicts, layout),
+        Form::Markdown => markdown::page_of(&comparison.title(), &comparison.blocks(&verdicts)),
+        Form::Html => html::page_of(&comparison.title(), &comparison.blocks(&verdicts)),
+        Form::Json => {
+            answer::with_verdict(with_key(&versioned(&comparison), "against_first", &verdicts), status) + "\n"
+        }
     };
     if let Some(out) = &arguments.out {
         Form::write_all(out, "comparison", render)?;

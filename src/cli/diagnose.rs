@@ -3,7 +3,8 @@
 
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
-use crate::advise::{FIRST, Scope, Threads};
+use crate::advise::{FIRST, Scope};
+use crate::experiment::Runner;
 use crate::files::kinds::Kind;
 use crate::files::logs::{files_below, read};
 use crate::files::{is_same_file, write_file};
@@ -121,16 +122,15 @@ fn simulate(
     const USUAL_SEEDS: Range<u64> = 0..100;
 
     // Seeds that the user has named are all run.
-    let threads = Threads::new(&incident.plan, arguments.jobs.threads(), !arguments.quiet);
-    let threads = if seeds.is_some() { threads.without_hurry() } else { threads };
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
+    let runner = if seeds.is_some() { runner.exhaustive() } else { runner };
     let seeds = seeds.as_ref().unwrap_or(&USUAL_SEEDS);
 
     // Only JSON lists all timers, and the way to those that suit in the long run.
     let scope = if arguments.printed.is_json() { Scope::Whole } else { Scope::Proposals };
 
-    Simulated::new(incident, arguments.out.is_some(), scope, seeds, &threads).ok_or_else(|| {
-        threads.failure(Failure::Interrupted("not all runs were made, so they have no result"))
-    })
+    Simulated::new(incident, arguments.out.is_some(), scope, seeds, &runner)
+        .ok_or_else(|| runner.failure(Failure::Interrupted("not all runs were made, so they have no result")))
 }
 
 fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure> {

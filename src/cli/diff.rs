@@ -2,9 +2,10 @@
 
 use super::options::{Form, Printed};
 use super::{Failure, Output, Status, answer};
-use crate::diff::{Difference, Document};
+use crate::diff::{Difference, Document, Metrics};
 use crate::files;
 use crate::render::json::versioned;
+use crate::render::{html, markdown};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
 
@@ -20,7 +21,7 @@ pub(super) struct Arguments {
     #[arg(value_name = "NEW")]
     new: PathBuf,
     /// How much worse a figure may get before it counts as a regression: in percentage points of
-    /// availability, or, for times that a study measures, relative to the old value.
+    /// availability, or, for throughput and for times in a study, relative to the old value.
     #[arg(long, value_name = "P%", value_parser = tolerated, default_value = "0%")]
     tolerate: f64,
     #[command(flatten)]
@@ -37,13 +38,13 @@ Examples:
   squall diff old.json new.json --tolerate 0.1%
 
 Runs are compared seed by seed, so that chance affects both sides alike. The exit code is 3 on a \
-regression: a run that passed now fails, or, with at least 10 seeds, leader availability, client availability or the time \
+regression: more runs fail, or, with at least 10 seeds, the downtime, the longest outage, the throughput, an availability or the time \
 without a leader got significantly worse, beyond what is tolerated. At most one comparison in 20 reports a regression by \
 chance. The exit code is 4 if part of the old report is missing from the new one, and 2 if \
 nothing can be compared.
 
 Two reports of a study (`squall study FILE --out DIR` writes DIR/results.json) are compared cell by \
-cell: the total time, shares, and the number of unfinished runs. The more cells there are, the clearer a change has to be.";
+cell: those metrics, the total time, and the number of unfinished runs. The more cells there are, the clearer a change has to be.";
 
 /// Reads a percentage as a share.
 fn tolerated(text: &str) -> Result<f64, String> {
@@ -56,7 +57,8 @@ fn tolerated(text: &str) -> Result<f64, String> {
 
 pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (old, new) = (read(&arguments.old, output)?, read(&arguments.new, output)?);
-    let difference = Difference::of(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
+    let (difference, metrics) =
+        Difference::with_metrics(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
     let names = names.each_ref().map(String::as_str);
     let status = match (difference.regressed(), difference.lacks) {
@@ -65,11 +67,12 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         (false, false) => Status::Held,
     };
 
+    let (title, blocks) = difference.blocks(&metrics, names);
     match arguments.printed.form {
-        Form::Text => output.print(difference.render(names, &output.form(), arguments.quiet))?,
-        Form::Markdown => output.print(difference.markdown(names))?,
-        Form::Html => output.print(difference.html(names))?,
-        Form::Json => answer::give_judged(document(&difference, names), status),
+        Form::Text => output.print(difference.text(&metrics, names, &output.form(), arguments.quiet))?,
+        Form::Markdown => output.print(markdown::page_of(&title, &blocks))?,
+        Form::Html => output.print(html::page_of(&title, &blocks))?,
+        Form::Json => answer::give_judged(document(&difference, &metrics, names), status),
     }
     Ok(status)
 }
@@ -80,7 +83,7 @@ fn read(path: &Path, output: &Output) -> Result<Document, Failure> {
     Document::parse(&text).map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
 }
 
-fn document(difference: &Difference, [old, new]: [&str; 2]) -> String {
+fn document(difference: &Difference, metrics: &Metrics, [old, new]: [&str; 2]) -> String {
     #[derive(Serialize)]
     struct Document<'a> {
         old: &'a str,
@@ -89,7 +92,8 @@ fn document(difference: &Difference, [old, new]: [&str; 2]) -> String {
         same: bool,
         #[serde(flatten)]
         difference: &'a Difference,
+        metrics: &'a Metrics,
     }
     let (regressed, same) = (difference.regressed(), difference.is_nothing());
-    versioned(&Document { old, new, regressed, same, difference })
+    versioned(&Document { old, new, regressed, same, difference, metrics })
 }

@@ -1,9 +1,9 @@
 //! The results of each implementation.
 
-use crate::diff::{Figure, Ruling, Values, available, share};
+use crate::diff::{Figure, Ruling, Values};
+use crate::experiment::{self, Change, Metric, Pairs, Trial};
 use crate::render::batch::Lacking;
 use crate::render::json::as_text;
-use crate::render::paired::Pairs;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
 use squall_judges::report::{Report, RunVerdict, shell_word};
@@ -31,15 +31,8 @@ pub struct Ran {
 impl Ran {
     /// Takes it from a report.
     pub fn of(report: &Report) -> Self {
-        let all = report.simulated.nanos();
-        let without = report.leaderless().nanos();
-        let longest = report.elections.iter().map(|election| election.vacant.nanos()).max();
-        let figures = [
-            available(all, without),
-            Some(without),
-            Some(longest.unwrap_or(0)),
-            share(report.service.done, report.service.invoked),
-        ];
+        let trial = Trial::of_plain(report);
+        let figures = FIGURES.map(|figure| (figure.metric().value)(&trial));
 
         let file = report.file.as_ref().filter(|_| report.failed());
         let replay = file.map(|file| {
@@ -74,6 +67,16 @@ pub struct Comparison {
     /// Files of scenarios without results because of an interrupt.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub not_reached: Vec<String>,
+}
+
+/// An implementation against the first one in one scenario, by all metrics. A [`Comparison`] has room only
+/// for the [`FIGURES`].
+#[derive(Debug, Serialize)]
+pub(crate) struct Verdict {
+    pub(super) file: String,
+    pub(super) implementation: &'static str,
+    #[serde(flatten)]
+    pub(super) comparison: experiment::Comparison,
 }
 
 /// The results of a scenario.
@@ -216,11 +219,13 @@ impl Against {
     /// How `runs` differ from `first` in the figure at this place of [`FIGURES`]. Both have the same seeds in
     /// the same order. None if no seed has the figure in both.
     fn new(place: usize, runs: &[Ran], first: &[Ran]) -> Option<Self> {
-        let by_seed = first.iter().zip(runs);
-        let pairs = Pairs::known(by_seed.map(|(first, run)| (first.figures[place], run.figures[place])));
-
+        let pairs_of = |metric: Metric| {
+            let value =
+                |run: &Ran| run.figures[FIGURES.iter().position(|figure| figure.metric() == metric)?];
+            Pairs::known(first.iter().map(value).zip(runs.iter().map(value)))
+        };
         let Values { pairs, difference, interval, ruling, .. } =
-            Values::new(&pairs, FIGURES[place].wish(), FIGURES.len(), None)?;
+            Change::new(FIGURES[place].metric(), &pairs_of, 1, None)?.values;
         Some(Self { pairs, difference, interval, ruling })
     }
 }

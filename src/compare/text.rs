@@ -1,7 +1,8 @@
 //! A comparison as text, Markdown and HTML.
 
-use super::comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfScenario};
+use super::comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfScenario, Verdict};
 use crate::diff::{FEWEST, Figure, Ruling};
+use crate::experiment::metric::{DOWNTIME, LONGEST_OUTAGE, MESSAGES, THROUGHPUT};
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use crate::render::{html, markdown};
 use anstyle::Style;
@@ -18,20 +19,24 @@ const SEEDS: usize = 10;
 impl Comparison {
     /// The comparison as text.
     pub fn render(&self, form: &Form<'_>) -> String {
+        self.text(&[], form)
+    }
+
+    pub(crate) fn text(&self, verdicts: &[Verdict], form: &Form<'_>) -> String {
         let mut page = Page::new(form);
         page.text += &format!("{}: {}\n", page.styled(TITLE, NAME), self.implementations.join(", "));
-        page.comparison(self);
+        page.comparison(self, verdicts);
         page.text
     }
 
     /// The comparison as Markdown.
     pub fn markdown(&self) -> String {
-        markdown::page_of(&self.title(), &self.blocks())
+        markdown::page_of(&self.title(), &self.blocks(&[]))
     }
 
     /// The comparison as a self-contained HTML page.
     pub fn html(&self) -> String {
-        html::page_of(&self.title(), &self.blocks())
+        html::page_of(&self.title(), &self.blocks(&[]))
     }
 
     /// How far the comparison came, if it was interrupted.
@@ -39,12 +44,12 @@ impl Comparison {
         (self.runs < self.planned).then_some(Interruption { runs: self.runs, planned: Some(self.planned) })
     }
 
-    fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         format!("{NAME}: {}", self.implementations.join(", "))
     }
 
-    fn blocks(&self) -> Vec<Block> {
-        blocks(NO_KINDS, |page| page.comparison(self))
+    pub(crate) fn blocks(&self, verdicts: &[Verdict]) -> Vec<Block> {
+        blocks(NO_KINDS, |page| page.comparison(self, verdicts))
     }
 
     /// A table with a column for each implementation.
@@ -54,7 +59,7 @@ impl Comparison {
 }
 
 impl Page<'_> {
-    fn comparison(&mut self, of: &Comparison) {
+    fn comparison(&mut self, of: &Comparison, verdicts: &[Verdict]) {
         self.paragraph(
             "Every implementation ran the same scenarios and seeds. A run passes if all safety rules and the scenario's expectations \
              hold; a scenario may expect behaviour that only some implementations have.",
@@ -75,7 +80,8 @@ impl Page<'_> {
         self.overview(of);
         self.service(of);
         for scenario in &of.scenarios {
-            self.one_scenario(of, scenario);
+            let verdicts = verdicts.iter().filter(|verdict| verdict.file == scenario.file);
+            self.one_scenario(of, scenario, &Vec::from_iter(verdicts));
         }
         self.gap();
         self.what_it_means(of);
@@ -109,14 +115,14 @@ impl Page<'_> {
         for scenario in served {
             let mut row = vec![scenario.scenario.clone()];
             for cell in &scenario.cells {
-                row.push(cell.figure(figure).map_or("-".into(), |share| figure.text(share.mean)));
+                row.push(cell.figure(figure).map_or("-".into(), |share| figure.metric().text(share.mean)));
             }
             grid.rows.push(row);
         }
         self.grid(grid);
     }
 
-    fn one_scenario(&mut self, all: &Comparison, of: &OfScenario) {
+    fn one_scenario(&mut self, all: &Comparison, of: &OfScenario, verdicts: &[&Verdict]) {
         let seeds = if of.seeds == 1 {
             format!("seed {}", of.first_seed)
         } else {
@@ -126,11 +132,24 @@ impl Page<'_> {
         if !of.about.is_empty() {
             self.paragraph(&of.about, FAINT);
         }
+        for verdict in verdicts.iter().filter(|_| of.seeds >= FEWEST as u64) {
+            self.verdict_on(verdict.implementation, all.implementations[0], &verdict.comparison);
+        }
 
         let mut grid = all.head("");
         push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
         for figure in FIGURES {
             push_figure(&mut grid, all, of, figure);
+        }
+        for metric in [DOWNTIME, LONGEST_OUTAGE, THROUGHPUT, MESSAGES] {
+            let values = |name: &&str| {
+                let verdict = verdicts.iter().find(|verdict| verdict.implementation == *name)?;
+                Some(verdict.comparison.metrics.iter().find(|change| change.metric == metric)?.values)
+            };
+            let Some(any) = all.implementations.iter().find_map(values) else { continue };
+            let others = all.implementations[1..].iter().map(values);
+            let others = others.map(|values| values.map_or("-".into(), |values| metric.text(values.new)));
+            grid.rows.push([metric.name.into(), metric.text(any.old)].into_iter().chain(others).collect());
         }
         self.grid(grid);
 
@@ -200,18 +219,19 @@ impl Page<'_> {
 /// interval if there is one.
 fn push_figure(grid: &mut Grid, all: &Comparison, scenario: &OfScenario, figure: Figure) {
     let results: Vec<Option<&OfFigure>> = scenario.cells.iter().map(|cell| cell.figure(figure)).collect();
+    let metric = figure.metric();
     let has_width = |interval: &Interval| interval.low < interval.high;
     let bounds =
-        |interval: Interval| plain(format!("{} - {}", figure.text(interval.low), figure.text(interval.high)));
+        |interval: Interval| plain(format!("{} - {}", metric.text(interval.low), metric.text(interval.high)));
 
-    push_known(grid, figure.name(), &results, "-", |result| Some(plain(figure.text(result.mean))));
+    push_known(grid, figure.name(), &results, "-", |result| Some(plain(metric.text(result.mean))));
     push_known(grid, "  95 %", &results, "", |result| result.interval.map(bounds));
 
     let against_first = format!("  against {}", all.implementations.first().unwrap_or(&""));
     push_known(grid, &against_first, &results, "", |result| Some(versus(figure, result.against?)));
     push_known(grid, "  95 %", &results, "", |result| {
         let interval = result.against?.interval.filter(has_width)?;
-        Some(plain(format!("{} to {}", figure.difference(interval.low), figure.difference(interval.high))))
+        Some(plain(format!("{} to {}", metric.difference(interval.low), metric.difference(interval.high))))
     });
 }
 
@@ -260,7 +280,7 @@ fn in_short(cell: &Cell, seeds: u64) -> (String, Style) {
 
     // The share goes on a line of its own unless the verdict is a single word.
     let gap = if text.contains(char::is_whitespace) { '\n' } else { ' ' };
-    (format!("{text},{gap}{}", share.figure.text(share.mean)), style)
+    (format!("{text},{gap}{}", share.figure.metric().text(share.mean)), style)
 }
 
 /// The verdicts of a cell, one on each line.
@@ -313,7 +333,7 @@ fn seeds(all: &[u64]) -> String {
 
 /// A difference and its conclusion.
 fn versus(figure: Figure, of: Against) -> (String, Style) {
-    let difference = figure.difference(of.difference);
+    let difference = figure.metric().difference(of.difference);
     match of.ruling {
         Ruling::Same => ("the same".into(), FAINT),
         Ruling::TooFew => (difference, FAINT),

@@ -1,7 +1,7 @@
 //! Makes the runs of a comparison.
 
-use super::{Cell, Comparison, OfRuns, OfScenario, Ran};
-use crate::files;
+use super::{Cell, Comparison, OfRuns, OfScenario, Ran, Verdict};
+use crate::experiment::{self, Runner, Trial, Trials};
 use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{self, Progress};
@@ -67,10 +67,8 @@ impl<'a> Work<'a> {
 
     /// Makes all runs, until interrupted. Each seed is run with all implementations before the next, so that
     /// the results can be compared at any time.
-    pub(crate) fn carry_out(&self, threads: usize, quiet: bool) -> Vec<Vec<Ran>> {
+    pub(crate) fn carry_out(&self, threads: usize, quiet: bool) -> (Vec<Vec<Ran>>, Vec<Verdict>) {
         let each = self.implementations.len() as u64;
-        let count = self.count();
-        let progress = (!quiet && count > 1).then(|| Progress::of_runs(count));
 
         // Pieces are ordered by scenario, then by seed, then by implementation.
         let place = |piece: u64| {
@@ -82,21 +80,33 @@ impl<'a> Work<'a> {
             let Pairing { file, plan, lacking } = &self.pairings[place(piece)];
             let seed = self.first_seed(plan) + piece / each % self.seeds();
             lacking.is_empty().then(|| {
-                let report = runner::report(&Plan { seed, ..plan.clone() });
-                Ran::of(&Report { file: Some((*file).to_owned()), ..report })
+                let report = runner::extended_report(&Plan { seed, ..plan.clone() });
+
+                // The released figures count the operations in flight at the end, so all figures here do.
+                let trial = Trial { begun: report.service.invoked, ..Trial::of(&report) };
+                (trial, Ran::of(&Report { file: Some((*file).to_owned()), ..report.report }))
             })
         };
 
-        let mut ran: Vec<Vec<Ran>> = self.pairings.iter().map(|_| Vec::new()).collect();
+        let mut ran = vec![Vec::new(); self.pairings.len()];
+        let mut trials = vec![Trials::default(); self.pairings.len()];
         let pieces = self.pairings.len() as u64 * self.seeds();
-        runner::in_order(threads, pieces, work, |piece, run| {
-            if run.is_some() {
-                progress.iter().for_each(Progress::step);
-            }
+        Runner::new(threads, !quiet).each(pieces, Progress::of_runs, work, |piece, made| {
+            let (trial, run) = made.unzip();
+            trials[place(piece)].0.extend(trial);
             ran[place(piece)].extend(run);
-            files::go_on_unless(false)
         });
-        ran
+
+        let mut verdicts = Vec::new();
+        for (place, Pairing { file, plan, .. }) in self.pairings.iter().enumerate() {
+            let first = place - place % each as usize;
+            let comparison = experiment::Comparison::new(&trials[first], &trials[place]);
+            if place > first && !comparison.metrics.is_empty() {
+                let implementation = plan.cluster.implementation.name();
+                verdicts.push(Verdict { file: (*file).into(), implementation, comparison });
+            }
+        }
+        (ran, verdicts)
     }
 
     /// Number of seeds that every implementation has run, of those that can express the scenario; all seeds

@@ -1,10 +1,10 @@
 //! Compares two reports, seed by seed.
 
-use super::figure::{Figure, Wish};
+use super::figure::Figure;
 use super::read::{Document, IMPLEMENTATION, OfRun, Runs};
 use super::study::OfStudy;
-use super::values::{Ruling, Values};
-use crate::render::paired::Pairs;
+use crate::experiment::metric::{Unit, WHOLE};
+use crate::experiment::{self, Metric, Pairs, Ruling, Values, Wish};
 use serde::Serialize;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::statistics::{Interval, mean};
@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 /// Number of seeds that are listed.
 const NAMED: usize = 10;
 
-/// Number of figures of a scenario that can regress.
-const JUDGED: usize = 3;
+/// The changes of all metrics, by scenario. A [`Difference`] has room only for those that are a [`Figure`].
+pub(crate) type Metrics = BTreeMap<String, Vec<experiment::Change>>;
 
 /// What changed between two reports.
 #[derive(Clone, Debug, Serialize)]
@@ -91,7 +91,7 @@ pub struct Turn {
     /// The reason for the first one's new verdict, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// Whether they passed before and fail now.
+    /// Whether they passed before and fail now, and luck does not explain that.
     pub regressed: bool,
 }
 
@@ -116,7 +116,7 @@ pub struct Counted {
     pub new: u64,
     /// The mean of the paired differences.
     pub difference: f64,
-    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](super::values::FEWEST)
+    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](super::FEWEST)
     /// pairs, or if all differ by the same.
     pub interval: Option<Interval>,
     /// The conclusion.
@@ -130,6 +130,14 @@ impl Difference {
     /// # Errors
     /// If the reports have nothing in common; with a remedy.
     pub fn of(old: &Document, new: &Document, tolerated: f64) -> Result<Self, String> {
+        Self::with_metrics(old, new, tolerated).map(|(difference, _)| difference)
+    }
+
+    pub(crate) fn with_metrics(
+        old: &Document,
+        new: &Document,
+        tolerated: f64,
+    ) -> Result<(Self, Metrics), String> {
         match (&old.study, &new.study) {
             (None, None) => Self::of_runs(old, new, tolerated),
             (Some(before), Some(after)) => {
@@ -137,7 +145,11 @@ impl Difference {
                 let versions = [old.version.clone(), new.version.clone()];
                 let regressions = study.regressions();
                 let (scenarios, unpaired, lacks) = (Vec::new(), Vec::new(), study.lacks);
-                Ok(Self { versions, tolerated, scenarios, study: Some(study), unpaired, regressions, lacks })
+                let study = Some(study);
+                Ok((
+                    Self { versions, tolerated, scenarios, study, unpaired, regressions, lacks },
+                    Metrics::new(),
+                ))
             }
             (before, _) => {
                 let (runs, study) = if before.is_none() { ("old", "new") } else { ("new", "old") };
@@ -148,7 +160,7 @@ impl Difference {
         }
     }
 
-    fn of_runs(old: &Document, new: &Document, tolerated: f64) -> Result<Self, String> {
+    fn of_runs(old: &Document, new: &Document, tolerated: f64) -> Result<(Self, Metrics), String> {
         let together = old.scenarios.keys().filter(|name| new.scenarios.contains_key(*name)).count();
         if together == 0 {
             let names = |of: &Document| of.scenarios.keys().cloned().collect::<Vec<_>>().join(", ");
@@ -160,12 +172,15 @@ impl Difference {
             ));
         }
         let all: SortedSet<&String> = old.scenarios.keys().chain(new.scenarios.keys()).collect();
-        let (mut scenarios, mut unpaired) = (Vec::new(), Vec::new());
+        let (mut scenarios, mut unpaired, mut metrics) = (Vec::new(), Vec::new(), Metrics::new());
         for name in all {
             match (old.scenarios.get(name), new.scenarios.get(name)) {
                 (Some(before), Some(after)) => {
                     match OfScenario::new(name, before, after, tolerated, together) {
-                        Some(compared) => scenarios.push(compared),
+                        Some((compared, changes)) => {
+                            scenarios.push(compared);
+                            metrics.insert(name.clone(), changes);
+                        }
                         None => unpaired.push(format!(
                             "no seed of {name} is in both: {} in the old report, {} in the new one",
                             seeds(before),
@@ -180,11 +195,11 @@ impl Difference {
         if scenarios.is_empty() {
             return Err(format!("{}\nhelp: make both with the same --seeds", unpaired.join("; ")));
         }
-        let regressions = scenarios.iter().flat_map(OfScenario::regressions).collect();
+        let regressions = scenarios.iter().flat_map(|one| one.regressions(&metrics[&one.scenario])).collect();
         let versions = [old.version.clone(), new.version.clone()];
         let compared = |name: &String| scenarios.iter().any(|it| it.scenario == *name && it.only_old == 0);
         let lacks = !old.scenarios.keys().all(compared);
-        Ok(Self { versions, tolerated, scenarios, study: None, unpaired, regressions, lacks })
+        Ok((Self { versions, tolerated, scenarios, study: None, unpaired, regressions, lacks }, metrics))
     }
 
     /// Whether there is a regression.
@@ -224,7 +239,13 @@ type Pair<'a> = (u64, &'a OfRun, &'a OfRun);
 impl OfScenario {
     /// Compares the runs of a scenario, of `together` that are compared at once; none if they have no common
     /// seed.
-    fn new(name: &str, old: &Runs, new: &Runs, tolerated: f64, together: usize) -> Option<Self> {
+    fn new(
+        name: &str,
+        old: &Runs,
+        new: &Runs,
+        tolerated: f64,
+        together: usize,
+    ) -> Option<(Self, Vec<experiment::Change>)> {
         let pairs: Vec<Pair<'_>> =
             old.iter().filter_map(|(seed, run)| Some((*seed, run, new.get(seed)?))).collect();
         let (_, first_old, first_new) = *pairs.first()?;
@@ -232,10 +253,16 @@ impl OfScenario {
         let judged = |run: &OfRun| -> Vec<Verdict> {
             run.judged.iter().map(|(name, verdict)| (Some(name.clone()), verdict.clone())).collect()
         };
-        let figures =
-            Figure::ALL.iter().filter_map(|figure| Change::new(*figure, &pairs, tolerated, together));
+        let changes: Vec<_> =
+            Metric::all().filter_map(|metric| change(metric, &pairs, tolerated, together)).collect();
+        let figures = Figure::ALL.into_iter().filter_map(|figure| {
+            Some(Change {
+                figure,
+                values: changes.iter().find(|change| change.metric == figure.metric())?.values,
+            })
+        });
         let others = parameters(&first_old.parameters, &first_new.parameters);
-        Some(Self {
+        let compared = Self {
             scenario: name.to_owned(),
             pairs: pairs.len() as u64,
             same: pairs.iter().filter(|(_, old, new)| old.digest == new.digest).count() as u64,
@@ -246,7 +273,8 @@ impl OfScenario {
             judged: turns(&pairs, &judged),
             figures: figures.collect(),
             counters: counters(&pairs, together),
-        })
+        };
+        Some((compared, changes))
     }
 
     /// Whether every run has the same records and verdicts as before.
@@ -254,7 +282,7 @@ impl OfScenario {
         self.same == self.pairs && self.verdicts.is_empty() && self.judged.is_empty()
     }
 
-    fn regressions(&self) -> Vec<String> {
+    fn regressions(&self, changes: &[experiment::Change]) -> Vec<String> {
         let failing = self.verdicts.iter().filter(|turn| turn.regressed);
         let failing = failing.map(|turn| {
             let fail = if turn.runs == 1 { "fails" } else { "fail" };
@@ -264,11 +292,10 @@ impl OfScenario {
                 self.scenario, turn.new
             )
         });
-        let worse = self.figures.iter().filter(|change| change.values.regressed);
+        let worse = changes.iter().filter(|change| change.values.regressed);
         let worse = worse.map(|change| {
-            let figure = change.figure;
-            let by = change.values.by(|value| figure.difference(value));
-            format!("{}: {} got worse: {by}", self.scenario, figure.name())
+            let by = change.values.by(|value| change.metric.difference(value));
+            format!("{}: {} got worse: {by}", self.scenario, change.metric.name)
         });
         failing.chain(worse).collect()
     }
@@ -299,6 +326,11 @@ pub(super) fn parameters(old: &BTreeMap<String, String>, new: &BTreeMap<String, 
 
 /// The changed verdicts among those that `of` returns for a run, regressions first.
 fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&OfRun) -> Vec<Verdict>) -> Vec<Turn> {
+    // Where luck decides an expectation, some seeds turn either way. A broken rule counts in any case.
+    let failed = |run: &OfRun| Some((run.verdict != RunVerdict::Pass).into());
+    let fail_more = Pairs::known(pairs.iter().map(|(_, old, new)| (failed(old), failed(new)))).fail_more();
+    let counts = |verdict| verdict > RunVerdict::Expectation || verdict != RunVerdict::Pass && fail_more;
+
     let mut all: BTreeMap<(Option<String>, String, String), Turn> = BTreeMap::new();
     for (seed, old, new) in pairs {
         let before: BTreeMap<Option<String>, String> = of(old).into_iter().collect();
@@ -311,7 +343,7 @@ fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&OfRun) -> Vec<Verdict>) -> Vec<Turn> {
                 runs: 0,
                 seeds: Vec::new(),
                 reason: new.reason.clone(),
-                regressed: old.verdict == RunVerdict::Pass && new.verdict != RunVerdict::Pass,
+                regressed: old.verdict == RunVerdict::Pass && counts(new.verdict),
             });
             turn.runs += 1;
             if turn.seeds.len() < NAMED {
@@ -324,28 +356,33 @@ fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&OfRun) -> Vec<Verdict>) -> Vec<Turn> {
     all
 }
 
-impl Change {
-    /// Compares a figure; `scenarios` is how many are compared at once. None if no pair has it.
-    fn new(figure: Figure, pairs: &[Pair<'_>], tolerated: f64, scenarios: usize) -> Option<Self> {
-        let of = |run: &OfRun| run.figures.get(&figure).copied();
-        let values = Pairs::known(pairs.iter().map(|(_, old, new)| (of(old), of(new))));
-        let whole = match figure {
-            Figure::WithoutLeader => mean(&Vec::from_iter(pairs.iter().map(|(_, old, _)| old.simulated)))?,
-            _ => 1e9,
-        };
-        // Times without a leader can't be compared between runs of different lengths.
-        let is_comparable = figure != Figure::WithoutLeader
-            || pairs.iter().all(|(_, old, new)| old.simulated == new.simulated);
-        let is_judged = figure.is_judged() && is_comparable;
-        let together = scenarios * if is_judged { JUDGED } else { Figure::ALL.len() };
-        let tolerated = is_judged.then_some(tolerated * whole);
-        Some(Self { figure, values: Values::new(&values, figure.wish(), together, tolerated)? })
-    }
+/// Compares a metric; `scenarios` is how many are compared at once. None if no pair has it.
+fn change(
+    metric: Metric,
+    pairs: &[Pair<'_>],
+    tolerated: f64,
+    scenarios: usize,
+) -> Option<experiment::Change> {
+    let pairs_of = |metric: Metric| {
+        let alike = pairs.iter().filter(|(_, old, new)| old.measures_alike(new, metric.name));
+        Pairs::known(alike.map(|(_, old, new)| (old.value(metric), new.value(metric))))
+    };
+
+    // The tolerance is a share of this whole. Times can't be judged between runs of different lengths.
+    let lengths = Pairs::known(pairs.iter().map(|(_, old, new)| (Some(old.simulated), Some(new.simulated))));
+    let whole = match metric.unit {
+        Unit::Time => mean(&lengths.old).filter(|_| lengths.old == lengths.new),
+        Unit::Share => Some(WHOLE),
+        Unit::Count | Unit::Rate => mean(&pairs_of(metric).old),
+    };
+    experiment::Change::new(metric, &pairs_of, scenarios, whole.map(|whole| whole * tolerated))
 }
 
 /// The counters that changed.
 fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
     let names: SortedSet<&String> = pairs.iter().flat_map(|(_, old, _)| old.counters.keys()).collect();
+    let is_counter = |name: &&String| Metric::named(name).is_none_or(|metric| Figure::of(metric).is_some());
+    let names: Vec<&String> = names.into_iter().filter(is_counter).collect();
     let together = scenarios * names.len();
     let each = names.into_iter().filter_map(|name| {
         let of = |run: &OfRun| run.counters.get(name).copied();

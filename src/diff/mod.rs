@@ -4,12 +4,7 @@
 //! seeds, or the results of a study. A [`Difference`] compares two of them. This module uses no files,
 //! threads or clocks.
 //!
-//! **At most one comparison in 20 reports a regression by chance**, however many figures it has. The judged
-//! figures share this error rate; figures that are only shown have their own, so they don't make judgements
-//! less sensitive.
-//!
-//! **Reports are compared in pairs of runs with the same seed** (`render/paired`). A run that passed and now
-//! fails needs no interval.
+//! Runs with the same seed are compared by the rules of `experiment`.
 
 mod compare;
 mod figure;
@@ -18,9 +13,9 @@ mod study;
 mod text;
 mod values;
 
+pub use crate::experiment::{FEWEST, Ruling, Values, Wish};
+pub(crate) use compare::Metrics;
 pub use compare::{Change, Counted, Difference, OfScenario, Parameter, Turn};
-pub use figure::{Figure, Wish};
-pub(crate) use figure::{available, share};
+pub use figure::Figure;
 pub use read::{Document, OfRun, Runs};
 pub use study::{Columns, Measured, OfCell, OfQuantity, OfStudy, Study};
-pub use values::{FEWEST, Ruling, Values};

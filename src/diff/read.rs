@@ -1,8 +1,9 @@
 //! Reads reports.
 
-use super::figure::{Figure, available, share};
+use super::figure::Figure;
 use super::study::Study;
-use crate::render::recovery::Recovery;
+use crate::experiment::metric::{DOWNTIME, FAILED_CALLS, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, WHOLE};
+use crate::experiment::{Metric, Recovery, ServiceTimes, Traffic, Trial};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use squall_core::plan::Implementation;
@@ -12,10 +13,13 @@ use std::collections::BTreeMap;
 /// The format that this version reads.
 const FORMAT: u64 = 1;
 
-/// The names of counters that follow from the service of a run, and from its recovery.
-const DOWNTIME: &str = "ms_of_downtime";
-const TIME_TO_RECOVER: &str = "ms_to_recover";
-const NOT_RECOVERED: &str = "not_recovered";
+/// The released counters that are metrics under another name, and the divisor for their unit.
+pub(super) const COUNTED_METRICS: [(&str, Metric, u64); 4] = [
+    ("calls_failed", FAILED_CALLS, 1),
+    ("requests_repeated", REPEATED_REQUESTS, 1),
+    ("ms_to_recover", RECOVERY, 1_000_000),
+    ("not_recovered", NOT_RECOVERED, WHOLE as u64),
+];
 
 /// The remedy if a file is no report.
 const HELP: &str = "name the output of `squall run FILE --seeds A..B --json`, the .json file of `--out DIR`, or the results.json of \
@@ -54,16 +58,52 @@ pub struct OfRun {
     pub judged: BTreeMap<String, String>,
     /// Parameters of the run; empty in a summary.
     pub parameters: BTreeMap<String, String>,
-    /// Counters, with dots in the names of groups. A summary has only those that show waste.
+    /// Counters, with dots in the names of groups. A summary has only those that show waste. The metrics that
+    /// have no [`Figure`] are here too, under their names.
     pub counters: BTreeMap<String, u64>,
 }
 
 impl OfRun {
-    /// Whether a counter was measured in the same way for another run. In reports without a downtime, a
-    /// recovery may end while clients still wait.
-    pub(super) fn measures_alike(&self, other: &Self, counter: &str) -> bool {
-        ![TIME_TO_RECOVER, NOT_RECOVERED].contains(&counter)
-            || self.counters.contains_key(DOWNTIME) == other.counters.contains_key(DOWNTIME)
+    /// A run with these counters. Its `trial` need not have what the counters show.
+    fn new(mut trial: Trial, mut counters: BTreeMap<String, u64>, digest: String) -> Self {
+        let names = ["calls_failed", "requests_sent", "frames_sent", "client_frames_sent"];
+        if let [Some(&calls_failed), Some(&requests_sent), Some(&frames_sent), Some(&client_frames_sent)] =
+            names.map(|name| counters.get(name))
+        {
+            trial.traffic = Some(Traffic { calls_failed, requests_sent, frames_sent, client_frames_sent });
+        }
+
+        // Older reports don't say which operations were in flight at the end, so all count.
+        trial.begun = trial.invoked;
+        trial.service = trial.service.filter(|_| trial.invoked > 0);
+
+        let further = Metric::all().filter(|metric| Figure::of(*metric).is_none());
+        for (name, metric, divisor) in further.map(|metric| (metric.name, metric, 1)).chain(COUNTED_METRICS) {
+            counters.extend((metric.value)(&trial).map(|value| (name.into(), value / divisor)));
+        }
+        let value = |figure: Figure| Some((figure, (figure.metric().value)(&trial)?));
+        Self {
+            implementation: squall(),
+            digest,
+            verdict: trial.verdict,
+            simulated: trial.length,
+            figures: Figure::ALL.into_iter().filter_map(value).collect(),
+            reason: trial.failure,
+            judged: BTreeMap::new(),
+            parameters: BTreeMap::new(),
+            counters,
+        }
+    }
+
+    pub(super) fn value(&self, metric: Metric) -> Option<u64> {
+        Figure::of(metric).map_or(self.counters.get(metric.name), |figure| self.figures.get(&figure)).copied()
+    }
+
+    /// Whether a counter or metric was measured in the same way for another run. In reports without a
+    /// downtime, a recovery may end while clients still wait.
+    pub(super) fn measures_alike(&self, other: &Self, name: &str) -> bool {
+        !["ms_to_recover", "not_recovered", RECOVERY.name, NOT_RECOVERED.name].contains(&name)
+            || self.value(DOWNTIME).is_some() == other.value(DOWNTIME).is_some()
     }
 }
 
@@ -168,7 +208,7 @@ struct OfSeed {
     #[serde(default)]
     counters: BTreeMap<String, u64>,
     recovery: Option<Recovery>,
-    service: Option<Service>,
+    service: Option<ServiceTimes>,
 }
 
 /// Whole reports.
@@ -193,14 +233,7 @@ struct Run {
     simulated_ns: u64,
     events: u64,
     recovery: Option<Recovery>,
-    service: Option<Service>,
-}
-
-/// Reports have it from version 0.1.9 on.
-#[derive(Deserialize)]
-struct Service {
-    downtime_ns: u64,
-    longest_outage_ns: u64,
+    service: Option<ServiceTimes>,
 }
 
 #[derive(Deserialize)]
@@ -258,27 +291,23 @@ pub(super) fn squall() -> String {
 
 impl From<OfSeed> for OfRun {
     fn from(run: OfSeed) -> Self {
-        let figures = [
-            (Figure::LeaderAvailability, available(run.simulated_ns, run.leaderless_ns)),
-            (Figure::ClientAvailability, share(run.done, run.invoked)),
-            (Figure::WithoutLeader, Some(run.leaderless_ns)),
-            (Figure::LongestSpan, Some(run.longest_ns)),
-            (Figure::Elections, Some(run.elections)),
-            (Figure::LeaderChanges, Some(run.leader_changes)),
-            (Figure::MeanLatency, run.latency_mean_ns),
-            (Figure::TailLatency, run.latency_p99_ns),
-        ];
-        Self {
-            implementation: squall(),
-            digest: run.digest,
+        let trial = Trial {
             verdict: run.verdict,
-            reason: run.reason,
-            simulated: run.simulated_ns,
-            figures: known(figures),
-            judged: BTreeMap::new(),
-            parameters: BTreeMap::new(),
-            counters: with_waste(run.counters, run.invoked, run.recovery, run.service),
-        }
+            failure: run.reason,
+            length: run.simulated_ns,
+            invoked: run.invoked,
+            done: run.done,
+            service: run.service,
+            recovery: run.recovery,
+            mean_latency: run.latency_mean_ns,
+            tail_latency: run.latency_p99_ns,
+            leaderless: run.leaderless_ns,
+            longest_leaderless: run.longest_ns,
+            elections: run.elections,
+            leader_changes: run.leader_changes,
+            ..Trial::default()
+        };
+        Self::new(trial, run.counters, run.digest)
     }
 }
 
@@ -288,57 +317,30 @@ impl From<Run> for OfRun {
         for (name, count) in &run.counters {
             flatten(name, count, &mut counters);
         }
-        let Operations { invoked, done } = run.liveness.operations;
-        let leaderless = run.liveness.leaderless_ns;
-        let latency = run.liveness.latency_ns;
-        let figures = [
-            (Figure::LeaderAvailability, available(run.simulated_ns, leaderless)),
-            (Figure::ClientAvailability, share(done, invoked)),
-            (Figure::WithoutLeader, Some(leaderless)),
-            (Figure::LongestSpan, Some(run.elections.iter().map(|span| span.vacant_ns).max().unwrap_or(0))),
-            (Figure::Elections, counters.get("elections").copied()),
-            (Figure::LeaderChanges, counters.get("leader_changes").copied()),
-            (Figure::MeanLatency, latency.as_ref().map(|it| it.mean)),
-            (Figure::TailLatency, latency.as_ref().map(|it| it.p99)),
-        ];
+        let Liveness { leaderless_ns, operations, latency_ns } = run.liveness;
+        let trial = Trial {
+            verdict: run.verdict,
+            length: run.simulated_ns,
+            invoked: operations.invoked,
+            done: operations.done,
+            service: run.service,
+            recovery: run.recovery,
+            mean_latency: latency_ns.as_ref().map(|latency| latency.mean),
+            tail_latency: latency_ns.map(|latency| latency.p99),
+            leaderless: leaderless_ns,
+            longest_leaderless: run.elections.iter().map(|span| span.vacant_ns).max().unwrap_or(0),
+            elections: counters.get("elections").copied().unwrap_or(0),
+            leader_changes: counters.get("leader_changes").copied().unwrap_or(0),
+            ..Trial::default()
+        };
         let judged = run.checks.into_iter().chain(run.expectations);
         Self {
             implementation: run.parameters.remove(IMPLEMENTATION).unwrap_or_else(squall),
-            digest: run.digest,
-            verdict: run.verdict,
-            reason: None,
-            simulated: run.simulated_ns,
-            figures: known(figures),
             judged: judged.map(|it| (it.name, it.verdict)).collect(),
             parameters: run.parameters,
-            counters: with_waste(counters, invoked, run.recovery, run.service),
+            ..Self::new(trial, counters, run.digest)
         }
     }
-}
-
-/// The counters of a run with this many operations, and those that follow from them and from its recovery.
-fn with_waste(
-    mut counters: BTreeMap<String, u64>,
-    invoked: u64,
-    recovery: Option<Recovery>,
-    service: Option<Service>,
-) -> BTreeMap<String, u64> {
-    if let Some(sent) = counters.get("requests_sent") {
-        counters.insert("requests_repeated".into(), sent.saturating_sub(invoked));
-    }
-    if let Some(service) = service {
-        counters.insert(DOWNTIME.into(), service.downtime_ns / 1_000_000);
-        counters.insert("ms_of_longest_outage".into(), service.longest_outage_ns / 1_000_000);
-    }
-    if let Some(Recovery { time_ns, unfinished }) = recovery {
-        counters.insert(TIME_TO_RECOVER.into(), time_ns / 1_000_000);
-        counters.insert(NOT_RECOVERED.into(), unfinished.into());
-    }
-    counters
-}
-
-fn known(figures: [(Figure, Option<u64>); 8]) -> BTreeMap<Figure, u64> {
-    figures.into_iter().filter_map(|(figure, value)| Some((figure, value?))).collect()
 }
 
 fn flatten(name: &str, count: &Count, into: &mut BTreeMap<String, u64>) {

@@ -1,7 +1,9 @@
 //! The changes as text, Markdown and HTML.
 
-use super::compare::{Change, Difference, OfScenario, Parameter, Turn};
-use super::values::{FEWEST, LEGEND, Ruling};
+use super::compare::{Difference, Metrics, OfScenario, Parameter, Turn};
+use super::read::COUNTED_METRICS;
+use super::values::LEGEND;
+use crate::experiment::{Change, FEWEST, Ruling};
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use crate::render::{html, markdown};
 use anstyle::Style;
@@ -15,11 +17,15 @@ impl Difference {
     /// The difference as text; `names` are those of the two reports. With `brief` only the outcome and its
     /// reasons.
     pub fn render(&self, names: [&str; 2], form: &Form<'_>, brief: bool) -> String {
+        self.text(&self.released_metrics(), names, form, brief)
+    }
+
+    pub(crate) fn text(&self, metrics: &Metrics, names: [&str; 2], form: &Form<'_>, brief: bool) -> String {
         let mut page = Page::new(form);
         if !brief {
             let [old, new] = names;
             page.text += &format!("{} -> {}\n", page.styled(TITLE, old), page.styled(TITLE, new));
-            page.difference(self);
+            page.difference(self, metrics);
             page.gap();
         }
         page.conclusion(self);
@@ -28,17 +34,27 @@ impl Difference {
 
     /// The difference as Markdown, outcome first.
     pub fn markdown(&self, names: [&str; 2]) -> String {
-        let (title, blocks) = self.blocks(names);
+        let (title, blocks) = self.blocks(&self.released_metrics(), names);
         markdown::page_of(&title, &blocks)
     }
 
     /// The difference as a self-contained HTML page.
     pub fn html(&self, names: [&str; 2]) -> String {
-        let (title, blocks) = self.blocks(names);
+        let (title, blocks) = self.blocks(&self.released_metrics(), names);
         html::page_of(&title, &blocks)
     }
 
-    fn blocks(&self, [old, new]: [&str; 2]) -> (String, Vec<Block>) {
+    fn released_metrics(&self) -> Metrics {
+        let change =
+            |change: &super::Change| Change { metric: change.figure.metric(), values: change.values };
+        self.scenarios
+            .iter()
+            .map(|one| (one.scenario.clone(), one.figures.iter().map(change).collect()))
+            .collect()
+    }
+
+    /// The title and the content of a page.
+    pub(crate) fn blocks(&self, metrics: &Metrics, [old, new]: [&str; 2]) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
             page.paragraph(&format!("Old: `{old}`. New: `{new}`."), Style::new());
             for regression in &self.regressions {
@@ -46,7 +62,7 @@ impl Difference {
             }
             let style = if self.regressed() { BAD } else { Style::new() };
             page.paragraph(&format!("Outcome: {}.", self.outcome()), style);
-            page.difference(self);
+            page.difference(self, metrics);
         });
         (format!("Difference: {}", self.outcome()), blocks)
     }
@@ -68,13 +84,13 @@ impl Difference {
 }
 
 impl Page<'_> {
-    fn difference(&mut self, of: &Difference) {
+    fn difference(&mut self, of: &Difference, metrics: &Metrics) {
         let [before, after] = &of.versions;
         if before != after {
             self.paragraph(&format!("made by Squall {before} and {after}"), ODD);
         }
         for scenario in &of.scenarios {
-            self.scenario(scenario);
+            self.scenario(scenario, &metrics[&scenario.scenario]);
         }
         if let Some(study) = &of.study {
             study.fill(self);
@@ -85,7 +101,7 @@ impl Page<'_> {
         }
     }
 
-    fn scenario(&mut self, of: &OfScenario) {
+    fn scenario(&mut self, of: &OfScenario, changes: &[Change]) {
         let same = if of.same == of.pairs {
             "no change: all runs have the same records".to_owned()
         } else {
@@ -106,8 +122,8 @@ impl Page<'_> {
         if of.same == of.pairs {
             return;
         }
-        self.figures(of);
-        self.counters(of);
+        self.figures(changes);
+        self.counters(of, changes);
     }
 
     /// A line for each parameter that changed.
@@ -141,25 +157,30 @@ impl Page<'_> {
         }
     }
 
-    fn figures(&mut self, of: &OfScenario) {
+    fn figures(&mut self, changes: &[Change]) {
         self.gap();
         let names = ["figure", "old", "new", "difference", "95 % interval", "change"];
         let mut grid = Grid::with_head(names).numbers([1, 2, 3]);
-        for Change { figure, values } in &of.figures {
-            let cells = values.cells(|it| figure.text(it), |it| figure.difference(it));
-            let row = [figure.name().into()].into_iter().chain(cells).collect();
+        for Change { metric, values } in changes {
+            let cells = values.cells(|value| metric.text(value), |value| metric.difference(value));
+            let row = [metric.name.into()].into_iter().chain(cells).collect();
             grid.push_styled(row, [(5, values.word().1)]);
         }
         self.grid(grid);
-        if of.figures.iter().any(|change| change.values.ruling == Ruling::TooFew) {
+        if changes.iter().any(|change| change.values.ruling == Ruling::TooFew) {
             let text = format!("too few: an interval needs {FEWEST} seeds in both reports.");
             self.paragraph(&text, FAINT);
         }
         self.legend(&LEGEND);
     }
 
-    fn counters(&mut self, of: &OfScenario) {
+    fn counters(&mut self, of: &OfScenario, changes: &[Change]) {
         let mut shown: Vec<_> = of.counters.iter().filter(|it| it.ruling != Ruling::NoneShown).collect();
+        for (name, metric, _) in COUNTED_METRICS {
+            shown.retain(|counter| {
+                counter.name != name || changes.iter().all(|change| change.metric != metric)
+            });
+        }
         if shown.is_empty() {
             return;
         }

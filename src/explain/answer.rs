@@ -1,12 +1,12 @@
 //! Decides what `explain` says about a run: what failed, and the stories that fit on two screens with it.
 
-use super::budget::Budget;
 use super::evidence::Evidence;
 use super::failures::{self, Failed};
 use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
 use super::stories::{self, Story};
 use super::words;
+use crate::experiment::Budget;
 use crate::render::page::{Form, NO_KINDS, Page};
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::plan::Plan;

@@ -4,9 +4,9 @@
 //! by that run's blame. Where it finds nothing to act on, the run stays as it is. **With the explained seed a
 //! remedy runs as it was proposed**, since that is the plan that the answer names and `--out` writes.
 
-use crate::advise::paired_runs::run;
 use crate::advise::thinning::Thinning;
-use crate::advise::{Remedy, Trial, aimed_remedies, cost, remedies};
+use crate::advise::{Remedy, aimed_remedies, remedies};
+use crate::experiment::{Trial, run_variant};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
@@ -43,8 +43,7 @@ impl Baseline {
     pub(super) fn new(original: &Plan, number: u64, thinning: Option<Thinning>) -> Self {
         let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
         let loaded = with_load(plan.clone(), thinning);
-        let (mut trial, report, judges) = run(judges_of(&loaded, &plan), &plan, &loaded);
-        trial.cost = cost(&loaded, &report);
+        let (trial, report, judges) = run_variant(Judges::new(&loaded), &plan, &loaded);
         let report = ExtendedReport::new(report, &loaded, &judges, None);
         Self {
             plan,
@@ -97,12 +96,8 @@ impl Baseline {
         let Some([first, second]) = remedy.parts.as_deref().filter(|_| self.aims_anew(remedy)) else {
             return match self.plan_with(remedy, usual) {
                 Some(plan) => self.trial_of(plan, most_events),
-                None => {
-                    // It takes no run, so it costs nothing.
-                    let mut same = self.trial.clone();
-                    same.cost = 0;
-                    Some(same)
-                }
+                // It takes no run, so it costs nothing.
+                None => Some(Trial { cost: 0, ..self.trial.clone() }),
             };
         };
 
@@ -151,13 +146,14 @@ impl Baseline {
         let limit = most_events.filter(|most| variant.events.is_none_or(|own| *most < own));
         variant.events = limit.or(variant.events);
 
-        let judges = judges_of(&variant, &self.plan).without_causes();
-        let (mut trial, report, _) = run(judges, &self.plan, &variant);
+        let (trial, report, _) = run_variant(Judges::new(&variant).without_causes(), &self.plan, &variant);
         if limit.is_some() && matches!(report.livelock, Some(Livelock::Events(_))) {
             return None;
         }
-        trial.cost = cost(&variant, &report);
-        Some(trial.without_idle(self.cut_to.map_or(Duration::ZERO, |cut| cut.idle)))
+
+        // Failed operations weigh as much as if the clients had been served while they were held back.
+        let idle = self.cut_to.map_or(0, |cut| cut.idle.nanos());
+        Some(Trial { length: trial.length.saturating_sub(idle), ..trial })
     }
 }
 
@@ -166,11 +162,4 @@ fn with_load(plan: Plan, thinning: Option<Thinning>) -> Plan {
         Some(thinning) => thinning.put(plan),
         None => plan,
     }
-}
-
-/// Judges that also count every wait above half of the original's election timeout. Otherwise halved timeouts
-/// would seem to end the outages that they only shorten, and no remedy for slow service would seem to help.
-fn judges_of(variant: &Plan, original: &Plan) -> Judges {
-    let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
-    Judges::new(variant).with_outage_threshold(threshold)
 }

@@ -1,6 +1,7 @@
 //! How often each obstacle delayed a leader, over many runs.
 
 use super::spans::{Explained, SPANS, explained};
+use crate::experiment::Runner;
 use crate::render::json::versioned_sorted;
 use crate::render::page::{FAINT, Form, Grid, Page};
 use serde_json::json;
@@ -11,7 +12,7 @@ use squall_fuzzer::runner;
 use squall_judges::report::Cause;
 use squall_judges::report::format::{count, counted, short};
 use std::collections::BTreeMap;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 
 /// The causes of the outages without a leader in many runs.
 pub(crate) struct Causes {
@@ -40,18 +41,20 @@ impl Causes {
         };
 
         let mut tallies: BTreeMap<Cause, Tally> = BTreeMap::new();
-        let progress = runner::Progress::of_runs(runs);
-        runner::in_order(threads, runs, work, |_, outages: Vec<Explained>| {
-            progress.step();
-            for outage in outages {
-                let tally = tallies.entry(outage.span.why.cause).or_default();
-                tally.spans += 1;
-                tally.time = tally.time + outage.span.vacant;
-                tally.tried += u64::from(outage.tried.is_some());
-                tally.helped += u64::from(outage.helps());
-            }
-            ControlFlow::Continue(())
-        });
+        Runner::new(threads, true).each(
+            runs,
+            runner::Progress::of_runs,
+            work,
+            |_, outages: Vec<Explained>| {
+                for outage in outages {
+                    let tally = tallies.entry(outage.span.why.cause).or_default();
+                    tally.spans += 1;
+                    tally.time = tally.time + outage.span.vacant;
+                    tally.tried += u64::from(outage.tried.is_some());
+                    tally.helped += u64::from(outage.helps());
+                }
+            },
+        );
         Self { runs, tallies }
     }
 

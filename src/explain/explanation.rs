@@ -1,15 +1,19 @@
 //! Decides which analyses a run gets, and in which order they are made and told.
 
 use super::answer::{Answer, Question};
-use super::budget::Budget;
 use super::evidence::Evidence;
 use super::help::{self, Help};
 use super::spans::{self, Explained};
 use super::{document, likelihood};
+use crate::experiment::Budget;
 use crate::render::page::{FAINT, Form, Page};
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{Likelihood, Progress};
 use squall_judges::report::ExtendedReport;
+
+/// The events for the elections that only JSON repeats. They come on top if none are left, so that JSON and
+/// text have the same proofs and remedies.
+const EVENTS_FOR_SPANS: u64 = 875_000;
 
 /// What further runs have found out about a run.
 pub(crate) struct Explanation<'a> {
@@ -25,7 +29,7 @@ impl<'a> Explanation<'a> {
     pub(crate) fn new(plan: &'a Plan, report: &'a ExtendedReport, question: Question) -> Self {
         let _progress = Progress::of_wait("fetching the records behind the failure");
         let evidence = Evidence::new(plan, report, question);
-        Self { plan, report, question, evidence, budget: Budget::new(plan, report) }
+        Self { plan, report, question, evidence, budget: Budget::for_run(plan, report) }
     }
 
     /// The explanation as JSON. `hint` gets lines for the user: a first answer if the proofs are slow, and
@@ -90,7 +94,7 @@ impl<'a> Explanation<'a> {
 
     /// Does work for which `--prove` lifts the budget.
     fn with_budget<T>(&self, work: impl FnOnce(&Budget) -> T) -> T {
-        if self.question.proves_all { work(&self.budget.unlimited()) } else { work(&self.budget) }
+        if self.question.proves_all { work(&Budget::unlimited(self.budget.run)) } else { work(&self.budget) }
     }
 
     /// Repeats outages without a leader, each without its main obstacle: the one in question, or the longest.
@@ -101,7 +105,8 @@ impl<'a> Explanation<'a> {
         };
 
         let _progress = Progress::of_wait("repeating elections without their obstacles");
-        spans::explained(self.plan, self.report, wanted, self.with_budget(Budget::runs_for_spans))
+        let runs = self.with_budget(|budget| budget.left().max(EVENTS_FOR_SPANS).div_ceil(budget.run));
+        spans::explained(self.plan, self.report, wanted, runs)
     }
 
     /// Tries what an operator could have done, if that makes sense for this run.
@@ -132,5 +137,77 @@ impl<'a> Explanation<'a> {
     /// A failed expectation gets a curve only on request, since the periods behind it say as much.
     fn wants_likelihood(&self) -> bool {
         self.question.outage.is_none() && (self.question.proves_all || !self.evidence.broken.told.is_empty())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{periods, proofs, stories};
+    use super::*;
+    use crate::advise::Rollout;
+    use crate::experiment::Runner;
+    use squall_core::time::Duration;
+    use squall_fuzzer::runner::extended_report;
+
+    fn plan(raft: &str, faults: &str) -> Plan {
+        let text = format!(
+            r#"(format: 1, name: "test", duration: "3s", cluster: (voters: 3, raft: ({raft})),
+                clients: (count: 2, keys: 100000, arrival: ClosedLoop(think: "1ms")), faults: [{faults}])"#
+        );
+        squall_language::scenario::read(&text).unwrap().0
+    }
+
+    #[test]
+    fn a_proof_ends_without_a_result_if_its_runs_cost_more_than_the_explained_one_suggests() {
+        let plan = plan("", r#"(at: "400ms", do: Crash(All))"#);
+        let report = extended_report(&plan);
+        let periods = periods::all(&report);
+        let stories = stories::all(&plan, &periods);
+        let is_proved = |budget: &Budget| {
+            let all = proofs::all(&plan, &report, &stories, budget);
+            all.iter().flat_map(|proofs| &proofs.faults).any(|tested| tested.proven.is_some())
+        };
+
+        let budget = Budget::for_run(&plan, &report);
+        assert!(is_proved(&budget));
+        assert!(!is_proved(&Budget::new(budget.run * 12, budget.run)));
+    }
+
+    #[test]
+    fn a_rehearsal_ends_with_its_events() {
+        let text = r#"(format: 1, name: "test", duration: "3s", cluster: (voters: 3, like: Etcd))"#;
+        let (plan, _) = squall_language::scenario::read(text).unwrap();
+        let mut variant = plan.clone();
+        variant.cluster.raft.election_timeout = (Duration::from_secs(2), Duration::from_secs(4));
+        let rehearse = |events: u64| {
+            let runner = Runner::new(1, false).within(Budget::new(events, 1));
+            let rollout = Rollout::of_timers(&plan, &variant, &runner);
+            (rollout.flatten().is_some(), events - runner.budget.left())
+        };
+
+        let (is_found, spent) = rehearse(u64::MAX);
+        assert!(is_found && spent > 0);
+        assert_eq!(rehearse(spent / 2), (false, spent / 2));
+    }
+
+    #[test]
+    fn elections_are_repeated_as_far_as_the_runs_go_and_the_longest_first() {
+        let crashes = r#"(at: "2s", for: "100ms", do: Crash(Leader)), (at: "2400ms", do: Crash(All))"#;
+        let plan = plan("", crashes);
+        let report = extended_report(&plan);
+        let tried = |runs: u64| -> Vec<bool> {
+            spans::explained(&plan, &report, None, runs).iter().map(|span| span.tried.is_some()).collect()
+        };
+        assert_eq!(tried(3), [true, true, true]);
+        assert_eq!(tried(1), [false, false, true]);
+    }
+
+    #[test]
+    fn snapshots_cost_by_the_size_of_the_store() {
+        let cost = |plan: &Plan| Budget::for_run(plan, &extended_report(plan)).run;
+        let mut plan = plan("snapshot_every: 1", "");
+        let large = cost(&plan);
+        plan.clients.as_mut().unwrap().keys = 1;
+        assert!(large > 3 * cost(&plan));
     }
 }

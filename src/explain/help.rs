@@ -1,16 +1,16 @@
 //! Measures that an operator can take, tried over the same seeds and ranked.
 
 use super::answer::Question;
-use super::budget::Budget;
 use super::remedy_runs::{Request, try_all};
-use crate::advise::{FEW_SEEDS, Goal, Ranking, Remedy, Rollout, Threads, Trials, Trouble, remedies};
+use crate::advise::{FEW_SEEDS, Goal, Ranking, Remedy, Rollout, Runs, Stalls, TimerCosts, Trouble, remedies};
+use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_LATENCY, WORST_GROUP};
+use crate::experiment::{Budget, Change, Comparison, Metric, Ruling, Runner, Trial, Trials};
 use crate::files::was_interrupted;
 use crate::render::page::{FAINT, GOOD, ODD, Page};
-use crate::render::times::short_mean;
 use serde_json::{Value, json};
-use squall_core::plan::Plan;
+use squall_core::plan::{Expectation, Plan};
 use squall_judges::report::ExtendedReport;
-use squall_judges::report::format::{counted, percent, short};
+use squall_judges::report::format::counted;
 use squall_language::scenario;
 
 /// Minimum and default number of seeds for each measure.
@@ -27,13 +27,13 @@ const SHOWN: usize = 3;
 const ROOM: usize = 90;
 
 /// Stands beside shorter timeouts, whose price the scenario does not show.
-const TRADE: &str = "That is a trade, and those stalls are assumed. First count your leader's pauses and syncs \
-                     of over a second in a day, and give that number to `squall advise --stalls`.";
+const TRADE: &str = "That is a trade, and assumes that leaders stall for over a second once a day. \
+                     `squall advise` allows one needless election a day; give it your own count with `--stalls`.";
 
-/// Follows that for a real system, for which `squall advise` has figures of its own.
-const BEFORE_ROLLOUT: &str = "Its figures differ from these: it simulates which stalls depose a leader, while \
-                              these count all that could. If your machines may stall more often, keep your \
-                              timers. Otherwise:";
+/// The costs of timers are simulated with the seeds that `squall advise` takes, or with fewer if each setting
+/// would take more than this many events.
+const TIMER_SEEDS: u64 = 100;
+const EVENTS_FOR_TIMERS: u64 = 400_000;
 
 /// Stands in place of a rollout that the budget did not last for.
 const UNREHEARSED: &str = "Changing timers one server at a time can be unsafe. Rehearsing that needs too many \
@@ -46,6 +46,8 @@ pub(crate) struct Help {
     /// The rate of operations in the trials is that of the scenario, divided by this.
     load_divisor: u64,
     ranking: Ranking,
+    /// The places of the measures that a reader gets to see.
+    shown: Vec<usize>,
     /// For each measure that helps, the way to it if it changes the timers of a real system.
     rollouts: Vec<Option<Rollout>>,
     /// The places of the measures whose rollout the budget did not last for.
@@ -62,13 +64,15 @@ pub(super) fn tried(
     hint: &dyn Fn(&str),
 ) -> Option<Help> {
     let goal = Goal::of_run(plan, report).filter(|_| asked_seeds != Some(0))?;
-    let hurries = asked_seeds.is_none();
-    let budget = if hurries { budget } else { &budget.unlimited() };
+    let runner = match asked_seeds {
+        None => Runner::new(threads, true).within(budget.clone()),
+        Some(_) => Runner::new(threads, true).exhaustive(),
+    };
 
     // Each seed takes a run for each measure, and one without any. It is not worth beginning unless a few
     // can have one seed, and the best enough for a verdict.
     let runs_per_seed = remedies(plan, report, &[]).len() as u64 + 1;
-    let affordable_runs = budget.left() / budget.run;
+    let affordable_runs = runner.budget.left() / budget.run;
     if affordable_runs < runs_per_seed.min(SHOWN as u64) + 2 * goal.fewest_seeds() {
         let runs = runs_per_seed * FEWEST_SEEDS;
         hint(&format!("help: --trials {FEWEST_SEEDS} finds out what would have helped, in {runs} more runs"));
@@ -78,35 +82,76 @@ pub(super) fn tried(
     // After a failure most measures drop out at once, which leaves more seeds for the others.
     let usual_seeds = if goal.must_pass { USUAL_SEEDS } else { affordable_runs * 3 / 4 / runs_per_seed };
     let seeds = asked_seeds.unwrap_or(usual_seeds.clamp(FEWEST_SEEDS, USUAL_SEEDS));
-    let for_rollouts = if plan.extras.system.is_some() { budget.left() / PART_FOR_ROLLOUTS } else { 0 };
-    let request = Request { plan, goal, seeds, hurries, threads, budget };
-    let (race, thinning) = budget.keeping(for_rollouts, || try_all(request, report))?;
+    let part = if plan.extras.system.is_some() { PART_FOR_ROLLOUTS } else { u64::MAX };
+    let racing = &runner.within(runner.budget.keeping_one_in(part));
+    let (race, thinning) = try_all(Request { plan, goal, seeds, runner: racing }, report)?;
     let load_divisor = thinning.map_or(1, |thinning| thinning.divisor);
     let seeds = race.present.seeds();
-    let ranking = Ranking::new(race);
 
-    // A rehearsal takes many runs, so a reader waits only for those that are shown.
-    let laboratory = Threads::new(plan, threads, true).within(budget.left());
-    let shown = shown(&ranking.helps);
+    let symptoms = report.expectations.iter().filter(|expected| demands_trouble(expected.expectation));
+    let mut ranking = Ranking::new(race, &Vec::from_iter(symptoms.map(|expected| expected.text.as_str())));
+
+    // Trials and rehearsals take many runs, so a reader waits only for those that are shown.
+    let shown = shown(&ranking.helps, report);
+    let mut present_timers = None;
     let hidden = (0..ranking.helps.len()).filter(|place| is_for_programs && !shown.contains(place));
     let mut rollouts: Vec<Option<Rollout>> = ranking.helps.iter().map(|_| None).collect();
     let mut unrehearsed = Vec::new();
     for place in shown.iter().copied().chain(hidden) {
-        match Rollout::of_timers(plan, &ranking.helps[place].0.measure.plan, &laboratory) {
+        let Remedy { measure, price, .. } = &mut ranking.helps[place].0;
+        if price.timeouts.is_some()
+            && let Some(before) = present_timers.get_or_insert_with(|| timer_costs(plan, threads))
+            && let Some(after) = timer_costs(&measure.plan, threads)
+        {
+            price.add_trials(before, &after);
+        }
+        match Rollout::of_timers(plan, &measure.plan, &runner) {
             Some(rollout) => rollouts[place] = rollout,
             None if was_interrupted() => return None,
             None => unrehearsed.push(place),
         }
     }
-    budget.spend(budget.left() - laboratory.events_left());
 
-    Some(Help { seeds, first: plan.seed, load_divisor, ranking, rollouts, unrehearsed })
+    Some(Help { seeds, first: plan.seed, load_divisor, ranking, shown, rollouts, unrehearsed })
+}
+
+/// Whether an expectation states the trouble that a scenario shows. Any cure makes such a one fail.
+const fn demands_trouble(expectation: Expectation) -> bool {
+    use Expectation::{Availability, AvailabilityFor, Count, Downtime, Lag, Latency, LeaderChanges};
+    match expectation {
+        Expectation::NoProgress { .. } | Expectation::Violates(_) | Expectation::Sometimes(_) => true,
+        Availability { at_most, .. } | AvailabilityFor { at_most, .. } => at_most.is_some(),
+        Downtime { at_least, .. } | Latency { at_least, .. } => at_least.is_some(),
+        LeaderChanges { at_least, .. } | Lag { at_least, .. } | Count { at_least, .. } => at_least.is_some(),
+        _ => false,
+    }
+}
+
+/// Simulates the costs of a plan's timers; `None` if it has too few voters to fail over.
+fn timer_costs(plan: &Plan, threads: usize) -> Option<TimerCosts> {
+    if plan.cluster.voters < 3 {
+        return None;
+    }
+    let seeds = (EVENTS_FOR_TIMERS / TimerCosts::cost_per_seed(plan, 0).max(1)).clamp(FEW_SEEDS, TIMER_SEEDS);
+    TimerCosts::measure(plan, Stalls::of(plan, None), &(0..seeds), &Runner::new(threads, true))
 }
 
 /// The places of the measures that a reader gets to see. Of several that are alike, only the best is shown.
-fn shown(helps: &[(Remedy, Trials)]) -> Vec<usize> {
+fn shown(helps: &[(Remedy, Trials)], report: &ExtendedReport) -> Vec<usize> {
+    // The first fault may have set off the others. And a last resort may be all that really ends the trouble.
+    let aimed_at = |fault| helps.iter().position(|(remedy, _)| remedy.is_aimed_at(fault));
+    let at_first_fault = report.faults.iter().filter_map(|fault| fault.from_ns.zip(aimed_at(fault))).min();
+    let loss = |place: usize| helps[place].1.mean(Trial::loss);
+    let far_better = (0..helps.len()).find(|&place| loss(place) < loss(0) / 2.0);
+
     let is_new = |&place: &usize| helps[..place].iter().all(|(better, _)| !helps[place].0.repeats(better));
-    (0..helps.len()).filter(is_new).take(SHOWN).collect()
+    let at_first_fault = at_first_fault.map(|(_, place)| place);
+    let mut shown: Vec<usize> =
+        (0..helps.len()).filter(|place| is_new(place) || at_first_fault == Some(*place)).collect();
+    shown.sort_by_key(|&place| ![Some(0), at_first_fault, far_better].contains(&Some(place)));
+    shown.truncate(SHOWN);
+    shown.sort_unstable();
+    shown
 }
 
 impl Help {
@@ -117,9 +162,10 @@ impl Help {
 
     /// A sentence for the user if the scenario with the measure at this place fails with its own seed.
     pub(crate) fn remaining_failure(&self, place: usize) -> Option<String> {
-        let (_, trials) = self.ranking.helps.get(place).filter(|_| self.ranking.goal.must_pass)?;
+        let (_, trials) = self.ranking.helps.get(place)?;
         let reason = trials.first_failure()?;
-        Some(format!("with this measure seed {} still fails: {reason}", self.first))
+        let still = if self.ranking.goal.must_pass { " still" } else { "" };
+        Some(format!("with this measure seed {}{still} fails: {reason}", self.first))
     }
 
     /// The text of the scenario with the measure at this place of the ranking.
@@ -137,7 +183,7 @@ impl Help {
 impl Page<'_> {
     /// Prints the best measures with their prices, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
-        let Help { seeds, first, load_divisor, ranking, rollouts, unrehearsed } = help;
+        let Help { seeds, first, load_divisor, ranking, shown, rollouts, unrehearsed } = help;
         self.heading(
             "What would have helped",
             &format!("means of {}, from seed {first} on", counted(*seeds, "run")),
@@ -148,20 +194,17 @@ impl Page<'_> {
         }
 
         let helps = &ranking.helps;
-        let shown = shown(helps);
-        for place in &shown {
+        for place in shown {
             let (remedy, trials) = &helps[*place];
             let name = &remedy.measure.name;
-            let effect = effect(trials, ranking, *first);
+            let comparison = Comparison::new(&ranking.present, trials);
+            let effect = effect(trials, &comparison, ranking, *first);
             let price = remedy.price.words();
+            let worse = comparison.side_effects().map_or(String::new(), |worse| format!(" {worse}"));
             let style = if ranking.goal.must_pass && !trials.always_pass() { ODD } else { GOOD };
-            self.paragraph(&format!("{}. With {name}: {effect}. Price: {price}.", place + 1), style);
+            self.paragraph(&format!("{}. With {name}: {effect}. Price: {price}.{worse}", place + 1), style);
             if remedy.price.shortens_timeouts() {
-                let has_rollout = rollouts[*place].is_some();
-                self.paragraph(
-                    &if has_rollout { format!("{TRADE} {BEFORE_ROLLOUT}") } else { TRADE.into() },
-                    ODD,
-                );
+                self.paragraph(TRADE, ODD);
             }
             if let Some(rollout) = &rollouts[*place] {
                 rollout.fill(self);
@@ -170,6 +213,9 @@ impl Page<'_> {
             }
         }
 
+        if let Some((name, failure)) = ranking.against_expectations.first() {
+            self.paragraph(&format!("Service is better with {name}, but then {}.", failure.words()), ODD);
+        }
         if *seeds < ranking.goal.fewest_seeds() {
             self.paragraph("So few runs can miss even a large gain: use --trials 20.", ODD);
         }
@@ -188,16 +234,17 @@ impl Page<'_> {
 }
 
 /// What a reader has to know before the measures: that none is enough, or that passing may be luck.
-fn caveat(Ranking { goal, present, helps, left_out, .. }: &Ranking) -> Option<String> {
+fn caveat(Ranking { goal, present, helps, left_out, against_expectations, .. }: &Ranking) -> Option<String> {
     let tried = if left_out.is_empty() { "tried" } else { "tried in full" };
     if !goal.must_pass {
-        return helps.is_empty().then(|| format!("Nothing that was {tried} clearly helps."));
+        let and_keeps = if against_expectations.is_empty() { "" } else { " and keeps your expectations" };
+        return helps.is_empty().then(|| format!("Nothing that was {tried} clearly helps{and_keeps}."));
     }
     if !helps.iter().any(|(_, trials)| trials.always_pass()) {
         return Some(format!("Nothing that was {tried} makes the run pass with every seed."));
     }
 
-    let failures = present.seeds() - present.passes();
+    let failures = present.failed();
     let enough = (present.seeds() * FEWEST_SEEDS).div_ceil(failures.max(1)).min(10_000);
     (failures < FEW_SEEDS).then(|| {
         format!(
@@ -239,15 +286,11 @@ fn rest(Ranking { goal, helps, others, left_out, .. }: &Ranking, helping: usize)
     sentences.join(" ")
 }
 
-/// The worst group is news only if it waits more than this many times as long as everybody.
-const CLEARLY_LONGER: f64 = 1.5;
-
-/// The figures that a measure changes. `seed` is the explained one.
-fn effect(trials: &Trials, ranking: &Ranking, seed: u64) -> String {
+/// What a measure gains. `seed` is the explained one.
+fn effect(trials: &Trials, comparison: &Comparison, ranking: &Ranking, seed: u64) -> String {
     let present = &ranking.present;
-    let time = |nanos: f64| if nanos < 1.0 { "0s".into() } else { short_mean(nanos) };
     let mut figures = Vec::new();
-    if ranking.goal.must_pass {
+    if ranking.goal.must_pass || trials.first_failure().is_some() && comparison.new_failures.is_empty() {
         let before =
             if present.passes() > 0 { format!(" instead of {}", present.passes()) } else { String::new() };
         figures.push(format!("passes in {} of {}{before}", trials.passes(), counted(trials.seeds(), "seed")));
@@ -255,45 +298,41 @@ fn effect(trials: &Trials, ranking: &Ranking, seed: u64) -> String {
             figures.push(format!("but not with seed {seed}"));
         }
     }
-    let mut add = |prefix: &str, suffix: &str, [now, before]: [String; 2]| {
-        if now != before {
-            figures.push(format!("{prefix}{now}{suffix} instead of {before}"));
-        }
-    };
 
     if ranking.goal.trouble == Trouble::Lag {
-        add("members lag for ", "", [trials.lagging(), present.lagging()].map(time));
+        let [old, new] = [present, trials].map(|runs| DOWNTIME.text(runs.mean(|trial| trial.lagging)));
+        figures.push(format!("members lag for {new} instead of {old}"));
         return figures.join(", ");
     }
 
-    let now = trials.runs();
-    let before = present.runs();
-    let label = if before.served().is_some() { "mean downtime " } else { "mean time without a leader " };
-    let outages = [now.mean_unserved(), before.mean_unserved()];
-    add(label, "", outages.map(|mean| if mean.nanos() == 0 { time(0.0) } else { short(mean) }));
-    if let (Some(now), Some(before)) = (now.served(), before.served()) {
-        add("", " served", [now, before].map(percent));
-    }
-    if present.worst_group() > before.mean_unserved().nanos() as f64 * CLEARLY_LONGER {
-        add("the worst group waits ", "", [trials.worst_group(), present.worst_group()].map(time));
-    }
+    // Without clients, or if their waits were too short to be outages, other metrics show the gain.
+    let gains = |metrics: &[Metric]| -> Vec<String> {
+        let changes = comparison.metrics.iter().filter(|change| metrics.contains(&change.metric));
+        changes
+            .filter(|change| change.shows() && change.values.ruling != Ruling::Worse)
+            .map(Change::words)
+            .collect()
+    };
+    let of_service = gains(&[DOWNTIME, CLIENT_AVAILABILITY, WORST_GROUP]);
+    figures.extend(if of_service.is_empty() { gains(&[MEAN_LATENCY, LEADERLESS]) } else { of_service });
     figures.join(", ")
 }
 
 /// The results as JSON.
 pub(super) fn value(help: &Help) -> Value {
-    let Ranking { goal, present, helps, others, left_out } = &help.ranking;
+    let Ranking { goal, present, helps, others, against_expectations, left_out } = &help.ranking;
     let change = |before: u64, after: u64| json!({ "before": before, "after": after });
     let helps = helps.iter().zip(&help.rollouts).map(|((Remedy { measure, price, .. }, trials), rollout)| {
-        let spared = trials.runs().spared(&present.runs()).map(|spared| [spared.low, spared.high]);
+        let spared = Runs::new(trials).spared(&Runs::new(present)).map(|spared| [spared.low, spared.high]);
         json!({
             "with": measure.name,
             "runs": means(trials),
             "spared_ns": spared,
+            "comparison": Comparison::new(present, trials),
             "rollout": rollout,
             "price": {
                 "text": price.words(),
-                "failover_ns": price.failover.map(|(old, new)| change(old.nanos(), new.nanos())),
+                "failover_ns": price.failover.map(|(old, new)| change(old, new)),
                 "failures_tolerated": price.tolerated.map(|(old, new)| change(old.into(), new.into())),
             },
         })
@@ -308,14 +347,15 @@ pub(super) fn value(help: &Help) -> Value {
         "helps": helps.collect::<Vec<_>>(),
         "left_out": left_out.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
         "unrehearsed": help.unrehearsed.iter().map(|place| &help.ranking.helps[*place].0.measure.name).collect::<Vec<_>>(),
+        "against_expectations": against_expectations,
         "no_help": others.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
     })
 }
 
 fn means(trials: &Trials) -> Value {
-    let mut means = json!(trials.runs().means());
-    means["worst_group_ns"] = json!(trials.worst_group() as u64);
-    means["lag_ns"] = json!(trials.lagging() as u64);
-    means["messages"] = json!(trials.messages());
+    let mut means = json!(Runs::new(trials).means());
+    means["worst_group_ns"] = json!(trials.mean(|trial| trial.worst_group.unwrap_or(0)) as u64);
+    means["lag_ns"] = json!(trials.mean(|trial| trial.lagging) as u64);
+    means["messages"] = json!(trials.mean(|trial| trial.traffic.map_or(0, |traffic| traffic.frames_sent)));
     means
 }

@@ -1,6 +1,6 @@
 //! When a failure was decided, as text and as JSON.
 
-use super::budget::Budget;
+use crate::experiment::Budget;
 use crate::render::page::{FAINT, ODD, Page, kind_name};
 use anstyle::Style;
 use serde_json::{Value, json};
@@ -21,7 +21,7 @@ const HEIGHTS: [char; 9] = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇
 
 /// The curve of a run that has failed, if that takes no more than a few seconds.
 pub(crate) fn measured(plan: &Plan, report: &Report) -> Option<Likelihood> {
-    within(plan, report, &Budget::new(plan, report))
+    within(plan, report, &Budget::for_run(plan, report))
 }
 
 /// The same with what is left of the budget of an answer, of which it is the last part.

@@ -15,14 +15,13 @@
 //! The files that end in `_text` put the result into words, and `document` into JSON. [`Causes`] sums up why
 //! many runs had no leader.
 //!
-//! **The last two steps share one `budget`**, so no scenario makes them take long.
+//! **The last two steps share one budget**, so no scenario makes them take long. Proofs come first and leave
+//! half of it, then remedies with their costs and rollouts, and last the time at which a failure was decided.
 
 mod answer;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod baseline;
 mod broken_rule;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod budget;
 mod causes;
 mod document;
 mod evidence;

@@ -1,8 +1,8 @@
 //! Proves the blame of stories by runs without each fault, as far as the budget goes.
 
-use super::budget::Budget;
 use super::periods::{Kind, total};
 use super::stories::Story;
+use crate::experiment::Budget;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -68,16 +68,10 @@ impl Proofs {
 #[derive(Clone, Copy)]
 struct Share<'a> {
     budget: &'a Budget,
-    /// The events that have to be left for later steps.
-    reserved: u64,
     simulated: Duration,
 }
 
 impl Share<'_> {
-    fn left(self) -> u64 {
-        self.budget.left().saturating_sub(self.reserved)
-    }
-
     /// The likely cost of this many runs up to this time.
     fn cost(self, runs: u64, until: Time) -> u64 {
         let whole = u128::from(self.simulated.nanos().max(1));
@@ -87,14 +81,14 @@ impl Share<'_> {
 
     /// Whether it is worth beginning this many runs up to this time.
     fn allows(self, runs: u64, until: Time) -> bool {
-        self.cost(runs, until) <= self.left()
+        self.cost(runs, until) <= self.budget.left()
     }
 
     /// Makes a proof and pays for its runs; none if the share does not last.
     fn pay<'p, T>(self, prover: &mut Prover<'p>, prove: impl FnOnce(&mut Prover<'p>) -> T) -> Option<T> {
-        let mut left = self.left();
+        let mut left = self.budget.left();
         let result = prover.within(&mut left, prove);
-        self.budget.spend(self.left() - left);
+        self.budget.spend(self.budget.left() - left);
         result
     }
 }
@@ -109,8 +103,8 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], budget: &
     let _progress = Progress::of_wait("repeating the run without each blamed fault");
 
     // Half of the budget is kept for remedies. Only the cause of a long outage matters more than they do.
-    let share = Share { budget, reserved: budget.left() / 2, simulated: report.simulated };
-    let whole = Share { reserved: 0, ..share };
+    let share = Share { budget: &budget.keeping_one_in(2), simulated: report.simulated };
+    let whole = Share { budget, ..share };
 
     let mut inquiries: Vec<Inquiry<'_>> =
         stories.iter().map(|story| Inquiry::new(plan, report, story)).collect();

@@ -12,19 +12,16 @@
 //! disagree, the full one decides.
 
 use super::baseline::{Baseline, Cut};
-use super::budget::Budget;
 use crate::advise::thinning::{self, Thinning};
-use crate::advise::{
-    FEW_SEEDS, Goal, Race, Remedy, Round, State, Track, Trial, Trials, remedies, usual_faults,
-};
-use crate::files::{go_on_unless, was_interrupted};
+use crate::advise::{FEW_SEEDS, Goal, Race, Remedy, Round, State, Track, remedies, usual_faults};
+use crate::experiment::{Budget, Runner, Trial, Trials};
+use crate::files::was_interrupted;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{Progress, in_order};
+use squall_fuzzer::runner::Progress;
 use squall_judges::report::ExtendedReport;
-use squall_judges::report::format::counted;
 use std::num::NonZeroU64;
 use std::ops::Range;
 
@@ -45,33 +42,31 @@ pub(super) struct Request<'a> {
     pub(super) goal: Goal,
     /// Maximum number of seeds for each remedy.
     pub(super) seeds: u64,
-    /// Whether the remedies [race](Race) for the seeds, in short or thin runs if those will do.
-    pub(super) hurries: bool,
-    pub(super) threads: usize,
-    pub(super) budget: &'a Budget,
+    /// If it stops early, the remedies [race](Race) for the seeds, in short or thin runs if those will do.
+    pub(super) runner: &'a Runner,
 }
 
 /// Tries the remedies for the run of this report. Returns their race, and the load of its runs unless that is
 /// the full one; `None` if interrupted.
 pub(super) fn try_all(request: Request<'_>, report: &ExtendedReport) -> Option<(Race, Option<Thinning>)> {
-    let Request { plan, goal, seeds, hurries, budget, .. } = request;
+    let Request { plan, goal, seeds, runner: Runner { budget, stops_early, .. } } = request;
     let (mut runs, control) = RemedyRuns::begin(request, report)?;
-    let mut race = Race::new(goal, remedies(plan, report, &runs.usual), hurries);
+    let mut race = Race::new(goal, remedies(plan, report, &runs.usual), *stops_early);
 
     // Each of these first stages leaves events for the last.
     if goal.must_pass {
         race.go_on(seeds.min(SEEDS_BEFORE_PAIRS), &runs)?;
         if !race.has_cure() {
-            runs.reserved = budget.left() / 2;
+            runs.budget = budget.keeping_one_in(2);
             let pairs = runs.passing_pairs(&race)?;
-            runs.reserved = 0;
+            runs.budget = budget.clone();
             let round = runs.run(&pairs.iter().collect::<Vec<_>>(), 0..race.present.seeds())?;
             for (pair, trials) in pairs.into_iter().zip(round.with_remedy) {
                 race.enter(pair, trials);
             }
         }
     } else if let Some(control) = control {
-        runs.reserved = budget.left() / 2;
+        runs.budget = budget.keeping_one_in(2);
         race.go_on(seeds, &runs)?;
         if runs.holds_under_full_load(&mut race, &control) {
             return (!was_interrupted()).then_some((race, runs.thinning));
@@ -89,7 +84,7 @@ pub(super) fn try_all(request: Request<'_>, report: &ExtendedReport) -> Option<(
         race.restart();
     }
 
-    runs.reserved = 0;
+    runs.budget = budget.clone();
     race.go_on(seeds, &runs)?;
     Some((race, None))
 }
@@ -102,20 +97,21 @@ struct RemedyRuns<'a> {
     /// The faults that are blamed in most of them. One run can miss a fault by luck.
     usual: Vec<FaultSource>,
     thinning: Option<Thinning>,
-    /// The events that these runs have to leave in the budget.
-    reserved: u64,
+    /// The part of the budget that these runs may take.
+    budget: Budget,
 }
 
 impl<'a> RemedyRuns<'a> {
     /// Chooses the load, and runs the first seeds without a remedy. If the load is thin, it also returns the
     /// run of the first seed under the full one.
     fn begin(request: Request<'a>, report: &ExtendedReport) -> Option<(Self, Option<Baseline>)> {
-        let Request { plan, goal, hurries, .. } = request;
-        let mut runs = Self { request, first: Vec::new(), usual: Vec::new(), thinning: None, reserved: 0 };
+        let Request { plan, goal, runner, .. } = request;
+        let budget = runner.budget.clone();
+        let mut runs = Self { request, first: Vec::new(), usual: Vec::new(), thinning: None, budget };
         runs.first = runs.baselines(0..1)?;
 
         let mut control = None;
-        runs.thinning = Thinning::for_run(plan, report, goal).filter(|_| hurries);
+        runs.thinning = Thinning::for_run(plan, report, goal).filter(|_| runner.stops_early);
         if runs.thinning.is_some() {
             let thin = runs.baselines(0..1)?;
             if thinning::agree(&thin[0].trial, &runs.first[0].trial) {
@@ -139,14 +135,14 @@ impl<'a> RemedyRuns<'a> {
             let Some(failed) = failed.filter(|_| self.events_left() > 0) else { continue };
 
             let (seconds, cost) = self.first[0].remedies_after(&first.remedy, &self.usual);
-            self.request.budget.spend(cost);
+            self.budget.spend(cost);
             let others = seconds.into_iter().filter(|second| second.can_follow(&first.remedy));
             let mut pairs: Vec<Remedy> = others.map(|second| first.remedy.and(second)).collect();
             pairs.retain(|pair| found.iter().all(|known| !known.is_like(pair)));
             pairs.sort_shared_by_key(|pair| pair.price.order());
 
             // One run tells most pairs apart: that with a seed for which the first remedy was not enough.
-            let tried = self.with_each(&pairs.iter().collect::<Vec<_>>(), &[&self.first[failed]], None)?;
+            let tried = self.with_each(&pairs.iter().collect::<Vec<_>>(), &[&self.first[failed]])?;
             let passing = pairs.into_iter().zip(tried).filter(|(_, trials)| trials.always_pass());
             found.extend(passing.map(|(pair, _)| pair).take(PAIRS_EACH));
         }
@@ -155,12 +151,12 @@ impl<'a> RemedyRuns<'a> {
 
     /// The first few runs, cut down to their trouble. `None` if that saves too little, or hides a loss.
     fn around_trouble(&self) -> Option<Self> {
-        let Request { plan, goal, hurries, .. } = self.request;
+        let Request { plan, goal, runner, .. } = self.request;
         let length = self.first.iter().map(Baseline::time_for_trouble).max()?;
 
         // Promising remedies repeat these seeds in whole runs, so a small cut would not pay.
         let saves_half = length.saturating_mul(2) <= plan.duration;
-        if !hurries || !goal.allows_short_cuts() || !saves_half {
+        if !runner.stops_early || !goal.allows_short_cuts() || !saves_half {
             return None;
         }
 
@@ -193,13 +189,13 @@ impl<'a> RemedyRuns<'a> {
             return None;
         }
 
-        Some(Self { first, usual: self.usual.clone(), reserved: self.request.budget.left() / 2, ..*self })
+        Some(Self { first, usual: self.usual.clone(), budget: self.budget.keeping_one_in(2), ..*self })
     }
 
     /// Returns whether the thin runs of a race agree with the `control` run and its full load, and scales
     /// their messages to that load.
     fn holds_under_full_load(&self, race: &mut Race, control: &Baseline) -> bool {
-        let budget = self.request.budget;
+        let budget = &self.request.runner.budget;
         for entrant in race.entrants.iter_mut().filter(|entrant| thinning::needs_check(entrant)) {
             if budget.left() == 0
                 || self.thinning.is_some_and(|thinning| !thinning.can_measure(&entrant.trials))
@@ -220,27 +216,21 @@ impl<'a> RemedyRuns<'a> {
         true
     }
 
-    /// Runs these seeds without a remedy.
+    /// Runs these seeds without a remedy, even beyond the budget.
     fn baselines(&self, seeds: Range<u64>) -> Option<Vec<Baseline>> {
-        let Self { request: Request { plan, threads, .. }, thinning, .. } = *self;
+        let Self { request: Request { plan, runner, .. }, thinning, .. } = *self;
         let mut baselines = Vec::new();
         let run = |offset| Baseline::new(plan, seeds.start + offset, thinning);
-        in_order(threads, seeds.end.saturating_sub(seeds.start), run, |_, baseline| {
+        let count = seeds.end.saturating_sub(seeds.start);
+        runner.within(Budget::unlimited(1)).each(count, progress, run, |_, baseline| {
             self.pay(Some(&baseline.trial));
             baselines.push(baseline);
-            go_on_unless(false)
-        });
-        (!was_interrupted()).then_some(baselines)
+        })?;
+        Some(baselines)
     }
 
-    /// Repeats these runs with one remedy after the other, as far as the events go. Results are paid in that
-    /// order, so the number of threads does not change where they end.
-    fn with_each(
-        &self,
-        remedies: &[&Remedy],
-        baselines: &[&Baseline],
-        progress: Option<&Progress>,
-    ) -> Option<Vec<Trials>> {
+    /// Repeats these runs with one remedy after the other, as far as the events go.
+    fn with_each(&self, remedies: &[&Remedy], baselines: &[&Baseline]) -> Option<Vec<Trials>> {
         let (usual, most_events) = (&self.usual, self.most_events());
         let remedy_of = |number: u64| number as usize / baselines.len();
         let run = |number: u64| {
@@ -248,32 +238,31 @@ impl<'a> RemedyRuns<'a> {
         };
 
         let mut all = vec![Trials::default(); remedies.len()];
-        in_order(self.request.threads, (remedies.len() * baselines.len()) as u64, run, |number, trial| {
+        let count = (remedies.len() * baselines.len()) as u64;
+        self.request.runner.within(self.budget.clone()).each(count, progress, run, |number, trial| {
             self.pay(trial.as_ref());
             all[remedy_of(number)].0.extend(trial);
-            progress.into_iter().for_each(Progress::step);
-            go_on_unless(self.events_left() == 0)
-        });
-        (!was_interrupted()).then_some(all)
+        })?;
+        Some(all)
     }
 
     /// The events after which a run with a remedy is given up.
     fn most_events(&self) -> Option<NonZeroU64> {
-        NonZeroU64::new(self.request.budget.most_for_one_run()).filter(|_| self.request.hurries)
+        NonZeroU64::new(self.budget.most_for_one_run()).filter(|_| self.request.runner.stops_early)
     }
 
     /// Pays for a run, which has no trial if it was given up.
     fn pay(&self, trial: Option<&Trial>) {
-        let budget = self.request.budget;
-        budget.spend(trial.map_or(budget.most_for_one_run(), |trial| trial.cost));
+        self.budget.spend(trial.map_or(self.budget.most_for_one_run(), |trial| trial.cost));
     }
+}
+
+fn progress(runs: u64) -> Progress {
+    Progress::of_stage("trying measures", runs)
 }
 
 impl Track for RemedyRuns<'_> {
     fn run(&self, remedies: &[&Remedy], seeds: Range<u64>) -> Option<Round> {
-        let title = format!("trying measures with {}", counted(seeds.end, "seed"));
-        let progress = Progress::of_stage(&title, remedies.len() as u64 * (seeds.end - seeds.start));
-
         let mut round =
             Round { present: Trials::default(), with_remedy: vec![Trials::default(); remedies.len()] };
         for start in seeds.clone().step_by(SEEDS_AT_A_TIME as usize) {
@@ -283,7 +272,7 @@ impl Track for RemedyRuns<'_> {
             let baselines: Vec<&Baseline> = known.chain(&further).collect();
 
             round.present.0.extend(baselines.iter().map(|baseline| baseline.trial.clone()));
-            let results = self.with_each(remedies, &baselines, Some(&progress))?;
+            let results = self.with_each(remedies, &baselines)?;
             for (trials, more) in round.with_remedy.iter_mut().zip(results) {
                 trials.0.extend(more.0);
             }
@@ -292,7 +281,7 @@ impl Track for RemedyRuns<'_> {
     }
 
     fn events_left(&self) -> u64 {
-        self.request.budget.left().saturating_sub(self.reserved)
+        self.budget.left()
     }
 
     fn seeds_ahead(&self) -> u64 {

@@ -1,7 +1,7 @@
 //! Runs the script of each planted bug, hunts the bug in random runs, and reports what caught it.
 
-use super::pieces::results;
 use super::{Exhibit, Found, Verdict, hunt};
+use crate::experiment::Runner;
 use crate::render::page::{BAD, FAINT, Form, GOOD, Grid, Page};
 use serde::Serialize;
 use squall_core::plan::Profile;
@@ -30,14 +30,14 @@ pub(crate) fn verdicts(
     threads: usize,
 ) -> Result<Vec<Verdict>, Errors> {
     let bugs = exhibits.len() as u64;
-    let progress = Progress::of_hunts(bugs * (1 + starts));
-    let scripts = results(threads, bugs, &progress, 1, |number| exhibits[number as usize].show());
+    let runner = Runner::new(threads, true);
+    let scripts = runner.collect(bugs, Progress::of_hunts, |number| exhibits[number as usize].show());
 
     // The hunts are ordered by bug, then by first seed.
     let one_hunt = |number: u64| {
         hunt(profile, exhibits[(number / starts) as usize].bug, number % starts * APART, within)
     };
-    let mut hunts = results(threads, bugs * starts, &progress, 1, one_hunt).into_iter();
+    let mut hunts = runner.collect(bugs * starts, Progress::of_hunts, one_hunt).into_iter();
 
     let mut verdicts = Vec::new();
     for (&exhibit, shown) in exhibits.iter().zip(scripts) {

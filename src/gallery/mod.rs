@@ -10,7 +10,6 @@ mod exhibits;
 mod hunt;
 mod outages;
 mod outages_report;
-mod pieces;
 mod race;
 mod race_report;
 
@@ -25,6 +24,7 @@ use squall_core::check::{self, Check};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Event, Expectation, Plan};
 use squall_core::property::Property;
+use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::report;
 use squall_judges::report::{Judgement, Report};
@@ -72,7 +72,7 @@ impl Verdict {
     fn median<T: Ord + Copy>(&self, of: impl Fn(&Found) -> T) -> Option<T> {
         let mut caught: Vec<T> = self.found.iter().filter(|found| found.by.is_some()).map(of).collect();
         caught.sort_shared();
-        caught.get(self.found.len().div_ceil(2).checked_sub(1)?).copied()
+        caught.get(nearest_rank(self.found.len() as u64, 1, 2) as usize - 1).copied()
     }
 }
 

@@ -1,7 +1,7 @@
 //! Runs the outages whose cause is known, and reports in how many runs that cause is named.
 
-use super::pieces::results;
 use super::{Situation, Told};
+use crate::experiment::Runner;
 use crate::render::json::versioned_sorted;
 use crate::render::page::{BAD, FAINT, Form, GOOD, Grid, Page};
 use serde_json::{Value, json};
@@ -50,7 +50,7 @@ impl OutagesReport {
         let each = seeds.end - seeds.start;
         let runs = each.saturating_mul(situations.len() as u64);
         let run = |number: u64| situations[(number / each) as usize].tell(seeds.start + number % each);
-        let told = results(threads, runs, &Progress::of_runs(runs), 1, run);
+        let told = Runner::new(threads, true).collect(runs, Progress::of_runs, run);
         Ok(Self { situations, seeds, told })
     }
 

@@ -1,7 +1,7 @@
 //! Reports how soon blind hunts and hunts that learn catch each bug.
 
-use super::pieces::results;
 use super::{Exhibit, Medians, race};
+use crate::experiment::Runner;
 use crate::render::page::{FAINT, Form, Grid, Page};
 use crate::render::times::short_ns;
 use serde::Serialize;
@@ -47,7 +47,7 @@ impl<'a> RaceReport<'a> {
             let strategy = [Strategy::Blind, Strategy::Learning][number as usize % 2];
             race(profile, exhibits[number as usize / 2].bug, strategy, &first_seeds, limit)
         };
-        let medians = results(threads, pieces, &Progress::of_hunts(pieces * starts), starts, piece);
+        let medians = Runner::new(threads, true).collect(pieces, Progress::of_hunts, piece);
 
         let pairs = exhibits.iter().zip(medians.chunks(2));
         let bugs =

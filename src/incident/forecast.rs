@@ -2,7 +2,8 @@
 //! lengths of the syncs come from the metrics of the real cluster.
 
 use super::{Incident, measured};
-use crate::advise::{Fragility, Laboratory, Stalls};
+use crate::advise::{Fragility, Stalls};
+use crate::experiment::Runner;
 use crate::render::page::{FAINT, Grid, Page};
 use anstyle::Style;
 use serde::Serialize;
@@ -50,17 +51,13 @@ impl Forecast {
     }
 
     /// `None` if the trials were interrupted, or none [is possible](Self::is_possible).
-    pub(crate) fn new(
-        incident: &Incident<'_>,
-        seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
-    ) -> Option<Self> {
+    pub(crate) fn new(incident: &Incident<'_>, seeds: &Range<u64>, runner: &Runner) -> Option<Self> {
         let plan = &incident.plan;
         let all = plan.extras.measured_flushes.as_ref()?;
 
         // Simulated trials show how likely a stall of each length deposes the leader. They are made once, and
         // then weighted with how often each member's syncs take that long.
-        let fragility = Fragility::measure(plan, Stalls::Measured(all), seeds, laboratory)?;
+        let fragility = Fragility::measure(plan, Stalls::Measured(all), seeds, runner)?;
         let elections = |flushes: &MeasuredFlushes| Elections {
             needless_per_day: fragility.needless_per_day(Stalls::Measured(flushes)),
             interval: fragility.interval(flushes),

@@ -4,6 +4,7 @@ use super::duration;
 use squall_core::collections::SharedSort;
 use squall_core::plan::MeasuredFlushes;
 use squall_core::rng::Histogram;
+use squall_core::statistics::median;
 use squall_core::time::Duration;
 use squall_logs::Metrics;
 
@@ -58,7 +59,7 @@ fn seconds(member: &Metrics) -> f64 {
 pub(super) fn round_trip(members: &[&Metrics]) -> Option<Duration> {
     let mut all: Vec<u64> = members.iter().filter_map(|member| Some(member.round_trip?.micros())).collect();
     all.sort_shared();
-    all.get(all.len() / 2).copied().map(duration)
+    median(&all).map(duration)
 }
 
 /// The cluster's writes and reads in a second. Each member counts all writes, but only its own reads.

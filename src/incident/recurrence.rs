@@ -2,17 +2,20 @@
 
 use super::Incident;
 use super::faults::{Fault, Symptom};
-use crate::advise::{Conditions, Deployment, Hindsight, Laboratory, Scope};
+use crate::advise::{Conditions, Deployment, Hindsight, Scope};
+use crate::experiment::Runner;
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;
 use serde::Serialize;
+use squall_core::plan::Plan;
 use squall_core::replica::Role;
 use squall_core::statistics::Interval;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
+use squall_fuzzer::runner::{Progress, Run};
 use squall_judges::report::format::{count, counted};
-use squall_judges::report::{Report, Summary};
+use squall_judges::report::{Judges, Report, Summary};
 use std::ops::Range;
 
 /// The symptom comes back if one run in this many has it. The real cluster may have been unlucky.
@@ -107,27 +110,38 @@ impl Recurrence {
     }
 
     /// Runs the scenario with these seeds, and searches for better settings if the symptom comes back. The
-    /// `laboratory` makes the runs; if it hurries, they end once the result is clear. `None` if they were
+    /// `runner` makes the runs; if it stops early, they end once the result is clear. `None` if they were
     /// interrupted.
     pub(crate) fn new(
         incident: &Incident<'_>,
         scope: Scope,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<Self> {
         let (plan, real) = (&incident.plan, incident.faults.symptom());
         let timeout = plan.cluster.raft.election_timeout.0;
         let end = Time::ZERO + incident.faults.duration(timeout);
-        let symptom = |report: &Report, campaigns: Campaigns| Symptom::of(report, campaigns, end);
+        let symptom = |seed| {
+            let (plan, mut campaigns) = (Plan { seed, ..plan.clone() }, Campaigns::default());
+            let run = Run::new(&plan).observed_by(&mut campaigns).without_digest();
+            Symptom::of(&run.judge_with(Judges::new(&plan).without_causes()).report(), campaigns, end)
+        };
         let count_symptoms =
             |runs: &[Symptom]| runs.iter().filter(|run| real.is_in(**run, timeout)).count() as u64;
 
         // Most scenarios have the symptom in nearly every run, and the first seeds show that.
-        let rest = seeds.start.saturating_add(FIRST_SEEDS).min(seeds.end)..seeds.end;
-        let mut runs = laboratory.figures(seeds.start..rest.start, symptom)?;
-        let is_decided = laboratory.hurries() && surely_comes_back(count_symptoms(&runs), runs.len() as u64);
-        if !is_decided && !rest.is_empty() {
-            runs.extend(laboratory.figures(rest, symptom)?);
+        let border = seeds.start.saturating_add(FIRST_SEEDS).min(seeds.end);
+        let mut runs = Vec::new();
+        for Range { start, end } in [seeds.start..border, border..seeds.end] {
+            runner.each(
+                end - start,
+                Progress::of_trials,
+                |number| symptom(start + number),
+                |_, run| runs.push(run),
+            )?;
+            if runner.stops_early && surely_comes_back(count_symptoms(&runs), runs.len() as u64) {
+                break;
+            }
         }
 
         let with_symptom = count_symptoms(&runs);
@@ -140,13 +154,12 @@ impl Recurrence {
             let conditions = Conditions {
                 stalls: incident.stalls(),
                 is_calm: false,
-                needs_all_seeds: !laboratory.hurries(),
+                needs_all_seeds: !runner.stops_early,
             };
-            let found =
-                Deployment::search(plan, incident.system, conditions, scope, seeds, laboratory, |_| {})?;
+            let found = Deployment::search(plan, incident.system, conditions, scope, seeds, runner, |_| {})?;
             let is_known_stall = |fault: &Fault<'_>| fault.kind.is_stall() && fault.has_length;
             let are_stalls = real.outages > 0 && incident.faults.list.iter().all(is_known_stall);
-            hindsight = Some(Hindsight::new(plan, &found, are_stalls, laboratory)?);
+            hindsight = Some(Hindsight::new(plan, &found, are_stalls, runner)?);
             deployment = Some(found);
         }
         Some(Self {

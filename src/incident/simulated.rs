@@ -1,7 +1,8 @@
 //! Makes the runs that an incident allows, and adds their results to a diagnosis.
 
 use super::{Forecast, Incident, Recurrence};
-use crate::advise::{Scope, Threads};
+use crate::advise::Scope;
+use crate::experiment::Runner;
 use crate::render::page::Page;
 use anstyle::Style;
 use serde::Serialize;
@@ -22,14 +23,14 @@ impl Simulated {
         repeats_faults: bool,
         scope: Scope,
         seeds: &Range<u64>,
-        threads: &Threads<'_>,
+        runner: &Runner,
     ) -> Option<Self> {
         let mut simulated = Self::default();
         if Forecast::is_possible(incident) {
-            simulated.forecast = Some(Forecast::new(incident, seeds, threads)?);
+            simulated.forecast = Some(Forecast::new(incident, seeds, runner)?);
         }
         if repeats_faults && Recurrence::is_possible(incident) {
-            simulated.recurrence = Some(Recurrence::new(incident, scope, seeds, threads)?);
+            simulated.recurrence = Some(Recurrence::new(incident, scope, seeds, runner)?);
         }
         Some(simulated)
     }

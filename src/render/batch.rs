@@ -4,14 +4,13 @@
 //! one that failed.
 
 mod clients;
-mod columns;
 mod document;
 mod each;
 mod idle;
 mod intervals;
 mod not_run;
 mod periods;
-mod service;
+mod series;
 mod shares;
 mod side_by_side;
 mod summary;
@@ -19,21 +18,19 @@ mod summary;
 pub use each::OfSeed;
 pub(crate) use not_run::lacking;
 pub use not_run::{Lacking, NotRun, not_run};
-pub(crate) use side_by_side::SideBySide;
+pub(crate) use side_by_side::{MOST_COMPARED, SideBySide};
 
 use super::figures::failovers;
 use super::page::{Form, Grid, Page, WIDE};
-use super::recovery::Recovery;
-use super::text::{idle, is_cold_start, verdict_style};
+use super::text::{idle, verdict_style};
 use super::times::short_ns;
 use super::without_further_facts;
+use crate::experiment::{Metric, Recovery, Traffic, Trial};
 use clients::{Groups, Lost};
-use each::{Effort, Traffic};
 use idle::AlwaysIdle;
-use intervals::Intervals;
 use periods::Periods;
 use serde::Serialize;
-use service::Services;
+use series::{SUMMARISED, Series};
 use shares::{MetDespiteOutage, Share, Shares, Standstills, Waived, greatest};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
@@ -41,9 +38,8 @@ use squall_core::trace::Digest;
 use squall_judges::report::format::count;
 use squall_judges::report::{
     Cause, Effect, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict,
-    ServiceFigures, StandstillSums, Summary, with_other,
+    ServiceFigures, StandstillSums, with_other,
 };
-use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -67,24 +63,13 @@ pub struct Figures {
     pub replay: Option<String>,
     /// The digest of all records.
     pub digest: Digest,
-    simulated: Duration,
-    leaderless: Duration,
-    /// The time until the first leader, in nanoseconds; none if there was one at once.
-    cold_start: Option<u64>,
+    trial: Trial,
     /// The lengths of the later periods without a leader, in nanoseconds.
     failovers: Vec<u64>,
-    /// The longest outage, apart from a cold start that ended before any fault.
-    longest_outage: Duration,
     service: ServiceFigures,
-    effort: Effort,
     /// Each `Downtime` that only reads have met, with its evidence.
     met_despite_outage: Vec<String>,
-    invoked: u64,
-    done: u64,
-    elections: u64,
-    leader_changes: u64,
     terms: u64,
-    latency: Option<Summary>,
     /// Time without a leader, by cause.
     causes: Vec<(Cause, Duration)>,
     /// The main cause of each period without a leader.
@@ -108,9 +93,6 @@ impl Figures {
 
     /// The figures of a run, with its lost writes, groups of clients and slow periods.
     pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
-        let cold_start = report.elections.first().filter(|election| !election.is_failover());
-        let later_outages = report.client_outages.iter().filter(|outage| !is_cold_start(outage, report));
-
         Self {
             scenario: report.scenario.clone(),
             seed: report.seed,
@@ -119,23 +101,14 @@ impl Figures {
             reason: report.reason(),
             replay: report.replay().filter(|_| report.failed()),
             digest: report.digest,
-            simulated: report.simulated,
-            leaderless: report.leaderless(),
-            cold_start: cold_start.map(|election| election.vacant.nanos()),
+            trial: Trial::of(report),
             failovers: failovers(report),
-            longest_outage: later_outages.map(|outage| outage.length()).max().unwrap_or_default(),
             service: report.clients,
-            effort: Effort { counters: Traffic::of(&report.counters), recovery: Recovery::of(report) },
             met_despite_outage: report
                 .met_by_reads()
                 .map(|met| format!("{}: {}", met.text, met.why))
                 .collect(),
-            invoked: report.service.invoked,
-            done: report.service.done,
-            elections: report.counters.elections,
-            leader_changes: report.counters.leader_changes,
             terms: report.counters.terms,
-            latency: report.service.latency,
             causes: report.causes(),
             spans: report.elections.iter().map(|election| election.why.cause).collect(),
             standstills: report.standstill_sums(),
@@ -154,17 +127,7 @@ impl Figures {
 
     /// The lengths of all periods without a leader, in nanoseconds.
     fn vacant(&self) -> impl Iterator<Item = u64> {
-        self.cold_start.into_iter().chain(self.failovers.iter().copied())
-    }
-
-    fn with_leader(&self) -> Share {
-        let all = self.simulated.nanos();
-        Share { part: u128::from(all - self.leaderless.nanos().min(all)), whole: u128::from(all) }
-    }
-
-    /// The share of all operations that were done, with those in flight at the end.
-    fn served(&self) -> Share {
-        Share { part: u128::from(self.done), whole: u128::from(self.invoked) }
+        self.trial.cold_start.into_iter().chain(self.failovers.iter().copied())
     }
 }
 
@@ -229,17 +192,14 @@ pub struct Batch {
     pub(crate) other_undone: Option<&'static str>,
     total: Total,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
-    leader: Shares,
-    clients: Shares,
-    services: Services,
+    /// In the order of [`SUMMARISED`].
+    series: [Series; SUMMARISED.len()],
     cold_starts: Periods,
     failovers: Periods,
     /// Both kinds together, for JSON.
     vacant: Periods,
     met_despite_outage: Option<MetDespiteOutage>,
     pub(crate) idle: AlwaysIdle,
-    elections: u64,
-    most_elections: Option<(u64, u64)>,
     terms: Option<(u64, u64)>,
     standstills: Standstills,
     waived: Waived,
@@ -250,10 +210,8 @@ pub struct Batch {
     first: Option<Box<ExtendedReport>>,
     causes: BTreeMap<Cause, CauseSum>,
     each: Vec<OfSeed>,
-    /// In the order of `each`.
-    efforts: Vec<Effort>,
-    /// Computed once, for all forms.
-    intervals: OnceCell<Intervals>,
+    /// What JSON has of each run beside the released fields of [`OfSeed`].
+    further: Vec<(Option<Traffic>, Option<Recovery>, ServiceFigures)>,
 }
 
 /// Time without a leader due to a cause, over all runs.
@@ -284,10 +242,10 @@ impl Batch {
         let seed = run.seed;
         self.total.add(run.verdict, run.digest.value());
         *self.verdicts.entry(run.verdict).or_default() += 1;
-        self.leader.add(run.with_leader(), seed);
-        self.clients.add(run.served(), seed);
-        self.services.add(run.service, seed);
-        self.cold_starts.add(run.cold_start, seed);
+        for (series, (metric, _)) in self.series.iter_mut().zip(SUMMARISED) {
+            series.add(metric, &run.trial, seed);
+        }
+        self.cold_starts.add(run.trial.cold_start, seed);
         self.failovers.add(run.failovers.iter().copied(), seed);
         self.vacant.add(run.vacant(), seed);
         if !run.met_despite_outage.is_empty() {
@@ -295,8 +253,6 @@ impl Batch {
             self.met_despite_outage.get_or_insert_with(first).runs += 1;
         }
         self.idle.add(&run.idle);
-        self.elections += run.elections;
-        greatest(&mut self.most_elections, run.elections, seed);
         greatest(&mut self.terms, run.terms, seed);
         self.standstills.add(&run.standstills, seed);
         self.waived.add(run);
@@ -312,8 +268,7 @@ impl Batch {
             self.causes.entry(*cause).or_default().spans += 1;
         }
         self.each.push(OfSeed::new(run));
-        self.efforts.push(run.effort);
-        self.intervals.take();
+        self.further.push((run.trial.traffic, run.trial.recovery, run.service));
         if run.failed() {
             if self.failing.len() < LISTED {
                 self.failing.push(run.clone());
@@ -322,6 +277,11 @@ impl Batch {
                 self.first = report.map(Box::new);
             }
         }
+    }
+
+    /// The values of one of the [`SUMMARISED`] metrics.
+    fn series(&self, metric: Metric) -> &Series {
+        &self.series[SUMMARISED.iter().position(|(other, _)| *other == metric).expect("it is summarised")]
     }
 
     /// Marks the runs as interrupted.
@@ -385,9 +345,9 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
             run.implementation.name().to_owned(),
             run.seed.to_string(),
             run.verdict.to_string(),
-            count(run.elections),
+            count(run.trial.elections),
             run.failovers.iter().max().map_or("-".into(), |longest| short_ns(*longest)),
-            run.with_leader().text(),
+            Share::of(OfSeed::new(run).with_leader()).text(),
             Share::availability(&run.service).text(),
             if wide { digest } else { digest[..8].to_owned() },
         ];

@@ -6,9 +6,9 @@
 use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};
 use super::over_time_json::OverTime;
-use super::recovery::Recovery;
 use super::service_json::Service;
 use super::without_further_facts;
+use crate::experiment::Recovery;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 use squall_core::check::{Check, Verdict};

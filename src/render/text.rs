@@ -25,7 +25,7 @@ pub(super) use clients::{WITHOUT_SERVICE, group_name};
 pub(crate) use effects::idle;
 pub(crate) use expected::cold_start;
 pub(crate) use liveness::not_judged;
-pub(crate) use outages::{blamed_faults, failed_operations, is_cold_start};
+pub(crate) use outages::{blamed_faults, failed_operations};
 use squall_core::check::{Check, Verdict, Violation};
 use squall_core::collections::SortedSet;
 use squall_core::property::Property;

@@ -1,14 +1,15 @@
 //! The scores of many runs, summed up, as text and as JSON.
 
 use super::{Scored, score};
+use crate::experiment::Runner;
 use crate::render::json::versioned_sorted;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
 use serde::Serialize;
 use serde_json::json;
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::{self, Progress, Proof};
+use squall_fuzzer::runner::{Progress, Proof};
 use squall_judges::report::format::{count, counted, moment, percent, short};
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 
 /// Number of wrong blames that the text shows.
 const SHOWN: usize = 5;
@@ -68,13 +69,10 @@ impl Tally {
             |number: u64| plan_of(seeds.start + number).map_or(Vec::new(), |plan| score(&plan, overlap));
 
         let mut tally = Self::default();
-        let progress = Progress::of_runs(runs);
-        runner::in_order(threads, runs, work, |number, outages: Vec<Scored>| {
+        Runner::new(threads, true).each(runs, Progress::of_runs, work, |number, outages: Vec<Scored>| {
             for scored in outages {
                 tally.add(seeds.start + number, scored);
             }
-            progress.step();
-            ControlFlow::Continue(())
         });
         tally
     }

@@ -1,5 +1,6 @@
 //! The quantities that a study measures.
 
+use crate::experiment::metric::{self, Metric, Unit};
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Measure;
 
@@ -41,6 +42,15 @@ pub struct Quantity {
 
 const fn quantity(name: &'static str, kind: Kind, meaning: &'static str) -> Quantity {
     Quantity { name, kind, meaning }
+}
+
+const fn of_metric(metric: Metric, meaning: &'static str) -> Quantity {
+    let kind = match metric.unit {
+        Unit::Time => Kind::Time,
+        Unit::Share => Kind::Share,
+        Unit::Count | Unit::Rate => Kind::Count,
+    };
+    quantity(metric.name, kind, meaning)
 }
 
 /// The name of the whole time of an election, which is its first quantity.
@@ -103,12 +113,17 @@ const ELECTION: &[Quantity] = &[
 
 /// Quantities of availability.
 const AVAILABILITY: &[Quantity] = &[
-    quantity("leader availability", Kind::Share, "share of the run with a leader that can reach a quorum"),
-    quantity("client availability", Kind::Share, "share of client operations that completed"),
-    quantity("longest without a leader", Kind::Time, "longest period without such a leader"),
-    quantity("leader changes", Kind::Count, "how often another leader followed"),
-    quantity("time with service", Kind::Share, "share of the time in which clients had service"),
-    quantity("longest outage", Kind::Time, "longest period in which clients wanted service and got none"),
+    of_metric(metric::LEADER_AVAILABILITY, "share of the run with a leader that can reach a quorum"),
+    of_metric(metric::CLIENT_AVAILABILITY, "share of client operations that completed"),
+    of_metric(metric::LONGEST_LEADERLESS, "longest period without such a leader"),
+    of_metric(metric::LEADER_CHANGES, "how often another leader followed"),
+    of_metric(metric::TIME_WITH_SERVICE, "share of the time in which clients had service"),
+    of_metric(metric::LONGEST_OUTAGE, "longest period in which clients wanted service and got none"),
+    of_metric(metric::DOWNTIME, "total length of the outages"),
+    of_metric(metric::THROUGHPUT, "operations that succeeded per second, as a whole number"),
+    of_metric(metric::FAILED_CALLS, "requests between nodes that got no answer in time"),
+    of_metric(metric::REPEATED_REQUESTS, "requests of clients after the first one of each operation"),
+    of_metric(metric::MESSAGES, "all that nodes and clients sent"),
 ];
 
 /// The quantities of a measure. A trial without the first one is unfinished.

@@ -12,7 +12,9 @@ use super::quantity::{Kind, Quantity, TOTAL, quantities};
 use super::samples::Samples;
 use serde::{Serialize, Serializer};
 use squall_core::plan::{Cell, Implementation, Study};
-use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95, has_percentile, mean};
+use squall_core::statistics::{
+    FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95, has_percentile, mean, nearest_rank,
+};
 use squall_judges::report::parameters;
 
 /// The percentiles in reports, in tenths of a percent.
@@ -198,7 +200,7 @@ impl Figures {
         let mean = mean(&known).filter(|_| !is_cut);
         known.sort_unstable();
         let at = |rank: usize| known.get(rank.checked_sub(1)?).copied();
-        let rank = |tenths: u64| (column.len() * tenths as usize).div_ceil(1_000);
+        let rank = |tenths: u64| nearest_rank(column.len() as u64, tenths, 1_000) as usize;
         let is_number = quantity.kind != Kind::YesNo;
         let trials = column.len() as u64;
         let at_least = |longest: u64| {

@@ -89,7 +89,7 @@ fn a_longer_election_timeout_is_a_regression_and_a_shorter_one_is_none() {
     assert_eq!(last(&output), "outcome: regression");
     let quiet = diff(&short, &long, &["--quiet"]);
     exits(&quiet, 3);
-    assert!(stdout(&quiet).starts_with("x: leader availability got worse"), "{}", stdout(&quiet));
+    assert!(stdout(&quiet).starts_with("x: downtime got worse"), "{}", stdout(&quiet));
 
     let json = diff(&short, &long, &["--json"]);
     exits(&json, 3);

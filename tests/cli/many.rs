@@ -135,24 +135,26 @@ fn failover(name: &str, timeout: &str) -> (tempfile::TempDir, String) {
 }
 
 #[test]
-fn several_files_with_many_seeds_end_side_by_side() {
+fn several_files_with_many_seeds_begin_with_their_comparison() {
     let (_slow, slow) = failover("slow", r#"("1s", "1200ms")"#);
     let (_fast, fast) = failover("fast", r#"("150ms", "300ms")"#);
     let (_same, same) = failover("same", r#"("1s", "1200ms")"#);
-    let end = |files: &[&str], seeds: &str| {
-        let text = stdout(&squall([&["run", "--seeds", seeds], files].concat()));
-        text.split_once("Side by side").map(|(_, table)| words(table))
-    };
+    let run =
+        |files: &[&str], seeds: &str| words(&stdout(&squall([&["run", "--seeds", seeds], files].concat())));
 
-    let table = end(&[&slow, &fast, &same], "0..20").expect("a table");
-    assert!(table.starts_with("medians of 20 seeds, with 95 % intervals"), "{table}");
-    assert!(table.contains("slow 20 1.") && table.contains("fast 2.00 "), "{table}");
-    assert!(table.contains("Compared with slow, fast lowers the longest outage from 1."), "{table}");
-    assert!(table.contains("no clear difference between slow and same. runs: 60"), "{table}");
+    let text = run(&[&slow, &fast, &same], "0..20");
+    assert!(text.starts_with("fast is better than slow. Better (means): downtime 5"), "{text}");
+    assert!(text.contains("same is not clearly more or less available than slow. Side by side"), "{text}");
+    assert!(text.contains("medians of 20 seeds, with 95 % intervals"), "{text}");
+    assert!(text.contains("failed runs 20 of 20 0 of 20 20 of 20 downtime 1."), "{text}");
 
-    let few = end(&[&slow, &fast], "0..3").expect("a table");
-    assert!(few.contains("Intervals need at least 10 seeds. runs: 6"), "{few}");
-    assert_eq!(end(&[&slow], "0..3"), None);
+    let worse = run(&[&fast, &slow], "0..10");
+    assert!(
+        worse.starts_with("slow is worse than fast. 10 of 10 runs instead of 0 fail with Downtime("),
+        "{worse}"
+    );
+    assert!(run(&[&slow, &fast], "0..3").starts_with("A comparison needs at least 10 seeds."));
+    assert!(!run(&[&slow], "0..3").contains("Side by side"));
 }
 
 #[test]
@@ -428,7 +430,7 @@ fn all_forms_of_a_summary_have_the_same_numbers() {
     for form in [&text, &markdown, &html, &json] {
         assert!(words(form).contains(shown), "{form}");
     }
-    for row in ["leader availability", "without leader", "elections per run", "p50", "start"] {
+    for row in ["leader availability", "time without leader", "elections", "p50", "start"] {
         let line = |text: &str| -> Vec<String> {
             let line = text.lines().find(|line| line.trim_start_matches(['|', ' ']).starts_with(row));
             let cells = line.expect(row).split(['|', ' ']).filter(|cell| !cell.is_empty());

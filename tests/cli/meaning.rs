@@ -30,7 +30,7 @@ fn ten_seeds(name: &str, file: &str) -> (String, Value) {
 fn median(summary: &Value, figure: impl Fn(&Value) -> Option<f64>) -> f64 {
     let mut values: Vec<f64> = summary["each"].as_array().unwrap().iter().filter_map(figure).collect();
     values.sort_by(f64::total_cmp);
-    values[4].midpoint(values[5])
+    values[4]
 }
 
 const TWO_CRASHES: &str = r#"duration: "3s", cluster: (voters: 5, first_leader: 1),
@@ -79,13 +79,18 @@ fn a_comparison_gives_the_calls_that_a_breaker_saves() {
     let [before, after] = summaries.each_ref().map(failed).map(count);
 
     let text = printed(&["run", &off, &on, "--seeds", "0..10"]);
-    assert!(text.contains(&format!("on lowers failed calls from {before} to {after}")), "{text}");
+    let (answer, table) = text.split_once("Side by side").unwrap();
+    assert!(answer.contains("failed calls") && !answer.contains("Worse"), "{text}");
+    assert!(
+        table.contains(&format!("failed calls {before} (")) && table.contains(&format!(") {after} (")),
+        "{text}"
+    );
 
     let [(_old, old), (_new, new)] = summaries.map(|mut summary| {
         summary["scenario"] = "same".into();
         written(summary.to_string())
     });
-    assert!(printed(&["diff", &old, &new]).contains("calls failed"));
+    assert!(printed(&["diff", &old, &new]).contains("failed calls"));
 }
 
 #[test]
@@ -108,12 +113,13 @@ fn a_cluster_that_never_recovers_is_not_called_quicker() {
     }
 
     let text = printed(&["run", &back, &dead, &long, "--seeds", "0..10"]);
-    let sentences: Vec<&str> = text.split("Compared with").collect();
-    assert!(text.contains("≥50.0ms") && !sentences[1].contains("recover"), "{text}");
+    let (of_dead, of_long) = text.split_once("long is worse than back.").expect(&text);
+    assert!(text.contains("≥50.0ms") && !of_dead.contains("time to recover"), "{text}");
     assert!(
-        sentences[2].contains("the time to recover from") && sentences[2].contains("ms to ≥1.00s"),
+        of_dead.contains("Worse (means): runs not recovered 100 %") && !of_dead.contains("is better"),
         "{text}"
     );
+    assert!(of_long.contains("time to recover 1.00s instead of"), "{text}");
 }
 
 #[test]

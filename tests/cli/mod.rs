@@ -5,6 +5,7 @@ mod advise_systems;
 mod ci;
 mod closer;
 mod compare;
+mod comparisons;
 mod conventions;
 mod diagnose;
 mod diagnose_runs;

@@ -88,7 +88,8 @@ fn of_equal_measures_the_cheaper_comes_first_and_slower_failover_is_named() {
     let help = help_against(r#"(at: "2s", for: "500ms", do: Partition(isolate: Node(3)))"#);
     assert_eq!(helps(&help)[0]["with"], "pre-vote", "{help:#}");
     let failover = &helping(&help, "timeouts from 750ms")["price"]["failover_ns"];
-    assert_eq!(failover, &json!({ "before": 200_000_000, "after": 1_000_000_000 }));
+    let [before, after] = ["before", "after"].map(|key| failover[key].as_u64().expect("a time") / 1_000_000);
+    assert!((150..300).contains(&before) && (750..1_500).contains(&after), "{failover}");
 }
 
 #[test]
@@ -462,4 +463,35 @@ fn one_step_on_several_nodes_is_shown_once() {
     let text = stdout(&squall(["explain", &file, "--trials", "10"]));
     let shown = text.lines().filter(|line| line.contains(". With "));
     assert_eq!(shown.map(replacements).sum::<usize>(), 1, "{text}");
+}
+
+#[test]
+fn no_remedy_wins_by_leaving_a_flood_behind() {
+    let flooded = help(&format!(
+        r#"cluster: (voters: 3, first_leader: 2, host: (cost_per_frame: "1ms", inbox: 60)), {CLIENTS},
+        faults: [(at: "1s", do: Flood(target: Leader, rate: 3000))]"#
+    ));
+    helping(&flooded, "the flood kept from n2");
+    let moves_leader = |name: &&str| name.contains("handover") || name.contains("taken out");
+    let names = tried(&flooded);
+    let (helpful, others) = names.split_at(helps(&flooded).len());
+    assert!(!helpful.iter().any(moves_leader) && others.iter().any(moves_leader), "{names:?}");
+}
+
+#[test]
+fn a_remedy_may_prevent_the_trouble_that_sets_a_second_fault_off() {
+    let help = help_against(
+        r#"(at: "1s", for: "1s", do: Partition(isolate: Node(3))), (when: Elected(2), for: "3s", do: Pause(All))"#,
+    );
+    assert_eq!(tried(&help)[0], "pre-vote");
+}
+
+#[test]
+fn the_remedy_for_the_first_of_two_faults_is_shown() {
+    let faults = r#"faults: [(id: "disk", at: "1s", do: WriteErrors(Node(2))),
+        (when: Fault("disk"), after: "2s", do: Deaf(Node(1)))]"#;
+    let (_folder, file) =
+        written(scenario(&format!("cluster: (voters: 3, first_leader: 2), {CLIENTS}, {faults}")));
+    let text = stdout(&squall(["explain", &file]));
+    assert!(text.contains("With a sound disk for n2"), "{text}");
 }

@@ -50,20 +50,24 @@ fn seeds() -> Range<u64> {
     asked_seeds().unwrap_or_else(|| some_of(0..100))
 }
 
-/// The scenario that a seed draws, with a blackout of this many seconds, and its report.
-fn run(seed: u64, seconds: u64) -> (String, ExtendedReport) {
+/// The scenario that a seed draws, with a blackout of this many seconds.
+pub(crate) fn scenario(seed: u64, seconds: u64, expectations: &str) -> String {
     let mut stream = Stream::new(seed, "blackouts", 0, 0);
     let [timers, arrival, habits, mix, blackout] = [TIMERS, ARRIVALS, HABITS, MIXES, BLACKOUTS]
         .map(|choices| choices[below(stream.word(), choices.len() as u64) as usize]);
 
     let fault =
         if seconds > 0 { format!(r#"(at: "6s", for: "{seconds}s", do: {blackout})"#) } else { String::new() };
-    let text = format!(
+    format!(
         r#"(format: 1, name: "blackout", seed: {seed}, duration: "20s",
             cluster: (voters: 3, first_leader: 1, {timers}),
             clients: (start: "1s", {arrival}, {habits}, mix: ({mix})),
-            faults: [{fault}], expect: [{EXPECTATIONS}])"#
-    );
+            faults: [{fault}], expect: [{expectations}])"#
+    )
+}
+
+fn run(seed: u64, seconds: u64) -> (String, ExtendedReport) {
+    let text = scenario(seed, seconds, EXPECTATIONS);
     let report = extended_report(&plan(&text));
     (text, report)
 }

@@ -1,6 +1,6 @@
 //! Verdicts and explanations: what a report measures, which expectations hold, and which fault is blamed.
 
-mod blackouts;
+pub(crate) mod blackouts;
 mod blame;
 mod causes;
 mod decisive;

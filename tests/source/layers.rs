@@ -263,6 +263,16 @@ fn no_module_of_the_program_imports_the_commands() {
 }
 
 #[test]
+fn experiments_import_no_renderer_and_nothing_of_a_command() {
+    let src = path("src");
+    for file in sources(&src.join("experiment")) {
+        let source = fs::read_to_string(&file).expect("a source");
+        let imports = named(&source, "crate::", place(&src, &file).1);
+        assert!(imports.iter().all(|name| name == "files"), "{} imports {imports:?}", file.display());
+    }
+}
+
+#[test]
 fn a_circle_of_imports_is_found() {
     let folder = tempfile::tempdir().expect("a folder");
     for (file, source) in

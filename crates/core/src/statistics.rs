@@ -181,6 +181,8 @@ impl Interval {
     /// run are related. So the interval is derived from how much the share of samples up to the percentile
     /// varies from run to run (Woodruff's interval). `None` if fewer than ten samples lie beyond a
     /// percentile, or if fewer than 20 runs have samples.
+    ///
+    /// If no run has several samples, they are independent, and the median has [its own](Self::of_median).
     pub fn of_percentiles(runs: &[u32], samples: &[u64], tenths: &[u64]) -> Vec<Option<Self>> {
         let some = runs.iter().filter(|size| **size > 0).count();
         let mut sorted = samples.to_vec();
@@ -190,8 +192,7 @@ impl Interval {
         let of = |tenths: u64| {
             let share = tenths as f64 / 1_000.0;
             let at = |rank: f64| sorted.get((rank.ceil() as usize).max(1) - 1).map(|sample| *sample as f64);
-            let rank = (sorted.len() as u64 * tenths).div_ceil(1_000);
-            let percentile = at(rank as f64)?;
+            let percentile = percentile(&sorted, tenths)? as f64;
             let below = sorted.partition_point(|sample| *sample as f64 <= percentile) as f64 / count;
             let mut rest = samples;
             let squares = runs.iter().map(|size| {
@@ -209,7 +210,13 @@ impl Interval {
                 high: at((share * count + half).ceil() + 1.0)?,
             })
         };
-        tenths.iter().map(|tenths| (some >= FEWEST_RUNS && is_known(*tenths)).then(|| of(*tenths))?).collect()
+        let interval = |&tenths: &u64| {
+            if tenths == 500 && some == samples.len() {
+                return Self::of_median(&Vec::from_iter(sorted.iter().map(|sample| *sample as f64)));
+            }
+            (some >= FEWEST_RUNS && is_known(tenths)).then(|| of(tenths))?
+        };
+        tenths.iter().map(interval).collect()
     }
 
     /// The 95 % interval of a mean by Student's t, corrected for skewness (Hall's transformation). If there
@@ -260,6 +267,26 @@ pub fn is_above(differences: &[i64], bound: f64, error: f64) -> bool {
 pub fn mean(samples: &[u64]) -> Option<f64> {
     let sum: u128 = samples.iter().map(|sample| u128::from(*sample)).sum();
     (!samples.is_empty()).then(|| sum as f64 / samples.len() as f64)
+}
+
+/// The rank of the percentile `part / whole` among `count` samples, from 1 for the lowest: that of the least
+/// sample which this share of all does not exceed. Every percentile and median is the sample of this rank.
+#[doc(hidden)]
+pub fn nearest_rank(count: u64, part: u64, whole: u64) -> u64 {
+    let rank = (u128::from(count) * u128::from(part)).div_ceil(u128::from(whole));
+    u64::try_from(rank).unwrap_or(u64::MAX).max(1)
+}
+
+/// A percentile of sorted samples, given in tenths of a percent; `None` without samples.
+#[doc(hidden)]
+pub fn percentile<T: Copy>(sorted: &[T], tenths: u64) -> Option<T> {
+    sorted.get(nearest_rank(sorted.len() as u64, tenths, 1_000) as usize - 1).copied()
+}
+
+/// The median of sorted samples; `None` without samples.
+#[doc(hidden)]
+pub fn median<T: Copy>(sorted: &[T]) -> Option<T> {
+    percentile(sorted, 500)
 }
 
 /// Whether this many samples suffice for a percentile, given in tenths of a percent: at least one sample must

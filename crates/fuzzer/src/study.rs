@@ -164,13 +164,21 @@ impl Watch {
 
         let service = metrics.service(end);
         let clients = metrics.account(end).availability_since(Time::ZERO);
+        let counters = metrics.counters();
+        let per_second = clients.done as f64 * 1e9 / clients.observed.nanos().max(1) as f64;
+        let has_clients = service.invoked > 0;
         vec![
             share(end.nanos() - leaderless, end.nanos()),
             share(service.done, service.invoked),
             Some(longest),
-            Some(metrics.counters().leader_changes),
+            Some(counters.leader_changes),
             share(clients.uptime.nanos(), clients.observed.nanos()),
-            (service.invoked > 0).then_some(clients.longest_outage.nanos()),
+            has_clients.then_some(clients.longest_outage.nanos()),
+            has_clients.then_some(clients.downtime.nanos()),
+            has_clients.then(|| per_second.round() as u64),
+            Some(counters.calls_failed),
+            has_clients.then(|| counters.requests_sent.saturating_sub(service.invoked)),
+            Some(counters.frames_sent + counters.client_frames_sent),
         ]
     }
 

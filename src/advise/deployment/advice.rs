@@ -1,17 +1,14 @@
 //! A [`Deployment`], the advice for a real system, in the form of an [`Advice`], which any other scenario
 //! gets. Scripts read that form in JSON, so they need not know whether a scenario imitates a system.
-//!
-//! A [`Laboratory`] makes the further runs that this form needs. Functions that take one return `None` if its
-//! runs were interrupted.
 
 use super::deployable::{with_pre_vote, with_timers};
 use crate::advise::cost::{BUDGET, cost_of_scenario, cost_of_trial, hurried};
 use crate::advise::timers::calm_trials::{crash, horizon, quiet};
-use crate::advise::timers::recommendation::changed_fields;
 use crate::advise::timers::text::timeout;
 use crate::advise::{
-    Advice, AsItStands, Change, Conditions, Deployment, Laboratory, Recommendation, RuledOut, Setting, Tried,
+    Advice, AsItStands, Change, Conditions, Deployment, Recommendation, RuledOut, Runs, Setting, Tried,
 };
+use crate::experiment::Runner;
 use squall_core::plan::Plan;
 use std::ops::Range;
 
@@ -23,14 +20,14 @@ impl Deployment {
         plan: &Plan,
         Conditions { is_calm, needs_all_seeds, .. }: Conditions<'_>,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<Advice> {
         let is_costly =
             || self.cost_per_seed(plan, is_calm, seeds.start) > BUDGET / (seeds.end - seeds.start);
         let seeds =
             &if self.is_hurried || !needs_all_seeds && is_costly() { hurried(seeds) } else { seeds.clone() };
 
-        let tried = self.calm_trials(plan, seeds, laboratory)?;
+        let tried = self.calm_trials(plan, seeds, runner)?;
         let mut advice = Advice::new(plan, seeds.start, &tried, Vec::new());
         advice.stalls_per_day = self.stalls_per_day;
 
@@ -45,7 +42,7 @@ impl Deployment {
 
         if !is_calm {
             let new_timers = advice.advised().map(|advised| advised.setting);
-            let recommendation = self.recommendation(plan, new_timers, seeds, laboratory)?;
+            let recommendation = self.recommendation(plan, new_timers, seeds, runner)?;
             let failed = recommendation.before.failed as u64;
             advice.as_it_stands = Some(AsItStands { runs: recommendation.runs, failed });
             advice.recommendation = Some(recommendation);
@@ -61,19 +58,14 @@ impl Deployment {
     }
 
     /// Tries each choice with all seeds, once with a crash of the leader and once without faults.
-    fn calm_trials(
-        &self,
-        plan: &Plan,
-        seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
-    ) -> Option<Vec<Tried>> {
+    fn calm_trials(&self, plan: &Plan, seeds: &Range<u64>, runner: &Runner) -> Option<Vec<Tried>> {
         let settings: Vec<Setting> = self.choices.iter().map(|choice| choice.setting).collect();
         let horizon = horizon(plan, &settings);
 
         let mut results = Vec::new();
         for setting in settings {
-            let crashes = laboratory.repeat(&crash(plan, setting, horizon), seeds)?;
-            let quiet_runs = laboratory.repeat(&quiet(plan, setting), seeds)?;
+            let crashes = runner.repeat(&crash(plan, setting, horizon), seeds)?;
+            let quiet_runs = runner.repeat(&quiet(plan, setting), seeds)?;
 
             let mut tried = Tried::new(setting, horizon.nanos());
             for (crash, quiet) in crashes.iter().zip(&quiet_runs) {
@@ -90,7 +82,7 @@ impl Deployment {
         plan: &Plan,
         new_timers: Option<Setting>,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<Recommendation> {
         let mut changed = match new_timers {
             Some(timers) => with_timers(plan, timers),
@@ -101,20 +93,16 @@ impl Deployment {
         }
 
         let variants = if changed == *plan { vec![plan] } else { vec![plan, &changed] };
-        let runs = laboratory.runs(&variants, seeds.clone())?;
+        let runs = runner.runs(plan, &variants, seeds.clone())?;
         let before = &runs[0];
-        let change = runs.get(1).map(|after| Change {
-            with: self.settings.join(" "),
-            fields: changed_fields(&plan.cluster.raft, &changed.cluster.raft),
-            after: after.means(),
-            spared_ns: after.spared(before),
-        });
+        let change =
+            runs.get(1).map(|after| Change::new(self.settings.join(" "), [plan, &changed], [before, after]));
 
         let tried =
             self.choices.iter().map(|choice| format!("election timeouts of {}", timeout(choice.setting)));
         Some(Recommendation {
             runs: seeds.end - seeds.start,
-            before: before.means(),
+            before: Runs::new(before).means(),
             change,
             tried: tried.collect(),
             against_expectations: Vec::new(),

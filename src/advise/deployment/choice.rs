@@ -8,11 +8,13 @@
 use super::deployable::{Stage, timers_differ};
 use super::fragility::{Fragility, usual_trial};
 use super::stalls::{Stalls, TOLERATED};
+use super::text::daily;
 use crate::advise::cost::cost_of_trial;
-use crate::advise::runs::Failures;
 use crate::advise::timers::calm_trials::{crash, failover_time, horizon};
-use crate::advise::validity::new_warning;
-use crate::advise::{FEW_SEEDS, Laboratory, Setting};
+use crate::advise::validity::objection;
+use crate::advise::{FEW_SEEDS, Setting};
+use crate::experiment::{Comparison, Failures, Runner};
+use crate::render::times::short_ns;
 use serde::Serialize;
 use squall_core::plan::{Arrival, Clients, Plan, System};
 use squall_core::statistics::Interval;
@@ -55,9 +57,65 @@ pub(super) struct Choice {
     pub(super) shorter_outages_ns: Option<u64>,
     /// The runs of the scenario that fail with it.
     pub(super) failures: Option<Failures>,
+    /// The scenario with it, against the scenario with the present timers.
+    pub(super) comparison: Option<Comparison>,
     /// Whether the scenario was run with it, met its faults, and always passed.
     #[serde(skip)]
     pub(super) always_passes: bool,
+}
+
+/// The two costs of some timers, as trials without the scenario's faults show them.
+pub(crate) struct TimerCosts {
+    /// The time from a leader's crash to the next leader.
+    pub(crate) failover: Summary,
+    always_elects: bool,
+    fragility: Fragility,
+    needless_per_day: f64,
+}
+
+impl TimerCosts {
+    /// Tries the timers of a plan with crashes and with stalls of the leader; `None` if interrupted.
+    pub(crate) fn measure(
+        variant: &Plan,
+        stalls: Stalls<'_>,
+        seeds: &Range<u64>,
+        runner: &Runner,
+    ) -> Option<Self> {
+        let setting = Setting::of(variant);
+        let plan = with_late_load(lightly_loaded(variant));
+
+        // Crash the leader. A trial that ends without a new one counts with the whole time that it waited.
+        let horizon = horizon(&plan, &[setting]);
+        let crashes = runner.repeat(&crash(&plan, setting, horizon), seeds)?;
+        let times = crashes.iter().map(|trial| failover_time(trial).unwrap_or(horizon.nanos()));
+        let failover = Summary::of(times.collect())?;
+        let always_elects = crashes.iter().all(|trial| failover_time(trial).is_some());
+
+        let fragility = Fragility::measure(&plan, stalls, seeds, runner)?;
+        Some(Self {
+            failover,
+            always_elects,
+            needless_per_day: fragility.needless_per_day(stalls),
+            fragility,
+        })
+    }
+
+    /// What [`measure`](Self::measure) costs for each seed: a trial with a crash, and about one with a stall.
+    pub(crate) fn cost_per_seed(variant: &Plan, seed: u64) -> u64 {
+        let setting = Setting::of(variant);
+        let plan = with_late_load(lightly_loaded(variant));
+        let with_crash = crash(&plan, setting, horizon(&plan, &[setting]));
+        cost_of_trial(&with_crash, seed).saturating_add(cost_of_trial(&usual_trial(&plan), seed))
+    }
+
+    /// The trade against the `present` timers, as a clause.
+    pub(crate) fn words(&self, present: &Self) -> String {
+        let [new, old] = [self, present].map(|costs| short_ns(costs.failover.p50));
+        let [needless, before] = [self, present].map(|costs| daily(costs.needless_per_day));
+        format!(
+            "failover takes {new} instead of {old}, with about {needless} needless elections a day instead of {before}"
+        )
+    }
 }
 
 impl Choice {
@@ -69,20 +127,10 @@ impl Choice {
         system: System,
         stalls: Stalls<'_>,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<Self> {
-        let setting = Setting::of(variant);
-        let plan = with_late_load(lightly_loaded(variant));
-
-        // Crash the leader. A trial that ends without a new one counts with the whole time that it waited.
-        let horizon = horizon(&plan, &[setting]);
-        let crashes = laboratory.repeat(&crash(&plan, setting, horizon), seeds)?;
-        let times = crashes.iter().map(|trial| failover_time(trial).unwrap_or(horizon.nanos()));
-        let failover = Summary::of(times.collect())?;
-        let always_elects = crashes.iter().all(|trial| failover_time(trial).is_some());
-
-        // Stall the leader.
-        let fragility = Fragility::measure(&plan, stalls, seeds, laboratory)?;
+        let TimerCosts { failover, always_elects, fragility, needless_per_day } =
+            TimerCosts::measure(variant, stalls, seeds, runner)?;
         let needless_interval = match stalls {
             Stalls::Measured(flushes) => Some(fragility.interval(flushes)),
             Stalls::Assumed(_) | Stalls::Logged { .. } => None,
@@ -94,18 +142,19 @@ impl Choice {
             Some("after some crashes no leader was elected".into())
         };
         let mut choice = Self {
-            setting,
+            setting: Setting::of(variant),
             is_present: variant == present,
             is_advised: false,
             failover_ns: failover.p50,
             failover_p90_ns: failover.p90,
-            needless_per_day: fragility.needless_per_day(stalls),
+            needless_per_day,
             needless_interval,
             keeps_leader: None,
             outages_ns: None,
             ruled_out,
             shorter_outages_ns: None,
             failures: None,
+            comparison: None,
             always_passes: false,
         };
 
@@ -113,14 +162,6 @@ impl Choice {
             choice.ruled_out = lack_of_margin(variant, present, system, stalls);
         }
         Some(choice)
-    }
-
-    /// What [`measure`](Self::measure) costs for each seed: a trial with a crash, and about one with a stall.
-    pub(super) fn cost_per_seed(variant: &Plan, seed: u64) -> u64 {
-        let setting = Setting::of(variant);
-        let plan = with_late_load(lightly_loaded(variant));
-        let with_crash = crash(&plan, setting, horizon(&plan, &[setting]));
-        cost_of_trial(&with_crash, seed).saturating_add(cost_of_trial(&usual_trial(&plan), seed))
     }
 
     /// Whether these timers may be advised.
@@ -141,7 +182,7 @@ fn objection_to_settings(variant: &Plan, present: &Plan, system: System) -> Opti
     if !timers_differ(variant) && !Stage::of(variant, system).is_accepted(system) {
         return Some(format!("{} has no such settings", system.name()));
     }
-    new_warning(present, variant)
+    objection(present, variant)
 }
 
 /// An objection to timers that are shorter than the `present` ones, and cause too many needless elections by
@@ -234,8 +275,7 @@ fn best_of(choices: &[Choice], is_suitable: fn(&Choice) -> bool) -> Option<usize
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::advise::Threads;
-    use crate::render::paired::Pairs;
+    use crate::experiment::Pairs;
 
     #[test]
     fn a_load_that_begins_near_the_fault_gives_the_same_failover_and_elections() {
@@ -249,11 +289,11 @@ mod tests {
             let late = with_late_load(whole.clone());
             assert!(late.extras.clients_start > Time::ZERO);
 
-            let laboratory = Threads::new(&plan, 1, false);
+            let runner = Runner::new(1, false);
             let setting = Setting::of(&plan);
             let failovers = |plan: &Plan| {
                 let cell = crash(plan, setting, horizon(plan, &[setting]));
-                let trials = laboratory.repeat(&cell, &(0..100)).expect("trials");
+                let trials = runner.repeat(&cell, &(0..100)).expect("trials");
                 Vec::from_iter(trials.iter().map(|trial| failover_time(trial).expect("a leader")))
             };
             let change = Pairs::new(&failovers(&whole), &failovers(&late)).interval().expect("an interval");
@@ -262,9 +302,7 @@ mod tests {
             // Other seeds change this figure by about a tenth.
             let stalls = Stalls::Assumed(1.0);
             let needless = |plan: &Plan| {
-                Fragility::measure(plan, stalls, &(0..100), &laboratory)
-                    .expect("trials")
-                    .needless_per_day(stalls)
+                Fragility::measure(plan, stalls, &(0..100), &runner).expect("trials").needless_per_day(stalls)
             };
             let ratio = needless(&late) / needless(&whole);
             assert!((0.9..1.1).contains(&ratio), "{cluster}: {ratio}");
@@ -287,6 +325,7 @@ mod tests {
             ruled_out: None,
             shorter_outages_ns: None,
             failures: None,
+            comparison: None,
             always_passes: false,
         }
     }

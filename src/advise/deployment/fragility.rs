@@ -9,8 +9,9 @@
 
 use super::stalls::{Stalls, from_seconds, poisson_interval, scale_to_day};
 use super::threshold;
+use crate::advise::Setting;
 use crate::advise::timers::calm_trials::{crash, had_election};
-use crate::advise::{Laboratory, Setting};
+use crate::experiment::Runner;
 use squall_core::plan::{Action, Arrival, Cell, Clients, End, MeasuredFlushes, Plan, Target};
 use squall_core::rng::Histogram;
 use squall_core::statistics::Interval;
@@ -55,7 +56,7 @@ impl Fragility {
         plan: &Plan,
         stalls: Stalls<'_>,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<Self> {
         let count = STALL_TRIALS_PER_SEED * (seeds.end - seeds.start);
         let bands = (count / TRIALS_PER_BAND) as usize;
@@ -68,7 +69,7 @@ impl Fragility {
 
         // A pause may depose a leader far sooner than a slow disk does. So the first trials of all bands are
         // one row with its own threshold, and the second trials are another.
-        let stride = if laboratory.hurries() { bands.div_ceil(SAMPLED_BANDS) } else { 1 };
+        let stride = if runner.stops_early { bands.div_ceil(SAMPLED_BANDS) } else { 1 };
         for row in 0..TRIALS_PER_BAND {
             // Each trial stalls the leader for the length in the middle of its band, with a seed of its own.
             let trial_of = |band: usize| {
@@ -86,7 +87,7 @@ impl Fragility {
             };
             let elections = threshold::outcomes(bands, stride, |wanted| {
                 let trials =
-                    laboratory.trials(wanted.len() as u64, &|number| trial_of(wanted[number as usize]))?;
+                    runner.trials(wanted.len() as u64, &|number| trial_of(wanted[number as usize]))?;
                 Some(trials.iter().map(had_election).collect())
             })?;
 

@@ -7,7 +7,8 @@
 use super::choice::Choice;
 use super::deployable::{Stage, with_timers};
 use super::text::daily;
-use crate::advise::{Deployment, Laboratory, Rollout};
+use crate::advise::{Deployment, Rollout};
+use crate::experiment::Runner;
 use crate::render::page::{GOOD, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;
@@ -40,7 +41,7 @@ impl Hindsight {
         plan: &Plan,
         deployment: &Deployment,
         are_stalls: bool,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<Self> {
         let system = deployment.like;
 
@@ -49,12 +50,12 @@ impl Hindsight {
         let mut pre_vote = None;
         if deployment.adds_pre_vote {
             let goal = Stage { pre_vote: true, ..Stage::of(plan, system) };
-            pre_vote = Some(Rollout::find(plan, system, goal, plan.seed, laboratory)?);
+            pre_vote = Some(Rollout::find(plan, system, goal, plan.seed, runner)?);
             start = goal.put(plan);
         }
         let rehearsed = |choice: &Choice, keep_leader| {
             let goal = Stage::of(&with_timers(&start, choice.setting), system);
-            let rollout = Rollout::find(&start, system, goal, plan.seed, laboratory)?;
+            let rollout = Rollout::find(&start, system, goal, plan.seed, runner)?;
             Some(OtherTimers { choice: choice.clone(), keep_leader, rollout })
         };
         let mut timers = Vec::new();

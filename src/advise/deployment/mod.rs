@@ -12,11 +12,9 @@
 //!
 //! If the search would exceed the budget, it gets only its first seeds. The rollout is always rehearsed in
 //! full, since settings without a safe way to them are no advice.
-//!
-//! A [`Laboratory`] makes the runs. Functions that take one return `None` if its runs were interrupted.
 
 mod advice;
-mod choice;
+pub(super) mod choice;
 pub(super) mod deployable;
 pub(super) mod fragility;
 pub(super) mod hindsight;
@@ -28,13 +26,15 @@ pub(super) mod stalls;
 mod text;
 mod threshold;
 
+use crate::advise::contest::Contest;
 use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
-use crate::advise::{Laboratory, SEARCH_SEEDS, Setting};
+use crate::advise::{Measure, Remedy, SEARCH_SEEDS, Setting};
+use crate::experiment::{Runner, Trials};
 use crate::import::spelling;
-use choice::{Choice, best, lack_of_margin};
+use choice::{Choice, TimerCosts, best, lack_of_margin};
 use deployable::{Stage, has_pre_vote, with_pre_vote, with_timers};
 use rollout::Rollout;
-use runs::{FIRST_SEEDS, add_scenario_results, first_and_later};
+use runs::{FIRST_SEEDS, add_scenario_results};
 use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, System};
@@ -117,7 +117,7 @@ impl Deployment {
         conditions: Conditions<'_>,
         scope: Scope,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
         first_answer: impl FnOnce(Setting),
     ) -> Option<Self> {
         let Conditions { stalls, is_calm, needs_all_seeds } = conditions;
@@ -130,7 +130,7 @@ impl Deployment {
         let seeds = &if is_hurried { hurried(seeds) } else { seeds.clone() };
 
         // Pre-vote comes first, because it changes how the timers do.
-        let adds_pre_vote = has_faults && pre_vote_helps(original, system, seeds, laboratory)?;
+        let adds_pre_vote = has_faults && pre_vote_helps(original, system, seeds, runner)?;
         let plan = if adds_pre_vote { with_pre_vote(original.clone()) } else { original.clone() };
 
         // Timers that are left out still share the chance of error, so the scope changes no verdict.
@@ -143,13 +143,13 @@ impl Deployment {
         // Try each choice of timers, first in calm trials and then in the whole scenario.
         let mut choices = Vec::new();
         for variant in &variants {
-            choices.push(Choice::measure(variant, &plan, system, stalls, seeds, laboratory)?);
+            choices.push(Choice::measure(variant, &plan, system, stalls, seeds, runner)?);
         }
         if runs_scenario {
             if let Some(best) = best(&choices) {
                 first_answer(choices[best].setting);
             }
-            add_scenario_results(&mut choices, &variants, candidates, scenario_seeds(seeds), laboratory)?;
+            add_scenario_results(&mut choices, &variants, candidates, scenario_seeds(seeds), runner)?;
         }
 
         // If no timers suit, the present ones stay, and the advice is at most to turn pre-vote on.
@@ -163,8 +163,7 @@ impl Deployment {
 
         let mut rollout = None;
         if advised != original && scope == Scope::Whole {
-            rollout =
-                Some(Rollout::find(original, system, Stage::of(advised, system), seeds.start, laboratory)?);
+            rollout = Some(Rollout::find(original, system, Stage::of(advised, system), seeds.start, runner)?);
         }
 
         Some(Self {
@@ -208,7 +207,7 @@ fn likely_cost(
     seeds: &Range<u64>,
 ) -> u64 {
     let variants = with_other_timers(plan, system, stalls);
-    let per_seed = variants.iter().map(|variant| Choice::cost_per_seed(variant, seeds.start));
+    let per_seed = variants.iter().map(|variant| TimerCosts::cost_per_seed(variant, seeds.start));
     let trials = per_seed.fold(0, u64::saturating_add).saturating_mul(seeds.end - seeds.start);
     if !runs_scenario {
         return trials;
@@ -224,34 +223,18 @@ fn scenario_seeds(seeds: &Range<u64>) -> Range<u64> {
 }
 
 /// Whether pre-vote can be turned on, and then clearly helps in the scenario without making more runs fail.
-fn pre_vote_helps(
-    plan: &Plan,
-    system: System,
-    seeds: &Range<u64>,
-    laboratory: &impl Laboratory,
-) -> Option<bool> {
+fn pre_vote_helps(plan: &Plan, system: System, seeds: &Range<u64>, runner: &Runner) -> Option<bool> {
     let has_setting =
         deployable::pre_vote_value(system).is_some() && !spelling::predate_pre_vote(&plan.extras.written_as);
     if !has_setting || has_pre_vote(plan) {
         return Some(false);
     }
 
-    let variant = with_pre_vote(plan.clone());
-    let run = |plan: &Plan, seeds: &Range<u64>| laboratory.runs(&[plan], seeds.clone())?.pop();
-
-    // Against most faults pre-vote does nothing, and the first seeds show that.
-    let (first_seeds, later_seeds) = first_and_later(scenario_seeds(seeds), laboratory);
-    let mut without = run(plan, &first_seeds)?;
-    let mut with = run(&variant, &first_seeds)?;
-    if !later_seeds.is_empty() {
-        if with.mean_unserved() >= without.mean_unserved() {
-            return Some(false);
-        }
-        without.extend(run(plan, &later_seeds)?);
-        with.extend(run(&variant, &later_seeds)?);
-    }
-
-    Some(with.helps(&without, 1) && !with.fail_more_than(&without))
+    let Range { start, end } = scenario_seeds(seeds);
+    let run = |plans: &[&Plan], seeds| runner.runs(plan, plans, seeds);
+    let contest = Contest { plan, known: &Trials::default(), first_seed: start, run: &run };
+    let pre_vote = Remedy::new(Measure { name: "pre-vote".into(), plan: with_pre_vote(plan.clone()) });
+    Some(!contest.rank(vec![pre_vote], end - start, runner.stops_early)?.helps.is_empty())
 }
 
 /// The lines of configuration that turn pre-vote on, and change nothing else.
@@ -292,7 +275,6 @@ fn with_other_timers(plan: &Plan, system: System, stalls: Stalls<'_>) -> Vec<Pla
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::advise::Threads;
     use crate::advise::deployment::hindsight::shortest_that_keeps_leader;
 
     /// Asserts that the advice is the same as with every trial and every seed, and so are its figures.
@@ -303,13 +285,13 @@ mod tests {
                 clients: (count: 2, arrival: OpenLoop(rate: 5), timeout: "2s"))"#
         );
         let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-        let search = |scope, threads: Threads<'_>| {
+        let search = |scope, runner: Runner| {
             let conditions =
                 Conditions { stalls: Stalls::Assumed(1.0), is_calm: false, needs_all_seeds: true };
-            Deployment::search(&plan, system, conditions, scope, &(0..100), &threads, |_| {}).expect("advice")
+            Deployment::search(&plan, system, conditions, scope, &(0..100), &runner, |_| {}).expect("advice")
         };
-        let quick = search(Scope::Whole, Threads::new(&plan, 1, false));
-        let whole = search(Scope::Whole, Threads::new(&plan, 1, false).without_hurry());
+        let quick = search(Scope::Whole, Runner::new(1, false));
+        let whole = search(Scope::Whole, Runner::new(1, false).exhaustive());
 
         assert_eq!(quick.settings, whole.settings);
         assert_eq!(shortest_that_keeps_leader(&quick.choices), shortest_that_keeps_leader(&whole.choices));
@@ -325,7 +307,7 @@ mod tests {
         }
 
         // The narrow scope lacks only the shortest timers, none of which suit.
-        let narrow = search(Scope::Proposals, Threads::new(&plan, 1, false));
+        let narrow = search(Scope::Proposals, Runner::new(1, false));
         let (left_out, kept) = quick.choices.split_at(quick.choices.len() - narrow.choices.len());
         assert!(!left_out.is_empty() && !left_out.iter().any(Choice::suits), "{left_out:?}");
         assert_eq!(format!("{:?}", narrow.choices), format!("{kept:?}"));
@@ -346,8 +328,8 @@ mod tests {
             );
             let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
 
-            for threads in [Threads::new(&plan, 1, false), Threads::new(&plan, 1, false).without_hurry()] {
-                assert_eq!(pre_vote_helps(&plan, System::Etcd, &(0..100), &threads), Some(helps), "{fault}");
+            for runner in [Runner::new(1, false), Runner::new(1, false).exhaustive()] {
+                assert_eq!(pre_vote_helps(&plan, System::Etcd, &(0..100), &runner), Some(helps), "{fault}");
             }
         }
     }

@@ -10,14 +10,13 @@
 
 use super::deployable::{Stage, longest_lease};
 use crate::advise::timers::calm_trials::calm;
-use crate::advise::{Laboratory, Runs, Setting, one_way};
-use crate::render::paired::{EARLY_ERROR, Pairs};
+use crate::advise::{Setting, one_way};
+use crate::experiment::{EARLY_ERROR, Figure, Runner, Trial, Trials};
 use squall_core::ids::NodeId;
 use squall_core::plan::{
     Action, Arrival, Clients, End, Expectation, Fault, Implementation, Plan, Shape, Start, System, Target,
     Tuning,
 };
-use squall_core::statistics::mean;
 use squall_core::time::{Duration, Time};
 use std::ops::Range;
 
@@ -82,14 +81,18 @@ struct Script {
     upset: Option<Action>,
 }
 
-/// A way in which the mixture of settings can be worse than an end.
-#[derive(Clone, Copy, Debug, PartialEq)]
-enum Harm {
-    BrokenRule,
-    MoreElections,
-    LongerOutages,
-    MoreFailedOperations,
-}
+/// A way in which the mixture of settings can be worse than an end: in words, and as a test of their runs.
+type Harm = (&'static str, fn(&Trials, &Trials) -> bool);
+
+/// All harms, the gravest first.
+const HARMS: [Harm; 4] = [
+    ("a rule of safety was broken on the way", Trials::break_safety),
+    (MORE_ELECTIONS, |mixed, end| exceeds(mixed, end, |trial| trial.elections, 0.0)),
+    (WORSE_SERVICE, |mixed, end| exceeds(mixed, end, Trial::unserved, MARGIN)),
+    (WORSE_SERVICE, |mixed, end| exceeds(mixed, end, Trial::failed_operations, MARGIN)),
+];
+const MORE_ELECTIONS: &str = "there are more elections on the way than with the old or the new settings";
+const WORSE_SERVICE: &str = "clients are served worse on the way than with the old or the new settings";
 
 /// Whether a leader of this system transfers its leadership when it is stopped.
 pub(super) const fn hands_over(system: System) -> bool {
@@ -98,7 +101,7 @@ pub(super) const fn hands_over(system: System) -> bool {
 
 impl RollingRestart<'_> {
     /// Rehearses this restart, each script with these seeds; `None` if the runs were interrupted.
-    pub(super) fn rehearse(&self, seeds: &Range<u64>, laboratory: &impl Laboratory) -> Option<Verdict> {
+    pub(super) fn rehearse(&self, seeds: &Range<u64>, runner: &Runner) -> Option<Verdict> {
         // Where lease and timeout are close, runs show a stale read only by luck. So that is calculated.
         if self.lets_lease_outlast_timeout() {
             return Some(Verdict::Fails { objection: STALE_READS.into() });
@@ -119,17 +122,17 @@ impl RollingRestart<'_> {
         let mut served_clients = true;
         for (old, upset) in situations {
             let new = &self.after.put(old);
-            let mixed = self.run_scripts(old, Some(new), upset, seeds, laboratory)?;
+            let mixed = self.run_scripts(old, Some(new), upset, seeds, runner)?;
 
             // The mixture is seldom worse than the end with the longer timers, so that end is tried first.
             let ends = if Setting::of(new) > Setting::of(old) { [new, old] } else { [old, new] };
-            let run_end = |end| self.run_scripts(end, None, upset, seeds, laboratory);
-            if let Some(harm) = harms_beyond(&mixed, ends.into_iter().map(run_end))?.first() {
-                return Some(Verdict::Fails { objection: harm.objection().into() });
+            let run_end = |end| self.run_scripts(end, None, upset, seeds, runner);
+            if let Some(&harm) = harms_beyond(&mixed, ends.into_iter().map(run_end))?.first() {
+                return Some(Verdict::Fails { objection: harm.into() });
             }
 
             if old.clients.is_some() {
-                served_clients &= mixed.served().is_some_and(|share| share > 0.0);
+                served_clients &= mixed.0.iter().any(|trial| trial.done > 0);
             }
         }
         Some(Verdict::Holds { served_clients })
@@ -165,16 +168,13 @@ impl RollingRestart<'_> {
         new: Option<&Plan>,
         upset: Option<Upset>,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
-    ) -> Option<Runs> {
+        runner: &Runner,
+    ) -> Option<Trials> {
         let scripts = scripts(plan.cluster.voters, upset);
         let plans: Vec<Plan> = scripts.iter().map(|script| self.scripted(plan, new, script)).collect();
 
-        let mut all = Runs::default();
-        for of_script in laboratory.runs(&Vec::from_iter(&plans), seeds.clone())? {
-            all.extend(of_script);
-        }
-        Some(all)
+        let by_script = runner.runs(plan, &Vec::from_iter(&plans), seeds.clone())?;
+        Some(Trials(by_script.into_iter().flat_map(|trials| trials.0).collect()))
     }
 
     /// The shortest election timeout that any member has, before or after the restart.
@@ -264,53 +264,23 @@ impl RollingRestart<'_> {
 
 /// The ways in which the `mixed` runs are worse than those of all `ends`, the gravest first. `ends` makes
 /// the runs of an end only when it is asked for them, and gives `None` if they were interrupted.
-fn harms_beyond(mixed: &Runs, ends: impl Iterator<Item = Option<Runs>>) -> Option<Vec<Harm>> {
-    let mut harms =
-        vec![Harm::BrokenRule, Harm::MoreElections, Harm::LongerOutages, Harm::MoreFailedOperations];
+fn harms_beyond(mixed: &Trials, ends: impl Iterator<Item = Option<Trials>>) -> Option<Vec<&'static str>> {
+    let mut harms = HARMS.to_vec();
     for end in ends {
         let end = end?;
-        harms.retain(|harm| harm.shows(mixed, &end));
+        harms.retain(|(_, shows)| shows(mixed, &end));
 
         // The other end can't add a harm, so its runs are spared.
         if harms.is_empty() {
             break;
         }
     }
-    Some(harms)
+    Some(harms.into_iter().map(|(words, _)| words).collect())
 }
 
-impl Harm {
-    /// Whether the `mixed` runs have this harm, compared with the runs of one `end`.
-    fn shows(self, mixed: &Runs, end: &Runs) -> bool {
-        match self {
-            Self::BrokenRule => mixed.is_unsafe && !end.is_unsafe,
-            Self::MoreElections => exceeds(&mixed.elections, &end.elections, 0.0),
-            Self::LongerOutages => exceeds(&mixed.unserved, &end.unserved, MARGIN),
-            Self::MoreFailedOperations => {
-                exceeds(&mixed.failed_operations(), &end.failed_operations(), MARGIN)
-            }
-        }
-    }
-
-    /// The harm in words.
-    const fn objection(self) -> &'static str {
-        match self {
-            Self::BrokenRule => "a rule of safety was broken on the way",
-            Self::MoreElections => {
-                "there are more elections on the way than with the old or the new settings"
-            }
-            Self::LongerOutages | Self::MoreFailedOperations => {
-                "clients are served worse on the way than with the old or the new settings"
-            }
-        }
-    }
-}
-
-/// Whether a figure of each run is beyond doubt higher with the mixture than at an end, by more than the
-/// share `margin` of that end's mean.
-fn exceeds(mixed: &[u64], at_end: &[u64], margin: f64) -> bool {
-    let allowed_rise = mean(at_end).unwrap_or(0.0) * margin;
-    Pairs::new(at_end, mixed).rose(allowed_rise, EARLY_ERROR)
+/// Whether a figure is beyond doubt higher with the mixture than at an end, by more than this share.
+fn exceeds(mixed: &Trials, end: &Trials, figure: Figure, margin: f64) -> bool {
+    mixed.change_from(end, figure).rose(end.mean(figure) * margin, EARLY_ERROR)
 }
 
 /// The scripts with one kind of upset, or without any. The leader is restarted first in half of them, and
@@ -377,10 +347,10 @@ mod tests {
 
     #[test]
     fn a_mixture_has_to_be_worse_than_both_ends_to_fail() {
-        let runs = |elections| Runs { elections: vec![elections; 16], ..Runs::default() };
+        let runs = |elections| Trials(vec![Trial { elections, ..Trial::default() }; 16]);
         let harms = |old, mixed, new| harms_beyond(&runs(mixed), [old, new].into_iter().map(runs).map(Some));
         assert_eq!(harms(2, 3, 3), Some(vec![]));
         assert_eq!(harms(3, 3, 2), Some(vec![]));
-        assert_eq!(harms(2, 3, 2), Some(vec![Harm::MoreElections]));
+        assert_eq!(harms(2, 3, 2), Some(vec![MORE_ELECTIONS]));
     }
 }

@@ -7,12 +7,11 @@
 //! A [`Stage`] is the settings that all members have between two steps, and a step is a [`RollingRestart`]
 //! from one stage to the next. If a single step to the goal does not hold, the way leads through stages in
 //! between, which have only some of the changes, or other timers.
-//!
-//! A [`Laboratory`] makes the runs. Functions that take one return `None` if its runs were interrupted.
 
 use super::deployable::{self, Stage};
 use super::rolling_restart::{RollingRestart, Verdict};
-use crate::advise::{Laboratory, Setting};
+use crate::advise::Setting;
+use crate::experiment::Runner;
 use crate::import::spelling::{self, Edit};
 use serde::Serialize;
 use squall_core::collections::SharedSort;
@@ -53,17 +52,13 @@ pub(crate) struct Rollout {
 impl Rollout {
     /// Finds the way from a plan's settings to the timers of its variant. Returns `Some(None)` if there is
     /// nothing to roll out, because the timers are the same or the plan imitates no real system.
-    pub(crate) fn of_timers(
-        plan: &Plan,
-        variant: &Plan,
-        laboratory: &impl Laboratory,
-    ) -> Option<Option<Self>> {
+    pub(crate) fn of_timers(plan: &Plan, variant: &Plan, runner: &Runner) -> Option<Option<Self>> {
         let Some(system) = plan.extras.system else { return Some(None) };
         if Setting::of(variant) == Setting::of(plan) {
             return Some(None);
         }
 
-        let rollout = Self::find(plan, system, Stage::of(variant, system), plan.seed, laboratory)?;
+        let rollout = Self::find(plan, system, Stage::of(variant, system), plan.seed, runner)?;
         Some(Some(rollout))
     }
 
@@ -73,7 +68,7 @@ impl Rollout {
         system: System,
         goal: Stage,
         first_seed: u64,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<Self> {
         let seeds = first_seed..first_seed.saturating_add(SEEDS);
         let start = Stage::of(plan, system);
@@ -96,14 +91,14 @@ impl Rollout {
 
         // One step is best, if it holds.
         let all_at_once = RollingRestart { system, before: &before, after: goal };
-        match all_at_once.rehearse(&seeds, laboratory)? {
+        match all_at_once.rehearse(&seeds, runner)? {
             Verdict::Holds { served_clients } => {
                 rollout.edits.push(rollout.at_once.clone());
                 rollout.served_clients = served_clients;
             }
             Verdict::Fails { objection } => {
                 rollout.objection = Some(objection);
-                rollout.add_steps(before, goal, &seeds, laboratory)?;
+                rollout.add_steps(before, goal, &seeds, runner)?;
             }
         }
         rollout.steps = rollout.edits.iter().map(|step| spelling::lines(step)).collect();
@@ -117,7 +112,7 @@ impl Rollout {
         mut before: Plan,
         goal: Stage,
         seeds: &Range<u64>,
-        laboratory: &impl Laboratory,
+        runner: &Runner,
     ) -> Option<()> {
         let system = self.system;
         let mut reached = Stage::of(&before, system);
@@ -135,7 +130,7 @@ impl Rollout {
                 }
 
                 let step = RollingRestart { system, before: &before, after: next };
-                if let Verdict::Holds { served_clients } = step.rehearse(seeds, laboratory)? {
+                if let Verdict::Holds { served_clients } = step.rehearse(seeds, runner)? {
                     self.served_clients &= served_clients;
                     self.edits.push(next.edits_from(&before, system));
                     before = next.put(&before);

@@ -8,8 +8,9 @@
 
 use super::choice::{Choice, best};
 use super::hindsight::shortest_that_keeps_leader;
-use crate::advise::runs::clearly_rose;
-use crate::advise::{Laboratory, Runs, rounds};
+use crate::advise::Goal;
+use crate::advise::contest::is_advisable;
+use crate::experiment::{Comparison, Runner, Trial, Trials};
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
 use std::ops::Range;
@@ -28,18 +29,21 @@ pub(super) fn add_scenario_results(
     variants: &[Plan],
     candidates: usize,
     seeds: Range<u64>,
-    laboratory: &impl Laboratory,
+    runner: &Runner,
 ) -> Option<()> {
     assert_eq!(choices.len(), variants.len(), "each choice has its plan");
     let present = choices.iter().position(|choice| choice.is_present).expect("the present timers are tried");
     let after_calm_trials = choices.to_vec();
     let judged =
-        |index: usize, runs: &[Runs]| with_results(&after_calm_trials, runs, index, present, candidates);
+        |index: usize, runs: &[Trials]| with_results(&after_calm_trials, runs, index, present, candidates);
 
     // All choices get the first seeds.
-    let (first_seeds, later_seeds) = first_and_later(seeds, laboratory);
+    let border =
+        if runner.stops_early { seeds.end.min(seeds.start.saturating_add(FIRST_SEEDS)) } else { seeds.end };
+    let later_seeds = border..seeds.end;
+    let run = |plans: &[&Plan], seeds| runner.runs(&variants[present], plans, seeds);
     let all: Vec<&Plan> = variants.iter().collect();
-    let mut runs = laboratory.runs(&all, first_seeds)?;
+    let mut runs = run(&all, seeds.start..border)?;
     for (index, choice) in choices.iter_mut().enumerate() {
         *choice = judged(index, &runs);
     }
@@ -60,8 +64,8 @@ pub(super) fn add_scenario_results(
         }
 
         let plans: Vec<&Plan> = next.iter().map(|&index| &variants[index]).collect();
-        for (&index, later_runs) in next.iter().zip(laboratory.runs(&plans, later_seeds.clone())?) {
-            runs[index].extend(later_runs);
+        for (&index, later_runs) in next.iter().zip(run(&plans, later_seeds.clone())?) {
+            runs[index].0.extend(later_runs.0);
         }
         for index in next {
             choices[index] = judged(index, &runs);
@@ -73,7 +77,7 @@ pub(super) fn add_scenario_results(
         let is_found = shortest_that_keeps_leader(choices).is_some_and(|shortest| shortest < index);
         let may_keep_leader = share_with_one_leader(&runs[index]) >= MAY_KEEP_LEADER;
         if !is_found && may_keep_leader && unfinished.contains(&index) {
-            runs[index].extend(laboratory.runs(&[&variants[index]], later_seeds.clone())?.pop()?);
+            runs[index].0.extend(run(&[&variants[index]], later_seeds.clone())?.pop()?.0);
             choices[index].keeps_leader = Some(share_with_one_leader(&runs[index]));
         }
     }
@@ -82,37 +86,29 @@ pub(super) fn add_scenario_results(
 
 /// The choices that need all seeds: the `present` one, the `favourite` by the runs so far, and those that may
 /// still replace it.
-fn contenders(after_calm_trials: &[Choice], runs: &[Runs], present: usize, favourite: usize) -> Vec<usize> {
+fn contenders(after_calm_trials: &[Choice], runs: &[Trials], present: usize, favourite: usize) -> Vec<usize> {
     let to_beat = favourite.min(present);
 
     // Shorter timers that suit fail over faster, and only all seeds can tell whether they do harm. Longer
     // ones have to shorten the outages.
     let mut contenders = vec![present, favourite];
     for (index, choice) in after_calm_trials.iter().enumerate() {
-        if choice.suits() && (index < to_beat || runs[index].may_help(&runs[to_beat])) {
+        if choice.suits() && (index < to_beat || runs[index].may_help(&runs[to_beat], Goal::SERVICE)) {
             contenders.push(index);
         }
     }
     contenders
 }
 
-/// Divides seeds into those that every change gets, and those that only a promising one gets.
-pub(super) fn first_and_later(seeds: Range<u64>, laboratory: &impl Laboratory) -> (Range<u64>, Range<u64>) {
-    let first_count = if laboratory.hurries() { FIRST_SEEDS } else { u64::MAX };
-    let border = rounds(seeds.clone(), first_count).next().map_or(seeds.end, |first| first.end);
-    (seeds.start..border, border..seeds.end)
-}
-
 /// The share of runs in which the first leader has stayed: its election was the only one.
-fn share_with_one_leader(runs: &Runs) -> f64 {
-    let with_one_leader = runs.elections.iter().filter(|elections| **elections == 1).count();
-    with_one_leader as f64 / runs.elections.len() as f64
+fn share_with_one_leader(runs: &Trials) -> f64 {
+    runs.mean(|trial| (trial.elections == 1).into())
 }
 
 /// The choice at `index`, with what its runs show against those of the `present` choice.
 fn with_results(
     choices: &[Choice],
-    all_runs: &[Runs],
+    all_runs: &[Trials],
     index: usize,
     present: usize,
     candidates: usize,
@@ -120,25 +116,27 @@ fn with_results(
     let mut choice = choices[index].clone();
     let runs = &all_runs[index];
     let present_runs = &all_runs[present];
-    assert_eq!(runs.elections.len(), present_runs.elections.len(), "both have had the same seeds");
-    let fails_more = runs.fail_more_than(present_runs);
+    assert_eq!(runs.seeds(), present_runs.seeds(), "both have had the same seeds");
+    let comparison = Comparison::new(present_runs, runs);
+    let fails_more = !comparison.new_failures.is_empty();
 
     // Only shorter timers can be ruled out here: a scenario may be too brief for longer ones.
     if choice.setting.least < choices[present].setting.least && choice.ruled_out.is_none() {
         if fails_more {
             choice.ruled_out = Some("more runs of the scenario fail".into());
-        } else if clearly_rose(&present_runs.elections, &runs.elections) {
+        } else if runs.exceed(present_runs, |trial| trial.elections) {
             choice.ruled_out = Some("the scenario has more elections".into());
         }
     }
 
     choice.keeps_leader = Some(share_with_one_leader(runs));
-    choice.failures = runs.that_failed();
-    choice.always_passes = choice.failures.is_none() && !runs.are_spared_faults(present_runs);
+    choice.failures = runs.failures();
+    choice.always_passes = choice.failures.is_none() && !runs.dodge_faults(present_runs);
 
-    let outages_ns = runs.mean_unserved().nanos();
-    let helps = !fails_more && runs.helps(present_runs, candidates);
+    let outages_ns = runs.mean(Trial::unserved) as u64;
+    let helps = !fails_more && is_advisable(runs, present_runs, candidates);
     choice.outages_ns = Some(outages_ns);
     choice.shorter_outages_ns = helps.then_some(outages_ns);
+    choice.comparison = (index != present).then_some(comparison);
     choice
 }

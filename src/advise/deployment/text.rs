@@ -10,6 +10,7 @@ use super::rollout_text::OWN_IMAGE;
 use super::{deployable, stalls};
 use crate::advise::cost::HURRIED;
 use crate::advise::timers::text::{rate, timeout};
+use crate::experiment::Comparison;
 use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::times::short_ns;
 use crate::render::{html, markdown};
@@ -84,7 +85,8 @@ impl Deployment {
         }
 
         if let Some(advised) = self.advised() {
-            if let Some(text) = self.about_failures(advised) {
+            let side_effects = advised.comparison.as_ref().and_then(Comparison::side_effects);
+            for text in side_effects.into_iter().chain(self.about_failures(advised)) {
                 page.paragraph(&text, ODD);
             }
             self.add_assumption(page, advised);

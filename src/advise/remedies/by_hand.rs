@@ -10,6 +10,7 @@
 use super::case::{Case, REACTION, Step, action_at, is_down_for_good, is_planned, rounded};
 use super::price::{Burden, Price};
 use super::proposals::Proposals;
+use super::script::is_maintenance;
 use super::suspects::{Culprit, Suspect, Suspects};
 use super::{members, planned_work};
 use crate::advise::deployment::deployable::uses_hashicorp_raft;
@@ -124,7 +125,12 @@ fn drain(case: &Case<'_>, proposals: &mut Proposals<'_>) {
         return;
     }
 
-    let price = Price::new(Burden::Work, "a health check that turns them away in time");
+    // Only planned work and a standing condition are known before they hold up a client.
+    let price = if case.suspect.fault.is_none_or(is_maintenance) {
+        Price::new(Burden::Work, "a health check that turns them away in time")
+    } else {
+        Price::new(Burden::Foresight, "a health check that turns them away before the fault begins")
+    };
     proposals.add(case.kind(Step::Drain), format!("clients kept away from {node}"), price, |plan| {
         // Only groups have endpoints, so the clients outside of any become one.
         let groups = &mut plan.extras.groups;

@@ -4,7 +4,7 @@
 //! `by_hand` and `planned_work` ask these questions to choose a [`Step`] and its time.
 
 use super::measures::Kind;
-use super::price::Price;
+use super::price::{Burden, Price};
 use super::suspects::Suspect;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, End, Fault, Plan, Start};
@@ -128,9 +128,14 @@ impl Case<'_> {
         fit.iter().find(is_never_blamed).or(fit.first()).copied()
     }
 
-    /// The price of stopping the suspect at this time: an election if it leads, and otherwise nothing.
+    /// The price of stopping the suspect at this time: an election if it leads, and a guess if its fault
+    /// would have ended by itself.
     pub(super) fn price_of_stop(&self, at: Time) -> Price {
-        if self.suspect_leads(at) { Price::default().and_election() } else { Price::default() }
+        let price = if self.suspect_leads(at) { Price::default().and_election() } else { Price::default() };
+        if self.suspect.fault.is_some_and(|fault| fault.to_ns.is_some() && !leaves_damage(fault)) {
+            return price.and(Burden::Foresight, "knowing that the fault will not end at once");
+        }
+        price
     }
 
     /// Whether the suspect leads just before this time.

@@ -16,7 +16,7 @@ use super::{by_hand, options_and_timers, placement, put_off, repairs, safeguards
 use crate::advise::Setting;
 use squall_core::plan::Plan;
 use squall_core::trace::{ActionKind, FaultSource};
-use squall_judges::report::{ExtendedReport, Report};
+use squall_judges::report::{ExtendedReport, FaultSpan, Report};
 
 /// Something that an operator can change.
 #[derive(Clone, Debug)]
@@ -60,6 +60,19 @@ pub(super) enum Kind {
 }
 
 impl Remedy {
+    /// A change of a setting that has no price.
+    pub(crate) fn new(measure: Measure) -> Self {
+        Self { measure, price: Price::default(), kind: Kind::Setting, parts: None }
+    }
+
+    /// Whether it ends this fault, or acts on a node because of it.
+    pub(crate) fn is_aimed_at(&self, fault: &FaultSpan) -> bool {
+        match self.kind {
+            Kind::OnNode { culprit, .. } => culprit == Culprit::Fault(fault.source),
+            kind => kind == Kind::Repair(fault.action),
+        }
+    }
+
     /// Whether it depends on whom faults hit and when, so that it has to be aimed anew for each seed.
     pub(crate) fn is_aimed(&self) -> bool {
         match &self.parts {
@@ -124,8 +137,7 @@ impl Remedy {
     pub(super) fn example(name: &str, burden: super::price::Burden) -> Self {
         let text = r#"(format: 1, name: "test", duration: "1s", cluster: (voters: 3))"#;
         let (plan, _) = squall_language::scenario::read(text).expect("valid");
-        let measure = Measure { name: name.into(), plan };
-        Self { measure, price: Price::new(burden, "a cost"), kind: Kind::Setting, parts: None }
+        Self { price: Price::new(burden, "a cost"), ..Self::new(Measure { name: name.into(), plan }) }
     }
 }
 
@@ -136,7 +148,7 @@ impl Remedy {
 pub fn measures(plan: &Plan, report: &Report) -> Vec<Measure> {
     let report = ExtendedReport::from(report.clone());
     let suspects = Suspects::without_blame(&report);
-    propose_all(plan, &report, &suspects).into_measures()
+    without_prices(propose_all(plan, &report, &suspects).into_remedies())
 }
 
 /// Everything that can be tried against what is blamed in this run, and against the `usual` faults, which are
@@ -154,19 +166,31 @@ pub(crate) fn aimed_remedies(plan: &Plan, report: &ExtendedReport, usual: &[Faul
 
 /// The options of the protocol that can be switched on, the fewest first.
 pub fn other_options(plan: &Plan) -> Vec<Measure> {
+    without_prices(option_remedies(plan))
+}
+
+pub(crate) fn option_remedies(plan: &Plan) -> Vec<Remedy> {
     let mut proposals = Proposals::new(plan);
     options_and_timers::propose_options(plan, &mut proposals);
-    proposals.into_measures()
+    proposals.into_remedies()
 }
 
 /// Timers near the present ones, and last the `calm` ones, which are best without the scenario's faults.
 pub fn other_timers(plan: &Plan, calm: Option<Setting>) -> Vec<Measure> {
+    without_prices(timer_remedies(plan, calm))
+}
+
+pub(crate) fn timer_remedies(plan: &Plan, calm: Option<Setting>) -> Vec<Remedy> {
     let mut proposals = Proposals::new(plan);
     options_and_timers::propose_timers(plan, &mut proposals);
     if let Some(setting) = calm {
         options_and_timers::propose_setting(plan, setting, &mut proposals);
     }
-    proposals.into_measures()
+    proposals.into_remedies()
+}
+
+fn without_prices(remedies: Vec<Remedy>) -> Vec<Measure> {
+    remedies.into_iter().map(|remedy| remedy.measure).collect()
 }
 
 /// Gathers the proposals of all kinds.

@@ -1,11 +1,12 @@
 //! What would have helped in a run.
 //!
 //! The run's blame names `suspects`, and `measures` gathers `proposals` against them. Each proposal is a
-//! *remedy*: a changed plan with a `price`. The remedies `race` for seeds, and their `trials` give a
-//! `ranking`. Long outages allow a `thinning` of the load.
+//! *remedy*: a changed plan with a `price`. The remedies `race` for seeds, and how near they come to the
+//! `goal` gives a `ranking`. Long outages allow a `thinning` of the load.
 
 mod by_hand;
 mod case;
+pub(super) mod goal;
 pub(super) mod measures;
 mod members;
 mod new_machine;
@@ -24,4 +25,3 @@ mod script;
 mod settings;
 pub(super) mod suspects;
 pub(crate) mod thinning;
-pub(super) mod trials;

@@ -4,7 +4,7 @@
 
 use super::case::{REACTION, action_at, members_at, rounded};
 use super::measures::Kind;
-use super::price::Price;
+use super::price::{Burden, Price};
 use super::proposals::Proposals;
 use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
@@ -25,8 +25,14 @@ pub(super) fn propose(plan: &Plan, report: &ExtendedReport, proposals: &mut Prop
         return;
     };
 
+    // The move would also take the leadership out of the way of a fault that names its node.
+    let mut price = Price::default().and_election();
+    if plan.actions().any(|action| action.targets().contains(&Target::Node(longest.leader))) {
+        price = price.and(Burden::Foresight, "knowing which node the faults will hit");
+    }
+
     let name = format!("the leadership moved from {} to the nearer {best}", longest.leader);
-    proposals.add(Kind::Setting, name, Price::default().and_election(), |plan| {
+    proposals.add(Kind::Setting, name, price, |plan| {
         if longest.term == first.term {
             plan.cluster.first_leader = Some(best);
         } else {

@@ -1,11 +1,11 @@
 //! What a remedy costs, in words for the user and as an order from cheap to expensive.
 
+use crate::advise::TimerCosts;
 use crate::advise::deployment::stalls::{TOLERATED, USUAL_STALLS, estimate_for};
-use crate::advise::timers::text::rate;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_judges::report::format::{counted, short};
+use squall_judges::report::format::counted;
 use std::cmp::Reverse;
 
 /// How hard a cost is to bear, the easiest first.
@@ -21,6 +21,8 @@ pub(crate) enum Burden {
     Repair,
     /// Something has to be bought.
     Hardware,
+    /// The operator would have to know whom a fault will hit, or how long it will last.
+    Foresight,
     /// Fewer failures are tolerated, or not even the usual stalls.
     Tolerance,
     /// Acknowledged writes may be lost.
@@ -38,8 +40,10 @@ struct Cost {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Price {
     costs: Vec<Cost>,
-    /// The mean time after a leader's crash until the first election timer runs out, if that changes.
-    pub(crate) failover: Option<(Duration, Duration)>,
+    /// The sum of the shortest and the longest election timeout, if these change.
+    pub(crate) timeouts: Option<(Duration, Duration)>,
+    /// The median failover in nanoseconds, once other timeouts have been simulated.
+    pub(crate) failover: Option<(u64, u64)>,
     /// Number of voters that may fail, if that changes for a while or for good.
     pub(crate) tolerated: Option<(u32, u32)>,
     /// Number of elections that the remedy itself asks for.
@@ -65,6 +69,7 @@ impl Price {
         self.costs.extend(other.costs);
         Self {
             costs: self.costs,
+            timeouts: other.timeouts.or(self.timeouts),
             failover: other.failover.or(self.failover),
             tolerated: other.tolerated.or(self.tolerated),
             own_elections: self.own_elections + other.own_elections,
@@ -114,19 +119,13 @@ impl Price {
     /// The price of election timeouts from `least` to `most` instead of the plan's.
     pub(super) fn of_timeouts(plan: &Plan, least: Duration, most: Duration) -> Self {
         let (old_least, old_most) = plan.cluster.raft.election_timeout;
-        let before = first_timer_runs_out(plan.cluster.voters, old_least, old_most);
-        let after = first_timer_runs_out(plan.cluster.voters, least, most);
+        let (before, after) = (old_least.saturating_add(old_most), least.saturating_add(most));
 
         // Longer timeouts notice a crash later. Shorter ones mistake more pauses for crashes.
         let cost = if after > before {
-            format!("slower failover, about {} instead of {}", short(after), short(before))
+            "a crash is noticed later".into()
         } else {
-            let elections = rate(estimate_for(plan, least, USUAL_STALLS));
-            let old_elections = rate(estimate_for(plan, old_least, USUAL_STALLS));
-            format!(
-                "a pause of {least} can depose a leader, instead of {old_least}: up to {elections} needless \
-                 elections a day instead of {old_elections}, if leaders stall for a second once a day"
-            )
+            format!("a pause of {least} can depose a leader, instead of {old_least}")
         };
 
         // `squall advise` would take such timers back from a real system, so any repair comes before them.
@@ -134,13 +133,24 @@ impl Price {
             && least < old_least
             && estimate_for(plan, least, USUAL_STALLS) > TOLERATED;
         let burden = if is_fragile { Burden::Tolerance } else { Burden::Risk };
-        let price = Self { failover: Some((before, after)), ..Self::new(burden, cost) };
+        let price = Self { timeouts: Some((before, after)), ..Self::new(burden, cost) };
 
         // Such timers may pass only because the run ends before any of them does.
-        if after >= plan.duration {
+        if least >= plan.duration {
             return price.and(Burden::Tolerance, "no failover at all within a run of this length");
         }
         price
+    }
+
+    /// Adds what trials have shown about the timers `before` and `after` the remedy.
+    pub(crate) fn add_trials(&mut self, before: &TimerCosts, after: &TimerCosts) {
+        self.failover = Some((before.failover.p50, after.failover.p50));
+        self.costs.push(Cost { burden: Burden::Risk, words: after.words(before) });
+    }
+
+    /// Whether an operator would try every other remedy first.
+    pub(super) fn is_last_resort(&self) -> bool {
+        self.costs.iter().any(|cost| cost.burden >= Burden::Foresight)
     }
 
     /// All costs in words, the heaviest first.
@@ -154,28 +164,21 @@ impl Price {
 
     /// Whether the remedy shortens the election timeouts.
     pub(crate) fn shortens_timeouts(&self) -> bool {
-        self.failover.is_some_and(|(before, after)| after < before)
+        self.timeouts.is_some_and(|(before, after)| after < before)
     }
 
     /// A key that sorts cheaper remedies first: by the heaviest cost, then by the number of costs, then by
-    /// how much the time to fail over changes.
+    /// how much the timeouts change.
     pub(crate) fn order(&self) -> impl Ord + use<> {
         let heaviest = self.costs.iter().map(|cost| cost.burden).max();
-        let change_of_failover = self.failover.map(|(before, after)| after.nanos().abs_diff(before.nanos()));
-        (heaviest, self.costs.len(), change_of_failover)
+        let change_of_timeouts = self.timeouts.map(|(before, after)| after.nanos().abs_diff(before.nanos()));
+        (heaviest, self.costs.len(), change_of_timeouts)
     }
 }
 
 /// Number of voters that may fail in a cluster of this many, so that the rest is still a majority.
 const fn tolerated_failures(voters: u32) -> u32 {
     voters.saturating_sub(1) / 2
-}
-
-/// The mean time after a leader's crash until the first follower's election timer runs out.
-fn first_timer_runs_out(voters: u32, least: Duration, most: Duration) -> Duration {
-    // Of n voters, n - 1 follow. The first of n - 1 uniform timers runs out after 1 / n of their range.
-    let range = most.nanos().saturating_sub(least.nanos());
-    least.saturating_add(Duration::from_nanos(range / u64::from(voters.max(2))))
 }
 
 #[cfg(test)]
@@ -200,12 +203,5 @@ mod tests {
 
         let many_light = Price::new(Burden::Work, "memory").and_election().and_election();
         assert!(many_light.order() < heavy.order());
-    }
-
-    #[test]
-    fn more_followers_notice_a_crash_sooner() {
-        let millis = Duration::from_millis;
-        assert_eq!(first_timer_runs_out(3, millis(150), millis(300)), millis(200));
-        assert_eq!(first_timer_runs_out(5, millis(150), millis(300)), millis(180));
     }
 }

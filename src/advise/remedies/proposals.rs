@@ -5,13 +5,13 @@
 use super::measures::{Kind, Measure, Remedy};
 use super::price::Price;
 use crate::advise::deployment::deployable;
-use crate::advise::validity::{mistake, new_warning};
+use crate::advise::validity::objection;
 use squall_core::plan::Plan;
 
 /// The remedies for one plan, in the order in which they were proposed.
 ///
 /// - The plan of each remedy differs from the original, and from that of every other remedy.
-/// - Each of these plans is a valid scenario.
+/// - Each of these plans is a valid scenario, without a new warning.
 pub(super) struct Proposals<'a> {
     original: &'a Plan,
     remedies: Vec<Remedy>,
@@ -34,13 +34,8 @@ impl<'a> Proposals<'a> {
         let mut plan = self.original.clone();
         change(&mut plan);
 
-        if self.is_new(&plan) && self.is_allowed(kind, &plan) {
-            self.remedies.push(Remedy {
-                measure: Measure { name: name.into(), plan },
-                price,
-                kind,
-                parts: None,
-            });
+        if self.is_new(&plan) && self.is_allowed(&plan) {
+            self.remedies.push(Remedy { kind, price, ..Remedy::new(Measure { name: name.into(), plan }) });
         }
     }
 
@@ -52,25 +47,15 @@ impl<'a> Proposals<'a> {
         self.remedies
     }
 
-    /// The remedies without their prices.
-    pub(super) fn into_measures(self) -> Vec<Measure> {
-        self.remedies.into_iter().map(|remedy| remedy.measure).collect()
-    }
-
     /// Whether a plan differs from the original, and from the plans of all earlier proposals.
     fn is_new(&self, plan: &Plan) -> bool {
         plan != self.original && self.remedies.iter().all(|remedy| remedy.measure.plan != *plan)
     }
 
     /// Whether the user could make this change, and should be advised to.
-    fn is_allowed(&self, kind: Kind, plan: &Plan) -> bool {
+    fn is_allowed(&self, plan: &Plan) -> bool {
         // The operator of a real system can't change what is built into it.
-        if !deployable::keeps_design(self.original, plan) || mistake(plan).is_some() {
-            return false;
-        }
-
-        // Squall must not advise timers that `squall check` then warns of.
-        kind != Kind::Timers || new_warning(self.original, plan).is_none()
+        deployable::keeps_design(self.original, plan) && objection(self.original, plan).is_none()
     }
 }
 
@@ -93,7 +78,8 @@ mod tests {
         add("five voters again", |plan| plan.cluster.voters = 5);
         add("invalid", |plan| plan.cluster.raft.heartbeat = Duration::ZERO);
 
-        let names: Vec<String> = proposals.into_measures().into_iter().map(|measure| measure.name).collect();
+        let names: Vec<String> =
+            proposals.into_remedies().into_iter().map(|remedy| remedy.measure.name).collect();
         assert_eq!(names, ["five voters"]);
     }
 }

@@ -6,9 +6,10 @@
 //!
 //! If the events don't last for all remedies, the most promising get them, and the others are left out.
 
+use super::goal::Goal;
 use super::measures::Kind;
-use super::trials::{Goal, Trials};
 use crate::advise::{Remedy, rounds};
+use crate::experiment::Trials;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::FEWEST_PAIRS;
 use std::cmp::Reverse;
@@ -32,13 +33,19 @@ pub(crate) trait Track {
     fn run(&self, remedies: &[&Remedy], seeds: Range<u64>) -> Option<Round>;
 
     /// The events that further runs may take.
-    fn events_left(&self) -> u64;
+    fn events_left(&self) -> u64 {
+        u64::MAX
+    }
 
     /// The cost of a run without a remedy.
-    fn usual_cost(&self) -> u64;
+    fn usual_cost(&self) -> u64 {
+        1
+    }
 
     /// Number of seeds, from the first on, whose runs without a remedy are made and paid for already.
-    fn seeds_ahead(&self) -> u64;
+    fn seeds_ahead(&self) -> u64 {
+        0
+    }
 }
 
 /// The runs with some seeds.
@@ -129,9 +136,10 @@ impl Race {
         Some(())
     }
 
-    /// Whether some remedy has passed with every seed.
+    /// Whether some remedy has passed with every seed, and has met the faults.
     pub(crate) fn has_cure(&self) -> bool {
-        self.running().any(|entrant| entrant.trials.always_pass())
+        self.running()
+            .any(|entrant| entrant.trials.always_pass() && !entrant.trials.dodge_faults(&self.present))
     }
 
     /// The places of all entrants, the most promising first. Variants of a better one come last.
@@ -240,14 +248,13 @@ impl Race {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::advise::FEW_SEEDS;
     use crate::advise::remedies::price::Burden;
-    use crate::advise::{FEW_SEEDS, Trial, Trouble};
-    use crate::render::paired::ERROR;
+    use crate::experiment::{ERROR, Trial};
     use squall_core::rng::{Stream, below};
     use std::cell::{Cell, RefCell};
 
     const RACES: u64 = 1_000;
-    const SERVICE: Goal = Goal { trouble: Trouble::Service, must_pass: false };
 
     /// A track whose runs a closure makes up. Each costs one event, and it panics if they are overdrawn.
     struct MadeUp<F>(RefCell<F>, Cell<u64>);
@@ -272,14 +279,6 @@ mod tests {
         fn events_left(&self) -> u64 {
             self.1.get()
         }
-
-        fn usual_cost(&self) -> u64 {
-            1
-        }
-
-        fn seeds_ahead(&self) -> u64 {
-            0
-        }
     }
 
     fn raced(mut race: Race, events: u64, run: impl FnMut(Option<&Remedy>) -> Trial) -> Race {
@@ -292,9 +291,9 @@ mod tests {
         let remedies: Vec<Remedy> =
             (1..=9).map(|gain| Remedy::example(&"+".repeat(gain), Burden::Work)).collect();
         for events in 28..110 {
-            let race = raced(Race::new(SERVICE, remedies.clone(), true), events, |remedy| {
+            let race = raced(Race::new(Goal::SERVICE, remedies.clone(), true), events, |remedy| {
                 let gain = remedy.map_or(0, |remedy| remedy.measure.name.len() as u64);
-                Trial { unserved: 1_000 - 100 * gain, ..Trial::default() }
+                Trial { leaderless: 1_000 - 100 * gain, ..Trial::default() }
             });
             assert_eq!(race.entrants[8].trials.seeds(), SEEDS_FOR_INTERVAL, "{events}");
             assert!(race.entrants.iter().all(|entrant| entrant.state != State::Beaten), "{events}");
@@ -318,7 +317,7 @@ mod tests {
         let [wait, splits] = stream.words();
         let split_vote = if below(splits, 10) == 0 { 250 } else { 0 };
         let outage = 400 + below(wait, 150) + split_vote;
-        Trial { length: 20_000, unserved: outage.saturating_add_signed(-saved), ..Trial::default() }
+        Trial { length: 20_000, leaderless: outage.saturating_add_signed(-saved), ..Trial::default() }
     }
 
     /// Races a remedy that saves this much of each outage. Runs with and without it have separate luck.
@@ -329,15 +328,15 @@ mod tests {
         for number in 0..RACES {
             let mut stream = Stream::new(number, "race", 0, 0);
             let Race { present, entrants, .. } =
-                raced(Race::new(SERVICE, remedies.clone(), hurries), u64::MAX, |remedy| {
+                raced(Race::new(Goal::SERVICE, remedies.clone(), hurries), u64::MAX, |remedy| {
                     random_trial(&mut stream, remedy.map_or(0, |_| saved))
                 });
 
             let remedy = &entrants[0].trials;
-            let helps = entrants[0].state == State::Running && remedy.help(&present, SERVICE, ERROR);
+            let helps = entrants[0].state == State::Running && remedy.help(&present, Goal::SERVICE, ERROR);
             shares.helps += f64::from(helps) * 100.0 / RACES as f64;
-            shares.runs += remedy.runs().unserved.len() as f64 / RACES as f64;
-            if let Some(interval) = remedy.runs().spared(&present.runs()) {
+            shares.runs += remedy.seeds() as f64 / RACES as f64;
+            if let Some(interval) = present.change_from(remedy, Trial::unserved).interval() {
                 shares.covered += f64::from(interval.holds(saved as f64)) * 100.0;
                 intervals += 1.0;
             }
@@ -367,8 +366,8 @@ mod tests {
 
     /// The number of runs that a remedy gets which changes nothing, in runs with this downtime.
     fn runs_of_useless_remedy(unserved: u64) -> u64 {
-        let trial = Trial { unserved, ..Trial::default() };
-        let race = Race::new(SERVICE, vec![Remedy::example("useless", Burden::Work)], true);
+        let trial = Trial { leaderless: unserved, ..Trial::default() };
+        let race = Race::new(Goal::SERVICE, vec![Remedy::example("useless", Burden::Work)], true);
         raced(race, u64::MAX, |_| trial.clone()).entrants[0].trials.seeds()
     }
 

@@ -2,18 +2,17 @@
 //! and of those that always pass the cheapest. In another tie the explained seed has to pass.
 //!
 //! Otherwise remedies are ranked by what clients get, and the cheaper comes first where only luck tells two
-//! apart. Further elections and messages are part of a price.
+//! apart. Those that give up fault tolerance or need foresight come last.
+//!
+//! **No remedy makes more runs fail**, unless all that then fails is an expectation of the trouble itself.
 
+use super::goal::{Goal, Trouble, WORTH};
 use super::price::{Burden, Price};
 use super::race::{Entrant, Race, State};
-use super::trials::{Figure, Goal, SIDE_EFFECT_ERROR, Trials, Trouble, WORTH};
-use crate::advise::{Remedy, Trial};
-use crate::render::paired::ERROR;
+use crate::advise::Remedy;
+use crate::experiment::{ERROR, NewFailure, SIDE_EFFECT_ERROR, Trial, Trials};
 use squall_core::collections::SharedSort;
 use std::cmp::Reverse;
-
-/// Messages become part of a price if there are more than this many times as many for the same work.
-const MANY_MORE_MESSAGES: f64 = 1.25;
 
 /// The remedies that were tried.
 #[derive(Debug)]
@@ -25,13 +24,15 @@ pub(crate) struct Ranking {
     pub(crate) helps: Vec<(Remedy, Trials)>,
     /// The remedies that don't help, or make something worse.
     pub(crate) others: Vec<Remedy>,
+    /// The names of those among them that would help, each with an expectation that it breaks.
+    pub(crate) against_expectations: Vec<(String, NewFailure)>,
     /// The remedies that got too few runs to tell, for lack of events.
     pub(crate) left_out: Vec<Remedy>,
 }
 
 impl Ranking {
-    /// Ranks the remedies of a race that is over.
-    pub(crate) fn new(Race { goal, present, entrants, .. }: Race) -> Self {
+    /// Ranks the remedies of a race that is over. The `symptoms` are expectations that a remedy may break.
+    pub(crate) fn new(Race { goal, present, entrants, .. }: Race, symptoms: &[&str]) -> Self {
         // The best of many remedies would seem to help by luck alone, so each gets only a part of the error.
         let error = ERROR / entrants.len().max(1) as f64;
 
@@ -41,6 +42,7 @@ impl Ranking {
 
         let mut helping = Vec::new();
         let mut others = Vec::new();
+        let mut against_expectations = Vec::new();
         let mut left_out = Vec::new();
         for Entrant { mut remedy, trials, state } in entrants {
             match state {
@@ -48,10 +50,15 @@ impl Ranking {
                     others.push(remedy)
                 }
                 State::Running if is_help(&remedy, &trials, &present, goal, error) => {
-                    remedy.price = with_more_elections(remedy.price, &trials, &present);
-                    remedy.price = with_more_messages(remedy.price, &trials, &present);
-                    remedy.price = with_drawbacks(remedy.price, &trials, &present);
-                    helping.push((remedy, trials));
+                    let mut failures = NewFailure::all(&present, &trials).into_iter();
+                    let broken = failures.find(|failure| !symptoms.contains(&failure.reason.as_str()));
+                    if let Some(broken) = broken.filter(|_| trials.passes() <= present.passes()) {
+                        against_expectations.push((remedy.measure.name.clone(), broken));
+                        others.push(remedy);
+                    } else {
+                        remedy.price = with_drawbacks(remedy.price, &trials, &present);
+                        helping.push((remedy, trials));
+                    }
                 }
                 State::Running | State::Beaten => others.push(remedy),
                 State::LeftOut => left_out.push(remedy),
@@ -60,13 +67,21 @@ impl Ranking {
 
         // The sort is stable, so the loss still decides where passes and prices don't.
         let mut helps = best_first(helping, &present, goal);
+        helps.sort_shared_by_key(|(remedy, _)| remedy.price.is_last_resort());
         if goal.must_pass {
             helps.sort_shared_by_key(|(remedy, trials)| {
                 let price = trials.always_pass().then(|| remedy.price.order());
                 (Reverse(trials.passes()), trials.first_failure().is_some(), price)
             });
         }
-        Self { goal, present, helps, others, left_out }
+
+        // The expectations that still newly fail are part of a price, but don't change the order.
+        for (Remedy { price, .. }, trials) in &mut helps {
+            for failure in NewFailure::all(&present, trials) {
+                *price = std::mem::take(price).and(Burden::Slight, failure.words());
+            }
+        }
+        Self { goal, present, helps, others, against_expectations, left_out }
     }
 }
 
@@ -74,7 +89,7 @@ impl Ranking {
 fn is_help(remedy: &Remedy, trials: &Trials, present: &Trials, goal: Goal, error: f64) -> bool {
     if goal.must_pass {
         if trials.always_pass() || trials.pass_clearly_more(present, error) {
-            return true;
+            return !trials.dodge_faults(present);
         }
         if trials.passes() < present.passes() {
             return false;
@@ -82,18 +97,22 @@ fn is_help(remedy: &Remedy, trials: &Trials, present: &Trials, goal: Goal, error
     }
 
     // A member that is taken out lags no more, and longer timeouts hide a lag. Neither cures it.
-    let hides_lag = remedy.price.drops_voters || remedy.price.failover.is_some();
+    let hides_lag = remedy.price.drops_voters || remedy.price.timeouts.is_some();
     trials.help(present, goal, error) && !(goal.trouble == Trouble::Lag && hides_lag)
 }
 
-/// Adds to a price what a pass does not show: that clients fare worse, or that the runs met fewer faults.
+/// Adds to a price what a pass does not show: that clients fare worse, or that there are more elections.
 fn with_drawbacks(mut price: Price, trials: &Trials, present: &Trials) -> Price {
     let noticeable = present.mean(|trial| trial.length) / 100.0;
     if trials.change_from(present, Trial::loss).rose(noticeable, SIDE_EFFECT_ERROR) {
         price = price.and(Burden::Risk, "worse service");
     }
-    if trials.change_from(present, |trial| trial.skipped).difference() > 0.5 {
-        price = price.and(Burden::Risk, "untested against some of your faults, which then never begin");
+
+    // One election may be the cure, as when a useless leader steps down.
+    let elections = trials.change_from(present, |trial| trial.elections);
+    if elections.rose(price.own_elections.max(1) as f64, SIDE_EFFECT_ERROR) {
+        let [before, after] = elections.means();
+        price = price.and(Burden::Risk, format!("{after:.1} elections instead of {before:.1}"));
     }
     price
 }
@@ -126,45 +145,14 @@ fn best_first(mut unranked: Vec<(Remedy, Trials)>, present: &Trials, goal: Goal)
     ranked
 }
 
-/// Adds to a remedy's price that its runs have clearly more elections than the remedy asks for, if they do.
-fn with_more_elections(price: Price, trials: &Trials, present: &Trials) -> Price {
-    // One election may be the cure, as when a useless leader steps down.
-    let expected = price.own_elections.max(1);
-    let elections = trials.change_from(present, |trial| trial.elections);
-    if !elections.rose(expected as f64, SIDE_EFFECT_ERROR) {
-        return price;
-    }
-
-    let [before, after] = elections.means();
-    price.and(Burden::Risk, format!("{after:.1} elections instead of {before:.1}"))
-}
-
-/// Adds to a remedy's price that its runs have many more messages, unless better service explains these.
-fn with_more_messages(price: Price, trials: &Trials, present: &Trials) -> Price {
-    let increase = trials.messages() / present.messages().max(1.0) - 1.0;
-
-    // A cluster that does more operations sends more messages. That is no cost.
-    let done: Figure = |trial| trial.done;
-    let factor_of_work = (trials.mean(done) / present.mean(done).max(1.0)).max(1.0);
-    let factor_for_same_work = (1.0 + increase) / factor_of_work;
-
-    // Nor is it a cost if the cluster was quiet only because it was down for a fifth of the run or more.
-    let was_mostly_up = present.mean(|trial| trial.unserved) < present.mean(|trial| trial.length) / 5.0;
-
-    if factor_for_same_work > MANY_MORE_MESSAGES && was_mostly_up {
-        price.and(Burden::Work, format!("{:.0} % more messages", increase * 100.0))
-    } else {
-        price
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     /// Twenty runs with about this downtime.
     fn trials(unserved: u64) -> Trials {
-        let trial = |seed: u64| Trial { length: 100_000, unserved: unserved + seed % 3, ..Trial::default() };
+        let trial =
+            |seed: u64| Trial { length: 100_000, leaderless: unserved + seed % 3, ..Trial::default() };
         Trials((0..20).map(trial).collect())
     }
 
@@ -184,7 +172,7 @@ mod tests {
         for (name, burden, trials) in tried {
             race.enter(Remedy::example(name, burden), trials);
         }
-        Ranking::new(race).helps.into_iter().map(|(remedy, _)| remedy.measure.name).collect()
+        Ranking::new(race, &[]).helps.into_iter().map(|(remedy, _)| remedy.measure.name).collect()
     }
 
     #[test]

@@ -71,7 +71,7 @@ pub(super) fn name_of(steps: &[Step<'_>]) -> String {
 }
 
 /// Whether a fault stands for work on a node that has an end: a restart, a reinstallation, a defragmentation.
-const fn is_maintenance(fault: &FaultSpan) -> bool {
+pub(super) const fn is_maintenance(fault: &FaultSpan) -> bool {
     use ActionKind::{ApplyStall, Reinstall, Stop};
     matches!(fault.action, Stop | Reinstall | ApplyStall) && fault.to_ns.is_some()
 }

@@ -330,6 +330,7 @@ fn change_client_timeouts(
         proposals.add(Kind::Setting, name, price, |plan| {
             if let Some(clients) = &mut plan.clients {
                 clients.retry_after = Some(election_timeout);
+                clients.backoff.after_silence = true;
                 clients.sessions.get_or_insert(Sessions { most: 1_000 });
             }
         });

@@ -5,7 +5,7 @@
 //! the cluster was hindered, such as a link, or the disk or inbox of a node. This file sums all that up by
 //! node.
 
-use crate::advise::trial::first_election_deadline;
+use crate::experiment::{first_election_deadline, is_set_off};
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::Plan;
@@ -99,6 +99,13 @@ impl<'a> Suspects<'a> {
         // A usual fault may have been harmless in this run by luck. Its nodes come last.
         for source in usual {
             suspects.add_nodes_hit_by(report, *source);
+        }
+
+        // A fault may have done its harm only by setting off the one that is blamed.
+        let mut blamed =
+            (0..).zip(&plan.faults).filter(|(place, _)| suspects.blames_fault(FaultSource::Fault(*place)));
+        if blamed.any(|(_, fault)| is_set_off(fault)) {
+            report.faults.iter().for_each(|fault| suspects.add_nodes_hit_by(report, fault.source));
         }
         suspects
     }

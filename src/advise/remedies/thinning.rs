@@ -8,7 +8,8 @@
 
 use super::measures::Kind;
 use super::race::{Entrant, State};
-use crate::advise::{Goal, Trial, Trials};
+use crate::advise::Goal;
+use crate::experiment::{Trial, Trials};
 use squall_core::plan::{Arrival, Plan};
 use squall_core::statistics::mean;
 use squall_core::time::Duration;
@@ -76,7 +77,7 @@ impl Thinning {
 
     /// Whether the thin load has enough operations to measure the downtime that is left in these runs.
     pub(crate) fn can_measure(self, trials: &Trials) -> bool {
-        let downtime = trials.runs().mean_unserved();
+        let downtime = Duration::from_nanos(trials.mean(Trial::unserved) as u64);
         downtime == Duration::ZERO || downtime >= self.pause.saturating_mul(FEWEST_OPERATIONS_PER_DOWNTIME)
     }
 }
@@ -90,19 +91,20 @@ pub(crate) fn needs_check(entrant: &Entrant) -> bool {
 /// Whether a run has the same verdict and about the same loss under the thin load as under the full one.
 pub(crate) fn agree(thin: &Trial, full: &Trial) -> bool {
     let is_near = |thin: u64, full: u64| thin.abs_diff(full) <= full / TOLERATED_PART;
-    let verdict = |trial: &Trial| (trial.is_unsafe, trial.failure.is_some(), trial.skipped);
+    let verdict = |trial: &Trial| (trial.verdict, trial.dodged);
     verdict(thin) == verdict(full)
-        && is_near(thin.unserved, full.unserved)
+        && is_near(thin.unserved(), full.unserved())
         && is_near(thin.loss(), full.loss())
 }
 
 /// Scales the messages of thin runs up to the full load, since prices name them. `full` is the first of
 /// these runs under the full load.
 pub(crate) fn scale_messages(thin: &mut Trials, full: &Trial) {
-    let Some(first) = thin.0.first() else { return };
-    let factor = full.messages as f64 / first.messages.max(1) as f64;
-    for trial in &mut thin.0 {
-        trial.messages = (trial.messages as f64 * factor) as u64;
+    let Some((first, full)) = thin.0.first().and_then(|first| first.traffic).zip(full.traffic) else {
+        return;
+    };
+    for traffic in thin.0.iter_mut().filter_map(|trial| trial.traffic.as_mut()) {
+        traffic.frames_sent = traffic.frames_sent.saturating_mul(full.frames_sent) / first.frames_sent.max(1);
     }
 }
 
@@ -112,16 +114,15 @@ mod tests {
 
     #[test]
     fn runs_agree_only_in_both_their_figures_and_their_verdicts() {
-        let thin = Trial { length: 10_000, unserved: 1_000, begun: 100, done: 90, ..Trial::default() };
-        let full = Trial { unserved: 1_050, begun: 500, done: 450, ..thin.clone() };
+        let thin = Trial { length: 10_000, leaderless: 1_000, begun: 100, done: 90, ..Trial::default() };
+        let full = Trial { leaderless: 1_050, begun: 500, done: 450, ..thin.clone() };
         assert!(agree(&thin, &full));
 
         for other in [
-            Trial { unserved: 1_200, ..full.clone() },
+            Trial { leaderless: 1_200, ..full.clone() },
             Trial { done: 400, ..full.clone() },
-            Trial { is_unsafe: true, ..full.clone() },
-            Trial { skipped: 1, ..full.clone() },
-            Trial { failure: Some("too slow".into()), ..full.clone() },
+            Trial { verdict: squall_judges::report::RunVerdict::Expectation, ..full.clone() },
+            Trial { dodged: 1, ..full.clone() },
         ] {
             assert!(!agree(&thin, &other), "{other:?}");
         }

@@ -9,7 +9,7 @@
 use super::calm_trials::quiet_time;
 use super::choice::{better, steadiest};
 use super::grid::{Setting, in_nanos, one_way, thesis_rule};
-use crate::advise::runs::Failures;
+use super::recommendation::Drawbacks;
 use crate::advise::{Recommendation, Rehearsal, RuledOut, Tried};
 use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
@@ -100,9 +100,8 @@ pub struct Advice {
     pub recommendation: Option<Recommendation>,
     /// The assumed number of stalls a day that are longer than a second.
     pub(crate) stalls_per_day: f64,
-    /// The runs of the scenario that fail with the recommended settings.
-    #[serde(skip)]
-    pub(super) failures: Option<Failures>,
+    #[serde(flatten)]
+    pub(super) drawbacks: Drawbacks,
     /// Whether the budget has left most seeds out of the recommendation.
     #[serde(skip)]
     pub(super) is_hurried: bool,
@@ -154,7 +153,7 @@ impl Advice {
             as_it_stands: None,
             recommendation: None,
             stalls_per_day: 0.0,
-            failures: None,
+            drawbacks: Drawbacks::default(),
             is_hurried: false,
             is_table_hurried: false,
         };

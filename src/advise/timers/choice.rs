@@ -5,7 +5,7 @@
 //! significantly better in one of these costs, and no worse in the other.
 
 use crate::advise::{RuledOut, Setting, Tried};
-use crate::render::paired::ERROR;
+use crate::experiment::ERROR;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use std::cmp::Ordering;

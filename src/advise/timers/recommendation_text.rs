@@ -1,21 +1,26 @@
 //! A [`Recommendation`] in words: what to change in a scenario, and a table of what that does.
 
-use crate::advise::runs::Failures;
+use super::recommendation::Drawbacks;
 use crate::advise::{Means, Recommendation};
+use crate::experiment::Comparison;
+use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, ELECTIONS, LEADERLESS};
 use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
 use crate::render::times::short_mean;
 use anstyle::Style;
 use squall_judges::report::format::{counted, percent};
 
 impl Recommendation {
-    /// Adds the recommendation to a page, as a section of its own. `failures` are the runs that fail with it.
-    pub(super) fn fill(&self, page: &mut Page<'_>, failures: Option<&Failures>, about_stalls: &str) {
+    /// Adds the recommendation to a page, as a section of its own.
+    pub(super) fn fill(&self, page: &mut Page<'_>, drawbacks: &Drawbacks, about_stalls: &str) {
         page.heading(
             "Advice",
             &format!("from {} of the scenario with all its faults", counted(self.runs, "run")),
         );
         self.add_verdict(page);
-        if let Some(failures) = failures {
+        if let Some(side_effects) = drawbacks.comparison.as_ref().and_then(Comparison::side_effects) {
+            page.paragraph(&side_effects, ODD);
+        }
+        if let Some(failures) = &drawbacks.failures {
             let text = format!(
                 "The scenario still fails in {}. `squall explain` says why, and tries other measures.",
                 failures.words()
@@ -71,7 +76,8 @@ impl Recommendation {
 
     /// The figures of the scenario as it stands, and with the change if there is one.
     fn table(&self) -> Grid {
-        let head = ["settings", "outages a run", "elections a run", "operations done", "failed runs"];
+        let unserved = if self.before.served.is_some() { DOWNTIME } else { LEADERLESS };
+        let head = ["settings", unserved.name, ELECTIONS.name, CLIENT_AVAILABILITY.name, "failed runs"];
         let mut grid = Grid::with_head(head).numbers(1..head.len());
         match &self.change {
             Some(change) => grid.rows.extend([row("before", self.before), row("after", change.after)]),

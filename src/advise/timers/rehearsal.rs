@@ -1,12 +1,8 @@
 //! Runs of the whole scenario with a setting: one that does well after a crash may do badly there.
-//!
-//! Each rehearsal is compared with that of the `present` setting. [`Pairs`] does that seed by seed; its
-//! `rose` is a significance test, which takes the least rise that counts and the accepted chance of error.
 
 use super::grid::Setting;
-use crate::advise::SEARCH_SEEDS;
-use crate::render::paired::{EARLY_ERROR, ERROR, Pairs};
-use crate::render::times::short_mean;
+use crate::experiment::metric::{DOWNTIME, LEADER_CHANGES, LEADERLESS};
+use crate::experiment::{Metric, SIDE_EFFECT_ERROR, Trial, Trials};
 use serde::Serialize;
 use squall_judges::report::{Report, RunVerdict};
 
@@ -15,11 +11,7 @@ use squall_judges::report::{Report, RunVerdict};
 pub struct Rehearsal {
     /// The setting.
     pub setting: Setting,
-    verdicts: Vec<RunVerdict>,
-    /// Number of leader changes.
-    changes: Vec<u64>,
-    /// Time without a leader, in nanoseconds.
-    without: Vec<u64>,
+    pub(super) trials: Trials,
 }
 
 /// A setting that is better than the present one after a crash, but not in the whole scenario.
@@ -35,76 +27,53 @@ pub struct RuledOut {
 impl Rehearsal {
     /// No run yet.
     pub fn new(setting: Setting) -> Self {
-        Self { setting, verdicts: Vec::new(), changes: Vec::new(), without: Vec::new() }
+        Self { setting, trials: Trials::default() }
     }
 
     /// Adds the run with the next seed.
     pub fn add(&mut self, report: &Report) {
-        self.verdicts.push(report.verdict);
-        self.changes.push(report.counters.leader_changes);
-        self.without.push(report.leaderless().nanos());
+        self.trials.0.push(Trial::of_plain(report));
     }
 
     /// Number of runs.
     pub fn runs(&self) -> u64 {
-        self.verdicts.len() as u64
+        self.trials.seeds()
     }
 
     /// Number of runs that failed.
     pub fn failed(&self) -> u64 {
-        self.verdicts.iter().filter(|verdict| **verdict != RunVerdict::Pass).count() as u64
+        self.trials.failed()
     }
 
     /// Whether the last run failed. A vacuous or undecided run is no failure if the same seed has that
     /// verdict with the present setting too.
     pub fn has_failed(&self, present: &Self) -> bool {
-        let Some(last) = self.verdicts.last() else { return false };
-        let same_seed_at_present = present.verdicts.get(self.verdicts.len() - 1);
-        match last {
+        self.trials.0.len().checked_sub(1).is_some_and(|last| self.fails_at(last, present))
+    }
+
+    /// The same for the run with this index.
+    pub(super) fn fails_at(&self, index: usize, present: &Self) -> bool {
+        let verdict = self.trials.0[index].verdict;
+        let is_as_at_present = present.trials.0.get(index).is_some_and(|trial| trial.verdict == verdict);
+        match verdict {
             RunVerdict::Pass => false,
-            RunVerdict::Vacuous | RunVerdict::Undecided => same_seed_at_present != Some(last),
+            RunVerdict::Vacuous | RunVerdict::Undecided => !is_as_at_present,
             _ => true,
         }
     }
 
-    /// Why the setting is ruled out already, so that it needs no more runs; `None` if the rehearsal should go
-    /// on. `last` is the report that was added last.
-    pub(super) fn reason_to_stop(&self, last: &Report, present: &Self) -> Option<String> {
-        if self.has_failed(present) {
-            let reason = last.reason().map_or(String::new(), |reason| format!(", {reason}"));
-            return Some(format!("seed {}: {}{reason}", last.seed, last.verdict));
-        }
-
-        // Each look at the figures is another chance of error, so there is only one before the end.
-        if self.runs() == SEARCH_SEEDS && self.is_plainly_worse(present) {
-            return self.drawback(present);
-        }
-        None
-    }
-
-    /// Whether the runs so far have more leader changes or more time without a leader, beyond doubt.
-    fn is_plainly_worse(&self, present: &Self) -> bool {
-        Pairs::new(&present.changes, &self.changes).rose(0.0, EARLY_ERROR)
-            || Pairs::new(&present.without, &self.without).rose(0.0, EARLY_ERROR)
-    }
-
     /// What is significantly worse than with the present setting, if anything.
     pub fn drawback(&self, present: &Self) -> Option<String> {
-        // The two tests share the error.
-        let error = ERROR / 2.0;
+        self.drawback_with(present, SIDE_EFFECT_ERROR)
+    }
 
-        let changes = Pairs::new(&present.changes, &self.changes);
-        if changes.rose(0.0, error) {
-            let [before, after] = changes.means();
-            return Some(format!("{after:.1} leader changes in a run instead of {before:.1}"));
-        }
-
-        let leaderless = Pairs::new(&present.without, &self.without);
-        if leaderless.rose(0.0, error) {
-            let [before, after] = leaderless.means().map(short_mean);
-            return Some(format!("{after} without a leader in a run instead of {before}"));
-        }
-        None
+    /// The same with this chance of error.
+    pub(super) fn drawback_with(&self, present: &Self, error: f64) -> Option<String> {
+        [LEADER_CHANGES, LEADERLESS, DOWNTIME].into_iter().find_map(|metric: Metric| {
+            let pairs = self.trials.pairs(&present.trials, metric);
+            let [old, new] = pairs.means().map(|mean| metric.text(mean));
+            pairs.rose(0.0, error).then(|| format!("{} {new} instead of {old}", metric.name))
+        })
     }
 }
 
@@ -116,12 +85,14 @@ mod tests {
     /// A rehearsal of runs with this verdict, number of leader changes and time without a leader.
     fn rehearsal(runs: &[(RunVerdict, u64, u64)]) -> Rehearsal {
         let time = Duration::from_millis(1);
-        Rehearsal {
-            setting: Setting { least: time, most: time, heartbeat: time },
-            verdicts: runs.iter().map(|(verdict, ..)| *verdict).collect(),
-            changes: runs.iter().map(|(_, changes, _)| *changes).collect(),
-            without: runs.iter().map(|(.., without)| *without).collect(),
-        }
+        let setting = Setting { least: time, most: time, heartbeat: time };
+        let trial = |&(verdict, leader_changes, leaderless)| Trial {
+            verdict,
+            leader_changes,
+            leaderless,
+            ..Trial::default()
+        };
+        Rehearsal { setting, trials: Trials(runs.iter().map(trial).collect()) }
     }
 
     #[test]
@@ -144,11 +115,11 @@ mod tests {
         assert_eq!(present.drawback(&present), None);
         assert_eq!(runs(1, 900_000).drawback(&present), None, "better in both");
         let more = runs(18, 1_000_000).drawback(&present);
-        assert_eq!(more.as_deref(), Some("19.0 leader changes in a run instead of 3.0"));
+        assert_eq!(more.as_deref(), Some("leader changes 19 instead of 3"));
         let longer = runs(2, 5_000_000).drawback(&present);
-        assert_eq!(longer.as_deref(), Some("5.00ms without a leader in a run instead of 1.00ms"));
+        assert_eq!(longer.as_deref(), Some("time without leader 5.00ms instead of 1.00ms"));
         let mut lucky = present.clone();
-        lucky.changes[3] += 9;
+        lucky.trials.0[3].leader_changes += 9;
         assert_eq!(lucky.drawback(&present), None);
     }
 }

@@ -14,20 +14,17 @@
 
 use super::calm_trials::{crash, horizon, quiet};
 use super::grid::grid;
+use super::recommendation::Drawbacks;
 use crate::advise::cost::{BUDGET, cost_of_scenario, cost_of_trial, hurried};
 use crate::advise::deployment::stalls::stands_stalls;
-use crate::advise::laboratory::run_trial;
-use crate::advise::paired_runs::{paired_run, paired_runs};
-use crate::advise::runs::Failures;
-use crate::advise::validity::{mistake, new_warning};
+use crate::advise::validity::{check, objection};
 use crate::advise::{
-    Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better,
-    other_options, other_timers, promising, rounds, thesis_rule,
+    Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, better, other_options,
+    other_timers, promising, rounds, thesis_rule,
 };
-use crate::files::go_on_unless;
+use crate::experiment::{EARLY_ERROR, Runner};
 use squall_core::plan::{Cell, Plan};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::{Progress, in_order};
 use std::ops::Range;
 
 /// Number of quiet trials that every candidate gets. They take far longer than trials with a crash.
@@ -55,19 +52,15 @@ pub(crate) struct Request {
     pub(crate) is_calm: bool,
     /// How often a day the leader is assumed to stall for over a second.
     pub(crate) stalls_per_day: f64,
-    pub(crate) threads: usize,
-    pub(crate) shows_progress: bool,
 }
 
 /// Why a search has no result.
 #[derive(Debug)]
 pub(crate) enum NoAdvice {
-    /// The user has interrupted it.
+    /// The runner has stopped, and knows why.
     Interrupted,
     /// No leader was elected after a crash with any of this many settings.
     NeverALeader { settings: usize },
-    /// A trial has panicked.
-    Panicked(anyhow::Error),
 }
 
 /// What a search will probably cost.
@@ -82,6 +75,7 @@ pub(crate) struct Estimate {
 pub(crate) struct Search<'a> {
     plan: &'a Plan,
     request: Request,
+    runner: &'a Runner,
     /// Whether all seeds would exceed the budget, so that the recommendation gets only the first.
     hurries: bool,
     /// The same for the table.
@@ -96,7 +90,7 @@ pub(crate) struct Search<'a> {
     /// The settings that have failed in their rehearsal.
     ruled_out: Vec<RuledOut>,
     /// The rehearsal of the present setting. It is made only when another setting has to be compared with it.
-    as_it_stands: Option<Rehearsed>,
+    as_it_stands: Option<Rehearsal>,
 }
 
 /// A setting with the plans of its two trials.
@@ -106,40 +100,9 @@ struct Candidate {
     quiet: Cell,
 }
 
-#[derive(Clone, Copy)]
-enum TrialKind {
-    Crash,
-    Quiet,
-}
-
-/// How many trials of each kind a candidate should have in all.
-#[derive(Clone, Copy)]
-struct Wanted {
-    crashes: u64,
-    quiet: u64,
-}
-
-/// Trials of one kind that one candidate still lacks, with consecutive seeds.
-struct Batch {
-    candidate: usize,
-    kind: TrialKind,
-    first_seed: u64,
-    /// The numbers of its trials, counted through all batches that run together.
-    numbers: Range<u64>,
-}
-
-/// The runs of the whole scenario with one setting.
-struct Rehearsed {
-    rehearsal: Rehearsal,
-    /// The same runs in the form that a [`Recommendation`] needs.
-    runs: Runs,
-    /// Why the setting should not replace the present one, if there is a reason.
-    objection: Option<String>,
-}
-
 impl<'a> Search<'a> {
     /// Prepares the candidates for a plan. It makes at most two runs, to see what the search costs.
-    pub(crate) fn new(plan: &'a Plan, request: Request) -> Self {
+    pub(crate) fn new(plan: &'a Plan, request: Request, runner: &'a Runner) -> Self {
         assert!(request.seeds.end - request.seeds.start >= FIRST, "every candidate needs its first seeds");
         let settings = grid(plan);
         let horizon = horizon(plan, &settings);
@@ -170,6 +133,7 @@ impl<'a> Search<'a> {
         Self {
             plan,
             request,
+            runner,
             hurries,
             table_hurries,
             is_wide,
@@ -254,13 +218,13 @@ impl<'a> Search<'a> {
         advice.mark_advised(advised);
         advice.is_table_hurried = self.table_hurries;
         if let Some(present) = &self.as_it_stands {
-            advice = advice.rehearsed(&present.rehearsal, advised, self.ruled_out.clone());
+            advice = advice.rehearsed(present, advised, self.ruled_out.clone());
         }
-        if let Some((recommendation, failures)) = recommended {
+        if let Some((recommendation, drawbacks)) = recommended {
             advice.stalls_per_day = self.request.stalls_per_day;
             advice.is_hurried = self.hurries;
             advice.recommendation = Some(recommendation);
-            advice.failures = failures;
+            advice.drawbacks = drawbacks;
         }
         Ok(advice)
     }
@@ -296,7 +260,7 @@ impl<'a> Search<'a> {
             ..=FIRST => FIRST,
             _ => FIRST_QUIET,
         };
-        self.make_trials(&self.field(), Wanted { crashes: FIRST, quiet })?;
+        self.make_trials(&self.field(), FIRST, quiet)?;
         if self.tried.iter().any(|tried| tried.never() < tried.trials()) {
             return Ok(());
         }
@@ -328,7 +292,7 @@ impl<'a> Search<'a> {
                 }
                 let lacks_crashes = behind.iter().any(|&index| self.tried[index].trials() < all_seeds);
                 let quiet = if lacks_crashes { 0 } else { round.end };
-                self.make_trials(&behind, Wanted { crashes: all_seeds, quiet })?;
+                self.make_trials(&behind, all_seeds, quiet)?;
             }
         }
         Ok(())
@@ -353,61 +317,18 @@ impl<'a> Search<'a> {
         places.into_iter().map(|place| indexes[place]).collect()
     }
 
-    /// Makes the trials that these candidates lack, in parallel.
-    fn make_trials(&mut self, candidates: &[usize], wanted: Wanted) -> Result<(), NoAdvice> {
-        let batches = self.lacking_trials(candidates, wanted);
-        let count = batches.last().map_or(0, |last| last.numbers.end);
-
-        // A thread gets only the number of a trial, and looks up its batch.
-        let batch_of = |number: u64| &batches[batches.partition_point(|batch| batch.numbers.end <= number)];
-        let run = |number: u64| {
-            let batch = batch_of(number);
-            let seed = batch.first_seed + (number - batch.numbers.start);
-            run_trial(self.candidates[batch.candidate].cell(batch.kind), seed)
+    /// Makes the trials that these candidates lack to have this many of each kind.
+    fn make_trials(&mut self, candidates: &[usize], crashes: u64, quiet_ones: u64) -> Result<(), NoAdvice> {
+        let first = self.request.seeds.start;
+        let lacking = |cell, made: u64, wanted: u64| {
+            self.runner.repeat(cell, &(first + made..first + wanted.max(made))).ok_or(NoAdvice::Interrupted)
         };
-
-        // Results arrive in the order of the numbers, and so each candidate gets them in the order of seeds.
-        let progress = self.request.shows_progress.then(|| Progress::of_trials(count));
-        let mut finished = 0;
-        let mut panic = None;
-        in_order(self.request.threads, count, run, |number, result| {
-            let batch = batch_of(number);
-            match (result, batch.kind) {
-                (Ok(trial), TrialKind::Crash) => self.tried[batch.candidate].add_crash(&trial),
-                (Ok(trial), TrialKind::Quiet) => self.tried[batch.candidate].add_quiet(&trial),
-                (Err(error), _) => panic = Some(error),
-            }
-            finished += 1;
-            progress.iter().for_each(Progress::step);
-            go_on_unless(panic.is_some())
-        });
-
-        match panic {
-            Some(error) => Err(NoAdvice::Panicked(error)),
-            None if finished < count => Err(NoAdvice::Interrupted),
-            None => Ok(()),
+        for &index in candidates {
+            let (Candidate { crash, quiet, .. }, tried) = (&self.candidates[index], &mut self.tried[index]);
+            lacking(crash, tried.trials(), crashes)?.iter().for_each(|trial| tried.add_crash(trial));
+            lacking(quiet, tried.quiet_trials(), quiet_ones)?.iter().for_each(|trial| tried.add_quiet(trial));
         }
-    }
-
-    /// The trials that these candidates lack to have the wanted numbers. A batch is empty if none is lacking.
-    ///
-    /// If two candidates have 10 trials with a crash and should have 30, those batches get the numbers 0..20
-    /// and 20..40. Both begin with the eleventh seed.
-    fn lacking_trials(&self, candidates: &[usize], wanted: Wanted) -> Vec<Batch> {
-        let mut batches = Vec::new();
-        let mut next_number: u64 = 0;
-        for &candidate in candidates {
-            let tried = &self.tried[candidate];
-            for (kind, made, wanted) in [
-                (TrialKind::Crash, tried.trials(), wanted.crashes),
-                (TrialKind::Quiet, tried.quiet_trials(), wanted.quiet),
-            ] {
-                let numbers = next_number..next_number.saturating_add(wanted.saturating_sub(made));
-                next_number = numbers.end;
-                batches.push(Batch { candidate, kind, first_seed: self.request.seeds.start + made, numbers });
-            }
-        }
-        batches
+        Ok(())
     }
 
     /// The best setting that is not ruled out; `None` if it does not beat the present setting, or would not
@@ -422,11 +343,7 @@ impl<'a> Search<'a> {
     /// its setting. Returns `None` if none holds.
     fn rehearse_until_one_holds(&mut self) -> Result<Option<Setting>, NoAdvice> {
         while let Some(setting) = self.best_remaining() {
-            if self.as_it_stands.is_none() {
-                self.as_it_stands = Some(self.rehearse(Setting::of(self.plan), None)?);
-            }
-            let present = self.as_it_stands.as_ref().map(|present| &present.rehearsal);
-            let Some(why) = self.rehearse(setting, present)?.objection else { return Ok(Some(setting)) };
+            let Some(why) = self.objection_to(setting)? else { return Ok(Some(setting)) };
 
             // Candidates that only this one has beaten are promising again.
             self.ruled_out.push(RuledOut { setting, why });
@@ -435,61 +352,58 @@ impl<'a> Search<'a> {
         Ok(None)
     }
 
-    /// Runs the whole scenario with a setting, with all seeds. If the rehearsal of the `present` setting is
-    /// given, the runs are compared with it, and stop as soon as they are worse.
-    fn rehearse(&self, setting: Setting, present: Option<&Rehearsal>) -> Result<Rehearsed, NoAdvice> {
-        let plan = setting.put(self.plan.clone());
-        let mut rehearsal = Rehearsal::new(setting);
-        let mut runs = Runs::default();
+    /// Rehearses a setting with all seeds, or until it is worse than the present one, and says why it is.
+    fn objection_to(&mut self, setting: Setting) -> Result<Option<String>, NoAdvice> {
+        let (original, seeds) = (self.plan, self.seeds());
+        let run = |plan: &Plan, seeds| {
+            self.runner
+                .runs(original, &[plan], seeds)
+                .and_then(|mut all| all.pop())
+                .ok_or(NoAdvice::Interrupted)
+        };
+        let present = match &mut self.as_it_stands {
+            Some(present) => present,
+            none => none
+                .insert(Rehearsal { setting: Setting::of(original), trials: run(original, seeds.clone())? }),
+        };
 
         // Timers that were valid in the trials may not be with the scenario's faults.
-        let mut objection = mistake(&plan).or_else(|| new_warning(self.plan, &plan));
-        if objection.is_some() {
-            return Ok(Rehearsed { rehearsal, runs, objection });
+        let plan = setting.put(original.clone());
+        if let Some(why) = objection(original, &plan) {
+            return Ok(Some(why));
         }
 
-        let count = self.seed_count();
-        let progress = self.request.shows_progress.then(|| Progress::of_runs(count));
-        let run = |number: u64| {
-            paired_run(self.plan, &Plan { seed: self.request.seeds.start + number, ..plan.clone() })
-        };
-        in_order(self.request.threads, count, run, |_, (trial, report)| {
-            runs.push(&trial);
-            rehearsal.add(&report);
-            progress.iter().for_each(Progress::step);
-            objection = present.and_then(|present| rehearsal.reason_to_stop(&report, present));
-            go_on_unless(objection.is_some())
-        });
-
-        if objection.is_none() {
-            // Without a reason to stop early, only an interrupt leaves runs out.
-            if rehearsal.runs() < count {
-                return Err(NoAdvice::Interrupted);
+        let mut rehearsal = Rehearsal::new(setting);
+        for round in rounds(seeds.clone(), 1) {
+            rehearsal.trials.0.extend(run(&plan, round)?.0);
+            if let Some(index) =
+                (0..rehearsal.trials.0.len()).find(|&index| rehearsal.fails_at(index, present))
+            {
+                let (seed, trial) = (seeds.start + index as u64, &rehearsal.trials.0[index]);
+                return Ok(trial
+                    .failure
+                    .as_ref()
+                    .map(|why| format!("seed {seed}: {}, {why}", trial.verdict)));
             }
-
-            // All runs together may show a drawback that the first ones did not.
-            objection = present.and_then(|present| rehearsal.drawback(present));
+            if let Some(why) = rehearsal.drawback_with(present, EARLY_ERROR) {
+                return Ok(Some(why));
+            }
         }
-        Ok(Rehearsed { rehearsal, runs, objection })
+        Ok(rehearsal.drawback(present))
     }
 
     /// Searches the best change for the scenario with all its faults; `None` if that was interrupted. `calm`
     /// holds the timers that are best without those faults.
-    fn recommend(&self, calm: Option<Setting>) -> Option<(Recommendation, Option<Failures>)> {
-        let Request { seeds, stalls_per_day, threads, shows_progress, .. } = &self.request;
-
-        let run = |variants: &[&Plan], first_seed: u64, count: u64| {
+    fn recommend(&self, calm: Option<Setting>) -> Option<(Recommendation, Drawbacks)> {
+        let run = |variants: &[&Plan], seeds: Range<u64>| match &self.as_it_stands {
             // The rehearsal of the present setting may have made exactly these runs.
-            if let Some(present) = &self.as_it_stands
-                && present.objection.is_none()
-                && variants == [self.plan]
-                && (first_seed..first_seed.wrapping_add(count)) == self.seeds()
-            {
-                return Some(vec![present.runs.clone()]);
+            Some(present) if variants == [self.plan] && seeds == self.seeds() => {
+                Some(vec![present.trials.clone()])
             }
-            paired_runs(self.plan, variants, (first_seed, count), *threads, *shows_progress)
+            _ => self.runner.runs(self.plan, variants, seeds),
         };
-        Recommendation::with_stalls(self.plan, calm, *stalls_per_day, seeds, self.hurries, run)
+        let Request { seeds, stalls_per_day, .. } = &self.request;
+        Recommendation::with_stalls(self.plan, calm, *stalls_per_day, seeds, self.hurries, &run)
     }
 }
 
@@ -506,16 +420,8 @@ impl Candidate {
     /// Makes the two trials of a setting, or says why one of them is not a valid scenario.
     fn new(plan: &Plan, setting: Setting, horizon: Duration) -> Result<Self, String> {
         let candidate = Self { setting, crash: crash(plan, setting, horizon), quiet: quiet(plan, setting) };
-        match mistake(&candidate.crash.plan).or_else(|| mistake(&candidate.quiet.plan)) {
-            Some(why) => Err(why),
-            None => Ok(candidate),
-        }
-    }
-
-    const fn cell(&self, kind: TrialKind) -> &Cell {
-        match kind {
-            TrialKind::Crash => &self.crash,
-            TrialKind::Quiet => &self.quiet,
-        }
+        check(&candidate.crash.plan)?;
+        check(&candidate.quiet.plan)?;
+        Ok(candidate)
     }
 }

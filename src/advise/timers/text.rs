@@ -91,7 +91,7 @@ impl Advice {
     fn fill(&self, page: &mut Page<'_>, shows_all: bool) {
         // The recommendation is what most users need, so the timers follow it only on request.
         if let Some(recommendation) = &self.recommendation {
-            recommendation.fill(page, self.failures.as_ref(), &self.about_stalls());
+            recommendation.fill(page, &self.drawbacks, &self.about_stalls());
             if self.is_hurried {
                 page.paragraph(HURRIED, FAINT);
             }

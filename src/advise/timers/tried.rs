@@ -2,13 +2,10 @@
 //!
 //! A setting has two costs. Trials with a crash of the leader show its *time* without a leader. Quiet trials,
 //! which have no faults, show its *needless* leader changes.
-//!
-//! [`Pairs`] compares an old and a new figure seed by seed. Its `rose` and `fell` are significance tests,
-//! which take the least change that counts and the accepted chance of error.
 
 use super::calm_trials::{failover_time, leader_changes};
 use crate::advise::Setting;
-use crate::render::paired::{ERROR, Pairs};
+use crate::experiment::{ERROR, Pairs};
 use squall_core::statistics::mean;
 use squall_fuzzer::study::Trial;
 

@@ -38,6 +38,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
         is_mute: false,
         has_printed: false,
         page: None,
+        summaries: Vec::new(),
     };
 
     let watch = Stopwatch::start();
@@ -94,6 +95,8 @@ struct Printer<'a> {
     has_printed: bool,
     /// The runs for a page in Markdown or HTML. It is printed last, since its verdict covers the files.
     page: Option<Batch>,
+    /// The summaries of scenarios that are compared. They wait for the comparison, which is the answer.
+    summaries: Vec<String>,
 }
 
 impl<'a> Printer<'a> {
@@ -162,7 +165,13 @@ impl<'a> Printer<'a> {
     fn take_batch(&mut self, batch: Batch) {
         let first = if self.arguments.full { text::full_among_others } else { text::render_brief_of_many };
         match self.arguments.printed.form {
-            Form::Text => self.section(&batch.render_with(&self.output.form(), self.arguments.quiet, first)),
+            Form::Text => {
+                let summary = batch.render_with(&self.output.form(), self.arguments.quiet, first);
+                match self.work.scenarios.len() {
+                    2..=batch::MOST_COMPARED => self.summaries.push(summary),
+                    _ => self.section(&summary),
+                }
+            }
             Form::Markdown | Form::Html => self.page = Some(batch),
             // The document has each run instead.
             Form::Json => {}
@@ -179,11 +188,14 @@ impl<'a> Printer<'a> {
             self.section(&batch::not_run(&self.work.not_run, implementation, &form));
         }
 
-        // The table comes last, so that it is still on the screen after long reports.
+        // The table of a suite comes last, so that it is still on the screen after long reports.
         if !self.arguments.quiet {
             let Results { rows, side_by_side, .. } = &self.results;
             let table = if rows.is_empty() { side_by_side.render(&form) } else { batch::table(rows, &form) };
             self.section(&table);
+        }
+        for summary in std::mem::take(&mut self.summaries) {
+            self.section(&summary);
         }
     }
 

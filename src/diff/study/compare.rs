@@ -2,9 +2,8 @@
 
 use super::read::{Columns, Measured, Study};
 use crate::diff::compare::{Parameter, parameters};
-use crate::diff::figure::Wish;
-use crate::diff::values::{Ruling, Values};
-use crate::render::paired::Pairs;
+use crate::experiment::metric::WHOLE;
+use crate::experiment::{Change, Metric, Pairs, Ruling, Values, Wish};
 use crate::study_results::Kind;
 use serde::Serialize;
 use squall_judges::report::format::counted;
@@ -14,8 +13,8 @@ use std::ops::Range;
 /// Number of cells that are listed.
 pub(super) const NAMED: usize = 5;
 
-/// Reports have shares in parts per billion.
-const WHOLE_SHARE: f64 = 1e9;
+/// The quantities of an election that can regress. Those of a whole run are metrics.
+const JUDGED: [&str; 2] = ["total", "unfinished"];
 
 /// The changes in a study.
 #[derive(Clone, Debug, Serialize)]
@@ -158,18 +157,32 @@ fn common_cells<'a>(old: &'a Study, new: &'a Study, seeds: &Range<u64>) -> Vec<C
 
 /// The changes in whether runs finish, and then those of each measured quantity.
 fn compare_quantities(measured: &[Measured], common: &[CommonCell<'_>], tolerated: f64) -> Vec<OfQuantity> {
-    // Among many comparisons some differ by chance, so each has to know how many there are. Whether runs
-    // finish is one more quantity, and is judged too.
-    let judged = common.len() * (1 + measured.iter().filter(|quantity| is_judged(quantity)).count());
-    let shown = common.len() * (1 + measured.len());
-
     let compare = |quantity: &Measured, column: usize, value: fn(Option<u64>) -> Option<u64>| {
-        let together = if is_judged(quantity) { judged } else { shown };
         let mut cells = Vec::new();
         for cell in common {
-            let by_seed = cell.old[column].iter().zip(cell.new[column]);
-            let pairs = Pairs::known(by_seed.map(|(old, new)| (value(*old), value(*new))));
-            cells.extend(OfCell::new(cell.place, quantity, &pairs, tolerated, together));
+            let pairs_in = |column: Option<usize>| {
+                let by_seed =
+                    column.into_iter().flat_map(|column| cell.old[column].iter().zip(cell.new[column]));
+                Pairs::known(by_seed.map(|(old, new)| (value(*old), value(*new))))
+            };
+            let pairs = pairs_in(Some(column));
+
+            // The tolerance is given as a fraction, and is needed in the unit of the quantity.
+            let tolerated = Some(match quantity.kind {
+                Kind::Time | Kind::Count => tolerated * pairs.means()[0],
+                Kind::Share => tolerated * WHOLE,
+                Kind::YesNo => tolerated,
+            });
+            let values = if let Some(metric) = Metric::named(&quantity.name) {
+                let pairs_of =
+                    |metric: Metric| pairs_in(measured.iter().position(|one| one.name == metric.name));
+                Change::new(metric, &pairs_of, common.len(), tolerated).map(|change| change.values)
+            } else if JUDGED.contains(&quantity.name.as_str()) {
+                Values::new(&pairs, Wish::Less, common.len() * JUDGED.len(), tolerated)
+            } else {
+                Values::new(&pairs, Wish::Less, common.len() * (1 + measured.len()), None)
+            };
+            cells.extend(values.map(|values| OfCell { place: cell.place.to_vec(), values }));
         }
         let Measured { name, kind, meaning } = quantity.clone();
         OfQuantity { name, kind, meaning, cells }
@@ -286,40 +299,4 @@ fn unpaired_message(cells: &[&Cell], which: &str) -> Option<String> {
     }
     let number = counted(cells.len() as u64, "cell");
     Some(format!("{number} in the {which} report only: {}", first_few(cells.iter().copied())))
-}
-
-/// Which direction is an improvement.
-fn wish(quantity: &Measured) -> Wish {
-    match (quantity.kind, quantity.name.as_str()) {
-        (Kind::Share, _) => Wish::More,
-        (_, "leader changes") => Wish::Neither,
-        _ => Wish::Less,
-    }
-}
-
-/// Whether a quantity can regress: shares, the total time, and the number of unfinished runs.
-fn is_judged(quantity: &Measured) -> bool {
-    quantity.kind == Kind::Share || ["total", "unfinished"].contains(&quantity.name.as_str())
-}
-
-impl OfCell {
-    /// Compares a quantity in a cell; `together` is how many are compared at once. None if no common seed has
-    /// it.
-    fn new(
-        place: &[String],
-        quantity: &Measured,
-        pairs: &Pairs,
-        tolerated: f64,
-        together: usize,
-    ) -> Option<Self> {
-        // The tolerance is given as a fraction, and is needed in the unit of the quantity.
-        let [old_mean, _] = pairs.means();
-        let whole = match quantity.kind {
-            Kind::Time => old_mean,
-            Kind::Share => WHOLE_SHARE,
-            Kind::Count | Kind::YesNo => 1.0,
-        };
-        let tolerated = is_judged(quantity).then_some(tolerated * whole);
-        Some(Self { place: place.to_vec(), values: Values::new(pairs, wish(quantity), together, tolerated)? })
-    }
 }

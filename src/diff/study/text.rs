@@ -1,8 +1,8 @@
 //! The changes in a study as text.
 
 use super::compare::{NAMED, OfCell, OfQuantity, OfStudy};
-use crate::diff::figure::points;
-use crate::diff::values::{FEWEST, LEGEND, Ruling, signed};
+use crate::diff::values::{LEGEND, points, signed};
+use crate::experiment::{FEWEST, Ruling};
 use crate::render::page::{FAINT, Grid, ODD, Page};
 use crate::study_results::{Kind, shown};
 use squall_judges::report::format::{count, counted};

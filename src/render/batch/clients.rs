@@ -122,8 +122,8 @@ impl Group {
 
     fn add(&mut self, run: &GroupService, seed: u64) {
         self.done.add(Share { part: run.done.into(), whole: run.invoked.into() }, seed);
-        self.succeeded.add(Share::of_operations(&run.figures), seed);
-        self.time.add(Share::of_time(&run.figures), seed);
+        self.succeeded.add(Share::of((run.figures.done, run.figures.operations)), seed);
+        self.time.add(Share::of((run.figures.uptime.nanos(), run.figures.observed.nanos())), seed);
         run.longest.iter().for_each(|window| greatest(&mut self.downtime, window.length().nanos(), seed));
         run.latency.iter().for_each(|latency| greatest(&mut self.p99, latency.p99, seed));
     }

@@ -3,29 +3,35 @@
 use super::clients::{Element, Lost};
 use super::intervals::Estimate;
 use super::periods::Statistics;
-use super::service::Services;
-use super::{Batch, CauseSum, Effort, MetDespiteOutage, OfSeed, Shares, Standstills, Waived};
+use super::{Batch, CauseSum, MetDespiteOutage, OfSeed, SUMMARISED, Share, Shares, Standstills, Waived};
+use crate::experiment::metric::{DOWNTIME, ELECTIONS, LEADERLESS, LONGEST_OUTAGE};
+use crate::experiment::{Recovery, Traffic};
 use crate::render::json::versioned;
 use crate::render::service_json::Service;
 use serde::Serialize;
 use squall_core::statistics::{Interval, Missing};
 use squall_core::trace::Digest;
-use squall_judges::report::{Cause, Effect, Interruption, RunVerdict};
+use squall_judges::report::{Cause, Effect, Interruption, RunVerdict, ServiceFigures};
 use std::collections::BTreeMap;
 
 impl Batch {
     /// The summary as a JSON document.
     pub fn document(&self) -> String {
-        let intervals = self.intervals();
+        let mean = |metric| Mean::new(self.series(metric).estimate(metric));
+        let longest_outage = self.series(LONGEST_OUTAGE).worst.filter(|(nanos, _)| *nanos > 0);
         let failing = self.failing.iter().map(|run| FailedRun {
             seed: run.seed.to_string(),
             verdict: run.verdict,
             reason: run.reason.as_deref(),
             replay: run.replay.as_deref(),
         });
-        let each = self.each.iter().zip(&self.efforts).zip(&self.services.each);
-        let each =
-            each.map(|((figures, effort), service)| Run { figures, effort, service: Service::new(service) });
+        let each = self.each.iter().zip(&self.further);
+        let each = each.map(|(figures, &(counters, recovery, service))| Run {
+            figures,
+            counters,
+            recovery,
+            service: Service::new(&service),
+        });
         versioned(&Document {
             scenario: &self.scenario,
             file: &self.file,
@@ -41,30 +47,50 @@ impl Batch {
             lost_writes: Some(&self.lost_writes).filter(|lost| !lost.is_empty()),
             digest: self.total.digest,
             verdicts: self.verdicts.clone(),
-            leader_availability: Availability::new(&self.leader, intervals.leader),
-            client_availability: Availability::new(&self.clients, intervals.clients),
-            service: ServiceOfRuns::new(&self.services),
+            metrics: SUMMARISED.map(|(metric, _)| (metric.name, mean(metric))).into(),
+            leader_availability: self.availability(|run, _| run.with_leader()),
+            client_availability: self.availability(|run, _| (run.done, run.invoked)),
+            service: ServiceOfRuns {
+                share_of_operations: self.availability(|_, service| (service.done, service.operations)),
+                share_of_time: self
+                    .availability(|_, service| (service.uptime.nanos(), service.observed.nanos())),
+                downtime_ns_per_run: mean(DOWNTIME),
+                longest_outage_ns: longest_outage.map_or(0, |(nanos, _)| nanos),
+                longest_outage_seed: longest_outage.map(|(_, seed)| seed.to_string()),
+            },
             client_groups: self.groups.elements(),
             vacant: self.vacant.statistics(),
             cold_starts: self.cold_starts.statistics(),
             failovers: self.failovers.statistics(),
             met_despite_outage: self.met_despite_outage.as_ref(),
             idle: self.idle.all(),
-            leaderless_ns_per_run: Mean::new(intervals.leaderless),
-            elections_per_run: Mean::new(intervals.elections),
+            leaderless_ns_per_run: mean(LEADERLESS),
+            elections_per_run: mean(ELECTIONS),
             failed_share: Mean {
                 mean: (self.total.runs > 0).then(|| self.total.failed as f64 / self.total.runs as f64),
-                interval: Some(intervals.failed),
+                interval: Some(self.failed_share()),
                 ..Mean::default()
             },
             causes: self.causes.clone(),
             no_progress: &self.standstills,
-            elections: self.elections,
+            elections: self.series(ELECTIONS).values.iter().sum(),
             highest_term: self.terms.map_or(0, |(terms, _)| terms),
             waived: &self.waived,
             first_failing: failing.collect(),
             each: each.collect(),
         })
+    }
+
+    /// A share over all runs together. `share` gives the part and the whole in one run.
+    fn availability(&self, share: fn(&OfSeed, &ServiceFigures) -> (u64, u64)) -> Availability {
+        let each = self.each.iter().zip(&self.further).map(|(run, (.., service))| share(run, service));
+        let mut shares = Shares::default();
+        each.clone().zip(&self.each).for_each(|(share, run)| shares.add(Share::of(share), run.seed));
+        Availability {
+            mean: Mean::new(Estimate::of_ratios(each, 1.0)),
+            least: shares.least.and_then(|(share, _)| share.float()),
+            seed: shares.least.map(|(_, seed)| seed.to_string()),
+        }
     }
 }
 
@@ -91,6 +117,7 @@ struct Document<'a> {
     lost_writes: Option<&'a Lost>,
     digest: Digest,
     verdicts: BTreeMap<RunVerdict, u64>,
+    metrics: BTreeMap<&'static str, Mean>,
     leader_availability: Availability,
     client_availability: Availability,
     service: ServiceOfRuns,
@@ -124,8 +151,8 @@ struct Document<'a> {
 struct Run<'a> {
     #[serde(flatten)]
     figures: &'a OfSeed,
-    #[serde(flatten)]
-    effort: &'a Effort,
+    counters: Option<Traffic>,
+    recovery: Option<Recovery>,
     service: Service,
 }
 
@@ -137,19 +164,6 @@ struct ServiceOfRuns {
     downtime_ns_per_run: Mean,
     longest_outage_ns: u64,
     longest_outage_seed: Option<String>,
-}
-
-impl ServiceOfRuns {
-    fn new(services: &Services) -> Self {
-        let estimates = services.estimates();
-        Self {
-            share_of_operations: Availability::new(&services.operations, estimates.operations),
-            share_of_time: Availability::new(&services.time, estimates.time),
-            downtime_ns_per_run: Mean::new(estimates.downtime),
-            longest_outage_ns: services.longest_outage.map_or(0, |(nanos, _)| nanos),
-            longest_outage_seed: services.longest_outage.map(|(_, seed)| seed.to_string()),
-        }
-    }
 }
 
 /// A mean over runs.
@@ -187,14 +201,4 @@ struct FailedRun<'a> {
     verdict: RunVerdict,
     reason: Option<&'a str>,
     replay: Option<&'a str>,
-}
-
-impl Availability {
-    fn new(shares: &Shares, estimate: Estimate) -> Self {
-        Self {
-            mean: Mean::new(estimate),
-            least: shares.least.and_then(|(share, _)| share.float()),
-            seed: shares.least.map(|(_, seed)| seed.to_string()),
-        }
-    }
 }

@@ -1,10 +1,9 @@
 //! The figures of each run in a summary, by which two summaries are compared.
 
 use super::Figures;
-use crate::render::recovery::Recovery;
 use serde::Serialize;
 use squall_core::trace::Digest;
-use squall_judges::report::{Counters, RunVerdict};
+use squall_judges::report::RunVerdict;
 
 /// The figures of a run in the JSON summary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -48,44 +47,21 @@ impl OfSeed {
             verdict: run.verdict,
             digest: run.digest,
             reason: run.reason.as_deref().map(Box::from),
-            simulated_ns: run.simulated.nanos(),
-            leaderless_ns: run.leaderless.nanos(),
+            simulated_ns: run.trial.length,
+            leaderless_ns: run.trial.leaderless,
             spans: u32::try_from(run.vacant().count()).unwrap_or(u32::MAX),
-            longest_ns: run.vacant().max().unwrap_or(0),
-            elections: run.elections,
-            leader_changes: run.leader_changes,
-            invoked: run.invoked,
-            done: run.done,
-            latency_mean_ns: run.latency.map(|latency| latency.mean),
-            latency_p99_ns: run.latency.map(|latency| latency.p99),
+            longest_ns: run.trial.longest_leaderless,
+            elections: run.trial.elections,
+            leader_changes: run.trial.leader_changes,
+            invoked: run.trial.invoked,
+            done: run.trial.done,
+            latency_mean_ns: run.trial.mean_latency,
+            latency_p99_ns: run.trial.tail_latency,
         }
     }
 
     /// The time with an effective leader, and all time, in nanoseconds.
     pub fn with_leader(&self) -> (u64, u64) {
         (self.simulated_ns - self.leaderless_ns.min(self.simulated_ns), self.simulated_ns)
-    }
-}
-
-/// What it took a run to get through its faults. In JSON it is part of [`OfSeed`], whose fields are released.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub(super) struct Effort {
-    pub(super) counters: Traffic,
-    pub(super) recovery: Option<Recovery>,
-}
-
-/// The [`Counters`] that show waste. They keep their names, so that `diff` can pair a summary with a report.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub(super) struct Traffic {
-    pub(super) calls_failed: u64,
-    pub(super) requests_sent: u64,
-    pub(super) frames_sent: u64,
-    pub(super) client_frames_sent: u64,
-}
-
-impl Traffic {
-    pub(super) const fn of(counters: &Counters) -> Self {
-        let Counters { calls_failed, requests_sent, frames_sent, client_frames_sent, .. } = *counters;
-        Self { calls_failed, requests_sent, frames_sent, client_frames_sent }
     }
 }

@@ -1,7 +1,6 @@
 //! Confidence intervals of the figures of a summary.
 
-use super::{Batch, OfSeed};
-use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, median};
 
 /// The mean and the median of a figure over runs, each with its own 95 % interval.
 #[derive(Clone, Copy, Debug)]
@@ -36,29 +35,22 @@ impl Average {
 
 impl Estimate {
     /// From a part and a whole for each run; the whole of a plain number is 1. Runs whose whole is 0, such as
-    /// those without operations, are left out.
-    pub(super) fn of_ratios(runs: impl Iterator<Item = (u64, u64)>) -> Self {
+    /// those without operations, are left out. No ratio can exceed `most`.
+    pub(super) fn of_ratios(runs: impl Iterator<Item = (u64, u64)>, most: f64) -> Self {
         let runs: Vec<_> = runs.filter(|(_, whole)| *whole > 0).collect();
         let parts: u128 = runs.iter().map(|(part, _)| u128::from(*part)).sum();
         let wholes: u128 = runs.iter().map(|(_, whole)| u128::from(*whole)).sum();
 
         let mut sorted: Vec<f64> = runs.iter().map(|(part, whole)| *part as f64 / *whole as f64).collect();
         sorted.sort_by(f64::total_cmp);
-        let upper_middle = sorted.get(sorted.len() / 2);
+        let limited = |Interval { low, high }| Interval { low: low.min(most), high: high.min(most) };
 
         Self {
             mean: (wholes > 0).then(|| parts as f64 / wholes as f64),
-            mean_interval: Interval::of_ratio(&runs).ok_or(Missing::of(runs.len())),
-            median: upper_middle.map(|upper| upper.midpoint(sorted[(sorted.len() - 1) / 2])),
+            mean_interval: Interval::of_ratio(&runs).map(limited).ok_or(Missing::of(runs.len())),
+            median: median(&sorted),
             median_interval: Interval::of_median(&sorted),
         }
-    }
-
-    /// The same for ratios that can't exceed 1.
-    pub(super) fn of_shares(runs: impl Iterator<Item = (u64, u64)>) -> Self {
-        let estimate = Self::of_ratios(runs);
-        let up_to_one = |Interval { low, high }| Interval { low: low.min(1.0), high: high.min(1.0) };
-        Self { mean_interval: estimate.mean_interval.map(up_to_one), ..estimate }
     }
 
     /// A statistic and the interval of that same statistic.
@@ -66,35 +58,6 @@ impl Estimate {
         match average {
             Average::Mean => (self.mean, self.mean_interval),
             Average::Median => (self.median, self.median_interval.ok_or(Missing::TooFew)),
-        }
-    }
-}
-
-/// 95 % confidence intervals over seeds.
-#[derive(Clone, Debug)]
-pub(super) struct Intervals {
-    /// Share of runs that fail.
-    pub(super) failed: Interval,
-    /// Share of time with a leader.
-    pub(super) leader: Estimate,
-    /// Share of operations that complete.
-    pub(super) clients: Estimate,
-    /// Elections won in a run.
-    pub(super) elections: Estimate,
-    /// Time without a leader in a run.
-    pub(super) leaderless: Estimate,
-}
-
-impl Intervals {
-    pub(super) fn new(batch: &Batch) -> Self {
-        let ratio = |of: fn(&OfSeed) -> (u64, u64)| Estimate::of_ratios(batch.each.iter().map(of));
-        let share = |of: fn(&OfSeed) -> (u64, u64)| Estimate::of_shares(batch.each.iter().map(of));
-        Self {
-            failed: Interval::of_rate(batch.total.failed, batch.total.runs, Z_95),
-            leader: share(OfSeed::with_leader),
-            clients: share(|run| (run.done, run.invoked)),
-            elections: ratio(|run| (run.elections, 1)),
-            leaderless: ratio(|run| (run.leaderless_ns, 1)),
         }
     }
 }

@@ -5,7 +5,7 @@ use super::shares::greatest;
 use crate::render::page::{Grid, Page};
 use crate::render::times::{short_mean, short_ns};
 use serde::Serialize;
-use squall_core::statistics::{Interval, Missing, has_percentile};
+use squall_core::statistics::{Interval, Missing, has_percentile, percentile};
 use squall_judges::report::Summary;
 use squall_judges::report::format::count;
 use std::collections::BTreeMap;
@@ -61,11 +61,10 @@ impl Periods {
         let mut sorted = self.lengths.clone();
         sorted.sort_unstable();
         for ((name, tenths), interval) in self.percentile_intervals() {
-            if has_percentile(periods, tenths) {
-                let rank = (periods * tenths).div_ceil(1_000) as usize;
+            if let Some(length) = percentile(&sorted, tenths).filter(|_| has_percentile(periods, tenths)) {
                 let interval =
                     interval.map_or(Missing::TooFew.text().into(), |known| range(known, &short_mean));
-                grid.rows.push(vec![name.into(), short_ns(sorted[rank - 1]), interval]);
+                grid.rows.push(vec![name.into(), short_ns(length), interval]);
             }
         }
 

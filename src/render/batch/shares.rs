@@ -14,17 +14,14 @@ pub(super) struct Share {
 }
 
 impl Share {
-    pub(super) fn of_operations(service: &ServiceFigures) -> Self {
-        Self { part: service.done.into(), whole: service.operations.into() }
+    pub(super) fn of((part, whole): (u64, u64)) -> Self {
+        Self { part: part.into(), whole: whole.into() }
     }
 
-    pub(super) fn of_time(service: &ServiceFigures) -> Self {
-        Self { part: service.uptime.nanos().into(), whole: service.observed.nanos().into() }
-    }
-
-    /// The lower of both, as `Availability` judges it.
+    /// The lower of the shares of operations and of time, as `Availability` judges it.
     pub(super) fn availability(service: &ServiceFigures) -> Self {
-        let (operations, time) = (Self::of_operations(service), Self::of_time(service));
+        let operations = Self::of((service.done, service.operations));
+        let time = Self::of((service.uptime.nanos(), service.observed.nanos()));
         if time.is_below(operations) { time } else { operations }
     }
 
@@ -56,11 +53,6 @@ impl Shares {
         if share.whole > 0 && self.least.is_none_or(|(least, _)| share.is_below(least)) {
             self.least = Some((share, seed));
         }
-    }
-
-    pub(super) fn least_text(&self) -> String {
-        self.least
-            .map_or(String::new(), |(share, seed)| format!("; lowest {}, with seed {seed}", share.text()))
     }
 }
 

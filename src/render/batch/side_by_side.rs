@@ -1,20 +1,23 @@
 //! Several scenarios in one table, each with the same seeds: the answer to "does this setting help?".
 
 use super::Figures;
-use super::columns::{COLUMNS, Table};
-use super::intervals::{Average, Estimate};
+use super::intervals::Average;
+use super::series::Series;
+use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, NOT_RECOVERED, RECOVERY};
+use crate::experiment::{Comparison, Metric, Trials};
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
-use crate::render::paired::{ERROR, Pairs};
-use anstyle::Style;
-use squall_core::statistics::{FEWEST_FOR_MEDIAN, FEWEST_PAIRS};
-use squall_judges::report::format::{count, counted};
+use squall_core::statistics::FEWEST_PAIRS;
+use squall_judges::report::format::{count, counted, wrap};
 
 /// More scenarios than this are taken for a test suite. Only their service is shown, and they are not
 /// compared with the first one.
-const MOST_COMPARED: usize = 5;
+pub(crate) const MOST_COMPARED: usize = 5;
 
-/// A difference of less than this share of the first scenario's figure is not worth a mention.
-const NOTABLE: f64 = 0.05;
+const LEGEND: [&str; 3] = [
+    "time to recover: after the last fault began or ended; ≥ if some runs ended first.",
+    "latency: of the operations that succeeded.",
+    "failed calls: requests between nodes that got no answer in time.",
+];
 
 /// The runs of several scenarios.
 #[derive(Default)]
@@ -26,37 +29,35 @@ pub(crate) struct SideBySide {
 #[derive(Default)]
 struct Row {
     name: String,
-    failed: u64,
     runs_with_lost_writes: u64,
-    /// The value of each column, for each seed in order.
-    runs: Vec<[Option<u64>; COLUMNS.len()]>,
-    /// For each column, whether any of its values is only a lower bound.
-    has_lower_bound: [bool; COLUMNS.len()],
+    trials: Trials,
 }
 
 impl Row {
-    fn values(&self, column: usize) -> impl Iterator<Item = Option<u64>> {
-        self.runs.iter().map(move |run| run[column])
-    }
-
-    fn estimate(&self, column: usize) -> Estimate {
-        Estimate::of_ratios(self.values(column).flatten().map(|value| (value, 1)))
-    }
-
-    /// An average of a column as text.
-    fn text(&self, column: usize, value: f64) -> String {
-        format!("{}{}", if self.has_lower_bound[column] { "≥" } else { "" }, (COLUMNS[column].text)(value))
-    }
-
-    /// The average of a column, and its interval unless both ends read the same.
-    fn cells(&self, column: usize, average: Average) -> (String, Option<String>) {
-        let (Some(value), interval) = self.estimate(column).get(average) else { return ("-".into(), None) };
+    /// The average of a metric, and after `separator` its interval unless both ends read the same.
+    fn cell(&self, metric: Metric, average: Average, separator: char) -> String {
+        let mut series = Series::default();
+        self.trials.0.iter().for_each(|trial| series.add(metric, trial, 0));
+        let (Some(value), interval) = series.estimate(metric).get(average) else { return "-".into() };
+        let value = metric.text(value);
 
         // Lower bounds give an interval no upper end.
-        let interval = interval.ok().filter(|_| !self.has_lower_bound[column]);
-        let ends = interval.map(|interval| [interval.low, interval.high].map(COLUMNS[column].text));
-        let range = ends.filter(|[low, high]| low != high).map(|[low, high]| narrow_range(&low, &high));
-        (self.text(column, value), range)
+        if metric == RECOVERY && self.has(NOT_RECOVERED) {
+            return format!("≥{value}");
+        }
+        match interval.map(|interval| [interval.low, interval.high].map(|end| metric.text(end))) {
+            Ok([low, high]) if low != high => format!("{value}{separator}({})", narrow_range(&low, &high)),
+            _ => value,
+        }
+    }
+
+    /// Whether a metric is above 0 in any run.
+    fn has(&self, metric: Metric) -> bool {
+        self.trials.0.iter().any(|trial| (metric.value)(trial) > Some(0))
+    }
+
+    fn failed(&self) -> String {
+        format!("{} of {}", count(self.trials.failed()), count(self.trials.seeds()))
     }
 }
 
@@ -67,15 +68,11 @@ impl SideBySide {
             self.rows.push(Row { name: name.into(), ..Row::default() });
         }
         let row = self.rows.last_mut().expect("it was just added");
-        row.failed += u64::from(run.failed());
         row.runs_with_lost_writes += u64::from(run.lost_writes.is_some());
-        row.runs.push(COLUMNS.each_ref().map(|column| (column.of)(run)));
-        for (has_lower_bound, column) in row.has_lower_bound.iter_mut().zip(&COLUMNS) {
-            *has_lower_bound |= (column.is_lower_bound)(run);
-        }
+        row.trials.0.push(run.trial.clone());
     }
 
-    /// The tables, and how the scenarios differ from the first; empty unless there are several.
+    /// How the scenarios differ from the first, and then their table; empty unless there are several.
     pub(crate) fn render(&self, form: &Form<'_>) -> String {
         let [first, others @ ..] = &self.rows[..] else { return String::new() };
         if others.is_empty() {
@@ -83,28 +80,16 @@ impl SideBySide {
         }
 
         // After an interrupt the last scenario has the fewest runs.
-        let fewest = self.rows.iter().map(|row| row.runs.len()).min().unwrap_or(0);
+        let fewest = self.rows.iter().map(|row| row.trials.0.len()).min().unwrap_or(0);
         let average = Average::for_runs(fewest);
         let is_comparison = self.rows.len() <= MOST_COMPARED;
 
         let mut page = Page::new(form);
-        let seeds = counted(first.runs.len() as u64, "seed");
-        let intervals = if fewest >= FEWEST_FOR_MEDIAN { ", with 95 % intervals below them" } else { "" };
-        page.title("Side by side", &format!("{}s of {seeds}{intervals}", average.name()));
-        self.table(Table::Service, average, &mut page);
-        if is_comparison {
-            for table in [Table::Elections, Table::Waste] {
-                page.gap();
-                self.table(table, average, &mut page);
-            }
-        }
-
         if fewest < FEWEST_PAIRS {
-            page.paragraph(&format!("Intervals need at least {FEWEST_PAIRS} seeds."), FAINT);
+            page.paragraph(&format!("A comparison needs at least {FEWEST_PAIRS} seeds."), FAINT);
         } else if is_comparison {
             for other in others {
-                page.gap();
-                page.paragraph(&comparison(first, other, average), Style::new());
+                page.verdict_on(&other.name, &first.name, &Comparison::new(&first.trials, &other.trials));
             }
         }
 
@@ -113,52 +98,40 @@ impl SideBySide {
             let runs = counted(row.runs_with_lost_writes, "run");
             page.paragraph(&format!("{} lost acknowledged writes in {runs}.", row.name), BAD);
         }
+
+        let seeds = counted(first.trials.seeds(), "seed");
+        let intervals = if fewest >= FEWEST_PAIRS { ", with 95 % intervals" } else { "" };
+        page.heading("Side by side", &format!("{}s of {seeds}{intervals}", average.name()));
+        page.grid(if is_comparison { self.by_metric(average) } else { self.by_scenario(average) });
+        if is_comparison {
+            page.legend(&LEGEND);
+        }
         page.text
     }
 
-    /// Adds a table and its legend, without the columns for which no run has a value.
-    fn table(&self, table: Table, average: Average, page: &mut Page<'_>) {
-        let has_values = |column| self.rows.iter().any(|row| row.values(column).any(|value| value.is_some()));
-        let columns: Vec<usize> =
-            (0..COLUMNS.len()).filter(|at| COLUMNS[*at].table == table && has_values(*at)).collect();
-
-        let mut grid = self.grid(&columns, average);
-        let mut legend = Vec::new();
-        if table == Table::Service {
-            legend.push("failed: runs that did not pass.".to_owned());
-        } else {
-            grid = grid.without(&[1]);
+    /// A column for each scenario, and a row for each metric that says anything.
+    fn by_metric(&self, average: Average) -> Grid {
+        let separator = if self.rows.len() == 2 { ' ' } else { '\n' };
+        let mut grid = Grid::with_head(["metric"].into_iter().chain(self.rows.iter().map(|row| &*row.name)));
+        grid.rows.push(["failed runs".into()].into_iter().chain(self.rows.iter().map(Row::failed)).collect());
+        for metric in Metric::all().filter(|metric| self.rows.iter().any(|row| row.has(*metric))) {
+            // The median of a yes or no says little.
+            let average = if metric == NOT_RECOVERED { Average::Mean } else { average };
+            let cells = self.rows.iter().map(|row| row.cell(metric, average, separator));
+            grid.rows.push([metric.name.into()].into_iter().chain(cells).collect());
         }
-        legend.extend(columns.iter().map(|at| format!("{}: {}.", COLUMNS[*at].head, COLUMNS[*at].meaning)));
-        if self.rows.iter().any(|row| columns.iter().any(|at| row.has_lower_bound[*at])) {
-            legend.push("≥: some runs ended before they had recovered.".into());
-        }
-
-        page.grid(grid);
-        page.legend(&legend);
+        grid
     }
 
-    fn grid(&self, columns: &[usize], average: Average) -> Grid {
-        let heads = ["scenario", "failed"].into_iter().chain(columns.iter().map(|at| COLUMNS[*at].head));
-        let mut grid = Grid::with_head(heads).numbers(1..2 + columns.len());
+    /// A row for each scenario, with its service.
+    fn by_scenario(&self, average: Average) -> Grid {
+        let metrics = [DOWNTIME, CLIENT_AVAILABILITY, LEADERLESS];
+        let names = ["scenario", "failed"].into_iter().chain(metrics.map(|metric| metric.name));
+        let mut grid = Grid::with_head(names.map(|name| wrap(name, 12))).numbers(1..5);
         for row in &self.rows {
-            let is_cut_short = row.runs.len() < self.rows[0].runs.len();
-            let of_all =
-                if is_cut_short { format!(" of {}", count(row.runs.len() as u64)) } else { String::new() };
-            let mut cells = vec![row.name.clone(), count(row.failed) + &of_all];
-            let mut intervals = vec![String::new(); cells.len()];
-            for at in columns {
-                let (value, interval) = row.cells(*at, average);
-                cells.push(value);
-                intervals.push(interval.unwrap_or_default());
-            }
-
-            grid.push_styled(cells, (row.failed > 0).then_some((1, BAD)));
-            let filled = (0..intervals.len()).filter(|column| !intervals[*column].is_empty());
-            let styles: Vec<_> = filled.map(|column| (column, FAINT)).collect();
-            if !styles.is_empty() {
-                grid.push_styled(intervals, styles);
-            }
+            let mut cells = vec![row.name.clone(), row.failed()];
+            cells.extend(metrics.map(|metric| row.cell(metric, average, '\n')));
+            grid.push_styled(cells, (row.trials.failed() > 0).then_some((1, BAD)));
         }
         grid
     }
@@ -170,50 +143,4 @@ fn narrow_range(low: &str, high: &str) -> String {
         |text: &str| text.trim_start_matches(|c: char| c.is_ascii_digit() || ".,".contains(c)).to_owned();
     let low = if unit(low) == unit(high) { low.trim_end_matches(&unit(low)) } else { low };
     format!("{low}-{high}")
-}
-
-/// Says in which figures a scenario differs from the first one by more than chance, and by how much.
-fn comparison(first: &Row, other: &Row, average: Average) -> String {
-    // Each column is tested in both directions.
-    let error = ERROR / (2 * COLUMNS.len()) as f64;
-    let (mut lower, mut higher) = (Vec::new(), Vec::new());
-    for column in 0..COLUMNS.len() {
-        let pairs = Pairs::known(first.values(column).zip(other.values(column)));
-        let notable = NOTABLE * pairs.means()[0];
-
-        // A lower bound can't show that a figure is the smaller one.
-        if pairs.fell(notable, error) && !other.has_lower_bound[column] {
-            lower.push(change([first, other], column, &pairs, average));
-        } else if pairs.rose(notable, error) && !first.has_lower_bound[column] {
-            higher.push(change([first, other], column, &pairs, average));
-        }
-    }
-
-    let (first, other) = (&first.name, &other.name);
-    match (listed(&lower), listed(&higher)) {
-        (None, None) => format!("These seeds show no clear difference between {first} and {other}."),
-        (Some(lower), None) => format!("Compared with {first}, {other} lowers {lower}."),
-        (None, Some(higher)) => format!("Compared with {first}, {other} raises {higher}."),
-        (Some(lower), Some(higher)) => {
-            format!("Compared with {first}, {other} lowers {lower}. It raises {higher}.")
-        }
-    }
-}
-
-/// A change that these pairs have shown, such as "failed calls from 2,206 to 231".
-fn change([first, other]: [&Row; 2], column: usize, pairs: &Pairs, average: Average) -> String {
-    let words = |[old, new]: [f64; 2]| {
-        format!("{} from {} to {}", COLUMNS[column].name, first.text(column, old), other.text(column, new))
-    };
-
-    // Quote the table, unless its medians hide a change that only some runs have.
-    let [old, new] = [first, other].map(|row| row.estimate(column).get(average).0.unwrap_or(0.0));
-    let table_shows_it = (new - old) * pairs.difference().signum() > NOTABLE * old;
-    if table_shows_it { words([old, new]) } else { words(pairs.means()) + " (means)" }
-}
-
-/// "a, b and c"; none without items.
-fn listed(items: &[String]) -> Option<String> {
-    let (last, others) = items.split_last()?;
-    Some(if others.is_empty() { last.clone() } else { format!("{} and {last}", others.join(", ")) })
 }

@@ -1,13 +1,14 @@
 //! The summary of many runs as text, and as blocks for the other forms.
 
-use super::intervals::{Average, Estimate, Intervals, range_or_why};
-use super::{Batch, CauseSum, Figures, LISTED, Periods};
+use super::intervals::{Average, range_or_why};
+use super::{Batch, CauseSum, Figures, LISTED, Periods, SUMMARISED};
+use crate::experiment::metric::WASTE;
 use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::render::text;
-use crate::render::times::{short_mean, short_ns};
+use crate::render::times::short_ns;
 use anstyle::Style;
 use squall_core::collections::SharedSort;
-use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing};
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
 use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_of_other, shell_word};
 use std::ops::Range;
@@ -90,7 +91,7 @@ impl Batch {
     /// (the rule of three).
     pub(in crate::render) fn statement(&self) -> String {
         let seeds = counted(self.total.runs, "seed");
-        let Interval { low, high } = self.intervals().failed;
+        let Interval { low, high } = self.failed_share();
         let vacuous = self.verdicts.get(&RunVerdict::Vacuous).copied().unwrap_or(0);
         if vacuous > 0 && vacuous == self.total.failed {
             return format!("{} of {seeds} showed too little for a verdict", count(vacuous));
@@ -138,13 +139,8 @@ impl Batch {
     /// The table of figures, with definitions wrapped to `room` characters.
     fn figures(&self, room: usize) -> Grid {
         let runs = self.total.runs;
-        let intervals = self.intervals();
         let average = Average::for_runs(self.each.len());
         let statistic = average.name();
-        let estimated = |estimate: Estimate, text: &dyn Fn(f64) -> String| {
-            let (value, interval) = estimate.get(average);
-            [value.map_or("-".into(), text), range_or_why(interval, text)]
-        };
         let exact = |number: u64| [count(number), String::new()];
 
         let mut grid = Grid::with_head(["figure", "value", "95 % interval", "what it is"]).numbers([1]);
@@ -153,29 +149,12 @@ impl Batch {
         };
         row("runs", exact(runs), self.ended());
 
-        let meaning = format!("{statistic} share of time with a leader{}", self.leader.least_text());
-        row("leader availability", estimated(intervals.leader, &percent), meaning);
-        if self.clients.all.whole > 0 {
-            let (services, estimates) = (&self.services, self.services.estimates());
-            let meaning =
-                format!("{statistic} share of operations that succeeded{}", services.operations.least_text());
-            row("client availability", estimated(estimates.operations, &percent), meaning);
-            let meaning = format!("{statistic} share of the time{}", services.time.least_text());
-            row("time with service", estimated(estimates.time, &percent), meaning);
-            let meaning = format!("{statistic} total of all outages in a run, also at the cold start");
-            row("downtime", estimated(estimates.downtime, &short_mean), meaning);
-            if let Some((longest, seed)) = services.longest_outage {
-                row("longest outage", [short_ns(longest), String::new()], format!("with seed {seed}"));
-            }
+        for (series, (metric, meaning)) in self.series.iter().zip(SUMMARISED) {
+            let (Some(value), interval) = series.estimate(metric).get(average) else { continue };
+            let cells = [metric.text(value), range_or_why(interval, &|end| metric.text(end))];
+            let worst = if WASTE.contains(&metric) { String::new() } else { series.worst_text(metric) };
+            row(metric.name, cells, format!("{statistic} {meaning}{worst}"));
         }
-        let meaning = format!("{statistic} time without a leader in a run, including the cold start");
-        row("without leader", estimated(intervals.leaderless, &short_mean), meaning);
-
-        let most = self.most_elections.filter(|(most, _)| most * runs != self.elections);
-        let most =
-            most.map_or(String::new(), |(most, seed)| format!("; highest {}, with seed {seed}", count(most)));
-        let meaning = format!("{statistic} number of elections won{most}");
-        row("elections per run", estimated(intervals.elections, &|value| format!("{value:.2}")), meaning);
 
         if self.waived.runs > 0 {
             row("waived violations", exact(self.waived.runs), self.waived.text());
@@ -208,7 +187,7 @@ impl Batch {
             "If a run ended without a leader, its last period counts only until then.".into(),
             format!(
                 "too few: there is too little data for an interval. A mean needs {FEWEST} runs. A percentile needs \
-                 20 runs with such a period, and ten periods that are longer than the percentile."
+                 20 runs with such a period, and ten longer periods. A median needs 10 runs if none has several."
             ),
         ]);
     }
@@ -276,8 +255,9 @@ impl Batch {
         format!("seeds {}..{}", self.seeds.start, self.seeds.end)
     }
 
-    pub(super) fn intervals(&self) -> &Intervals {
-        self.intervals.get_or_init(|| Intervals::new(self))
+    /// The 95 % interval of the share of runs that fail.
+    pub(super) fn failed_share(&self) -> Interval {
+        Interval::of_rate(self.total.failed, self.total.runs, Z_95)
     }
 }
 

@@ -6,6 +6,7 @@ use super::{PICTURE_STYLE, tables};
 use crate::render::over_time;
 use crate::render::times::short_ns;
 use maud::{Markup, PreEscaped, html};
+use squall_core::statistics::median;
 use squall_judges::report::format::{count, short};
 use squall_judges::report::{Bucket, Report, Timelines};
 
@@ -81,7 +82,7 @@ pub(super) fn vacancies(
     let about = format!(
         "The share of {} periods that lasted longer than a given time. Half lasted at most {}, the longest {}.",
         count(lengths.len() as u64),
-        short_ns(lengths[(lengths.len() - 1) / 2]),
+        short_ns(median(&lengths).unwrap_or(0)),
         short_ns(lengths[lengths.len() - 1])
     );
     Some(Chart::new(("vacancies", title, &about), move |frame| distribution(frame, &lengths, &marks)))

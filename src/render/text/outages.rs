@@ -100,15 +100,6 @@ pub(super) fn lists_leaderless(report: &ExtendedReport) -> bool {
     report.client_outages.is_empty() && (report.service.invoked == 0 || report.elections.len() > 1)
 }
 
-/// Whether an outage is the wait for the first leader: it ended under that leader, and no fault had begun.
-pub(crate) fn is_cold_start(outage: &ClientOutage, report: &ExtendedReport) -> bool {
-    let has_fault =
-        report.faults.iter().filter_map(|fault| fault.from_ns).any(|from| from < outage.to.nanos());
-    let precedes_leader =
-        report.leaderships.first().is_some_and(|first| outage.from < first.from && outage.to <= first.to);
-    precedes_leader && !has_fault && !outage.is_lasting
-}
-
 /// The main reason of an outage for its time without a leader, and that for its time with one.
 fn causes(outage: &ClientOutage, report: &ExtendedReport) -> String {
     let overlap =

@@ -144,7 +144,8 @@ pub struct StormTrigger {
 
 impl Plan {
     /// The events that its faults and storms wait for, each with the state that its node has to be in.
-    pub(crate) fn conditions(&self) -> impl Iterator<Item = (Trigger, Option<NodeState>)> {
+    #[doc(hidden)]
+    pub fn conditions(&self) -> impl Iterator<Item = (Trigger, Option<NodeState>)> {
         let scripted =
             self.faults.iter().flat_map(Fault::milestones).filter_map(|milestone| match milestone {
                 Milestone::On { event, state, .. } => Some((event, state)),
@@ -154,7 +155,8 @@ impl Plan {
     }
 
     /// The events that its faults and storms wait for.
-    pub(crate) fn triggers(&self) -> impl Iterator<Item = Trigger> {
+    #[doc(hidden)]
+    pub fn triggers(&self) -> impl Iterator<Item = Trigger> {
         self.conditions().map(|(event, _)| event)
     }
 }

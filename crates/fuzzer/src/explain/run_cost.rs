@@ -1,11 +1,14 @@
 //! What a run costs, as a count that is the same on every machine.
 
-use squall_core::plan::{Implementation, Plan};
+use squall_core::plan::{Expectation, Implementation, Plan};
 use squall_judges::report::Counters;
 use squall_language::adapters;
 
 /// The usual number of records for one event.
 const RECORDS_PER_EVENT: u64 = 3;
+
+/// The states of this many nodes are looked up in the time of one event.
+const STATES_PER_EVENT: u64 = 10;
 
 /// A snapshot sorts, copies and hashes about this many bytes in the time of one event.
 const SNAPSHOT_BYTES_PER_EVENT: u64 = 2_048;
@@ -23,7 +26,19 @@ pub fn cost_of_run(plan: &Plan, counters: &Counters) -> u64 {
         Implementation::Guest(guest) => adapters::usual() != Some(guest.name),
         _ => false,
     };
-    let events = (counters.records / RECORDS_PER_EVENT).saturating_mul(if is_slow { GUEST_COST } else { 1 });
+
+    // Heartbeats leave few records, but each is built, checked and delivered.
+    let messages = counters.frames_sent + counters.client_frames_sent;
+    let mut events = (counters.records / RECORDS_PER_EVENT).max(messages + messages / 2);
+
+    // A state that the plan asks about is looked up on each node, after each event.
+    let asks_states = plan.triggers().any(|trigger| trigger.state().is_some())
+        || plan.conditions().any(|(_, state)| state.is_some())
+        || plan.expectations.iter().any(|expected| matches!(expected, Expectation::InState { .. }));
+    if asks_states {
+        events += events.saturating_mul(plan.cluster.nodes().into()) / STATES_PER_EVENT;
+    }
+    events = events.saturating_mul(if is_slow { GUEST_COST } else { 1 });
 
     // A snapshot is one event, but goes through the whole store. Frequent ones can take most of a run's time.
     let store = plan.clients.as_ref().map_or(0, |clients| {

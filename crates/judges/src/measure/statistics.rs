@@ -5,6 +5,7 @@
 
 use serde::Serialize;
 use squall_core::collections::SortedMap;
+use squall_core::statistics::nearest_rank;
 
 /// Mean, percentiles and maximum of some samples. Percentiles are by nearest rank: `p90` is the least sample
 /// that nine in ten don't exceed. They are exact, but rounded down if there are very many samples.
@@ -35,10 +36,7 @@ impl Summary {
 
     /// The summary of `count` samples; `sample` returns the one with a given rank, from 1.
     fn by_rank(count: u64, sum: u128, max: u64, sample: impl Fn(u64) -> u64) -> Self {
-        let percentile = |percent: u64| {
-            let rank = (u128::from(count) * u128::from(percent)).div_ceil(100);
-            sample(u64::try_from(rank).expect("a rank is not above the count"))
-        };
+        let percentile = |percent: u64| sample(nearest_rank(count, percent, 100));
         let mean = u64::try_from(sum / u128::from(count)).expect("a mean is not above the maximum");
         Self { count, mean, p50: percentile(50), p90: percentile(90), p99: percentile(99), max }
     }

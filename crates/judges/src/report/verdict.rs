@@ -42,10 +42,11 @@ pub enum Livelock {
 }
 
 /// The verdict on a run: the gravest thing that happened.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RunVerdict {
     /// All checks and expectations held.
+    #[default]
     Pass,
     /// Nothing happened that could show whether an expectation holds, or the run shows nothing at all: nobody
     /// led or was served.

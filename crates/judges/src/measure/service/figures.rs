@@ -101,6 +101,13 @@ impl Account<'_> {
         self.all().availability(Window::since(start))
     }
 
+    /// The total length from `start` on of the waits that are longer than `threshold`, outages or not.
+    pub fn waiting_since(&self, start: Time, threshold: Duration) -> Duration {
+        let waits = self.all().waits_longer_than(threshold);
+        let parts = waits.iter().filter_map(|wait| wait.window.within(Window::since(start)));
+        parts.fold(Duration::ZERO, |sum, part| sum + part.length())
+    }
+
     /// The operations of the run by how they ended, and its waits that are longer than `threshold`.
     pub(crate) fn served(&self, threshold: Duration) -> Served {
         let all = self.all();

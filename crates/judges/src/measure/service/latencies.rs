@@ -6,6 +6,7 @@
 //! time at which it should have begun.
 
 use super::{Ending, Operation, Selection, Window, median, ranked};
+use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
 
 /// The latencies of the operations of a period.
@@ -105,8 +106,8 @@ impl Latencies {
     /// A percentile by nearest rank, given in thousandths of a percent. Failed operations rank last, and
     /// there is none if it falls on one of them.
     pub(crate) fn percentile(&mut self, thousandths: u32) -> Option<Duration> {
-        let all = u128::from(self.begun()) + u128::from(self.omitted);
-        let rank = (all * u128::from(thousandths)).div_ceil(100_000).max(1);
+        let all = self.begun().saturating_add(self.omitted);
+        let rank = u128::from(nearest_rank(all, thousandths.into(), 100_000));
         if self.delayed.is_empty() {
             return ranked(&mut self.measured, usize::try_from(rank).ok()?);
         }

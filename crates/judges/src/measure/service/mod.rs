@@ -30,6 +30,7 @@ pub(crate) use selection::Selection;
 pub(crate) use waits::Kind;
 pub use waits::{ClientOutage, Window};
 
+use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
 use std::cell::OnceCell;
 
@@ -148,6 +149,6 @@ fn ranked(latencies: &mut [Duration], rank: usize) -> Option<Duration> {
 
 /// The median by nearest rank.
 fn median(mut latencies: Vec<Duration>) -> Option<Duration> {
-    let rank = latencies.len().div_ceil(2);
+    let rank = nearest_rank(latencies.len() as u64, 1, 2) as usize;
     ranked(&mut latencies, rank)
 }

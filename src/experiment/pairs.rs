@@ -1,8 +1,7 @@
 //! Compares a number between two sets of runs, seed by seed.
 //!
 //! Chance affects two runs with the same seed alike, so the mean of their differences has a far narrower
-//! interval than the difference of the means. `advise`, `compare`, `diff` and `explain` all judge by these
-//! pairs.
+//! interval than the difference of the means.
 
 use squall_core::statistics::{Interval, is_above, mean};
 
@@ -11,6 +10,9 @@ pub(crate) const ERROR: f64 = 0.05;
 
 /// The same for a look at the first runs, to see whether the others are needed.
 pub(crate) const EARLY_ERROR: f64 = 0.001;
+
+/// The same for each test for a side effect, which is one side of a two-sided test.
+pub(crate) const SIDE_EFFECT_ERROR: f64 = ERROR / 2.0;
 
 /// The old and the new value of a number, for each seed that has both.
 pub(crate) struct Pairs {
@@ -55,6 +57,13 @@ impl Pairs {
     /// Whether the number rose by more than `by`. `error` is the probability that it only seems so.
     pub(crate) fn rose(&self, by: f64, error: f64) -> bool {
         is_above(&differences(&self.old, &self.new), by, error)
+    }
+
+    /// For values that are 1 if a run failed: whether more fail than before. One run that passed and now
+    /// fails is enough, unless others went the opposite way. Then luck has to be ruled out.
+    pub(crate) fn fail_more(&self) -> bool {
+        let turns = differences(&self.old, &self.new);
+        turns.contains(&1) && (!turns.contains(&-1) || self.rose(0.0, SIDE_EFFECT_ERROR))
     }
 
     /// Whether more pairs may still show that the number fell by more than `by`. The mean has to have fallen

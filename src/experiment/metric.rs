@@ -1,0 +1,132 @@
+//! The table of metrics: the name, unit and direction of each, and its value in a run.
+
+use super::{Trial, Wish};
+use Unit::{Count, Rate, Share, Time};
+use Wish::{Less, More, Neither};
+use serde::Serialize;
+use squall_core::time::Duration;
+use squall_judges::report::format::{count, percent, short};
+
+/// A number by which runs are summarised and compared. Its name identifies it.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub(crate) struct Metric {
+    pub(crate) name: &'static str,
+    pub(crate) unit: Unit,
+    #[serde(rename = "better")]
+    pub(crate) wish: Wish,
+    /// None if a run has no such value, such as a latency without clients.
+    #[serde(skip)]
+    pub(crate) value: fn(&Trial) -> Option<u64>,
+}
+
+/// Values are whole numbers, so that their sums are the same in any order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub(crate) enum Unit {
+    #[serde(rename = "ns")]
+    Time,
+    #[serde(rename = "count")]
+    Count,
+    #[serde(rename = "ppb")]
+    Share,
+    #[serde(rename = "per_1000_s")]
+    Rate,
+}
+
+/// The share that stands for all: shares are in parts per billion.
+pub(crate) const WHOLE: f64 = 1e9;
+
+pub(crate) const DOWNTIME: Metric = metric("downtime", Time, Less, |run| Some(run.service?.downtime_ns));
+pub(crate) const LONGEST_OUTAGE: Metric =
+    metric("longest outage", Time, Less, |run| Some(run.service?.longest_outage_ns));
+pub(crate) const TIME_WITH_SERVICE: Metric =
+    metric("time with service", Share, More, |run| share(run.service?.uptime_ns, run.service?.observed_ns));
+pub(crate) const CLIENT_AVAILABILITY: Metric =
+    metric("client availability", Share, More, |run| share(run.done, run.begun));
+pub(crate) const THROUGHPUT: Metric =
+    metric("throughput", Rate, More, |run| share(run.done.saturating_mul(1_000), run.service?.observed_ns));
+pub(crate) const WORST_GROUP: Metric = metric("worst group's downtime", Time, Less, |run| run.worst_group);
+pub(crate) const RECOVERY: Metric = metric("time to recover", Time, Less, |run| Some(run.recovery?.time_ns));
+pub(crate) const NOT_RECOVERED: Metric =
+    metric("runs not recovered", Share, Less, |run| share(run.recovery?.unfinished.into(), 1));
+
+pub(crate) const MEAN_LATENCY: Metric = metric("mean latency", Time, Less, |run| run.mean_latency);
+pub(crate) const TAIL_LATENCY: Metric = metric("p99 latency", Time, Less, |run| run.tail_latency);
+
+pub(crate) const LEADER_AVAILABILITY: Metric = metric("leader availability", Share, More, |run| {
+    share(run.length.saturating_sub(run.leaderless), run.length)
+});
+pub(crate) const LEADERLESS: Metric = metric("time without leader", Time, Less, |run| Some(run.leaderless));
+pub(crate) const LONGEST_LEADERLESS: Metric =
+    metric("longest without a leader", Time, Less, |run| Some(run.longest_leaderless));
+pub(crate) const COLD_START: Metric = metric("cold start", Time, Less, |run| run.cold_start);
+pub(crate) const FAILOVER: Metric = metric("longest failover", Time, Less, |run| run.failover);
+pub(crate) const ELECTIONS: Metric = metric("elections", Count, Neither, |run| Some(run.elections));
+pub(crate) const LEADER_CHANGES: Metric =
+    metric("leader changes", Count, Neither, |run| Some(run.leader_changes));
+
+pub(crate) const FAILED_CALLS: Metric =
+    metric("failed calls", Count, Less, |run| Some(run.traffic?.calls_failed));
+pub(crate) const REPEATED_REQUESTS: Metric = metric("repeated requests", Count, Less, |run| {
+    (run.invoked > 0).then_some(run.traffic?.requests_sent.saturating_sub(run.invoked))
+});
+pub(crate) const MESSAGES: Metric = metric("messages", Count, Less, |run| {
+    Some(run.traffic?.frames_sent.saturating_add(run.traffic?.client_frames_sent))
+});
+
+/// Whether clients were served. This decides which of two variants is better.
+pub(crate) const SERVICE: &[Metric] =
+    &[DOWNTIME, LONGEST_OUTAGE, CLIENT_AVAILABILITY, TIME_WITH_SERVICE, THROUGHPUT];
+/// How long the operations took that succeeded.
+pub(crate) const LATENCY: &[Metric] = &[TAIL_LATENCY, MEAN_LATENCY];
+/// The cluster as seen from inside.
+pub(crate) const CLUSTER: &[Metric] =
+    &[LEADERLESS, LEADER_AVAILABILITY, LONGEST_LEADERLESS, COLD_START, FAILOVER, ELECTIONS, LEADER_CHANGES];
+pub(crate) const WASTE: &[Metric] = &[MESSAGES, REPEATED_REQUESTS, FAILED_CALLS];
+
+/// All metrics. Those of one topic tend to change together, and the most telling one comes first.
+pub(crate) const TOPICS: [&[Metric]; 6] =
+    [SERVICE, &[WORST_GROUP], &[NOT_RECOVERED, RECOVERY], LATENCY, CLUSTER, WASTE];
+
+const fn metric(name: &'static str, unit: Unit, wish: Wish, value: fn(&Trial) -> Option<u64>) -> Metric {
+    Metric { name, unit, wish, value }
+}
+
+/// A ratio in parts per billion; none if `whole` is 0.
+fn share(part: u64, whole: u64) -> Option<u64> {
+    (u128::from(part) * WHOLE as u128).checked_div(whole.into())?.try_into().ok()
+}
+
+impl PartialEq for Metric {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+    }
+}
+
+impl Metric {
+    pub(crate) fn all() -> impl Iterator<Item = Self> {
+        TOPICS.into_iter().flatten().copied()
+    }
+
+    pub(crate) fn named(name: &str) -> Option<Self> {
+        Self::all().find(|metric| metric.name == name)
+    }
+
+    /// Whether it is a regression if this metric gets worse.
+    pub(crate) fn can_regress(self) -> bool {
+        SERVICE.contains(&self) || [LEADERLESS, LEADER_AVAILABILITY].contains(&self)
+    }
+
+    /// A value or an average as text. Only a small count keeps its fraction.
+    pub(crate) fn text(self, value: f64) -> String {
+        let number =
+            |value: f64| if value < 100.0 { format!("{value:.2}") } else { count(value.round() as u64) };
+        match self.unit {
+            Time if value < 0.5 => "0s".into(),
+            Time => short(Duration::from_nanos(value.round() as u64)),
+            Share => percent(value / WHOLE),
+            Count if value.fract() == 0.0 => count(value as u64),
+            Count => number(value),
+            Rate => number(value / 1_000.0) + "/s",
+        }
+    }
+}

@@ -1,0 +1,28 @@
+//! Runs variants of a scenario with the same seeds, and decides which is better.
+//!
+//! ```text
+//! Runner, within a Budget -> a Trial for each run -> Trials, by seed -> Pairs of a Metric -> Comparison
+//! ```
+//!
+//! Every command that compares runs does it here, so all give the same answer. This module imports no command
+//! and no renderer.
+
+mod budget;
+mod comparison;
+pub(crate) mod metric;
+mod pairs;
+mod recovery;
+mod runner;
+mod trial;
+mod trials;
+mod values;
+
+pub(crate) use budget::{Budget, cost};
+pub(crate) use comparison::{Change, Comparison, NewFailure, serves_much_less};
+pub(crate) use metric::Metric;
+pub(crate) use pairs::{EARLY_ERROR, ERROR, Pairs, SIDE_EFFECT_ERROR};
+pub(crate) use recovery::Recovery;
+pub(crate) use runner::{Runner, run_trial, run_variant};
+pub(crate) use trial::{ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off};
+pub(crate) use trials::{Failures, Figure, Trials};
+pub use values::{FEWEST, Ruling, Values, Wish};

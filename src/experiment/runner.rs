@@ -1,0 +1,154 @@
+//! Makes runs in parallel, shows their progress, pays for them, and stops at an interrupt.
+//!
+//! Results are taken and paid in order, so the number of threads changes nothing.
+
+use super::{Budget, Trial, Trials, cost};
+use crate::files::{go_on_unless, was_interrupted};
+use squall_core::plan::{Cell, Plan};
+use squall_core::time::Time;
+use squall_fuzzer::runner::{self, Progress, Run};
+use squall_fuzzer::study;
+use squall_judges::report::{Judges, Report};
+use std::cell::OnceCell;
+use std::ops::Range;
+
+/// Makes runs. Its methods return `None` after an interrupt or a panic, or if the budget does not last.
+pub(crate) struct Runner {
+    threads: usize,
+    shows_progress: bool,
+    /// Whether runs that can hardly change the answer are left out.
+    pub(crate) stops_early: bool,
+    pub(crate) budget: Budget,
+    /// The error of the first trial that panicked.
+    panic: OnceCell<anyhow::Error>,
+}
+
+impl Runner {
+    /// A runner whose budget has no limit.
+    pub(crate) fn new(threads: usize, shows_progress: bool) -> Self {
+        Self {
+            threads,
+            shows_progress,
+            stops_early: true,
+            budget: Budget::unlimited(1),
+            panic: OnceCell::new(),
+        }
+    }
+
+    /// A runner like this one that pays from another budget.
+    pub(crate) fn within(&self, budget: Budget) -> Self {
+        Self { budget, panic: OnceCell::new(), ..*self }
+    }
+
+    /// Makes all runs with all seeds, even where the result is clear sooner.
+    pub(crate) fn exhaustive(self) -> Self {
+        Self { stops_early: false, ..self }
+    }
+
+    /// Why the runs gave no result: the panic of a trial if there was one, and otherwise `interrupted`.
+    pub(crate) fn failure<F: From<anyhow::Error>>(self, interrupted: F) -> F {
+        self.panic.into_inner().map_or(interrupted, F::from)
+    }
+
+    /// Calls `run` with each number below `count`, and `take` with each result in that order. It ends early
+    /// once the budget is spent, but only an interrupt gives `None`.
+    pub(crate) fn each<T: Send>(
+        &self,
+        count: u64,
+        bar: impl FnOnce(u64) -> Progress,
+        run: impl Fn(u64) -> T + Sync,
+        mut take: impl FnMut(u64, T),
+    ) -> Option<()> {
+        let progress = self.shows_progress.then(|| bar(count));
+        runner::in_order(self.threads, count, run, |number, result| {
+            take(number, result);
+            progress.iter().for_each(Progress::step);
+            go_on_unless(self.budget.left() == 0 || self.panic.get().is_some())
+        });
+        (!was_interrupted()).then_some(())
+    }
+
+    /// The results of [`each`](Self::each), as far as it comes.
+    pub(crate) fn collect<T: Send>(
+        &self,
+        count: u64,
+        bar: impl FnOnce(u64) -> Progress,
+        run: impl Fn(u64) -> T + Sync,
+    ) -> Vec<T> {
+        let mut results = Vec::new();
+        self.each(count, bar, run, |_, result| results.push(result));
+        results
+    }
+
+    /// Makes `count` short runs that each measure one thing, such as an election. `trial` gets the number of
+    /// each, and gives its cell and its seed.
+    pub(crate) fn trials(
+        &self,
+        count: u64,
+        trial: &(dyn Fn(u64) -> (Cell, u64) + Sync),
+    ) -> Option<Vec<study::Trial>> {
+        let run = |number| {
+            let (cell, seed) = trial(number);
+            run_trial(&cell, seed)
+        };
+        let mut results = Vec::new();
+        self.each(count, Progress::of_trials, run, |_, result| match result {
+            Ok(result) => results.push(result),
+            Err(panic) => drop(self.panic.set(panic)),
+        })?;
+        (results.len() as u64 == count).then_some(results)
+    }
+
+    /// Makes one such run with each of these seeds.
+    pub(crate) fn repeat(&self, cell: &Cell, seeds: &Range<u64>) -> Option<Vec<study::Trial>> {
+        self.trials(seeds.end - seeds.start, &|number| (cell.clone(), seeds.start + number))
+    }
+
+    /// Runs each variant of a scenario with these seeds, which may wrap around.
+    pub(crate) fn runs(&self, original: &Plan, variants: &[&Plan], seeds: Range<u64>) -> Option<Vec<Trials>> {
+        let each = seeds.end.wrapping_sub(seeds.start);
+        let run = |number: u64| {
+            let seed = seeds.start.wrapping_add(number % each);
+            let variant = Plan { seed, ..variants[(number / each) as usize].clone() };
+            run_variant(Judges::new(&variant).without_causes(), original, &variant).0
+        };
+
+        let mut all = vec![Trials::default(); variants.len()];
+        self.each(each.saturating_mul(variants.len() as u64), Progress::of_runs, run, |number, trial| {
+            self.budget.spend(trial.cost);
+            all[(number / each) as usize].0.push(trial);
+        })?;
+        (self.budget.left() > 0).then_some(all)
+    }
+}
+
+/// Runs a variant on this thread.
+pub(crate) fn run_variant(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Report, Judges) {
+    let run = Run::new(variant).without_digest().judge_with(judges);
+    let report = run.report();
+    let account = run.judges.metrics().account(Time::ZERO + report.simulated);
+    let trial =
+        Trial { cost: cost(variant, &report), ..Trial::of_variant(original, variant, &report, &account) };
+    (trial, report, run.judges)
+}
+
+/// Runs one trial on this thread. A panic becomes an error that names the seed.
+pub(crate) fn run_trial(cell: &Cell, seed: u64) -> anyhow::Result<study::Trial> {
+    runner::trial(cell, seed)
+        .map_err(|panicked| anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_trial_is_the_same_without_causes() {
+        for name in ["outages/leader-flaps", "outages/hung-state-machine", "incidents/snapshot-loop"] {
+            let file = squall_scenarios::SHIPPED.get_file(format!("{name}.ron")).expect("a file");
+            let (plan, _) = squall_language::scenario::read(file.contents_utf8().expect("text")).unwrap();
+            let trial = |judges| run_variant(judges, &plan, &plan).0;
+            assert_eq!(trial(Judges::new(&plan).without_causes()), trial(Judges::new(&plan)), "{name}");
+        }
+    }
+}

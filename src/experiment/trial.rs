@@ -1,0 +1,257 @@
+//! The facts of one run from which its metrics follow.
+//!
+//! **Advice leaves out the first election of a run**: nobody tunes a cluster for it. The wait for the first
+//! leader does count from the first scheduled fault on, and where it takes unusually long. Otherwise a
+//! cluster that starts late would seem to be spared its faults.
+
+use super::Recovery;
+use serde::{Deserialize, Serialize};
+use squall_core::plan::{Fault, Milestone, Plan, Start, Trigger};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, FaultSource};
+use squall_judges::report::{
+    Account, Counters, ExtendedReport, FaultSpan, Judgement, Report, RunVerdict, ServiceFigures,
+};
+
+/// One run. Times are in nanoseconds. A fact is `None` if the run, or what is known of it, lacks that fact.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Trial {
+    pub(crate) verdict: RunVerdict,
+    /// Why the run did not pass.
+    pub(crate) failure: Option<String>,
+    /// All expectations that failed, and the verdict if it has another reason.
+    pub(crate) missed: Vec<String>,
+    pub(crate) length: u64,
+    /// Number of all operations, of those that count, and of those that succeeded.
+    pub(crate) invoked: u64,
+    pub(crate) begun: u64,
+    pub(crate) done: u64,
+    pub(crate) service: Option<ServiceTimes>,
+    /// The total of the waits that advice counts, also those too short or too steady to be outages.
+    pub(crate) waiting: u64,
+    /// The downtime of the group of clients that had most.
+    pub(crate) worst_group: Option<u64>,
+    pub(crate) recovery: Option<Recovery>,
+    /// The mean and the 99th percentile of the operations that succeeded.
+    pub(crate) mean_latency: Option<u64>,
+    pub(crate) tail_latency: Option<u64>,
+    pub(crate) leaderless: u64,
+    pub(crate) longest_leaderless: u64,
+    pub(crate) cold_start: Option<u64>,
+    /// The longest time to replace a leader.
+    pub(crate) failover: Option<u64>,
+    pub(crate) elections: u64,
+    pub(crate) leader_changes: u64,
+    /// Total time for which members lagged.
+    pub(crate) lagging: u64,
+    pub(crate) traffic: Option<Traffic>,
+    /// Number of faults that the run was spared, although a real cluster would have met them.
+    pub(crate) dodged: u64,
+    /// The events that it took to get these facts, where a budget counts them.
+    pub(crate) cost: u64,
+}
+
+/// The times in the account of service, under their keys in reports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+pub(crate) struct ServiceTimes {
+    pub(super) observed_ns: u64,
+    pub(super) uptime_ns: u64,
+    pub(super) downtime_ns: u64,
+    pub(super) longest_outage_ns: u64,
+}
+
+/// The [`Counters`] that show waste, under their keys in reports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub(crate) struct Traffic {
+    pub(crate) calls_failed: u64,
+    pub(crate) requests_sent: u64,
+    pub(crate) frames_sent: u64,
+    pub(crate) client_frames_sent: u64,
+}
+
+impl Trial {
+    /// A whole run.
+    pub(crate) fn of(report: &ExtendedReport) -> Self {
+        let worst_group = report.groups.iter().map(|group| group.figures.downtime.nanos()).max();
+        Self { worst_group, recovery: Recovery::of(report), ..Self::new(report, &report.clients) }
+    }
+
+    /// A whole run of which only the plain report is left.
+    pub(crate) fn of_plain(report: &Report) -> Self {
+        let (_, service) = report.service.estimate(Time::ZERO + report.simulated);
+        let skipped = report.faults.iter().filter(|fault| skipped_place(fault).is_some());
+        Self { dodged: skipped.count() as u64, ..Self::new(report, &service) }
+    }
+
+    /// A run of a `plan` that is a variant of the `original`, from its first leader on.
+    pub(super) fn of_variant(original: &Plan, plan: &Plan, report: &Report, account: &Account<'_>) -> Self {
+        // With a higher threshold, halved timeouts would seem to end the outages that they only shorten.
+        let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
+        let start = start_of_counting(original, plan, report);
+        let whole = Self::new(report, &account.availability_since(start));
+        let late_start = whole.cold_start.map(|time| time.saturating_sub(start.nanos()));
+        let has_groups = !plan.extras.groups.is_empty();
+        Self {
+            waiting: account.waiting_since(start, threshold).nanos(),
+            worst_group: has_groups.then(|| account.worst_group_downtime(plan, start).nanos()),
+            leaderless: whole.leaderless.saturating_sub(start.nanos()),
+            longest_leaderless: whole.failover.max(late_start).unwrap_or(0),
+            cold_start: None,
+            dodged: report.faults.iter().filter(|fault| is_dodged(fault, plan, report)).count() as u64,
+            ..whole
+        }
+    }
+
+    fn new(report: &Report, service: &ServiceFigures) -> Self {
+        let failed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
+        let mut missed: Vec<String> = failed.map(|expected| expected.text.clone()).collect();
+        if report.failed() && report.verdict != RunVerdict::Expectation {
+            missed.push(format!("the verdict \"{}\"", report.verdict));
+        }
+
+        let end_of_run = Time::ZERO + report.simulated;
+        let lags = report.lags.iter().map(|lag| lag.to.unwrap_or(end_of_run).since(lag.from).nanos());
+        let [cold_start, failover] = [false, true].map(|is_failover| {
+            let elections = report.elections.iter().filter(|election| election.is_failover() == is_failover);
+            elections.map(|election| election.vacant.nanos()).max()
+        });
+        let Counters { calls_failed, requests_sent, frames_sent, client_frames_sent, .. } = report.counters;
+
+        Self {
+            verdict: report.verdict,
+            failure: report.failed().then(|| report.reason().unwrap_or_default()),
+            missed,
+            length: report.simulated.nanos(),
+            invoked: report.service.invoked,
+            begun: service.operations,
+            done: service.done,
+            service: (report.service.invoked > 0).then_some(ServiceTimes {
+                observed_ns: service.observed.nanos(),
+                uptime_ns: service.uptime.nanos(),
+                downtime_ns: service.downtime.nanos(),
+                longest_outage_ns: service.longest_outage.nanos(),
+            }),
+            mean_latency: report.service.latency.map(|latency| latency.mean),
+            tail_latency: report.service.latency.map(|latency| latency.p99),
+            leaderless: report.leaderless().nanos(),
+            longest_leaderless: cold_start.max(failover).unwrap_or(0),
+            cold_start,
+            failover,
+            elections: report.counters.elections,
+            leader_changes: report.counters.leader_changes,
+            lagging: lags.fold(0, u64::saturating_add),
+            traffic: Some(Traffic { calls_failed, requests_sent, frames_sent, client_frames_sent }),
+            ..Self::default()
+        }
+    }
+
+    /// Whether all rules and expectations held.
+    pub(crate) const fn passes(&self) -> bool {
+        self.failure.is_none()
+    }
+
+    /// Whether a rule of safety was broken, or the software panicked.
+    pub(crate) fn is_unsafe(&self) -> bool {
+        self.verdict >= RunVerdict::Panicked
+    }
+
+    /// The downtime; in a run without operations, the time without a leader.
+    pub(crate) fn unserved(&self) -> u64 {
+        self.service.map_or(self.leaderless, |service| service.downtime_ns)
+    }
+
+    pub(crate) const fn failed_operations(&self) -> u64 {
+        self.begun.saturating_sub(self.done)
+    }
+
+    /// The failed operations as a time. If a tenth of the operations failed, it is a tenth of the run.
+    pub(crate) fn failing(&self) -> u64 {
+        (u128::from(self.length) * u128::from(self.failed_operations()) / u128::from(self.begun.max(1)))
+            as u64
+    }
+
+    /// What clients lost: waits, failed operations and the worst group's downtime, each as a time.
+    pub(crate) fn loss(&self) -> u64 {
+        let waits = self.unserved().max(self.waiting);
+        waits.saturating_add(self.failing()).saturating_add(self.worst_group.unwrap_or(0))
+    }
+}
+
+/// Whether a fault waits for another fault, or for an event that a cluster without trouble does not have.
+pub(crate) const fn is_set_off(fault: &Fault) -> bool {
+    use Trigger::{CallFailed, LeaderDeposed, LeaderSteppedDown, NodeCrashed, RequestPutOff};
+    let Start::When { milestone, .. } = fault.start else { return false };
+    match milestone {
+        Milestone::Fault(_) | Milestone::Elected(2..) => true,
+        Milestone::On { event, nth, from, .. } => match event {
+            Trigger::PreCandidacy | Trigger::Candidacy | Trigger::LeaderElected => {
+                nth > 1 || from.nanos() > 0
+            }
+            CallFailed | LeaderDeposed | LeaderSteppedDown | NodeCrashed | RequestPutOff => true,
+            Trigger::SnapshotSent | Trigger::SnapshotInstalled | Trigger::EntryTruncated => true,
+            _ => event.state().is_some(),
+        },
+        _ => false,
+    }
+}
+
+/// Whether a run was spared a fault only because the script does not react as reality would.
+fn is_dodged(fault: &FaultSpan, plan: &Plan, report: &Report) -> bool {
+    // To prevent the trouble that sets a fault off is a true cure.
+    let Some(from) = fault.from_ns else {
+        return skipped_place(fault).is_some_and(|place| !is_set_off(&plan.faults[place]));
+    };
+
+    // A scripted flood stays with its nodes. Real senders would follow the leader.
+    let to = fault.to_ns.unwrap_or(report.simulated.nanos());
+    let elsewhere = report.leaderships.iter().filter(|term| !fault.nodes.contains(term.leader));
+    let times = elsewhere.map(|term| term.to.nanos().min(to).saturating_sub(term.from.nanos().max(from)));
+    fault.action == ActionKind::Flood && times.sum::<u64>() > to.saturating_sub(from) / 4
+}
+
+/// The index in the plan of a scripted fault that never began.
+const fn skipped_place(fault: &FaultSpan) -> Option<usize> {
+    match fault.source {
+        FaultSource::Fault(place) if fault.from_ns.is_none() => Some(place as usize),
+        _ => None,
+    }
+}
+
+/// The time by which the first election of a run is usually over: two longest election timeouts.
+pub(crate) fn first_election_deadline(plan: &Plan) -> Time {
+    let longest_timeout = plan.cluster.raft.election_timeout.1;
+    Time::ZERO + longest_timeout.saturating_mul(2)
+}
+
+/// The time from which a run of `variant` counts when it is compared with `original`: its first leader, or
+/// else a deadline.
+///
+/// If the first election is due by 2 s in the original and by 10 s in the variant, and the first fault comes
+/// at 5 s, the deadline is 5 s.
+fn start_of_counting(original: &Plan, variant: &Plan, report: &Report) -> Time {
+    // A scenario without faults has no other election than its first, so that one counts.
+    if original.actions().next().is_none() {
+        return Time::ZERO;
+    }
+
+    let original_deadline = first_election_deadline(original);
+    let later_deadline = original_deadline.max(first_election_deadline(variant));
+
+    // A variant with longer timeouts gets more time for its first election, but only until the first fault.
+    let latest_start = match first_scheduled_fault(original) {
+        Some(fault) => fault.clamp(original_deadline, later_deadline),
+        None => later_deadline,
+    };
+
+    report.leaderships.first().map_or(latest_start, |first| first.from.min(latest_start))
+}
+
+/// The earliest time at which a storm begins, or a fault that has a fixed time.
+fn first_scheduled_fault(plan: &Plan) -> Option<Time> {
+    let faults = plan.faults.iter().filter_map(|fault| match fault.start {
+        Start::At(time) => Some(time),
+        Start::When { .. } => None,
+    });
+    let storms = plan.storms.iter().map(|storm| storm.during.0);
+    faults.chain(storms).min()
+}

@@ -1,0 +1,98 @@
+//! The runs of one variant, by seed.
+
+use super::{Metric, Pairs, SIDE_EFFECT_ERROR, Trial};
+use serde::Serialize;
+use squall_core::statistics::mean;
+use squall_judges::report::format::counted;
+
+/// Reads a number that every run has.
+pub(crate) type Figure = fn(&Trial) -> u64;
+
+/// The runs of one plan, in the order of the seeds.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Trials(pub(crate) Vec<Trial>);
+
+/// The runs of a plan that did not pass.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub(crate) struct Failures {
+    pub(crate) failed: u64,
+    /// Number of all runs.
+    pub(crate) runs: u64,
+    /// Why the first of them did not pass.
+    pub(crate) reason: String,
+}
+
+impl Failures {
+    /// Their share and their reason, to follow "fails in".
+    pub(crate) fn words(&self) -> String {
+        format!("{} of {}: {}", self.failed, counted(self.runs, "run"), self.reason)
+    }
+}
+
+impl Trials {
+    /// Number of runs.
+    pub(crate) const fn seeds(&self) -> u64 {
+        self.0.len() as u64
+    }
+
+    /// Number of runs that passed.
+    pub(crate) fn passes(&self) -> u64 {
+        self.0.iter().filter(|trial| trial.passes()).count() as u64
+    }
+
+    /// Number of runs that did not pass.
+    pub(crate) fn failed(&self) -> u64 {
+        self.seeds() - self.passes()
+    }
+
+    /// Whether there are runs, and all of them passed.
+    pub(crate) fn always_pass(&self) -> bool {
+        self.seeds() > 0 && self.failed() == 0
+    }
+
+    /// Why the run with the first seed did not pass; `None` if it did.
+    pub(crate) fn first_failure(&self) -> Option<&str> {
+        self.0.first()?.failure.as_deref()
+    }
+
+    /// The runs that did not pass; `None` if all did.
+    pub(crate) fn failures(&self) -> Option<Failures> {
+        let reason = self.0.iter().find_map(|trial| trial.failure.clone())?;
+        Some(Failures { failed: self.failed(), runs: self.seeds(), reason })
+    }
+
+    pub(crate) fn values(&self, figure: impl Fn(&Trial) -> u64) -> Vec<u64> {
+        self.0.iter().map(figure).collect()
+    }
+
+    pub(crate) fn mean(&self, figure: Figure) -> f64 {
+        mean(&self.values(figure)).unwrap_or(0.0)
+    }
+
+    /// Pairs a figure of the `old` runs with the same figure of these, seed by seed.
+    pub(crate) fn change_from(&self, old: &Self, figure: impl Fn(&Trial) -> u64) -> Pairs {
+        Pairs::new(&old.values(&figure), &self.values(&figure))
+    }
+
+    /// The same for a metric, with the seeds for which both have it.
+    pub(crate) fn pairs(&self, old: &Self, metric: Metric) -> Pairs {
+        Pairs::known(old.0.iter().map(metric.value).zip(self.0.iter().map(metric.value)))
+    }
+
+    /// Whether a figure is clearly higher than in the `old` runs.
+    pub(crate) fn exceed(&self, old: &Self, figure: Figure) -> bool {
+        self.change_from(old, figure).rose(0.0, SIDE_EFFECT_ERROR)
+    }
+
+    /// Whether these runs break a rule of safety or panic, and the `old` ones don't.
+    pub(crate) fn break_safety(&self, old: &Self) -> bool {
+        self.0.iter().any(Trial::is_unsafe) && !old.0.iter().any(Trial::is_unsafe)
+    }
+
+    /// Whether these runs dodge more faults than the `old` ones. They then had less to cope with, and prove
+    /// nothing.
+    pub(crate) fn dodge_faults(&self, old: &Self) -> bool {
+        let dodged = self.change_from(old, |trial| trial.dodged);
+        dodged.difference() > 0.5 || dodged.rose(0.0, SIDE_EFFECT_ERROR)
+    }
+}
