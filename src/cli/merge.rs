@@ -8,16 +8,16 @@ use super::{Failure, Output, Status};
 use crate::campaign::{
     Campaign, Findings, Merger, Missing, Plans, Regression, Shard, help_for_missing, joined_header,
 };
+use crate::experiment::Runner;
 use crate::files::kinds::Kind;
 use crate::files::results::ResultsReader;
 use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
-use squall_fuzzer::runner;
+use squall_fuzzer::runner::Progress;
 use squall_judges::report::Host;
 use squall_language::scenario;
 use std::io::Write;
-use std::ops::ControlFlow;
 use std::path::PathBuf;
 
 /// Arguments of `squall merge`.
@@ -126,7 +126,11 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     }
     file.map_or(Ok(()), NewFile::commit)?;
 
-    campaign.regressions = run_all(&regressions, arguments.jobs.threads());
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
+    campaign.regressions = runner.collect(regressions.len() as u64, Progress::of_runs, |number| {
+        let scenario: &Scenario = &regressions[number as usize];
+        Regression::run(scenario.name(), &scenario.plan)
+    });
     campaign.missing = missing.end();
     campaign.conclude(&profile);
     let status = report(&campaign, &profile, arguments, output)?;
@@ -134,21 +138,6 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         output.diagnose(&help_for_missing(&campaign.missing, &readers));
     }
     Ok(status)
-}
-
-/// Runs regression scenarios on this many threads.
-fn run_all(scenarios: &[Scenario], threads: usize) -> Vec<Regression> {
-    let run = |number: u64| {
-        let scenario = &scenarios[number as usize];
-        Regression::run(scenario.name(), &scenario.plan)
-    };
-
-    let mut results = Vec::new();
-    runner::in_order(threads, scenarios.len() as u64, run, |_, result| {
-        results.push(result);
-        ControlFlow::Continue(())
-    });
-    results
 }
 
 /// The results files: those named, and those in the folders named.

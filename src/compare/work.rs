@@ -1,6 +1,6 @@
 //! Makes the runs of a comparison.
 
-use super::{Cell, Comparison, OfRuns, OfScenario, Ran, Verdict};
+use super::{Cell, Comparison, FIGURES, OfRuns, OfScenario, Ran, Verdict};
 use crate::experiment::{self, Runner, Trial, Trials};
 use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
@@ -81,10 +81,10 @@ impl<'a> Work<'a> {
             let seed = self.first_seed(plan) + piece / each % self.seeds();
             lacking.is_empty().then(|| {
                 let report = runner::extended_report(&Plan { seed, ..plan.clone() });
-
-                // The released figures count the operations in flight at the end, so all figures here do.
-                let trial = Trial { begun: report.service.invoked, ..Trial::of(&report) };
-                (trial, Ran::of(&Report { file: Some((*file).to_owned()), ..report.report }))
+                let trial = Trial::of(&report);
+                let ran = Ran::of(&Report { file: Some((*file).to_owned()), ..report.report });
+                let figures = FIGURES.map(|figure| (figure.metric().value)(&trial));
+                (trial, Ran { figures, ..ran })
             })
         };
 

@@ -1,7 +1,7 @@
 //! Compares two reports, seed by seed.
 
 use super::figure::Figure;
-use super::read::{Document, IMPLEMENTATION, OfRun, Runs};
+use super::read::{Document, IMPLEMENTATION, OF_ALL_OPERATIONS, OfRun, Runs};
 use super::study::OfStudy;
 use crate::experiment::metric::{Unit, WHOLE};
 use crate::experiment::{self, Metric, Pairs, Ruling, Values, Wish};
@@ -364,8 +364,9 @@ fn change(
     scenarios: usize,
 ) -> Option<experiment::Change> {
     let pairs_of = |metric: Metric| {
-        let alike = pairs.iter().filter(|(_, old, new)| old.measures_alike(new, metric.name));
-        Pairs::known(alike.map(|(_, old, new)| (old.value(metric), new.value(metric))))
+        Pairs::known(
+            pairs.iter().map(|(_, old, new)| (old.value_like(new, metric), new.value_like(old, metric))),
+        )
     };
 
     // The tolerance is a share of this whole. Times can't be judged between runs of different lengths.
@@ -382,7 +383,8 @@ fn change(
 fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
     let names: SortedSet<&String> = pairs.iter().flat_map(|(_, old, _)| old.counters.keys()).collect();
     let is_counter = |name: &&String| Metric::named(name).is_none_or(|metric| Figure::of(metric).is_some());
-    let names: Vec<&String> = names.into_iter().filter(is_counter).collect();
+    let names: Vec<&String> =
+        names.into_iter().filter(|name| is_counter(name) && *name != OF_ALL_OPERATIONS).collect();
     let together = scenarios * names.len();
     let each = names.into_iter().filter_map(|name| {
         let of = |run: &OfRun| run.counters.get(name).copied();

@@ -2,7 +2,9 @@
 
 use super::figure::Figure;
 use super::study::Study;
-use crate::experiment::metric::{DOWNTIME, FAILED_CALLS, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, WHOLE};
+use crate::experiment::metric::{
+    CLIENT_AVAILABILITY, DOWNTIME, FAILED_CALLS, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, WHOLE,
+};
 use crate::experiment::{Metric, Recovery, ServiceTimes, Traffic, Trial};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
@@ -20,6 +22,9 @@ pub(super) const COUNTED_METRICS: [(&str, Metric, u64); 4] = [
     ("ms_to_recover", RECOVERY, 1_000_000),
     ("not_recovered", NOT_RECOVERED, WHOLE as u64),
 ];
+
+/// The name under which a run has its client availability as older reports measure it.
+pub(super) const OF_ALL_OPERATIONS: &str = "share of all operations";
 
 /// The remedy if a file is no report.
 const HELP: &str = "name the output of `squall run FILE --seeds A..B --json`, the .json file of `--out DIR`, or the results.json of \
@@ -75,6 +80,8 @@ impl OfRun {
 
         // Older reports don't say which operations were in flight at the end, so all count.
         trial.begun = trial.invoked;
+        counters.extend((CLIENT_AVAILABILITY.value)(&trial).map(|share| (OF_ALL_OPERATIONS.into(), share)));
+        trial.begun = trial.service.map_or(trial.invoked, |service| service.operations);
         trial.service = trial.service.filter(|_| trial.invoked > 0);
 
         let further = Metric::all().filter(|metric| Figure::of(*metric).is_none());
@@ -95,8 +102,16 @@ impl OfRun {
         }
     }
 
-    pub(super) fn value(&self, metric: Metric) -> Option<u64> {
+    fn value(&self, metric: Metric) -> Option<u64> {
         Figure::of(metric).map_or(self.counters.get(metric.name), |figure| self.figures.get(&figure)).copied()
+    }
+
+    /// The value of a metric in the sense that it has for another run too.
+    pub(super) fn value_like(&self, other: &Self, metric: Metric) -> Option<u64> {
+        let with_older = metric == CLIENT_AVAILABILITY && other.value(DOWNTIME).is_none();
+        let value =
+            self.counters.get(OF_ALL_OPERATIONS).copied().filter(|_| with_older).or(self.value(metric));
+        value.filter(|_| self.measures_alike(other, metric.name))
     }
 
     /// Whether a counter or metric was measured in the same way for another run. In reports without a

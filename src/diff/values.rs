@@ -71,6 +71,6 @@ pub(super) const LEGEND: [&str; 5] = [
     "old, new: means over the seeds of both reports. pp: percentage points.",
     "no clear change: the interval of the difference contains 0.",
     "may be chance: the interval excludes 0, but among this many figures that can happen by chance.",
-    "worse: clearly worse, but tolerated, or in a figure that is never a regression.",
-    "changed: neither direction is better, or the gain may come only from serving less.",
+    "worse: clearly worse, but tolerated, or no regression by itself.",
+    "changed: neither direction is better, or it follows from serving less or more.",
 ];

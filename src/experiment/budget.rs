@@ -20,7 +20,7 @@ const FEWEST_RUNS: u64 = 12;
 /// An event takes twice as long while this many faults are active, since it is checked against each.
 const FAULTS_PER_EVENT: u64 = 25;
 
-/// To begin, end and report a fault takes as long as this many events.
+/// To begin, end and report a fault takes as long as this many events, and one more for each active fault.
 const EVENTS_PER_FAULT: u64 = 20;
 
 /// The events that further runs may take. Its clones pay from the same events.
@@ -70,11 +70,14 @@ impl Budget {
 
 /// The cost of the run of this report, in usual events.
 pub(crate) fn cost(plan: &Plan, report: &Report) -> u64 {
-    // Only a storm of faults that end piles up many of them.
-    let lengths = report.faults.iter().filter_map(|fault| Some(fault.to_ns?.saturating_sub(fault.from_ns?)));
-    let mean_active = lengths.fold(0, u64::saturating_add) / report.simulated.nanos().max(1);
+    let end = report.simulated.nanos();
+    let lengths =
+        report.faults.iter().filter_map(|fault| fault.to_ns.unwrap_or(end).checked_sub(fault.from_ns?));
+    let mean_active = lengths.fold(0, u64::saturating_add) / end.max(1);
+
     let events = cost_of_run(plan, &report.counters).max(report.events);
-    events.saturating_mul(1 + mean_active / FAULTS_PER_EVENT) + report.faults.len() as u64 * EVENTS_PER_FAULT
+    let of_faults = report.faults.len() as u64 * (EVENTS_PER_FAULT + mean_active);
+    events.saturating_mul(FAULTS_PER_EVENT + mean_active) / FAULTS_PER_EVENT + of_faults
 }
 
 #[cfg(test)]

@@ -7,12 +7,13 @@
 //! no outage and send no messages.
 
 use super::metric::{
-    CLIENT_AVAILABILITY, CLUSTER, LATENCY, LEADER_AVAILABILITY, NOT_RECOVERED, RECOVERY, SERVICE, THROUGHPUT,
-    TOPICS, Unit, WASTE, WHOLE,
+    CLIENT_AVAILABILITY, CLUSTER, DOWNTIME, LATENCY, LEADER_AVAILABILITY, MEAN_LATENCY, NOT_RECOVERED,
+    RECOVERY, SERVICE, THROUGHPUT, TOPICS, Unit, WASTE, WHOLE,
 };
 use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trials, Values, Wish};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
+use squall_judges::report::NOTICEABLE_WAIT;
 use squall_judges::report::format::counted;
 
 /// A change by less than this share of the old value is not worth a mention. For an availability, that value
@@ -76,7 +77,12 @@ impl Comparison {
     pub(crate) fn verdict(&self) -> &'static str {
         let has_clients = self.metrics.iter().any(|change| SERVICE.contains(&change.metric));
         let deciding = if has_clients { SERVICE } else { &[LEADER_AVAILABILITY] };
-        let decides = |change: &Change| deciding.contains(&change.metric) || change.metric == NOT_RECOVERED;
+        let decides = |change: &Change| {
+            deciding.contains(&change.metric)
+                || change.metric == NOT_RECOVERED
+                || change.metric == MEAN_LATENCY
+                    && change.values.difference.abs() > NOTICEABLE_WAIT.nanos() as f64
+        };
         let has = |ruling| self.notable(ruling).any(decides);
         let fails_more = self.new_failures.iter().any(|failure| failure.is_clear);
 
@@ -118,6 +124,14 @@ impl Change {
         let margin =
             if LATENCY.contains(&metric) || WASTE.contains(&metric) { SLIGHTLY_LESS } else { MUCH_LESS };
         if values.ruling == Ruling::Better && !CLUSTER.contains(&metric) && serves_less(pairs_of, margin) {
+            values.ruling = Ruling::Changed;
+        }
+
+        // A leader is only a means to serve, and more work takes more messages.
+        let (downtime, throughput) = (pairs_of(DOWNTIME), pairs_of(THROUGHPUT).means());
+        values.regressed &= !(CLUSTER.contains(&metric) && downtime.fell(0.0, SIDE_EFFECT_ERROR));
+        let follows_work = values.new * throughput[0] < values.old * throughput[1];
+        if values.ruling == Ruling::Worse && WASTE.contains(&metric) && follows_work {
             values.ruling = Ruling::Changed;
         }
 

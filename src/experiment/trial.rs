@@ -51,9 +51,10 @@ pub(crate) struct Trial {
     pub(crate) cost: u64,
 }
 
-/// The times in the account of service, under their keys in reports.
+/// Figures of the account of service, under their keys in reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 pub(crate) struct ServiceTimes {
+    pub(crate) operations: u64,
     pub(super) observed_ns: u64,
     pub(super) uptime_ns: u64,
     pub(super) downtime_ns: u64,
@@ -73,6 +74,7 @@ impl Trial {
     /// A whole run.
     pub(crate) fn of(report: &ExtendedReport) -> Self {
         let worst_group = report.groups.iter().map(|group| group.figures.downtime.nanos()).max();
+        let worst_group = worst_group.filter(|_| report.groups.iter().any(|group| group.name.is_some()));
         Self { worst_group, recovery: Recovery::of(report), ..Self::new(report, &report.clients) }
     }
 
@@ -126,6 +128,7 @@ impl Trial {
             begun: service.operations,
             done: service.done,
             service: (report.service.invoked > 0).then_some(ServiceTimes {
+                operations: service.operations,
                 observed_ns: service.observed.nanos(),
                 uptime_ns: service.uptime.nanos(),
                 downtime_ns: service.downtime.nanos(),
@@ -247,7 +250,7 @@ fn start_of_counting(original: &Plan, variant: &Plan, report: &Report) -> Time {
 }
 
 /// The earliest time at which a storm begins, or a fault that has a fixed time.
-fn first_scheduled_fault(plan: &Plan) -> Option<Time> {
+pub(crate) fn first_scheduled_fault(plan: &Plan) -> Option<Time> {
     let faults = plan.faults.iter().filter_map(|fault| match fault.start {
         Start::At(time) => Some(time),
         Start::When { .. } => None,

@@ -8,7 +8,7 @@ use crate::experiment::{Budget, Change, Comparison, Metric, Ruling, Runner, Tria
 use crate::files::was_interrupted;
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use serde_json::{Value, json};
-use squall_core::plan::{Expectation, Plan};
+use squall_core::plan::Plan;
 use squall_judges::report::ExtendedReport;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
@@ -88,7 +88,7 @@ pub(super) fn tried(
     let load_divisor = thinning.map_or(1, |thinning| thinning.divisor);
     let seeds = race.present.seeds();
 
-    let symptoms = report.expectations.iter().filter(|expected| demands_trouble(expected.expectation));
+    let symptoms = report.expectations.iter().filter(|expected| expected.expectation.demands_trouble());
     let mut ranking = Ranking::new(race, &Vec::from_iter(symptoms.map(|expected| expected.text.as_str())));
 
     // Trials and rehearsals take many runs, so a reader waits only for those that are shown.
@@ -100,8 +100,8 @@ pub(super) fn tried(
     for place in shown.iter().copied().chain(hidden) {
         let Remedy { measure, price, .. } = &mut ranking.helps[place].0;
         if price.timeouts.is_some()
-            && let Some(before) = present_timers.get_or_insert_with(|| timer_costs(plan, threads))
-            && let Some(after) = timer_costs(&measure.plan, threads)
+            && let Some(before) = present_timers.get_or_insert_with(|| timer_costs(plan, &runner))
+            && let Some(after) = timer_costs(&measure.plan, &runner)
         {
             price.add_trials(before, &after);
         }
@@ -115,25 +115,18 @@ pub(super) fn tried(
     Some(Help { seeds, first: plan.seed, load_divisor, ranking, shown, rollouts, unrehearsed })
 }
 
-/// Whether an expectation states the trouble that a scenario shows. Any cure makes such a one fail.
-const fn demands_trouble(expectation: Expectation) -> bool {
-    use Expectation::{Availability, AvailabilityFor, Count, Downtime, Lag, Latency, LeaderChanges};
-    match expectation {
-        Expectation::NoProgress { .. } | Expectation::Violates(_) | Expectation::Sometimes(_) => true,
-        Availability { at_most, .. } | AvailabilityFor { at_most, .. } => at_most.is_some(),
-        Downtime { at_least, .. } | Latency { at_least, .. } => at_least.is_some(),
-        LeaderChanges { at_least, .. } | Lag { at_least, .. } | Count { at_least, .. } => at_least.is_some(),
-        _ => false,
-    }
-}
-
-/// Simulates the costs of a plan's timers; `None` if it has too few voters to fail over.
-fn timer_costs(plan: &Plan, threads: usize) -> Option<TimerCosts> {
+/// Simulates the costs of a plan's timers; `None` if it has too few voters to fail over, or if even a few
+/// seeds would take too long.
+fn timer_costs(plan: &Plan, runner: &Runner) -> Option<TimerCosts> {
     if plan.cluster.voters < 3 {
         return None;
     }
-    let seeds = (EVENTS_FOR_TIMERS / TimerCosts::cost_per_seed(plan, 0).max(1)).clamp(FEW_SEEDS, TIMER_SEEDS);
-    TimerCosts::measure(plan, Stalls::of(plan, None), &(0..seeds), &Runner::new(threads, true))
+    let affordable = EVENTS_FOR_TIMERS / TimerCosts::cost_per_seed(plan, 0).max(1);
+    if affordable < FEW_SEEDS && runner.stops_early {
+        return None;
+    }
+    let seeds = 0..affordable.clamp(FEW_SEEDS, TIMER_SEEDS);
+    TimerCosts::measure(plan, Stalls::of(plan, None), &seeds, &runner.within(Budget::unlimited(1)))
 }
 
 /// The places of the measures that a reader gets to see. Of several that are alike, only the best is shown.
@@ -256,15 +249,19 @@ fn caveat(Ranking { goal, present, helps, left_out, against_expectations, .. }: 
 
 /// The first of the measures that don't help, and the flags for all that is not shown. `helping` is the
 /// number of measures that help, but are not shown.
-fn rest(Ranking { goal, helps, others, left_out, .. }: &Ranking, helping: usize) -> String {
+fn rest(
+    Ranking { goal, helps, others, left_out, against_expectations, .. }: &Ranking,
+    helping: usize,
+) -> String {
     let mut length = 0;
     let fits = |name: &&str| {
         length += name.len() + 2;
         length <= ROOM
     };
-    let names: Vec<&str> =
-        others.iter().map(|remedy| remedy.measure.name.as_str()).take_while(fits).collect();
-    let more = others.len() - names.len();
+    let useless = others.iter().map(|remedy| remedy.measure.name.as_str());
+    let useless = useless.filter(|name| against_expectations.iter().all(|(other, _)| other != name));
+    let names: Vec<&str> = useless.clone().take_while(fits).collect();
+    let more = useless.count() - names.len();
 
     let mut sentences = Vec::new();
     if !names.is_empty() {

@@ -69,6 +69,8 @@ impl Proofs {
 struct Share<'a> {
     budget: &'a Budget,
     simulated: Duration,
+    /// What one event that a prover counts is worth. It does not know that many faults make events slow.
+    weight: u64,
 }
 
 impl Share<'_> {
@@ -86,9 +88,10 @@ impl Share<'_> {
 
     /// Makes a proof and pays for its runs; none if the share does not last.
     fn pay<'p, T>(self, prover: &mut Prover<'p>, prove: impl FnOnce(&mut Prover<'p>) -> T) -> Option<T> {
-        let mut left = self.budget.left();
+        let granted = self.budget.left() / self.weight;
+        let mut left = granted;
         let result = prover.within(&mut left, prove);
-        self.budget.spend(self.budget.left() - left);
+        self.budget.spend((granted - left) * self.weight);
         result
     }
 }
@@ -103,7 +106,8 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], budget: &
     let _progress = Progress::of_wait("repeating the run without each blamed fault");
 
     // Half of the budget is kept for remedies. Only the cause of a long outage matters more than they do.
-    let share = Share { budget: &budget.keeping_one_in(2), simulated: report.simulated };
+    let weight = (budget.run / runner::cost_of_run(plan, &report.counters)).max(1);
+    let share = Share { budget: &budget.keeping_one_in(2), simulated: report.simulated, weight };
     let whole = Share { budget, ..share };
 
     let mut inquiries: Vec<Inquiry<'_>> =

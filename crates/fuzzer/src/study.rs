@@ -169,7 +169,7 @@ impl Watch {
         let has_clients = service.invoked > 0;
         vec![
             share(end.nanos() - leaderless, end.nanos()),
-            share(service.done, service.invoked),
+            share(clients.done, clients.operations),
             Some(longest),
             Some(counters.leader_changes),
             share(clients.uptime.nanos(), clients.observed.nanos()),

@@ -171,7 +171,7 @@ impl Work<'_> {
         }
 
         let is_needed = self.steps.iter().any(|step| self.hit_leader(step).is_some());
-        let price = Price::new(Burden::Slight, "one election each");
+        let price = Price::new(Burden::Slight, "one election each, and possible only for planned work");
         is_needed.then(|| ("a handover before each step that hits the leader".into(), price, changed))
     }
 

@@ -27,7 +27,7 @@ impl Step<'_> {
     /// Its entry in the plan with another start. `None` if it would then escape from an expectation or from
     /// the time of faults: the run might pass only because nobody looks.
     pub(super) fn moved(&self, plan: &Plan, start: Time) -> Option<Fault> {
-        let escapes = |mut expectation| match span_of(&mut expectation) {
+        let escapes = |mut expectation: Expectation| match expectation.span_mut() {
             Some(&mut Span::Between(from, to)) => {
                 (from..to).contains(&self.from) && !(from..to).contains(&start)
             }
@@ -103,17 +103,10 @@ fn references_to_faults(plan: &mut Plan) -> Vec<&mut u32> {
 
     let mut moments = Vec::new();
     for expectation in &mut plan.expectations {
-        match expectation {
-            Expectation::LeaderWithin { after, .. } => moments.push(after),
-            Expectation::Returns { after, to, .. } => {
-                moments.push(after);
-                moments.extend(to.as_mut().map(|goodput| &mut goodput.before));
-            }
-            other => {
-                if let Some(Span::Fault(place)) = span_of(other) {
-                    places.push(place);
-                }
-            }
+        if expectation.span_mut().is_none() {
+            moments.extend(expectation.moments_mut());
+        } else if let Some(Span::Fault(place)) = expectation.span_mut() {
+            places.push(place);
         }
     }
     for moment in moments {
@@ -122,21 +115,4 @@ fn references_to_faults(plan: &mut Plan) -> Vec<&mut u32> {
         }
     }
     places
-}
-
-/// The time that an expectation is about, if it names one.
-const fn span_of(expectation: &mut Expectation) -> Option<&mut Span> {
-    match expectation {
-        Expectation::Progress { during }
-        | Expectation::NoProgress { during }
-        | Expectation::Availability { during, .. }
-        | Expectation::AvailabilityFor { during, .. }
-        | Expectation::LeaderChanges { during, .. }
-        | Expectation::Latency { during, .. }
-        | Expectation::Downtime { during, .. }
-        | Expectation::Lag { during, .. }
-        | Expectation::Count { during, .. }
-        | Expectation::InState { during, .. } => Some(during),
-        _ => None,
-    }
 }

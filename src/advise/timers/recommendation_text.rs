@@ -53,7 +53,7 @@ impl Recommendation {
         if let Some((name, why)) = self.against_expectations.first() {
             page.paragraph(&format!("Outages are shorter with {name}, but then more runs fail: {why}."), ODD);
         }
-        page.paragraph(&format!("Tried: {}.", self.tried.join("; ")), FAINT);
+        page.paragraph(&format!("Tried: {}. `squall explain` tries more.", self.tried.join("; ")), FAINT);
         if !rests_on_stalls {
             page.paragraph(about_stalls, Style::new());
         }

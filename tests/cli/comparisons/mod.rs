@@ -48,10 +48,17 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 #[test]
 #[expect(deprecated, reason = "it tests the rule of `advise`, which is an internal")]
 fn every_comparison_finds_a_longer_blackout_worse() {
+    let mut compared = 0;
     for seed in asked_seeds().unwrap_or_else(|| some_of(0..12)) {
         let scenarios = [1 + seed % 2, 10 + seed % 4].map(|seconds| scenario(seed, seconds, ""));
         let scenarios = scenarios.each_ref().map(String::as_str);
         let [(_short, short), (_long, long)] = scenarios.map(written);
+
+        // With timers that outlast the run, the cluster never comes back from either blackout.
+        if plan(scenarios[0]).cluster.raft.election_timeout.1 > plan(scenarios[0]).duration {
+            continue;
+        }
+        compared += 1;
 
         let difference = diff(scenarios.map(|text| report(text, "0..10")));
         assert_eq!(difference["regressed"], true, "{}", scenarios[1]);
@@ -64,6 +71,8 @@ fn every_comparison_finds_a_longer_blackout_worse() {
         let runs = squall::runner::paired_runs(&short, &[&short, &long], (0, 10), 1, false).expect("runs");
         assert!(!runs[1].helps(&runs[0], 1), "{}", scenarios[1]);
     }
+    assert!(compared > 0);
+    println!("{compared} pairs");
 }
 
 #[test]
@@ -170,7 +179,7 @@ fn explain_and_advise_give_the_same_cost_of_timers() {
 
 #[test]
 fn a_written_remedy_passes_the_check_without_a_warning() {
-    for name in ["leader-crash", "outages/leader-flooded"] {
+    for name in ["leader-crash", "outages/leader-flooded", "cures/overload"] {
         let folder = tempfile::tempdir().expect("a folder");
         let out = folder.path().join("remedied.ron").display().to_string();
         exits(&squall(["explain", name, "--out", &out]), 0);

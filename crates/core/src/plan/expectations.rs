@@ -185,6 +185,49 @@ impl Expectation {
         }
     }
 
+    /// Whether it states the trouble that a scenario shows. Any cure makes such a one fail.
+    #[doc(hidden)]
+    pub const fn demands_trouble(self) -> bool {
+        use Expectation::{Availability, AvailabilityFor, Count, Downtime, Lag, Latency, LeaderChanges};
+        match self {
+            Self::NoProgress { .. } | Self::Violates(_) | Self::Sometimes(_) => true,
+            Availability { at_most, .. } | AvailabilityFor { at_most, .. } => at_most.is_some(),
+            Downtime { at_least, .. } | Latency { at_least, .. } => at_least.is_some(),
+            LeaderChanges { at_least, .. } | Lag { at_least, .. } | Count { at_least, .. } => {
+                at_least.is_some()
+            }
+            _ => false,
+        }
+    }
+
+    /// The moments that it names.
+    #[doc(hidden)]
+    pub fn moments_mut(&mut self) -> Vec<&mut Moment> {
+        match self {
+            Self::Returns { after, to: Some(goodput), .. } => vec![after, &mut goodput.before],
+            Self::Returns { after, .. } | Self::LeaderWithin { after, .. } => vec![after],
+            _ => Vec::new(),
+        }
+    }
+
+    /// The time that it is about, if it names one.
+    #[doc(hidden)]
+    pub const fn span_mut(&mut self) -> Option<&mut Span> {
+        match self {
+            Self::Progress { during }
+            | Self::NoProgress { during }
+            | Self::Availability { during, .. }
+            | Self::AvailabilityFor { during, .. }
+            | Self::LeaderChanges { during, .. }
+            | Self::Latency { during, .. }
+            | Self::Downtime { during, .. }
+            | Self::Lag { during, .. }
+            | Self::Count { during, .. }
+            | Self::InState { during, .. } => Some(during),
+            _ => None,
+        }
+    }
+
     /// Whether it leaves reads out.
     #[doc(hidden)]
     pub const fn counts_only_writes(self) -> bool {

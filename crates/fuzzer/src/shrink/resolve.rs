@@ -170,41 +170,20 @@ impl Resolver {
             Span::Run | Span::Between(..) | Span::Settle => Some(span),
         };
 
-        match &mut expectation {
-            Expectation::LeaderWithin { after, .. } => *after = moment(*after)?,
-            Expectation::Returns { after, to, .. } => {
-                *after = moment(*after)?;
-                if let Some(goodput) = to {
-                    goodput.before = moment(goodput.before)?;
-                }
-            }
-            // A script has no faults that could be skipped.
+        for named in expectation.moments_mut() {
+            *named = moment(*named)?;
+        }
+        if let Some(during) = expectation.span_mut() {
+            *during = span(*during)?;
+        }
+
+        // A script has no faults that could be skipped.
+        match expectation {
             Expectation::Sometimes(Event::FaultSkipped)
             | Expectation::Never(Event::FaultSkipped)
-            | Expectation::Count { event: Event::FaultSkipped, .. } => return None,
-            Expectation::Progress { during }
-            | Expectation::NoProgress { during }
-            | Expectation::Availability { during, .. }
-            | Expectation::AvailabilityFor { during, .. }
-            | Expectation::LeaderChanges { during, .. }
-            | Expectation::Latency { during, .. }
-            | Expectation::Downtime { during, .. }
-            | Expectation::Lag { during, .. }
-            | Expectation::Count { during, .. }
-            | Expectation::InState { during, .. } => *during = span(*during)?,
-            Expectation::Settled { .. }
-            | Expectation::NoLaggards { .. }
-            | Expectation::Members { .. }
-            | Expectation::TermAtMost(_)
-            | Expectation::NoFailedTransfer { .. }
-            | Expectation::NoLeaderWithoutQuorum { .. }
-            | Expectation::Sometimes(_)
-            | Expectation::Never(_)
-            | Expectation::Linearizable
-            | Expectation::ExactlyOnce
-            | Expectation::Violates(_) => {}
+            | Expectation::Count { event: Event::FaultSkipped, .. } => None,
+            _ => Some(expectation),
         }
-        Some(expectation)
     }
 }
 

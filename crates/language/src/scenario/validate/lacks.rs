@@ -2,7 +2,8 @@
 
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLIENTS, FAULTS, STORM};
-use squall_core::plan::{Lack, Plan};
+use squall_core::plan::{Backoff, Jitter, Lack, Plan};
+use squall_core::time::Duration;
 
 pub(super) fn warn(plan: &Plan, notes: &mut Notes<'_>) {
     // Nobody has chosen the faults and settings of a finding.
@@ -21,7 +22,15 @@ pub(super) fn warn(plan: &Plan, notes: &mut Notes<'_>) {
     // An author who writes `after_silence: false` wants clients that repeat at once.
     let (Some(clients), backoff) = (&plan.clients, CLIENTS.field("backoff")) else { return };
     let is_turned_off = !clients.backoff.after_silence && notes.is_written(&backoff.field("after_silence"));
+
+    // A scenario that Squall wrote spells out the defaults, although nobody has asked for a backoff.
+    let Backoff { base, cap, jitter, after_silence, attempts, budget } = clients.backoff;
+    let is_default = (base, cap, jitter) == (Duration::from_millis(20), Duration::from_secs(2), Jitter::Full)
+        && (after_silence, attempts, budget) == (false, None, None);
+    let spells_out_defaults = is_default && notes.is_written(&backoff.field("jitter"));
+
     if notes.is_written(&backoff)
+        && !spells_out_defaults
         && !is_turned_off
         && let Some(lack) = Lack::of_backoff_after_silence(clients)
     {
