@@ -111,6 +111,9 @@ mod second_process;
 mod stopwatch;
 #[cfg(feature = "program")]
 mod study_results;
+#[cfg(feature = "program")]
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
+mod survival;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
 /// Internals that keep working for programs that use them.

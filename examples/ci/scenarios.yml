@@ -33,6 +33,10 @@ jobs:
           key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: your scenarios, with 100 seeds each
         run: ~/.squall/bin/squall run 'scenarios/*.ron' --seeds 0..100 --quiet --out failures
+      # Add `--accept leader-deaf` for a weakness that you know of.
+      - name: your cluster, with drawn faults
+        if: ${{ !cancelled() && hashFiles('scenarios/cluster.ron') != '' }}
+        run: ~/.squall/bin/squall fuzz scenarios/cluster.ron --out failures --form markdown >>"$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: failure()
         with:

@@ -8,6 +8,7 @@
 
 use super::sample::{Sample, number};
 use super::seeds::{Seeds, Shard};
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
@@ -294,13 +295,34 @@ impl Sample {
     /// # Errors
     /// If it is invalid.
     pub fn parse(line: &str) -> Result<Self, String> {
-        serde_json::from_str(line).map_err(|error| error.to_string())
+        let sample = serde_json::from_str(line).or_else(|error| {
+            serde_json::from_str(line).map(|both: WithOutcome<Self, IgnoredAny>| both.run).map_err(|_| error)
+        });
+        sample.map_err(|error| error.to_string())
     }
 
     /// The line for a results file.
     pub fn line(&self) -> String {
         line(self)
     }
+
+    /// The line for a run that was drawn for a scenario.
+    pub(crate) fn line_with(&self, outcome: &impl Serialize) -> String {
+        line(&WithOutcome { run: self, outcome })
+    }
+
+    /// The outcome in such a line.
+    pub(crate) fn outcome_in<T: DeserializeOwned>(line: &str) -> Result<T, String> {
+        let both = serde_json::from_str::<WithOutcome<IgnoredAny, T>>(line);
+        both.map(|both| both.outcome).map_err(|error| format!("a run in the results is damaged: {error}"))
+    }
+}
+
+/// A run of a scenario, with its figures for the table of failure modes.
+#[derive(Serialize, Deserialize)]
+struct WithOutcome<Run, Outcome> {
+    run: Run,
+    outcome: Outcome,
 }
 
 fn line(value: &impl Serialize) -> String {

@@ -102,6 +102,19 @@ impl Cases {
         }
     }
 
+    /// Adds the runs of a scenario with one failure mode. A `failure` is a message and its replay command.
+    pub(crate) fn add_mode(
+        &mut self,
+        name: &str,
+        file: &str,
+        runs: u64,
+        failure: Option<(String, Option<String>)>,
+    ) {
+        let broken =
+            |(message, replay)| Broken { replays: Vec::from_iter(replay), ..Broken::new("finding", message) };
+        self.push(name.into(), file, runs, Duration::ZERO, failure.map(broken));
+    }
+
     /// Adds a scenario that was skipped because this implementation can't express it.
     pub(crate) fn add_not_run(&mut self, skipped: &NotRun, implementation: Implementation) {
         let why: Vec<String> = skipped.cannot_express.iter().map(ToString::to_string).collect();

@@ -5,7 +5,9 @@ use super::{Failure, Output, Status, answer};
 use crate::diff::{Difference, Document, Metrics};
 use crate::files;
 use crate::render::json::versioned;
+use crate::render::page::{NO_KINDS, Page, blocks};
 use crate::render::{html, markdown};
+use crate::survival::{self, Saved};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
 
@@ -13,8 +15,8 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
-    /// The old report: printed by `squall run --json`, the .json file of `--out DIR`, or the results.json
-    /// of a study.
+    /// The old report: printed by `squall run --json`, the .json file of `--out DIR`, the results.json of
+    /// a study, or the table.json of `squall fuzz SCENARIO`.
     #[arg(value_name = "OLD")]
     old: PathBuf,
     /// The new report.
@@ -56,16 +58,20 @@ fn tolerated(text: &str) -> Result<f64, String> {
 }
 
 pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let (old, new) = (read(&arguments.old, output)?, read(&arguments.new, output)?);
+    let (old, new) = match (read(&arguments.old, output)?, read(&arguments.new, output)?) {
+        (Report::OfRuns(old), Report::OfRuns(new)) => (old, new),
+        (Report::Table(old), Report::Table(new)) => return diff_tables(&old, &new, arguments, output),
+        _ => {
+            return Err(Failure::bad_input(
+                "only one report is a table of failure modes\nhelp: compare two reports of the same kind",
+            ));
+        }
+    };
     let (difference, metrics) =
         Difference::with_metrics(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
     let names = names.each_ref().map(String::as_str);
-    let status = match (difference.regressed(), difference.lacks) {
-        (true, _) => Status::Liveness,
-        (false, true) => Status::Vacuous,
-        (false, false) => Status::Held,
-    };
+    let status = status(difference.regressed(), difference.lacks);
 
     let (title, blocks) = difference.blocks(&metrics, names);
     match arguments.printed.form {
@@ -77,10 +83,48 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     Ok(status)
 }
 
-fn read(path: &Path, output: &Output) -> Result<Document, Failure> {
+/// Compares two results of `squall fuzz SCENARIO`.
+fn diff_tables(old: &Saved, new: &Saved, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let difference = survival::Difference::new(old, new, arguments.tolerate);
+    let status = status(difference.regressed, !difference.missing.is_empty());
+    let title = format!("Difference: {}", difference.outcome());
+    let blocks = blocks(NO_KINDS, |page| difference.fill(page));
+
+    match arguments.printed.form {
+        Form::Text => {
+            let mut page = Page::new(&output.form());
+            difference.fill(&mut page);
+            output.print(format!("{}outcome: {}\n", page.text, difference.outcome()))?;
+        }
+        Form::Markdown => output.print(markdown::page_of(&title, &blocks))?,
+        Form::Html => output.print(html::page_of(&title, &blocks))?,
+        Form::Json => answer::give_judged(versioned(&difference), status),
+    }
+    Ok(status)
+}
+
+/// `lacks` says that a part of the old report is missing from the new one.
+const fn status(regressed: bool, lacks: bool) -> Status {
+    match (regressed, lacks) {
+        (true, _) => Status::Liveness,
+        (false, true) => Status::Vacuous,
+        (false, false) => Status::Held,
+    }
+}
+
+enum Report {
+    OfRuns(Box<Document>),
+    Table(Saved),
+}
+
+fn read(path: &Path, output: &Output) -> Result<Report, Failure> {
     let text = output.files.text(path, files::LONGEST_REPORT, "report");
     let text = text.map_err(Failure::bad_input)?;
-    Document::parse(&text).map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
+    let report = Saved::parse(&text).and_then(|table| match table {
+        Some(table) => Ok(Report::Table(table)),
+        None => Ok(Report::OfRuns(Box::new(Document::parse(&text)?))),
+    });
+    report.map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
 }
 
 fn document(difference: &Difference, metrics: &Metrics, [old, new]: [&str; 2]) -> String {

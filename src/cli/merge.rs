@@ -1,23 +1,27 @@
 //! `squall merge`: combines the results of shards into one report.
 
+use super::fuzz::scenario::{Accepted, FORMS, TABLE, is_scenario, tell};
 use super::fuzz::{print_findings, regressions};
 use super::implementation::{implementation, of_argument};
 use super::inputs::Scenario;
-use super::options::{Jobs, Printed};
+use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status};
 use crate::campaign::{
-    Campaign, Findings, Merger, Missing, Plans, Regression, Shard, help_for_missing, joined_header,
+    Campaign, Findings, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
+    joined_header,
 };
 use crate::experiment::Runner;
 use crate::files::kinds::Kind;
 use crate::files::results::ResultsReader;
 use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
+use crate::survival::{Answer, Subject, Table};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
 use squall_fuzzer::runner::Progress;
-use squall_judges::report::Host;
+use squall_judges::report::{Host, RunVerdict};
 use squall_language::scenario;
 use std::io::Write;
+use std::ops::Range;
 use std::path::PathBuf;
 
 /// Arguments of `squall merge`.
@@ -34,6 +38,8 @@ pub(super) struct Arguments {
     /// The 'exec:COMMAND' that made the results. A results file never starts a program by itself.
     #[arg(long, value_name = "NAME", value_parser = of_argument)]
     implementation: Option<Implementation>,
+    #[command(flatten)]
+    accepted: Accepted,
     #[command(flatten)]
     jobs: Jobs,
     #[command(flatten)]
@@ -71,6 +77,14 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     }
 
     let header = joined_header(&readers).map_err(Failure::bad_input)?;
+    // The earlier merged file is an input, and part of the file that replaces it.
+    if let Some(target) = target.as_ref().filter(|_| earlier.is_none()) {
+        output.files.writes("--out", target, Kind::Results)?;
+    }
+    if is_scenario(&header.text) {
+        return merge_table(&header, &mut readers, arguments, output);
+    }
+
     let (mut profile, _) = scenario::read_profile(&header.text).map_err(|errors| {
         let file = readers[0].path().display().to_string();
         Failure::bad_input(format!("{file}: the profile in it is none: {errors}"))
@@ -78,19 +92,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     if let Some(name) = &header.implementation {
         profile.implementation = implementation(name).map_err(Failure::bad_input)?;
     }
-    if arguments.implementation.is_some_and(|named| named != profile.implementation) {
-        let name = profile.implementation.name();
-        return Err(Failure::bad_input(format!(
-            "the results were made with `{name}`\nhelp: leave `--implementation` out"
-        )));
-    }
-    let (then, now) = (&header.version, profile.implementation.version());
-    // Results of another version of Squall are merged, but not those of another module.
-    if then.split(' ').skip(1).ne(now.split(' ').skip(1)) {
-        return Err(Failure::bad_input(format!(
-            "the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
-        )));
-    }
+    refuse_other_implementation(profile.implementation, &header, arguments)?;
 
     // The regressions of this version say nothing about the runs of another.
     let regressions = match header.other_version() {
@@ -98,46 +100,126 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         Some(_) => Vec::new(),
     };
 
-    if let Some(out) = &arguments.out {
-        // The earlier merged file is an input, and part of the file that replaces it.
-        if earlier.is_none() {
-            output.files.writes("--out", &out.join(MERGED), Kind::Results)?;
-        }
-        output.files.writes("--out", &out.join(PAGE), Kind::Page)?;
-        files::writable_folder(out).map_err(Failure::bad_input)?;
-        create_folder(out)?;
-    }
-    let mut file = target.as_deref().map(NewFile::create).transpose().map_err(Failure::bad_input)?;
-    write_line(&mut file, &header.line())?;
+    arguments.out.iter().try_for_each(|out| output.files.writes("--out", &out.join(PAGE), Kind::Page))?;
 
     let first = header.ranges().first().map_or(0, |range| range.start);
     let mut campaign = Campaign::of_header(&header, &profile, first, Shard::WHOLE);
     campaign.made_by = header.other_version().map(str::to_owned);
-    let mut missing = Missing::of(header.ranges());
-    let mut merger = Merger::new(&mut readers).map_err(Failure::bad_input)?;
-    while let Some((sample, line)) = merger.next_run().map_err(Failure::bad_input)? {
-        missing.is_there(sample.seed);
+    let add = |sample, _: &str| {
         campaign.add(sample);
-        write_line(&mut file, &line)?;
-    }
-    if let Some(errors) = merger.nondeterminism() {
-        output.error(&errors);
+        Ok(())
+    };
+    let Some(missing) = merge_runs(&header, &mut readers, arguments, output, add)? else {
         return Ok(Status::Nondeterministic);
-    }
-    file.map_or(Ok(()), NewFile::commit)?;
+    };
 
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     campaign.regressions = runner.collect(regressions.len() as u64, Progress::of_runs, |number| {
         let scenario: &Scenario = &regressions[number as usize];
         Regression::run(scenario.name(), &scenario.plan)
     });
-    campaign.missing = missing.end();
+    campaign.missing = missing;
     campaign.conclude(&profile);
     let status = report(&campaign, &profile, arguments, output)?;
     if !campaign.missing.is_empty() {
         output.diagnose(&help_for_missing(&campaign.missing, &readers));
     }
     Ok(status)
+}
+
+/// Merges the shards of a scenario into its table, and searches the remedies.
+fn merge_table(
+    header: &Header,
+    readers: &mut [ResultsReader],
+    arguments: &Arguments,
+    output: &Output,
+) -> Result<Status, Failure> {
+    let named =
+        header.implementation.as_deref().map(implementation).transpose().map_err(Failure::bad_input)?;
+    let (mut plan, _) = scenario::read_for(&header.text, named).map_err(|errors| {
+        Failure::bad_input(format!(
+            "{}: the scenario in it is invalid: {errors}",
+            readers[0].path().display()
+        ))
+    })?;
+    refuse_other_implementation(plan.cluster.implementation, header, arguments)?;
+    arguments.out.iter().try_for_each(|out| output.files.writes_forms("--out", &out.join(TABLE), FORMS))?;
+
+    let mut table = Table::default();
+    let add = |sample, line: &str| Sample::outcome_in(line).map(|outcome| table.add(&sample, outcome));
+    let Some(missing) = merge_runs(header, readers, arguments, output, add)? else {
+        return Ok(Status::Nondeterministic);
+    };
+
+    // Another version may draw other runs for the same seeds, so these are not repeated.
+    let can_repeat = header.other_version().is_none();
+    plan.events = header.events;
+    let subject = Subject::new(&plan, &header.text, header.recover_within);
+    let runner = can_repeat.then(|| Runner::new(arguments.jobs.threads(), !arguments.quiet));
+    let mut answer = Answer::new(&subject, &table, &arguments.accepted.accept, runner);
+    if !missing.is_empty() {
+        answer.incomplete = Some("seeds are missing");
+        answer.verdict = answer.verdict.max(RunVerdict::Vacuous);
+        output.diagnose(&format!("seeds are missing\n{}", help_for_missing(&missing, readers)));
+    }
+
+    let (status, folder) = (answer.verdict.into(), arguments.out.as_deref().filter(|_| can_repeat));
+    let form = if arguments.printed.is_json() { Form::Json } else { Form::Text };
+    Ok(output.settle(status, &tell(&mut answer, status, folder, form, arguments.quiet, output)))
+}
+
+/// Gives each run and its line to `add`, and writes the merged file. Returns the seeds that are missing; none
+/// if a seed has two digests.
+fn merge_runs(
+    header: &Header,
+    readers: &mut [ResultsReader],
+    arguments: &Arguments,
+    output: &Output,
+    mut add: impl FnMut(Sample, &str) -> Result<(), String>,
+) -> Result<Option<Vec<Range<u64>>>, Failure> {
+    let mut file = None;
+    if let Some(out) = &arguments.out {
+        files::writable_folder(out).map_err(Failure::bad_input)?;
+        create_folder(out)?;
+        file = Some(NewFile::create(&out.join(MERGED)).map_err(Failure::bad_input)?);
+    }
+    write_line(&mut file, &header.line())?;
+
+    let mut missing = Missing::of(header.ranges());
+    let mut merger = Merger::new(readers).map_err(Failure::bad_input)?;
+    while let Some((sample, line)) = merger.next_run().map_err(Failure::bad_input)? {
+        missing.is_there(sample.seed);
+        add(sample, &line).map_err(Failure::bad_input)?;
+        write_line(&mut file, &line)?;
+    }
+    if let Some(errors) = merger.nondeterminism() {
+        output.error(&errors);
+        return Ok(None);
+    }
+    file.map_or(Ok(()), NewFile::commit)?;
+    Ok(Some(missing.end()))
+}
+
+/// Fails unless the results can be repeated with the implementation that `made` them.
+fn refuse_other_implementation(
+    made: Implementation,
+    header: &Header,
+    arguments: &Arguments,
+) -> Result<(), Failure> {
+    if arguments.implementation.is_some_and(|named| named != made) {
+        let name = made.name();
+        return Err(Failure::bad_input(format!(
+            "the results were made with `{name}`\nhelp: leave `--implementation` out"
+        )));
+    }
+    let (then, now) = (&header.version, made.version());
+    // Results of another version of Squall are merged, but not those of another module.
+    if then.split(' ').skip(1).ne(now.split(' ').skip(1)) {
+        return Err(Failure::bad_input(format!(
+            "the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
+        )));
+    }
+    Ok(())
 }
 
 /// The results files: those named, and those in the folders named.

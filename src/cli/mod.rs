@@ -98,7 +98,7 @@ enum Command {
     /// Run scenarios: who led, who was served, and what broke.
     #[command(alias = "replay")]
     Run(run::Arguments),
-    /// Search for failures with random runs.
+    /// Search for failures: in your scenario, or with random runs.
     Fuzz(fuzz::Arguments),
     /// Test your solution of the Raft lab of MIT 6.824 or 6.5840.
     Lab(lab::Arguments),

@@ -48,6 +48,9 @@ const MOST_READ: u64 = 1 << 20;
 /// The beginning of a report of `squall compare`.
 const COMPARISON: &str = "Implementations side by side: ";
 
+/// The beginning of a run that `squall fuzz` drew for a scenario.
+pub(crate) const FUZZED: &str = "// Drawn by `squall fuzz` for the failure mode ";
+
 impl Kind {
     /// The kind of a report's form, which is the extension of its file.
     pub(crate) fn of_form(form: &str) -> Self {
@@ -208,7 +211,7 @@ fn is_print_of_lab(line: &str) -> bool {
 }
 
 fn is_script(first_line: &str) -> bool {
-    let marks = [shrunk::BEGINNING, "// Drawn from the profile ", "// Learned from the profile "];
+    let marks = [shrunk::BEGINNING, FUZZED, "// Drawn from the profile ", "// Learned from the profile "];
     marks.iter().any(|mark| first_line.starts_with(mark))
         || first_line.ends_with(", every fault as it happened.")
 }

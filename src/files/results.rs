@@ -77,7 +77,11 @@ impl ResultsFile {
         self.write(&(sample.line() + "\n"))
     }
 
-    fn write(&mut self, line: &str) -> Result<(), FileError> {
+    pub(crate) fn path(&self) -> &Path {
+        &self.path
+    }
+
+    pub(crate) fn write(&mut self, line: &str) -> Result<(), FileError> {
         self.file.write_all(line.as_bytes()).map_err(|e| error(&self.path, format!("can't be written: {e}")))
     }
 }

@@ -128,20 +128,16 @@ fn profiles_are_files_or_come_with_squall() {
         "a profile is known wherever it stands: {}",
         stderr(&output)
     );
-    let output = squall(["fuzz", "storm"]);
+    let output = squall(["fuzz", "tempest"]);
     exits(&output, 2);
     assert!(
         stderr(&output).contains("there are breakers, canary, candidacies, changes, clocks, "),
         "{}",
         stderr(&output)
     );
-    let output = squall(["fuzz", "scenarios/cold-start.ron"]);
+    let output = squall(["fuzz", "scenarios/cold-start.ron", "--learn"]);
     exits(&output, 2);
-    assert!(
-        stderr(&output).contains("this file is a scenario, and a profile is wanted"),
-        "{}",
-        stderr(&output)
-    );
+    assert!(stderr(&output).contains("is a scenario, but --learn"), "{}", stderr(&output));
     exits(&squall(["fuzz", "missing.ron"]), 2);
     let (_folder, broken) =
         written(r#"(format: 1, name: "x", duration: "9s", settle: "9s", cluster: (voters: []))"#);

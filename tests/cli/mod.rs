@@ -39,6 +39,7 @@ mod score;
 mod shards;
 mod shrink;
 mod study;
+mod survival;
 mod usage;
 mod worst;
 

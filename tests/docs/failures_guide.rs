@@ -34,7 +34,8 @@ fn each_command_prints_the_lines_that_follow_it() {
             for step in session[1].split("\n$ ") {
                 let (command, excerpt) = step.split_once('\n').expect("an output");
                 let output = shell(command, folder.path());
-                assert!(output.status.success(), "{command}: {output:?}");
+                let code = if excerpt.contains("verdict: expectation") { 3 } else { 0 };
+                assert_eq!(output.status.code(), Some(code), "{command}: {output:?}");
                 assert_has_lines(&String::from_utf8_lossy(&output.stdout), excerpt);
             }
         }
@@ -66,6 +67,21 @@ fn the_workflow_passes_with_a_cure_and_fails_without_it() {
         assert_eq!(output.status.code(), Some(code), "{output:?}");
     }
     assert!(fs::read_dir(folder.path().join("failures")).unwrap().count() > 0);
+}
+
+#[test]
+fn the_workflow_puts_the_failure_modes_into_the_summary_of_its_job() {
+    let workflow = read("examples/ci/scenarios.yml");
+    let mut steps = workflow.lines().filter_map(|line| line.trim().strip_prefix("run: ~/.squall/bin/"));
+    let step = steps.find(|step| step.contains("fuzz")).expect("a step");
+
+    let folder = tempfile::tempdir().unwrap();
+    fs::create_dir(folder.path().join("scenarios")).unwrap();
+    fs::copy(path("scenarios/cures/partition-cured.ron"), folder.path().join("scenarios/cluster.ron"))
+        .unwrap();
+    let output = shell(&format!("GITHUB_STEP_SUMMARY=summary; {step}"), folder.path());
+    assert_eq!(output.status.code(), Some(3), "{output:?}");
+    assert!(fs::read_to_string(folder.path().join("summary")).unwrap().contains("| leader-deaf "));
 }
 
 #[test]

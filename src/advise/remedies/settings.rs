@@ -10,7 +10,7 @@ use super::price::{Burden, Price};
 use super::proposals::Proposals;
 use super::suspects::{Culprit, Suspects};
 use squall_core::ids::NodeSet;
-use squall_core::plan::{Breaker, Budget, Lanes, Plan, Sessions, WhenFull};
+use squall_core::plan::{Breaker, Budget, Clients, Lanes, Plan, Sessions, WhenFull};
 use squall_core::replica::Flow;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
@@ -89,14 +89,15 @@ fn relieve_inboxes(plan: &Plan, proposals: &mut Proposals<'_>) {
     });
 
     // Keep retries from adding to the load.
-    let name = "clients that retry one operation in ten at most";
+    let name = "client backoff, with a retry budget of 10 %";
     let price = Price::new(Burden::Work, "some operations fail without a retry");
     proposals.add(Kind::Setting, name, price, |plan| {
-        if let Some(clients) = &mut plan.clients {
-            clients
-                .backoff
-                .budget
-                .get_or_insert(Budget { ratio: Rate::new(0.1).expect("a share"), burst: 10 });
+        if let Some(Clients { backoff, retry_after, .. }) = &mut plan.clients {
+            backoff.budget.get_or_insert(Budget { ratio: Rate::new(0.1).expect("a share"), burst: 10 });
+            if let Some(wait) = retry_after {
+                backoff.after_silence = true;
+                backoff.base = backoff.base.max(wait.saturating_mul(2)).min(backoff.cap);
+            }
         }
     });
 }

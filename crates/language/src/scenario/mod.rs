@@ -96,6 +96,14 @@ pub fn recover_within(text: &str) -> Option<squall_core::time::Duration> {
     meaning_of(text, Language::Profile, |profile: schema::Profile, _| profile.recover_within).ok()?.0
 }
 
+/// The name and the nodes of each site of a scenario. A plan has only their links.
+#[doc(hidden)]
+pub fn sites(text: &str) -> Vec<(String, squall_core::ids::NodeSet)> {
+    let read = meaning_of(text, Language::Scenario, |scenario: schema::Scenario, _| scenario.network.sites);
+    let sites = read.map(|(sites, _)| sites).unwrap_or_default();
+    sites.iter().map(|site| (site.name.as_str().to_owned(), site.nodes)).collect()
+}
+
 /// What a file means.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Meant {

@@ -95,6 +95,12 @@ pub struct Expected {
 }
 
 impl Expected {
+    /// An expectation of this plan as a scenario writes it.
+    #[doc(hidden)]
+    pub fn text_of(expectation: &Expectation, plan: &Plan) -> String {
+        words::text(expectation, &plan.faults)
+    }
+
     /// The failed expectation, with the failed step if it has several.
     pub fn failure(&self) -> String {
         match (self.expectation, settled::Step::labelling(&self.why)) {

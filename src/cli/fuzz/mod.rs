@@ -1,9 +1,11 @@
-//! `squall fuzz`: hunts for failures with random runs of a profile.
+//! `squall fuzz`: hunts for failures with random runs of a profile, or of a `scenario`.
+
+pub(super) mod scenario;
 
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, whole};
-use super::options::{Chosen, Jobs, Printed, bound, noting};
+use super::options::{Chosen, Form, Jobs, Printed, bound, noting};
 use super::output::AN_ERROR;
 use super::{Failure, Output, Status, answer, junit};
 use crate::campaign::scheduler::{self, Share};
@@ -31,14 +33,21 @@ use std::path::{Path, PathBuf};
 /// Arguments of `squall fuzz`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
-#[command(mut_arg("seeds", noting("By default 0..1000, 0..10000 with --learn, or endless with --for")))]
+#[command(mut_arg(
+    "seeds",
+    noting(
+        "By default 0..1000, 0..10000 with --learn, or endless with --for; for a scenario, six for each failure mode"
+    )
+))]
 pub(super) struct Arguments {
-    /// Profile from which runs are drawn: a file, or a name such as quick, default or cruel;
-    /// `squall list profiles/` shows all.
-    #[arg(value_name = "PROFILE", default_value = "default")]
+    /// Your scenario, whose faults are then drawn. Or a profile from which whole runs are drawn: a file, or a
+    /// name such as quick, default or cruel; `squall list profiles/` shows all.
+    #[arg(value_name = "FILE", default_value = "default")]
     profile: String,
     #[command(flatten)]
     chosen: Chosen,
+    #[command(flatten)]
+    accepted: scenario::Accepted,
     /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the
     /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
@@ -97,7 +106,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "MIB", value_parser = whole, default_value_t = 64)]
     out_limit: u64,
     #[command(flatten)]
-    printed: Printed,
+    printed: Printed<Form>,
     /// Print only failures and the last lines; no progress.
     #[arg(long, short)]
     quiet: bool,
@@ -106,6 +115,7 @@ pub(super) struct Arguments {
 const EXAMPLES: &str = "\
 Examples:
   squall fuzz
+  squall fuzz cures/partition-cured
   squall fuzz --learn --for 1m
   squall fuzz cruel --for 10m
   squall fuzz mine.ron --seeds 0..20000 --max-failures 1
@@ -113,7 +123,10 @@ Examples:
   squall fuzz --seeds 0..2000 --commit $(git rev-parse HEAD)
   squall fuzz --seeds 0..1000000 --shard 2/4 --out results; squall merge results
 
-The scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails is a finding too. \
+With a scenario, its cluster, network and clients stay, its faults are replaced, and its expectations are the goal. \
+The answer is a table of failure modes, with a remedy for each weakness.
+
+With a profile, the scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails is a finding too. \
 One that passes with another digest than in its field `found` is reported as stale.
 
 After an interrupt the report covers the runs made so far. The exit code is then 6 unless a run failed; for an unfinished shard it is always 6. \
@@ -130,12 +143,17 @@ const REGRESSIONS: &str = "scenarios/regressions";
 const ENDLESS: u64 = u32::MAX as u64;
 
 pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    if let Some(text) = scenario::named(&arguments.profile, output) {
+        return scenario::fuzz(&text, arguments, output);
+    }
+
     let junit = arguments.junit.as_deref();
     let refuse = |failure| junit::refuse_input("squall fuzz", &arguments.profile, failure, junit, output);
     let (mut profile, text) = profile(&arguments.profile, output).map_err(refuse)?;
+    arguments.refuse_options_of_scenarios()?;
     let own = profile.implementation;
     arguments.whose.run_profile(&mut profile).map_err(refuse)?;
-    let seeds = arguments.chosen_seeds()?;
+    let seeds = arguments.chosen_seeds(if arguments.learn { 10_000 } else { 1000 })?;
     let jobs = arguments.jobs.threads();
 
     // Shards leave regressions to `squall merge`: running them on one machine is enough.
@@ -206,9 +224,18 @@ impl Arguments {
             || self.time.is_none() && !self.until_covered
     }
 
-    /// The seeds to run.
-    fn chosen_seeds(&self) -> Result<Seeds, Failure> {
-        let few = if self.learn { 10_000 } else { 1000 };
+    fn refuse_options_of_scenarios(&self) -> Result<(), Failure> {
+        if self.accepted.accept.is_empty() && matches!(self.printed.form, Form::Text | Form::Json) {
+            return Ok(());
+        }
+        Err(Failure::bad_input(format!(
+            "{} is a profile, but --accept and the forms markdown and html need a scenario\nhelp: leave them out",
+            self.profile
+        )))
+    }
+
+    /// The seeds to run. `few` is their usual number.
+    fn chosen_seeds(&self, few: u64) -> Result<Seeds, Failure> {
         let usual = 0..if self.has_end() { few } else { ENDLESS };
         let range = self.chosen.range()?.unwrap_or(usual);
         let moved = |start: u64| Some(start.checked_add(range.start)?..start.checked_add(range.end)?);
@@ -357,8 +384,9 @@ fn tell_findings(
         Err(trouble) => troubles.push(trouble),
     }
 
-    troubles
-        .extend(print_findings(&findings, arguments.printed.is_json(), arguments.quiet, host, output).err());
+    troubles.extend(
+        print_findings(&findings, arguments.printed.form == Form::Json, arguments.quiet, host, output).err(),
+    );
     troubles
 }
 

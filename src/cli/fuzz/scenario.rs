@@ -1,0 +1,169 @@
+//! `squall fuzz SCENARIO`: draws faults for the user's own cluster.
+
+use super::Arguments;
+use crate::campaign::{Header, Sample, Seeds};
+use crate::cli::inputs::{Scenario, text_of};
+use crate::cli::options::Form;
+use crate::cli::{Failure, Output, Status, answer, junit};
+use crate::experiment::Runner;
+use crate::files::kinds::Kind;
+use crate::files::results::{ResultsFile, ResultsReader};
+use crate::files::uses::refuse_unwritable;
+use crate::files::{self, write_file};
+use crate::render::json::versioned;
+use crate::render::{html, markdown};
+use crate::stopwatch::Stopwatch;
+use crate::survival::{Answer, Subject, Table, names_of_rows};
+use squall_fuzzer::runner::{Progress, in_order};
+use squall_language::scenario::vocabulary::Language;
+use squall_language::scenario::{language, read_profile};
+use std::path::Path;
+
+/// The name of the table's files, and their forms.
+pub(in crate::cli) const TABLE: &str = "table";
+pub(in crate::cli) const FORMS: [&str; 2] = ["json", "html"];
+
+/// The option `--accept`.
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct Accepted {
+    /// With a scenario: the failure modes that are known to miss its goal, separated by commas. They don't
+    /// fail the command, unless they break a safety rule.
+    #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = mode)]
+    pub(in crate::cli) accept: Vec<String>,
+}
+
+fn mode(text: &str) -> Result<String, String> {
+    let known = names_of_rows().find(|name| *name == text.trim());
+    known
+        .map(str::to_owned)
+        .ok_or_else(|| format!("write one of {}", Vec::from_iter(names_of_rows()).join(", ")))
+}
+
+/// Whether a text is a scenario. In case of doubt it is a profile.
+pub(in crate::cli) fn is_scenario(text: &str) -> bool {
+    language(text) == Some(Language::Scenario) && read_profile(text).is_err()
+}
+
+/// The text of the scenario that the command names; none if it names a profile, or nothing.
+pub(super) fn named(name: &str, output: &Output) -> Option<std::sync::Arc<str>> {
+    let text = |wanted| text_of(Path::new(name), &[wanted], output).ok();
+    text(Language::Profile).or_else(|| text(Language::Scenario)).filter(|text| is_scenario(text))
+}
+
+pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let (file, junit) = (&arguments.profile, arguments.junit.as_deref());
+    if arguments.learn || arguments.coverage || arguments.until_covered {
+        return Err(Failure::bad_input(format!(
+            "{file} is a scenario, but --learn, --coverage and --until-covered need a profile\nhelp: leave them out"
+        )));
+    }
+    let mut scenario = Scenario::read(Path::new(file), arguments.whose.implementation, output)
+        .map_err(|failure| junit::refuse_input("squall fuzz", file, failure, junit, output))?;
+    scenario.plan.events = arguments.events;
+    let subject = Subject::new(&scenario.plan, text, arguments.recover_within);
+    let seeds = arguments.chosen_seeds(subject.seeds_for_all())?;
+
+    // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
+    let folder = (!arguments.is_shard()).then(|| arguments.out.join(scenario.report_name()));
+    refuse_unwritable("--out", folder.as_ref().unwrap_or(&arguments.out))?;
+    folder.iter().try_for_each(|folder| output.files.writes_forms("--out", &folder.join(TABLE), FORMS))?;
+    junit::refuse_unwritable(junit)?;
+    junit.iter().try_for_each(|file| output.files.writes("--junit", file, Kind::Junit))?;
+
+    let mut header = Header::new(&scenario.plan.name, file, text, &seeds, false, arguments.events);
+    header.implementation = arguments.whose.implementation.map(|named| named.name().to_owned());
+    header.version = scenario.plan.cluster.implementation.version();
+    header.recover_within = arguments.recover_within;
+    let (results, _) = arguments.results(&header, &seeds, output)?;
+
+    files::report_when_interrupted();
+    let table = run(&subject, &seeds, results, arguments)?;
+    let wants_remedies = folder.is_some() && !files::was_interrupted();
+    let runner = wants_remedies.then(|| Runner::new(arguments.jobs.threads(), !arguments.quiet));
+    let mut answer = Answer::new(&subject, &table, &arguments.accepted.accept, runner);
+
+    let mut status = Status::from(answer.verdict);
+    if arguments.is_shard() && table.total.runs < seeds.count() {
+        (answer.incomplete, status) = (Some("the shard has seeds left"), Status::Failed);
+    } else if files::was_interrupted() {
+        (answer.incomplete, status) = (Some("interrupted"), status.worst(Status::Failed));
+    }
+
+    let mut troubles =
+        tell(&mut answer, status, folder.as_deref(), arguments.printed.form, arguments.quiet, output);
+    let cases = answer.cases(file);
+    cases.annotate(&output.annotations);
+    troubles.extend(cases.end(
+        &format!("squall fuzz {file}"),
+        &answer.statement(),
+        junit,
+        &output.annotations,
+    ));
+    Ok(output.settle(status, &troubles))
+}
+
+/// Runs the seeds that the `results` of a shard still lack, until a limit is reached.
+fn run(
+    subject: &Subject,
+    seeds: &Seeds,
+    mut results: Option<ResultsFile>,
+    arguments: &Arguments,
+) -> Result<Table, Failure> {
+    let mut table = Table::default();
+    if let Some(results) = &results {
+        let mut reader = ResultsReader::open(results.path()).map_err(Failure::bad_input)?;
+        while let Some((sample, line)) = reader.next_run().map_err(Failure::bad_input)? {
+            table.add(&sample, Sample::outcome_in(&line).map_err(Failure::bad_input)?);
+        }
+    }
+
+    let done = table.total.runs;
+    let left = seeds.count() - done;
+    let progress = (!arguments.quiet).then(|| Progress::of_seeds(arguments.has_end().then_some(left)));
+    let watch = Stopwatch::start();
+    let mut written = Ok(());
+    in_order(
+        arguments.jobs.threads(),
+        left,
+        |number| subject.run(seeds.nth(done + number)),
+        |_, (sample, outcome)| {
+            written = results
+                .as_mut()
+                .map_or(Ok(()), |results| results.write(&(sample.line_with(&outcome) + "\n")));
+            table.add(&sample, outcome);
+            progress.iter().for_each(Progress::step);
+
+            let is_late = arguments.time.is_some_and(|time| watch.nanos() >= time.nanos());
+            let has_enough = arguments.max_failures.is_some_and(|most| table.total.failed >= most.get());
+            files::go_on_unless(is_late || has_enough || written.is_err())
+        },
+    );
+    written?;
+    Ok(table)
+}
+
+/// Writes the answer to a folder, if there is one, and prints it. Returns errors.
+pub(in crate::cli) fn tell(
+    answer: &mut Answer<'_>,
+    status: Status,
+    folder: Option<&Path>,
+    form: Form,
+    brief: bool,
+    output: &Output,
+) -> Vec<anyhow::Error> {
+    let mut troubles = Vec::from_iter(folder.and_then(|folder| answer.write(folder, &output.files).err()));
+    let (title, blocks) = answer.blocks();
+    let render = |form| match form {
+        Form::Text => answer.text(&output.form(), brief),
+        Form::Markdown => markdown::page_of(&title, &blocks),
+        Form::Html => html::page_of(&title, &blocks),
+        Form::Json => answer::with_verdict(versioned(&*answer), status) + "\n",
+    };
+
+    for (extension, form) in Form::FILES.into_iter().filter(|(extension, _)| FORMS.contains(extension)) {
+        let path = folder.map(|folder| folder.join(TABLE).with_extension(extension));
+        troubles.extend(path.and_then(|path| write_file(&path, &render(form)).err()));
+    }
+    troubles.extend(output.print_as(form, render(form)).err());
+    troubles
+}

@@ -1,0 +1,143 @@
+//! The result of fuzzing a scenario: its table, its findings, and the scenarios that repeat them.
+
+use super::findings::{Finding, findings};
+use super::modes::names_of_rows;
+use super::subject::NotTested;
+use super::table::Row;
+use super::{Subject, Table};
+use crate::ci::Cases;
+use crate::experiment::Runner;
+use crate::files::kinds::{FUZZED, Kind};
+use crate::files::seal::sealed;
+use crate::files::uses::Files;
+use crate::files::{create_folder, write_file};
+use crate::render::batch::Total;
+use serde::Serialize;
+use squall_core::plan::Plan;
+use squall_core::trace::Digest;
+use squall_judges::report::{RunVerdict, option_of_other, shell_word};
+use squall_language::scenario;
+use std::path::Path;
+
+/// All that is printed. It is also the JSON document.
+#[derive(Serialize)]
+pub(crate) struct Answer<'a> {
+    pub(super) scenario: &'a str,
+    implementation: &'static str,
+    pub(crate) verdict: RunVerdict,
+    runs: u64,
+    digest: Digest,
+    /// Why not all runs were made that were asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) incomplete: Option<&'static str>,
+    goal: &'a [String],
+    expectations_left_out: &'a [String],
+    faults_left_out: usize,
+    long_fault_ns: u64,
+    #[serde(rename = "failure_modes")]
+    pub(super) rows: Vec<Row>,
+    pub(super) not_tested: Vec<NotTested>,
+    pub(super) findings: Vec<Finding>,
+    #[serde(skip)]
+    pub(super) subject: &'a Subject,
+    #[serde(skip)]
+    pub(super) total: Total,
+}
+
+impl<'a> Answer<'a> {
+    /// Sums up a table. With a `runner` it searches for remedies.
+    pub(crate) fn new(
+        subject: &'a Subject,
+        table: &Table,
+        accepted: &[String],
+        runner: Option<Runner>,
+    ) -> Self {
+        let rows = table.rows(accepted);
+        let fails_anyway = rows.iter().any(|row| row.is_calm() && row.is_weak());
+        let mut not_tested = subject.not_tested.clone();
+        for mode in subject.modes.iter().filter(|mode| rows.iter().all(|row| row.name != mode.name)) {
+            let needs = if fails_anyway { "a pass without faults" } else { "more seeds" };
+            not_tested.push(NotTested { name: mode.name.into(), needs: needs.into() });
+        }
+
+        // A pass needs at least one run that met a fault and had a verdict.
+        let weakness = rows.iter().filter(|row| row.is_weak() && !row.accepted).map(|row| row.verdict).max();
+        let has_tested =
+            rows.iter().any(|row| !row.is_calm() && (row.verdict == RunVerdict::Pass || row.accepted));
+        Self {
+            scenario: &subject.plan.name,
+            implementation: subject.plan.cluster.implementation.name(),
+            verdict: weakness.unwrap_or(if has_tested { RunVerdict::Pass } else { RunVerdict::Vacuous }),
+            runs: table.total.runs,
+            digest: table.total.digest,
+            incomplete: None,
+            goal: &subject.goal.kept,
+            expectations_left_out: &subject.goal.left_out,
+            faults_left_out: subject.own_faults,
+            long_fault_ns: subject.schedule.long().nanos(),
+            findings: findings(subject, table, &rows, runner),
+            rows,
+            not_tested,
+            subject,
+            total: table.total,
+        }
+    }
+
+    /// Writes the worst run of each row as a scenario, and that of each finding with its remedy.
+    pub(crate) fn write(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
+        create_folder(folder)?;
+        let subject = self.subject;
+        let write = |name: &str, row: &Row, settings: &Plan, about: String| {
+            // A file that the user has edited stays, and the new one gets a number.
+            let numbered = (2..).map(|number| format!("{name}-{number}.ron"));
+            let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| folder.join(file));
+            let path = paths.find(|path| files.is_free(path, Kind::Script)).expect("the numbers have no end");
+
+            let drawn = if row.is_calm() { Subject::draw_calm } else { Subject::draw }(
+                subject,
+                row.seeds[0],
+                settings,
+            );
+            let text = format!("{FUZZED}{}.\n{}", row.name, scenario::write(&Plan { about, ..drawn.plan }));
+            write_file(&path, &sealed(&text)).map(|()| Some(path.display().to_string()))
+        };
+
+        for row in &mut self.rows {
+            row.file = write(&row.name, row, &subject.plan, format!("The worst run with {}.", row.name))?;
+            let finding = self.findings.iter_mut().find(|finding| finding.modes[0] == row.name);
+            if let Some(cure) = finding.and_then(|finding| finding.remedy.as_mut()) {
+                cure.file = write(
+                    &format!("{}-cured", row.name),
+                    row,
+                    &cure.settings,
+                    format!("With {}.", cure.changes().join("; ")),
+                )?;
+            }
+        }
+        Ok(())
+    }
+
+    /// A test case for each row, in an order that does not depend on the results.
+    pub(crate) fn cases(&self, file: &str) -> Cases {
+        let mut cases = Cases::default();
+        for row in names_of_rows().filter_map(|name| self.row(name)) {
+            let failure = (row.is_weak() && !row.accepted).then(|| (row.failure(), self.command("run", row)));
+            cases.add_mode(&row.name, file, row.runs, failure);
+        }
+        if let Some(why) = self.incomplete.or((self.verdict == RunVerdict::Vacuous).then_some("no verdict")) {
+            cases.add_mode("all failure modes", file, 0, Some((why.into(), None)));
+        }
+        cases
+    }
+
+    pub(super) fn row(&self, name: &str) -> Option<&Row> {
+        self.rows.iter().find(|row| row.name == name)
+    }
+
+    /// A command for the worst run of a row, if that was written.
+    pub(super) fn command(&self, verb: &str, row: &Row) -> Option<String> {
+        let implementation = self.subject.plan.cluster.implementation;
+        let file = shell_word(row.file.as_ref()?);
+        Some(format!("{} {verb} {file}{}", implementation.program(), option_of_other(implementation)))
+    }
+}

@@ -1,0 +1,221 @@
+//! Finds the setting that removes each weakness, and joins the rows that have the same one.
+//!
+//! The candidates are the settings that `explain` proposes for a row's worst run. Each has to pass that run
+//! and the row's other failed runs. Those that cure most rows then **repeat the whole table**, to show
+//! that no other row fails because of them.
+
+use super::table::{Row, Table};
+use super::{Outcome, Subject};
+use crate::advise::{Remedy, remedies, usual_faults};
+use crate::experiment::{Budget, Runner};
+use serde::Serialize;
+use squall_core::plan::{Implementation, Plan};
+use squall_fuzzer::runner::{Progress, extended_report};
+use squall_judges::report::RunVerdict;
+use std::cmp::Reverse;
+
+/// The search may take as many events as this many tables.
+const TABLES: u64 = 12;
+
+/// Maximum number of a row's failed runs that are repeated.
+const REPEATED: u64 = 6;
+
+/// Maximum number of settings for one row that repeat the whole table.
+const FINALISTS: usize = 3;
+
+/// One weakness.
+#[derive(Debug, Serialize)]
+pub(crate) struct Finding {
+    /// The rows that show it, the worst first.
+    pub(crate) modes: Vec<String>,
+    pub(super) remedy: Option<Cure>,
+    /// Whether all settings were tried. If so and there is no remedy, none of them helps.
+    pub(super) searched: bool,
+}
+
+/// A change of settings with which the rows of a finding pass.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Cure {
+    pub(super) with: String,
+    pub(super) cost: String,
+    /// The remedies of other findings that were in place when it was checked.
+    pub(super) on_top_of: Vec<String>,
+    /// Other changes that do as well.
+    pub(super) alternatives: Vec<String>,
+    /// The rows that passed, and fail with it.
+    pub(super) breaks: Vec<String>,
+    /// The scenario with it, if that was written.
+    pub(super) file: Option<String>,
+    #[serde(skip)]
+    pub(super) settings: Plan,
+}
+
+impl Cure {
+    /// All that its settings change.
+    pub(super) fn changes(&self) -> Vec<String> {
+        self.on_top_of.iter().chain([&self.with]).cloned().collect()
+    }
+}
+
+/// The findings in these rows, the worst first. Remedies are searched only with a `runner`.
+pub(crate) fn findings(
+    subject: &Subject,
+    table: &Table,
+    rows: &[Row],
+    runner: Option<Runner>,
+) -> Vec<Finding> {
+    let mut open: Vec<&Row> = rows.iter().filter(|row| row.is_weak() && !row.accepted).collect();
+    let mut findings = Vec::new();
+
+    let sample = &table.runs[..table.runs.len().min(subject.seeds_for_all() as usize)];
+    let mean_cost = sample.iter().map(|(_, run)| run.cost).sum::<u64>() / sample.len().max(1) as u64;
+    let budget = Budget::new(mean_cost.saturating_mul(subject.seeds_for_all() * TABLES), mean_cost);
+    let search = runner.map(|runner| Search { subject, rows, sample, runner: runner.within(budget) });
+    let is_complete = search.is_some_and(|search| search.cure_all(&mut open, &mut findings).is_some());
+
+    // Without a remedy, rows that fail in the same way are taken for one weakness.
+    while let Some(&first) = open.first() {
+        let way = |row: &Row| {
+            let reason = row.reason.clone().filter(|_| row.verdict == RunVerdict::Expectation);
+            (row.verdict, reason, row.recovery, row.is_calm())
+        };
+        let modes = open.extract_if(.., |row| way(row) == way(first)).map(|row| row.name.clone()).collect();
+        findings.push(Finding { modes, remedy: None, searched: is_complete && is_curable(first, subject) });
+    }
+    findings.sort_by_key(|finding| rows.iter().position(|row| row.name == finding.modes[0]));
+    findings
+}
+
+/// A setting would only hide a bug of the software. A cluster that fails without a fault needs `explain`.
+fn is_curable(row: &Row, subject: &Subject) -> bool {
+    let cluster = &subject.plan.cluster;
+    let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
+    !row.is_calm() && (row.verdict == RunVerdict::Expectation || row.verdict == RunVerdict::Safety && is_own)
+}
+
+/// Its methods return `None` after an interrupt, or once the budget is spent.
+struct Search<'a> {
+    subject: &'a Subject,
+    rows: &'a [Row],
+    /// The runs that stand for the whole table.
+    sample: &'a [(u64, Outcome)],
+    runner: Runner,
+}
+
+impl Search<'_> {
+    /// Takes the rows that a setting cures out of `open`. Each remedy builds on the earlier ones, so that the
+    /// last one has all, and a row may need two.
+    fn cure_all(&self, open: &mut Vec<&Row>, findings: &mut Vec<Finding>) -> Option<()> {
+        let mut base: Option<Cure> = None;
+        let mut hopeless: Vec<&str> = Vec::new();
+        while let Some(&row) =
+            open.iter().find(|row| is_curable(row, self.subject) && !hopeless.contains(&&*row.name))
+        {
+            let settings = base.as_ref().map_or(&self.subject.plan, |cure| &cure.settings);
+            let Some((mut cure, modes)) = self.cure(row, open, settings)? else {
+                hopeless.push(&row.name);
+                continue;
+            };
+
+            open.retain(|row| !modes.contains(&row.name));
+            cure.on_top_of = base.as_ref().map(Cure::changes).unwrap_or_default();
+            if cure.breaks.is_empty() {
+                base = Some(cure.clone());
+                hopeless.clear();
+            }
+            findings.push(Finding { modes, remedy: Some(cure), searched: true });
+        }
+        Some(())
+    }
+
+    /// The best change of `settings` for a row, if there is one, and the `open` rows that it cures.
+    fn cure(&self, row: &Row, open: &[&Row], settings: &Plan) -> Option<Option<(Cure, Vec<String>)>> {
+        let mut seeds: Vec<u64> = self.sample.iter().map(|(seed, _)| *seed).collect();
+        seeds.extend(open.iter().flat_map(|row| failed_seeds(row)));
+        seeds.sort_unstable();
+        seeds.dedup();
+
+        let mut found: Vec<(Cure, Vec<String>)> = Vec::new();
+        for Remedy { measure, price, .. } in self.finalists(row, open, settings)? {
+            let after = match self.run(&seeds, &measure.plan) {
+                Some(table) => table.rows(&[]),
+                None if found.is_empty() => return None,
+                None => break,
+            };
+            let fails = |name: &String| after.iter().any(|row| row.name == *name && row.is_weak());
+            if fails(&row.name) {
+                continue;
+            }
+
+            let passed =
+                self.rows.iter().filter(|row| !row.accepted && open.iter().all(|weak| weak.name != row.name));
+            let cure = Cure {
+                with: measure.name,
+                cost: price.words(),
+                on_top_of: Vec::new(),
+                alternatives: Vec::new(),
+                breaks: passed.map(|row| row.name.clone()).filter(fails).collect(),
+                file: None,
+                settings: measure.plan,
+            };
+            found.push((cure, open.iter().map(|row| row.name.clone()).filter(|name| !fails(name)).collect()));
+        }
+
+        found.sort_by_key(|(cure, cured)| (cure.breaks.len(), Reverse(cured.len())));
+        let mut found = found.into_iter();
+        Some(found.next().map(|(best, cured)| {
+            let equals = found.filter(|(other, rows)| other.breaks == best.breaks && *rows == cured);
+            (Cure { alternatives: equals.map(|(other, _)| other.with).collect(), ..best }, cured)
+        }))
+    }
+
+    /// The candidates that pass the failed runs of a row, and the worst runs of most other `open` rows.
+    fn finalists(&self, row: &Row, open: &[&Row], settings: &Plan) -> Option<Vec<Remedy>> {
+        let worst_runs: Vec<u64> = open.iter().map(|row| row.seeds[0]).collect();
+        let mut passed: Vec<(Remedy, u64)> = Vec::new();
+        for remedy in self.candidates(row, settings) {
+            let failures = |seeds: &[u64]| Some(self.run(seeds, &remedy.measure.plan)?.total.failed);
+            if failures(&row.seeds[..1])? > 0 || failures(&failed_seeds(row)[1..])? > 0 {
+                continue;
+            }
+            let left = failures(&worst_runs)?;
+            if !passed.iter().any(|(cheaper, its_left)| remedy.repeats(cheaper) && *its_left <= left) {
+                passed.push((remedy, left));
+            }
+        }
+        passed.sort_by_key(|(_, left)| *left);
+        Some(passed.into_iter().map(|(remedy, _)| remedy).take(FINALISTS).collect())
+    }
+
+    /// The changes of settings that may help in the worst run of a row, the cheapest first.
+    fn candidates(&self, row: &Row, settings: &Plan) -> Vec<Remedy> {
+        let plan = self.subject.draw(row.seeds[0], settings).plan;
+        let report = extended_report(&plan);
+        let mut all = remedies(&plan, &report, &usual_faults(&[&report]));
+
+        // With other members or another leader, the same faults would be another test.
+        let stage = |plan: &Plan| (plan.faults.clone(), plan.cluster.voters, plan.cluster.first_leader);
+        all.retain(|remedy| !remedy.is_aimed() && stage(&remedy.measure.plan) == stage(&plan));
+        all.sort_by_key(|remedy| remedy.price.order());
+        all
+    }
+
+    fn run(&self, seeds: &[u64], settings: &Plan) -> Option<Table> {
+        let subject = self.subject;
+        let run =
+            |index: u64| subject.judge(&subject.draw(seeds[index as usize], settings), seeds[index as usize]);
+        let bar = |runs| Progress::of_stage("trying settings", runs);
+
+        let mut table = Table::default();
+        self.runner.each(seeds.len() as u64, bar, run, |_, (sample, outcome)| {
+            self.runner.budget.spend(outcome.cost);
+            table.add(&sample, outcome);
+        })?;
+        (self.runner.budget.left() > 0).then_some(table)
+    }
+}
+
+/// The seeds of the worst runs of a row that failed.
+fn failed_seeds(row: &Row) -> &[u64] {
+    &row.seeds[..row.failed.min(REPEATED) as usize]
+}

@@ -1,0 +1,101 @@
+//! A scenario without its faults, and the failures that can be tested with it.
+
+use super::draw::STAGES;
+use super::goal::Goal;
+use super::modes::{Aim, MODES, Mode, tolerated};
+use super::schedule::Schedule;
+use crate::render::batch::lacking;
+use serde::{Deserialize, Serialize};
+use squall_core::ids::NodeSet;
+use squall_core::plan::{Plan, Target};
+use squall_core::time::{Duration, Time};
+use squall_language::scenario;
+
+/// The cluster under test.
+pub(crate) struct Subject {
+    /// The user's settings, without faults and expectations.
+    pub(super) plan: Plan,
+    /// Number of the scenario's own faults and storms.
+    pub(super) own_faults: usize,
+    pub(super) goal: Goal,
+    pub(super) schedule: Schedule,
+    /// The sites without which a quorum remains.
+    pub(super) sites: Vec<NodeSet>,
+    pub(super) modes: Vec<&'static Mode>,
+    pub(super) not_tested: Vec<NotTested>,
+}
+
+/// A failure that a scenario does not allow to test.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct NotTested {
+    pub(super) name: String,
+    /// What it would take.
+    pub(super) needs: String,
+}
+
+impl Subject {
+    /// Takes a scenario and its text, which has the sites.
+    pub(crate) fn new(original: &Plan, text: &str, recover_within: Option<Duration>) -> Self {
+        let goal = Goal::new(original);
+        let schedule = Schedule::new(original, &goal, recover_within);
+
+        let mut plan =
+            Plan { duration: schedule.end.since(Time::ZERO), settle: None, found: None, ..original.clone() };
+        plan.retain_storms(|_| false);
+        plan.faults.clear();
+        plan.names.clear();
+        plan.expectations.clear();
+        plan.extras.premises.clear();
+
+        let own_faults = original.faults.len() + original.storms.len();
+        let mut subject = Self {
+            plan,
+            own_faults,
+            goal,
+            schedule,
+            sites: Vec::new(),
+            modes: Vec::new(),
+            not_tested: Vec::new(),
+        };
+        for (name, nodes) in scenario::sites(text) {
+            if nodes.intersection(original.cluster.members().voters).len() <= tolerated(original) {
+                subject.sites.push(nodes);
+            } else {
+                let (name, needs) =
+                    (format!("the loss of site {name}"), "a quorum at the other sites".into());
+                subject.not_tested.push(NotTested { name, needs });
+            }
+        }
+        for mode in &MODES {
+            match subject.lacks(mode) {
+                None => subject.modes.push(mode),
+                Some(needs) => subject.not_tested.push(NotTested { name: mode.name.into(), needs }),
+            }
+        }
+        subject
+    }
+
+    /// Any this many consecutive seeds test each mode in each way.
+    pub(crate) const fn seeds_for_all(&self) -> u64 {
+        self.seeds_per_round() * STAGES.len() as u64
+    }
+
+    /// A round has a run without a fault, and one for each mode.
+    pub(super) const fn seeds_per_round(&self) -> u64 {
+        self.modes.len() as u64 + 1
+    }
+
+    /// What the scenario or its implementation lacks for a mode.
+    fn lacks(&self, mode: &Mode) -> Option<String> {
+        if let Some(setting) = mode.extent.lacks(&self.plan, !self.sites.is_empty()) {
+            return Some(setting.into());
+        }
+
+        let site = self.sites.first().copied().unwrap_or(NodeSet::EMPTY);
+        let aim =
+            Aim { plan: &self.plan, follower: Target::Follower(1), site, timeout: self.schedule.timeout };
+        let faults = vec![mode.fault(&aim, self.schedule.start..self.schedule.healed)];
+        let feature = lacking(&Plan { faults, ..self.plan.clone() }).into_iter().next()?;
+        Some(format!("an implementation with `{}`", feature.switch))
+    }
+}

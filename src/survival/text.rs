@@ -1,0 +1,196 @@
+//! The answer as text, and as blocks for Markdown and HTML.
+
+use super::Answer;
+use super::findings::Finding;
+use super::outcome::Recovery;
+use super::table::Row;
+use crate::experiment::metric::LONGEST_OUTAGE;
+use crate::render::batch::Total;
+use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
+use crate::render::verdict_words;
+use anstyle::Style;
+use squall_judges::report::format::{count, counted, percent};
+use squall_judges::report::{RunVerdict, with_other};
+
+impl Answer<'_> {
+    /// The answer as text. With `brief` only the findings and the last lines.
+    pub(crate) fn text(&self, form: &Form<'_>, brief: bool) -> String {
+        let mut page = Page::new(form);
+        page.title(&self.name(), &self.statement());
+        if !brief {
+            self.table(&mut page);
+        }
+        self.findings.iter().for_each(|finding| self.finding(finding, &mut page));
+
+        let words = self.incomplete.map(|why| verdict_words(self.verdict, Some(why)));
+        page.text + &Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form)
+    }
+
+    /// The title and the content of a page.
+    pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
+        let blocks = blocks(NO_KINDS, |page| {
+            self.table(page);
+            self.findings.iter().for_each(|finding| self.finding(finding, page));
+            page.paragraph(
+                &format!("Verdict: {}.", verdict_words(self.verdict, self.incomplete)),
+                Style::new(),
+            );
+        });
+        (format!("{}: {}", self.name(), self.statement()), blocks)
+    }
+
+    /// The result in a few words.
+    pub(crate) fn statement(&self) -> String {
+        if self.rows.iter().any(|row| row.is_calm() && row.is_weak()) {
+            return "fails without any fault".into();
+        }
+        let modes = || self.rows.iter().filter(|row| !row.is_calm());
+        let survived = modes().filter(|row| row.verdict == RunVerdict::Pass).count();
+        format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"))
+    }
+
+    fn name(&self) -> String {
+        format!("{}{}", self.scenario, with_other(self.subject.plan.cluster.implementation))
+    }
+
+    fn table(&self, page: &mut Page<'_>) {
+        let head = ["failure", "typical", "worst", "served", "recovers", "failed"];
+        let mut grid = Grid::with_head(head).numbers(1..4);
+        let (harmless, others): (Vec<&Row>, Vec<&Row>) = self.rows.iter().partition(|row| row.is_harmless());
+        for row in &others {
+            let [typical, worst] = [row.typical_outage_ns, row.worst_outage_ns].map(time);
+            let cells = vec![
+                row.name.clone(),
+                typical,
+                worst,
+                percent(row.served),
+                row.recovery.words().into(),
+                row.result(),
+            ];
+            grid.push_styled(cells, row.is_weak().then_some((5, if row.accepted { ODD } else { BAD })));
+        }
+        if !others.is_empty() {
+            page.grid(grid);
+        }
+
+        let names: Vec<&str> = harmless.iter().filter(|row| !row.is_calm()).map(|row| &*row.name).collect();
+        if !names.is_empty() {
+            page.paragraph(&format!("No outage, and over 99 % served: {}.", names.join(", ")), GOOD);
+        }
+        if !self.not_tested.is_empty() {
+            page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
+        }
+        page.paragraph(&self.method(), FAINT);
+        if let Some(command) = self.rows.first().and_then(|row| self.command("run", row)) {
+            copyable("replay a row", &command, page);
+        }
+    }
+
+    /// Each thing that is lacking, after the failures that need it.
+    fn lacks(&self) -> Vec<String> {
+        let mut left: Vec<_> = self.not_tested.iter().collect();
+        let mut clauses = Vec::new();
+        while let Some(needs) = left.first().map(|first| &first.needs) {
+            let names: Vec<&str> =
+                left.extract_if(.., |one| one.needs == *needs).map(|one| &*one.name).collect();
+            clauses.push(format!("{} (needs {needs})", names.join(", ")));
+        }
+        clauses
+    }
+
+    /// What the figures mean, and what became of the scenario's own faults and expectations.
+    fn method(&self) -> String {
+        let subject = self.subject;
+        let outage = if subject.plan.clients.is_some() { "outage" } else { "period without a leader" };
+        let mut text =
+            format!("Times are a run's longest {outage}; faults last up to {}.", subject.schedule.long());
+        if subject.own_faults > 0 {
+            text += " They replace yours, also in expectations.";
+        }
+        text += &match &subject.goal.kept[..] {
+            [] => " Only safety and recovery are judged; add `Downtime` to `expect`.".into(),
+            kept => format!(" Goal: safety, recovery, {}.", kept.join(", ")),
+        };
+        if !subject.goal.left_out.is_empty() {
+            text += &format!(" Left out, as written for other faults: {}.", subject.goal.left_out.join(", "));
+        }
+        text
+    }
+
+    fn finding(&self, finding: &Finding, page: &mut Page<'_>) {
+        let row = self.row(&finding.modes[0]).expect("findings come from rows");
+        page.heading("Weakness", &finding.modes.join(", "));
+        page.paragraph(&format!("{}.", row.failure()), BAD);
+        match &finding.remedy {
+            Some(cure) => {
+                let others = match &cure.breaks[..] {
+                    [] => "No other row fails because of it".into(),
+                    broken => format!("But then these fail: {}", broken.join(", ")),
+                };
+                let base = match &cure.on_top_of[..] {
+                    [] => String::new(),
+                    earlier => format!(", on top of {}", earlier.join(" and ")),
+                };
+                let or: String = cure.alternatives.iter().map(|other| format!(" Or: {other}.")).collect();
+                page.paragraph(
+                    &format!("Remedy: {}{base}. Cost: {}. {others}.{or}", cure.with, cure.cost),
+                    GOOD,
+                );
+            }
+            None if finding.searched => page.paragraph("No setting that was tried removes it.", ODD),
+            None => {}
+        }
+
+        if let Some(command) = self.command("explain", row) {
+            copyable("why", &command, page);
+        }
+        if let Some(file) = finding.remedy.as_ref().and_then(|cure| cure.file.as_ref()) {
+            copyable("cured", file, page);
+        }
+    }
+}
+
+/// Adds a line that is not wrapped, so that it can be copied.
+fn copyable(label: &str, line: &str, page: &mut Page<'_>) {
+    page.add_as(Block::Paragraph(format!("{label}: `{line}`"), FAINT), &format!("  {label}: {line}\n"));
+}
+
+impl Row {
+    fn is_harmless(&self) -> bool {
+        self.verdict == RunVerdict::Pass && self.recovery == Recovery::Unaffected && self.served > 0.99
+    }
+
+    /// How many of its runs failed.
+    pub(super) fn result(&self) -> String {
+        match self.verdict {
+            _ if self.accepted => "accepted".into(),
+            RunVerdict::Vacuous | RunVerdict::Undecided => "no verdict".into(),
+            _ => format!("{} of {}", count(self.failed), count(self.runs)),
+        }
+    }
+
+    /// Why its worst run failed.
+    pub(super) fn failure(&self) -> String {
+        let reason = self.reason.as_deref().unwrap_or_default();
+        match (self.verdict, self.recovery) {
+            (RunVerdict::Expectation, Recovery::Never) => format!("It does not recover, and misses {reason}"),
+            (RunVerdict::Expectation, _) => format!("It misses {reason}"),
+            (verdict, _) => format!("{verdict}: {reason}"),
+        }
+    }
+}
+
+impl Recovery {
+    pub(super) const fn words(self) -> &'static str {
+        match self {
+            Self::Unaffected => "no outage",
+            Self::ByItself => "by itself",
+            Self::WhenFaultEnded => "after the fault",
+            Self::Never => "never",
+        }
+    }
+}
+
+pub(super) fn time(nanos: u64) -> String {
+    LONGEST_OUTAGE.text(nanos as f64)
+}

@@ -1,0 +1,214 @@
+//! `squall fuzz SCENARIO`: the table of failure modes.
+
+use super::{exits, squall, stderr, stdout, written};
+use serde_json::{Value, json};
+use std::fs;
+use std::process::Output;
+
+const PRE_VOTE: &str = "voters: 5, raft: (pre_vote: true)";
+const CHECK_QUORUM: &str = "voters: 5, raft: (pre_vote: true, check_quorum: true)";
+const GOAL: &str = r#"expect: [Downtime(of: Writes, at_most: "2s")]"#;
+
+/// A scenario in a folder that also takes the results.
+struct Cluster {
+    folder: tempfile::TempDir,
+    file: String,
+}
+
+impl Cluster {
+    fn new(cluster: &str, rest: &str) -> Self {
+        Self::of(&format!("cluster: ({cluster}), clients: (count: 4, arrival: OpenLoop(rate: 10)), {rest}"))
+    }
+
+    fn of(fields: &str) -> Self {
+        let (folder, file) = written(format!(r#"(format: 1, name: "<mine>", duration: "20s", {fields})"#));
+        Self { folder, file }
+    }
+
+    fn path(&self, name: &str) -> String {
+        self.folder.path().join(name).display().to_string()
+    }
+
+    fn fuzz(&self, flags: &[&str]) -> Output {
+        squall([&["fuzz", &self.file, "--out", &self.path("out")], flags].concat())
+    }
+
+    #[track_caller]
+    fn table(&self, flags: &[&str], code: i32) -> Value {
+        parsed(&self.fuzz(&[flags, &["--json"]].concat()), code)
+    }
+}
+
+#[track_caller]
+fn parsed(output: &Output, code: i32) -> Value {
+    exits(output, code);
+    serde_json::from_str(&stdout(output)).expect("JSON")
+}
+
+fn items(list: &Value) -> &[Value] {
+    list.as_array().expect("a list")
+}
+
+fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
+    items(list).iter().find(|item| item["name"] == name).expect(name)
+}
+
+#[test]
+fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
+    let table = Cluster::new(PRE_VOTE, GOAL).table(&[], 3);
+    let [finding] = items(&table["findings"]) else { panic!("{table}") };
+    assert_eq!(finding["modes"][0], "leader-deaf");
+    assert_eq!(finding["remedy"]["with"], "check-quorum");
+    assert_eq!(finding["remedy"]["breaks"], json!([]));
+
+    let rows = &table["failure_modes"];
+    assert_eq!(rows[0]["recovery"], "when_fault_ended");
+    assert_eq!(named(rows, "leader-crash")["recovery"], "by_itself");
+    assert_eq!(named(&table["not_tested"], "leader-flood")["needs"], "`cluster.host.cost_per_frame`");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_follower_that_wakes_sets_off_retries_and_backoff_ends_them() {
+    let cluster = Cluster::of(&format!(
+        r#"cluster: (voters: 3, host: (cost_per_frame: "1ms")), {GOAL},
+        clients: (count: 8, arrival: OpenLoop(rate: 150), timeout: "2s", retry_after: "100ms", sessions: true)"#
+    ));
+    let table = cluster.table(&[], 3);
+    assert_eq!(named(&table["failure_modes"], "follower-pause")["recovery"], "never");
+
+    let has_pause = |finding: &&Value| items(&finding["modes"]).contains(&json!("follower-pause"));
+    let remedy = &items(&table["findings"]).iter().find(has_pause).expect("a finding")["remedy"];
+    assert!(format!("{} {}", remedy["with"], remedy["alternatives"]).contains("backoff"), "{remedy}");
+}
+
+#[test]
+fn each_file_repeats_the_verdict_of_its_row_and_a_cured_one_passes_the_whole_table() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let table = cluster.table(&[], 3);
+    for row in items(&table["failure_modes"]) {
+        exits(&squall(["run", row["file"].as_str().unwrap()]), if row["failed"] == 0 { 0 } else { 3 });
+    }
+
+    let cured = table["findings"][0]["remedy"]["file"].as_str().unwrap();
+    exits(&squall(["run", cured]), 0);
+    exits(&squall(["fuzz", cured, "--out", &cluster.path("again")]), 0);
+}
+
+#[test]
+fn every_fault_leaves_a_quorum_that_serves_while_it_lasts() {
+    for voters in 3..=7 {
+        let cluster = Cluster::new(&CHECK_QUORUM.replace('5', &voters.to_string()), "");
+        for row in items(&cluster.table(&[], 0)["failure_modes"]) {
+            assert!(row["worst_outage_ns"].as_u64().unwrap() < 4_000_000_000, "{voters}: {row}");
+        }
+    }
+}
+
+#[test]
+fn the_hardened_cluster_survives_all_modes() {
+    let folder = tempfile::tempdir().unwrap();
+    let table =
+        parsed(&squall(["fuzz", "cures/hardened", "--json", "--out", folder.path().to_str().unwrap()]), 0);
+    assert_eq!(table["not_tested"], json!([]));
+}
+
+#[test]
+fn a_cluster_that_is_dead_anyway_is_reported_as_that() {
+    let cluster = Cluster::new("voters: 3", r#"network: (default: (latency: Constant("2s")))"#);
+    let output = cluster.fuzz(&["--seeds", "0..20"]);
+    exits(&output, 3);
+    assert!(stdout(&output).contains("fails without any fault"), "{}", stdout(&output));
+}
+
+#[test]
+fn a_cluster_that_tolerates_no_fault_gets_no_pass() {
+    let output = Cluster::new("voters: 2", GOAL).fuzz(&[]);
+    assert!(!output.status.success());
+    assert!(stdout(&output).contains("`voters`"), "{}", stdout(&output));
+}
+
+#[test]
+fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
+    let own = r#"faults: [(id: "all", at: "5s", for: "5s", do: Crash(All))],
+        expect: [Downtime(at_least: "4s"), Progress(during: Fault("all"))]"#;
+    let table = Cluster::new(PRE_VOTE, own).table(&[], 3);
+    assert_eq!(table["faults_left_out"], 1);
+    assert_eq!(items(&table["expectations_left_out"]).len(), 1);
+    assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
+    assert_ne!(named(&table["failure_modes"], "leader-deaf")["failed"], 0);
+}
+
+#[test]
+fn a_limit_to_elections_accuses_only_those_that_were_needless() {
+    let table =
+        Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]").table(&["--seeds", "0..23"], 3);
+    assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
+    assert_eq!(named(&table["failure_modes"], "follower-isolated")["failed"], 1);
+}
+
+#[test]
+fn only_weaknesses_that_are_not_accepted_fail_a_job() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let junit = cluster.path("junit.xml");
+    for (accepted, code, failures) in [("leader-crash", 3, 1), ("leader-deaf", 0, 0)] {
+        exits(&cluster.fuzz(&["--seeds", "0..23", "--accept", accepted, "--junit", &junit]), code);
+        assert_eq!(fs::read_to_string(&junit).unwrap().matches("<failure").count(), failures);
+    }
+
+    let output = cluster.fuzz(&["--accept", "deaf"]);
+    exits(&output, 2);
+    assert!(stderr(&output).contains("leader-deaf"));
+}
+
+#[test]
+fn jobs_and_shards_do_not_change_the_table() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let whole = cluster.table(&["--seeds", "0..46", "--jobs", "1"], 3);
+    assert_eq!(whole, cluster.table(&["--seeds", "0..46", "--jobs", "3"], 3));
+
+    // The last one finds its work done.
+    for shard in ["1/2", "2/2", "2/2"] {
+        cluster.fuzz(&["--seeds", "0..46", "--shard", shard]);
+    }
+    let merge = ["merge", &cluster.path("out"), "--json", "--out", &cluster.path("out/scenario")];
+    assert_eq!(parsed(&squall(merge), 3), whole);
+}
+
+#[test]
+fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
+    let clusters = [PRE_VOTE, CHECK_QUORUM].map(|settings| Cluster::new(settings, GOAL));
+    let [weak, cured] = clusters.each_ref().map(|cluster| {
+        cluster.fuzz(&[]);
+        cluster.path("out/scenario/table.json")
+    });
+
+    let gain = parsed(&squall(["diff", &weak, &cured, "--json"]), 0);
+    let deaf = items(&gain["changes"]).iter().find(|change| change["new"]["name"] == "leader-deaf");
+    assert_eq!(deaf.unwrap()["ruling"], "better");
+
+    let loss = squall(["diff", &cured, &weak]);
+    assert!(!loss.status.success() && stdout(&loss).contains("leader-deaf"), "{loss:?}");
+    exits(&squall(["diff", &weak, &weak]), 0);
+}
+
+#[test]
+fn pages_have_the_table_and_keep_names_as_text() {
+    for form in ["markdown", "html"] {
+        let page = stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..23", "--form", form]));
+        assert!(page.contains("after the fault") && page.contains("check-quorum"), "{page}");
+        assert!(page.contains("mine") && !page.replace("\\<", "").contains("<mine>"), "{page}");
+    }
+}
+
+#[test]
+fn an_edited_finding_is_kept() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let file = cluster.path("out/scenario/leader-deaf.ron");
+    cluster.fuzz(&["--seeds", "0..23"]);
+    let edited = fs::read_to_string(&file).unwrap().replace("voters: 5", "voters: 7");
+    fs::write(&file, &edited).unwrap();
+
+    exits(&cluster.fuzz(&["--seeds", "0..23"]), 3);
+    assert_eq!(fs::read_to_string(&file).unwrap(), edited);
+}
