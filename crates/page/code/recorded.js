@@ -33,6 +33,9 @@ const TARGETS = [
   ['broken rule', 'rule'],
 ];
 
+/** The totals list at most this many faults. */
+const MOST_FAULTS = 4;
+
 const recordings = [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('script.run'))];
 let shownRecording = -1;
 /** @type {Player | null} */
@@ -75,7 +78,13 @@ function layOut(player) {
     player.track.panel,
     player.messagesPanel,
   );
-  const side = make('div', 'side', player.details.element, player.captions.listPanel);
+  const side = make(
+    'div',
+    'side',
+    player.details.element,
+    ...totalsOf(player.head),
+    player.captions.listPanel,
+  );
   return make('div', 'player', main, side);
 }
 
@@ -145,6 +154,32 @@ function headerOf(head) {
   if (head.lesson) header.append(make('p', '', head.lesson.text));
   header.append(about);
   return header;
+}
+
+/**
+ * The panel with the figures of the whole run, if there are any. A lesson does not give its end away.
+ * @param {Head} head
+ */
+function totalsOf({ totals, lesson }) {
+  const faults = totals.faults.slice(0, MOST_FAULTS);
+  if (totals.faults.length > MOST_FAULTS) faults.push(`and ${totals.faults.length - MOST_FAULTS} more`);
+
+  const rows = Object.entries({ ...totals, faults })
+    .filter(([, lines]) => lines.length > 0)
+    .flatMap(([subject, lines]) => [
+      make('dt', `of-${subject}`, subject),
+      ...lines.map((line) => make('dd', '', line)),
+    ]);
+  if (lesson || rows.length === 0) return [];
+
+  const panel = make(
+    'details',
+    'panel totals',
+    make('summary', '', 'The whole run'),
+    make('dl', '', ...rows),
+  );
+  panel.open = true;
+  return [panel];
 }
 
 /**

@@ -11,6 +11,8 @@ interface Head {
   reason: string | null;
   lost_writes: string | null;
   unserved_group: string | null;
+  /** Lines about the whole run. */
+  totals: Record<'clients' | 'faults' | 'defences', string[]>;
   mood: 'good' | 'odd' | 'bad' | 'faint';
   duration: number;
   /** Where the page ends: at `duration`, unless even the outline of the run was too long. */

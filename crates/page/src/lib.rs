@@ -25,6 +25,7 @@ mod packed;
 mod play;
 mod recorder;
 mod sheet;
+mod totals;
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 pub use play::{Engine, LONGEST_QUESTION, Objection};

@@ -6,6 +6,7 @@ use super::meanings::Meaning;
 use super::node_facts::Facts;
 use super::packed::Effort;
 use super::recorder::{KINDS, Recorder};
+use super::totals::Totals;
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
 use squall_core::collections::SharedSort;
@@ -75,6 +76,7 @@ struct Head<'a> {
     lost_writes: Option<String>,
     /// A sentence about the group of clients that was served worst, if it stands out.
     unserved_group: Option<String>,
+    totals: Totals,
     /// How the verdict is to look: `good`, `odd`, `bad` or `faint`.
     mood: &'static str,
     duration: u64,
@@ -148,6 +150,7 @@ impl Head<'_> {
         }
         self.slow_periods.clear();
         self.lags = &[];
+        self.totals = Totals::default();
         self.lost_writes = None;
         self.unserved_group = None;
     }
@@ -252,6 +255,7 @@ impl Sheet {
             reason: report.reason(),
             lost_writes: report.lost_writes.map(|lost| format!("{lost}.")),
             unserved_group,
+            totals: Totals::new(report),
             mood: match report.verdict {
                 RunVerdict::Pass => "good",
                 RunVerdict::Vacuous | RunVerdict::Undecided => "odd",
