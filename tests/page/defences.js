@@ -1,12 +1,14 @@
 // Holds what the page of a run shows of inboxes, clients, circuit breakers and starts against its trace.
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { checkCaptions, traceOf } from './captions.js';
 import { Driver, launch } from './driver.js';
+import { flawsOfLabels } from './layout.js';
 
 let browser;
 
@@ -37,6 +39,14 @@ async function shown(user, word) {
     .reduce((sum, part) => sum + Number(part.replace(/\D/g, '')), 0);
 }
 
+/** The number of messages that these dots and piles stand for. */
+async function messagesIn(user, selector) {
+  return (await textsOf(user, selector)).reduce((sum, text) => sum + Number(text || 1), 0);
+}
+
+const boxesOf = (user, selector) =>
+  user.page.$$eval(selector, (all) => all.map((element) => element.getBoundingClientRect().toJSON()));
+
 test('the list has each outage and each opening, and the stage each breaker of the clients', async () => {
   const { user, trace, all } =
     await run(`duration: "5s", cluster: (voters: 3, host: (cost_per_frame: "500us")),
@@ -50,7 +60,9 @@ test('the list has each outage and each opening, and the stage each breaker of t
   assert.ok(outages > 1);
   assert.equal(lines.filter((line) => /^(No leader|Nobody served) for/.test(line)).length, outages);
 
-  const counts = await textsOf(user, '.story .fault small');
+  const counts = await user.page.$$eval('.story .defence small', (all) =>
+    all.filter((it) => /breaker/.test(it.parentNode.textContent)).map((it) => it.textContent),
+  );
   const openings = all('breaker').filter(({ was }) => was === 'closed');
   assert.ok(openings.length > counts.length);
   assert.equal(
@@ -110,7 +122,7 @@ test('an inbox holds what has arrived and is neither served nor shed, until a cr
     assert.equal(await shown(user, 'shed'), shed);
 
     // A local read waits for no disk. So it either backs off, or has one message on its way or at the node.
-    const messages = (await user.page.$$('.dot')).length;
+    const messages = await messagesIn(user, '.dot');
     assert.equal(await shown(user, 'backing off'), (await shown(user, 'waiting')) - messages);
   }
   assert.ok((await shown(user, 'backing off')) > 0);
@@ -150,5 +162,105 @@ test('a server starts with the members and the log that its disk has', async () 
   assert.equal((await serverAt(1.04, 4)).isVoter, true);
   assert.equal((await serverAt(2.01, 4)).isVoter, false);
   assert.deepEqual((await serverAt(2.01, 3)).stretches, [[1, 1]]);
+  await user.page.close();
+});
+
+test('the page has the totals of the terminal, and shows backoff as a defence', async () => {
+  const file = join(process.env.FOLDER, 'cured.html');
+  const { stdout } = spawnSync(process.env.SQUALL, ['run', 'cures/overload-cured', '--page', file]);
+  const terminal = String(stdout).replace(/\s+/g, ' ');
+  const user = await Driver.open(browser, pathToFileURL(file).href);
+
+  assert.deepEqual(await textsOf(user, '.totals dt'), ['clients', 'faults', 'defences']);
+  for (const line of await textsOf(user, '.totals dd'))
+    assert.ok(terminal.includes(line.replace(/^(outages|latency): /, '')), line);
+
+  const rows = await user.page.evaluate(() => player.timeline.countedRows);
+  assert.deepEqual(
+    rows.map(({ name }) => name),
+    ['retries', 'backoff'],
+  );
+  assert.match(await user.text('.story .defence'), /backs off\d+ times/);
+  const colourOf = (kind) => user.page.$eval(`.story .${kind} span`, (it) => getComputedStyle(it).color);
+  assert.notEqual(await colourOf('defence'), await colourOf('fault'));
+  await user.page.close();
+});
+
+test('piles count all waiting requests, and tell retries from first attempts', async () => {
+  for (const backsOff of [false, true]) {
+    const { user, all } = await run(`duration: "2s", cluster: (voters: 1, first_leader: 1),
+      clients: (count: 2, start: "200ms", arrival: OpenLoop(rate: 100), mix: (get: 1), retry_after: "50ms",
+        backoff: (after_silence: ${backsOff})),
+      faults: [(at: "100ms", do: Pause(Node(1)))]`);
+    await user.goTo(1.5);
+    const operations = all('invoked', 1.5).length;
+    assert.equal(await messagesIn(user, '.dot.client'), operations);
+    assert.equal(await messagesIn(user, '.dot.retry'), all('sent', 1.5).length - operations);
+    assert.ok((await user.page.$$('.dot')).length <= 5);
+    await user.page.close();
+  }
+});
+
+test('entries that wait at a frozen node lie beyond the open breaker', async () => {
+  const { user } = await run(`duration: "2s", clients: (count: 4),
+    cluster: (voters: 5, first_leader: 1, rpc: (breaker: (window: 10, cool_down: "1s"))),
+    faults: [(at: "500ms", do: Pause(Node(2)))]`);
+  await user.goTo(1.5);
+  const [breaker] = await boxesOf(user, '.breaker circle');
+  const piles = await boxesOf(user, '.entries[aria-label^="N1 sends n2" i] path');
+  assert.equal(piles.length, 1);
+  assert.ok(piles[0].left > breaker.right);
+  await user.page.close();
+});
+
+test('a node that is down is not marked as lagging', async () => {
+  const { user } = await run(`duration: "5s", cluster: (voters: 5, first_leader: 1), clients: (count: 1),
+    faults: [(at: "1s", do: Crash(Node(2))), (at: "1s", do: Pause(Node(3)))]`);
+  const labels = await user.page.evaluate(() => player.timeline.labels.map(({ text }) => text));
+  assert.equal(await user.page.evaluate(() => player.head.lags.length), 2);
+  assert.equal(labels.filter((text) => text === 'lags').length, 1);
+  await user.page.close();
+});
+
+test('on a phone the stage has a legend, and labels that one can read', async () => {
+  for (const voters of [1, 2, 3, 4, 5, 6, 7, 8, 9]) {
+    const { user } = await run(`duration: "300ms", clients: (count: 2),
+      cluster: (voters: ${voters}, first_leader: 1, host: (cost_per_frame: "100us"))`);
+    await user.goTo(0.2);
+    await user.page.setViewport({ width: 390, height: 750 });
+    await user.page.waitForFunction(() => player.stage.isNarrow);
+    assert.ok(await user.page.$eval('.stage .legend', (legend) => legend.checkVisibility()));
+    assert.deepEqual(await flawsOfLabels(user.page), [], `${voters} nodes`);
+    await user.page.close();
+  }
+});
+
+test('the keyboard reaches messages, on the stage and in the diagram', async () => {
+  const { user, all } = await run(`duration: "1s", cluster: (voters: 3, first_leader: 1)`);
+  const { keyboard } = user.page;
+  const tabTo = async (selector) => {
+    for (let presses = 0; !(await user.page.$(`${selector}:focus`)); presses++) {
+      assert.ok(presses < 50, `Tab does not reach ${selector}`);
+      await keyboard.press('Tab');
+    }
+  };
+  const sent = all('sent');
+  await user.goTo((sent[0].time_ns + 1000) / 1e9);
+  await tabTo('.dot');
+  await keyboard.press('Enter');
+  assert.match(await user.text('.why:focus'), /for its vote/);
+  await keyboard.press('Escape');
+
+  await tabTo('.chart canvas');
+  for (const [key, place] of [
+    ['ArrowDown', 2],
+    ['ArrowDown', 3],
+    ['ArrowUp', 2],
+    ['Enter', 2],
+  ]) {
+    await keyboard.press(key);
+    assert.equal(await user.page.evaluate(() => player.event), sent[place].id);
+  }
+  assert.ok(await user.page.$('.why:focus'));
   await user.page.close();
 });

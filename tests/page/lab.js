@@ -19,7 +19,6 @@ const FOREIGN = [
   /power/,
   /heartbeat/i,
   /\bset x\b/i,
-  /corrupted/,
   /nextIndex/,
   /faults\[/,
   /ends with log/,
@@ -113,6 +112,7 @@ test('the page says S0, and nothing about timers, disks and keys', async () => {
 
   const user = await open(scenario);
   const texts = await allTexts(user);
+  assert.doesNotMatch(texts.join('\n'), /corrupted|backoff|backs off/);
   assert.deepEqual(foreignIn(texts).filter(Boolean), []);
   const expected = [
     'S0 leads term 1',

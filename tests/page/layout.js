@@ -1,4 +1,4 @@
-// Finds what is cut off or covered in the live page.
+// Finds what is cut off or covered in a page.
 
 export const SIZES = [
   { name: 'laptop', width: 1366, height: 768 },
@@ -60,4 +60,33 @@ function findFlaws(projects, scrolls) {
     }
   }
   return flaws;
+}
+
+/** The texts on the stage that are too small, cut off, or covered by another. */
+export function flawsOfLabels(page) {
+  return page.$$eval('.server text, .client > .role, .gauge', (all) => {
+    const flaws = [];
+    const texts = all.filter((text) => text.textContent);
+    for (const [place, text] of texts.entries()) {
+      const pixels = parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM().a;
+      if (Math.round(pixels) < 11) flaws.push(`${pixels} px: ${text.textContent}`);
+
+      const box = text.getBoundingClientRect();
+      const frame = text.ownerSVGElement.getBoundingClientRect();
+      const beyond = Math.max(
+        frame.left - box.left,
+        box.right - frame.right,
+        frame.top - box.top,
+        box.bottom - frame.bottom,
+      );
+      if (beyond > 1) flaws.push(`cut off: ${text.textContent}`);
+
+      for (const other of texts.slice(0, place).filter((it) => it.parentNode !== text.parentNode)) {
+        const { left, right, top, bottom } = other.getBoundingClientRect();
+        if (box.left < right && left < box.right && box.top + 3 < bottom && top + 3 < box.bottom)
+          flaws.push(`${text.textContent} covers ${other.textContent}`);
+      }
+    }
+    return flaws;
+  });
 }

@@ -70,10 +70,15 @@ export function byLink(periods) {
  * @param {BreakerPeriod} period
  */
 export function effectOf({ owner, peer, isHalfOpen }) {
-  if (isHalfOpen) return `A few calls test whether ${nameOf(peer)} answers again.`;
+  if (isHalfOpen)
+    return (
+      `The cool-down is over, and a few calls probe ${nameOf(peer)}. ` +
+      'Answers close the breaker, and a failure opens it again.'
+    );
   return owner > CLIENTS
-    ? `For a while the client sends ${nameOf(peer)} no requests, even if that node leads.`
-    : 'An open breaker holds entries back, and lets heartbeats pass.';
+    ? `During a cool-down the client sends ${nameOf(peer)} no requests, even if that node leads.`
+    : 'An open breaker holds new entries back, and lets heartbeats pass. ' +
+        'After a cool-down it probes the node.';
 }
 
 /**
@@ -101,7 +106,7 @@ function openings(link) {
       const who = owner > CLIENTS ? 'A client' : nameOf(owner);
       const title = `${who} opens a circuit breaker for ${nameOf(peer)}`;
       const text = `Its calls to ${nameOf(peer)} keep failing. ${effectOf(period)}`;
-      captions.push({ at: from, record, kind: 'fault', title, text, repeats: [] });
+      captions.push({ at: from, record, kind: 'defence', title, text, repeats: [] });
       endOfWave = Infinity;
     }
 
@@ -126,7 +131,8 @@ function closings(link) {
     if (period.to >= lastToEnd.to) lastToEnd = period;
     const { to, closedBy } = lastToEnd;
     const nextOpening = link[place + 1]?.from ?? Infinity;
-    if (closedBy && to < nextOpening) captions.push({ at: to, record: closedBy, kind: 'fault', title, text });
+    if (closedBy && to < nextOpening)
+      captions.push({ at: to, record: closedBy, kind: 'defence', title, text });
   }
   return captions;
 }

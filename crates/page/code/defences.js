@@ -17,6 +17,9 @@ const INBOX_WIDTH = 88;
 /** The gauges that get a line of text. @type {Partial<Record<Gauge, string>>} */
 const WORDS = { shed: 'shed', rejected: 'rejected', waiting: 'waiting', backingOff: 'backing off' };
 
+/** The room between a node and the clients' breaker, for the requests that passed before it opened. */
+const ROOM_FOR_PILES = 44;
+
 /** A breaker is drawn as an electric switch, on a plate of this radius. */
 export const SWITCH = { radius: 13, open: 'M-11 3H-6L4-7M6 3H11', halfOpen: 'M-11 3H-6L7-2M6 3H11' };
 
@@ -40,6 +43,8 @@ export class Defences {
 
     const { x, y } = stage.client;
     this.clients = draw('text', { class: 'gauge of-clients', x: x - 34, y: y - 22 }, stage.svg);
+    const secondLine = stage.isLarge ? y + 32 : y - 38;
+    this.backoff = draw('text', { class: 'gauge of-clients backoff', x: x - 34, y: secondLine }, stage.svg);
 
     this.leads = draw('g');
     stage.svg.prepend(this.leads);
@@ -70,8 +75,10 @@ export class Defences {
    */
   show(state, time) {
     const isKnown = isDetailed(this.run, time);
-    const ofClients = isKnown ? this.counts(['waiting', 'backingOff', 'rejected'], ALL_CLIENTS, time) : [];
-    setText(this.clients, ofClients.join(', '));
+    const ofClients = (/** @type {Gauge[]} */ gauges) =>
+      isKnown ? this.counts(gauges, ALL_CLIENTS, time).join(', ') : '';
+    setText(this.clients, ofClients(['waiting', 'rejected']));
+    setText(this.backoff, ofClients(['backingOff']));
 
     for (const [place, parts] of this.nodes.entries()) {
       if (!parts) continue;
@@ -131,9 +138,14 @@ export class Defences {
     const to = stage.place(shown.peer);
     if (isOfClients) draw('line', { class: 'lead', x1: from.x, y1: from.y, x2: to.x, y2: to.y }, this.leads);
 
-    // The links of the clients are far enough apart only where they reach the nodes.
+    // A breaker stands at its owner, clear of the messages that wait at its peer. But the links of the
+    // clients are far enough apart only near the nodes.
     const distance = Math.hypot(to.x - from.x, to.y - from.y);
-    const way = isOfClients ? 1 - (stage.clearance(shown.peer, 0) + SWITCH.radius) / distance : 0.45;
+    const radius = SWITCH.radius * stage.size;
+    const way = isOfClients
+      ? 1 - (stage.clearance(shown.peer, 0) + ROOM_FOR_PILES * stage.size + radius) / distance
+      : (stage.clearance(shown.owner, (to.y - from.y) / distance) + (stage.isLarge ? radius : radius / 2)) /
+        distance;
     const x = from.x + way * (to.x - from.x);
     const y = from.y + way * (to.y - from.y);
     const transform = `translate(${x} ${y}) scale(${Math.max(stage.size, 0.5)})`;

@@ -1,10 +1,10 @@
 // Who said what to whom: a line down for each server, time downwards, messages across.
 
+import { SHAPES } from './dots.js';
 import { ROLE_COLOURS, fit, style } from './elements.js';
 import { flightsBetween } from './flights.js';
 import { isHidden } from './lab.js';
 import { CLIENTS, Kind, Role } from './records.js';
-import { SHAPES } from './stage.js';
 import { countUpTo } from './state.js';
 import { digitsForStep, roundStep } from './timeline.js';
 import { SECOND, lasting, nameOf } from './words.js';

@@ -96,11 +96,12 @@ export function fit(canvas) {
  * Makes a shape work like a button.
  * @param {SVGElement} element
  * @param {() => void} press
+ * @param {'click' | 'pointerdown'} [trigger]
  */
-export function pressable(element, press) {
+export function pressable(element, press, trigger = 'click') {
   element.setAttribute('role', 'button');
   element.tabIndex = 0;
-  element.addEventListener('click', press);
+  element.addEventListener(trigger, press);
   element.addEventListener('keydown', (event) => {
     if (event.key !== 'Enter') return;
     event.preventDefault();

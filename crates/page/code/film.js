@@ -4,6 +4,7 @@ import { breakerCaptions, collectBreakers } from './breakers.js';
 import { collectFlights } from './flights.js';
 import { LabStoryteller } from './lab-story.js';
 import { lab, setLab } from './lab.js';
+import { backoffCaptions } from './retries.js';
 import { StateHistory } from './state.js';
 import { Storyteller } from './story.js';
 import { unpack } from './unpack.js';
@@ -24,7 +25,7 @@ export async function load(packed) {
     flights: collectFlights(run, 'servers'),
     calls: collectFlights(run, 'clients'),
     breakers,
-    story: teller.finish(breakerCaptions(breakers)),
+    story: teller.finish([...breakerCaptions(breakers), ...backoffCaptions(run)]),
   };
 }
 

@@ -1,6 +1,6 @@
 // Messages on their way: each from when it was sent until it arrived or got lost.
 
-import { CLIENTS, Kind, YES, sendsHeartbeat } from './records.js';
+import { CLIENTS, Kind, YES, sendsHeartbeat, sendsRetry } from './records.js';
 
 /** A message that is lost at once flies on for this part of the usual time, so that one sees it. */
 export const SHORT_FLIGHT = 0.6;
@@ -112,6 +112,7 @@ class FlightTracker {
       kind,
       grants: run.sent.grantsVote[origin] === YES,
       isHeartbeat: answersEntries || sendsHeartbeat(run, origin),
+      isRetry: sendsRetry(run, origin),
       done: 0,
       isLost: false,
       isAltered: false,
@@ -195,9 +196,6 @@ export function sendingOf(run, record) {
   return run.kind[sent - 1] === Kind.sent ? sent : 0;
 }
 
-/** More messages than this are no picture. */
-const MOST_AT_ONCE = 300;
-
 /**
  * The messages of nodes and clients that are on their way at a moment.
  * @param {Film} film
@@ -205,7 +203,7 @@ const MOST_AT_ONCE = 300;
  */
 export function flightsAt({ flights, calls }, time) {
   return [flights, calls]
-    .flatMap((some) => flightsBetween(some, time, time, MOST_AT_ONCE))
+    .flatMap((some) => flightsBetween(some, time, time, Infinity))
     .filter((flight) => flight.start < flight.end);
 }
 
@@ -216,6 +214,6 @@ export function flightsAt({ flights, calls }, time) {
  */
 export function rejectedAt({ flights, calls }, time) {
   return [flights, calls]
-    .flatMap((some) => flightsBetween(some, time - flights.usual, time, MOST_AT_ONCE))
+    .flatMap((some) => flightsBetween(some, time - flights.usual, time, Infinity))
     .filter((flight) => flight.rejectedBy && flight.end <= time);
 }

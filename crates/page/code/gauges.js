@@ -34,6 +34,27 @@ export class Gauges {
   }
 
   /**
+   * When anybody's gauge of this kind first leaves zero; Infinity if none does.
+   * @param {Gauge} gauge
+   */
+  firstMove(gauge) {
+    return Math.min(...[...this.#series[GAUGES.indexOf(gauge)].values()].map(({ times }) => times[0]));
+  }
+
+  /**
+   * The times at which a gauge rose, each as often as it rose then.
+   * @param {Gauge} gauge
+   * @param {number} owner
+   * @returns {number[]}
+   */
+  rises(gauge, owner) {
+    const { times = [], values = [] } = this.#series[GAUGES.indexOf(gauge)].get(owner) ?? {};
+    return times.flatMap((time, place) =>
+      Array(Math.max(0, values[place] - (values[place - 1] ?? 0))).fill(time),
+    );
+  }
+
+  /**
    * The value of a gauge at a moment. It is right only where the page has all records.
    * @param {Gauge} gauge
    * @param {number} owner a node, or `ALL_CLIENTS`

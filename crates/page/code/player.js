@@ -7,9 +7,10 @@ import { Diagram } from './diagram.js';
 import { button, labelled, make, styles } from './elements.js';
 import { flightsAt, sendingOf } from './flights.js';
 import { isHidden, lab } from './lab.js';
+import { Legend } from './legend.js';
 import { aboutLogs, highestLeader, logs } from './logs.js';
 import { CLIENTS, Kind, Role } from './records.js';
-import { Stage, legend, linkNote } from './stage.js';
+import { Stage, linkNote, needsNarrowStage } from './stage.js';
 import { countUpTo, isDetailed, progressOf, termAt } from './state.js';
 import { Track } from './track.js';
 import { chainTo, effectsOf } from './why.js';
@@ -80,7 +81,12 @@ export class Player {
 
     this.stagePanel = make('section', 'panel stage');
     this.stage = new Stage(this.stagePanel, film, (choice) => this.pick(choice));
-    this.stagePanel.append(legend(this.isLive));
+    this.legend = new Legend(film);
+    this.stagePanel.append(this.legend.element);
+    // A message would fly away from under the keyboard's focus.
+    this.stagePanel.addEventListener('focusin', ({ target }) => {
+      if (this.isPlaying && /** @type {Element} */ (target).matches('.dot')) this.play(false);
+    });
 
     const { title, key } = aboutLogs(this.isLive);
     this.shownLogs = '';
@@ -97,7 +103,7 @@ export class Player {
 
     const chartLabel =
       `Messages between the ${nodeWord()}s around this moment. ` +
-      'The arrow keys go through them, and Enter shows the causes.';
+      'The up and down arrow keys go through them, and Enter shows the causes.';
     const chart = labelled(make('canvas'), 'img', chartLabel);
     this.diagram = new Diagram(chart, film, this.timeline.allLanes);
     this.gapNote = make('p', 'gap-note');
@@ -117,6 +123,11 @@ export class Player {
   /** Draws everything again, after a change of size or colours. */
   redraw() {
     if (!this.stagePanel.isConnected) return;
+    if (this.stage.isNarrow !== needsNarrowStage(this.film)) {
+      const { svg, pick } = this.stage;
+      this.stage = new Stage(this.stagePanel, this.film, pick);
+      svg.replaceWith(this.stage.svg);
+    }
     styles.clear();
     this.timeline.draw();
     this.show();
@@ -135,6 +146,8 @@ export class Player {
       const record = this.diagram.pick(event.offsetX, event.offsetY);
       if (record) this.pick({ record });
     });
+    chart.tabIndex = 0;
+    chart.addEventListener('keydown', (event) => this.pressInDiagram(event));
     const isResized = () =>
       chart.clientWidth !== this.diagram.width || chart.clientHeight !== this.diagram.bottom;
     new ResizeObserver(() => isResized() && this.diagram.show(this.time, this.horizon)).observe(chart);
@@ -158,6 +171,31 @@ export class Player {
       make('div', 'bar', title, buttons),
       make('div', 'chart', chart, this.gapNote),
     );
+  }
+
+  /**
+   * The up and down arrows choose the message before or after, and Enter moves the focus to its details.
+   * @param {KeyboardEvent} event
+   */
+  pressInDiagram(event) {
+    if (!['ArrowUp', 'ArrowDown', 'Enter'].includes(event.key)) return;
+    event.preventDefault();
+
+    const { run, flights } = this.film;
+    const current = this.stepped || countUpTo(run, this.time);
+    const flight = {
+      ArrowUp: flights.all.findLast(({ sent }) => sent < current),
+      ArrowDown: flights.all.find(({ sent }) => sent > current),
+      Enter: flights.all.findLast(({ sent }) => sent <= current) ?? flights.all[0],
+    }[event.key];
+    if (!flight || run.time[flight.sent - 1] > this.horizon) return;
+
+    this.play(false);
+    this.diagram.light(flight.done ? [flight.sent, flight.done] : [flight.sent], []);
+    this.jump(run.time[flight.sent - 1], flight.sent);
+    // In the live page the details would take the place of the diagram.
+    if (event.key === 'Enter') this.pick({ record: flight.sent });
+    else if (!this.isLive) this.choose({ record: flight.sent });
   }
 
   /** @param {number} factor above 1 to see more of the timeline */
@@ -373,6 +411,7 @@ export class Player {
     this.showLogs(state, count);
     this.showClient(count);
     this.stage.show(state, this.time);
+    this.legend.show(this.horizon);
     if (chosenNode) this.details.showServer(chosenNode, state.servers[chosenNode - 1], this.time);
     this.captions.show();
     this.track.show();

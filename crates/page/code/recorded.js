@@ -30,6 +30,7 @@ const TARGETS = [
   ['anything', ''],
   ['election', 'election'],
   ['fault', 'fault'],
+  ['defence', 'defence'],
   ['broken rule', 'rule'],
 ];
 
@@ -131,7 +132,8 @@ function headerOf(head) {
       'p',
       '',
       'Keys: space plays; ← and → go from caption to caption, with Shift from record to record; Enter ' +
-        'on the timeline shows the causes; + and − zoom; Escape closes.',
+        'on the timeline shows the causes; Tab reaches the messages in the picture; ↑ and ↓ go through the ' +
+        'diagram of messages; + and − zoom; Escape closes.',
     ),
   );
 

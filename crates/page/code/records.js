@@ -111,6 +111,18 @@ export function sendsHeartbeat(run, at) {
 }
 
 /**
+ * Whether a record sends a client's request again, after a timeout or a wait. Following a hint at the leader
+ * is no retry.
+ * @param {Run} run
+ * @param {number} at the record's place
+ */
+export function sendsRetry(run, at) {
+  if (run.node[at] <= CLIENTS || run.head.lab) return false;
+  const cause = run.kind[run.cause[at] - 1];
+  return cause === Kind.woke || cause === Kind.callFailed;
+}
+
+/**
  * Names the four columns of numbers for each kind of record. All kinds share the same four.
  * @param {Float64Array[]} columns
  * @param {Uint8Array} grantsVote

@@ -1,8 +1,8 @@
 // The servers at a moment, in a ring, and the messages on their way between them.
 
-import { Defences, SWITCH, heightOfGauges } from './defences.js';
+import { Defences, heightOfGauges } from './defences.js';
+import { Dots } from './dots.js';
 import { ROLE_COLOURS, draw, pressable, setText } from './elements.js';
-import { SHORT_FLIGHT, flightsAt, rejectedAt } from './flights.js';
 import { lab } from './lab.js';
 import { CLIENTS, Kind, Role } from './records.js';
 import {
@@ -16,53 +16,11 @@ import {
 } from './state.js';
 import { ROLES, counted, nameOf, names, nodeWord, say } from './words.js';
 
-/** Outlines that differ without colour, too. */
-export const SHAPES = {
-  grant: 'M0-9L8 6H-8Z',
-  gone: 'M-6-6L6 6M6-6L-6 6',
-  altered: 'M3-9L-7 2H-1L-3 9L7-2H1Z',
-  rejected: 'M-5.5 5.5A7.8 7.8 0 1 1 5.5-5.5A7.8 7.8 0 1 1-5.5 5.5L5.5-5.5',
-};
-
-/**
- * The shape of a message: its outline around (0, 0).
- * @param {Family} family
- * @param {boolean} isHeartbeat
- */
-function outline(family, isHeartbeat) {
-  if (family === 'vote') return 'M0-8L8 0L0 8L-8 0Z';
-  if (family === 'snapshot') return 'M-8-8H8V8H-8Z';
-
-  // A circle is two arcs.
-  const radius = isHeartbeat ? 4 : 6;
-  const arcTo = `A${radius} ${radius} 0 1 1`;
-  return `M${-radius} 0${arcTo} ${radius} 0${arcTo} ${-radius} 0Z`;
-}
-
-/**
- * The class and the outline of a message at a moment.
- * @param {Film} film
- * @param {Flight} flight
- * @param {number} time
- */
-function lookOf(film, flight, time) {
-  // A lost message turns into a cross just before its end.
-  if (flight.isLost && flight.end - time < film.flights.usual * 0.12)
-    return { look: 'gone', shape: SHAPES.gone };
-  if (flight.rejectedBy && flight.end <= time) return { look: 'rejected', shape: SHAPES.rejected };
-  if (flight.isAltered) return { look: 'altered', shape: SHAPES.altered };
-  if (flight.grants) return { look: 'grant', shape: SHAPES.grant };
-
-  const { family, isReply } = film.run.messages[flight.kind];
-  const look = flight.isHeartbeat ? 'heartbeat' : family;
-  return { look: isReply ? `${look} reply` : look, shape: outline(family, flight.isHeartbeat) };
-}
-
 /** Half the width and height of a server's label. */
 const LABEL = { x: 46, y: 15 };
 
 /** The room above the clients for their gauges. */
-const CLIENTS_LINE = 16;
+const CLIENTS_LINES = 30;
 
 /** With more servers there is no room for labels and links. */
 const MOST_LABELLED = 9;
@@ -76,8 +34,16 @@ const LARGE = { height: 256, margin: 58 };
 /** Messages begin and end this far from a server's centre: beyond its ring, or the plate for its x. */
 const CLEARANCE = { ring: 36, plate: 51 };
 
-/** The part of its way at which a message stops that its receiver does not take. */
-const FRONT_OF_QUEUE = 0.88;
+/** On a phone a recorded run has a picture of this width, so that its text keeps its size. */
+const NARROW_WIDTH = 410;
+
+/**
+ * Whether the stage is drawn narrow and tall. The live page has no height to spare for that.
+ * @param {Film} film
+ */
+export function needsNarrowStage(film) {
+  return film.commands === undefined && matchMedia('(max-width: 500px)').matches;
+}
 
 /** A term from this one on is too wide for its server. Corruption makes such terms. */
 const HUGE_TERM = 1000;
@@ -94,10 +60,13 @@ function termLabel(term) {
 /**
  * The scale of a server and the radii of the ring, unless the servers are drawn large.
  * @param {number} nodes
+ * @param {boolean} isNarrow
  */
-function ringOf(nodes) {
+function ringOf(nodes, isNarrow) {
   if (nodes === 1) return { size: 1, radius: { x: 0, y: 0 } };
-  if (nodes <= MOST_LABELLED) return { size: nodes <= 6 ? 1 : 0.85, radius: { x: 130, y: 110 } };
+  if (nodes <= MOST_LARGE) return { size: 1, radius: { x: 130, y: 110 } };
+  if (nodes <= MOST_LABELLED)
+    return { size: 0.85, radius: isNarrow ? { x: 82, y: 190 } : { x: 130, y: 110 } };
 
   // The ring takes the room of the labels, and the servers shrink until they fit on it.
   return { size: Math.min(0.85, 14.5 / nodes), radius: { x: 190, y: 152 } };
@@ -126,16 +95,19 @@ export class Stage {
     this.film = film;
     this.pick = pick;
     const { nodes, clients } = film.run.head;
-    const { size, radius } = ringOf(nodes);
+    this.isNarrow = needsNarrowStage(film);
+    const { size, radius } = ringOf(nodes, this.isNarrow);
     this.size = size;
     this.radius = radius;
 
     // A small ring with an odd number of servers has none at its bottom.
-    const height = { 3: 305, 5: 345 }[nodes] ?? 360;
-    const margin = nodes <= MOST_LABELLED ? heightOfGauges(film) : 0;
-    const top = -180 - margin - (clients > 0 ? CLIENTS_LINE : 0);
-    let viewBox = `-260 ${top} 520 ${height - 180 + margin - top}`;
-    this.client = { x: -222, y: top + 22 + CLIENTS_LINE };
+    const height = { 3: 311, 5: 346 }[nodes] ?? 366;
+    const isLabelled = nodes <= MOST_LABELLED;
+    const margin = isLabelled ? heightOfGauges(film) + Math.max(0, radius.y - 110) : 0;
+    const top = -180 - margin - (clients > 0 ? CLIENTS_LINES : 0);
+    const width = this.isNarrow && isLabelled ? NARROW_WIDTH : 520;
+    let viewBox = `${-width / 2} ${top} ${width} ${height - 180 + margin - top}`;
+    this.client = { x: 38 - width / 2, y: top + 22 + CLIENTS_LINES };
 
     this.isLarge = film.commands !== undefined && nodes > 1 && nodes <= MOST_LARGE;
     if (this.isLarge) {
@@ -146,8 +118,6 @@ export class Stage {
       viewBox = `-295 ${-this.radius.y - LARGE.margin} 590 ${LARGE.height + 2 * LARGE.margin}`;
     }
 
-    /** The times in which messages wait at a node. */
-    this.backlogs = film.run.head.faults.filter((fault) => ['pause', 'flood'].includes(fault.action));
     const label = `The ${nodeWord()}s at this moment`;
     this.svg = draw(
       'svg',
@@ -155,7 +125,8 @@ export class Stage {
       parent,
     );
     this.wires = draw('g', {}, this.svg);
-    this.dots = draw('g', {}, this.svg);
+    /** @type {Dots} */
+    this.dots = new Dots(this);
     this.servers = Array.from({ length: nodes }, (_, place) => this.drawServer(place + 1));
     if (clients > 0) this.drawClient(clients);
     /** A solution of the lab has none of Squall's. @type {Defences | null} */
@@ -224,7 +195,9 @@ export class Stage {
     const edge = 38 * this.size;
     const reach = Math.min((edge + LABEL.x) / Math.abs(away.x), (edge + LABEL.y) / Math.abs(away.y));
     const beside = { x: (away.x < -0.1 ? -1 : 1) * (edge + 52), y: away.y * 12 };
-    const label = this.isLarge ? beside : { x: away.x * reach, y: away.y * reach };
+    let label = this.isLarge ? beside : { x: away.x * reach, y: away.y * reach };
+    if (this.isNarrow && this.film.run.head.nodes <= MOST_LARGE)
+      label = { x: away.x * 20, y: (away.y < 0 ? -1 : 1) * (edge + LABEL.y) };
 
     // The gauges continue the label on the side that has room.
     const isAbove = this.isLarge ? away.y > 0.4 : away.y < 0;
@@ -259,7 +232,7 @@ export class Stage {
   show(state, time) {
     state.servers.forEach((server, place) => this.showServer(server, place + 1, time));
     this.showWires(state, time);
-    this.showDots(time);
+    this.dots.show(time);
     this.defences?.show(state, time);
   }
 
@@ -353,30 +326,6 @@ export class Stage {
   }
 
   /**
-   * How much of its way a message has come, from 0 to 1. Its record of arrival is made only when the receiver
-   * gets to it, so a message for a frozen or flooded node is drawn as queueing in front of that node.
-   * @param {Flight} flight
-   * @param {Flight[]} all those on their way
-   * @param {number} time
-   */
-  progress(flight, all, time) {
-    if (time >= flight.end) return flight.rejectedBy ? FRONT_OF_QUEUE : 1;
-
-    const even = (time - flight.start) / (flight.end - flight.start);
-    const waits = this.backlogs.some(
-      (fault) =>
-        fault.nodes.includes(flight.to) && fault.from < flight.end && flight.start < (fault.to ?? Infinity),
-    );
-    if (!waits) return even;
-
-    const ahead = all.filter(
-      (other) => other.from === flight.from && other.to === flight.to && other.sent < flight.sent,
-    ).length;
-    const placeInQueue = Math.max(0.15, FRONT_OF_QUEUE - 0.08 * ahead);
-    return Math.min(placeInQueue, Math.max(even, (time - flight.start) / this.film.flights.usual));
-  }
-
-  /**
    * How much of its election timer is left, from 1 to 0.
    * @param {Server} server
    * @param {number} node
@@ -444,52 +393,6 @@ export class Stage {
   }
 
   /**
-   * Draws the messages on their way. It reuses the elements of the last frame.
-   * @param {number} time
-   */
-  showDots(time) {
-    const flights = [...new Set([...flightsAt(this.film, time), ...rejectedAt(this.film, time)])];
-    const scale = Math.max(this.size, 0.5);
-    while (this.dots.childElementCount > flights.length) this.dots.lastElementChild?.remove();
-
-    for (const [place, flight] of flights.entries()) {
-      const { look, shape } = lookOf(this.film, flight, time);
-      const { x, y } = this.positionOf(flight, this.progress(flight, flights, time));
-
-      const dot = this.dots.children[place] ?? this.dot();
-      dot.setAttribute('transform', `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${scale})`);
-      dot.setAttribute('class', `dot ${look}`);
-      dot.lastElementChild?.setAttribute('d', shape);
-      dot.setAttribute(
-        'data-record',
-        String(look === 'rejected' ? flight.rejectedBy : flight.done || flight.sent),
-      );
-    }
-  }
-
-  /**
-   * Where a message is drawn.
-   * @param {Flight} flight
-   * @param {number} progress from 0 to 1
-   */
-  positionOf(flight, progress) {
-    const from = this.place(flight.from);
-    const to = this.place(flight.to);
-    const distance = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-    const along = { x: (to.x - from.x) / distance, y: (to.y - from.y) / distance };
-
-    // It flies from edge to edge, or only half of the way if it is lost early.
-    const isLostEarly = flight.isLost && flight.end - flight.start <= this.film.flights.usual * SHORT_FLIGHT;
-    const part = isLostEarly ? progress / 2 : progress;
-    const start = this.clearance(flight.from, along.y);
-    const way = start + part * (distance - start - this.clearance(flight.to, -along.y));
-
-    // It keeps to one side of the link, so that a request and its reply do not meet.
-    const aside = 6;
-    return { x: from.x + along.x * way - along.y * aside, y: from.y + along.y * way + along.x * aside };
-  }
-
-  /**
    * How far messages keep from the centre of a server or a client.
    * @param {number} address
    * @param {number} downward how steeply their link leaves it, from -1 (straight up) to 1
@@ -497,15 +400,6 @@ export class Stage {
   clearance(address, downward) {
     const crossesPlate = this.servers[address - 1]?.value && downward > 0.5;
     return this.size * (crossesPlate ? CLEARANCE.plate : CLEARANCE.ring);
-  }
-
-  dot() {
-    const dot = draw('g', {}, this.dots);
-    draw('circle', { class: 'reach', r: 13 }, dot);
-    draw('path', {}, dot);
-    // A moving message is gone before the button comes up again.
-    dot.addEventListener('pointerdown', () => this.pick({ record: Number(dot.getAttribute('data-record')) }));
-    return dot;
   }
 }
 
@@ -527,40 +421,4 @@ export function linkNote(run, state, one, other) {
     record,
     link: [one, other],
   };
-}
-
-/**
- * What the shapes of messages mean.
- * @param {boolean} isBrief whether to leave out the rare ones, which a caption explains when they come
- */
-export function legend(isBrief) {
-  const list = document.createElement('ul');
-  list.className = 'legend';
-  /** @type {[string, string, string][]} */
-  const all = [
-    ['vote', outline('vote', false), 'RequestVote'],
-    ['grant', SHAPES.grant, 'vote'],
-    ['heartbeat', outline('entries', true), 'heartbeat'],
-    ['entries', outline('entries', false), 'AppendEntries'],
-    ['entries reply', outline('entries', false), 'reply'],
-    ['client', outline('client', false), 'client'],
-    ['snapshot', outline('snapshot', false), 'InstallSnapshot'],
-    ['gone', SHAPES.gone, 'lost'],
-    ['altered', SHAPES.altered, 'corrupted'],
-    ['rejected', SHAPES.rejected, 'rejected'],
-    ['switch', SWITCH.open, 'open breaker'],
-    ['wire cut', 'M-10 0H11', 'cut link'],
-  ];
-
-  const absent = lab ? ['heartbeat', 'client', 'altered', 'rejected', 'switch'] : [];
-  if (isBrief) absent.push('snapshot', 'altered', 'rejected', 'switch', 'wire cut');
-  for (const [look, path, text] of all.filter(([look]) => !absent.includes(look))) {
-    const item = document.createElement('li');
-    const svg = draw('svg', { viewBox: '-10 -10 20 20', 'aria-hidden': 'true' }, item);
-    draw('path', { class: look, d: path }, svg);
-    item.append(text);
-    list.append(item);
-  }
-  if (!lab) list.append(Object.assign(document.createElement('li'), { textContent: 'ring: election timer' }));
-  return list;
 }

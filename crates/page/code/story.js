@@ -189,7 +189,8 @@ export class Storyteller {
    */
   checked(at, deed, text) {
     const title = `${nameOf(this.run.node[at])} ${deed}`;
-    if (this.isFirst(`${title} ${this.lastFault}`)) this.add(at, 'fault', title, text);
+    const kind = this.run.kind[at] === Kind.rejected ? 'defence' : 'fault';
+    if (this.isFirst(`${title} ${this.lastFault}`)) this.add(at, kind, title, text);
   }
 
   /**

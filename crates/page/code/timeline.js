@@ -3,6 +3,8 @@
 import { ROLE_COLOURS, fit, style } from './elements.js';
 import { headUpTo } from './film.js';
 import { Kind, Outcome, Role } from './records.js';
+import { retryRows } from './retries.js';
+import { countTimesUpTo } from './state.js';
 import {
   capital,
   counted,
@@ -27,6 +29,9 @@ const HEIGHT = /** @type {const} */ ({ axis: 20, row: 19, gap: 6, answers: 38, c
 const LANE = /** @type {const} */ ({ tall: 21, medium: 16 });
 
 const MOST_FAULT_ROWS = 3;
+
+/** The width of a column in the bar charts, in pixels. */
+const COLUMN = 4;
 
 /** Zooming in ends at this many nanoseconds. */
 const SHORTEST_SPAN = 1000;
@@ -122,6 +127,7 @@ export class Timeline {
     for (const reign of film.run.head.reigns)
       this.reigns.set(reign.term, [...(this.reigns.get(reign.term) ?? []), reign]);
     this.answers = this.collectAnswers();
+    this.retryRows = retryRows(film);
     this.faultRows = this.placeFaults();
 
     /** What can be clicked. @type {(Box & {choose: () => Choice})[]} */
@@ -329,6 +335,21 @@ export class Timeline {
     return this.film.breakers[0]?.from <= this.head.end;
   }
 
+  /** The rows of retries and backoff that have anything between the cold start and the horizon. */
+  get countedRows() {
+    const { reigns, election_timeout, end } = this.head;
+    const settled = (reigns[0]?.from ?? 0) + election_timeout[1];
+    return this.retryRows.filter(({ times }) => times[countTimesUpTo(times, settled)] <= end);
+  }
+
+  /** The number of columns in the bar charts, and the nanoseconds that each stands for. */
+  get grid() {
+    return {
+      columns: Math.ceil((this.width - GUTTER) / COLUMN),
+      timePerColumn: ((this.to - this.from) * COLUMN) / (this.width - GUTTER - RIGHT_MARGIN),
+    };
+  }
+
   /** Stacks the parts that this run has. Returns the top of each, and the whole height. */
   layOut() {
     const { head } = this;
@@ -340,10 +361,11 @@ export class Timeline {
     const breakers = faults + faultRows * HEIGHT.row;
     const lanes = breakers + (this.hasBreakers ? HEIGHT.row : 0) + HEIGHT.gap;
     const answers = lanes + head.nodes * this.laneHeight() + HEIGHT.gap;
-    const curve = answers + (head.clients > 0 ? HEIGHT.answers : 0);
+    const counts = answers + (head.clients > 0 ? HEIGHT.answers : 0);
+    const curve = counts + this.countedRows.length * HEIGHT.row;
     const periods = curve + (head.likelihood ? HEIGHT.curve : 0);
     const height = periods + (this.isExcerpt ? HEIGHT.row : 0);
-    return { tops: { outages, faults, breakers, lanes, answers, curve, periods }, height };
+    return { tops: { outages, faults, breakers, lanes, answers, counts, curve, periods }, height };
   }
 
   draw() {
@@ -375,6 +397,7 @@ export class Timeline {
     for (const place of this.lanes.keys()) this.drawLane(context, place, tops.lanes + place * lane, lane);
     this.drawLags(context, tops.lanes, lane);
     if (clients > 0) this.drawAnswers(context, tops.answers);
+    this.countedRows.forEach((row, place) => this.drawCounts(context, row, tops.counts + place * HEIGHT.row));
     if (likelihood) this.drawLikelihood(context, likelihood, tops.curve);
     this.drawBroken(context, tops.lanes, bottomOfLanes);
     if (this.isExcerpt) this.drawPeriods(context, tops.periods);
@@ -413,6 +436,8 @@ export class Timeline {
       context.fillText('served', right, tops.answers + 12);
       context.fillText('failed', right, tops.answers + 29);
     }
+    for (const [place, { name }] of this.countedRows.entries())
+      context.fillText(name, right, tops.counts + (place + 0.5) * HEIGHT.row);
     if (likelihood) context.fillText('risk', right, tops.curve + HEIGHT.curve / 2);
     if (this.isExcerpt) context.fillText('in full', right, tops.periods + 10);
 
@@ -618,7 +643,7 @@ export class Timeline {
    */
   drawBreakers(context, top) {
     const { end } = this.head;
-    context.fillStyle = style('pre');
+    context.fillStyle = style('defence');
     for (const { from, to, isHalfOpen, record } of this.film.breakers) {
       if (from > end || !this.isInView(from, to)) continue;
       const { x, width } = this.barOf(from, Math.min(to, end));
@@ -673,6 +698,23 @@ export class Timeline {
   }
 
   /**
+   * The parts of a lag in which its node is not down. The lane says enough about the others.
+   * @param {Lag} lag
+   */
+  partsWhileUp(lag) {
+    const end = lag.to_ns ?? this.head.end;
+    const downtimes = this.lanes[lag.node - 1].filter(({ what }) => what === 'down');
+    const parts = [];
+    let since = lag.from_ns;
+    for (const down of [...downtimes, { from: end, to: end }]) {
+      const until = Math.min(down.from, end);
+      if (since < until) parts.push({ lag, since, until });
+      since = Math.max(since, down.to);
+    }
+    return parts;
+  }
+
+  /**
    * A dotted line at the top of a lane while its node lags.
    * @param {CanvasRenderingContext2D} context
    * @param {number} top
@@ -681,13 +723,13 @@ export class Timeline {
   drawLags(context, top, lane) {
     const { lags, end } = this.head;
     context.fillStyle = style('ink');
-    for (const lag of lags) {
+    for (const { lag, since, until } of lags.flatMap((lag) => this.partsWhileUp(lag))) {
       const to = lag.to_ns ?? end;
-      if (!this.isInView(lag.from_ns, to)) continue;
+      if (!this.isInView(since, until)) continue;
 
-      const x = Math.max(this.x(lag.from_ns), GUTTER);
+      const x = Math.max(this.x(since), GUTTER);
       const y = top + (lag.node - 1) * lane;
-      const width = Math.min(this.x(to), this.width) - x;
+      const width = Math.min(this.x(until), this.width) - x;
       for (let dot = 0; dot < width; dot += 5) context.fillRect(x + dot, y, 2, 2);
       if (width > 120 && lane >= LANE.medium) this.label(context, 'lags', x + width - 32, y + 9, 'panel');
 
@@ -807,15 +849,54 @@ export class Timeline {
   }
 
   /**
+   * Draws how often something happened as a bar chart, and writes the sum at its right.
+   * @param {CanvasRenderingContext2D} context
+   * @param {CountedRow} row
+   * @param {number} top
+   */
+  drawCounts(context, { times, colour, about }, top) {
+    const { columns, timePerColumn } = this.grid;
+    const startOf = (/** @type {number} */ column) => this.from + column * timePerColumn;
+    const before = (/** @type {number} */ column) =>
+      countTimesUpTo(times, Math.min(startOf(column), this.head.end));
+    const counts = Array.from({ length: columns }, (_, column) => before(column + 1) - before(column));
+    const most = Math.max(1, ...counts);
+
+    context.fillStyle = style(colour);
+    for (const [column, count] of counts.entries()) {
+      if (count === 0) continue;
+      const x = GUTTER + column * COLUMN;
+      const height = Math.ceil((count / most) * (HEIGHT.row - 3));
+      context.fillRect(x, top + HEIGHT.row - 1 - height, COLUMN - 1, height);
+
+      const choose = () => ({
+        title: about,
+        text: `${count} in ${lasting(timePerColumn)} from ${moment(startOf(column))}.`,
+        record: 0,
+      });
+      this.targets.push({ x, y: top, width: COLUMN, height: HEIGHT.row, choose });
+    }
+
+    // An excerpt lacks what happened between its periods.
+    const sum = `${this.isExcerpt ? 'at least ' : ''}${(before(columns) - before(0)).toLocaleString('en')}`;
+    context.fillStyle = style('ink');
+    this.label(
+      context,
+      sum,
+      this.width - RIGHT_MARGIN - context.measureText(sum).width,
+      top + HEIGHT.row / 2,
+      'panel',
+    );
+  }
+
+  /**
    * Draws a bar chart of the clients' operations: those that were done point up, and failed ones down.
    * @param {CanvasRenderingContext2D} context
    * @param {number} top
    */
   drawAnswers(context, top) {
-    const columnWidth = 4;
     const tallestBar = 18;
-    const columns = Math.ceil((this.width - GUTTER) / columnWidth);
-    const timePerColumn = ((this.to - this.from) * columnWidth) / (this.width - GUTTER - RIGHT_MARGIN);
+    const { columns, timePerColumn } = this.grid;
 
     // The answers that were counted over a period are spread evenly over its columns.
     const done = new Float64Array(columns);
@@ -832,17 +913,17 @@ export class Timeline {
 
     const most = Math.max(1, ...done, ...failed);
     for (let column = 0; column < columns; column++) {
-      const x = GUTTER + column * columnWidth;
+      const x = GUTTER + column * COLUMN;
       const good = Math.ceil((done[column] / most) * tallestBar);
       const bad = Math.ceil((failed[column] / most) * tallestBar);
       context.fillStyle = style('entries');
-      context.fillRect(x, top + 19 - good, columnWidth - 1, good);
+      context.fillRect(x, top + 19 - good, COLUMN - 1, good);
       context.fillStyle = style('vacant');
-      context.fillRect(x, top + 20, columnWidth - 1, bad);
+      context.fillRect(x, top + 20, COLUMN - 1, bad);
       this.targets.push({
         x,
         y: top,
-        width: columnWidth,
+        width: COLUMN,
         height: HEIGHT.answers,
         choose: () => ({
           title: `Clients, in ${lasting(timePerColumn)} from ${moment(this.from + column * timePerColumn)}`,

@@ -191,12 +191,30 @@ interface Flight {
   kind: number;
   grants: boolean;
   isHeartbeat: boolean;
+  isRetry: boolean;
   /** The record with which it ended; 0 if the run ended first. */
   done: number;
   isLost: boolean;
   isAltered: boolean;
   /** The record with which its receiver rejected it; else 0. */
   rejectedBy: number;
+}
+
+/** A message on the stage, or a pile of `count` messages of which this is the oldest. */
+interface Dot {
+  flight: Flight;
+  count: number;
+  x: number;
+  y: number;
+}
+
+/** A row of the timeline that shows how often something happened. */
+interface CountedRow {
+  name: string;
+  colour: string;
+  about: string;
+  /** In rising order. */
+  times: number[];
 }
 
 interface Flights {
@@ -232,7 +250,7 @@ interface BreakerPeriod {
   closedBy: number;
 }
 
-type CaptionKind = 'start' | 'election' | 'fault' | 'log' | 'change' | 'rule' | 'end';
+type CaptionKind = 'start' | 'election' | 'fault' | 'defence' | 'log' | 'change' | 'rule' | 'end';
 
 interface Caption {
   at: number;

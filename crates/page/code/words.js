@@ -11,6 +11,7 @@ import {
   Role,
   YES,
   sendsHeartbeat,
+  sendsRetry,
 } from './records.js';
 
 /** In nanoseconds, as all times are. */
@@ -256,6 +257,7 @@ export function sayMessage(run, sent) {
 
   if (kind.family === 'snapshot')
     return kind.isReply ? `${from} answers ${to}` : `${from} sends ${to} a snapshot`;
+  if (sendsRetry(run, at)) return `${from} retries its request at ${to}`;
   if (kind.family === 'client') return kind.isReply ? `${from} answers ${to}` : `${from} asks ${to}`;
   return `${from} sends ${to} ${kind.name}`;
 }

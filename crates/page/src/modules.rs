@@ -17,9 +17,9 @@ macro_rules! modules {
 
 /// The modules of every page.
 const SHARED: &[Module] = modules!(
-    "address" "breakers" "captions" "defences" "details" "diagram" "elements" "film" "flights" "gauges" "lab"
-    "lab-story" "logs" "player" "records" "stage" "start" "state" "story" "timeline" "track" "unpack" "why"
-    "words"
+    "address" "breakers" "captions" "defences" "details" "diagram" "dots" "elements" "film" "flights" "gauges"
+    "lab" "lab-story" "legend" "logs" "player" "records" "retries" "stage" "start" "state" "story" "timeline"
+    "track" "unpack" "why" "words"
 );
 
 /// The further modules of a page that holds its runs. The first one starts it.

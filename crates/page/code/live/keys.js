@@ -53,7 +53,9 @@ function press({ player, screen }, event) {
   }
 
   // Enter belongs to the control that the keyboard is on. A presenter's clicker sends Page Down in its place.
-  const control = /** @type {Element} */ (event.target).closest('button, summary, select, .server, .track');
+  const control = /** @type {Element} */ (event.target).closest(
+    'button, summary, select, canvas, [role=button], .track',
+  );
   if (event.key === 'Enter' && control) return false;
   const key = event.key === 'PageDown' ? 'Enter' : event.key;
   const target = document.querySelector(`[aria-keyshortcuts="${CSS.escape(key)}" i]:enabled`);
