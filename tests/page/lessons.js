@@ -41,6 +41,12 @@ const offered = (user) =>
     return texts;
   });
 
+/** The kinds of message on the stage that the legend lacks. */
+const unexplainedShapes = (user) =>
+  user.page.$$eval('.dot', (dots) =>
+    dots.map((dot) => dot.classList[1]).filter((look) => !document.querySelector(`.legend .${look}`)),
+  );
+
 test('each lesson is solved by its steps and no sooner, and each step fits each screen', async (context) => {
   const user = await newcomer();
   const titles = await user.page.evaluate(() => session.current.version.answer.lessons);
@@ -72,6 +78,8 @@ test('each lesson is solved by its steps and no sooner, and each step fits each 
           (await offered(user)).filter((text) => text !== onward),
           [],
         );
+
+        assert.deepEqual(await unexplainedShapes(user), []);
 
         // The card of a wrong answer needs more room. This changes only what is on show.
         if (phase === 'result') await user.page.evaluate(() => (session.guide.guess = -1));
@@ -192,6 +200,9 @@ test('the lessons on defences show them at work', async () => {
 
   assert.match(await endOf(13, 3), /circuit breaker for n3 is (half )?open at n1/);
   assert.doesNotMatch(await endOf(13, 4), /circuit breaker/);
+  assert.match(await endOf(13, 5), /is open at n1/);
+  assert.match(await endOf(13, 6), /is half open at n1/);
+  assert.match(await endOf(13, 7), /is open at n1/);
   assert.match(await endOf(14, 1), /inbox 1,02\d.* shed/);
   assert.match(await endOf(15, 2), /1 rejected/);
   assert.match(await endOf(16, 1), /^(?!.*backing off).*inbox 4\d/);
@@ -201,6 +212,29 @@ test('the lessons on defences show them at work', async () => {
     'the storm never ends',
   );
   assert.match(await endOf(16, 2), /backing off/);
+  await user.page.close();
+});
+
+test('the lessons on breakers and backoff end with numbers that bear their texts out', async () => {
+  const user = await newcomer();
+  const tableOf = async (address) => {
+    await user.visit(address);
+    await user.watch();
+    return user.page.$$eval('.comparison tbody tr', (rows) =>
+      rows.map((row) => {
+        const [, off, on] = [...row.cells].map((cell) => Number(cell.textContent.replace(',', '')));
+        return { off, on };
+      }),
+    );
+  };
+  const [writes, appends] = await tableOf('lesson=13&step=8&taken=1');
+  assert.deepEqual(writes, { off: 20, on: 20 });
+  assert.ok(appends.off >= 8 && appends.on === 0, JSON.stringify(appends));
+
+  const [retries, reads, shed, inbox] = await tableOf('lesson=16&step=3');
+  assert.ok(reads.on > reads.off);
+  for (const { off, on } of [retries, shed, inbox]) assert.ok(on < off);
+  assert.match(await user.text('.stage .legend'), /retry.*shed: /);
   await user.page.close();
 });
 

@@ -357,6 +357,9 @@ interface Label {
 /** Finds the first moment from `from` on at which something has happened; Infinity if it never does. */
 type Moment = (film: Film, from: number) => number;
 
+/** Counts something in a period of a run. */
+type Count = (film: Film, from: number, to: number) => number;
+
 /** The name of an offer, and the node or the two ends of the link that it is for. */
 type LessonAction = [name: string, node?: number, other?: number];
 
@@ -374,6 +377,8 @@ interface LessonStep {
   pace?: number;
   /** What was to be seen. */
   result?: string;
+  /** Counts with and without a cure, from the start of the step `stepsBack` before to the end of this one. */
+  compares?: { cure: string; stepsBack: number; rows: Record<string, Count> };
 }
 
 interface LessonScript {

@@ -27,9 +27,9 @@ pub(super) const RECORDED: &[Module] = modules!("recorded");
 
 /// The further modules of the live page. The first one starts it.
 pub(super) const LIVE: &[Module] = modules!(
-    "live/main" "live/card" "live/commands" "live/engine" "live/failures" "live/guide" "live/keys"
-    "live/lessons" "live/memory" "live/menus" "live/moments" "live/offers" "live/panels" "live/screen"
-    "live/session"
+    "live/main" "live/card" "live/commands" "live/comparison" "live/engine" "live/failures" "live/guide"
+    "live/keys" "live/lessons" "live/memory" "live/menus" "live/moments" "live/offers" "live/panels"
+    "live/screen" "live/session"
 );
 
 /// The scripts of a page with these modules beside the shared ones.

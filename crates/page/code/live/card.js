@@ -2,6 +2,7 @@
 
 import { button, make } from '../elements.js';
 import { counted } from '../words.js';
+import { comparisonTable } from './comparison.js';
 import { keyed } from './keys.js';
 import { actionsOfLesson } from './lessons.js';
 import { chooseLesson } from './menus.js';
@@ -104,6 +105,7 @@ function stepCard(session, guide, step) {
     ask ? make('p', 'asked', ask.question) : make('p', 'recap faint', step.say),
     ...judgement(step, guide.guess),
     make('p', 'say', step.result),
+    ...comparisonTable(guide),
 
     make('div', 'onward', again, next),
   ];

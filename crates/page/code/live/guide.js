@@ -39,6 +39,8 @@ export class Guide {
     this.lesson = lesson;
     this.steps = steps;
     this.version = version;
+    /** The same run without the cure, for a step that compares the two. @type {Version | null} */
+    this.uncured = null;
     this.place = 0;
     this.taken = 0;
     /** @type {number | null} */
@@ -95,12 +97,18 @@ export class Guide {
     const { offer, lesson, step } = this;
     if (!offer) throw new Error(`step ${this.place + 1} of this lesson asks for an impossible action`);
     const at = justAfter(this.start);
-    this.version = await ask({
+    const version = await ask({
       lesson,
       scenario: this.version.answer.scenario,
       edit: { at, ...offer.change },
     });
 
+    // The next step may have no action, and so no other chance to ask.
+    const cure = (step?.compares ?? this.steps[this.place + 1]?.compares)?.cure;
+    const { scenario } = version.answer;
+    if (cure) this.uncured = await ask({ lesson, scenario, edit: { at, do: cure, on: false } });
+
+    this.version = version;
     this.taken++;
     this.start = step?.replays && !this.action ? this.starts[this.place - step.replays] : at;
     this.findEnd();

@@ -2,13 +2,17 @@
 //
 // A text has one or two sentences. If a result names a node, a term or an entry, let `until` wait for just
 // that: then the tests notice when the run no longer agrees with the text.
+//
+// Links name a step by its number, so a new step goes at the end of its lesson.
 
 import { BreakerState, Kind, Outcome, Role, YES } from '../records.js';
+import { appendsTo, lastReading, operationsDone, retries } from './comparison.js';
 import {
   allOf,
   appends,
   applied,
   becomes,
+  breakerTurns,
   firstRecord,
   inTurn,
   inboxOf,
@@ -579,11 +583,41 @@ const UNRESPONSIVE = {
       say: 'Now n3 wakes up.',
       ask: quiz('Will n3 get the entry?', 'A', 'Yes, once it answers again', 'No, it has missed it for good'),
       actions: [['resume', 3]],
-      until: allOf(
-        firstRecord(Kind.breaker, 1, (run, at) => run.breaker.state[at] === BreakerState.closed),
-        applied([3], 2),
-      ),
+      until: allOf(breakerTurns(1, BreakerState.closed), applied([3], 2)),
       result: 'n3 answered a heartbeat, so the breaker closed. Then n1 sent what n3 had missed.',
+    },
+    {
+      say: 'How does a breaker know when to close? Freeze n3 again, and watch the switch.',
+      actions: [['pause', 3]],
+      until: breakerTurns(1, BreakerState.open),
+      result:
+        'The breaker is open, and its cool-down has begun. ' +
+        'For at least 80 ms it stays open, whatever n3 does.',
+    },
+    {
+      say: 'Watch the switch when the cool-down is over.',
+      until: inTurn(breakerTurns(1, BreakerState.halfOpen), passing(5)),
+      result:
+        'The breaker is half open: the heartbeat to n3 is a probe. ' +
+        'An answer would close the breaker, but entries are still held back.',
+    },
+    {
+      say: 'n3 is still frozen, so the probe gets no answer.',
+      until: breakerTurns(1, BreakerState.open),
+      result:
+        'One failed probe opened the breaker for another cool-down. ' + 'That repeats until n3 answers.',
+    },
+    {
+      say: 'What does the breaker save under load? Let the client write 20 times.',
+      actions: [['burst', 1]],
+      pace: 3,
+      until: inTurn(applied([1], 22), passing(15)),
+      result: 'The client notices no difference, but n1 sends no entries in vain.',
+      compares: {
+        cure: 'breaker',
+        stepsBack: 0,
+        rows: { 'Writes done': operationsDone, 'AppendEntries piled up at n3': appendsTo(3) },
+      },
     },
   ],
 };
@@ -681,8 +715,8 @@ const RETRY_STORM = {
         inboxOf(1, (messages) => messages >= 40),
       ),
       result:
-        'The flood is long over, but the inbox is full of copies. ' +
-        'They make the answers late, and each late answer brings another copy.',
+        'The flood is long over, but retries keep the inbox full, so it sheds (drops) requests. ' +
+        'Each late or missing answer brings another retry.',
     },
     {
       say:
@@ -699,6 +733,22 @@ const RETRY_STORM = {
       result:
         'While requests were backing off, n1 emptied its inbox. ' +
         'Those that are left come back at different times, and not all at once.',
+    },
+    {
+      say: 'Play on for two seconds, and compare with the same run without backoff.',
+      pace: 12,
+      until: passing(2000),
+      result: 'Since the flood began, the clients have asked less often and got more answers.',
+      compares: {
+        cure: 'backoff',
+        stepsBack: 1,
+        rows: {
+          Retries: retries,
+          'Reads done': operationsDone,
+          'Messages shed': lastReading('shed', 1),
+          'Inbox of n1 now': lastReading('inbox', 1),
+        },
+      },
     },
   ],
 };

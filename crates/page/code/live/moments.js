@@ -50,6 +50,14 @@ export function applied(nodes, index) {
   );
 }
 
+/**
+ * @param {number} node
+ * @param {number} state a `BreakerState`
+ */
+export function breakerTurns(node, state) {
+  return firstRecord(Kind.breaker, node, (run, at) => run.breaker.state[at] === state);
+}
+
 /** @param {number} outcome how an operation of the client ends */
 export function returns(outcome) {
   return firstRecord(Kind.returned, 0, (run, at) => run.returned.outcome[at] === outcome);

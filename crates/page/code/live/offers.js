@@ -47,6 +47,7 @@ export class Offers {
    */
   find([name, node, other]) {
     if (!node) return this.forSwitch(name);
+    if (name === 'burst') return { name, key: '', text: 'Set x 20 times', change: { do: name, node }, node };
     return (other ? this.forLink(node, other) : this.forNode(node)).find((offer) => offer.name === name);
   }
 

@@ -60,6 +60,10 @@ enum Change {
     Put {
         node: u8,
     },
+    /// Begins [`BURST_WRITES`] writes in quick succession.
+    Burst {
+        node: u8,
+    },
     Get {
         node: u8,
     },
@@ -127,6 +131,10 @@ const COST_PER_MESSAGE: Duration = Duration::from_millis(1);
 /// A flood brings this many requests in the time in which a node serves one.
 const OVERLOAD: u64 = 15;
 
+/// The number of writes in a burst, which `code/live/offers.js` names too, and the time between them.
+const BURST_WRITES: u64 = 20;
+const BURST_INTERVAL: Duration = Duration::from_millis(5);
+
 impl Edit {
     /// Changes a plan. The result has to be written and read before it is run, since that is what validates
     /// it.
@@ -188,6 +196,7 @@ impl Edit {
             Change::Backoff { on } => return switch_backoff(plan, on),
             Change::End { faults } => return faults.into_iter().try_for_each(|place| end(plan, place, at)),
             Change::Put { node } => return id(node).map(|node| request(plan, Request::put(at, node, 0))),
+            Change::Burst { node } => return id(node).map(|node| burst(plan, at, node)),
             Change::Get { node } => return id(node).map(|node| request(plan, Request::get(at, node, 0))),
             Change::Plant { bug } => return plant(plan, bug.as_deref()),
             Change::ForgetFault { place } => return forget_fault(plan, place),
@@ -257,6 +266,16 @@ fn switch_pre_vote(plan: &Plan, is_on: bool) -> Action {
 fn switch_backoff(plan: &mut Plan, is_on: bool) -> Result<(), String> {
     plan.clients.as_mut().ok_or("this scenario has no clients")?.backoff.after_silence = is_on;
     Ok(())
+}
+
+/// Adds those writes of a burst that begin before the run ends.
+fn burst(plan: &mut Plan, at: Time, node: NodeId) {
+    for write in 0..BURST_WRITES {
+        let time = at + BURST_INTERVAL.saturating_mul(write);
+        if time < Time::ZERO + plan.duration {
+            request(plan, Request::put(time, node, 0));
+        }
+    }
 }
 
 fn request(plan: &mut Plan, request: Request) {
