@@ -406,6 +406,23 @@ test('each of the four failures can be ended under another leader', async () => 
   await user.page.close();
 });
 
+test('the panel of failures sets x, and ends a retry storm with backoff', async () => {
+  const { user } = await settled();
+  await user.inPanel('Failures', 'Set x');
+  await user.until(/Set x = 1: done/);
+  const before = await user.digest();
+
+  const inbox = () => user.page.evaluate(() => player.film.run.gauges.read('inbox', 1, 8e9));
+  await user.inPanel('Failures', 'Load example', 'Flood n1');
+  assert.ok((await inbox()) > 30);
+  await user.press('Backoff');
+  assert.ok((await inbox()) < 10);
+
+  await user.type('u', 'u', 'u');
+  assert.equal(await user.digest(), before);
+  await user.page.close();
+});
+
 test('a rejected message does not count as heard', async () => {
   const { user } = await settled();
   await user.inPanel('Failures', 'Corrupt');

@@ -323,6 +323,7 @@ interface Answer {
   bug_meanings: Record<string, string>;
   cures: Record<string, boolean>;
   has_costs: boolean;
+  has_retries: boolean;
   impossible: string[];
   requests: [number, number, boolean][];
   lessons: string[];

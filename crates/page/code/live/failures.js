@@ -1,9 +1,10 @@
-// The panel with the four failures that Squall is about, each beside its cure.
+// The panel with the failures that Squall is about, each beside its cure.
 
-import { make } from '../elements.js';
+import { button, make } from '../elements.js';
 import { highestLeader } from '../logs.js';
 import { capital } from '../words.js';
 import { keyed } from './keys.js';
+import { RETRY_LESSON } from './lessons.js';
 import { Offers, SWITCHES } from './offers.js';
 import { offerButtons, panelOf, toggle } from './panels.js';
 
@@ -46,6 +47,13 @@ const FAILURES = [
   },
 ];
 
+const RETRY_STORM = {
+  title: 'Retry storm',
+  harm: 'Retries keep the leader overloaded.',
+  cure: 'backoff',
+  keys: 'RV',
+};
+
 /** @param {Session} session */
 export function failuresPanel(session) {
   const { version, player } = session.current;
@@ -62,27 +70,62 @@ export function failuresPanel(session) {
     const named = (/** @type {string} */ name) =>
       (failure.isOfLink ? ofLinks : ofNodes).find((offer) => offer.name === name);
     const action = named(failure.mend) ?? named(failure.make);
-    const cure = offers.forSwitch(failure.cure);
-
-    const row = make(
-      'li',
-      '',
-      make('p', '', make('b', '', failure.title), ' ', make('span', 'faint', failure.harm)),
-      ...offerButtons(session, [action && { ...action, key: failure.keys[0] }]),
-    );
-    if (cure)
-      row.append(
-        keyed(
-          failure.keys[1],
-          toggle(capital(SWITCHES[failure.cure]), !cure.change.on, () => session.act(cure)),
-        ),
-      );
-    return row;
+    return failureRow(session, offers, failure, offerButtons(session, [action]));
   });
 
-  const rerunning = version.answer.has_costs
-    ? 'The last three switches'
-    : 'The last three switches and the first flood';
-  const note = make('p', 'aside', `Set x to see a breaker work. ${rerunning} redo the run from its start.`);
-  return panelOf('failures', make('ul', '', ...rows), note);
+  const flood = version.answer.has_costs ? '' : ', as does the first flood';
+  const note = make(
+    'p',
+    'aside',
+    `A breaker acts on writes. Switches other than pre-vote redo the run${flood}.`,
+  );
+  const write = offerButtons(session, [offers.find(['put', leader])]);
+  return panelOf(
+    'failures',
+    make('ul', '', ...rows, ...retryStormRow(session, offers, leader)),
+    make('div', 'foot', ...write, note),
+  );
+}
+
+/**
+ * A retry storm needs clients that retry. Without them the row offers a cluster that has some.
+ * @param {Session} session
+ * @param {Offers} offers
+ * @param {number} leader
+ */
+function retryStormRow(session, offers, leader) {
+  const { has_retries, lessons } = offers.answer;
+  if (has_retries) {
+    const flood = offers.find(['end_flood', leader]) ?? offers.find(['flood', leader]);
+    return [failureRow(session, offers, RETRY_STORM, offerButtons(session, [flood]))];
+  }
+  if (lessons.length === 0) return [];
+
+  const borrow = button('Load example', () => session.borrowCluster(RETRY_LESSON), 'offer');
+  const row = failureRow(
+    session,
+    offers,
+    { ...RETRY_STORM, harm: 'It needs a cluster whose clients retry.' },
+    [borrow],
+  );
+  row.querySelector('[role=switch]')?.setAttribute('disabled', '');
+  return [row];
+}
+
+/**
+ * @param {Session} session
+ * @param {Offers} offers
+ * @param {{title: string, harm: string, cure: string, keys: string}} failure
+ * @param {HTMLButtonElement[]} actions the button that begins or ends the failure, if there is one
+ */
+function failureRow(session, offers, { title, harm, cure, keys }, actions) {
+  const about = make('p', '', make('b', '', title), ' ', make('span', 'faint', harm));
+  const row = make('li', '', about, ...actions.map((action) => keyed(keys[0], action)));
+
+  const offer = offers.forSwitch(cure);
+  if (offer) {
+    const control = toggle(capital(SWITCHES[cure]), !offer.change.on, () => session.act(offer));
+    row.append(keyed(keys[1], control));
+  }
+  return row;
 }

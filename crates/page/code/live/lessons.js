@@ -772,6 +772,9 @@ export const SCRIPTS = [
   RETRY_STORM,
 ];
 
+/** The number of the lesson whose clients can cause a retry storm. */
+export const RETRY_LESSON = SCRIPTS.indexOf(RETRY_STORM) + 1;
+
 /**
  * The names of the offers that a lesson teaches.
  * @param {number} lesson from 1

@@ -187,6 +187,21 @@ export class Session {
     });
   }
 
+  /**
+   * Goes on in free play with the cluster of a lesson. Undo brings the present one back.
+   * @param {number} lesson
+   */
+  borrowCluster(lesson) {
+    if (this.waiting > 0) return;
+    const { version, player } = this.current;
+    this.enqueue(async () => {
+      const guide = new Guide(lesson, await ask({ lesson }));
+      const borrowed = await ask({ scenario: guide.version.answer.scenario });
+      this.earlier.push({ scenario: version.answer.scenario, time: player.time });
+      await this.replace(borrowed, guide.start);
+    });
+  }
+
   undo() {
     this.enqueue(async () => {
       const last = this.earlier.at(-1);

@@ -75,6 +75,8 @@ struct Answer {
     cures: BTreeMap<&'static str, bool>,
     /// Whether messages cost a node time. If not, a flood gives them a cost, and so changes the past.
     has_costs: bool,
+    /// Whether clients repeat a request whose answer is late. If not, the switch for backoff has no effect.
+    has_retries: bool,
     /// The kinds of edit that the implementation can't take.
     impossible: Vec<&'static str>,
     /// Each scripted request: its time, its node and whether it reads.
@@ -224,6 +226,7 @@ impl Engine {
                 ("backoff", plan.clients.as_ref().is_some_and(|clients| clients.backoff.after_silence)),
             ]),
             has_costs: plan.cluster.cpu.cost_per_frame.nanos() > 0,
+            has_retries: plan.clients.as_ref().is_some_and(|clients| clients.retry_after.is_some()),
             requests: plan.extras.requests.iter().map(|it| (it.at.nanos(), it.node.0, it.reads)).collect(),
             impossible: self.impossible(&plan),
             lessons: lessons.iter().map(|it| it.title).collect(),
