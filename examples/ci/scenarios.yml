@@ -36,7 +36,7 @@ jobs:
       # Add `--accept leader-deaf` for a weakness that you know of.
       - name: your cluster, with drawn faults
         if: ${{ !cancelled() && hashFiles('scenarios/cluster.ron') != '' }}
-        run: ~/.squall/bin/squall fuzz scenarios/cluster.ron --out failures --form markdown >>"$GITHUB_STEP_SUMMARY"
+        run: ~/.squall/bin/squall fuzz scenarios/cluster.ron --out failures
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: failure()
         with:

@@ -6,8 +6,8 @@ use crate::files::kinds::Kind;
 use crate::files::seal::sealed;
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
-use crate::render::page::{FILED, Form};
-use crate::render::{json, run_page, text};
+use crate::render::page::{Detail, FAINT, FILED, Form, NO_KINDS, Page, blocks};
+use crate::render::{json, markdown, run_page, text};
 use anyhow::Context;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
@@ -74,21 +74,63 @@ impl<'a> Findings<'a> {
         self.campaign.document(&self.files, host) + "\n"
     }
 
-    /// The campaign's result as text: the smallest run of the first way of failing, unless it is `brief`;
-    /// then the files written, and the summary.
-    pub(crate) fn text(&self, form: &Form<'_>, brief: bool) -> String {
-        let Self { campaign, plans, first_report, files } = self;
+    /// The campaign's result as text.
+    pub(crate) fn text(&self, form: &Form<'_>, detail: Detail) -> String {
+        let campaign = self.campaign;
+        if detail == Detail::Quiet {
+            return self.files_and_commands(usize::MAX) + &campaign.render(form, true);
+        }
+
+        let first = campaign.groups.values().next().and_then(|group| self.plans.get_key_value(&group.seed));
+        let report =
+            first.map(|(_, plan)| self.first_report.clone().unwrap_or_else(|| runner::extended_report(plan)));
+
+        // Whoever asks for coverage wants its tables.
+        if detail == Detail::Screen && campaign.covered.is_none() {
+            return self.screen(form, report.as_ref());
+        }
+
         let mut text = String::new();
-        let first = campaign.groups.values().next().filter(|group| plans.contains_key(&group.seed));
-        if !brief && let Some(Group { seed, .. }) = first {
+        if let Some(((seed, plan), report)) = first.zip(report) {
             text += &format!("{}, seed {seed}: the smallest run of the first finding\n", campaign.profile);
-            text.extend(note_on_own_seed(&plans[seed], *seed).map(|note| note + "\n"));
-            let report = first_report.clone().unwrap_or_else(|| runner::extended_report(&plans[seed]));
+            text.extend(note_on_own_seed(plan, *seed).map(|note| note + "\n"));
             text += &text::render_brief_among_others(&report, form);
             text += &format!("replay: {}\n\n", campaign.replay(*seed));
         }
 
-        text.extend(files.values().map(|file| format!("written: {file}\n")));
+        text + &self.files_and_commands(usize::MAX) + &campaign.render(form, false)
+    }
+
+    /// The result on one screen. The evidence in the `first` finding is the first thing to give way.
+    fn screen(&self, form: &Form<'_>, first: Option<&ExtendedReport>) -> String {
+        let last_lines = self.campaign.conclusion(&form.of_screen(), !self.campaign.groups.is_empty());
+        let text = Page::screen(form, &last_lines, |page, most| {
+            self.campaign.overview(page, most);
+            if let Some(report) = first.filter(|_| most > self.campaign.groups.len()) {
+                page.broken(report);
+            }
+            page.gap();
+            page.text += &self.files_and_commands(most);
+        });
+        text + &last_lines
+    }
+
+    /// The campaign's result as Markdown.
+    pub(crate) fn markdown(&self) -> String {
+        let campaign = self.campaign;
+        let blocks = blocks(NO_KINDS, |page| {
+            let verdict = campaign.incompleteness().unwrap_or_else(|| campaign.verdict().to_string());
+            page.paragraph(&format!("Verdict: {verdict}."), FAINT);
+            page.legend(&campaign.caveats(false));
+            campaign.overview(page, usize::MAX);
+        });
+        markdown::page_of(&campaign.statement_with_origin(), &blocks)
+    }
+
+    /// At most `most` of the files that were written, and what to do with them.
+    fn files_and_commands(&self, most: usize) -> String {
+        let Self { campaign, files, .. } = self;
+        let mut text = String::from_iter(files.values().take(most).map(|file| format!("written: {file}\n")));
         if let Some(first) = files.values().next() {
             // `--out-limit` may have left the page out.
             let page = Path::new(first).with_extension(run_page::FORM);
@@ -109,8 +151,7 @@ impl<'a> Findings<'a> {
             }
             text += "\n";
         }
-
-        text + &campaign.render(form, brief)
+        text
     }
 
     /// The HTML page about the campaign, with the scenarios that were written.

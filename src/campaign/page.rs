@@ -25,6 +25,7 @@ impl Campaign {
             p.verdict { "Verdict: " strong class=(html::class(verdict)) { (words) } ": " (self.statement_with_origin()) }
             @if let Some(lacking) = lacking { p { strong.bad { (lacking) } } }
             p { "digest: " code { (self.total.digest) } }
+            @for caveat in self.caveats(false) { p.faint { (code(&caveat)) } }
             h2 { "Findings" }
             (self.findings_over_time())
             @for (at, (signature, group)) in self.groups.iter().enumerate() {

@@ -3,7 +3,7 @@
 use super::covered::Covered;
 use super::tally::{self, Campaign, Regression};
 use crate::render::json;
-use crate::render::page::{BAD, FAINT, Grid, ODD, Page};
+use crate::render::page::{BAD, FAINT, Grid, ODD, Page, listed};
 use crate::render::text::Form;
 use serde::Serialize;
 use squall_core::trace::{ActionKind, Digest};
@@ -32,18 +32,56 @@ impl Campaign {
             self.what_never_met(&mut page);
         }
         if !self.regressions.is_empty() {
-            self.what_became_of_regressions(&mut page, brief);
+            self.what_became_of_regressions(&mut page, brief, usize::MAX);
         }
         if !self.groups.is_empty() {
-            self.findings(&mut page);
+            self.findings(&mut page, usize::MAX);
         }
         if !page.text.is_empty() {
             page.gap();
         }
+        page.text + &self.conclusion(form, brief)
+    }
+
+    /// The answer, and at most `most` findings.
+    pub(super) fn overview(&self, page: &mut Page<'_>, most: usize) {
+        page.title(
+            &self.profile,
+            &format!("{}  (random runs{}{})", self.statement(), self.scope(), self.shard.suffix()),
+        );
+        page.package(self.implementation);
+        let [faults, elections] = [counted(self.faults, "fault"), counted(self.elections, "election")];
+        page.paragraph(
+            &format!("{} simulated, with {faults} and {elections}.", short(self.simulated)),
+            FAINT,
+        );
+        if !self.left_out.is_empty() {
+            let (name, switches) =
+                (self.implementation.name(), Vec::from_iter(self.left_out.keys().cloned()));
+            page.paragraph(
+                &format!("Left out, since {name} can't express it: {}.", listed(&switches, most)),
+                ODD,
+            );
+        }
+        if !self.regressions.is_empty() {
+            self.what_became_of_regressions(page, false, most);
+        }
+        if !self.groups.is_empty() {
+            self.findings(page, most);
+        }
+    }
+
+    /// What a pass says, and what it says nothing about.
+    pub(super) fn caveats(&self, brief: bool) -> Vec<String> {
         let [liveness, without_premise] =
             [self.liveness(), self.premises_not_met()].map(|it| it.filter(|_| !brief));
-        let caveats = [liveness, without_premise, self.not_tested(), self.unjudged.clone()];
-        for line in caveats.iter().flatten().flat_map(|text| text.lines()) {
+        [liveness, without_premise, self.not_tested(), self.unjudged.clone()].into_iter().flatten().collect()
+    }
+
+    /// The caveats and the last lines.
+    pub(super) fn conclusion(&self, form: &Form<'_>, brief: bool) -> String {
+        let mut page = Page::new(form);
+        for line in self.caveats(brief).iter().flat_map(|text| text.lines()) {
             page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
         }
         if let Some(seed) = self.outlasting {
@@ -70,7 +108,7 @@ impl Campaign {
         }
     }
 
-    fn what_became_of_regressions(&self, page: &mut Page<'_>, brief: bool) {
+    fn what_became_of_regressions(&self, page: &mut Page<'_>, brief: bool, most: usize) {
         let stale = self.regressions.iter().filter(|it| it.stale).count();
         let failed = self.regressions.iter().filter(|it| it.figures.failed()).count();
         let held = self.regressions.len() - stale - failed;
@@ -80,7 +118,9 @@ impl Campaign {
         page.heading("Regressions", &format!("held: {held}, stale: {stale}, failed: {failed}"));
         // Those that hold are only counted: there may be hundreds.
         let is_held = |it: &&Regression| !it.stale && it.figures.verdict == RunVerdict::Pass;
-        for regression in self.regressions.iter().filter(|it| !is_held(it)) {
+        let mut others: Vec<&Regression> = self.regressions.iter().filter(|it| !is_held(it)).collect();
+        others.sort_by_key(|regression| !regression.figures.failed());
+        for regression in others.into_iter().take(most) {
             let how = match &regression.failure {
                 Some(failure) => page.styled(BAD, &failure.signature.to_string()),
                 None if regression.stale => {
@@ -143,16 +183,17 @@ impl Campaign {
         page.grid(grid);
     }
 
-    fn findings(&self, page: &mut Page<'_>) {
+    fn findings(&self, page: &mut Page<'_>, most: usize) {
         let ways = match self.groups.len() {
             1 => "1 way of failing".to_owned(),
             ways => format!("{ways} ways of failing"),
         };
         page.heading("Findings", &ways);
-        for (signature, group) in &self.groups {
-            let name = page.styled(BAD, &signature.to_string());
-            page.text +=
-                &format!("  {name}: {}, first with seed {}\n", counted(group.count, "run"), group.first);
+        for (signature, group) in self.groups.iter().take(most) {
+            page.paragraph(
+                &format!("{signature}: {}, first with seed {}", counted(group.count, "run"), group.first),
+                BAD,
+            );
             let (seed, at, faults) = (group.seed, moment(group.at), counted(group.faults, "fault"));
             let faults =
                 if group.faults == 0 { "before any fault".into() } else { format!("after {faults}") };
@@ -164,8 +205,9 @@ impl Campaign {
                     FAINT,
                 );
             }
-            page.text += &format!("  replay: {}\n", self.replay(group.seed));
+            page.copyable("replay", &self.replay(group.seed));
         }
+        page.more(self.groups.len(), most, "finding");
     }
 
     /// The conclusion in one sentence. If none of n runs with a verdict fails, then with 95 % confidence at
@@ -243,8 +285,11 @@ impl Campaign {
 
     /// The line about checks that some runs went without; none if no run did.
     fn premises_not_met(&self) -> Option<String> {
-        let part =
-            |(check, runs): (&Unjudged, &u64)| format!("{} in {}", check.name(), counted(*runs, "run"));
+        let part = |(check, runs): (&Unjudged, &u64)| {
+            let what =
+                if *check == Unjudged::Duty { "the response to a scripted fault" } else { check.name() };
+            format!("{what} in {}", counted(*runs, "run"))
+        };
         let parts: Vec<String> = self.without_premise.iter().map(part).collect();
         (!parts.is_empty()).then(|| format!("not judged, since a premise did not hold: {}", parts.join(", ")))
     }

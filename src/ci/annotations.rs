@@ -1,6 +1,8 @@
 //! Annotations and job summaries for GitHub Actions.
 
 use crate::render::batch::Figures;
+use crate::render::markdown::page_of;
+use crate::render::page::Block;
 use crate::render::problems::Position;
 use anyhow::Context;
 use squall_judges::report::with_other;
@@ -89,6 +91,13 @@ impl Annotations {
         let written = out.metadata().with_context(unwritable)?.len();
         let room = SUMMARY_BYTES.saturating_sub(usize::try_from(written).unwrap_or(usize::MAX));
         out.write_all(markdown(room).as_bytes()).with_context(unwritable)
+    }
+
+    /// Adds a page to the job's summary, if there is room for it.
+    pub(crate) fn page(&self, (title, blocks): &(String, Vec<Block>)) -> anyhow::Result<()> {
+        self.summary(|room| {
+            Some(page_of(title, blocks) + "\n").filter(|page| page.len() <= room).unwrap_or_default()
+        })
     }
 
     /// Says how many failures have no annotation. To be called after the last run.

@@ -31,6 +31,9 @@ pub(super) struct Arguments {
     /// Print only regressions and the last line.
     #[arg(long, short)]
     quiet: bool,
+    /// Print all tables, not only one screen.
+    #[arg(long, conflicts_with = "quiet")]
+    full: bool,
 }
 
 const EXAMPLES: &str = "\
@@ -75,6 +78,9 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
     let (title, blocks) = difference.blocks(&metrics, names);
     match arguments.printed.form {
+        Form::Text if !arguments.full && !arguments.quiet => {
+            output.print(difference.screen(&metrics, names, &output.form()))?
+        }
         Form::Text => output.print(difference.text(&metrics, names, &output.form(), arguments.quiet))?,
         Form::Markdown => output.print(markdown::page_of(&title, &blocks))?,
         Form::Html => output.print(html::page_of(&title, &blocks))?,
@@ -88,13 +94,19 @@ fn diff_tables(old: &Saved, new: &Saved, arguments: &Arguments, output: &Output)
     let difference = survival::Difference::new(old, new, arguments.tolerate);
     let status = status(difference.regressed, !difference.missing.is_empty());
     let title = format!("Difference: {}", difference.outcome());
-    let blocks = blocks(NO_KINDS, |page| difference.fill(page));
+    let blocks = blocks(NO_KINDS, |page| difference.fill(page, usize::MAX));
 
     match arguments.printed.form {
         Form::Text => {
-            let mut page = Page::new(&output.form());
-            difference.fill(&mut page);
-            output.print(format!("{}outcome: {}\n", page.text, difference.outcome()))?;
+            let last_line = format!("outcome: {}\n", difference.outcome());
+            let text = Page::screen(&output.form(), &last_line, |page, most| {
+                page.title(
+                    difference.outcome(),
+                    &format!("{} -> {}", arguments.old.display(), arguments.new.display()),
+                );
+                difference.fill(page, if arguments.full { usize::MAX } else { most });
+            });
+            output.print(text + &last_line)?;
         }
         Form::Markdown => output.print(markdown::page_of(&title, &blocks))?,
         Form::Html => output.print(html::page_of(&title, &blocks))?,

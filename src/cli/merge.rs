@@ -14,6 +14,7 @@ use crate::experiment::Runner;
 use crate::files::kinds::Kind;
 use crate::files::results::ResultsReader;
 use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
+use crate::render::page::Detail;
 use crate::survival::{Answer, Subject, Table};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
@@ -47,6 +48,9 @@ pub(super) struct Arguments {
     /// Print only failures and the last lines.
     #[arg(long, short)]
     quiet: bool,
+    /// Print all tables, not only one screen.
+    #[arg(long, conflicts_with = "quiet")]
+    full: bool,
 }
 
 const EXAMPLES: &str = "\
@@ -165,7 +169,10 @@ fn merge_table(
 
     let (status, folder) = (answer.verdict.into(), arguments.out.as_deref().filter(|_| can_repeat));
     let form = if arguments.printed.is_json() { Form::Json } else { Form::Text };
-    Ok(output.settle(status, &tell(&mut answer, status, folder, form, arguments.quiet, output)))
+    Ok(output.settle(
+        status,
+        &tell(&mut answer, status, folder, form, Detail::of_flags(arguments.quiet, arguments.full), output),
+    ))
 }
 
 /// Gives each run and its line to `add`, and writes the merged file. Returns the seeds that are missing; none
@@ -257,7 +264,14 @@ fn report(
         findings.write(out, &output.files, u64::MAX)?;
         write_file(&out.join(PAGE), &findings.page()?)?;
     }
-    print_findings(&findings, arguments.printed.is_json(), arguments.quiet, &Host::default(), output)?;
+    let form = if arguments.printed.is_json() { Form::Json } else { Form::Text };
+    print_findings(
+        &findings,
+        form,
+        Detail::of_flags(arguments.quiet, arguments.full),
+        &Host::default(),
+        output,
+    )?;
     // The text has the seeds already.
     lacking.iter().filter(|_| arguments.printed.is_json()).for_each(|lacking| output.diagnose(lacking));
     Ok(campaign.verdict().into())

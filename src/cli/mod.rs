@@ -352,8 +352,14 @@ fn explain(mut error: clap::Error) -> ExitCode {
         let shipped = squall_language::scenario::shipped::find(name);
         crate::catalogue::names::is_file(name) || shipped.iter().any(|it| it.language == Language::Scenario)
     };
-    if let Some(name) = name.filter(runs) {
-        let meant = format!("did you mean `squall run {}`?", shell_word(&name));
+    let meant = match name {
+        Some(name) if runs(&name) => Some(format!("did you mean `squall run {}`?", shell_word(&name))),
+        Some(name) if name.starts_with("report") => {
+            Some("`squall run FILE --seeds 0..100` prints the election and liveness report".into())
+        }
+        _ => None,
+    };
+    if let Some(meant) = meant {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![meant.into()]));
         error.remove(ContextKind::SuggestedSubcommand);
     }

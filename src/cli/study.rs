@@ -13,6 +13,7 @@ use crate::stopwatch::Stopwatch;
 use crate::study_results::folder::{self, Held, NotTaken};
 use crate::study_results::{Results, Work, csv, html, json, markdown, render};
 use squall_core::plan::{Implementation, Study};
+use squall_judges::report::format::counted;
 use squall_judges::report::{Host, shell_word};
 use squall_language::scenario::{self, vocabulary::Language};
 use std::ops::Range;
@@ -129,7 +130,11 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     folder::write_all(&results, &out)?;
     if !arguments.quiet {
         let seconds = wall_ns as f64 / 1e9;
-        output.diagnose(&format_args!("{missing} trials in {seconds:.1} s; written: {}", out.display()));
+        output.diagnose(&format_args!(
+            "{} in {seconds:.1} s; written: {}",
+            counted(missing, "trial"),
+            out.display()
+        ));
     }
     Ok(Status::Held)
 }

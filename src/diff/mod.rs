@@ -9,6 +9,7 @@
 mod compare;
 mod figure;
 mod read;
+mod screen;
 mod study;
 mod text;
 mod values;

@@ -68,7 +68,7 @@ impl Difference {
     }
 
     /// The outcome in a few words.
-    fn outcome(&self) -> &'static str {
+    pub(super) fn outcome(&self) -> &'static str {
         if self.regressed() {
             "regression"
         } else if self.lacks {
@@ -84,11 +84,15 @@ impl Difference {
 }
 
 impl Page<'_> {
-    fn difference(&mut self, of: &Difference, metrics: &Metrics) {
+    pub(super) fn versions(&mut self, of: &Difference) {
         let [before, after] = &of.versions;
         if before != after {
             self.paragraph(&format!("made by Squall {before} and {after}"), ODD);
         }
+    }
+
+    fn difference(&mut self, of: &Difference, metrics: &Metrics) {
+        self.versions(of);
         for scenario in &of.scenarios {
             self.scenario(scenario, &metrics[&scenario.scenario]);
         }
@@ -101,7 +105,7 @@ impl Page<'_> {
         }
     }
 
-    fn scenario(&mut self, of: &OfScenario, changes: &[Change]) {
+    pub(super) fn scenario_heading(&mut self, of: &OfScenario) {
         let same = if of.same == of.pairs {
             "no change: all runs have the same records".to_owned()
         } else {
@@ -114,6 +118,10 @@ impl Page<'_> {
                 self.paragraph(&text, ODD);
             }
         }
+    }
+
+    fn scenario(&mut self, of: &OfScenario, changes: &[Change]) {
+        self.scenario_heading(of);
         if of.is_nothing() {
             return;
         }
@@ -203,16 +211,24 @@ impl Page<'_> {
         }
     }
 
-    fn conclusion(&mut self, difference: &Difference) {
+    pub(super) fn tolerance(&mut self, difference: &Difference) {
         if difference.tolerated > 0.0 {
             let share = percent(difference.tolerated);
             self.text += &format!("tolerated: any loss that is not clearly above {share}\n");
         }
+    }
+
+    fn conclusion(&mut self, difference: &Difference) {
+        self.tolerance(difference);
         for regression in &difference.regressions {
             for line in wrap(regression, self.room()).lines() {
                 self.text += &format!("{line}\n");
             }
         }
+        self.outcome(difference);
+    }
+
+    pub(super) fn outcome(&mut self, difference: &Difference) {
         let style = if difference.regressed() { BAD } else { GOOD };
         self.text += &format!("outcome: {}\n", self.styled(style, difference.outcome()));
     }

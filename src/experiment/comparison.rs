@@ -7,10 +7,10 @@
 //! no outage and send no messages.
 
 use super::metric::{
-    CLIENT_AVAILABILITY, CLUSTER, DOWNTIME, LATENCY, LEADER_AVAILABILITY, MEAN_LATENCY, NOT_RECOVERED,
-    RECOVERY, SERVICE, THROUGHPUT, TOPICS, Unit, WASTE, WHOLE,
+    CLIENT_AVAILABILITY, CLUSTER, DOWNTIME, LATENCY, LEADER_AVAILABILITY, LEADERLESS, MEAN_LATENCY,
+    NOT_RECOVERED, RECOVERY, SERVICE, THROUGHPUT, TOPICS, Unit, WASTE, WHOLE,
 };
-use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trials, Values, Wish};
+use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trial, Trials, Values, Wish};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
 use squall_judges::report::NOTICEABLE_WAIT;
@@ -34,6 +34,9 @@ pub(crate) struct Comparison {
     pub(crate) new_failures: Vec<NewFailure>,
     /// Whether clearly fewer runs fail.
     fails_less: bool,
+    /// Whether clearly fewer or more runs break a safety rule.
+    is_safer: bool,
+    is_less_safe: bool,
 }
 
 /// A metric before and after.
@@ -61,10 +64,13 @@ impl Comparison {
     pub(crate) fn new(old: &Trials, new: &Trials) -> Self {
         let change = |metric| Change::new(metric, &|metric| new.pairs(old, metric), 1, Some(0.0));
         let fails_less = old.change_from(new, |trial| (!trial.passes()).into()).fail_more();
+        let is_unsafe = |trial: &Trial| u64::from(!trial.broken_rules.is_empty());
         Self {
             metrics: Metric::all().filter_map(change).collect(),
             new_failures: NewFailure::all(old, new),
             fails_less,
+            is_safer: old.change_from(new, is_unsafe).fail_more(),
+            is_less_safe: new.change_from(old, is_unsafe).fail_more(),
         }
     }
 
@@ -80,16 +86,22 @@ impl Comparison {
         let decides = |change: &Change| {
             deciding.contains(&change.metric)
                 || change.metric == NOT_RECOVERED
-                || change.metric == MEAN_LATENCY
-                    && change.values.difference.abs() > NOTICEABLE_WAIT.nanos() as f64
+                || change.is_noticeable(MEAN_LATENCY)
         };
         let has = |ruling| self.notable(ruling).any(decides);
+        let by_leader = |ruling| self.notable(ruling).any(|change| change.is_noticeable(LEADERLESS));
         let fails_more = self.new_failures.iter().any(|failure| failure.is_clear);
 
         match (has(Ruling::Better) || self.fails_less, has(Ruling::Worse) || fails_more) {
+            // Wrong answers are no service, however many there are.
+            _ if self.is_safer => "is safer than",
+            _ if self.is_less_safe => "is less safe than",
             (true, false) => "is better than",
             (false, true) => "is worse than",
             (true, true) => "is partly better and partly worse than",
+            // Clients that are stuck on both sides can't tell for how long the cluster was down.
+            (false, false) if by_leader(Ruling::Worse) => "is worse than",
+            (false, false) if by_leader(Ruling::Better) => "is better than",
             (false, false) => "is not clearly more or less available than",
         }
     }
@@ -143,6 +155,11 @@ impl Change {
             }
         }
         Some(Self { metric, values })
+    }
+
+    /// Whether this is a change of that time, by more than clients would notice.
+    fn is_noticeable(&self, time: Metric) -> bool {
+        self.metric == time && self.values.difference.abs() > NOTICEABLE_WAIT.nanos() as f64
     }
 
     fn is_notable(&self) -> bool {

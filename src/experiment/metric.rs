@@ -111,6 +111,11 @@ impl Metric {
         Self::all().find(|metric| metric.name == name)
     }
 
+    /// Its name in a table without definitions.
+    pub(crate) fn label(self) -> String {
+        format!("{}{}", self.name, if LATENCY.contains(&self) { " of successes" } else { "" })
+    }
+
     /// Whether it is a regression if this metric gets worse.
     pub(crate) fn can_regress(self) -> bool {
         SERVICE.contains(&self) || [LEADERLESS, LEADER_AVAILABILITY].contains(&self)

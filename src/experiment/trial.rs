@@ -6,6 +6,7 @@
 
 use super::Recovery;
 use serde::{Deserialize, Serialize};
+use squall_core::check::Verdict;
 use squall_core::plan::{Fault, Milestone, Plan, Start, Trigger};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
@@ -21,6 +22,8 @@ pub(crate) struct Trial {
     pub(crate) failure: Option<String>,
     /// All expectations that failed, and the verdict if it has another reason.
     pub(crate) missed: Vec<String>,
+    /// The safety rules that broke, even if the scenario expects or waives that.
+    pub(crate) broken_rules: Vec<&'static str>,
     pub(crate) length: u64,
     /// Number of all operations, of those that count, and of those that succeeded.
     pub(crate) invoked: u64,
@@ -123,6 +126,12 @@ impl Trial {
             verdict: report.verdict,
             failure: report.failed().then(|| report.reason().unwrap_or_default()),
             missed,
+            broken_rules: report
+                .checks
+                .iter()
+                .filter(|check| matches!(check.verdict, Verdict::Violated(_)))
+                .map(|check| check.name)
+                .collect(),
             length: report.simulated.nanos(),
             invoked: report.service.invoked,
             begun: service.operations,

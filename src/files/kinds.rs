@@ -178,10 +178,11 @@ fn is_report_as_markdown(text: &str) -> bool {
     let Some(text) = text.strip_prefix("# ") else { return false };
 
     let is_of_runs = has_all(text, &["\n**Verdict: ", ", digest `"]) || text.contains("\n**Not run: ");
-    let is_study = text.contains(" trials in each cell.");
+    let is_study = has_any(text, &[" trial in each cell.", " trials in each cell."]);
+    let is_side_by_side = has_all(text, &["\n## Side by side\n", "\n| failed runs | "]);
     let is_advice = text.starts_with("Timers for ") && text.contains(" were tried with ")
         || text.starts_with("Settings for ") && text.contains("\nfor all servers of ");
-    is_of_runs || is_study || is_advice || text.starts_with(COMPARISON)
+    is_of_runs || is_study || is_side_by_side || is_advice || text.starts_with(COMPARISON)
 }
 
 fn is_trace(first_line: &str) -> bool {

@@ -1,10 +1,13 @@
 //! Writes the reports of scenarios into a folder, each in all its forms.
 
+use super::kinds::Kind;
 use super::together;
-use crate::render::batch::{Batch, NotRun, not_run};
+use super::uses::Files;
+use crate::render::batch::{Answer, Batch, NotRun, not_run};
 use crate::render::links::{Links, sibling};
 use crate::render::page::{FILED, kind_name};
 use crate::render::{html, json, markdown, run_page, text};
+use anyhow::Context;
 use squall_core::plan::Implementation;
 use squall_judges::report::{ExtendedReport, Host};
 use std::path::{Path, PathBuf};
@@ -64,6 +67,25 @@ pub(crate) fn write_batch(folder: &Path, name: &Path, batch: &Batch) -> anyhow::
     ];
     forms.extend(picture.map(|picture| ("svg", picture)));
     Ok(together::write_together(folder, name, &forms)?)
+}
+
+/// Writes a comparison. If a scenario or another file has its name, it gets a number.
+pub(crate) fn write_comparison(folder: &Path, answer: &Answer<'_>, files: &Files) -> anyhow::Result<()> {
+    let (title, blocks) = answer.blocks();
+    let mut forms = vec![
+        ("json", json::versioned(answer) + "\n"),
+        ("md", markdown::page_of(&title, &blocks)),
+        ("html", html::page_of(&title, &blocks)),
+    ];
+    forms.extend(answer.picture().map(|picture| ("svg", picture)));
+
+    let is_free = |name: &String| {
+        FORMS.iter().all(|form| files.is_free(&folder.join(name).with_extension(form), Kind::of_form(form)))
+    };
+    let numbered = (2..100).map(|number| format!("comparison-{number}"));
+    let name = ["comparison".to_owned()].into_iter().chain(numbered).find(is_free);
+    let name = name.with_context(|| format!("the comparison can't be written to {}", folder.display()))?;
+    Ok(together::write_together(folder, Path::new(&name), &forms)?)
 }
 
 /// The name of the report on a scenario that was not run.

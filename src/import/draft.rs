@@ -158,7 +158,7 @@ pub(super) fn write(
     clients: (count: 4, arrival: OpenLoop(rate: {rate}), timeout: "{shortest}"),
     faults: [{faults}],
     // The others take over before the leader is back.
-    expect: [Downtime(at_most: "{failover}")],
+    expect: [Downtime(of: Writes, at_most: "{failover}")],
 )
 "#,
         name.to_lowercase(),

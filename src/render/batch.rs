@@ -6,9 +6,11 @@
 mod clients;
 mod document;
 mod each;
+mod failures;
 mod idle;
 mod intervals;
 mod not_run;
+mod overview;
 mod periods;
 mod series;
 mod shares;
@@ -18,15 +20,17 @@ mod summary;
 pub use each::OfSeed;
 pub(crate) use not_run::lacking;
 pub use not_run::{Lacking, NotRun, not_run};
-pub(crate) use side_by_side::{MOST_COMPARED, SideBySide};
+pub(crate) use side_by_side::{Answer, MOST_COMPARED, SideBySide};
 
 use super::figures::failovers;
+use super::load::{Course, MOST_RUNS};
 use super::page::{Form, Grid, Page, WIDE};
 use super::text::{idle, verdict_style};
 use super::times::short_ns;
 use super::without_further_facts;
 use crate::experiment::{Metric, Recovery, Traffic, Trial};
 use clients::{Groups, Lost};
+use failures::Failures;
 use idle::AlwaysIdle;
 use periods::Periods;
 use serde::Serialize;
@@ -83,6 +87,10 @@ pub struct Figures {
     groups: Vec<GroupService>,
     /// The faults and defences that had no effect.
     pub(crate) idle: Vec<Effect>,
+    /// Those that had one.
+    effects: Vec<Effect>,
+    split_votes: u64,
+    course: Course,
 }
 
 impl Figures {
@@ -117,6 +125,13 @@ impl Figures {
             lost_writes: report.lost_writes,
             groups: report.groups.clone(),
             idle: idle(report),
+            effects: report.effects.iter().filter(|effect| effect.took_effect).cloned().collect(),
+            split_votes: report
+                .elections
+                .iter()
+                .map(|election| election.split_votes)
+                .fold(0, u64::saturating_add),
+            course: Course::of(report),
         }
     }
 
@@ -203,9 +218,17 @@ pub struct Batch {
     terms: Option<(u64, u64)>,
     standstills: Standstills,
     waived: Waived,
+    /// The runs that passed with broken rules, which were waived or expected.
+    excused: Waived,
     unjudged: Option<&'static str>,
     lost_writes: Lost,
     groups: Groups,
+    /// What the faults and defences did in all runs together.
+    effects: Vec<Effect>,
+    split_votes: u64,
+    /// The service over time in the first runs.
+    courses: Vec<Course>,
+    failures: Failures,
     failing: Vec<Figures>,
     first: Option<Box<ExtendedReport>>,
     causes: BTreeMap<Cause, CauseSum>,
@@ -252,10 +275,24 @@ impl Batch {
             let first = || MetDespiteOutage { runs: 0, seed, why: run.met_despite_outage.clone() };
             self.met_despite_outage.get_or_insert_with(first).runs += 1;
         }
+
         self.idle.add(&run.idle);
+        for effect in &run.effects {
+            match self.effects.iter_mut().find(|sum| (&sum.name, sum.action) == (&effect.name, effect.action))
+            {
+                Some(sum) => sum.add(effect),
+                None => self.effects.push(effect.clone()),
+            }
+        }
+        if self.courses.len() < MOST_RUNS {
+            self.courses.push(run.course.clone());
+        }
+
+        self.split_votes = self.split_votes.saturating_add(run.split_votes);
         greatest(&mut self.terms, run.terms, seed);
         self.standstills.add(&run.standstills, seed);
-        self.waived.add(run);
+        self.waived.add(&run.waived);
+        self.excused.add(if run.failed() { &[] } else { &run.trial.broken_rules });
         self.unjudged = self.unjudged.or(run.unjudged);
         self.lost_writes.add(run);
         self.groups.add(run);
@@ -270,6 +307,7 @@ impl Batch {
         self.each.push(OfSeed::new(run));
         self.further.push((run.trial.traffic, run.trial.recovery, run.service));
         if run.failed() {
+            self.failures.add(run, report.as_ref());
             if self.failing.len() < LISTED {
                 self.failing.push(run.clone());
             }

@@ -56,15 +56,17 @@ pub(super) fn failovers(report: &Report) -> Vec<u64> {
 }
 
 /// For how long and how far each member lagged, the longest first.
-pub(super) fn lagging(report: &ExtendedReport) -> Vec<String> {
+pub(super) fn lagging(report: &ExtendedReport, lags: &[Lag]) -> Vec<String> {
     let end = Time::ZERO + report.simulated;
-    let nodes: SortedSet<_> = report.lags.iter().map(|lag| lag.node).collect();
+    let nodes: SortedSet<_> = lags.iter().map(|lag| lag.node).collect();
     let describe = |node| {
-        let lags = || report.lags.iter().filter(|lag| lag.node == node);
+        let lags = || lags.iter().filter(|lag| lag.node == node);
         let time = lags().fold(Duration::ZERO, |sum, lag| sum + lag.to.unwrap_or(end).since(lag.from));
         let extent = lag_extent(&lags().collect::<Vec<_>>());
         // A fault that caused an outage is explained there.
-        let own = report.lags_with_blame().filter(|lag| lag.period.node == node);
+        let own = report
+            .lags_with_blame()
+            .filter(|lag| lag.period.node == node && lags().any(|own| own.from == lag.period.from));
         let longest = own.max_by_key(|lag| lag.period.to.unwrap_or(end).since(lag.period.from));
         let is_known = |name: &&str| report.outages_with_blame().any(|outage| outage.faults().contains(name));
         let cause = match longest.map(|lag| (&lag.period.why, lag.faults())) {
@@ -150,7 +152,7 @@ impl Table {
             counters.leader_changes,
             "how often a new leader followed; a re-election counts too",
         );
-        let lagging = lagging(report);
+        let lagging = lagging(report, &report.lags);
         self.count_if_any("members that lagged", lagging.len() as u64, &lagging.join("; "));
     }
 

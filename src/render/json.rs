@@ -80,7 +80,8 @@ pub(crate) const END_AFTER_RUNS: &str = "\n  ]\n}";
 /// Parsing the document would sort its keys. But all documents are [`indented`], so a key at the top begins
 /// a line with two spaces, and a text ends in that line.
 pub(crate) fn with_key(document: &str, key: &str, text: impl Serialize) -> String {
-    let (start, text) = (start_of_key(key), indented(&text, ""));
+    let (start, text) = (start_of_key(key), indented(&text, "  "));
+    let text = text.trim_start();
     let Some((before, rest)) = document.split_once(&start) else {
         let open = document.trim_end().strip_suffix("\n}").expect("a document is an object with keys");
         return format!("{open},{start}{text}\n}}");

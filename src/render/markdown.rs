@@ -102,7 +102,7 @@ pub(crate) fn render_batch_linked(
         batch.with()
     );
     page += &format!("Repeat these runs: {}\n\n", code(&batch.replay()));
-    page.extend([&parts.summary, &parts.failed, &parts.spans].map(|part| blocks(part)));
+    page.extend([&parts.overview, &parts.summary, &parts.failed, &parts.spans].map(|part| blocks(part)));
     if let Some(url) = picture {
         page += &format!("![Distribution of the periods without a leader]({url})\n\n");
     }
@@ -128,7 +128,7 @@ fn blocks(blocks: &[Block]) -> String {
         Block::Paragraph(text, style) if [BAD, ODD].contains(style) => format!("**{}**\n\n", prose(text)),
         Block::Paragraph(text, _) => format!("{}\n\n", prose(text)),
         Block::Table(grid) => table(grid),
-        Block::Lines(lines) => fenced(lines),
+        Block::Lines(lines) | Block::Picture(_, lines) => fenced(lines),
     };
     blocks.iter().map(text).collect()
 }

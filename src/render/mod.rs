@@ -10,6 +10,7 @@ pub(crate) mod figures;
 pub mod html;
 pub mod json;
 pub(crate) mod links;
+mod load;
 pub mod markdown;
 mod over_time;
 mod over_time_json;
@@ -17,6 +18,7 @@ pub(crate) mod page;
 pub(crate) mod problems;
 pub(crate) mod run_page;
 pub(crate) mod service_json;
+mod strip;
 mod terminal;
 #[cfg(test)]
 pub(crate) mod tests;

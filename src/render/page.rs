@@ -6,6 +6,7 @@
 //! and also differ by height, pattern or label. Pages load nothing and have no scripts.
 
 use anstyle::{AnsiColor, Style};
+use squall_judges::report::format::counted;
 
 pub(crate) const TITLE: Style = Style::new().bold();
 pub(crate) const FAINT: Style = Style::new().dimmed();
@@ -25,6 +26,44 @@ pub struct Form<'a> {
     pub colour: bool,
     /// Names kinds of message.
     pub kind: &'a dyn Fn(u8) -> String,
+}
+
+/// The size of the output of a command that makes many runs, unless it is asked for more.
+const SCREEN_LINES: usize = 40;
+const SCREEN_COLUMNS: usize = 80;
+
+impl Form<'_> {
+    /// This layout with the width of a [screen](Page::screen).
+    pub(crate) const fn of_screen(self) -> Self {
+        Self { width: SCREEN_COLUMNS, ..self }
+    }
+}
+
+/// How much of a result is printed as text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Detail {
+    /// Only failures and the last lines.
+    Quiet,
+    Screen,
+    Full,
+}
+
+impl Detail {
+    pub(crate) const fn of_flags(quiet: bool, full: bool) -> Self {
+        match (quiet, full) {
+            (true, _) => Self::Quiet,
+            (false, true) => Self::Full,
+            (false, false) => Self::Screen,
+        }
+    }
+}
+
+/// The first `most` items in a sentence, and the number of the others.
+pub(crate) fn listed(items: &[String], most: usize) -> String {
+    match items.split_at_checked(most) {
+        Some((first, rest @ [_, ..])) => format!("{}; {} more", first.join("; "), rest.len()),
+        _ => items.join("; "),
+    }
 }
 
 /// Width of text for files and pipes.
@@ -57,6 +96,8 @@ pub(crate) enum Block {
     Table(Grid),
     /// Preformatted lines, some of them highlighted.
     Lines(Vec<(bool, String)>),
+    /// A chart, and the lines that stand for it where there is only text.
+    Picture(maud::Markup, Vec<(bool, String)>),
 }
 
 /// A table before it is laid out.
@@ -89,7 +130,36 @@ impl<'a> Page<'a> {
         Self { text: String::new(), form: *form, blocks: None }
     }
 
-    fn add(&mut self, block: Block) {
+    /// The text that `fill` makes with the longest lists that fit a screen, above an empty line and the
+    /// `last_lines`. `fill` gets the number of items to which it should cut its lists.
+    pub(crate) fn screen(form: &Form<'_>, last_lines: &str, fill: impl Fn(&mut Page<'_>, usize)) -> String {
+        let mut page = Page::new(&form.of_screen());
+        for most in (1..=SCREEN_LINES).rev() {
+            page.text.clear();
+            fill(&mut page, most);
+            if page.text.lines().count() + 1 + last_lines.lines().count() <= SCREEN_LINES {
+                break;
+            }
+        }
+        page.text
+    }
+
+    /// Says how many of `all` things are left out if `shown` are shown.
+    pub(crate) fn more(&mut self, all: usize, shown: usize, thing: &str) {
+        if all > shown {
+            self.paragraph(
+                &format!("and {}", counted((all - shown) as u64, &format!("more {thing}"))),
+                FAINT,
+            );
+        }
+    }
+
+    /// Adds a line that is not wrapped, so that it can be copied.
+    pub(crate) fn copyable(&mut self, label: &str, line: &str) {
+        self.add_as(Block::Paragraph(format!("{label}: `{line}`"), FAINT), &format!("  {label}: {line}\n"));
+    }
+
+    pub(super) fn add(&mut self, block: Block) {
         match &mut self.blocks {
             Some(blocks) => blocks.push(block),
             None => self.text += &self.form.lay_out(&block),

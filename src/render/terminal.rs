@@ -56,7 +56,9 @@ impl Form<'_> {
                 lines.lines().map(|line| format!("  {}\n", self.styled(*style, line))).collect()
             }
             Block::Table(grid) => self.table(grid),
-            Block::Lines(lines) => lines.iter().map(|(_, line)| format!("{line}\n")).collect(),
+            Block::Lines(lines) | Block::Picture(_, lines) => {
+                lines.iter().map(|(_, line)| format!("{line}\n")).collect()
+            }
         }
     }
 

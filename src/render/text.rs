@@ -22,7 +22,7 @@ pub use brief::render_brief;
 pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
 pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name};
-pub(crate) use effects::idle;
+pub(crate) use effects::{idle, rows as effect_rows};
 pub(crate) use expected::cold_start;
 pub(crate) use liveness::not_judged;
 pub(crate) use outages::{blamed_faults, failed_operations};

@@ -13,6 +13,7 @@ use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
 use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, with_other};
+use squall_language::scenario::changes;
 use squall_page::Recorder;
 use std::path::Path;
 use std::time::Duration;
@@ -165,6 +166,9 @@ impl<'a> Results<'a> {
         let (scenario, mut batch) = self.batch.take()?;
         if self.interruption().is_some() {
             batch.interrupt();
+        }
+        if let [first, _, ..] = &self.work.scenarios[..] {
+            self.side_by_side.complete(&batch, changes(&first.plan, &scenario.plan));
         }
         if let Some(folder) = self.wanted.folder {
             self.troubles.extend(write_batch(folder, &scenario.report_name(), &batch).err());

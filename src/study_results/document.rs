@@ -8,7 +8,7 @@ use crate::render::times::short_mean;
 use serde::Serialize;
 use squall_core::statistics::Missing;
 use squall_judges::report::Host;
-use squall_judges::report::format::{count, percent};
+use squall_judges::report::format::{count, counted, percent};
 
 /// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single
 /// trials, for each cell and quantity; null where a trial did not show it.
@@ -99,7 +99,7 @@ pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> Strin
     if !results.about.is_empty() {
         text += &format!("\n{}\n", prose(&results.about));
     }
-    text += &format!("\n{} trials in each cell.\n", count(results.trials));
+    text += &format!("\n{} in each cell.\n", counted(results.trials, "trial"));
     if let Some(url) = picture {
         text += &format!("\n![Distribution of the first time below]({url})\n");
     }

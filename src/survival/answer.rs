@@ -109,7 +109,7 @@ impl<'a> Answer<'a> {
                 cure.file = write(
                     &format!("{}-cured", row.name),
                     row,
-                    &cure.settings,
+                    &cure.remedy.measure.plan,
                     format!("With {}.", cure.changes().join("; ")),
                 )?;
             }

@@ -14,6 +14,7 @@ const NOTABLE: f64 = 0.25;
 /// The part of a table's JSON that is compared.
 #[derive(Deserialize)]
 pub(crate) struct Saved {
+    goal: Vec<String>,
     long_fault_ns: u64,
     failure_modes: Vec<Row>,
 }
@@ -24,6 +25,8 @@ pub(crate) struct Difference {
     pub(crate) regressed: bool,
     /// The rows of the old table that the new one lacks.
     pub(crate) missing: Vec<String>,
+    /// If the goals differ, it is no change that a row now meets or misses its goal.
+    goal_changed: bool,
     changes: Vec<Change>,
 }
 
@@ -56,6 +59,7 @@ impl Difference {
     pub(crate) fn new(old: &Saved, new: &Saved, tolerated: f64) -> Self {
         let find =
             |table: &Saved, name: &str| table.failure_modes.iter().find(|row| row.name == name).cloned();
+        let goal_changed = old.goal != new.goal;
         let mut changes = Vec::new();
         for row in &new.failure_modes {
             let before = find(old, &row.name);
@@ -66,34 +70,47 @@ impl Difference {
                 let pairs = Pairs::new(&before.outages_ns, &row.outages_ns);
                 Values::new(&pairs, Wish::Less, new.failure_modes.len(), Some(pairs.means()[0] * tolerated))
             });
-            let (ruling, regressed) = match gravity(Some(row)).cmp(&gravity(before.as_ref())) {
-                std::cmp::Ordering::Less => (Ruling::Better, false),
-                std::cmp::Ordering::Greater => (Ruling::Worse, true),
-                std::cmp::Ordering::Equal => {
-                    values.map_or((Ruling::NoneShown, false), |values| (values.ruling, values.regressed))
-                }
-            };
+            let (ruling, regressed) =
+                match gravity(Some(row), goal_changed).cmp(&gravity(before.as_ref(), goal_changed)) {
+                    std::cmp::Ordering::Less => (Ruling::Better, false),
+                    std::cmp::Ordering::Greater => (Ruling::Worse, true),
+                    std::cmp::Ordering::Equal => {
+                        values.map_or((Ruling::NoneShown, false), |values| (values.ruling, values.regressed))
+                    }
+                };
             changes.push(Change { old: before, new: row.clone(), ruling, regressed });
         }
         changes.sort_by_key(|change| (change.ruling != Ruling::Worse, change.ruling != Ruling::Better));
 
         let names = old.failure_modes.iter().map(|row| row.name.clone());
         let missing = names.filter(|name| find(new, name).is_none()).collect();
-        Self { regressed: changes.iter().any(|change| change.regressed), missing, changes }
+        Self { regressed: changes.iter().any(|change| change.regressed), missing, goal_changed, changes }
     }
 
-    pub(crate) const fn outcome(&self) -> &'static str {
-        if self.regressed { "regression" } else { "no regression" }
+    pub(crate) fn outcome(&self) -> &'static str {
+        if self.regressed {
+            "regression"
+        } else if !self.missing.is_empty() {
+            "no regression in the rows that both tables have"
+        } else if self.has_too_few() {
+            "no regression in the verdicts; too few seeds to judge the outages"
+        } else {
+            "no regression"
+        }
     }
 
-    pub(crate) fn fill(&self, page: &mut Page<'_>) {
+    fn has_too_few(&self) -> bool {
+        self.changes.iter().any(|change| change.ruling == Ruling::TooFew && change.is_notable())
+    }
+
+    pub(crate) fn fill(&self, page: &mut Page<'_>, most: usize) {
         let cell = |row: &Row| {
             let result = if row.is_weak() { "fails" } else { "passes" };
             format!("{result}, {}\n{}", time(row.typical_outage_ns), row.recovery.words())
         };
         let mut grid = Grid::with_head(["failure", "old", "new", "change"]);
         let shown: Vec<&Change> = self.changes.iter().filter(|change| change.is_notable()).collect();
-        for Change { old, new, ruling, regressed } in &shown {
+        for Change { old, new, ruling, regressed } in shown.iter().take(most) {
             let (word, style) = match ruling {
                 _ if *regressed => ("regression", BAD),
                 Ruling::Worse => ("worse", ODD),
@@ -112,9 +129,16 @@ impl Difference {
         if !shown.is_empty() {
             page.grid(grid);
         }
+        page.more(shown.len(), most, "row");
 
         let same = self.changes.len() - shown.len();
         page.paragraph(&format!("Times are typical outages. Rows with little or no change: {same}."), FAINT);
+        if self.has_too_few() {
+            page.paragraph("To compare outages, make both tables with `--seeds 0..1000`.", ODD);
+        }
+        if self.goal_changed {
+            page.paragraph("The goals differ, so only safety, recovery and outages are compared.", ODD);
+        }
         if !self.missing.is_empty() {
             page.paragraph(&format!("Only in the old table: {}.", self.missing.join(", ")), ODD);
         }
@@ -132,7 +156,8 @@ impl Change {
 }
 
 /// How bad a row is, apart from the length of its outages. One that was not tested counts as harmless.
-fn gravity(row: Option<&Row>) -> (Option<RunVerdict>, Recovery) {
+fn gravity(row: Option<&Row>, ignores_goal: bool) -> (Option<RunVerdict>, Recovery) {
     let verdict = row.filter(|row| row.is_weak()).map(|row| row.verdict);
+    let verdict = verdict.filter(|verdict| !ignores_goal || *verdict != RunVerdict::Expectation);
     (verdict, row.map_or(Recovery::ByItself, |row| row.recovery.max(Recovery::ByItself)))
 }

@@ -5,6 +5,7 @@
 
 use super::Subject;
 use super::modes::{Aim, Extent, LEADER_CRASH, Mode, tolerated};
+use super::schedule::Schedule;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{
     Action, End, Expectation, Fault, Integrity, Milestone, Plan, Start, Target, Trigger,
@@ -41,25 +42,44 @@ pub(super) struct Drawn {
     /// The mode of each of its faults.
     pub(super) modes: Vec<&'static Mode>,
     pub(super) stage: Stage,
+    pub(super) schedule: Schedule,
 }
 
 impl Subject {
-    /// The run of a seed, for a cluster with these `settings`. The faults are the same for any settings.
+    /// The run of a seed, for a cluster with these `settings`. The lengths of its faults follow their timers:
+    /// otherwise long timeouts would pass only because they outlast the faults.
     pub(super) fn draw(&self, seed: u64, settings: &Plan) -> Drawn {
         let (round, slot) = (seed / self.seeds_per_round(), seed % self.seeds_per_round());
         let stage = STAGES[(round % STAGES.len() as u64) as usize];
-        let mut dice = Dice { subject: self, stream: Stream::new(seed, "failure modes", 0, 0) };
+        let schedule = Schedule::new(settings, &self.goal, self.recover_within);
+        let mut dice = Dice { subject: self, schedule, stream: Stream::new(seed, "failure modes", 0, 0) };
         let faults = slot.checked_sub(1).map(|index| dice.faults(self.modes[index as usize], stage));
         let (modes, faults): (Vec<&Mode>, Vec<Fault>) = faults.into_iter().flatten().unzip();
 
-        let mut expectations = self.goal.of_run(&modes, stage, self.schedule);
+        let mut expectations = self.goal.of_run(&modes, stage, schedule);
 
         // Corruption that nobody checks waives the rules of safety, unless a run expects them.
         let corrupts = faults.iter().any(|fault| matches!(fault.action, Action::Corrupt { .. }));
         if corrupts && settings.cluster.integrity == Integrity::Unchecked && settings.clients.is_some() {
             expectations.insert(0, Expectation::Linearizable);
         }
-        Drawn { plan: Plan { seed: round, faults, expectations, ..settings.clone() }, modes, stage }
+
+        let duration = schedule.end.since(Time::ZERO);
+        let mut plan = Plan { seed: round, duration, faults, expectations, ..settings.clone() };
+        if modes.iter().all(|mode| mode.extent != Extent::Site) {
+            self.keep_sites_connected(&mut plan);
+        }
+        Drawn { plan, modes, stage, schedule }
+    }
+
+    /// The clients of a site use the links of its first node. They must not be cut off with that node alone.
+    fn keep_sites_connected(&self, plan: &mut Plan) {
+        use Action::{Clog, Flap, Lose, Partition};
+        if plan.actions().any(|action| matches!(action, Partition(_) | Flap { .. } | Clog(_) | Lose { .. })) {
+            for group in &mut plan.extras.groups {
+                group.beside.take_if(|_| self.names_of_sites.iter().any(|site| site == group.name.as_str()));
+            }
+        }
     }
 
     /// The run of the same round without a fault.
@@ -77,12 +97,13 @@ impl Mode {
 
 struct Dice<'a> {
     subject: &'a Subject,
+    schedule: Schedule,
     stream: Stream,
 }
 
 impl Dice<'_> {
     fn faults(&mut self, mode: &'static Mode, stage: Stage) -> Vec<(&'static Mode, Fault)> {
-        let schedule = self.subject.schedule;
+        let schedule = self.schedule;
         let (healed, timeout) = (schedule.healed, schedule.timeout);
 
         // Any point of the heartbeat is as likely as another.
@@ -109,7 +130,7 @@ impl Dice<'_> {
 
     fn overload(&mut self, mode: &Mode, start: Time, stage: Stage) -> Fault {
         let mut fault = self.fault(mode, start..start);
-        let mut length = self.subject.schedule.timeout.saturating_mul(TIMEOUTS_OF_OVERLOAD);
+        let mut length = self.schedule.timeout.saturating_mul(TIMEOUTS_OF_OVERLOAD);
         if let Action::Flood { mean, .. } = fault.action {
             length = length.min(mean.saturating_mul(MOST_REQUESTS));
         }
@@ -121,12 +142,13 @@ impl Dice<'_> {
         // The old leader is back before the second fault begins, so the quorum remains.
         let back = start + Duration::from_millis(1);
         let restart = Fault { id: Some("restart".into()), ..self.fault(&LEADER_CRASH, start..back) };
-        let second = self.fault(mode, back..self.subject.schedule.healed);
+        let second = self.fault(mode, back..self.schedule.healed);
         vec![(&LEADER_CRASH, restart), (mode, Fault { start: on(Trigger::LeaderElected, back), ..second })]
     }
 
     fn pair(&mut self, mode: &'static Mode, start: Time) -> Vec<(&'static Mode, Fault)> {
-        let Subject { plan, schedule, modes, .. } = self.subject;
+        let Subject { plan, modes, .. } = self.subject;
+        let schedule = self.schedule;
         let others: Vec<_> =
             modes.iter().filter(|other| other.extent == Extent::Node && other.name != mode.name).collect();
         let first = *others[self.index(others.len())];
@@ -141,10 +163,10 @@ impl Dice<'_> {
     }
 
     fn fault(&mut self, mode: &Mode, period: Range<Time>) -> Fault {
-        let Subject { plan, sites, schedule, .. } = self.subject;
+        let Subject { plan, sites, .. } = self.subject;
         let follower = Target::Follower(1 + self.index(plan.cluster.voters as usize - 1) as u32);
         let site = sites.get(self.index(sites.len())).copied().unwrap_or(NodeSet::EMPTY);
-        mode.fault(&Aim { plan, follower, site, timeout: schedule.timeout }, period)
+        mode.fault(&Aim { plan, follower, site, timeout: self.schedule.timeout }, period)
     }
 
     fn awkward_event(&mut self) -> Trigger {

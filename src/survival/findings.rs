@@ -24,7 +24,7 @@ const REPEATED: u64 = 6;
 const FINALISTS: usize = 3;
 
 /// One weakness.
-#[derive(Debug, Serialize)]
+#[derive(Serialize)]
 pub(crate) struct Finding {
     /// The rows that show it, the worst first.
     pub(crate) modes: Vec<String>,
@@ -34,7 +34,7 @@ pub(crate) struct Finding {
 }
 
 /// A change of settings with which the rows of a finding pass.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Serialize)]
 pub(super) struct Cure {
     pub(super) with: String,
     pub(super) cost: String,
@@ -47,7 +47,7 @@ pub(super) struct Cure {
     /// The scenario with it, if that was written.
     pub(super) file: Option<String>,
     #[serde(skip)]
-    pub(super) settings: Plan,
+    pub(super) remedy: Remedy,
 }
 
 impl Cure {
@@ -106,21 +106,26 @@ impl Search<'_> {
     /// Takes the rows that a setting cures out of `open`. Each remedy builds on the earlier ones, so that the
     /// last one has all, and a row may need two.
     fn cure_all(&self, open: &mut Vec<&Row>, findings: &mut Vec<Finding>) -> Option<()> {
-        let mut base: Option<Cure> = None;
+        let mut applied: Vec<Remedy> = Vec::new();
         let mut hopeless: Vec<&str> = Vec::new();
         while let Some(&row) =
             open.iter().find(|row| is_curable(row, self.subject) && !hopeless.contains(&&*row.name))
         {
-            let settings = base.as_ref().map_or(&self.subject.plan, |cure| &cure.settings);
+            let settings = applied.last().map_or(&self.subject.plan, |last| &last.measure.plan);
             let Some((mut cure, modes)) = self.cure(row, open, settings)? else {
                 hopeless.push(&row.name);
                 continue;
             };
 
             open.retain(|row| !modes.contains(&row.name));
-            cure.on_top_of = base.as_ref().map(Cure::changes).unwrap_or_default();
+
+            // A further change of the same setting takes the place of the earlier one.
+            let stays = |earlier: &Remedy| !earlier.is_like(&cure.remedy);
+            cure.on_top_of =
+                applied.iter().filter(|one| stays(one)).map(|one| one.measure.name.clone()).collect();
             if cure.breaks.is_empty() {
-                base = Some(cure.clone());
+                applied.retain(stays);
+                applied.push(cure.remedy.clone());
                 hopeless.clear();
             }
             findings.push(Finding { modes, remedy: Some(cure), searched: true });
@@ -136,8 +141,8 @@ impl Search<'_> {
         seeds.dedup();
 
         let mut found: Vec<(Cure, Vec<String>)> = Vec::new();
-        for Remedy { measure, price, .. } in self.finalists(row, open, settings)? {
-            let after = match self.run(&seeds, &measure.plan) {
+        for remedy in self.finalists(row, open, settings)? {
+            let after = match self.run(&seeds, &remedy.measure.plan) {
                 Some(table) => table.rows(&[]),
                 None if found.is_empty() => return None,
                 None => break,
@@ -150,13 +155,13 @@ impl Search<'_> {
             let passed =
                 self.rows.iter().filter(|row| !row.accepted && open.iter().all(|weak| weak.name != row.name));
             let cure = Cure {
-                with: measure.name,
-                cost: price.words(),
+                with: remedy.measure.name.clone(),
+                cost: remedy.price.words(),
                 on_top_of: Vec::new(),
                 alternatives: Vec::new(),
                 breaks: passed.map(|row| row.name.clone()).filter(fails).collect(),
                 file: None,
-                settings: measure.plan,
+                remedy,
             };
             found.push((cure, open.iter().map(|row| row.name.clone()).filter(|name| !fails(name)).collect()));
         }
@@ -196,6 +201,12 @@ impl Search<'_> {
         // With other members or another leader, the same faults would be another test.
         let stage = |plan: &Plan| (plan.faults.clone(), plan.cluster.voters, plan.cluster.first_leader);
         all.retain(|remedy| !remedy.is_aimed() && stage(&remedy.measure.plan) == stage(&plan));
+
+        // A drawn run may have moved the clients of a site.
+        for remedy in &mut all {
+            let groups = remedy.measure.plan.extras.groups.iter_mut().zip(&settings.extras.groups);
+            groups.for_each(|(group, original)| group.beside = original.beside);
+        }
         all.sort_by_key(|remedy| remedy.price.order());
         all
     }

@@ -59,6 +59,15 @@ impl Goal {
         self.expectations.iter().copied().map(beginning).max().unwrap_or_default()
     }
 
+    /// Whether a long outage can miss it.
+    pub(super) fn limits_outages(&self) -> bool {
+        self.has_share() || self.longest_limit() > Duration::ZERO
+    }
+
+    pub(super) fn limits_elections(&self) -> bool {
+        self.expectations.iter().copied().any(limits_elections)
+    }
+
     /// Whether an expectation limits a share of the time or of the operations.
     pub(super) fn has_share(&self) -> bool {
         use Expectation::{Availability, AvailabilityFor, Latency};
@@ -75,9 +84,7 @@ impl Goal {
 
         let Schedule { start, healed, recovered, end, .. } = schedule;
         let adapted = |mut expectation: Expectation| {
-            let limits_elections =
-                matches!(expectation, Expectation::LeaderChanges { .. } | Expectation::TermAtMost(_));
-            if limits_elections && may_need_election {
+            if limits_elections(expectation) && may_need_election {
                 return None;
             }
             for moment in expectation.moments_mut() {
@@ -114,6 +121,10 @@ impl Goal {
         };
         self.expectations.iter().copied().filter_map(adapted).chain([recovery]).collect()
     }
+}
+
+const fn limits_elections(expectation: Expectation) -> bool {
+    matches!(expectation, Expectation::LeaderChanges { .. } | Expectation::TermAtMost(_))
 }
 
 fn suits_other_faults(mut expectation: Expectation, plan: &Plan) -> bool {

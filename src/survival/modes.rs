@@ -49,7 +49,7 @@ pub(super) struct Aim<'a> {
 
 pub(super) const LEADER_CRASH: Mode = node("leader-crash", |_| Crash(Leader));
 
-pub(super) static MODES: [Mode; 25] = [
+pub(super) static MODES: [Mode; 28] = [
     // Partitions.
     node("leader-isolated", |_| Partition(Isolate(Leader))),
     node("follower-isolated", |aim| Partition(Isolate(aim.follower))),
@@ -63,6 +63,13 @@ pub(super) static MODES: [Mode; 25] = [
     }),
     mode("leader-reaches-one", Extent::NodeOfMany, |aim| {
         Partition(links_of_leader((2..aim.plan.cluster.voters).map(Follower), false))
+    }),
+    mode("bare-quorum", Extent::Minority, |aim| {
+        // Just enough followers reach each other, and one of them still hears the leader.
+        let quorum = aim.plan.cluster.voters / 2 + 1;
+        let pairs = (1..=quorum).flat_map(|one| (1..one).map(move |other| (Follower(other), Follower(one))));
+        let links = [(Leader, Follower(1))].into_iter().chain(pairs);
+        Partition(Shape::Keep(links.map(|(from, to)| Edge { from, to, one_way: false }).collect()))
     }),
     mode("minority-isolated", Extent::Minority, |aim| {
         let minority = [Leader].into_iter().chain((1..tolerated(aim.plan)).map(Follower));
@@ -80,9 +87,11 @@ pub(super) static MODES: [Mode; 25] = [
     node("leader-deaf", |_| Deaf(Leader)),
     node("leader-mute", |_| Mute(Leader)),
     node("follower-deaf", |aim| Deaf(aim.follower)),
+    node("follower-moved", |aim| Action::NewAddress(aim.follower)),
     node("follower-clogged", |aim| Clog(Isolate(aim.follower))),
     node("leader-disk-stall", |_| DiskStall(Leader)),
     node("leader-slow-disk", |aim| aim.slow_disk(Leader)),
+    node("leader-busy-disk", |aim| aim.busy_disk(Leader)),
     node("follower-slow-disk", |aim| aim.slow_disk(aim.follower)),
     // Overload.
     mode("leader-flood", Extent::Overload, |aim| {
@@ -152,6 +161,14 @@ impl Aim<'_> {
     /// Some flushes are short enough for a leader to stay in office, and some are not.
     fn slow_disk(&self, target: Target) -> Action {
         Action::SlowDisk { target, flush: Distribution::Uniform(self.part_of_timeout(10), self.timeout) }
+    }
+
+    /// No flush is long enough for an election, so a slow leader stays in office.
+    fn busy_disk(&self, target: Target) -> Action {
+        Action::SlowDisk {
+            target,
+            flush: Distribution::Uniform(self.part_of_timeout(100), self.part_of_timeout(20)),
+        }
     }
 
     fn part_of_timeout(&self, parts: u64) -> Duration {

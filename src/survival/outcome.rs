@@ -71,26 +71,35 @@ impl Subject {
         }
 
         // The outages since a time, in nanoseconds: the longest and their total. Then the share served.
+        // A group that the goal names stands for all clients if it fares worse.
         let account = run.judges.metrics().account(Time::ZERO + report.simulated);
         let since = |start: Time| {
-            let service = account.availability_since(start);
+            let groups = plan.expectations.iter().filter_map(|expectation| expectation.group());
+            let groups =
+                groups.filter_map(|name| account.group_availability_since(plan, name.as_str(), start));
+            let service = groups.fold(account.availability_since(start), |worst, group| {
+                std::cmp::max_by_key(worst, group, |service| service.downtime)
+            });
             let Some(share_of_time) = service.share_of_time() else {
                 return leaderless_since(start, &report);
             };
             let served = service.share_of_operations().unwrap_or(1.0).min(share_of_time);
             (service.longest_outage.nanos(), service.downtime.nanos(), served)
         };
-        let (longest_outage_ns, downtime_ns, served) = since(self.schedule.start);
+
+        // A run that fails without a fault may do so by its cold start.
+        let start = if drawn.modes.is_empty() && report.failed() { Time::ZERO } else { drawn.schedule.start };
+        let (longest_outage_ns, downtime_ns, served) = since(start);
 
         let is_overload = drawn.modes.iter().any(|mode| mode.extent == Extent::Overload);
         let last_start = (0..plan.faults.len()).filter_map(|index| start_of(index, &report)).max();
-        let lasted = self.schedule.healed.since(last_start.unwrap_or_default());
-        let is_short = drawn.stage == Stage::Short || lasted.saturating_mul(2) < self.schedule.long();
+        let lasted = drawn.schedule.healed.since(last_start.unwrap_or_default());
+        let is_short = drawn.stage == Stage::Short || lasted.saturating_mul(2) < drawn.schedule.long();
 
         // A cluster that was down for most of the fault's last quarter had not got over it.
-        let quarter = self.schedule.long().nanos() / 4;
-        let last_quarter = self.schedule.start + Duration::from_nanos(3 * quarter);
-        let down_at_last = since(last_quarter).1.saturating_sub(since(self.schedule.healed).1);
+        let quarter = drawn.schedule.long().nanos() / 4;
+        let last_quarter = drawn.schedule.start + Duration::from_nanos(3 * quarter);
+        let down_at_last = since(last_quarter).1.saturating_sub(since(drawn.schedule.healed).1);
         let recovery = match report.expectations.last() {
             Some(recovery) if recovery.verdict == Judgement::Failed => Recovery::Never,
             _ if report.simulated < plan.duration => Recovery::Never,

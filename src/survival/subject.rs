@@ -19,6 +19,8 @@ pub(crate) struct Subject {
     pub(super) own_faults: usize,
     pub(super) goal: Goal,
     pub(super) schedule: Schedule,
+    pub(super) recover_within: Option<Duration>,
+    pub(super) names_of_sites: Vec<String>,
     /// The sites without which a quorum remains.
     pub(super) sites: Vec<NodeSet>,
     pub(super) modes: Vec<&'static Mode>,
@@ -53,18 +55,20 @@ impl Subject {
             own_faults,
             goal,
             schedule,
+            recover_within,
+            names_of_sites: Vec::new(),
             sites: Vec::new(),
             modes: Vec::new(),
             not_tested: Vec::new(),
         };
         for (name, nodes) in scenario::sites(text) {
-            if nodes.intersection(original.cluster.members().voters).len() <= tolerated(original) {
-                subject.sites.push(nodes);
-            } else {
-                let (name, needs) =
-                    (format!("the loss of site {name}"), "a quorum at the other sites".into());
-                subject.not_tested.push(NotTested { name, needs });
+            match lack_of_site(nodes, original) {
+                None => subject.sites.push(nodes),
+                Some(needs) => subject
+                    .not_tested
+                    .push(NotTested { name: format!("the loss of site {name}"), needs: needs.into() }),
             }
+            subject.names_of_sites.push(name);
         }
         for mode in &MODES {
             match subject.lacks(mode) {
@@ -98,4 +102,15 @@ impl Subject {
         let feature = lacking(&Plan { faults, ..self.plan.clone() }).into_iter().next()?;
         Some(format!("an implementation with `{}`", feature.switch))
     }
+}
+
+/// What a cluster would need to serve anybody without the site of these nodes; none if it has that.
+fn lack_of_site(nodes: NodeSet, plan: &Plan) -> Option<&'static str> {
+    if nodes.intersection(plan.cluster.members().voters).len() > tolerated(plan) {
+        return Some("a quorum at the other sites");
+    }
+    let there =
+        plan.extras.groups.iter().filter(|group| group.beside.is_some_and(|node| nodes.contains(node)));
+    let clients_there: u32 = there.map(|group| group.count).sum();
+    (plan.clients.as_ref()?.count == clients_there).then_some("clients at another site")
 }

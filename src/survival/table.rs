@@ -74,7 +74,11 @@ impl Table {
         };
         let mut rows: Vec<Row> = names_of_rows().filter_map(row).collect();
         rows.sort_by_key(|row| {
-            Reverse((row.is_weak().then_some(row.verdict), row.recovery, row.worst_outage_ns))
+            Reverse((
+                row.is_weak().then_some((row.verdict, row.is_calm())),
+                row.recovery,
+                row.worst_outage_ns,
+            ))
         });
         rows
     }

@@ -6,30 +6,33 @@ use super::outcome::Recovery;
 use super::table::Row;
 use crate::experiment::metric::LONGEST_OUTAGE;
 use crate::render::batch::Total;
-use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
+use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::verdict_words;
 use anstyle::Style;
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, with_other};
 
 impl Answer<'_> {
-    /// The answer as text. With `brief` only the findings and the last lines.
-    pub(crate) fn text(&self, form: &Form<'_>, brief: bool) -> String {
-        let mut page = Page::new(form);
-        page.title(&self.name(), &self.statement());
-        if !brief {
-            self.table(&mut page);
-        }
-        self.findings.iter().for_each(|finding| self.finding(finding, &mut page));
-
+    /// The answer as text.
+    pub(crate) fn text(&self, form: &Form<'_>, detail: Detail) -> String {
         let words = self.incomplete.map(|why| verdict_words(self.verdict, Some(why)));
-        page.text + &Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form)
+        let last_lines = Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form);
+        let text = Page::screen(form, &last_lines, |page, most| {
+            let most = if detail == Detail::Screen { most } else { usize::MAX };
+            page.title(&self.name(), &self.statement());
+            if detail != Detail::Quiet {
+                self.table(page, most);
+            }
+            self.findings.iter().take(most.div_ceil(2)).for_each(|finding| self.finding(finding, page));
+            page.more(self.findings.len(), most.div_ceil(2), "finding");
+        });
+        text + &last_lines
     }
 
     /// The title and the content of a page.
     pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
-            self.table(page);
+            self.table(page, usize::MAX);
             self.findings.iter().for_each(|finding| self.finding(finding, page));
             page.paragraph(
                 &format!("Verdict: {}.", verdict_words(self.verdict, self.incomplete)),
@@ -46,18 +49,32 @@ impl Answer<'_> {
         }
         let modes = || self.rows.iter().filter(|row| !row.is_calm());
         let survived = modes().filter(|row| row.verdict == RunVerdict::Pass).count();
-        format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"))
+        let mut text = format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"));
+
+        // Neither a goal that asks for little nor a short test may sound like a robust cluster.
+        let waits = |row: &&Row| {
+            row.recovery == Recovery::WhenFaultEnded
+                && row.worst_outage_ns > self.subject.schedule.long().nanos() / 2
+        };
+        let waiting = modes().filter(|row| row.verdict == RunVerdict::Pass).filter(waits).count();
+        if waiting > 0 {
+            text += &format!(", but in {waiting} of these it is down until the fault ends");
+        }
+        if self.not_tested.len() > modes().count() {
+            text += &format!("; {} are not tested", self.not_tested.len());
+        }
+        text
     }
 
     fn name(&self) -> String {
         format!("{}{}", self.scenario, with_other(self.subject.plan.cluster.implementation))
     }
 
-    fn table(&self, page: &mut Page<'_>) {
+    fn table(&self, page: &mut Page<'_>, most: usize) {
         let head = ["failure", "typical", "worst", "served", "recovers", "failed"];
         let mut grid = Grid::with_head(head).numbers(1..4);
         let (harmless, others): (Vec<&Row>, Vec<&Row>) = self.rows.iter().partition(|row| row.is_harmless());
-        for row in &others {
+        for row in others.iter().take(most) {
             let [typical, worst] = [row.typical_outage_ns, row.worst_outage_ns].map(time);
             let cells = vec![
                 row.name.clone(),
@@ -72,6 +89,10 @@ impl Answer<'_> {
         if !others.is_empty() {
             page.grid(grid);
         }
+        if let Some(worst) = others.iter().skip(most).map(|row| row.worst_outage_ns).max() {
+            let rows = counted((others.len() - most) as u64, "more row");
+            page.paragraph(&format!("--full has {rows}, whose longest outage is {}.", time(worst)), FAINT);
+        }
 
         let names: Vec<&str> = harmless.iter().filter(|row| !row.is_calm()).map(|row| &*row.name).collect();
         if !names.is_empty() {
@@ -82,7 +103,7 @@ impl Answer<'_> {
         }
         page.paragraph(&self.method(), FAINT);
         if let Some(command) = self.rows.first().and_then(|row| self.command("run", row)) {
-            copyable("replay a row", &command, page);
+            page.copyable("replay a row", &command);
         }
     }
 
@@ -108,9 +129,19 @@ impl Answer<'_> {
             text += " They replace yours, also in expectations.";
         }
         text += &match &subject.goal.kept[..] {
-            [] => " Only safety and recovery are judged; add `Downtime` to `expect`.".into(),
+            [] => " Only safety and recovery are judged.".into(),
             kept => format!(" Goal: safety, recovery, {}.", kept.join(", ")),
         };
+        let unlisted = self.total.runs - self.rows.iter().map(|row| row.runs).sum::<u64>();
+        if unlisted > 0 {
+            text += &format!(" No row has the {} with a fault that fails alone.", counted(unlisted, "pair"));
+        }
+        if subject.goal.limits_elections() {
+            text += " Elections are limited only where the leader has no fault.";
+        }
+        if !subject.goal.limits_outages() {
+            text += " To limit outages, add `Downtime` to `expect`.";
+        }
         if !subject.goal.left_out.is_empty() {
             text += &format!(" Left out, as written for other faults: {}.", subject.goal.left_out.join(", "));
         }
@@ -129,7 +160,7 @@ impl Answer<'_> {
                 };
                 let base = match &cure.on_top_of[..] {
                     [] => String::new(),
-                    earlier => format!(", on top of {}", earlier.join(" and ")),
+                    earlier => format!(", together with {}", earlier.join(" and ")),
                 };
                 let or: String = cure.alternatives.iter().map(|other| format!(" Or: {other}.")).collect();
                 page.paragraph(
@@ -138,21 +169,19 @@ impl Answer<'_> {
                 );
             }
             None if finding.searched => page.paragraph("No setting that was tried removes it.", ODD),
+            None if self.incomplete.is_some() => {
+                page.paragraph("The search for a remedy did not finish.", ODD)
+            }
             None => {}
         }
 
         if let Some(command) = self.command("explain", row) {
-            copyable("why", &command, page);
+            page.copyable("why", &command);
         }
         if let Some(file) = finding.remedy.as_ref().and_then(|cure| cure.file.as_ref()) {
-            copyable("cured", file, page);
+            page.copyable("cured", file);
         }
     }
-}
-
-/// Adds a line that is not wrapped, so that it can be copied.
-fn copyable(label: &str, line: &str, page: &mut Page<'_>) {
-    page.add_as(Block::Paragraph(format!("{label}: `{line}`"), FAINT), &format!("  {label}: {line}\n"));
 }
 
 impl Row {
@@ -173,7 +202,9 @@ impl Row {
     pub(super) fn failure(&self) -> String {
         let reason = self.reason.as_deref().unwrap_or_default();
         match (self.verdict, self.recovery) {
-            (RunVerdict::Expectation, Recovery::Never) => format!("It does not recover, and misses {reason}"),
+            (RunVerdict::Expectation, Recovery::Never) => {
+                format!("Its worst run does not recover, and misses {reason}")
+            }
             (RunVerdict::Expectation, _) => format!("It misses {reason}"),
             (verdict, _) => format!("{verdict}: {reason}"),
         }

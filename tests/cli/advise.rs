@@ -153,7 +153,7 @@ fn what_is_advised_holds_in_the_scenario_as_it_stands() {
     let advice = advise(&PAUSES.replace("LeaderChanges(at_most: 2, during: Run)", ""));
     assert!(advised(&advice).is_none_or(|least| least > 30.0), "{advice}");
     let why = advice["ruled_out"][0]["why"].as_str().expect("a reason");
-    assert!(why.ends_with(" leader changes in a run instead of 0.0"), "{why}");
+    assert!(why.starts_with("leader changes ") && why.ends_with(" instead of 0"), "{why}");
     // Without the pauses the short timers are better.
     let calm: String = PAUSES.lines().filter(|line| !line.contains("storm:")).collect();
     let calm = advise(&calm);

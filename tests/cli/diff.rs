@@ -76,7 +76,7 @@ fn a_longer_election_timeout_is_a_regression_and_a_shorter_one_is_none() {
     let bench = Bench::new();
     let short = bench.runs("short", &scenario("x", (150, 300), ""), "0..40");
     let long = bench.runs("long", &scenario("x", (900, 1200), ""), "0..40");
-    let output = diff(&short, &long, &[]);
+    let output = diff(&short, &long, &["--full"]);
     exits(&output, 3);
     let text = stdout(&output);
     for part in [
@@ -178,7 +178,7 @@ fn a_run_that_passed_and_fails_is_a_regression_with_any_number_of_seeds() {
     assert_eq!(last(&output), "outcome: no regression", "{}", stdout(&output));
     // Changed figures are shown, but there are too few runs for an interval.
     let other = bench.runs("c", &scenario("x", (900, 1200), ""), "0..3");
-    let output = diff(&holds, &other, &[]);
+    let output = diff(&holds, &other, &["--full"]);
     exits(&output, 0);
     assert!(stdout(&output).contains("too few: an interval needs 10 seeds in both"), "{}", stdout(&output));
     assert_eq!(last(&output), "outcome: no regression in the verdicts; too few seeds to judge the figures");
@@ -192,7 +192,7 @@ fn pairs_show_what_luck_would_hide_and_a_little_is_tolerated() {
     let old = bench.runs("a", &scenario("x", (150, 1000), ""), "0..30");
     let new = bench.runs("b", &scenario("x", (150, 1001), ""), "0..30");
     exits(&diff(&old, &new, &[]), 3);
-    let output = diff(&old, &new, &["--tolerate", "0.1%"]);
+    let output = diff(&old, &new, &["--tolerate", "0.1%", "--full"]);
     exits(&output, 0);
     let text = stdout(&output);
     assert!(
@@ -263,12 +263,12 @@ fn studies_are_compared_cell_by_cell_and_seed_by_seed() {
 
     let panics =
         fs::read_to_string(&short).expect("a report").replacen("\"panicked\": 0", "\"panicked\": 2", 1);
-    let panics = diff(&short, &bench.write("panics.json", &panics), &[]);
+    let panics = diff(&short, &bench.write("panics.json", &panics), &["--full"]);
     exits(&panics, 0);
     let told = "panicked in 2 of 40 trials with voters 3 (before: 0 of 40).";
     assert!(stdout(&panics).contains(told), "{}", stdout(&panics));
 
-    let output = diff(&short, &long, &[]);
+    let output = diff(&short, &long, &["--full"]);
     exits(&output, 3);
     let text = stdout(&output);
     for part in [

@@ -76,7 +76,7 @@ fn the_canary_is_found_whatever_the_number_of_jobs() {
 
 #[test]
 fn a_sound_protocol_passes_and_what_was_drawn_is_told() {
-    let (folder, output) = fuzz(&["quick", "--seeds", "0..40"]);
+    let (folder, output) = fuzz(&["quick", "--seeds", "0..40", "--full"]);
     exits(&output, 0);
     let text = stdout(&output);
     assert!(text.starts_with("quick  random runs, seeds 0..40\n"), "{text}");
@@ -107,7 +107,7 @@ fn the_document_holds_what_the_text_does() {
 fn it_ends_after_enough_failures_or_in_time() {
     let (_folder, output) = fuzz(&["canary", "--max-failures", "2"]);
     exits(&output, 1);
-    assert!(stdout(&output).contains("canary  random runs, seeds 0..2\n"), "{}", stdout(&output));
+    assert!(stdout(&output).contains("(random runs, seeds 0..2)\n"), "{}", stdout(&output));
     let (_folder, output) = fuzz(&["quick", "--for", "1ms"]);
     exits(&output, 0);
     assert!(stdout(&output).contains("runs: 1, failed: 0\n"), "{}", stdout(&output));

@@ -45,7 +45,7 @@ fn the_same_is_printed_however_many_run_at_a_time() {
 
 #[test]
 fn many_seeds_are_summed_up() {
-    let output = squall(["run", "scenarios/leader-crash.ron", "--seeds", "0..20"]);
+    let output = squall(["run", "scenarios/leader-crash.ron", "--seeds", "0..20", "--full"]);
     exits(&output, 0);
     let text = stdout(&output);
     for line in [
@@ -67,7 +67,7 @@ fn many_seeds_are_summed_up() {
 
 #[test]
 fn violations_that_are_waived_are_counted() {
-    let output = squall(["run", "scenarios/disk/lying-flush.ron", "--seeds", "0..3"]);
+    let output = squall(["run", "scenarios/disk/lying-flush.ron", "--seeds", "0..3", "--full"]);
     exits(&output, 0);
     let text = stdout(&output);
     let row = text.lines().find(|line| line.trim_start().starts_with("waived violations")).expect("a row");
@@ -78,7 +78,7 @@ fn violations_that_are_waived_are_counted() {
 
 #[test]
 fn failing_runs_are_listed_and_the_first_is_shown_briefly() {
-    let output = squall(["run", BROKEN, "--seeds", "5..25"]);
+    let output = squall(["run", BROKEN, "--seeds", "5..25", "--quiet"]);
     exits(&output, 1);
     let text = stdout(&output);
     let replays: Vec<&str> = text.lines().filter(|line| line.contains("replay: squall run ")).collect();
@@ -139,8 +139,9 @@ fn several_files_with_many_seeds_begin_with_their_comparison() {
     let (_slow, slow) = failover("slow", r#"("1s", "1200ms")"#);
     let (_fast, fast) = failover("fast", r#"("150ms", "300ms")"#);
     let (_same, same) = failover("same", r#"("1s", "1200ms")"#);
-    let run =
-        |files: &[&str], seeds: &str| words(&stdout(&squall([&["run", "--seeds", seeds], files].concat())));
+    let run = |files: &[&str], seeds: &str| {
+        words(&stdout(&squall([&["run", "--seeds", seeds, "--full"], files].concat())))
+    };
 
     let text = run(&[&slow, &fast, &same], "0..20");
     assert!(text.starts_with("fast is better than slow. Better (means): downtime 5"), "{text}");
@@ -274,8 +275,8 @@ fn reports_of_many_runs_are_summaries_and_of_single_ones_whole() {
     );
     assert_eq!(
         fs::read_dir(folder.path()).expect("a folder").count(),
-        5 + 6 + 6,
-        "all have a picture, and single runs a page"
+        5 + 6 + 6 + 4,
+        "all have a picture, single runs have a page, and the seeds a comparison"
     );
     // A run without a picture removes that of an earlier run.
     exits(&squall(["run", "scenarios/cold-start.ron", "--seeds", "0..1", "--out", name, "--quiet"]), 0);
@@ -400,9 +401,9 @@ fn what_was_expected_decides_among_many_too() {
     let output = squall(["run", &fails, "--seeds", "0..4"]);
     exits(&output, 3);
     let text = stdout(&output);
-    assert!(text.contains("expectation failed: 4"), "{text}");
+    assert!(text.contains("expectation failed in 4 runs"), "{text}");
     assert!(text.contains("runs: 4, failed: 4\nverdict: expectation failed\n"), "{text}");
-    assert!(text.contains("Expectation failed\n"), "the report of the first one: {text}");
+    assert!(text.contains("with seed 0: nobody led until "), "the evidence of the first one: {text}");
     // An expected violation ends no run early, and fails none.
     let expected = squall(["run", "scenarios/bugs/ack-before-flush.ron", "--seeds", "1..4", "--fail-fast"]);
     exits(&expected, 0);
@@ -436,7 +437,7 @@ fn all_forms_of_a_summary_have_the_same_numbers() {
             let cells = line.expect(row).split(['|', ' ']).filter(|cell| !cell.is_empty());
             cells.map(str::to_owned).take(row.split(' ').count() + 4).collect()
         };
-        assert_eq!(line(&text), line(&markdown), "{row}");
+        assert_eq!(line(&text), line(markdown.split_once("## All runs").expect("the tables").1), "{row}");
         let value = &line(&text)[row.split(' ').count()];
         assert!(html.contains(&format!(">{value}")), "{row} {value} in {html}");
     }
@@ -490,11 +491,7 @@ fn runs_that_show_nothing_are_no_pass_in_any_form() {
     let junit = folder.path().join("cases.xml");
     let many = squall(["run", &file, "--seeds", "0..10", "--junit", junit.to_str().expect("a plain name")]);
     exits(&many, 4);
-    assert!(
-        stdout(&many).contains("Conclusion: 10 of 10 seeds showed too little for a verdict."),
-        "{}",
-        stdout(&many)
-    );
+    assert!(stdout(&many).contains("10 of 10 seeds showed too little for a verdict"), "{}", stdout(&many));
     let cases = fs::read_to_string(junit).expect("written");
     assert!(cases.contains("failures=\"1\"") && cases.contains("vacuous: no node ever led"), "{cases}");
 }

@@ -22,7 +22,8 @@ fn printed(arguments: &[&str]) -> String {
 /// The text and the JSON summary of ten seeds of a scenario with this name.
 fn ten_seeds(name: &str, file: &str) -> (String, Value) {
     let folder = tempfile::tempdir().unwrap();
-    let text = printed(&["run", file, "--seeds", "0..10", "--out", folder.path().to_str().unwrap()]);
+    let text =
+        printed(&["run", file, "--seeds", "0..10", "--full", "--out", folder.path().to_str().unwrap()]);
     let json = fs::read_to_string(folder.path().join(format!("{name}.json"))).unwrap();
     (text, serde_json::from_str(&json).unwrap())
 }
@@ -78,7 +79,7 @@ fn a_comparison_gives_the_calls_that_a_breaker_saves() {
     let failed = |summary| median(summary, |run| run["counters"]["calls_failed"].as_f64()).round() as u64;
     let [before, after] = summaries.each_ref().map(failed).map(count);
 
-    let text = printed(&["run", &off, &on, "--seeds", "0..10"]);
+    let text = printed(&["run", &off, &on, "--seeds", "0..10", "--full"]);
     let (answer, table) = text.split_once("Side by side").unwrap();
     assert!(answer.contains("failed calls") && !answer.contains("Worse"), "{text}");
     assert!(
@@ -112,7 +113,7 @@ fn a_cluster_that_never_recovers_is_not_called_quicker() {
         assert_eq!(run["recovery"], serde_json::json!({ "time_ns": after_restart, "unfinished": false }));
     }
 
-    let text = printed(&["run", &back, &dead, &long, "--seeds", "0..10"]);
+    let text = printed(&["run", &back, &dead, &long, "--seeds", "0..10", "--full"]);
     let (of_dead, of_long) = text.split_once("long is worse than back.").expect(&text);
     assert!(text.contains("≥50.0ms") && !of_dead.contains("time to recover"), "{text}");
     assert!(

@@ -36,6 +36,7 @@ mod play;
 mod released;
 mod remedies;
 mod score;
+mod screens;
 mod shards;
 mod shrink;
 mod study;

@@ -18,7 +18,7 @@ fn parsed(output: &std::process::Output) -> Value {
 #[test]
 fn random_runs_tell_what_is_left_out_of_them() {
     let arguments = ["quick", "--implementation", "OmniPaxos", "--seeds", "0..12"];
-    let (_folder, output) = fuzz(&arguments);
+    let (_folder, output) = fuzz(&[&arguments[..], &["--full"]].concat());
     exits(&output, 0);
     let text = stdout(&output);
     assert!(text.starts_with("quick  random runs with OmniPaxos, seeds 0..12\n"), "{text}");
@@ -93,7 +93,7 @@ fn whose_nodes_ran_is_told_wherever_runs_are_summed_up() {
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();
     let (reports, junit) = (name("reports"), name("junit.xml"));
     let many = ["run", "scenarios/leader-crash.ron", "--implementation", "RaftRs", "--seeds", "0..3"];
-    let output = squall([&many[..], &["--out", &reports, "--junit", &junit]].concat());
+    let output = squall([&many[..], &["--out", &reports, "--junit", &junit, "--full"]].concat());
     exits(&output, 0);
     let head = "leader-crash  scenarios/leader-crash.ron, seeds 0..3 with RaftRs\n";
     assert!(stdout(&output).starts_with(head), "{}", stdout(&output));

@@ -63,13 +63,14 @@ fn printed_commands_work_when_pasted() {
         let (out, incident) = (format!("--out={}", &out[2..]), format!("--out={}", &incident[2..]));
 
         // Each command, and the exit codes of those that it prints.
-        let cases: [(&[&str], &[i32]); 8] = [
+        let cases: [(&[&str], &[i32]); 9] = [
             (&["run", &broken], &[0, 1, 1]),
             (&["run", &plain, "--events", "5"], &[0, 3, 3]),
             (&["run", &broken, "--seeds", "3..5", "--quiet", "--fail-fast"], &[1, 0, 1, 1]),
             (&["run", &profile, "--seed", "3"], &[0, 1, 1]),
             (&["run", &profile, "--seeds", "0..2"], &[1]),
-            (&["fuzz", &profile, "--seed", "0", &out], &[1, 0, 0, 1]),
+            (&["fuzz", &profile, "--seed", "0", &out], &[1, 0, 0]),
+            (&["run", &broken, "--seeds", "3..5"], &[1, 1]),
             (&["diagnose", &metrics, "--seeds", "0..10", &incident], &[0]),
             (&[&broken], &[1]),
         ];

@@ -314,7 +314,7 @@ fn a_finding_of_another_version_is_written_only_if_it_is_repeated() {
         [("a", &results, true), ("b", &other_digest, false), ("c", &other_failure, false)]
     {
         release.write("old.jsonl", text);
-        let output = release.squall(&format!("merge old.jsonl --out {name}"));
+        let output = release.squall(&format!("merge old.jsonl --full --out {name}"));
         exits(&output, 1);
         assert!(stdout(&output).contains("replay: squall fuzz canary.ron --seeds 0..1"));
         assert_eq!(files(&release.path(name)).iter().any(|file| file.ends_with(".ron")), is_written);

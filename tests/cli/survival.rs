@@ -57,7 +57,7 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
     let table = Cluster::new(PRE_VOTE, GOAL).table(&[], 3);
     let [finding] = items(&table["findings"]) else { panic!("{table}") };
-    assert_eq!(finding["modes"][0], "leader-deaf");
+    assert!(items(&finding["modes"]).contains(&json!("leader-deaf")));
     assert_eq!(finding["remedy"]["with"], "check-quorum");
     assert_eq!(finding["remedy"]["breaks"], json!([]));
 
@@ -142,17 +142,57 @@ fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
 #[test]
 fn a_limit_to_elections_accuses_only_those_that_were_needless() {
     let table =
-        Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]").table(&["--seeds", "0..23"], 3);
+        Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]").table(&["--seeds", "0..26"], 3);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
     assert_eq!(named(&table["failure_modes"], "follower-isolated")["failed"], 1);
+}
+
+#[test]
+fn a_timeout_that_only_outlasts_the_faults_is_no_remedy() {
+    let table =
+        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").table(&["--seeds", "0..22"], 3);
+    let remedy = table["findings"][0]["remedy"].to_string();
+    assert!(remedy.contains("pre-vote") && !remedy.contains("election timeouts"), "{remedy}");
+}
+
+#[test]
+fn the_clients_of_a_site_always_reach_the_quorum() {
+    let sites = r#"network: (
+        sites: [(name: "a", nodes: [1, 2], clients: 4), (name: "b", nodes: [3, 4, 5])],
+        between: [(sites: ("a", "b"), latency: "5ms")]), expect: [Downtime(at_most: "4s")]"#;
+    let table =
+        Cluster::new(&format!("{CHECK_QUORUM}, first_leader: 1"), sites).table(&["--seeds", "0..26"], 0);
+    assert_eq!(named(&table["not_tested"], "the loss of site a")["needs"], "clients at another site");
+}
+
+#[test]
+fn the_figures_are_those_of_the_group_that_the_goal_names() {
+    let cluster = Cluster::of(
+        r#"cluster: (voters: 3, first_leader: 1, rpc: (forward: true)), expect: [Downtime(clients: "app", at_most: "2s")],
+        clients: (count: 4, arrival: OpenLoop(rate: 40), groups: [(name: "app", nodes: [1])])"#,
+    );
+    let table = cluster.table(&["--seeds", "0..22"], 3);
+    assert_eq!(named(&table["failure_modes"], "leader-crash")["recovery"], "when_fault_ended");
+}
+
+#[test]
+fn dropping_the_goal_hides_no_outage_and_is_no_gain() {
+    let [strict, lax] = [GOAL, ""].map(|goal| Cluster::new(PRE_VOTE, goal));
+    strict.fuzz(&["--seeds", "0..26"]);
+    let text = stdout(&lax.fuzz(&["--seeds", "0..26"]));
+    assert!(text.contains(", but in 2 of these"), "{text}");
+
+    let [old, new] = [&strict, &lax].map(|cluster| cluster.path("out/scenario/table.json"));
+    let text = stdout(&squall(["diff", &old, &new]));
+    assert!(text.contains("The goals differ") && !text.contains("better"), "{text}");
 }
 
 #[test]
 fn only_weaknesses_that_are_not_accepted_fail_a_job() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let junit = cluster.path("junit.xml");
-    for (accepted, code, failures) in [("leader-crash", 3, 1), ("leader-deaf", 0, 0)] {
-        exits(&cluster.fuzz(&["--seeds", "0..23", "--accept", accepted, "--junit", &junit]), code);
+    for (accepted, code, failures) in [("bare-quorum", 3, 1), ("bare-quorum,leader-deaf", 0, 0)] {
+        exits(&cluster.fuzz(&["--seeds", "0..26", "--accept", accepted, "--junit", &junit]), code);
         assert_eq!(fs::read_to_string(&junit).unwrap().matches("<failure").count(), failures);
     }
 
@@ -195,7 +235,7 @@ fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
 #[test]
 fn pages_have_the_table_and_keep_names_as_text() {
     for form in ["markdown", "html"] {
-        let page = stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..23", "--form", form]));
+        let page = stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..26", "--form", form]));
         assert!(page.contains("after the fault") && page.contains("check-quorum"), "{page}");
         assert!(page.contains("mine") && !page.replace("\\<", "").contains("<mine>"), "{page}");
     }
@@ -205,10 +245,10 @@ fn pages_have_the_table_and_keep_names_as_text() {
 fn an_edited_finding_is_kept() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let file = cluster.path("out/scenario/leader-deaf.ron");
-    cluster.fuzz(&["--seeds", "0..23"]);
+    cluster.fuzz(&["--seeds", "0..26"]);
     let edited = fs::read_to_string(&file).unwrap().replace("voters: 5", "voters: 7");
     fs::write(&file, &edited).unwrap();
 
-    exits(&cluster.fuzz(&["--seeds", "0..23"]), 3);
+    exits(&cluster.fuzz(&["--seeds", "0..26"]), 3);
     assert_eq!(fs::read_to_string(&file).unwrap(), edited);
 }

@@ -7,7 +7,7 @@ use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, whole};
 use super::options::{Chosen, Form, Jobs, Printed, bound, noting};
 use super::output::AN_ERROR;
-use super::{Failure, Output, Status, answer, junit};
+use super::{Failure, Output, Status, junit};
 use crate::campaign::scheduler::{self, Share};
 use crate::campaign::{
     Campaign, Covered, Findings, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
@@ -19,6 +19,7 @@ use crate::files::create_folder;
 use crate::files::kinds::Kind;
 use crate::files::results::ResultsFile;
 use crate::files::uses::refuse_unwritable;
+use crate::render::page::Detail;
 use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{SERIES, Strategy};
@@ -110,6 +111,9 @@ pub(super) struct Arguments {
     /// Print only failures and the last lines; no progress.
     #[arg(long, short)]
     quiet: bool,
+    /// Print all tables, not only one screen.
+    #[arg(long, conflicts_with = "quiet")]
+    full: bool,
 }
 
 const EXAMPLES: &str = "\
@@ -225,11 +229,11 @@ impl Arguments {
     }
 
     fn refuse_options_of_scenarios(&self) -> Result<(), Failure> {
-        if self.accepted.accept.is_empty() && matches!(self.printed.form, Form::Text | Form::Json) {
+        if self.accepted.accept.is_empty() {
             return Ok(());
         }
         Err(Failure::bad_input(format!(
-            "{} is a profile, but --accept and the forms markdown and html need a scenario\nhelp: leave them out",
+            "{} is a profile, but --accept needs a scenario\nhelp: leave it out",
             self.profile
         )))
     }
@@ -317,22 +321,24 @@ impl Arguments {
     }
 }
 
-/// Prints the result of a campaign, as JSON or as text.
+/// Prints the result of a campaign.
 pub(super) fn print_findings(
     findings: &Findings<'_>,
-    json: bool,
-    brief: bool,
+    form: Form,
+    detail: Detail,
     host: &Host,
     output: &Output,
 ) -> anyhow::Result<()> {
     if let Some(note) = findings.note_on_other_version() {
         output.diagnose(&note);
     }
-    if json {
-        answer::give(findings.document(host));
-        return Ok(());
-    }
-    output.print(findings.text(&output.form(), brief))
+    let text = match form {
+        Form::Text => findings.text(&output.form(), detail),
+        Form::Markdown => findings.markdown(),
+        Form::Html => findings.page()?,
+        Form::Json => findings.document(host),
+    };
+    output.print_as(form, text)
 }
 
 /// The note on software with its own timers, with the way to another bound.
@@ -385,7 +391,14 @@ fn tell_findings(
     }
 
     troubles.extend(
-        print_findings(&findings, arguments.printed.form == Form::Json, arguments.quiet, host, output).err(),
+        print_findings(
+            &findings,
+            arguments.printed.form,
+            Detail::of_flags(arguments.quiet, arguments.full),
+            host,
+            output,
+        )
+        .err(),
     );
     troubles
 }

@@ -11,10 +11,12 @@ use crate::files::results::{ResultsFile, ResultsReader};
 use crate::files::uses::refuse_unwritable;
 use crate::files::{self, write_file};
 use crate::render::json::versioned;
+use crate::render::page::Detail;
 use crate::render::{html, markdown};
 use crate::stopwatch::Stopwatch;
 use crate::survival::{Answer, Subject, Table, names_of_rows};
 use squall_fuzzer::runner::{Progress, in_order};
+use squall_judges::report::format::wrap;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile};
 use std::path::Path;
@@ -36,7 +38,7 @@ fn mode(text: &str) -> Result<String, String> {
     let known = names_of_rows().find(|name| *name == text.trim());
     known
         .map(str::to_owned)
-        .ok_or_else(|| format!("write one of {}", Vec::from_iter(names_of_rows()).join(", ")))
+        .ok_or_else(|| format!("write one of\n{}", wrap(&Vec::from_iter(names_of_rows()).join(", "), 80)))
 }
 
 /// Whether a text is a scenario. In case of doubt it is a profile.
@@ -89,8 +91,15 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
         (answer.incomplete, status) = (Some("interrupted"), status.worst(Status::Failed));
     }
 
-    let mut troubles =
-        tell(&mut answer, status, folder.as_deref(), arguments.printed.form, arguments.quiet, output);
+    let mut troubles = tell(
+        &mut answer,
+        status,
+        folder.as_deref(),
+        arguments.printed.form,
+        Detail::of_flags(arguments.quiet, arguments.full),
+        output,
+    );
+    troubles.extend(output.annotations.page(&answer.blocks()).err());
     let cases = answer.cases(file);
     cases.annotate(&output.annotations);
     troubles.extend(cases.end(
@@ -148,13 +157,13 @@ pub(in crate::cli) fn tell(
     status: Status,
     folder: Option<&Path>,
     form: Form,
-    brief: bool,
+    detail: Detail,
     output: &Output,
 ) -> Vec<anyhow::Error> {
     let mut troubles = Vec::from_iter(folder.and_then(|folder| answer.write(folder, &output.files).err()));
     let (title, blocks) = answer.blocks();
     let render = |form| match form {
-        Form::Text => answer.text(&output.form(), brief),
+        Form::Text => answer.text(&output.form(), detail),
         Form::Markdown => markdown::page_of(&title, &blocks),
         Form::Html => html::page_of(&title, &blocks),
         Form::Json => answer::with_verdict(versioned(&*answer), status) + "\n",

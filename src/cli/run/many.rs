@@ -5,8 +5,9 @@ use crate::cli::options::Form;
 use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::files;
+use crate::files::reports::write_comparison;
 use crate::render::batch::Batch;
-use crate::render::page::{ODD, Page, kind_name};
+use crate::render::page::{Block, ODD, Page, kind_name};
 use crate::render::{batch, html, json, markdown, text, verdict_words};
 use crate::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::stopwatch::Stopwatch;
@@ -37,7 +38,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
         progress: (!arguments.quiet).then(|| Progress::of_runs(work.count())),
         is_mute: false,
         has_printed: false,
-        page: None,
+        last_batch: None,
         summaries: Vec::new(),
     };
 
@@ -93,8 +94,8 @@ struct Printer<'a> {
     /// Whether printing failed, so that nothing more is printed.
     is_mute: bool,
     has_printed: bool,
-    /// The runs for a page in Markdown or HTML. It is printed last, since its verdict covers the files.
-    page: Option<Batch>,
+    /// The runs for a screen or a page. It is printed last, since its verdict covers the files.
+    last_batch: Option<Batch>,
     /// The summaries of scenarios that are compared. They wait for the comparison, which is the answer.
     summaries: Vec<String>,
 }
@@ -142,43 +143,69 @@ impl<'a> Printer<'a> {
 
         // The verdict says whether all files were written.
         self.output.annotations.end();
+        if let Some(comparison) = self.results.side_by_side.answer() {
+            let write = |folder| write_comparison(folder, &comparison, &self.output.files).err();
+            self.results.troubles.extend(self.arguments.out.as_deref().and_then(write));
+            self.results.troubles.extend(self.output.annotations.page(&comparison.blocks()).err());
+        }
         self.results.end(&self.output.annotations);
 
         if self.arguments.is_json() {
             let Work { not_run, invalid, .. } = self.work;
             let before = if self.results.total.runs == 0 { json::opening() } else { String::new() };
             let closing = json::closing_with(not_run, invalid, self.results.interruption(), host);
-            answer::give(json::with_key(&(before + &closing), "verdict", self.results.total.verdict));
-        } else if let Some(mut batch) = self.page.take() {
-            batch.other_undone = self.undone();
-            let is_html = self.arguments.printed.form == Form::Html;
-            let render = if is_html { html::render_batch } else { markdown::render_batch };
-            self.section(&render(&batch, &kind_name));
-        } else if self.work.count() > 0 && !self.arguments.is_page() {
-            self.print_failures_and_table(implementation);
-            self.print_total();
+            let mut document = before + &closing;
+            if let Some(comparison) = self.results.side_by_side.answer() {
+                document = json::with_key(&document, "comparison", comparison);
+            }
+            answer::give(json::with_key(&document, "verdict", self.results.total.verdict));
+        } else if self.arguments.is_page() {
+            self.print_page();
+        } else if self.work.count() > 0 {
+            let last_lines = self.last_lines();
+            self.print_failures_and_table(implementation, &last_lines);
+            self.section(&last_lines);
         }
         self.results
     }
 
-    /// Prints the summary of one scenario's runs, or keeps it for the page.
+    /// Whether many seeds are summed up on one screen.
+    const fn is_screen(&self) -> bool {
+        self.work.seeds.is_some() && !self.arguments.full && !self.arguments.quiet
+    }
+
+    fn print_page(&mut self) {
+        let is_html = self.arguments.printed.form == Form::Html;
+        if let Some((title, mut blocks)) = self.results.side_by_side.answer().map(|answer| answer.blocks()) {
+            let verdict = verdict_words(self.results.total.verdict, self.undone());
+            blocks.push(Block::Paragraph(format!("Verdict of the runs: {verdict}."), anstyle::Style::new()));
+            let render = if is_html { html::page_of } else { markdown::page_of };
+            self.section(&render(&title, &blocks));
+        } else if let Some(mut batch) = self.last_batch.take() {
+            batch.other_undone = self.undone();
+            let render = if is_html { html::render_batch } else { markdown::render_batch };
+            self.section(&render(&batch, &kind_name));
+        }
+    }
+
+    /// Prints the summary of one scenario's runs, or keeps it for the end.
     fn take_batch(&mut self, batch: Batch) {
         let first = if self.arguments.full { text::full_among_others } else { text::render_brief_of_many };
         match self.arguments.printed.form {
-            Form::Text => {
+            Form::Text if !self.is_screen() => {
                 let summary = batch.render_with(&self.output.form(), self.arguments.quiet, first);
                 match self.work.scenarios.len() {
                     2..=batch::MOST_COMPARED => self.summaries.push(summary),
                     _ => self.section(&summary),
                 }
             }
-            Form::Markdown | Form::Html => self.page = Some(batch),
+            Form::Text | Form::Markdown | Form::Html => self.last_batch = Some(batch),
             // The document has each run instead.
             Form::Json => {}
         }
     }
 
-    fn print_failures_and_table(&mut self, implementation: Implementation) {
+    fn print_failures_and_table(&mut self, implementation: Implementation, last_lines: &str) {
         let form = self.output.form();
         self.section(&batch::lost_writes(&self.results.rows, &form));
         for report in std::mem::take(&mut self.results.failed) {
@@ -189,7 +216,13 @@ impl<'a> Printer<'a> {
         }
 
         // The table of a suite comes last, so that it is still on the screen after long reports.
-        if !self.arguments.quiet {
+        if let Some(batch) = self.last_batch.take() {
+            let screen = match self.work.scenarios.len() {
+                1 => batch.screen(&form, last_lines),
+                _ => self.results.side_by_side.screen(&form, last_lines),
+            };
+            self.section(&screen);
+        } else if !self.arguments.quiet {
             let Results { rows, side_by_side, .. } = &self.results;
             let table = if rows.is_empty() { side_by_side.render(&form) } else { batch::table(rows, &form) };
             self.section(&table);
@@ -199,8 +232,8 @@ impl<'a> Printer<'a> {
         }
     }
 
-    /// Prints the last lines. If no run failed, they also say what the runs have left open.
-    fn print_total(&mut self) {
+    /// The last lines. If no run failed, they also say what the runs have left open.
+    fn last_lines(&self) -> String {
         let form = self.output.form();
         let total = &self.results.total;
         let mut lines = self.idle_lines();
@@ -226,8 +259,7 @@ impl<'a> Printer<'a> {
 
         let undone = self.undone().filter(|_| total.failed == 0);
         let verdict = undone.map(|why| form.styled(ODD, &verdict_words(total.verdict, Some(why))));
-        lines += &total.render_as(verdict.as_deref(), &form);
-        self.section(&lines);
+        lines + &total.render_as(verdict.as_deref(), &form)
     }
 
     /// Why not all was done that was asked for.
@@ -245,15 +277,15 @@ impl<'a> Printer<'a> {
 
     /// The lines on faults and defences that had no effect in any run of their scenario.
     fn idle_lines(&self) -> String {
-        const SHOWN: usize = 5;
         let (form, scenarios) = (self.output.form(), &self.results.idle);
+        let (form, shown) = if self.is_screen() { (form.of_screen(), 2) } else { (form, 5) };
         let mut page = Page::new(&form);
-        for (label, idle) in scenarios.iter().take(SHOWN) {
+        for (label, idle) in scenarios.iter().take(shown) {
             page.idle(&format!(" in {label}"), idle);
         }
 
-        if scenarios.len() > SHOWN {
-            let more = counted((scenarios.len() - SHOWN) as u64, "more scenario");
+        if scenarios.len() > shown {
+            let more = counted((scenarios.len() - shown) as u64, "more scenario");
             page.text += &format!("no effect: faults or defences of {more}; see `effects` in `--json`\n");
         }
         page.text

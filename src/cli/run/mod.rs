@@ -15,6 +15,7 @@ use crate::files::kinds::Kind;
 use crate::files::reports::{FORMS, name_of_not_run};
 use crate::files::uses::refuse_unwritable;
 use crate::files::{create_folder, trace};
+use crate::render::batch::MOST_COMPARED;
 use crate::render::{cluster_state, run_page};
 use crate::scenario_runs::Work;
 use crate::second_process::Again;
@@ -49,14 +50,15 @@ pub(super) struct Arguments {
     /// Print only failures and the last lines; no progress.
     #[arg(long, short)]
     quiet: bool,
-    /// Print all tables of a run, with the definition of each figure.
+    /// Print all tables, with the definition of each figure.
     #[arg(long, conflicts_with = "quiet")]
     full: bool,
     /// Stop a run at its first broken rule, and stop after the first failed run.
     #[arg(long)]
     fail_fast: bool,
     /// Also write the report to this folder as .txt, .json, .md, .html and .svg, named after the scenario's
-    /// file. A single run also gets the page of --page, and many seeds get one summary.
+    /// file. A single run also gets the page of --page, and many seeds get one summary. Two to five scenarios
+    /// with --seeds also get their comparison.
     #[arg(long, short, alias = "report", value_name = "DIR")]
     out: Option<PathBuf>,
     /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an
@@ -130,10 +132,11 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
     let Chosen { seed, seeds } =
         if arguments.drawing.is_given() { of_scenario } else { arguments.chosen.clone() };
     let work = Work { scenarios, not_run, invalid, seed, seeds };
-    if arguments.is_page() && work.asked() > work.seeds() {
+    let is_comparison = work.seeds.is_some() && work.skipped() == 0 && work.scenarios.len() <= MOST_COMPARED;
+    if arguments.is_page() && work.asked() > work.seeds() && !is_comparison {
         return Err(Failure::bad_input(
             "Markdown and HTML show one scenario, but there are several\n\
-             help: `--out DIR` writes a report for each",
+             help: `--out DIR` writes a report for each, and `--seeds 0..20` compares up to five",
         ));
     }
     if work.asked() > 1 {

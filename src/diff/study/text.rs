@@ -8,15 +8,44 @@ use crate::study_results::{Kind, shown};
 use squall_judges::report::format::{count, counted};
 
 impl OfStudy {
-    /// Puts the changes on a page.
-    pub(in crate::diff) fn fill(&self, page: &mut Page<'_>) {
+    /// Puts at most `most` of the clear changes on a page, the regressions first.
+    pub(in crate::diff) fn fill_briefly(&self, page: &mut Page<'_>, most: usize) {
+        self.introduce(page, most);
+        let all = self
+            .quantities
+            .iter()
+            .flat_map(|quantity| quantity.cells.iter().map(move |cell| (quantity, cell)));
+        let mut clear: Vec<_> = all
+            .filter(|(_, cell)| {
+                matches!(cell.values.ruling, Ruling::Better | Ruling::Worse | Ruling::Changed)
+            })
+            .collect();
+        clear.sort_by_key(|(_, cell)| !cell.values.regressed);
+
+        let mut grid = Grid::with_head(["mean", "old", "new", "change"]).numbers([1, 2]);
+        for (quantity, OfCell { place, values }) in clear.iter().take(most) {
+            let [old, new] = [values.old, values.new].map(|mean| shown(quantity.kind, mean));
+            let (word, style) = values.word();
+            grid.push_styled(
+                vec![format!("{}{}", quantity.name, self.with(place, ", ")), old, new, word.into()],
+                [(3, style)],
+            );
+        }
+        if !clear.is_empty() {
+            page.grid(grid);
+        }
+        page.more(clear.len(), most, "change");
+    }
+
+    /// Says what was compared.
+    fn introduce(&self, page: &mut Page<'_>, most: usize) {
         let same = if self.is_nothing() { ", no change: every value is the same" } else { "" };
         let size =
             format!("{} and {} of each in both", counted(self.cells, "cell"), counted(self.seeds, "seed"));
         page.heading(&self.study, &format!("{size}{same}"));
 
         // These differences are reported even if every value is the same.
-        for unpaired in &self.unpaired {
+        for unpaired in self.unpaired.iter().take(most) {
             page.paragraph(&format!("not compared: {unpaired}"), ODD);
         }
         page.parameters_changed(&self.parameters);
@@ -26,6 +55,11 @@ impl OfStudy {
         if !self.panicked.is_empty() {
             page.paragraph(&self.panics(), ODD);
         }
+    }
+
+    /// Puts all changes on a page.
+    pub(in crate::diff) fn fill(&self, page: &mut Page<'_>) {
+        self.introduce(page, usize::MAX);
         if self.is_nothing() {
             return;
         }

@@ -3,6 +3,7 @@
 use super::intervals::{range, range_or_why};
 use super::shares::greatest;
 use crate::render::page::{Grid, Page};
+use crate::render::strip::bar;
 use crate::render::times::{short_mean, short_ns};
 use serde::Serialize;
 use squall_core::statistics::{Interval, Missing, has_percentile, percentile};
@@ -12,6 +13,10 @@ use std::collections::BTreeMap;
 
 /// The percentiles that are shown, in tenths of a percent.
 const PERCENTILES: [(&str, u64); 4] = [("p50", 500), ("p90", 900), ("p99", 990), ("p99.9", 999)];
+
+/// The limits to the bars of a histogram.
+const FEWEST_BINS: usize = 5;
+const MOST_BINS: usize = 30;
 
 /// The periods of all runs. Times are in nanoseconds.
 #[derive(Clone, Debug, Default)]
@@ -69,7 +74,38 @@ impl Periods {
         }
 
         grid.rows.push(vec![format!("max, with seed {seed}"), short_ns(longest), String::new()]);
-        page.grid(grid);
+        let has_interval = grid.rows[1..].iter().any(|row| !["", Missing::TooFew.text()].contains(&&*row[2]));
+        page.grid(if has_interval { grid } else { grid.without(&[2]) });
+    }
+
+    /// Their number and their lengths in a line; none without periods.
+    pub(super) fn line(&self) -> Option<String> {
+        let (longest, seed) = self.longest?;
+        let mut sorted = self.lengths.clone();
+        sorted.sort_unstable();
+
+        let periods = sorted.len() as u64;
+        let mut line = format!("{}: ", count(periods));
+        for (name, tenths) in PERCENTILES[..3].iter().filter(|(_, tenths)| has_percentile(periods, *tenths)) {
+            line += &format!("{name} {}, ", short_ns(percentile(&sorted, *tenths)?));
+        }
+        Some(line + &format!("max {} (seed {seed})", short_ns(longest)))
+    }
+
+    /// The distribution as bars between the shortest and the longest; none if it would show only chance.
+    pub(super) fn histogram(&self) -> Option<String> {
+        let (&shortest, (longest, _)) = self.lengths.iter().min().zip(self.longest)?;
+        let mut bins = vec![0; (self.lengths.len() / 2).min(MOST_BINS)];
+        if bins.len() < FEWEST_BINS || shortest == longest {
+            return None;
+        }
+
+        let width = (longest - shortest) / bins.len() as u64 + 1;
+        self.lengths.iter().for_each(|length| bins[((length - shortest) / width) as usize] += 1);
+        let fullest = *bins.iter().max()?;
+        let bars: String =
+            bins.iter().map(|&periods| if periods == 0 { '·' } else { bar(periods, fullest) }).collect();
+        Some(format!("{} {bars} {}", short_ns(shortest), short_ns(longest)))
     }
 
     pub(super) fn statistics(&self) -> Statistics {

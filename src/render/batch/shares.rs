@@ -1,7 +1,7 @@
 //! Sums over runs, with the seeds of extreme runs.
 
-use super::Figures;
 use serde::Serialize;
+use squall_core::property::Property;
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{ServiceFigures, StandstillSums};
 use std::collections::BTreeMap;
@@ -65,17 +65,32 @@ pub(super) struct Waived {
 }
 
 impl Waived {
-    pub(super) fn add(&mut self, run: &Figures) {
-        self.runs += u64::from(!run.waived.is_empty());
-        for rule in &run.waived {
+    pub(super) fn add(&mut self, rules: &[&'static str]) {
+        self.runs += u64::from(!rules.is_empty());
+        for rule in rules {
             *self.rules.entry(rule).or_default() += 1;
         }
     }
 
     pub(super) fn text(&self) -> String {
-        let rules = self.rules.iter().map(|(rule, runs)| format!("{rule} in {}", count(*runs)));
-        let rules = rules.collect::<Vec<_>>().join(", ");
-        format!("runs that broke waived safety rules, which is no failure: {rules}")
+        format!("runs that broke waived safety rules, which is no failure: {}", self.rules())
+    }
+
+    /// Why these runs passed.
+    pub(super) fn explanation(&self) -> String {
+        let mut text = format!(
+            "{} broke safety rules: {}. That is no failure, since the scenario expects it or goes beyond what Raft tolerates.",
+            counted(self.runs, "run"),
+            self.rules()
+        );
+        if self.rules.contains_key(Property::AcknowledgedWrites.name()) {
+            text += " A write that too few disks hold breaks its rule before it is lost.";
+        }
+        text
+    }
+
+    fn rules(&self) -> String {
+        Vec::from_iter(self.rules.iter().map(|(rule, runs)| format!("{rule} in {}", count(*runs)))).join(", ")
     }
 }
 

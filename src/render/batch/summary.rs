@@ -20,6 +20,8 @@ const FAILOVERS: &str = "Failovers";
 pub(in crate::render) struct Parts {
     /// The acknowledged writes that were lost.
     pub(in crate::render) lost_writes: Vec<Block>,
+    /// The answer, with its picture.
+    pub(in crate::render) overview: Vec<Block>,
     /// The figures.
     pub(in crate::render) summary: Vec<Block>,
     /// The lengths of periods without a leader.
@@ -76,6 +78,7 @@ impl Batch {
         }
         Parts {
             lost_writes: blocks(kind, |page| self.lost_writes.show(self.total.runs, page)),
+            overview: blocks(kind, |page| self.overview(page, LISTED)),
             summary: blocks(kind, |page| {
                 page.heading("All runs", "");
                 self.summary(page);
@@ -114,7 +117,7 @@ impl Batch {
         let grid = self.figures(page.room() - 55);
         let has = |why: Missing| grid.rows.iter().any(|row| row[2] == why.text());
         let (has_too_few, has_all_the_same) = (has(Missing::TooFew), has(Missing::AllTheSame));
-        page.grid(grid);
+        page.grid(if self.each.len() < FEWEST_FOR_MEDIAN { grid.without(&[2]) } else { grid });
         if Average::for_runs(self.each.len()) == Average::Median {
             let note = format!("Medians are shown, because the interval of a mean needs {FEWEST} runs.");
             page.paragraph(&note, FAINT);
@@ -166,7 +169,7 @@ impl Batch {
     }
 
     /// The verdicts, and why runs are missing.
-    fn ended(&self) -> String {
+    pub(super) fn ended(&self) -> String {
         let ended = self.verdicts.iter().map(|(verdict, runs)| format!("{verdict}: {}", count(*runs)));
         let mut ended = ended.collect::<Vec<_>>().join("; ");
         let planned = self.seeds.end - self.seeds.start;

@@ -15,8 +15,10 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
     let body = html! {
         h1 { (batch.scenario) }
         (blocks(&parts.lost_writes))
-        (opening(batch))
+        p.verdict { "Verdict: " (verdict(batch.total().verdict, batch.undone())) " (" (batch.statement()) ")" }
+        (blocks(&parts.overview))
         (blocks(&parts.summary))
+        (origin(batch))
         (outcomes(batch))
         (blocks(&parts.failed))
         (blocks(&parts.spans))
@@ -38,11 +40,10 @@ fn title(batch: &Batch) -> String {
     format!("{}{}, {}", batch.scenario, batch.with(), batch.seeds_text())
 }
 
-/// The verdict and how to repeat the runs.
-fn opening(batch: &Batch) -> Markup {
+/// How to repeat the runs.
+fn origin(batch: &Batch) -> Markup {
     let total = batch.total();
     html! {
-        p.verdict { "Verdict: " (verdict(total.verdict, batch.undone())) " (" (batch.statement()) ")" }
         p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (batch.seeds_text()) (batch.with()) }
         div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (batch.replay()) } }
     }

@@ -1,14 +1,15 @@
 //! Charts: periods without a leader, client operations over time, and what became of messages.
 
-use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, label, line_symbol, n, stack, step};
+use super::frame::{Drawing, Frame, LEFT, area_symbol, line_symbol, n, stack};
 use super::scatter::Scale;
-use super::{PICTURE_STYLE, tables};
+use super::{PICTURE_STYLE, load_chart, tables};
+use crate::render::load::Load;
 use crate::render::over_time;
 use crate::render::times::short_ns;
 use maud::{Markup, PreEscaped, html};
 use squall_core::statistics::median;
-use squall_judges::report::format::{count, short};
-use squall_judges::report::{Bucket, Report, Timelines};
+use squall_judges::report::format::{count, counted, short};
+use squall_judges::report::{ExtendedReport, Report};
 
 /// A distribution needs this many periods.
 const LEAST: usize = 2;
@@ -39,7 +40,7 @@ impl<'a> Chart<'a> {
     }
 
     /// The same with its description below it.
-    pub(super) fn captioned(&self) -> Markup {
+    pub(crate) fn captioned(&self) -> Markup {
         html! { (self.picture()) p.faint { (self.about) } }
     }
 
@@ -143,84 +144,24 @@ pub(super) fn tidy(share: f64) -> String {
 }
 
 /// Client operations over time, and their latency.
-pub(super) fn service(report: &Report) -> Markup {
-    let Some(timelines) = report.timeline.as_ref().filter(|it| !it.buckets.is_empty()) else {
-        return html! {};
-    };
-    let end = report.simulated.nanos();
-    let each = short(timelines.bucket);
-    let done = count(timelines.buckets.iter().map(|it| it.done).sum());
-    let failed = count(timelines.buckets.iter().map(|it| it.failed).sum());
-    let about =
-        format!("Client operations by when they ended, for each {each}: {done} completed, {failed} failed.");
-    let latency = format!("Latency of completed operations, for each {each}: median and 99th percentile.");
+pub(super) fn service(report: &ExtendedReport) -> Markup {
+    let load = Load::of_run(report);
+    let sides = [("", &load)];
+    let Some(chart) = load_chart(&sides) else { return html! {} };
+    let clients = &report.clients;
     html! {
         h2 { "Service over time" }
-        (Chart::new(("operations", "Operations over time", &about), |frame| operations(timelines, frame.axis(end))).captioned())
-        @if timelines.buckets.iter().any(|bucket| bucket.latency.is_some()) {
-            (Chart::new(("latency", "Latency over time", &latency), |frame| latencies(timelines, frame.axis(end))).captioned())
+        @if clients.outages > 0 {
+            p { "Clients had no service for " (short(clients.downtime)) ", in " (counted(clients.outages, "outage")) "." }
         }
-        details {
-            summary { "The same as a table" }
-            (tables::table("Operations by when they ended", &over_time::service(timelines)))
+        (chart.captioned())
+        @if let Some(timelines) = &report.timeline {
+            details {
+                summary { "The same as a table" }
+                (tables::table("Operations by when they ended", &over_time::service(timelines)))
+            }
         }
     }
-}
-
-fn operations(timelines: &Timelines, axis: Axis) -> Drawing {
-    let most = timelines.buckets.iter().map(|it| it.done + it.failed).max().unwrap_or(0).max(1);
-    let step = step(most, 10).max(1) * 2;
-    let y = |number: u64| BOTTOM - (BOTTOM - TOP) * number as f64 / most as f64;
-    let bars = |from: &dyn Fn(&Bucket) -> u64, to: &dyn Fn(&Bucket) -> u64| {
-        let mut path = String::new();
-        for (begin, end, bucket) in
-            over_time::spans(timelines).filter(|(_, _, bucket)| to(bucket) > from(bucket))
-        {
-            let (x, width) = axis.span(begin, end);
-            let (low, high) = (y(from(bucket)), y(to(bucket)));
-            path += &format!("M{} {}h{}V{}h-{}z", n(x), n(low), n(width), n(high), n(width));
-        }
-        path
-    };
-    let content = html! {
-        @for at in (0..=most / step).map(|tick| tick * step) { (axis.frame.level(y(at), &count(at))) }
-        (axis.ticks(TOP, BOTTOM))
-        path.done.mark d=(bars(&|_| 0, &|it| it.done)) {}
-        path.failed d=(bars(&|it| it.done, &|it| it.done + it.failed)) {}
-    };
-    let keys = [(area_symbol("done"), "done"), (area_symbol("failed"), "failed (on top)")];
-    stack([axis.frame.legend("operations ended", &keys), (HEIGHT, content)])
-}
-
-fn latencies(timelines: &Timelines, axis: Axis) -> Drawing {
-    let known = timelines.buckets.iter().filter_map(|bucket| bucket.latency);
-    let most = known.clone().map(|it| it.p99).max().unwrap_or(1).max(1);
-    let least = known.map(|it| it.p50).min().unwrap_or(1).max(1);
-    let decade = |nanos: u64| 10_u64.pow(nanos.ilog10());
-    let (low, high) = (decade(least), decade(most).saturating_mul(10));
-    let scale = Scale { values: (low as f64, high as f64), places: (BOTTOM, TOP) };
-    let line = |of: &dyn Fn(&squall_judges::report::Summary) -> u64| {
-        let mut path = String::new();
-        let mut is_on = false;
-        for (begin, end, bucket) in over_time::spans(timelines) {
-            if let Some(latency) = &bucket.latency {
-                let y = n(scale.at(of(latency).max(1) as f64));
-                let start = if is_on { format!("V{y}") } else { format!("M{} {y}", n(axis.x(begin))) };
-                path += &format!("{start}H{}", n(axis.x(end)));
-            }
-            is_on = bucket.latency.is_some();
-        }
-        path
-    };
-    let levels = std::iter::successors(Some(low), |at| at.checked_mul(10).filter(|next| *next <= high));
-    let content = html! {
-        @for at in levels { (axis.frame.level(scale.at(at as f64), &label(at, at))) }
-        (axis.ticks(TOP, BOTTOM))
-        path.line.tail d=(line(&|it| it.p99)) {}
-        path.line d=(line(&|it| it.p50)) {}
-    };
-    let keys = [(line_symbol("line"), "median"), (line_symbol("line tail"), "99th percentile")];
-    stack([axis.frame.legend("latency (logarithmic)", &keys), (HEIGHT, content)])
 }
 
 /// What became of the messages between nodes.

@@ -6,6 +6,7 @@ mod curves;
 pub(crate) mod diagnosis;
 mod frame;
 mod growth;
+mod load;
 mod scatter;
 mod tables;
 mod timeline;
@@ -18,6 +19,7 @@ use crate::render::{verdict_words, without_further_facts};
 pub use batch::{picture as picture_batch, render as render_batch};
 pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
+pub(super) use load::load_chart;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 pub(crate) use scatter::{Dot, Look, scatter};
 use squall_core::plan::Implementation;
@@ -50,6 +52,7 @@ pub(crate) fn render_linked(
         @if let Some(page) = &links.page { p { a href=(page) { (PAGE_LINK) } } }
         (blocks(&parts.notes))
         @if !report.about.is_empty() { p { (code(&report.about)) } }
+        (charts::service(report))
         @if let Some(timelines) = &report.timeline {
             h2 { "Timeline" }
             (timeline::chart(report, timelines).picture())
@@ -61,7 +64,6 @@ pub(crate) fn render_linked(
             h3 { "Failovers" }
             (chart.captioned())
         }
-        (charts::service(report))
         (charts::frames(report))
         (blocks(&parts.results))
         h2 { "Parameters" }

@@ -20,6 +20,7 @@ pub(crate) fn blocks(blocks: &[Block]) -> Markup {
                 Block::Paragraph(text, style) if *style == FAINT => p.faint { (code(text)) },
                 Block::Paragraph(text, _) => p { (code(text)) },
                 Block::Table(grid) => (headed(if title.is_empty() { "Parameters" } else { title }, grid)),
+                Block::Picture(chart, _) => (chart),
                 Block::Lines(lines) => {
                     div.scroll tabindex="0" role="region" aria-label="Records" { pre {
                         @for (marked, line) in lines {

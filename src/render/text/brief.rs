@@ -4,17 +4,20 @@
 use super::clients::{availability_line, group_line, latency_line, unserved_group};
 use super::outages::{blamed_faults, failed_operations, lists_leaderless};
 use crate::render::figures::lagging;
+use crate::render::load::{Load, period_of};
 use crate::render::page::{FAINT, Form, Grid, Page};
+use crate::render::strip::{Drawn, Strip};
 use crate::render::without_further_facts;
 use squall_core::check::Verdict;
 use squall_core::collections::SharedSort;
 use squall_core::ids::NodeSet;
 use squall_core::plan::Implementation;
-use squall_core::time::{Duration, Time};
-use squall_core::trace::Record;
+use squall_core::time::Time;
+use squall_core::trace::{ActionKind, Record};
 use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
 use squall_judges::report::{
-    ExtendedReport, FaultSpan, GroupService, Judgement, Leadership, Report, RunVerdict, with_other,
+    ExtendedReport, FaultSpan, GroupService, Judgement, Lag, Leadership, NOTICEABLE_WAIT, Report, RunVerdict,
+    with_other,
 };
 
 /// How many outages, faults, lagging members, broken rules and records are shown.
@@ -92,16 +95,21 @@ impl Page<'_> {
         self.title(&report.scenario, &format!("{verdict}{reason}  (seed {}, {length}{with})", report.seed));
     }
 
-    /// Leaders, outages, lags and faults, from left to right.
+    /// Throughput, leaders, outages, lags and faults, from left to right.
     fn picture(&mut self, report: &ExtendedReport) {
         let rows = rows(report);
-        let names = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
+        let names = rows.iter().map(|(name, _)| name.chars().count()).fold("served".len(), usize::max);
         let width = self.room().min(100) - names - 2;
         let strip = Strip { end: report.simulated, width };
         self.text.push('\n');
         let axis = format!("  {:names$}  {}", "", strip.axis());
         self.text += &self.styled(FAINT, axis.trim_end());
         self.text.push('\n');
+        let load = Load::of_run(report);
+        if !load.points.is_empty() {
+            self.text += format!("  {:names$}  {}", "served", load.bars(&strip, load.full_rate())).trim_end();
+            self.text.push('\n');
+        }
         for (name, spans) in rows {
             self.text += format!("  {name:names$}  {}", strip.drawn(&spans)).trim_end();
             self.text.push('\n');
@@ -128,7 +136,7 @@ impl Page<'_> {
                 report.least_served_group().filter(|least| failed(least) > failed(worst) + CLEARLY_MORE);
             least.into_iter().for_each(|least| row(name, group_line(least)));
         }
-        let mut lagging = lagging(report);
+        let mut lagging = lagging(report, &telling_lags(report));
         if lagging.len() > LAGGING {
             let more = lagging.split_off(LAGGING).len();
             lagging.push(format!("{more} more"));
@@ -136,7 +144,7 @@ impl Page<'_> {
         if !lagging.is_empty() {
             row("lagging", lagging.join("; "));
         }
-        for (label, text) in super::effects::rows(report, FAULTS) {
+        for (label, text) in super::effects::rows(&report.effects, FAULTS, usize::MAX) {
             row(label, text);
         }
         let number = |wanted: fn(&Verdict) -> bool| {
@@ -169,7 +177,7 @@ impl Page<'_> {
     }
 
     /// Rules and expectations that did not hold, with what shows it.
-    fn broken(&mut self, report: &ExtendedReport) {
+    pub(crate) fn broken(&mut self, report: &ExtendedReport) {
         let violated = report.checks.iter().filter_map(|check| match &check.verdict {
             Verdict::Violated(violation) => Some((check, violation)),
             _ => None,
@@ -263,8 +271,20 @@ fn slow_line(report: &ExtendedReport) -> Option<String> {
     Some(format!("{} in {when}: {}{}", failed_operations(all), worst.why, blamed_faults(&worst.faults())))
 }
 
-/// A span of time and the character that stands for it.
-type Drawn = (Time, Time, char);
+/// The lags without those that only repeat that a node was down.
+fn telling_lags(report: &ExtendedReport) -> Vec<Lag> {
+    let end = Time::ZERO + report.simulated;
+    let is_downtime = |lag: &Lag| {
+        let crashes = report
+            .faults
+            .iter()
+            .filter(|fault| fault.action == ActionKind::Crash && fault.nodes.contains(lag.node));
+        crashes.filter_map(|crash| period_of(crash, end)).any(|(down, up)| {
+            down <= lag.from + NOTICEABLE_WAIT && lag.to.unwrap_or(end) <= up + NOTICEABLE_WAIT
+        })
+    };
+    report.lags.iter().filter(|lag| lag.snapshots > 0 || !is_downtime(lag)).cloned().collect()
+}
 
 /// The rows of the picture: their names, and what they show.
 fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
@@ -284,9 +304,10 @@ fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
     if !report.slow_periods.is_empty() {
         rows.push(("slow".into(), report.slow_periods.iter().map(|it| (it.from, it.to, '~')).collect()));
     }
-    let lagging: NodeSet = report.lags.iter().map(|lag| lag.node).collect();
+    let telling = telling_lags(report);
+    let lagging: NodeSet = telling.iter().map(|lag| lag.node).collect();
     let lags = |nodes: NodeSet| {
-        let theirs = report.lags.iter().filter(|lag| nodes.contains(lag.node));
+        let theirs = telling.iter().filter(|lag| nodes.contains(lag.node));
         theirs.map(|lag| (lag.from, lag.to.unwrap_or(end), '┄')).collect()
     };
     if lagging.iter().count() > LAGGING {
@@ -296,8 +317,7 @@ fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
     }
     let faults: Vec<&FaultSpan> = report.faults.iter().filter(|fault| fault.from_ns.is_some()).collect();
     let drawn = |fault: &FaultSpan| -> Drawn {
-        let from = fault.from_ns.map_or(Time::ZERO, Time::from_nanos);
-        let to = if fault.is_done_at_once() { from } else { fault.to_ns.map_or(end, Time::from_nanos) };
+        let (from, to) = period_of(fault, end).unwrap_or_default();
         (from, to, '▒')
     };
     if faults.len() > FAULTS {
@@ -312,48 +332,4 @@ fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
         }));
     }
     rows
-}
-
-/// A line of characters that stands for a time.
-struct Strip {
-    end: Duration,
-    width: usize,
-}
-
-impl Strip {
-    /// The character in which a time lies.
-    fn place(&self, time: Time) -> usize {
-        let end = u128::from(self.end.nanos().max(1));
-        let place = u128::from(time.nanos()) * self.width as u128 / end;
-        usize::try_from(place).unwrap_or(usize::MAX).min(self.width - 1)
-    }
-
-    /// These spans, the shortest at least a character wide.
-    fn drawn(&self, spans: &[Drawn]) -> String {
-        let mut line = vec![' '; self.width];
-        for (from, to, drawn) in spans {
-            let (first, last) = (self.place(*from), self.place(*to));
-            let last =
-                if *to > *from && last > first && to.nanos() < self.end.nanos() { last - 1 } else { last };
-            line[first..=last].fill(*drawn);
-        }
-        line.into_iter().collect()
-    }
-
-    /// Round times, each above the character in which it lies.
-    fn axis(&self) -> String {
-        let most = (self.width / 12).max(1) as u64;
-        let tens = (0..19).map(|power| 10u64.pow(power));
-        let mut steps = tens.flat_map(|ten| [ten, 2 * ten, 5 * ten]);
-        let step = steps.find(|step| self.end.nanos() / step < most).unwrap_or(u64::MAX);
-        let mut line = String::new();
-        for time in (0..=self.end.nanos() / step).map(|mark| mark * step) {
-            let name = Duration::from_nanos(time).to_string();
-            let room = self.place(Time::from_nanos(time)).saturating_sub(line.chars().count());
-            if self.place(Time::from_nanos(time)) + name.len() <= self.width {
-                line += &(" ".repeat(room) + &name);
-            }
-        }
-        line
-    }
 }

@@ -9,24 +9,22 @@ use squall_judges::report::{Effect, ExtendedReport, RunVerdict};
 /// Maximum number of reasons for idleness beside the verdict.
 const REASONS: usize = 4;
 
-/// The faults and the defences that took effect, as rows with a label and a text. Of the faults it shows at
-/// most `most_faults`.
-pub(super) fn rows(report: &ExtendedReport, most_faults: usize) -> Vec<(&'static str, String)> {
-    let lines = |of_faults: bool| -> Vec<String> {
-        let effects = report.effects.iter().filter(|effect| effect.action.is_some() == of_faults);
-        effects
-            .filter(|effect| effect.took_effect)
-            .map(|effect| format!("{}: {}", effect.title(), effect.text))
-            .collect()
-    };
-    let mut faults = lines(true);
-    if faults.len() > most_faults {
-        let more = faults.split_off(most_faults - 1).len();
-        faults.push(format!("{more} more took effect"));
-    }
-
+/// The faults and the defences that took effect, as rows with a label and a text.
+pub(crate) fn rows(
+    effects: &[Effect],
+    most_faults: usize,
+    most_defences: usize,
+) -> Vec<(&'static str, String)> {
     let mut rows = Vec::new();
-    for (mut label, lines) in [("faults", faults), ("defences", lines(false))] {
+    for (mut label, of_faults, most) in [("faults", true, most_faults), ("defences", false, most_defences)] {
+        let shown =
+            effects.iter().filter(|effect| effect.took_effect && effect.action.is_some() == of_faults);
+        let mut lines: Vec<String> =
+            shown.map(|effect| format!("{}: {}", effect.title(), effect.text)).collect();
+        if lines.len() > most.max(2) {
+            let more = lines.split_off(most.max(2) - 1).len();
+            lines.push(format!("{more} more took effect"));
+        }
         rows.extend(lines.into_iter().map(|line| (std::mem::take(&mut label), line)));
     }
     rows
@@ -63,7 +61,7 @@ fn idle_lines(idle: &[Effect]) -> Vec<String> {
 impl Page<'_> {
     /// The table of the full report.
     pub(super) fn effects(&mut self, report: &ExtendedReport) {
-        let rows = rows(report, SPANS);
+        let rows = rows(&report.effects, SPANS, usize::MAX);
         if rows.is_empty() {
             return;
         }

@@ -49,7 +49,7 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 #[expect(deprecated, reason = "it tests the rule of `advise`, which is an internal")]
 fn every_comparison_finds_a_longer_blackout_worse() {
     let mut compared = 0;
-    for seed in asked_seeds().unwrap_or_else(|| some_of(0..12)) {
+    for seed in asked_seeds().unwrap_or_else(|| some_of(2017..2029)) {
         let scenarios = [1 + seed % 2, 10 + seed % 4].map(|seconds| scenario(seed, seconds, ""));
         let scenarios = scenarios.each_ref().map(String::as_str);
         let [(_short, short), (_long, long)] = scenarios.map(written);
@@ -133,7 +133,7 @@ fn stuck_clients_are_a_regression_with_the_same_figures_in_runs_and_studies() {
 
 #[test]
 fn a_median_has_one_value_and_one_interval() {
-    let text = printed(&["run", &case("quick"), &case("stuck"), "--seeds", "0..10"]);
+    let text = printed(&["run", &case("quick"), &case("stuck"), "--seeds", "0..10", "--full"]);
     let found =
         regex::Regex::new(r"cold start (\d+ms) \((\d+)-(\d+ms)\)").unwrap().captures(&text).expect(&text);
     assert!(text.contains(&format!("p50 {} {}ms - {}", &found[1], &found[2], &found[3])), "{text}");
@@ -141,7 +141,7 @@ fn a_median_has_one_value_and_one_interval() {
 
 #[test]
 fn slower_timers_do_not_shorten_an_outage() {
-    let text = printed(&["run", &case("fast-timers"), &case("slow-timers"), "--seeds", "0..10"]);
+    let text = printed(&["run", &case("fast-timers"), &case("slow-timers"), "--seeds", "0..10", "--full"]);
     let (answer, _) = text.split_once("Side by side").expect("a table");
     assert!(answer.starts_with("slow-timers is not clearly") && !answer.contains("outage"), "{answer}");
 }

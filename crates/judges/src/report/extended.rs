@@ -10,7 +10,7 @@ use crate::blame::{Blame, Blamed};
 use crate::expect::expectations::{Expected, Measured, Shortfall};
 use crate::measure::lags::Lag;
 use crate::measure::orders::Order;
-use crate::measure::service::{ClientOutage, GroupService, ServiceFigures};
+use crate::measure::service::{ClientOutage, GroupService, ServiceFigures, ServiceOverTime};
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
 use squall_core::replica::{Hidden, Members};
@@ -49,6 +49,9 @@ pub struct ExtendedReport {
     /// What each fault and each defence did. A plain [`Report`] knows only of the skipped faults.
     #[doc(hidden)]
     pub effects: Vec<Effect>,
+    /// The load and the latency in each part of the run.
+    #[doc(hidden)]
+    pub over_time: ServiceOverTime,
     /// The figures behind each of the report's expectations; empty if none has any.
     measured: Vec<Measured>,
 }
@@ -70,6 +73,7 @@ impl ExtendedReport {
             effects: effects::of_run(plan, metrics, &report),
             clients: account.figures(),
             client_outages: account.outages(),
+            over_time: account.over_time(),
             groups: account.group_services(plan),
             blames,
             lag_blames,
@@ -223,6 +227,7 @@ impl From<Report> for ExtendedReport {
             report,
             lost_writes: None,
             hidden: Hidden::default(),
+            over_time: ServiceOverTime::default(),
             groups: Vec::new(),
             blames: Vec::new(),
             lag_blames: Vec::new(),

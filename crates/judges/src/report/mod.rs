@@ -40,7 +40,9 @@ pub use crate::measure::orders::{Order, OrderState, Task};
 pub use crate::measure::refusal_counts::{Aborts, NoChanges, NoTransfers};
 #[doc(hidden)]
 pub use crate::measure::service::{Account, NOTICEABLE_WAIT};
-pub use crate::measure::service::{ClientOutage, GroupService, Served, ServiceFigures, Window};
+pub use crate::measure::service::{
+    ClientOutage, GroupService, Served, ServiceFigures, ServiceOverTime, ServiceStep, Window,
+};
 pub use crate::measure::standstills::{Standstill, StandstillSums};
 pub use crate::measure::statistics::Summary;
 pub use crate::measure::timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};

@@ -21,6 +21,7 @@
 //! assert!(shown.contains("did you mean `voters`?"));
 //! ```
 
+mod changes;
 mod defined_names;
 mod described;
 mod document;
@@ -48,6 +49,7 @@ pub mod vocabulary;
 mod write;
 mod wrong_content;
 
+pub use changes::changes;
 pub use help::Replacement;
 pub use language::language;
 pub use nearest::nearest;

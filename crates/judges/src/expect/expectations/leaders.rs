@@ -6,6 +6,7 @@ use super::words::times;
 use super::{Judged, Miss, Run};
 use crate::measure::elections::Reign;
 use crate::measure::service::Window;
+use crate::words::format::{moment, short};
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::{Moment, Span};
 use squall_core::time::{Duration, Time};
@@ -75,11 +76,16 @@ impl LeaderWithin {
             });
         };
         let took = from.since(after);
-        if took <= bound {
-            Ok(format!("{node} led term {term} from {from} on, {took} after {after}"))
+        let is_in_time = took <= bound;
+
+        // A rounded time must not seem to meet the bound that it missed.
+        let took = if short(took) == short(bound) { took.to_string() } else { short(took) };
+        let [from, after] = [from, after].map(moment);
+        if is_in_time {
+            Ok(format!("{node} led term {term} from {from} on, {took} after the wait began at {after}"))
         } else {
             Err(Miss::Failed(format!(
-                "nobody led until {from}, {took} after {after}; then {node}, in term {term}"
+                "nobody led until {from}, {took} after the wait began at {after}; then {node}, in term {term}"
             )))
         }
     }

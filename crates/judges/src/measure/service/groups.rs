@@ -77,6 +77,12 @@ impl Account<'_> {
         self.groups(plan).iter().map(downtime).max().unwrap_or_default()
     }
 
+    /// The figures of a named group from `start` on, without the latencies; none if there is no such group.
+    pub fn group_availability_since(&self, plan: &Plan, name: &str, start: Time) -> Option<ServiceFigures> {
+        let group = self.groups(plan).into_iter().find(|group| group.name == Some(name))?;
+        Some(group.operations.availability(Window::since(start)))
+    }
+
     /// The named groups, then the other clients if there are any. Clients are numbered in that order.
     fn groups(&self, plan: &Plan) -> Vec<Group<'_>> {
         let named = plan.extras.groups.iter().map(|group| (Some(group.name.as_str()), group.count));

@@ -12,13 +12,14 @@
 //! | `waits` | When did these clients go without service? |
 //! | `latencies` | How long did their operations take? |
 //! | `failures` | When did operations keep failing outside all outages? |
-//! | `figures`, `groups` | What does a report say of all that? |
+//! | `figures`, `groups`, `over_time` | What does a report say of all that? |
 
 mod failures;
 mod figures;
 mod groups;
 mod latencies;
 mod log;
+mod over_time;
 mod selection;
 mod waits;
 
@@ -26,6 +27,7 @@ pub(crate) use failures::Failing;
 pub use figures::{Served, ServiceFigures};
 pub use groups::GroupService;
 pub(crate) use log::{Ending, Log, Operation};
+pub use over_time::{ServiceOverTime, ServiceStep};
 pub(crate) use selection::Selection;
 pub(crate) use waits::Kind;
 pub use waits::{ClientOutage, Window};

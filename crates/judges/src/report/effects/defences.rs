@@ -97,8 +97,7 @@ pub(super) const BREAKERS_OF_LEADERS: Defence = Defence {
     also: &[Act::BreakerOpened],
     why_idle: |_, acts| match acts.unclaimed(Act::BreakerOpened) {
         0 => NEVER_OPENED.into(),
-        _ => "they opened, but hold back only entries and snapshots, and met none; `clients` write those"
-            .into(),
+        _ => "they opened, but had no entries or snapshots to hold back; add `clients` that write".into(),
     },
 };
 

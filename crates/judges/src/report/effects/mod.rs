@@ -43,6 +43,18 @@ impl Effect {
         defences::ALL.iter().map(|defence| defence.name)
     }
 
+    /// Adds what the same fault or defence did in another run.
+    pub fn add(&mut self, other: &Self) {
+        for &(act, number) in &other.counts {
+            match self.counts.iter_mut().find(|(own, _)| *own == act) {
+                Some((_, sum)) => *sum += number,
+                None => self.counts.push((act, number)),
+            }
+        }
+        self.text =
+            Some(in_words(&self.counts)).filter(|text| !text.is_empty()).unwrap_or("took effect".into());
+    }
+
     /// Its name, and the kind of a fault: `spike (flood)`.
     pub fn title(&self) -> String {
         match self.action {

@@ -60,7 +60,7 @@ enum Expected {
         #[value(example = 0.5, limit = "0 to 1")]
         at_most: Option<Rate>,
         /// In which span.
-        #[value(example = Run)]
+        #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
     /// As `Availability`, for one group of clients.

@@ -1,12 +1,19 @@
 //! Several scenarios in one table, each with the same seeds: the answer to "does this setting help?".
 
-use super::Figures;
+mod answer;
+
+pub(crate) use answer::Answer;
+
+use super::failures::Failures;
 use super::intervals::Average;
 use super::series::Series;
+use super::{Batch, Figures};
 use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, NOT_RECOVERED, RECOVERY};
 use crate::experiment::{Comparison, Metric, Trials};
+use crate::render::load::Load;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
 use squall_core::statistics::FEWEST_PAIRS;
+use squall_judges::report::Effect;
 use squall_judges::report::format::{count, counted, wrap};
 
 /// More scenarios than this are taken for a test suite. Only their service is shown, and they are not
@@ -31,6 +38,11 @@ struct Row {
     name: String,
     runs_with_lost_writes: u64,
     trials: Trials,
+    /// The settings in which it differs from the first.
+    changes: Vec<String>,
+    load: Load,
+    effects: Vec<Effect>,
+    failures: Failures,
 }
 
 impl Row {
@@ -51,9 +63,38 @@ impl Row {
         }
     }
 
+    /// The mean of a metric.
+    fn mean(&self, metric: Metric) -> String {
+        let values: Vec<f64> =
+            self.trials.0.iter().filter_map(metric.value).map(|value| value as f64).collect();
+        let bound = if metric == RECOVERY && self.has(NOT_RECOVERED) { "≥" } else { "" };
+        match values.len() {
+            0 => "-".into(),
+            runs => format!("{bound}{}", metric.text(values.iter().sum::<f64>() / runs as f64)),
+        }
+    }
+
     /// Whether a metric is above 0 in any run.
     fn has(&self, metric: Metric) -> bool {
         self.trials.0.iter().any(|trial| (metric.value)(trial) > Some(0))
+    }
+
+    /// A sentence on its lost writes, or else on the rules that it broke without failing.
+    fn harm(&self) -> Option<String> {
+        if self.runs_with_lost_writes > 0 {
+            return Some(format!(
+                "{} lost acknowledged writes in {}.",
+                self.name,
+                counted(self.runs_with_lost_writes, "run")
+            ));
+        }
+        let excused = self.trials.0.iter().filter(|trial| trial.passes() && !trial.broken_rules.is_empty());
+        let rules = excused.clone().next()?.broken_rules.join(", ");
+        Some(format!(
+            "{} broke safety rules in {}: {rules}.",
+            self.name,
+            counted(excused.count() as u64, "run")
+        ))
     }
 
     fn failed(&self) -> String {
@@ -72,6 +113,23 @@ impl SideBySide {
         row.trials.0.push(run.trial.clone());
     }
 
+    /// Takes the summary of the scenario that was added last, and its `changes` against the first.
+    pub(crate) fn complete(&mut self, batch: &Batch, changes: Vec<String>) {
+        if let Some(row) = self.rows.last_mut() {
+            (row.changes, row.load) = (changes, batch.load());
+            (row.effects, row.failures) = (batch.effects.clone(), batch.failures.clone());
+        }
+    }
+
+    fn is_comparison(&self) -> bool {
+        (2..=MOST_COMPARED).contains(&self.rows.len())
+    }
+
+    /// After an interrupt the last scenario has the fewest runs.
+    fn fewest_runs(&self) -> usize {
+        self.rows.iter().map(|row| row.trials.0.len()).min().unwrap_or(0)
+    }
+
     /// How the scenarios differ from the first, and then their table; empty unless there are several.
     pub(crate) fn render(&self, form: &Form<'_>) -> String {
         let [first, others @ ..] = &self.rows[..] else { return String::new() };
@@ -79,34 +137,39 @@ impl SideBySide {
             return String::new();
         }
 
-        // After an interrupt the last scenario has the fewest runs.
-        let fewest = self.rows.iter().map(|row| row.trials.0.len()).min().unwrap_or(0);
-        let average = Average::for_runs(fewest);
-        let is_comparison = self.rows.len() <= MOST_COMPARED;
-
         let mut page = Page::new(form);
-        if fewest < FEWEST_PAIRS {
+        if self.fewest_runs() < FEWEST_PAIRS {
             page.paragraph(&format!("A comparison needs at least {FEWEST_PAIRS} seeds."), FAINT);
-        } else if is_comparison {
+        } else if self.is_comparison() {
             for other in others {
                 page.verdict_on(&other.name, &first.name, &Comparison::new(&first.trials, &other.trials));
             }
         }
 
-        // Such runs pass if a fault waives the rules, and no figure above shows the loss.
-        for row in self.rows.iter().filter(|row| row.runs_with_lost_writes > 0) {
-            let runs = counted(row.runs_with_lost_writes, "run");
-            page.paragraph(&format!("{} lost acknowledged writes in {runs}.", row.name), BAD);
-        }
-
-        let seeds = counted(first.trials.seeds(), "seed");
-        let intervals = if fewest >= FEWEST_PAIRS { ", with 95 % intervals" } else { "" };
-        page.heading("Side by side", &format!("{}s of {seeds}{intervals}", average.name()));
-        page.grid(if is_comparison { self.by_metric(average) } else { self.by_scenario(average) });
-        if is_comparison {
-            page.legend(&LEGEND);
-        }
+        self.unsafe_runs(&mut page, usize::MAX);
+        self.table(&mut page);
         page.text
+    }
+
+    /// Unsafe runs pass if their scenario expects or waives that, and no metric shows it.
+    fn unsafe_runs(&self, page: &mut Page<'_>, most: usize) {
+        let harms: Vec<String> = self.rows.iter().filter_map(Row::harm).collect();
+        harms.iter().take(most).for_each(|harm| page.paragraph(harm, BAD));
+        page.more(harms.len(), most, "such scenario");
+    }
+
+    /// All metrics with their intervals.
+    fn table(&self, page: &mut Page<'_>) {
+        let average = Average::for_runs(self.fewest_runs());
+        let seeds = counted(self.rows[0].trials.seeds(), "seed");
+        let intervals = if self.fewest_runs() >= FEWEST_PAIRS { ", with 95 % intervals" } else { "" };
+        page.heading("Side by side", &format!("{}s of {seeds}{intervals}", average.name()));
+        if self.is_comparison() {
+            page.grid(self.by_metric(average));
+            page.legend(&LEGEND);
+        } else {
+            page.grid(Self::by_scenario(self.rows.iter(), |row, metric| row.cell(metric, average, '\n')));
+        }
     }
 
     /// A column for each scenario, and a row for each metric that says anything.
@@ -124,13 +187,13 @@ impl SideBySide {
     }
 
     /// A row for each scenario, with its service.
-    fn by_scenario(&self, average: Average) -> Grid {
+    fn by_scenario<'a>(rows: impl Iterator<Item = &'a Row>, cell: impl Fn(&Row, Metric) -> String) -> Grid {
         let metrics = [DOWNTIME, CLIENT_AVAILABILITY, LEADERLESS];
         let names = ["scenario", "failed"].into_iter().chain(metrics.map(|metric| metric.name));
         let mut grid = Grid::with_head(names.map(|name| wrap(name, 12))).numbers(1..5);
-        for row in &self.rows {
+        for row in rows {
             let mut cells = vec![row.name.clone(), row.failed()];
-            cells.extend(metrics.map(|metric| row.cell(metric, average, '\n')));
+            cells.extend(metrics.map(|metric| cell(row, metric)));
             grid.push_styled(cells, (row.trials.failed() > 0).then_some((1, BAD)));
         }
         grid

@@ -1,0 +1,98 @@
+//! The changes on one screen: the outcome, and only the figures that clearly changed.
+
+use super::compare::{Difference, Metrics, OfScenario, Parameter};
+use crate::experiment::{Change, Ruling};
+use crate::render::page::{BAD, FAINT, Form, Grid, ODD, Page};
+use anstyle::Style;
+use squall_judges::report::format::counted;
+
+impl Difference {
+    pub(crate) fn screen(&self, metrics: &Metrics, [old, new]: [&str; 2], form: &Form<'_>) -> String {
+        let mut last = Page::new(form);
+        last.tolerance(self);
+        last.outcome(self);
+
+        let has_regressed = |one: &OfScenario| {
+            one.verdicts.iter().any(|turn| turn.regressed)
+                || metrics[&one.scenario].iter().any(|change| change.values.regressed)
+        };
+        let mut scenarios: Vec<&OfScenario> = self.scenarios.iter().collect();
+        scenarios.sort_by_key(|one| (!has_regressed(one), one.is_nothing()));
+
+        let text = Page::screen(form, &last.text, |page, most| {
+            let (answer, _) = self.outcome().split_once("; ").unwrap_or((self.outcome(), ""));
+            page.title(answer, &format!("{old} -> {new}"));
+            page.versions(self);
+
+            let few = most.div_ceil(5).min(3);
+            self.regressions.iter().take(few).for_each(|regression| page.paragraph(regression, BAD));
+            page.more(self.regressions.len(), few, "regression");
+            self.unpaired
+                .iter()
+                .take(few)
+                .for_each(|what| page.paragraph(&format!("not compared: {what}"), ODD));
+            page.more(self.unpaired.len(), few, "unpaired scenario");
+
+            for scenario in scenarios.iter().take(most) {
+                scenario.fill(&metrics[&scenario.scenario], page, most);
+            }
+            page.more(scenarios.len(), most, "scenario");
+            self.study.iter().for_each(|study| study.fill_briefly(page, most));
+            page.paragraph("--full has all figures, with intervals and definitions.", FAINT);
+        });
+        format!("{text}\n{}", last.text)
+    }
+}
+
+impl OfScenario {
+    fn fill(&self, changes: &[Change], page: &mut Page<'_>, most: usize) {
+        page.scenario_heading(self);
+        if self.is_nothing() {
+            return;
+        }
+
+        page.parameters_changed(&Vec::from_iter(self.parameters.iter().take(most / 4).map(changed_clauses)));
+        for turn in self.verdicts.iter().chain(&self.judged).take(most.div_ceil(3)) {
+            let (on, runs) = (turn.on.as_deref().unwrap_or("verdict"), counted(turn.runs, "run"));
+            let seed = turn.seeds.first().map_or(String::new(), |seed| format!(", first with seed {seed}"));
+            page.paragraph(&format!("{on}: {} -> {} in {runs}{seed}", turn.old, turn.new), ODD);
+        }
+
+        let is_telling = |change: &&Change| {
+            (change.shows() || change.values.regressed)
+                && matches!(
+                    change.values.ruling,
+                    Ruling::Better | Ruling::Worse | Ruling::Changed | Ruling::TooFew
+                )
+        };
+        let mut telling: Vec<&Change> = changes.iter().filter(is_telling).collect();
+        if telling.is_empty() {
+            return page.paragraph("No figure clearly changed.", Style::new());
+        }
+        telling.sort_by_key(|change| (!change.values.regressed, change.values.ruling != Ruling::Worse));
+
+        let mut grid = Grid::with_head(["mean", "old", "new", "change"]).numbers([1, 2]);
+        for Change { metric, values } in telling.iter().take(most) {
+            let (word, style) = values.word();
+            grid.push_styled(
+                vec![metric.label(), metric.text(values.old), metric.text(values.new), word.into()],
+                [(3, style)],
+            );
+        }
+        let is_judged = telling.iter().any(|change| change.values.ruling != Ruling::TooFew);
+        page.grid(if is_judged { grid } else { grid.without(&[3]) });
+        page.more(telling.len(), most, "figure");
+    }
+}
+
+/// A parameter without the clauses that are the same before and after.
+fn changed_clauses(parameter: &Parameter) -> Parameter {
+    let [old, new] = [&parameter.old, &parameter.new].map(|text| {
+        Vec::from_iter(text.iter().flat_map(|text| text.split("; ")).flat_map(|part| part.split(", ")))
+    });
+    let only_in = |own: &[&str], other: &[&str]| {
+        let clauses = Vec::from_iter(own.iter().copied().filter(|clause| !other.contains(clause)));
+        if clauses.is_empty() { "without that".into() } else { clauses.join(", ") }
+    };
+    Parameter { name: parameter.name.clone(), old: Some(only_in(&old, &new)), new: Some(only_in(&new, &old)) }
+}

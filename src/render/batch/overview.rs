@@ -1,0 +1,136 @@
+//! The election and liveness report over many seeds, on one screen.
+
+use super::Batch;
+use crate::experiment::Metric;
+use crate::experiment::metric::{
+    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, TAIL_LATENCY, THROUGHPUT,
+    TIME_WITH_SERVICE, WORST_GROUP,
+};
+use crate::render::load::Load;
+use crate::render::page::{FAINT, Form, Grid, ODD, Page};
+use crate::render::text::effect_rows;
+use anstyle::Style;
+use squall_judges::report::format::{count, counted, percent};
+use squall_judges::report::{Cause, option_of_other, shell_word};
+
+/// The metrics of the table, the most telling first.
+const SHOWN: [Metric; 9] = [
+    DOWNTIME,
+    LONGEST_OUTAGE,
+    CLIENT_AVAILABILITY,
+    WORST_GROUP,
+    TAIL_LATENCY,
+    LEADERLESS,
+    TIME_WITH_SERVICE,
+    THROUGHPUT,
+    MEAN_LATENCY,
+];
+
+impl Batch {
+    /// The report for a terminal, which leaves room for the `last_lines`.
+    pub(crate) fn screen(&self, form: &Form<'_>, last_lines: &str) -> String {
+        Page::screen(form, last_lines, |page, most| {
+            let statement = self.statement();
+            let (answer, confidence) = statement.split_once(": ").unwrap_or((&statement, ""));
+            let but = if self.excused.runs > 0 && !self.failed() { ", but unsafe" } else { "" };
+            page.title(&self.scenario, &format!("{answer}{but}  ({}{})", self.seeds_text(), self.with()));
+            if self.total.runs < self.seeds.end - self.seeds.start {
+                page.paragraph(&self.ended(), ODD);
+            }
+            page.package(self.implementation);
+            self.lost_writes.show(self.total.runs, page);
+            self.overview(page, most);
+            let separator = if confidence.is_empty() { "" } else { "; " };
+            page.paragraph(&format!("{confidence}{separator}--full has all tables"), FAINT);
+        })
+    }
+
+    /// What failed, for how long, and why. Lists are cut to about `most` items.
+    pub(super) fn overview(&self, page: &mut Page<'_>, most: usize) {
+        if self.excused.runs > 0 {
+            page.paragraph(&self.excused.explanation(), ODD);
+        }
+        self.failures.show("", most.div_ceil(3), page);
+        self.headline().iter().for_each(|headline| page.paragraph(headline, Style::new()));
+        if let Some(met) = &self.met_despite_outage {
+            page.paragraph(&met.text(), ODD);
+        }
+        if most > 1 {
+            page.loads(&[("", &self.load())]);
+        }
+
+        page.gap();
+        page.grid(self.service(most.saturating_add(2)));
+        page.gap();
+        page.grid(self.events(most));
+
+        let worst = [DOWNTIME, LEADERLESS].into_iter().filter_map(|metric| self.series(metric).worst);
+        if let Some((_, seed)) = worst.into_iter().find(|(time, _)| *time > 0) {
+            let (program, option) = (self.implementation.program(), option_of_other(self.implementation));
+            page.copyable(
+                "worst run",
+                &format!("{program} run {} --seed {seed}{option}", shell_word(&self.file)),
+            );
+        }
+    }
+
+    pub(super) fn load(&self) -> Load {
+        Load::new(&self.courses)
+    }
+
+    /// For how long clients, or else nodes, had to wait.
+    fn headline(&self) -> Option<String> {
+        let (metric, lack) = match self.series(DOWNTIME).worst {
+            Some((0, _)) => return Some("Clients had no outage in any run.".into()),
+            Some(_) => (DOWNTIME, "Clients had no service"),
+            None => (LEADERLESS, "No client asked. There was no leader"),
+        };
+        let [median, worst] = self.median_and_worst(metric)?;
+        Some(format!("{lack} for {median} in the median run, and {worst} at worst."))
+    }
+
+    fn median_and_worst(&self, metric: Metric) -> Option<[String; 2]> {
+        let series = self.series(metric);
+        Some([series.estimate(metric).median?, series.worst?.0 as f64].map(|value| metric.text(value)))
+    }
+
+    fn service(&self, most: usize) -> Grid {
+        let row = |metric: Metric| {
+            let series = self.series(metric);
+            let says_nothing = metric != CLIENT_AVAILABILITY && series.values.iter().all(|value| *value == 0);
+            let [median, worst] = self.median_and_worst(metric).filter(|_| !says_nothing)?;
+            Some(vec![metric.label(), median, worst, series.worst?.1.to_string()])
+        };
+        let mut grid = Grid::with_head(["per run", "median", "worst", "with seed"]).numbers(1..4);
+        grid.rows.extend(SHOWN.into_iter().filter_map(row).take(most));
+        grid
+    }
+
+    /// The elections, the faults and the defences.
+    fn events(&self, most: usize) -> Grid {
+        let mut rows = Vec::new();
+        rows.extend(self.cold_starts.line().map(|line| ("cold starts", line)));
+        rows.extend(self.failovers.line().map(|line| ("failovers", line)));
+        rows.extend(self.failovers.histogram().map(|line| ("", line)));
+        rows.extend(self.main_causes().map(|line| ("no leader", line)));
+        rows.extend((self.split_votes > 0).then(|| ("split votes", count(self.split_votes))));
+        rows.extend(effect_rows(&self.effects, most, most));
+
+        let mut grid =
+            Grid::with_head([format!("in {}", counted(self.total.runs, "run")), "together".into()]);
+        rows.into_iter().for_each(|(label, text)| grid.faint_first(vec![label.into(), text]));
+        grid
+    }
+
+    /// The causes of the time without a leader; none if there was only the cold start.
+    fn main_causes(&self) -> Option<String> {
+        let causes = self.causes_by_time();
+        let all: f64 = causes.iter().map(|(_, sum)| sum.time_ns as f64).sum();
+        let shares = causes
+            .iter()
+            .take(2)
+            .map(|(cause, sum)| format!("{cause} {}", percent(sum.time_ns as f64 / all)));
+        let says_more = causes.iter().any(|(cause, sum)| *cause != Cause::Start && sum.spans > 0);
+        (says_more && all > 0.0).then(|| format!("by cause: {}", Vec::from_iter(shares).join(", ")))
+    }
+}

@@ -1,0 +1,189 @@
+//! The answer of a comparison: on one screen, as a page, and as JSON.
+
+use super::{Average, Row, SideBySide};
+use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, SERVICE, TOPICS};
+use crate::experiment::{Comparison, Metric, Ruling};
+use crate::render::html;
+use crate::render::load::Side;
+use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks, listed};
+use anstyle::Style;
+use serde::Serialize;
+use squall_core::statistics::FEWEST_PAIRS;
+use squall_judges::report::format::counted;
+
+/// How the other scenarios differ from the first.
+#[derive(Serialize)]
+pub(crate) struct Answer<'a> {
+    baseline: &'a str,
+    variants: Vec<Variant<'a>>,
+    #[serde(skip)]
+    all: &'a SideBySide,
+}
+
+#[derive(Serialize)]
+struct Variant<'a> {
+    scenario: &'a str,
+    statement: String,
+    /// The settings in which it differs.
+    changes: &'a [String],
+    #[serde(flatten)]
+    comparison: Comparison,
+    #[serde(skip)]
+    row: &'a Row,
+}
+
+impl SideBySide {
+    /// The comparison; none for a single scenario or a suite.
+    pub(crate) fn answer(&self) -> Option<Answer<'_>> {
+        let (first, others) = self.rows.split_first().filter(|_| self.is_comparison())?;
+        let variants = others.iter().map(|row| {
+            let comparison = Comparison::new(&first.trials, &row.trials);
+            let statement = if row.trials.0.len() < FEWEST_PAIRS {
+                format!("{} needs at least {FEWEST_PAIRS} seeds to be compared with {}", row.name, first.name)
+            } else {
+                format!("{} {} {}", row.name, comparison.verdict(), first.name)
+            };
+            Variant { scenario: &row.name, statement, changes: &row.changes, comparison, row }
+        });
+        Some(Answer { baseline: &first.name, variants: variants.collect(), all: self })
+    }
+
+    /// The comparison or the suite for a terminal, which leaves room for the `last_lines`.
+    pub(crate) fn screen(&self, form: &Form<'_>, last_lines: &str) -> String {
+        let answer = self.answer();
+        Page::screen(form, last_lines, |page, most| {
+            match &answer {
+                Some(answer) => answer.fill(page, most, true),
+                None => self.suite(page, most),
+            }
+            page.paragraph("--full has all tables, and the report of each scenario.", FAINT);
+        })
+    }
+
+    /// The scenarios that failed, and then the others.
+    fn suite(&self, page: &mut Page<'_>, most: usize) {
+        let (failed, passed): (Vec<&Row>, Vec<&Row>) =
+            self.rows.iter().partition(|row| row.trials.failed() > 0);
+        let all = counted(self.rows.len() as u64, "scenario");
+        page.title(&format!("{} of {all} failed", failed.len()), "(figures are means)");
+        self.harm(page, most.div_ceil(4));
+
+        let shown = failed.into_iter().chain(passed).take(most);
+        page.grid(Self::by_scenario(shown, |row, metric| row.mean(metric)));
+        page.more(self.rows.len(), most, "scenario");
+    }
+
+    /// The lost writes and the failures of at most `most` scenarios.
+    fn harm(&self, page: &mut Page<'_>, most: usize) {
+        self.unsafe_runs(page, most);
+        for row in self.rows.iter().filter(|row| row.trials.failed() > 0).take(most) {
+            row.failures.show(&format!(" of {}", row.name), 1, page);
+        }
+    }
+
+    fn sides(&self) -> Vec<Side<'_>> {
+        self.rows.iter().map(|row| (&*row.name, &row.load)).collect()
+    }
+}
+
+impl Answer<'_> {
+    /// The title and the content of a page.
+    pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
+        let blocks = blocks(NO_KINDS, |page| {
+            self.fill(page, usize::MAX, self.variants.len() > 1);
+            self.all.table(page);
+        });
+        match &self.variants[..] {
+            [only] => (only.statement.clone(), blocks),
+            all => (format!("{} variants of {}", all.len(), self.baseline), blocks),
+        }
+    }
+
+    /// The load of all sides as an SVG file; none if no client asked.
+    pub(crate) fn picture(&self) -> Option<String> {
+        html::load_chart(&self.all.sides()).map(|chart| chart.file())
+    }
+
+    fn fill(&self, page: &mut Page<'_>, most: usize, with_statements: bool) {
+        let share = most / self.variants.len();
+        for Variant { statement, changes, comparison, .. } in &self.variants {
+            if with_statements {
+                page.paragraph(&format!("{statement}."), TITLE);
+            }
+            if share == 0 {
+                continue;
+            }
+            let gain =
+                comparison.notable(Ruling::Better).next().map(|gain| format!("Better: {}.", gain.words()));
+            let effects = Vec::from_iter(gain.into_iter().chain(comparison.side_effects()));
+            if !effects.is_empty() {
+                page.paragraph(&effects.join(" "), Style::new());
+            }
+            if !changes.is_empty() {
+                page.paragraph(&format!("Changed: {}.", listed(changes, share)), Style::new());
+            }
+        }
+
+        self.all.harm(page, most.div_ceil(4));
+        page.loads(&self.all.sides());
+        page.gap();
+        page.grid(self.means(most));
+
+        for Variant { row, .. } in &self.variants {
+            let old = &self.all.rows[0].effects;
+            let new = row
+                .effects
+                .iter()
+                .filter(|effect| effect.action.is_none() && old.iter().all(|old| old.name != effect.name));
+            let new: Vec<String> = new.map(|effect| format!("{} ({})", effect.name, effect.text)).collect();
+            if !new.is_empty() && share > 2 {
+                page.paragraph(
+                    &format!("Only in the runs of {}: {}.", row.name, listed(&new, share)),
+                    Style::new(),
+                );
+            }
+        }
+    }
+
+    /// The means of the main metrics, and of those that changed.
+    fn means(&self, most: usize) -> Grid {
+        let rows = &self.all.rows;
+        let has_clients = rows.iter().any(|row| SERVICE.iter().any(|metric| row.has(*metric)));
+        let main: &[Metric] = if has_clients { &[DOWNTIME, CLIENT_AVAILABILITY] } else { &[LEADERLESS] };
+        let is_shown = |metric: &&Metric| {
+            main.contains(metric) || self.variants.iter().any(|variant| variant.word_on(**metric).is_some())
+        };
+
+        // If there is too little room, each topic keeps its first metric.
+        let mut ranked: Vec<_> =
+            TOPICS.iter().flat_map(|topic| topic.iter().filter(is_shown).enumerate()).collect();
+        ranked.sort_by_key(|(rank, _)| *rank);
+        ranked.truncate(most);
+
+        let corner = format!("{} of {}", Average::Mean.name(), counted(rows[0].trials.seeds(), "seed"));
+        let mut grid = Grid::with_head([&corner].into_iter().chain(rows.iter().map(|row| &row.name)));
+        if rows.iter().any(|row| row.trials.failed() > 0) {
+            grid.rows.push(["failed runs".into()].into_iter().chain(rows.iter().map(Row::failed)).collect());
+        }
+        for metric in Metric::all().filter(|metric| ranked.iter().any(|(_, shown)| *shown == metric)) {
+            let (mut cells, mut styles) = (vec![metric.label(), rows[0].mean(metric)], Vec::new());
+            for variant in &self.variants {
+                let (word, style) = variant.word_on(metric).unwrap_or_default();
+                styles.push((cells.len(), style));
+                cells.push(variant.row.mean(metric) + word);
+            }
+            grid.push_styled(cells, styles);
+        }
+        grid
+    }
+}
+
+impl Variant<'_> {
+    /// What follows the value of a metric; none unless it clearly changed.
+    fn word_on(&self, metric: Metric) -> Option<(&'static str, Style)> {
+        let words =
+            [(Ruling::Better, ", better", GOOD), (Ruling::Worse, ", worse", BAD), (Ruling::Changed, "", ODD)];
+        let has = |ruling| self.comparison.notable(ruling).any(|change| change.metric == metric);
+        words.into_iter().find(|(ruling, ..)| has(*ruling)).map(|(_, word, style)| (word, style))
+    }
+}

@@ -1,0 +1,231 @@
+//! The offered load, the served load and the latency over time, in one run or as a band over many.
+
+use super::html;
+use super::page::{Block, Page};
+use super::strip::Strip;
+use crate::experiment::metric::THROUGHPUT;
+use squall_core::collections::SortedSet;
+use squall_core::statistics::percentile;
+use squall_core::time::{Duration, Time};
+use squall_judges::report::format::wrap;
+use squall_judges::report::{Bucket, ExtendedReport, FaultSpan, ServiceOverTime, ServiceStep};
+
+/// A band is made of this many runs at most. More would not show.
+pub(super) const MOST_RUNS: usize = 200;
+
+/// Rates are in operations per 1,000 s, as the throughput is.
+const RATE_UNIT_NS: u128 = 1_000_000_000_000;
+
+/// A legend names this many kinds of faults.
+const NAMED_FAULTS: usize = 3;
+
+/// The longest label of a row in a terminal.
+const LONGEST_LABEL: usize = 24;
+
+/// What a picture needs of one run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Course {
+    service: ServiceOverTime,
+    /// For each step, whether a fault was active in it.
+    has_fault: Vec<bool>,
+    kinds_of_faults: SortedSet<&'static str>,
+}
+
+/// Some runs in common steps.
+#[derive(Default)]
+pub(crate) struct Load {
+    pub(super) runs: usize,
+    pub(super) step_ns: u64,
+    /// Empty if no client asked.
+    pub(super) points: Vec<Point>,
+    kinds_of_faults: SortedSet<&'static str>,
+}
+
+/// One step of a [`Load`]. A value is missing if most runs lack it.
+pub(super) struct Point {
+    pub(super) offered: Option<Spread>,
+    pub(super) served: Option<Spread>,
+    /// The median and the 99th percentile.
+    pub(super) latencies: [Option<Spread>; 2],
+    /// Whether at least half of the runs had an active fault.
+    pub(super) has_fault: bool,
+}
+
+/// The 5th, 50th and 95th percentile over runs.
+#[derive(Clone, Copy)]
+pub(super) struct Spread {
+    pub(super) low: u64,
+    pub(super) median: u64,
+    pub(super) high: u64,
+}
+
+/// A load and the name of its scenario, which is empty if it is shown alone.
+pub(super) type Side<'a> = (&'a str, &'a Load);
+
+/// When a fault began and ended, if it began.
+pub(super) fn period_of(fault: &FaultSpan, end_of_run: Time) -> Option<(Time, Time)> {
+    let from = Time::from_nanos(fault.from_ns?);
+    Some((
+        from,
+        if fault.is_done_at_once() { from } else { fault.to_ns.map_or(end_of_run, Time::from_nanos) },
+    ))
+}
+
+/// What a legend calls the faults of these sides; none if none is drawn.
+pub(super) fn name_of_faults(sides: &[Side<'_>]) -> Option<String> {
+    let drawn = sides.iter().filter(|(_, load)| !load.faults().is_empty());
+    let kinds: SortedSet<&str> = drawn.flat_map(|(_, load)| load.kinds_of_faults.iter()).copied().collect();
+    match kinds.len() {
+        0 => None,
+        1..=NAMED_FAULTS => Some(format!("fault: {}", Vec::from_iter(kinds).join(", "))),
+        many => Some(format!("faults of {many} kinds")),
+    }
+}
+
+impl Course {
+    pub(super) fn of(report: &ExtendedReport) -> Self {
+        let service = match &report.timeline {
+            // A plain report knows only when operations ended.
+            Some(timeline) if report.over_time.steps.is_empty() => {
+                let step = |bucket: &Bucket| ServiceStep {
+                    offered: bucket.done + bucket.failed,
+                    served: bucket.done,
+                    latencies: bucket
+                        .latency
+                        .map_or([None; 2], |all| [all.p50, all.p99].map(Duration::from_nanos).map(Some)),
+                };
+                ServiceOverTime { step: timeline.bucket, steps: timeline.buckets.iter().map(step).collect() }
+            }
+            _ => report.over_time.clone(),
+        };
+
+        let step = service.step.nanos().max(1);
+        let (mut has_fault, mut kinds_of_faults) = (vec![false; service.steps.len()], SortedSet::default());
+        for fault in &report.faults {
+            let Some((from, to)) = period_of(fault, Time::ZERO + report.simulated) else { continue };
+            let first = from.nanos() / step;
+            let steps = to.nanos().div_ceil(step).saturating_sub(first).max(1);
+            has_fault.iter_mut().skip(first as usize).take(steps as usize).for_each(|has| *has = true);
+            kinds_of_faults.insert(fault.action.name());
+        }
+        Self { service, has_fault, kinds_of_faults }
+    }
+
+    fn length(&self) -> u64 {
+        self.service.step.nanos().saturating_mul(self.service.steps.len() as u64)
+    }
+
+    /// The step around a time, with rates in place of numbers, and whether it has a fault.
+    fn at(&self, nanos: u64) -> Option<(ServiceStep, bool)> {
+        let length = self.service.step.nanos();
+        let index = usize::try_from(nanos.checked_div(length)?).ok()?;
+        let step = *self.service.steps.get(index)?;
+        let rate = |operations| (u128::from(operations) * RATE_UNIT_NS / u128::from(length)) as u64;
+        Some((
+            ServiceStep { offered: rate(step.offered), served: rate(step.served), ..step },
+            self.has_fault[index],
+        ))
+    }
+}
+
+impl Load {
+    pub(super) fn of_run(report: &ExtendedReport) -> Self {
+        Self::new(&[Course::of(report)])
+    }
+
+    pub(super) fn new(runs: &[Course]) -> Self {
+        let Some(longest) = runs.iter().max_by_key(|run| run.length()) else { return Self::default() };
+        let step_ns = longest.service.step.nanos();
+
+        let point = |index: u64| {
+            let steps: Vec<_> = runs.iter().filter_map(|run| run.at(index * step_ns + step_ns / 2)).collect();
+            let spread = |value: &dyn Fn(&ServiceStep) -> Option<u64>| {
+                let mut values: Vec<u64> = steps.iter().filter_map(|(step, _)| value(step)).collect();
+                values.sort_unstable();
+                let [low, median, high] = [50, 500, 950].map(|tenths| percentile(&values, tenths));
+                (values.len() * 2 >= runs.len()).then_some(Spread { low: low?, median: median?, high: high? })
+            };
+            Point {
+                offered: spread(&|step| Some(step.offered)),
+                served: spread(&|step| Some(step.served)),
+                latencies: [0, 1].map(|which| spread(&|step| step.latencies[which].map(Duration::nanos))),
+                has_fault: steps.iter().filter(|(_, has_fault)| *has_fault).count() * 2 >= runs.len(),
+            }
+        };
+        Self {
+            runs: runs.len(),
+            step_ns,
+            points: (0..longest.service.steps.len() as u64).map(point).collect(),
+            kinds_of_faults: runs.iter().flat_map(|run| run.kinds_of_faults.iter()).copied().collect(),
+        }
+    }
+
+    pub(super) fn end_ns(&self) -> u64 {
+        self.step_ns.saturating_mul(self.points.len() as u64)
+    }
+
+    /// The rate that fills a bar in a terminal. It follows the offered load, so that steady but poor service
+    /// does not look full, and a burst after an outage does not dwarf the rest.
+    pub(super) fn full_rate(&self) -> u64 {
+        let offered = self.points.iter().filter_map(|point| Some(point.offered?.median));
+        let mut rates: Vec<u64> = offered.filter(|rate| *rate > 0).collect();
+        rates.sort_unstable();
+        percentile(&rates, 900).unwrap_or(1)
+    }
+
+    /// The served load as a line of bars.
+    pub(super) fn bars(&self, strip: &Strip, full_rate: u64) -> String {
+        let rates: Vec<u64> =
+            self.points.iter().map(|point| point.served.map_or(0, |rate| rate.median)).collect();
+        strip.bars(&rates, self.step_ns, full_rate)
+    }
+
+    /// The periods with faults, in nanoseconds.
+    pub(super) fn faults(&self) -> Vec<(u64, u64)> {
+        let (mut periods, mut from) = (Vec::new(), 0);
+        for alike in self.points.chunk_by(|one, next| one.has_fault == next.has_fault) {
+            let to = from + alike.len() as u64 * self.step_ns;
+            periods.extend(alike[0].has_fault.then_some((from, to)));
+            from = to;
+        }
+        periods
+    }
+}
+
+impl Page<'_> {
+    /// Adds the picture of these loads, with common axes; nothing if no client asked.
+    pub(super) fn loads(&mut self, sides: &[Side<'_>]) {
+        let Some(chart) = html::load_chart(sides) else { return };
+        let label = |name: &str| match name.chars().count().checked_sub(LONGEST_LABEL) {
+            _ if name.is_empty() => "served".to_owned(),
+            // Similar files differ at their ends.
+            Some(excess @ 1..) => ['…'].into_iter().chain(name.chars().skip(excess + 1)).collect(),
+            _ => name.to_owned(),
+        };
+        let indent =
+            sides.iter().map(|(name, _)| label(name).chars().count()).fold("faults".len(), usize::max);
+        let end = sides.iter().map(|(_, load)| load.end_ns()).max().unwrap_or(0);
+        let full_rate = sides.iter().map(|(_, load)| load.full_rate()).max().unwrap_or(1);
+        let strip = Strip { end: Duration::from_nanos(end), width: 76 - indent };
+
+        // Sides with the same faults share a row for them.
+        let mut rows = vec![(String::new(), strip.axis())];
+        for (index, (name, load)) in sides.iter().enumerate() {
+            rows.push((label(name), load.bars(&strip, full_rate)));
+            let faults = load.faults();
+            if !faults.is_empty() && sides.get(index + 1).is_none_or(|(_, next)| next.faults() != faults) {
+                let spans =
+                    faults.iter().map(|&(from, to)| (Time::from_nanos(from), Time::from_nanos(to), '▒'));
+                rows.push(("faults".into(), strip.drawn(&Vec::from_iter(spans))));
+            }
+        }
+        let mut legend = format!("█ {} served (median)", THROUGHPUT.text(full_rate as f64));
+        legend.extend(name_of_faults(sides).map(|faults| format!("; ▒ {faults}")));
+        rows.extend(wrap(&legend, strip.width).lines().map(|line| (String::new(), line.to_owned())));
+
+        let lines =
+            rows.iter().map(|(name, row)| (false, format!("  {name:indent$}  {row}").trim_end().to_owned()));
+        self.gap();
+        self.add(Block::Picture(chart.captioned(), lines.collect()));
+    }
+}

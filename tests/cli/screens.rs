@@ -1,0 +1,168 @@
+//! The reports of many runs: each fits a screen and begins with its answer.
+
+use crate::common::{generated, path};
+use serde_json::Value;
+use std::fs;
+use std::process::{Command, Stdio};
+
+const FAILING: &str = r#"(format: 1, name: "<i>failing", duration: "6s", cluster: (voters: 3), clients: (count: 2),
+    faults: [(at: "2s", for: "2s", do: Crash(All))], expect: [Downtime(at_most: "1s"), Availability(at_least: 0.9)])"#;
+
+/// A working directory with a scenario that fails, and one of the same name that passes.
+struct Folder(tempfile::TempDir);
+
+impl Folder {
+    fn new() -> Self {
+        let folder = Self(tempfile::tempdir().expect("a folder"));
+        folder.write("bad.ron", FAILING);
+        folder.write("good.ron", &FAILING.replace("Crash(All)", "Crash(Follower(1))"));
+        folder
+    }
+
+    fn write(&self, file: &str, text: &str) {
+        fs::write(self.0.path().join(file), text).expect(file);
+    }
+
+    fn read(&self, file: &str) -> String {
+        fs::read_to_string(self.0.path().join(file)).expect(file)
+    }
+
+    fn squall(&self, arguments: &str) -> String {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        command.current_dir(self.0.path()).args(arguments.split(' ')).stdin(Stdio::null());
+        let output =
+            command.env("GITHUB_ACTIONS", "true").env("GITHUB_STEP_SUMMARY", "job.md").output().unwrap();
+        assert!(!output.stdout.is_empty(), "{arguments}: {output:?}");
+        super::stdout(&output)
+    }
+
+    #[track_caller]
+    fn screen(&self, arguments: &str, answer: &str) -> String {
+        let text = self.squall(arguments);
+        assert!(text.lines().count() <= 40, "{arguments}:\n{text}");
+        assert!(text.lines().take(2).any(|line| line.contains(answer)), "{arguments}:\n{text}");
+
+        // Commands stay on one line, so that they can be copied.
+        let fits = |line: &str| line.chars().count() <= 80 || line.contains(": squall ");
+        assert!(text.lines().all(fits), "{arguments}:\n{text}");
+        text
+    }
+}
+
+#[test]
+fn each_default_output_fits_a_screen_and_begins_with_its_answer() {
+    let folder = Folder::new();
+    folder.squall("run bad.ron good.ron --seeds 0..10 --out out");
+    for (arguments, answer) in [
+        ("run bad.ron --seeds 0..30", "30 of 30 seeds failed"),
+        ("run cures/corruption --seeds 0..10", "no failure"),
+        ("run cures/hardened --seeds 0..10", "no failure"),
+        ("run bad.ron good.ron --seeds 0..10", "good.ron is better than bad.ron"),
+        ("run good.ron bad.ron cures/partition cures/corruption leader-crash --seeds 0..10", "is worse"),
+        (
+            "run bad.ron good.ron cold-start leader-crash cures/partition cures/hardened --seeds 0..1",
+            "1 of 6 scenarios failed",
+        ),
+        ("fuzz default --seeds 0..20", "no failure"),
+        ("fuzz canary --seeds 0..10 --out out", "10 of 10 seeds failed"),
+        ("fuzz good.ron --out out", "survives"),
+        ("diff out/good.json out/bad.json", "regression"),
+        ("diff out/bad.json out/good.json", "no regression"),
+    ] {
+        folder.screen(arguments, answer);
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_report_of_each_incident_fits_a_screen() {
+    for file in fs::read_dir(path("scenarios/incidents")).unwrap() {
+        if let Some(name) = file.unwrap().file_name().to_str().unwrap().strip_suffix(".ron") {
+            Folder::new().screen(&format!("run incidents/{name} --seeds 0..2"), "2 seeds");
+        }
+    }
+}
+
+#[test]
+fn the_worst_run_has_the_downtime_that_the_report_gives_it() {
+    let folder = Folder::new();
+    let text = folder.squall("run bad.ron --seeds 0..10");
+    let (_, worst) = text.split_once("in the median run, and ").unwrap();
+    let replay = text.lines().find_map(|line| line.strip_prefix("  worst run: squall ")).unwrap();
+    assert!(
+        folder.squall(replay).contains(&format!("Outages  {} ", worst.split(' ').next().unwrap())),
+        "{text}"
+    );
+}
+
+#[test]
+fn nothing_is_drawn_as_served_while_all_nodes_are_down() {
+    for arguments in ["run bad.ron", "run bad.ron --seeds 0..10"] {
+        let text = Folder::new().squall(arguments);
+        let row = |part| Vec::from_iter(text.lines().find(|line| line.contains(part)).unwrap().chars());
+        let pairs = row("  served ").into_iter().zip(row("▒"));
+        let during: Vec<char> = pairs.filter(|(_, fault)| *fault == '▒').map(|(bar, _)| bar).collect();
+        assert!(during.len() > 20 && during[2..].iter().all(|bar| *bar == ' '), "{text}");
+    }
+}
+
+#[test]
+fn a_node_that_is_down_is_not_said_to_lag() {
+    let text = Folder::new().squall("run good.ron");
+    assert!(text.contains(" down for ") && !text.contains(" lag"), "{text}");
+}
+
+#[test]
+fn serving_stale_reads_is_not_called_better() {
+    let stale = "incidents/wall-clock-set-back";
+    let text = Folder::new().screen(&format!("run {stale} {stale}-cured --seeds 0..10"), "is safer than");
+    assert!(text.contains("broke safety rules"), "{text}");
+    Folder::new().screen(&format!("run {stale} --seeds 0..2"), "but unsafe");
+}
+
+#[test]
+fn every_form_of_a_comparison_has_the_answer_and_names_the_setting() {
+    let folder = Folder::new();
+    let command = "run cures/partition cures/partition-cured --seeds 0..10 --out .";
+    let printed = ["text", "html", "json"].map(|form| folder.squall(&format!("{command} --form {form}")));
+    let written =
+        ["comparison.html", "comparison.md", "comparison.json", "job.md"].map(|file| folder.read(file));
+    for text in printed.iter().chain(&written) {
+        assert!(text.contains("partition-cured is better than partition"), "{text}");
+        assert!(text.replace('\\', "").contains("cluster.raft.pre_vote: true"), "{text}");
+    }
+
+    let json: Value = serde_json::from_str(&printed[2]).unwrap();
+    assert_eq!(json["comparison"]["baseline"], "partition");
+    assert!(!folder.0.path().join("comparison-2.md").exists(), "it replaces its own files");
+}
+
+#[test]
+fn a_comparison_keeps_other_files_and_shows_names_as_text() {
+    let folder = Folder::new();
+    folder.write("comparison.md", "my notes");
+    folder.squall("run cures/partition bad.ron --seeds 0..2 --out .");
+    assert_eq!(folder.read("comparison.md"), "my notes");
+    for page in ["comparison-2.html", "comparison-2.svg"].map(|file| folder.read(file)) {
+        assert!(page.contains("&lt;i&gt;failing") && !page.contains("<i>"));
+    }
+}
+
+#[test]
+fn a_fuzz_run_has_a_page_with_the_replay_of_each_finding() {
+    for form in ["html", "markdown"] {
+        let page = Folder::new().squall(&format!("fuzz canary --seeds 3..4 --form {form}"));
+        assert!(
+            page.contains("durable commit") && page.contains("squall fuzz canary --seeds 3..4"),
+            "{page}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_picture_in_the_readme_is_up_to_date() {
+    let folder = Folder::new();
+    folder.squall("run cures/overload cures/overload-cured --seeds 0..20 --out .");
+    generated("docs/overload.svg", &folder.read("comparison.svg"));
+}
