@@ -17,7 +17,7 @@ pub(super) const MOST_RUNS: usize = 200;
 const RATE_UNIT_NS: u128 = 1_000_000_000_000;
 
 /// A legend names this many kinds of faults.
-const NAMED_FAULTS: usize = 3;
+const NAMED_FAULTS: usize = 4;
 
 /// The longest label of a row in a terminal.
 const LONGEST_LABEL: usize = 24;

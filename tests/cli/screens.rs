@@ -121,6 +121,11 @@ fn serving_stale_reads_is_not_called_better() {
 }
 
 #[test]
+fn a_group_without_service_is_in_the_headline() {
+    Folder::new().screen("run incidents/pinned-client --seeds 0..2", "A group of clients had no service");
+}
+
+#[test]
 fn every_form_of_a_comparison_has_the_answer_and_names_the_setting() {
     let folder = Folder::new();
     let command = "run cures/partition cures/partition-cured --seeds 0..10 --out .";

@@ -80,7 +80,9 @@ impl Batch {
 
     /// For how long clients, or else nodes, had to wait.
     fn headline(&self) -> Option<String> {
+        let total = |metric| self.series(metric).estimate(metric).mean;
         let (metric, lack) = match self.series(DOWNTIME).worst {
+            _ if total(WORST_GROUP) > total(DOWNTIME) => (WORST_GROUP, "A group of clients had no service"),
             Some((0, _)) => return Some("Clients had no outage in any run.".into()),
             Some(_) => (DOWNTIME, "Clients had no service"),
             None => (LEADERLESS, "No client asked. There was no leader"),

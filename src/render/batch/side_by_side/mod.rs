@@ -91,7 +91,7 @@ impl Row {
         let excused = self.trials.0.iter().filter(|trial| trial.passes() && !trial.broken_rules.is_empty());
         let rules = excused.clone().next()?.broken_rules.join(", ");
         Some(format!(
-            "{} broke safety rules in {}: {rules}.",
+            "{} broke safety rules in {}, as its scenario allows: {rules}.",
             self.name,
             counted(excused.count() as u64, "run")
         ))
