@@ -143,7 +143,7 @@ fn a_median_has_one_value_and_one_interval() {
 fn slower_timers_do_not_shorten_an_outage() {
     let text = printed(&["run", &case("fast-timers"), &case("slow-timers"), "--seeds", "0..10", "--full"]);
     let (answer, _) = text.split_once("Side by side").expect("a table");
-    assert!(answer.starts_with("slow-timers is not clearly") && !answer.contains("outage"), "{answer}");
+    assert!(answer.starts_with("slow-timers is worse") && !answer.contains("outage"), "{answer}");
 }
 
 #[test]

@@ -84,9 +84,19 @@ fn two_reigns() -> Script {
 #[test]
 fn a_leader_in_time_holds() {
     let s = two_reigns();
-    is(&s, within(100, Moment::Start), Held, "n1 led term 1 from 100ms on, 100ms after 0s");
+    is(
+        &s,
+        within(100, Moment::Start),
+        Held,
+        "n1 led term 1 from 0.100s on, 100ms after the wait began at 0.000s",
+    );
     is(&s, within(0, Moment::At(at(100))), Held, "n1 led term 1 at 100ms, since 100ms");
-    is(&s, within(1000, Moment::Fault(SPLIT)), Held, "n2 led term 2 from 3s on, 1s after 2s");
+    is(
+        &s,
+        within(1000, Moment::Fault(SPLIT)),
+        Held,
+        "n2 led term 2 from 3.000s on, 1s after the wait began at 2.000s",
+    );
     is(&s, within(0, Moment::End(SPLIT)), Held, "n2 led term 2 at 4s, since 3s");
     is(&s, within(0, Moment::Settle), Held, "n2 led term 2 at 5s, since 3s");
 }
@@ -94,8 +104,18 @@ fn a_leader_in_time_holds() {
 #[test]
 fn no_leader_in_time_fails_and_one_that_is_lost_at_the_moment_is_none() {
     let mut s = two_reigns();
-    is(&s, within(99, Moment::Start), Failed, "nobody led until 100ms, 100ms after 0s; then n1, in term 1");
-    is(&s, within(999, Moment::At(at(2000))), Failed, "nobody led until 3s, 1s after 2s; then n2, in term 2");
+    is(
+        &s,
+        within(99, Moment::Start),
+        Failed,
+        "nobody led until 0.100s, 100ms after the wait began at 0.000s; then n1, in term 1",
+    );
+    is(
+        &s,
+        within(999, Moment::At(at(2000))),
+        Failed,
+        "nobody led until 3.000s, 1.00s after the wait began at 2.000s; then n2, in term 2",
+    );
     s.ms(5000).crashes(2);
     let early = "the run ended at 10s, before 9s had passed since 5s, and nobody led until then";
     is(&s, within(9000, Moment::Settle), Vacuous, early);

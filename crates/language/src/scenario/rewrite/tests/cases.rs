@@ -68,8 +68,7 @@ const REPLACED: &[(&str, &str)] = &[
 
 /// What was written, and the example that is made of it.
 const GUESSED: &[(&str, &str)] = &[
-    ("expect Availability(at_least: 0.99)", "Availability(at_least: 0.99, during: Run)"),
-    ("expect Availability(0.99)", "Availability(at_least: 0.99, during: Run)"),
+    ("expect Availability(0.99)", "Availability(at_least: 0.99)"),
     (r#"expect LeaderWithin(bound: "3s")"#, r#"LeaderWithin(bound: "3s", after: Start)"#),
     ("do Replace(old: Node(3))", "Replace(old: Node(3), new: 4)"),
     ("do Partition([[1, 2], [3, 4]])", "Partition(groups: [[Node(1), Node(2)], [Node(3), Node(4)]])"),
