@@ -82,8 +82,11 @@ impl Client<'_> {
     pub(super) fn begin_session<O: Observer>(&mut self, session: SessionId, wire: &mut Wire<'_, O>) {
         self.end_registration();
         self.session.current = Some((session, Serial::ZERO));
-        for at in 0..self.open.len() {
-            if self.open[at].command.is_none() {
+
+        // Sending may end an operation, if all breakers are open and it may not be retried.
+        let waiting = self.open.iter().filter(|open| open.command.is_none()).map(|open| open.operation);
+        for operation in waiting.collect::<Vec<_>>() {
+            if let Some(at) = self.position(operation) {
                 self.send_numbered(at, wire);
             }
         }
