@@ -97,6 +97,12 @@ impl Hasher for Fibonacci {
         self.0 = (self.0 ^ number).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     }
 
+    /// The variant of an enum is hashed as such a number.
+    #[inline]
+    fn write_isize(&mut self, number: isize) {
+        self.write_u64(number as u64);
+    }
+
     #[inline]
     fn write_u32(&mut self, number: u32) {
         self.write_u64(number.into());

@@ -9,7 +9,7 @@ use squall_core::trace::{
     Body, BreakerState, Forgone, Loss, MembersPart, Outcome, Record, Rejection, StopReason,
 };
 use squall_core::view::Process;
-use std::collections::BTreeMap;
+use std::collections::VecDeque;
 use std::fmt;
 
 /// Something that an expectation may count.
@@ -47,8 +47,9 @@ pub(crate) struct Happenings {
     nodes: Vec<Standing>,
     highest: Term,
     /// Entries that were accepted as requests, and are neither committed nor overtaken. A cluster that has
-    /// lost its disks uses indexes again, so they may lie below `committed`.
-    accepted: BTreeMap<(Index, Term), Time>,
+    /// lost its disks uses indexes again, so they may lie below `committed`. They are sorted, and nearly
+    /// always join at the back and leave at the front.
+    accepted: VecDeque<((Index, Term), Time)>,
     committed: Index,
     /// The clients' operations and requests.
     requests: Requests,
@@ -68,10 +69,16 @@ impl Happenings {
         Self {
             nodes: vec![standing; voters as usize],
             highest: Term::ZERO,
-            accepted: BTreeMap::new(),
+            accepted: VecDeque::new(),
             committed: Index::ZERO,
             requests: Requests::new(logs_reads),
         }
+    }
+
+    /// Sets whether the arrivals of requests are happenings. Following them takes time.
+    pub(super) const fn with_arrivals(mut self, follows_arrivals: bool) -> Self {
+        self.requests.follows_arrivals = follows_arrivals;
+        self
     }
 
     /// Whether records of this kind can show a happening or a moment. The most common kinds can't. The kind
@@ -163,12 +170,15 @@ impl Happenings {
         }
     }
 
-    /// Whether this is the commit of an entry that another node has committed before.
+    /// Whether a record adds nothing: it commits an entry once more, or is an arrival that nobody follows.
     #[inline(always)]
     pub(super) fn knows(&self, body: &Body) -> bool {
-        let is_awaited =
-            |index| self.accepted.first_key_value().is_some_and(|((first, _), _)| *first <= index);
-        matches!(*body, Body::Committed { index, .. } if index <= self.committed && !is_awaited(index))
+        let is_awaited = |index| self.accepted.front().is_some_and(|((first, _), _)| *first <= index);
+        match *body {
+            Body::Committed { index, .. } => index <= self.committed && !is_awaited(index),
+            Body::Delivered { .. } => !self.requests.follows_arrivals,
+            _ => false,
+        }
     }
 
     /// Adds this record's happenings to `found`.
@@ -187,15 +197,16 @@ impl Happenings {
             Body::Lost { why: Loss::InboxFull, .. } => found.push(event(Event::InboxOverflowed)),
             Body::Refused { reason: Refusal::Busy, .. } => found.push(event(Event::RequestPutOff)),
             Body::Rejected { why, .. } => found.push(event(rejected(why))),
-            Body::Accepted { index, term, .. } => {
-                self.accepted.insert((index, term), record.time);
-            }
+            Body::Accepted { index, term, .. } => match self.place((index, term)) {
+                Ok(place) => self.accepted[place].1 = record.time,
+                Err(place) => self.accepted.insert(place, ((index, term), record.time)),
+            },
             Body::Committed { index, term, .. } if index > self.committed => {
                 found.extend(self.commits(index, term).map(now));
             }
             Body::Committed { index, term, .. } => {
-                let accepted = self.accepted.remove(&(index, term));
-                found.extend(accepted.map(|accepted| now(What::Committed { index, accepted })));
+                let accepted = self.place((index, term)).ok().and_then(|place| self.accepted.remove(place));
+                found.extend(accepted.map(|(_, accepted)| now(What::Committed { index, accepted })));
             }
             Body::Booted { .. } | Body::Crashed | Body::Stopped { .. } | Body::RoleChanged { .. } => {
                 let events = self.standing(record.node).map(|standing| standing.follow(record.body));
@@ -216,11 +227,21 @@ impl Happenings {
     /// Handles the first commit of an entry. Returns a happening if the entry was accepted as a request.
     fn commits(&mut self, index: Index, term: Term) -> Option<What> {
         self.committed = index;
-        let accepted = self.accepted.get(&(index, term)).copied();
-        while self.accepted.first_key_value().is_some_and(|((first, _), _)| *first <= index) {
-            self.accepted.pop_first();
+        let mut committed = None;
+        while let Some((entry, accepted)) = self.accepted.pop_front_if(|((first, _), _)| *first <= index) {
+            if entry == (index, term) {
+                committed = Some(What::Committed { index, accepted });
+            }
         }
-        accepted.map(|accepted| What::Committed { index, accepted })
+        committed
+    }
+
+    /// Where an entry is among the accepted ones, or else where it belongs.
+    fn place(&self, entry: (Index, Term)) -> Result<usize, usize> {
+        if self.accepted.back().is_none_or(|(last, _)| *last < entry) {
+            return Err(self.accepted.len());
+        }
+        self.accepted.binary_search_by_key(&entry, |(other, _)| *other)
     }
 
     fn reaches(&mut self, term: Term) -> Option<What> {

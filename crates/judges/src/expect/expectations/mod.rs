@@ -229,7 +229,8 @@ impl Expectations {
             premises: Premises::new(plan),
             unstated_premises: UnstatedPremises::new(plan),
             moments: Moments::new(plan),
-            happenings: Happenings::new(plan.cluster.nodes(), plan.cluster.raft.reads.by == ReadBy::Log),
+            happenings: Happenings::new(plan.cluster.nodes(), plan.cluster.raft.reads.by == ReadBy::Log)
+                .with_arrivals(plan.expectations.iter().any(|it| matches!(it, Expectation::Settled { .. }))),
             instant: Time::ZERO,
             pending: Vec::new(),
             is_led: false,
@@ -290,7 +291,9 @@ impl Expectations {
     #[inline(never)]
     fn take(&mut self, record: &Record) {
         if record.time > self.instant {
-            self.settle();
+            if !self.pending.is_empty() {
+                self.settle();
+            }
             self.instant = record.time;
         }
         self.moments.take(record);

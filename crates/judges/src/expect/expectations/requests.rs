@@ -13,8 +13,10 @@ use squall_core::trace::{Body, CLIENT_REQUEST, Operation, Record};
 pub(super) struct Requests {
     /// Whether reads take an entry of the log.
     logs_reads: bool,
-    /// For each open operation, whether it is a command.
-    open: IdMap<OperationId, bool>,
+    /// Whether anybody asks which requests arrive.
+    pub(super) follows_arrivals: bool,
+    /// The open operations that are no commands.
+    open_reads: IdMap<OperationId, ()>,
     /// For how many commands each client waits, and for how many other operations.
     waiting: IdMap<Address, (u64, u64)>,
     /// The operation that began last.
@@ -37,7 +39,9 @@ impl Requests {
     /// Begins an operation, and returns whether it is a command.
     pub(super) fn begin(&mut self, operation: OperationId, request: Operation, began: &Record) -> bool {
         let is_command = self.logs_reads || !matches!(request, Operation::Get { .. });
-        self.open.insert(operation, is_command);
+        if !is_command {
+            self.open_reads.insert(operation, ());
+        }
         let (commands, others) = self.waiting.entry(began.node).or_default();
         *(if is_command { commands } else { others }) += 1;
         self.latest = Some((began.id, is_command));
@@ -46,9 +50,8 @@ impl Requests {
 
     /// Ends an operation of this client.
     pub(super) fn end(&mut self, operation: OperationId, client: Address) {
-        if let Some(is_command) = self.open.remove(&operation)
-            && let Some((commands, others)) = self.waiting.get_mut(&client)
-        {
+        let is_command = self.open_reads.is_empty() || self.open_reads.remove(&operation).is_none();
+        if let Some((commands, others)) = self.waiting.get_mut(&client) {
             *(if is_command { commands } else { others }) -= 1;
         }
     }
@@ -62,7 +65,7 @@ impl Requests {
             Some((_, is_command)) => (None, is_command),
             None => (Some(What::AskedAgain), self.waits_for_commands_only(record.node)),
         };
-        if is_command && !self.logs_reads {
+        if is_command && !self.logs_reads && self.follows_arrivals {
             self.on_their_way.insert(record.id, ());
         }
         what.filter(|_| is_command)
