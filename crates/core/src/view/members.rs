@@ -103,15 +103,26 @@ impl NamedMembers {
         committed.map(|((index, _), named)| (*index, named.members))
     }
 
-    /// All members that some node may go by: the last two that are committed, the older first, and all that
-    /// later entries name. Where members count only once they are applied, a node may still go by the older.
-    pub fn possible(&self) -> Vec<Members> {
-        let committed = self.committed_up_to(Index(u64::MAX));
-        let mut last_two: Vec<_> = committed.rev().chain([(Index::ZERO, self.initial)]).take(2).collect();
-        let later = self.written.range((last_two[0].0.next(), Term::ZERO)..).map(|(_, named)| named.members);
+    /// The members that are committed last.
+    pub fn last_committed(&self) -> Members {
+        self.committed_up_to(Index(u64::MAX)).next_back().map_or(self.initial, |(_, members)| members)
+    }
 
-        last_two.reverse();
-        last_two.into_iter().map(|(_, members)| members).chain(later).collect()
+    /// All members that the next leader may go by, in order: the last that are committed, and all that later
+    /// entries name. Each quorum of the former has a node with their entry, and only such a node can win.
+    ///
+    /// Where members count only once they are applied, that node may not know of the commit. Then the members
+    /// before these are possible too.
+    pub fn possible(&self) -> Vec<Members> {
+        let last = self.written.iter().rfind(|(_, named)| named.committed).map(|(entry, _)| *entry);
+        let count = if last.is_some_and(|entry| self.counts_at_once(entry)) { 1 } else { 2 };
+
+        let committed = self.committed_up_to(Index(u64::MAX));
+        let mut latest: Vec<_> = committed.rev().chain([(Index::ZERO, self.initial)]).take(count).collect();
+        let later = self.written.range((latest[0].0.next(), Term::ZERO)..).map(|(_, named)| named.members);
+
+        latest.reverse();
+        latest.into_iter().map(|(_, members)| members).chain(later).collect()
     }
 
     /// The members that the entries of a node's log name after those that it goes by and after its snapshot,
@@ -197,7 +208,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn members_are_possible_until_two_later_ones_are_committed() {
+    fn members_are_possible_until_later_ones_are_committed_and_count() {
         let voters = |count| Members::of_voters((1..=count).map(NodeId));
         let mut named = NamedMembers::new(6, voters(3));
         for (index, term, count) in [(5, 1, 4), (9, 1, 6), (9, 2, 5)] {
@@ -210,5 +221,9 @@ mod tests {
 
         named.committed(Index(9), Term(2));
         assert_eq!(named.possible(), [voters(4), voters(5)]);
+
+        let at_once = Named { members: voters(5), committed: true, once_applied: false };
+        named.reported.insert((Index(9), Term(2)), at_once);
+        assert_eq!(named.possible(), [voters(5)]);
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the moment of a run at which the terms and the logs of its nodes differ most.
+//! Finds the moment of a run at which the terms, logs and members of its nodes differ most.
 //!
 //! Recovery from that moment is the hardest, so [probes](super::probes) begin there.
 
@@ -13,12 +13,15 @@ use squall_core::view::{Node, View};
 /// logs need repair.
 const WEIGHT_OF_LOGS: usize = 2;
 
+/// The same for a voter that does not go by the committed members. That is rare, and outweighs the others.
+const WEIGHT_OF_MEMBERS: usize = 8;
+
 /// A moment at which the nodes differ.
 pub(super) struct Disarray {
-    /// How much they differ: a weighted count of their different terms and logs.
+    /// How much they differ: a weighted count of their different terms, logs and members.
     degree: usize,
     pub(super) at: Time,
-    /// Each membership that a node may go by at that moment.
+    /// Each membership that the next leader may go by at that moment.
     pub(super) members: Vec<Members>,
 }
 
@@ -52,12 +55,9 @@ impl DisarrayFinder {
         let Some(node) = record.node.as_node() else { return };
         match record.body {
             Body::Change { step: ChangeStep::Begun, .. } => self.changing_leaders.insert(node),
-            Body::Change { step: ChangeStep::Done | ChangeStep::Aborted(_), .. } => {
-                self.changing_leaders.remove(node);
-            }
 
-            // Measuring takes time, so only crashes, elections and rewritten logs are measured.
-            Body::Crashed => {
+            // Measuring takes time, so only changes, crashes, elections and rewritten logs are measured.
+            Body::Change { step: ChangeStep::Done | ChangeStep::Aborted(_), .. } | Body::Crashed => {
                 self.changing_leaders.remove(node);
                 self.measure(view, record.time);
             }
@@ -79,16 +79,25 @@ impl DisarrayFinder {
 
         let different_terms = count_distinct(&view.nodes, Node::term);
         let different_logs = count_distinct(&view.nodes, |node| node.last_entry().0);
-        let degree = different_terms + WEIGHT_OF_LOGS * different_logs;
-        let is_greatest = self.greatest.as_ref().is_none_or(|greatest| greatest.degree < degree);
-        if is_greatest && !has_unwitting_voter(&view.nodes) {
-            self.greatest = Some(Disarray { degree, at: now, members: view.members.possible() });
+        let committed = view.members.last_committed();
+        let uninformed =
+            view.nodes.iter().filter(|node| committed.votes(node.id) && *node.members() != committed);
+        let degree =
+            different_terms + WEIGHT_OF_LOGS * different_logs + WEIGHT_OF_MEMBERS * uninformed.count();
+        if self.greatest.as_ref().is_some_and(|greatest| greatest.degree >= degree) {
+            return;
+        }
+
+        let members = view.members.possible();
+        if members == [committed] || !has_unwitting_voter(&view.nodes) {
+            self.greatest = Some(Disarray { degree, at: now, members });
         }
     }
 }
 
 /// Whether a node votes by another node's log but not by its own, which ends in a later term. It then neither
 /// campaigns nor grants that node's request, so a quorum that needs it may never elect a leader.
+/// That is no excuse once the members are committed: the best log of each quorum names them.
 fn has_unwitting_voter(nodes: &[Node]) -> bool {
     let is_outdated_for = |other: &Node, node: &Node| {
         other.members().votes(node.id) && other.last_entry().0 < node.last_entry().0

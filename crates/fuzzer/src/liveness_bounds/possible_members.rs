@@ -1,7 +1,8 @@
-//! The smallest quorums that satisfy all memberships that nodes may go by at a moment of a run.
+//! The smallest quorums that satisfy all memberships that the next leader may go by at a moment of a run.
 //!
-//! A membership is stored in a log entry, and nodes have different logs. So around a change, different nodes
-//! may count different voters. A set of nodes can be relied on to recover only if it is a quorum of each.
+//! A membership is stored in a log entry, and nodes have different logs. So until a change is committed,
+//! a set of nodes can be relied on to recover only if it is a quorum of both the old and the new members.
+//! After that any quorum of the new members has to, also if some of its nodes have not learned them.
 
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{NodeState, Premise};
