@@ -13,9 +13,13 @@ impl Page<'_> {
     /// The step that is missing or wrong, if one was found. Outside a finding, a setting may be its reason.
     pub(super) fn likely_mistake(&mut self, scene: &Scene, is_finding: bool) {
         if let Some(mistake) = &scene.mistake {
-            let title = if is_finding { "Likely mistake" } else { "Missing step" };
+            let title = match (scene.is_lawful, is_finding) {
+                (true, _) => "Allowed by Raft",
+                (false, true) => "Likely mistake",
+                (false, false) => "Missing step",
+            };
             self.heading(title, &format!("as of {}", moment(scene.time)));
-            self.paragraph(mistake, BAD);
+            self.paragraph(mistake, if scene.is_lawful { ODD } else { BAD });
         }
     }
 

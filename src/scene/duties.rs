@@ -65,7 +65,13 @@ pub(super) fn change(cluster: &Cluster<'_>, order: &Order, change: Change) -> Op
             open_change(cluster, leader, change, from)
         ),
     };
-    Some(Suspicion::new(text, nodes, from, &[Topic::Replication]))
+
+    let is_down = |node: &NodeId| cluster.node(*node).is_some_and(|node| !node.runs());
+    let adds_voter = !matches!(change, Change::Remove(_) | Change::Demote(_) | Change::AddLearner(_));
+    let may_give_up =
+        matches!(order.state, OrderState::GivenUp(_)) && adds_voter && nodes.iter().any(is_down);
+    let suspicion = Suspicion::new(text, nodes, from, &[Topic::Replication]);
+    Some(suspicion.excused_if(may_give_up, "A leader may give up on a new voter that is down."))
 }
 
 /// The nodes that a change adds, promotes or removes.

@@ -3,7 +3,7 @@
 use super::cluster::{Challenge, Cluster};
 use super::node::{Node, Traffic, is_candidacy, is_request};
 use super::steps::Topic;
-use super::{Suspicion, before, portrait};
+use super::{Suspicion, before, portrait, stalls};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::replica::{Content, Role};
 use squall_core::time::Time;
@@ -14,6 +14,12 @@ const TOPICS: &[Topic] = &[Topic::Elections, Topic::Exchanges];
 
 /// The step of an election that does not come.
 pub(super) fn no_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    // No election is due while the followers hear a leader, even one that is deaf.
+    if let Some(deaf) =
+        lonely_leader(cluster).filter(|lonely| is_heard_by_followers(cluster, lonely.nodes[0]))
+    {
+        return Some(deaf);
+    }
     if !cluster.shows_contents() || cluster.hides_logs {
         let text =
             "Nobody leads. The software hides its logs or its messages, so only the steps can show why.";
@@ -74,7 +80,8 @@ fn best_candidate(cluster: &Cluster<'_>) -> Option<Suspicion> {
         let text = format!(
             "{subject}, and goes by {members}. The healthy nodes, {healthy}, are no quorum of these."
         );
-        return suspect(text, NodeSet::EMPTY);
+        let is_lost = !cluster.view.members.last_committed().is_quorum(healthy);
+        return Some(suspect(text, NodeSet::EMPTY)?.excused_if(is_lost, "No Raft elects a leader then."));
     }
     let asked = asked(cluster, best);
     if asked.is_empty() {
@@ -136,17 +143,26 @@ fn asked(cluster: &Cluster<'_>, node: &Node) -> NodeSet {
     cluster.nodes.iter().map(|voter| voter.id).filter(is_asked).collect()
 }
 
+/// A leader that gave up its office before another node campaigned.
+fn resignation(cluster: &Cluster<'_>, leader: &Node, challenge: Challenge) -> Suspicion {
+    let contact = last_contacts(cluster, leader);
+    let reason = if challenge.is_in_own_term { "in its own term" } else { "for a later term" };
+    let text = format!("{} stepped down at {}, {reason}. {contact}", leader.id, moment(cluster.now));
+    let nodes = [leader.id].into_iter().chain(leader.members().voters.iter());
+
+    let timeout = cluster.plan.cluster.raft.election_timeout.0;
+    let is_cut_off = !hears_quorum(leader, |time| cluster.now.since(time) < timeout);
+    Suspicion::new(text, nodes, before(cluster.now, cluster.timeout()), Topic::ALL)
+        .excused_if(is_cut_off, "A leader that hears no quorum may step down.")
+}
+
 /// The step that cost a leader its office. `cluster` is at the record of that step.
 pub(super) fn deposition(cluster: &Cluster<'_>, challenge: Challenge) -> Option<Suspicion> {
     let leader = cluster.node(challenge.leader)?;
     let node = cluster.node(challenge.node)?;
     let from = before(cluster.now, cluster.timeout());
     if node.id == leader.id {
-        let contact = last_contacts(cluster, leader);
-        let reason = if challenge.is_in_own_term { "in its own term" } else { "for a later term" };
-        let text = format!("{} stepped down at {}, {reason}. {contact}", leader.id, moment(cluster.now));
-        let nodes = [leader.id].into_iter().chain(leader.members().voters.iter());
-        return Some(Suspicion::new(text, nodes, from, Topic::ALL));
+        return Some(resignation(cluster, leader, challenge));
     }
 
     let options = &cluster.plan.cluster.raft;
@@ -202,28 +218,55 @@ pub(super) fn deposition(cluster: &Cluster<'_>, challenge: Challenge) -> Option<
 
     // A leader may be at fault for its silence.
     let sent = leader.last_sent(node.id, is_request);
-    if let Some(sent) = sent.filter(|sent| cluster.now.since(sent.last.time) >= options.election_timeout.0) {
+    let overdue = sent.filter(|sent| cluster.now.since(sent.last.time) >= options.election_timeout.0);
+    if let Some(sent) = overdue {
         text += &format!(" {} had sent it no heartbeat since {}.", leader.id, moment(sent.last.time));
     }
     let nodes = [node.id, leader.id].into_iter().chain(grants.iter());
-    Some(Suspicion::new(text, nodes, from, &[Topic::Elections]))
+
+    let has_timed_out = silence(node).is_some_and(|silence| silence >= options.election_timeout.0);
+    let may_campaign = has_timed_out && overdue.is_none() && !options.pre_vote && !options.sticky;
+    let suspicion = Suspicion::new(text, nodes, from, &[Topic::Elections]);
+    Some(
+        suspicion.excused_if(may_campaign, "Without `pre_vote` a node that times out may depose its leader."),
+    )
+}
+
+/// Why a leader that has lost its quorum is not replaced.
+pub(super) fn missing_successor(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    match lonely_leader(cluster) {
+        // It may stay in office. But if the others don't hear it either, they have to elect one of their own.
+        Some(lonely) if lonely.is_lawful && !is_heard_by_followers(cluster, lonely.nodes[0]) => {
+            stalls::suspicion(cluster).or(Some(lonely))
+        }
+        lonely => lonely.or_else(|| stalls::suspicion(cluster)),
+    }
+}
+
+/// Whether a healthy node has lately had a request of this leader, and so has no reason to campaign.
+fn is_heard_by_followers(cluster: &Cluster<'_>, leader: NodeId) -> bool {
+    let mut requests = cluster.healthy().filter_map(|node| node.last_heard(leader, is_request));
+    requests.any(|request| !cluster.is_long_ago(request.last.time))
+}
+
+/// Whether a leader has heard a quorum at times that count as recent.
+fn hears_quorum(leader: &Node, is_recent: impl Fn(Time) -> bool) -> bool {
+    let is_heard = |node: &NodeId| {
+        *node == leader.id
+            || leader.last_heard(*node, |_| true).is_some_and(|heard| is_recent(heard.last.time))
+    };
+    leader.members().is_quorum(leader.members().all().iter().filter(is_heard).collect())
 }
 
 /// A leader that goes on although no quorum answers it.
-pub(super) fn lonely_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
-    let hears_quorum = |leader: &Node| {
-        let is_heard = |node: &NodeId| {
-            let last = leader.last_heard(*node, |_| true);
-            *node == leader.id || last.is_some_and(|traffic| !cluster.is_long_ago(traffic.last.time))
-        };
-        leader.members().is_quorum(leader.members().all().iter().filter(is_heard).collect())
-    };
-
+fn lonely_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
     // Such a leader often has a lasting fault, so it is not among the healthy nodes.
     let leaders = cluster.nodes.iter().filter(|node| node.runs() && node.role() == Role::Leader);
 
     // Of several, the one of the earliest term lost its quorum first, since that quorum elected the next.
-    let leader = leaders.filter(|leader| !hears_quorum(leader)).min_by_key(|leader| leader.term())?;
+    let leader = leaders
+        .filter(|leader| !hears_quorum(leader, |time| !cluster.is_long_ago(time)))
+        .min_by_key(|leader| leader.term())?;
 
     let contact = last_contacts(cluster, leader);
     let text = format!(
@@ -231,7 +274,9 @@ pub(super) fn lonely_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
         leader.id,
         moment(cluster.now)
     );
-    Some(Suspicion::new(text, [leader.id], cluster.recent, Topic::ALL))
+    let may_stay = !cluster.plan.machine(leader.id).raft.check_quorum;
+    let suspicion = Suspicion::new(text, [leader.id], cluster.recent, Topic::ALL);
+    Some(suspicion.excused_if(may_stay, "Without `check_quorum` it may stay in office."))
 }
 
 /// A sentence on when a leader last heard each of its voters.

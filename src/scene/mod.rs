@@ -8,6 +8,7 @@
 //! - All of it comes from records, so it works for every implementation.
 //! - A sentence about a mistake states only what the records show. The reader draws the conclusion.
 //! - Faults can excuse a missing step, so one is looked for only where the software is known to have failed.
+//!   Even there, a step that the settings allow is marked as lawful.
 
 mod cluster;
 mod duties;
@@ -42,6 +43,8 @@ const MOST_NODES: usize = 4;
 pub(crate) struct Scene {
     /// The step that is missing or wrong. A broken rule has its decisive record instead.
     pub(crate) mistake: Option<String>,
+    /// Whether Raft allows that step with the settings and faults of the run, so that it is no mistake.
+    pub(crate) is_lawful: bool,
     /// The time at which the nodes are shown.
     #[serde(rename = "at_ns")]
     pub(crate) time: Time,
@@ -68,6 +71,7 @@ struct Suspicion {
     topics: &'static [Topic],
     /// A record whose step has to be shown.
     pinned: Option<RecordId>,
+    is_lawful: bool,
 }
 
 impl Suspicion {
@@ -77,7 +81,12 @@ impl Suspicion {
         from: Time,
         topics: &'static [Topic],
     ) -> Self {
-        Self { text, nodes: nodes.into_iter().collect(), from, topics, pinned: None }
+        Self { text, nodes: nodes.into_iter().collect(), from, topics, pinned: None, is_lawful: false }
+    }
+
+    /// Clears the software if the excuse holds, and then adds the sentence with the reason.
+    fn excused_if(self, holds: bool, reason: &str) -> Self {
+        if holds { Self { text: format!("{} {reason}", self.text), is_lawful: true, ..self } } else { self }
     }
 }
 
@@ -163,7 +172,7 @@ pub(crate) fn order_behind(
 
 impl Scene {
     fn new(cluster: &Cluster<'_>, suspicion: Suspicion, until: Until) -> Self {
-        let Suspicion { text, nodes, from, topics, pinned } = suspicion;
+        let Suspicion { text, nodes, from, topics, pinned, is_lawful } = suspicion;
         let nodes = portraits(cluster, nodes);
         let selection = Selection {
             nodes: nodes.iter().map(|portrait| portrait.node).collect(),
@@ -174,7 +183,13 @@ impl Scene {
             pinned: pinned.into_iter().collect(),
             broke_off: None,
         };
-        Self { mistake: Some(text), time: cluster.now, nodes, steps: selection.steps(cluster.plan) }
+        Self {
+            mistake: Some(text),
+            is_lawful,
+            time: cluster.now,
+            nodes,
+            steps: selection.steps(cluster.plan),
+        }
     }
 
     /// The nodes at the wrong step behind a violation, or else at the violation, and their steps up to there.
@@ -210,7 +225,7 @@ impl Scene {
             pinned,
             broke_off: (has_panicked && report.panicked.is_some()).then_some(violation.record),
         };
-        Self { mistake: None, time, nodes, steps: selection.steps(plan) }
+        Self { mistake: None, is_lawful: false, time, nodes, steps: selection.steps(plan) }
     }
 
     /// The scene of an expectation that asks for more than progress; `None` for the others.
@@ -228,9 +243,7 @@ impl Scene {
             Expectation::LeaderChanges { at_most: Some(_), .. } => return Self::of_deposition(plan, from),
             Expectation::NoLeaderWithoutQuorum { .. }
             | Expectation::Count { event: Event::LeaderElected, .. } => {
-                (stuck::cluster_after(plan, from, to), |cluster| {
-                    elections::lonely_leader(cluster).or_else(|| stalls::suspicion(cluster))
-                })
+                (stuck::cluster_after(plan, from, to), |cluster| elections::missing_successor(cluster))
             }
             Expectation::Count { event: Event::SnapshotTaken, .. }
             | Expectation::InState { state: NodeState::LogLength(_), .. } => {

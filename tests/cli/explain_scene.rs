@@ -126,6 +126,22 @@ fn a_leader_that_hears_nobody_is_shown_with_its_last_contacts() {
 }
 
 #[test]
+fn a_deaf_leader_may_stay_in_office_without_check_quorum() {
+    for expectation in [
+        r#"Count(event: LeaderElected, at_least: 1, during: Fault("deaf"))"#,
+        r#"Availability(at_least: 0.9)"#,
+        r#"Downtime(at_most: "1s")"#,
+    ] {
+        let text = said(&format!(
+            r#"duration: "6s", {CLIENTS}, {FOUND}, cluster: (voters: 3, first_leader: 1),
+            faults: [(id: "deaf", at: "1s", do: Deaf(Node(1)))], expect: [{expectation}]"#
+        ));
+        assert_in_order(&text, &["Allowed by Raft", "n1 still leads", "Without `check_quorum` it may stay"]);
+        assert!(!text.contains("Likely mistake"), "{text}");
+    }
+}
+
+#[test]
 fn a_deposed_leader_is_followed_to_the_first_campaign() {
     let text = said(&format!(
         r#"duration: "4s", cluster: (voters: 3, first_leader: 1), {FOUND},
@@ -134,7 +150,7 @@ fn a_deposed_leader_is_followed_to_the_first_campaign() {
     ));
     assert_in_order(
         &text,
-        &["Likely mistake", "n3 campaigned at 1.", "while n1 led", "It had last heard the leader"],
+        &["Allowed by Raft", "n3 campaigned at 1.", "while n1 led", "It had last heard the leader"],
     );
 }
 
@@ -146,7 +162,7 @@ fn a_change_that_is_given_up_shows_what_the_new_node_answered() {
         expect: [Members(voters: [1, 2, 4])]"#
     );
     let parts =
-        ["Likely mistake", "n1 gave up the change to replace n3 by n4", "n4 had not answered", "n4 is down"];
+        ["Allowed by Raft", "n1 gave up the change to replace n3 by n4", "n4 had not answered", "n4 is down"];
     assert_in_order(&said(&format!("{fields}, {FOUND}")), &parts);
 
     // In a scenario that somebody wrote, the crash is the reason and the software is not accused.
