@@ -12,6 +12,7 @@ use anyhow::Context;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
+use squall_fuzzer::demands::describe;
 use squall_fuzzer::fuzz::{Failure, Signature, Strategy};
 use squall_fuzzer::runner;
 use squall_judges::report::format::counted;
@@ -286,7 +287,7 @@ fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
 pub(crate) fn name_after_profile(plan: &mut Plan, profile: &str, strategy: Strategy, seed: u64) {
     let made = if strategy == Strategy::Learning { "Learned" } else { "Drawn" };
     plan.name = profile.into();
-    plan.about = format!("{made} from the profile {profile} with seed {seed}.");
+    describe(plan, &format!("{made} from the profile {profile} with seed {seed}."));
 }
 
 /// Why the scenario of a finding has another seed than the hunt gave its run; none if both are the same.

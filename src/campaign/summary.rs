@@ -101,7 +101,7 @@ impl Campaign {
 
         page.heading(
             "Pairs",
-            &format!("{met} of {all} pairs of features came together in a run that had to recover"),
+            &format!("{met} of {all} pairs of features met in a run that had to recover (even seeds)"),
         );
         for (feature, partners) in missing {
             page.paragraph(&format!("{feature}: never with {}", partners.join(", ")), FAINT);

@@ -8,7 +8,7 @@ use crate::render::batch::{Figures, Total};
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
-use squall_fuzzer::runner::Unjudged;
+use squall_fuzzer::runner::{Hunt, Unjudged};
 use squall_judges::report::{Interruption, Point, Report, RunVerdict, with_other};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
@@ -205,7 +205,9 @@ impl Campaign {
             self.total.add(verdict, digest);
         }
         *self.verdicts.entry(verdict).or_default() += 1;
-        if self.covered.is_some() {
+
+        // The points of a seed with a duty come from two runs, so they need not have met.
+        if self.covered.is_some() && !Hunt::has_duty(seed) {
             self.count_pairs(seed, &drawn, &reached);
         }
         for drawn in drawn {

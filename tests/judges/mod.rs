@@ -3,6 +3,7 @@
 pub(crate) mod blackouts;
 mod blame;
 mod causes;
+mod contracts;
 mod decisive;
 mod duties;
 mod effects;

@@ -251,6 +251,16 @@ fn the_imports_of_the_judges_run_one_way() {
 }
 
 #[test]
+fn the_contracts_share_no_code_with_the_defences() {
+    for file in sources(&path("crates/judges/src/contracts")) {
+        let used = named(&fs::read_to_string(&file).expect("a source"), "squall_core::", 2);
+        for defence in ["client", "cpu", "host", "net", "rpc"] {
+            assert!(!used.contains(defence), "{} uses `{defence}`", file.display());
+        }
+    }
+}
+
+#[test]
 fn no_module_of_the_program_imports_the_commands() {
     let src = path("src");
     for file in sources(&src) {

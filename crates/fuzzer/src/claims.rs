@@ -29,6 +29,7 @@ pub(crate) fn claims_features(plan: &Plan, software: &dyn Software, is_foreign: 
 /// The rules for single steps that the software has to keep in a random run.
 pub(crate) fn strictness(plan: &Plan, given: Option<SharedSoftware>, tested: Tested) -> Strict {
     let mut strict = Strict::default();
+    strict.defences = true;
     strict.steps = plan.cluster.implementation != Implementation::OmniPaxos;
 
     // The promises of most options are measured in election timeouts.

@@ -3,6 +3,8 @@
 //! [`fuzz`] and [`runner`] only list what the private modules offer to other crates.
 
 mod claims;
+#[doc(hidden)]
+pub mod demands;
 mod draw;
 mod duties;
 mod explain;

@@ -3,6 +3,7 @@
 //! Imports run one way: `words`, `measure`, then `expect` and `blame`, then [`report`].
 
 mod blame;
+mod contracts;
 mod expect;
 mod measure;
 pub mod report;

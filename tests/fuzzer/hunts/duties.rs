@@ -5,7 +5,7 @@ use crate::common::some_of;
 use crate::hunt::{profile, shipped};
 use squall::fuzz::{Failure, Strategy};
 use squall::plan::{Plan, Profile};
-use squall::report::{Livelock, Report, RunVerdict};
+use squall::report::{Livelock, Point, Report, RunVerdict};
 use squall::runner::{self, Hunt, Options, RandomRun};
 use squall::scenario::{read, write};
 use std::collections::BTreeSet;
@@ -42,6 +42,12 @@ fn a_feature_that_does_nothing_is_a_finding_that_replays() {
         let found = first_failure(profile, software, 200);
         let RandomRun { plan, report, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
         assert!(plan.about.contains(demand), "{software:?}: {}: {:?}", plan.about, report.reason());
+
+        let signature = Failure::of(&report).expect("it has failed").signature;
+        assert!(
+            runner::shrunk::named(plan.clone(), &signature).about.contains(demand),
+            "shrinking keeps the demand"
+        );
 
         let again = replayed(&plan, software);
         assert_eq!((again.verdict, again.digest), (RunVerdict::Expectation, report.digest), "{software:?}");
@@ -148,4 +154,15 @@ fn a_calm_beginning_does_not_put_off_the_finding_of_a_flood() {
     let report = hunt(&profile, &Negligent::FloodsLater).hunter().run(0).report;
     assert!(report.simulated > CALM_BEGINNING);
     assert_eq!(report.livelock, Some(Livelock::Events(1_000_000)));
+}
+
+#[test]
+fn a_fault_that_only_duties_bring_counts_as_reached() {
+    let profile = shipped("changes");
+    let mut hunter = Hunt::new(&profile, Strategy::Blind).hunter();
+    let is_reached_by_duty = |run: RandomRun| {
+        let is_drawn = |kind| run.plan.actions().any(|action| action.kind() == kind);
+        run.effects.iter().any(|point| matches!(point, Point::Fault(kind) if !is_drawn(*kind)))
+    };
+    assert!((0..40).map(|seed| hunter.run(seed)).any(is_reached_by_duty));
 }

@@ -40,7 +40,12 @@ fn no_scenario_from_the_schema_accuses_a_correct_raft() {
 /// What a scenario's run holds against the software. Random expectations may fail, and random load may take
 /// all events.
 fn accusation(text: &str) -> Option<String> {
-    let Ok(report) = std::panic::catch_unwind(|| extended_report(&plan(text)).report) else {
+    let with_contracts = || {
+        let mut plan = plan(text);
+        plan.extras.strict.defences = true;
+        extended_report(&plan).report
+    };
+    let Ok(report) = std::panic::catch_unwind(with_contracts) else {
         return Some("the report panicked".into());
     };
     let is_accused = report.verdict > RunVerdict::Livelock || report.livelock == Some(Livelock::Instant);

@@ -96,6 +96,10 @@ pub(super) static VARIANTS: &[Lawful] = &[
     Lawful { name: "lets followers serve snapshots", habit: Some(Habit::SharesSnapshots), ..PLAIN },
 ];
 
+/// Not lawful: a voter that has missed a change of members ignores the only candidate that can win.
+pub(super) static IGNORES_UNKNOWN_CANDIDATES: Lawful =
+    Lawful { quirks: |quirks| quirks.ignore_unknown_candidates = true, ..PLAIN };
+
 impl Software for Lawful {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
         self.boot_with_commit(boot, Index::ZERO, out)

@@ -1,7 +1,7 @@
 //! Hunts, with their bounds, probes and duties, find nothing in lawful variants of Raft.
 
 use super::asked_seeds;
-use super::lawful::VARIANTS;
+use super::lawful::{IGNORES_UNKNOWN_CANDIDATES, VARIANTS};
 use crate::common::some_of;
 use crate::hunt::shipped;
 use squall::fuzz::{Failure, Strategy};
@@ -31,4 +31,19 @@ fn no_hunt_accuses_a_lawful_variant() {
         }
     }
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
+}
+
+#[test]
+fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_members() {
+    let profile = shipped("replacements");
+    let mut hunt = Hunt::new(&profile, Strategy::Blind);
+    hunt.software = Some(&IGNORES_UNKNOWN_CANDIDATES);
+    hunt.has_blame = false;
+
+    // Every eighth seed may have its quorums probed.
+    let mut hunter = hunt.hunter();
+    let mut runs = (0..300).map(|turn| hunter.run(8 * turn));
+    let found = runs.find(|run| run.plan.about.contains("a quorum has to commit")).expect("a failed probe");
+    assert!(Failure::of(&found.report).is_some());
+    assert!(Failure::of(&squall::runner::report(&found.plan)).is_none(), "a correct Raft recovers");
 }

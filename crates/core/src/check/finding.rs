@@ -70,6 +70,8 @@ pub(super) struct Findings {
     pub(super) first: Option<RecordId>,
     /// The first wrong step that has done no harm yet.
     pub(super) risk: Option<Box<Mistake>>,
+    /// The first breach of a rule that is no safety property. Unlike a risk, it counts beside violations.
+    broken_promise: Option<Box<Mistake>>,
     /// Whether the run holds the software to the paper.
     pub(super) is_strict: bool,
     /// Whether a node has believed a corrupted or forged message. A right step may look wrong after that.
@@ -155,6 +157,10 @@ impl Findings {
                 self.count_violation(mistake.record);
                 self.tallies[property as usize].accuse(mistake);
             }
+            (Weight::Harm | Weight::Breach, Rule::Promise(..)) => {
+                self.count_violation(mistake.record);
+                self.broken_promise.get_or_insert_with(|| Box::new(mistake));
+            }
             _ => _ = self.risk.get_or_insert_with(|| Box::new(mistake)),
         }
     }
@@ -170,13 +176,14 @@ impl Findings {
 
     /// The first mistake that counts against the rule of this name.
     pub(super) fn first_against(&self, name: &str) -> Option<&Mistake> {
-        let firsts = self.tallies.iter().map(|tally| &tally.first).chain([&self.risk]);
+        let firsts = self.tallies.iter().map(|tally| &tally.first).chain([&self.broken_promise, &self.risk]);
         firsts.filter_map(Option::as_deref).find(|mistake| mistake.what.rule().name() == name)
     }
 
-    /// Makes the first risk a violation if there is no other. Returns its check if it has a name of its own.
+    /// Makes the first risk a violation if there is no other. Returns the check of a broken promise.
     pub(super) fn settle_risk(&mut self) -> Option<Check> {
-        let mistake = *self.risk.take().filter(|_| self.violations == 0)?;
+        let risk = self.risk.take().filter(|_| self.violations == 0);
+        let mistake = *self.broken_promise.take().or(risk)?;
         match mistake.what.rule() {
             Rule::Safety(property) => {
                 self.tallies[property as usize].accuse(mistake);

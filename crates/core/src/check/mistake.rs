@@ -6,7 +6,7 @@ mod facts;
 mod table;
 
 pub use facts::{Entry, Facts, Hash};
-pub use table::Wrong;
+pub use table::{Wrong, is_unconditional};
 
 use crate::ids::RecordId;
 use crate::property::Property;
@@ -60,7 +60,7 @@ pub(super) enum Weight {
 pub(super) enum Rule {
     /// The safety property that it violates, or puts at risk.
     Safety(Property),
-    /// The promise of an option, with its name in reports and its demand.
+    /// The promise of an option or a defence, with its name in reports and its demand.
     Promise(&'static str, &'static str),
 }
 

@@ -174,6 +174,20 @@ impl Checkers {
         self.steps.hold_to(node, options);
     }
 
+    /// Says how fast each node's clock is at first, in parts per million; 0 where the list ends.
+    #[doc(hidden)]
+    pub fn set_clocks(&mut self, drifts_ppm: &[i32]) {
+        for (node, ppm) in (1..).map(NodeId).zip(drifts_ppm) {
+            self.steps.set_clock(node, *ppm);
+        }
+    }
+
+    /// Adds a mistake that another judge has found at this record.
+    #[doc(hidden)]
+    pub fn accuse(&mut self, record: &Record, what: Wrong) {
+        self.findings.accuse(record, what);
+    }
+
     /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may
     /// commit others at the same indexes.
     pub fn keep_compacted_entries(&mut self) {
@@ -239,7 +253,7 @@ impl Checkers {
             self.term_and_vote.booted(id, found, record, findings);
         }
         if found.vote == Some(id) {
-            self.one_vote.given(id, found.term, id, record, findings);
+            self.one_vote.own_is_durable(id, found.term, record, findings);
         }
     }
 
@@ -254,7 +268,10 @@ impl Checkers {
                 let findings = &mut self.findings;
                 self.linearizability.returned(operation, outcome, &self.chain, &record.apart(), findings);
             }
-            _ => self.view.follow(record, |_| {}),
+            _ => {
+                self.steps.follow_fault(record, &self.findings);
+                self.view.follow(record, |_| {});
+            }
         }
     }
 
@@ -339,6 +356,7 @@ impl Checkers {
             | Body::Compacted { .. }
             | Body::Restored { .. } => self.snapshot(slot, &record.apart()),
             Body::HardStateWritten { term, vote, .. } if !node.disk.blank => {
+                self.one_vote.writes(node, HardState { term, vote });
                 self.term_and_vote.writes(id, HardState { term, vote }, &record.apart(), findings);
             }
             Body::Committed { index, term, hash } => self.committed_by(slot, (index, term, hash), record),
@@ -377,7 +395,7 @@ impl Checkers {
                     log_matching::holds(id, (index, term, hash), first_hash, record, findings);
                 }
                 News::Durable(Change::HardState(HardState { term, vote })) if vote == Some(id) => {
-                    self.one_vote.given(id, term, id, &record.apart(), findings);
+                    self.one_vote.own_is_durable(id, term, &record.apart(), findings);
                 }
                 News::Durable(change) => cuts |= matches!(change, Change::Cut(_)),
                 News::ImpossibleStart(recovered) => {

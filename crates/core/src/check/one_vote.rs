@@ -4,7 +4,9 @@ use super::finding::{Findings, Property};
 use super::mistake::Wrong;
 use crate::collections::IdMap;
 use crate::ids::{NodeId, Term};
+use crate::replica::{HardState, Role};
 use crate::trace::Record;
+use crate::view::Node;
 
 /// The votes that count: those that were sent, and a candidate's own once it is durable. A vote that was lost
 /// in a crash before that was never given.
@@ -12,9 +14,38 @@ use crate::trace::Record;
 pub(super) struct OneVote {
     /// The candidate that each node voted for in each term, across restarts.
     votes: IdMap<(NodeId, Term), NodeId>,
+    /// The terms into which a node has only carried its own vote of an earlier term.
+    leftovers: IdMap<(NodeId, Term), ()>,
 }
 
 impl OneVote {
+    /// A node writes its term and vote. If the two are separate writes, the old vote stands beside the new
+    /// term in between. That is no vote in the new term, unless the node stands in it.
+    pub(super) fn writes(&mut self, node: &Node, state: HardState) {
+        let before = node.hard_state;
+        if state.vote != Some(node.id) {
+            return;
+        }
+        if matches!(node.role(), Role::Candidate | Role::Leader) && node.term() == state.term {
+            self.leftovers.remove(&(node.id, state.term));
+        } else if before.vote == state.vote && before.term < state.term {
+            self.leftovers.insert((node.id, state.term), ());
+        }
+    }
+
+    /// A node's disk holds a vote for itself in this term.
+    pub(super) fn own_is_durable(
+        &mut self,
+        node: NodeId,
+        term: Term,
+        record: &Record,
+        findings: &mut Findings,
+    ) {
+        if self.leftovers.get(&(node, term)).is_none() {
+            self.given(node, term, node, record, findings);
+        }
+    }
+
     /// A vote counts from here on.
     pub(super) fn given(
         &mut self,

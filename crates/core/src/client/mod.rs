@@ -26,7 +26,9 @@ use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::{Duration, Time};
-use crate::trace::{Act, Backlog, Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
+use crate::trace::{
+    Act, Backlog, Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setback, Setting, Stimulus,
+};
 use request::{OpenOperation, RequestState};
 use retries::RetryPolicy;
 use session::SessionState;
@@ -289,7 +291,13 @@ impl<'p> Client<'p> {
         self.last_call = self.last_call.next();
         let first = self.state(errand).and_then(|state| state.first.take());
         let (call, wanted) = (self.last_call, first.unwrap_or(self.leader));
-        let Some(to) = self.node_to_ask(wanted, wire) else { return self.skip_request(errand, wanted, wire) };
+        let (purpose, endpoints) = (errand.purpose(), self.own_nodes());
+        wire.stimulus(self.id, Stimulus::Attempt { purpose, call, wanted, endpoints });
+        let Some(to) = self.node_to_ask(wanted, wire) else {
+            wire.stimulus(self.id, refusal(errand, None));
+            return self.skip_request(errand, wanted, wire);
+        };
+
         let header =
             Header { kind: CLIENT_REQUEST, cluster: self.cluster, from: self.address(), to: to.into(), call };
         encode_command(&command, self.model.value_bytes as usize, &mut self.request);
@@ -322,6 +330,10 @@ impl<'p> Client<'p> {
     pub fn receive<O: Observer>(&mut self, slot: Slot, wire: &mut Wire<'_, O>) {
         let frame = wire.frames.get(slot);
         let (from, intact, kind, call) = (frame.from, frame.intact, frame.kind, frame.call);
+        if !intact {
+            let altered = Stimulus::Altered { from, bytes: &frame.bytes, replica: None };
+            wire.trace.stimulus(wire.now, self.address(), &altered);
+        }
         let read = frame::decode(&frame.bytes, intact, &wire.frames.integrity);
         let admitted = read.and_then(|(header, payload)| self.admit(from, &header, payload));
         wire.frames.release(slot);
@@ -332,6 +344,7 @@ impl<'p> Client<'p> {
                 }
                 let is_current = self.state(errand).is_some_and(|it| it.call.is_some_and(|it| it.0 == call));
                 if is_current {
+                    wire.stimulus(self.id, Stimulus::CallEnded { to: node, call, is_answered: true });
                     self.note_call_result(node, call, true, wire);
                 }
                 self.handle_reply(errand, node, reply, wire);
@@ -397,10 +410,12 @@ impl<'p> Client<'p> {
             (_, Reply::Busy) if self.leaves_busy => self.follow_hint(errand, from, None, wire),
             (_, Reply::Busy) => {
                 self.note_put_off(from, wire);
+                wire.stimulus(self.id, refusal(errand, None));
                 self.retry_same_node(errand, wire);
             }
             // In a session it is safe to send the operation again.
             _ => {
+                wire.stimulus(self.id, refusal(errand, None));
                 self.end_call(errand);
                 if let Some(state) = self.state(errand) {
                     state.in_doubt = true;
@@ -419,6 +434,7 @@ impl<'p> Client<'p> {
     ) {
         let Some(&(errand, _)) = self.calls.get(&call) else { return };
         if self.state(errand).and_then(|state| state.call).is_some_and(|it| (it.0, it.1) == (call, node)) {
+            wire.stimulus(self.id, Stimulus::CallEnded { to: node, call, is_answered: false });
             self.note_call_result(node, call, false, wire);
             self.follow_hint(errand, node, None, wire);
         }
@@ -432,22 +448,19 @@ impl<'p> Client<'p> {
         hint: Option<NodeId>,
         wire: &mut Wire<'_, O>,
     ) {
+        let useful = hint.filter(|hint| *hint != from && Some(*hint) != self.silent && self.may_ask(*hint));
+        wire.stimulus(self.id, refusal(errand, useful));
+
         self.end_call(errand);
         let Some(state) = self.state(errand) else { return };
         let is_second = std::mem::replace(&mut state.followed_hint, true);
-        match hint {
-            Some(hint)
-                if hint != from
-                    && Some(hint) != self.silent
-                    && !is_second
-                    && self.may_ask(hint)
-                    && self.breaker_allows(hint, wire) =>
-            {
+        match useful {
+            Some(hint) if !is_second && self.breaker_allows(hint, wire) => {
                 // A corrupted hint may name a node that does not exist.
                 self.leader = if (1..=self.nodes).contains(&hint.0) { hint } else { self.leader };
                 self.send_request(errand, wire);
             }
-            hint => {
+            _ => {
                 self.silent = self.silent.filter(|silent| Some(*silent) != hint);
                 self.retry_elsewhere(errand, from, wire);
             }
@@ -533,6 +546,12 @@ impl<'p> Client<'p> {
         }
     }
 
+    /// Sets the timer at which a request is sent again.
+    fn schedule_retry<O: Observer>(&mut self, errand: Errand, due: Time, wire: &mut Wire<'_, O>) {
+        wire.stimulus(self.id, Stimulus::RetryTimer { purpose: errand.purpose(), due });
+        self.timers.push((due, Timer::Retry(errand)));
+    }
+
     /// Sends a request again after its wait.
     pub fn retry<O: Observer>(&mut self, errand: Errand, wire: &mut Wire<'_, O>) {
         if let Some(state) = self.state(errand) {
@@ -553,6 +572,7 @@ impl<'p> Client<'p> {
         (state.in_doubt, state.followed_hint) = (true, false);
         let sent_at = state.sent_at;
         self.note_timeout(call, node, (sent, sent_at), wire);
+        wire.stimulus(self.id, Stimulus::Setback { purpose: errand.purpose(), how: Setback::Silence });
         if self.retries.backoff.after_silence {
             wire.trace.act(Act::NotRepeatedAtOnce, self.id);
             self.wait_and_retry(errand, wire);
@@ -583,6 +603,7 @@ impl<'p> Client<'p> {
             wire.now.since(sent_at),
             Setting::ClientWait,
         );
+        wire.stimulus(self.id, Stimulus::CallEnded { to: node, call, is_answered: false });
         self.note_call_result(node, call, false, wire);
         self.silent = Some(node);
         self.change_leader(node);
@@ -642,6 +663,10 @@ impl<'p> Client<'p> {
             self.calls.remove(&call);
         }
     }
+}
+
+const fn refusal(errand: Errand, hint: Option<NodeId>) -> Stimulus<'static> {
+    Stimulus::Setback { purpose: errand.purpose(), how: Setback::Refusal { hint } }
 }
 
 /// One of these nodes, chosen by a random word.

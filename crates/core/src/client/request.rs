@@ -6,7 +6,7 @@
 use crate::ids::{CallId, CommandId, NodeId, OperationId, RecordId};
 use crate::rpc::store::Reply;
 use crate::time::{Duration, Time};
-use crate::trace::Operation;
+use crate::trace::{Operation, Purpose};
 
 /// Something that a client requests until it gets an answer or gives up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,6 +66,14 @@ impl RequestState {
 }
 
 impl Errand {
+    /// The errand as observers know it.
+    pub(super) const fn purpose(self) -> Purpose {
+        match self {
+            Self::Operation(operation) => Purpose::Operation(operation),
+            Self::Registration(number) => Purpose::Session(number),
+        }
+    }
+
     /// Whether a reply of this kind can answer it.
     pub(super) fn is_answered_by(self, reply: &Reply) -> bool {
         match reply {

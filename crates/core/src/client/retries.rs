@@ -3,9 +3,9 @@
 //! An operation that may not be retried ends at once: as refused if all calls were refused, else as unknown.
 //! Registrations of a session have no limit, because all operations wait for one.
 
+use super::Client;
 use super::backoff::{RetryBudget, backoff};
 use super::request::Errand;
-use super::{Client, Timer};
 use crate::ids::{CallId, NodeId};
 use crate::net::Wire;
 use crate::plan::{self, Backoff, Clients, Jitter};
@@ -79,7 +79,7 @@ impl Client<'_> {
             state.refusals += 1;
             let wait = backoff(&rules, state.refusals, state.waited, word);
             state.waited = wait;
-            self.timers.push((wire.now + wait, Timer::Retry(errand)));
+            self.schedule_retry(errand, wire.now + wait, wire);
             wire.trace.act(Act::Waited, self.id);
             if let Errand::Operation(operation) = errand {
                 wire.trace.backlog(wire.now, Backlog::BacksOff(operation));

@@ -18,7 +18,7 @@ use crate::rpc::Integrity;
 use crate::rpc::access::{self, Known, Right};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, FIRST_CLIENT_KIND};
 use crate::rpc::store::{Command, decode_command};
-use crate::trace::{Body, Denial, FORWARDED_REPLY, FORWARDED_REQUEST, Observer, Rejection};
+use crate::trace::{Body, Denial, FORWARDED_REPLY, FORWARDED_REQUEST, Observer, Rejection, Stimulus};
 
 /// Why a message is not handed to the replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,6 +123,7 @@ impl Process {
             }
             Call::Notice => {}
         }
+        wire.stimulus(self.id, Stimulus::Message(class));
         if self.is_stale(&class) && self.checks_roles {
             return Err(NotAdmitted::Stale(header.kind));
         }
@@ -175,6 +176,7 @@ impl Process {
             self.read_locally(asker, key, setup, wire);
             return Err(NotAdmitted::Handled);
         }
+        wire.stimulus(self.id, Stimulus::Request { is_read: command.reads().is_some() });
         if access::right(self.status.role, function_of(&command, setup)) != Right::Allow {
             if self.forward(asker, payload, setup, wire) {
                 return Err(NotAdmitted::Handled);

@@ -79,9 +79,7 @@ impl Process {
         wire: &mut Wire<'_, O>,
     ) {
         for call in self.calls[peer.slot()].answer_several(call) {
-            if !self.breakers.is_empty() {
-                self.note_call_result(peer, call, true, setup, wire);
-            }
+            self.note_call_result(peer, call, true, setup, wire);
         }
     }
 }

@@ -14,7 +14,7 @@ use super::Setup;
 use super::process::Process;
 use crate::ids::{CallId, NodeId, RecordId};
 use crate::net::{Outgoing, Wire};
-use crate::replica::{Bug, Call, Class, Function, Role};
+use crate::replica::{Bug, Function};
 use crate::time::Duration;
 use crate::trace::{Act, Body, Channel, Impact, Observer, Setting};
 
@@ -22,19 +22,18 @@ use crate::trace::{Act, Body, Channel, Impact, Observer, Setting};
 const SILENT_HEARTBEATS: u64 = 2;
 
 impl Process {
-    /// Drops a message if the receiver's breaker does not let it through. Returns whether it did.
+    /// Drops a request if the receiver's breaker does not let it through. Returns whether it did.
     #[cold]
     pub(super) fn breaker_drops<O: Observer>(
         &mut self,
         frame: &Outgoing,
-        class: Option<Class>,
+        function: Function,
         cause: Option<RecordId>,
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) -> bool {
         let Outgoing { slot, to, kind, call, .. } = *frame;
         let (Some(limits), Some(peer)) = (setup.breaker, to.as_node()) else { return false };
-        let Some(Class { call: Call::Request, function: Some(function), .. }) = class else { return false };
         let breaker = &mut self.breakers[peer.slot()];
         let dropping_since = self.dropping_since.remove(&peer).unwrap_or(wire.now);
         if breaker.is_closed() {
@@ -59,7 +58,7 @@ impl Process {
 
     /// Tells the breaker whether a call of a leader was answered in time.
     #[cold]
-    pub(super) fn note_call_result<O: Observer>(
+    pub(super) fn tell_breaker<O: Observer>(
         &mut self,
         peer: NodeId,
         call: CallId,
@@ -67,7 +66,7 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
-        let Some(limits) = setup.breaker.filter(|_| self.status.role == Role::Leader) else { return };
+        let Some(limits) = setup.breaker else { return };
         let change = self.breakers[peer.slot()].note(call, answered, &limits, wire.now);
         if let Some((was, is)) = change {
             wire.trace.effect(self.id.into(), Body::Breaker { to: peer.into(), was, is });

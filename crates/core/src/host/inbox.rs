@@ -12,12 +12,12 @@
 use super::requests::Asker;
 use super::{Host, Setup};
 use crate::cpu::{Admission, Lane, Served};
-use crate::net::{Slot, Wire};
+use crate::net::{Frame, Slot, Wire};
 use crate::replica::{Function, Role};
 use crate::rpc::frame::{self, CLIENT_REQUEST, FIRST_CLIENT_KIND};
 use crate::rpc::store::Reply;
 use crate::time::{Duration, Time};
-use crate::trace::{Act, Backlog, Body, Channel, Impact, Loss, Observer, Setting};
+use crate::trace::{Act, Backlog, Body, Channel, Impact, Loss, Observer, Setting, Stimulus};
 
 impl Host {
     /// Whether messages wait in an inbox before the process sees them.
@@ -58,9 +58,11 @@ impl Host {
     #[cold]
     pub fn enqueue<O: Observer>(&mut self, slot: Slot, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         let Some(cpu) = &mut self.cpu else { return };
-        let arrived = wire.frames.get(slot);
-        let lane = if arrived.kind < FIRST_CLIENT_KIND { Lane::Nodes } else { Lane::Clients };
-        let admission = cpu.arrive(slot, lane, arrived.bytes.len() as u32, wire.now);
+        let Frame { sent, kind, intact: is_intact, .. } = *wire.frames.get(slot);
+        wire.stimulus(self.id, Stimulus::Arrival { sent, kind, is_intact });
+
+        let lane = if kind < FIRST_CLIENT_KIND { Lane::Nodes } else { Lane::Clients };
+        let admission = cpu.arrive(slot, lane, wire.frames.get(slot).bytes.len() as u32, wire.now);
         if admission != Admission::Waits && cpu.reports(true, wire.now, wire.trace.notable) {
             let function = (lane == Lane::Clients && cpu.has_two_lanes()).then_some(Function::Propose);
             wire.hinder(Channel::Inbox(self.id), Impact::Dropped, Setting::Inbox, function);
@@ -139,8 +141,13 @@ impl Host {
                     wire.trace.act(Act::Prioritised, self.id);
                 }
 
+                let Some(due) = cpu.begin(wire.now) else { break };
+                wire.stimulus(self.id, Stimulus::Service);
+
                 // A service that takes time is ended by the world.
-                let Some(due) = cpu.begin(wire.now).filter(|due| *due <= wire.now) else { break };
+                if due > wire.now {
+                    break;
+                }
                 let served = cpu.end(due).expect("a service without cost ends at once");
                 self.process_served(served, setup, wire);
             }

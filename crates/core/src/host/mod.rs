@@ -46,7 +46,7 @@ use crate::replica::{
 use crate::rng::{Rate, Stream};
 use crate::rpc::breaker::Limits;
 use crate::time::{Duration, LocalTime, Time};
-use crate::trace::{Act, Body, Digest, Loss, Observer, StopReason};
+use crate::trace::{Act, Body, Digest, Loss, Observer, Stimulus, StopReason};
 use clock::Clock;
 use log::Log;
 use process::Process;
@@ -471,6 +471,10 @@ impl Host {
         let (from, intact, kind, class) = (frame.from, frame.intact, frame.kind, frame.class);
         let bytes = std::mem::take(&mut frame.bytes);
         if let Some(process) = &mut self.process {
+            if !intact {
+                let replica = Some((setup.software, &process.status));
+                wire.stimulus(self.id, Stimulus::Altered { from, bytes: &bytes, replica });
+            }
             match process.admit(from, &bytes, (intact, class), setup, wire) {
                 Ok(input) => {
                     if !intact {

@@ -5,11 +5,11 @@ use super::Setup;
 use super::answers::LateAnswer;
 use super::process::Process;
 use super::settings::nominal_length;
-use crate::ids::{Address, NodeId, RecordId, Term, WriteId};
+use crate::ids::{Address, CallId, NodeId, RecordId, Term, WriteId};
 use crate::net::{Outgoing, Payload, Wire};
-use crate::replica::{Bytes, Call, Class, Content, Effects, Topic};
+use crate::replica::{Bytes, Call, Class, Content, Effects, Role, Topic};
 use crate::rpc::frame::Header;
-use crate::trace::{Body, Observer};
+use crate::trace::{Body, Observer, Stimulus};
 use std::hint::black_box;
 
 /// A message that waits for a write to become durable.
@@ -168,7 +168,9 @@ impl Process {
         if self.send_queue.is_some() && self.send_queue_drops(&black_box(frame), class, cause, setup, wire) {
             return;
         }
-        if !self.breakers.is_empty() && self.breaker_drops(&black_box(frame), class, cause, setup, wire) {
+        if !self.breakers.is_empty()
+            && self.is_stopped_by_breaker(&black_box(frame), class, cause, setup, wire)
+        {
             return;
         }
         let Outgoing { slot, to, kind, call, .. } = frame;
@@ -182,6 +184,40 @@ impl Process {
         if let (Some(peer), Some(Class { call: Call::Request, .. })) = (to.as_node(), class) {
             self.expire_calls(peer, setup, wire);
             self.calls[peer.slot()].open(call, kind, wire.now + setup.call_timeout, sent);
+        }
+    }
+
+    /// Puts a message before the receiver's circuit breaker, if it is a request.
+    #[cold]
+    fn is_stopped_by_breaker<O: Observer>(
+        &mut self,
+        frame: &Outgoing,
+        class: Option<Class>,
+        cause: Option<RecordId>,
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) -> bool {
+        let Some(Class { call: Call::Request, function: Some(function), .. }) = class else { return false };
+        wire.stimulus(
+            self.id,
+            Stimulus::Call { to: frame.to, call: frame.call, is_bulk: function.is_bulk() },
+        );
+        self.breaker_drops(frame, function, cause, setup, wire)
+    }
+
+    /// A call was answered in time, or has failed. Only the calls of a leader count for its breakers.
+    #[cold]
+    pub(super) fn note_call_result<O: Observer>(
+        &mut self,
+        peer: NodeId,
+        call: CallId,
+        is_answered: bool,
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) {
+        if !self.breakers.is_empty() && self.status.role == Role::Leader {
+            wire.stimulus(self.id, Stimulus::CallEnded { to: peer, call, is_answered });
+            self.tell_breaker(peer, call, is_answered, setup, wire);
         }
     }
 

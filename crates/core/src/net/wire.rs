@@ -6,7 +6,9 @@ use crate::replica::Function;
 use crate::rpc::and_earlier;
 use crate::rpc::frame::Header;
 use crate::time::{Duration, Time};
-use crate::trace::{Body, Channel, Hindrance, Impact, Loss, Observer, Origin, Setting, Trace, digest};
+use crate::trace::{
+    Body, Channel, Hindrance, Impact, Loss, Observer, Origin, Setting, Stimulus, Trace, digest,
+};
 
 /// Access to the network and the trace during one event.
 pub struct Wire<'a, O> {
@@ -81,6 +83,12 @@ impl<O> Wire<'_, O> {
 }
 
 impl<O: Observer> Wire<'_, O> {
+    /// Reports what a defence of this node or client has to react to.
+    #[inline(always)]
+    pub(crate) fn stimulus(&mut self, at: impl Into<Address>, stimulus: Stimulus<'_>) {
+        self.trace.stimulus(self.now, at.into(), &stimulus);
+    }
+
     /// Reports that a setting has dropped or held up something. `function` is that of the message, if others
     /// may pass.
     #[cold]

@@ -91,6 +91,9 @@ pub struct Strict {
     /// Whether nodes have to keep the promises of their options: timeouts, pre-vote, stickiness, transfers,
     /// changes of members and limits of flow.
     pub options: bool,
+    /// Whether circuit breakers, backoff, inboxes, validation and access by role have to keep their
+    /// contracts.
+    pub defences: bool,
 }
 
 /// An operation that the first client begins at a given time.

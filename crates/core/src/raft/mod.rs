@@ -175,6 +175,10 @@ impl Software for RaftSoftware {
         true
     }
 
+    fn needs_term_before_log(&self) -> bool {
+        true
+    }
+
     fn examine(&self, kind: u8, payload: &[u8], status: &Status) -> Result<(), Flaw> {
         plausibility::examine(kind, payload, status)
     }

@@ -151,6 +151,12 @@ pub trait Software {
         false
     }
 
+    /// Whether a replica refuses to start from a disk whose last entry is of a later term than the stored
+    /// one. If so, strict runs check that it writes each term before the entries and snapshots of that term.
+    fn needs_term_before_log(&self) -> bool {
+        false
+    }
+
     /// Checks whether a message makes sense for a replica of this status. Called if the message may have been
     /// corrupted or forged. The replica has to cope with everything that passes. Must not panic, whatever the
     /// bytes.

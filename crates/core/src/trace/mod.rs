@@ -16,6 +16,7 @@ mod hindrance;
 mod note;
 mod parts;
 mod record;
+mod stimulus;
 mod text;
 
 pub use crate::action_kind::ActionKind;
@@ -39,6 +40,8 @@ pub use parts::{
     Operation, Outcome, Rejection, StopReason,
 };
 pub use record::{CLIENT_REQUEST, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST, Record};
+#[doc(hidden)]
+pub use stimulus::{Purpose, Setback, Stimulus};
 
 use crate::ids::{Address, NodeId, RecordId};
 use crate::replica::{Effects, Software, Topic};
@@ -57,6 +60,12 @@ pub trait Observer {
     #[doc(hidden)]
     #[inline(always)]
     fn backlog(&mut self, _time: Time, _backlog: Backlog) {}
+
+    /// A defence of a node or a client has something to react to. An observer that forwards records to the
+    /// judges has to forward this too, or they don't check the defences.
+    #[doc(hidden)]
+    #[inline(always)]
+    fn stimulated(&mut self, _time: Time, _at: Address, _stimulus: &Stimulus<'_>) {}
 
     /// A replica has made a message. Its records follow; they have the [hash](digest::content) of this
     /// payload.
@@ -106,6 +115,11 @@ impl<O: Observer + ?Sized> Observer for &mut O {
     #[inline(always)]
     fn backlog(&mut self, time: Time, backlog: Backlog) {
         (**self).backlog(time, backlog);
+    }
+
+    #[inline(always)]
+    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        (**self).stimulated(time, at, stimulus);
     }
 
     #[inline(always)]
@@ -243,6 +257,12 @@ impl<O: Observer> Trace<O> {
     #[inline(always)]
     pub(crate) fn backlog(&mut self, time: Time, backlog: Backlog) {
         self.observer.backlog(time, backlog);
+    }
+
+    /// Shows the observer what a defence has to react to.
+    #[inline(always)]
+    pub(crate) fn stimulus(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        self.observer.stimulated(time, at, stimulus);
     }
 
     /// Shows the observer the payload of a replica's message.

@@ -9,7 +9,7 @@ use crate::client::{Client, breaker_limits};
 use crate::cpu::Cpu;
 use crate::disk::Disk;
 use crate::host::{Host, Settings, Setup};
-use crate::ids::{ClientId, NodeId, OperationId};
+use crate::ids::{Address, ClientId, NodeId, OperationId};
 use crate::net::{Frames, Network};
 use crate::plan::{self, Clients, Plan};
 use crate::queue::Queue;
@@ -17,13 +17,14 @@ use crate::replica::{Quirks, Software};
 use crate::rng::{Rate, Stream};
 use crate::rpc::Integrity;
 use crate::time::Time;
-use crate::trace::{Observer, Origin, Setting, Trace};
+use crate::trace::{Observer, Origin, Setting, Stimulus, Trace};
 use std::num::NonZeroU64;
 
 impl<'p, O: Observer> World<'p, O> {
     /// A world at time 0: all nodes have booted, faults and clients are scheduled.
     pub fn new(plan: &'p Plan, software: &'p dyn Software, seed: u64, mut observer: O) -> Self {
         observer.begins(software);
+        observer.stimulated(Time::ZERO, Address::WORLD, &Stimulus::Start { cluster: CLUSTER });
         let genesis = Genesis::new(plan, seed);
         let host = |id: NodeId| {
             let stream = Stream::new(seed, "disk", u64::from(id.0), 0);

@@ -197,9 +197,9 @@ pub(super) fn refuse_change(script: &mut Script<'_>) -> Demand {
 
 /// The quorum is lost for good, and an operator makes the survivors the only voters.
 pub(super) fn force_voters(script: &mut Script<'_>) -> Demand {
-    let cluster = at_rest(script).filter(|_| script.conditions.offers("ForceVoters"))?;
-    let voters = cluster.members.voters;
-    let survivors = script.minority(cluster.members, voters);
+    // Any cluster may lose its quorum, also one whose members have never changed.
+    let members = Some(script.rest.members).filter(|_| script.conditions.offers("ForceVoters"))?;
+    let survivors = script.minority(members, members.voters);
     if survivors.is_empty() {
         return None;
     }

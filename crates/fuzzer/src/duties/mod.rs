@@ -37,7 +37,7 @@ use rest::Ending;
 use script::{Demand, Script};
 use squall_core::plan::Plan;
 use squall_core::rng::Stream;
-use squall_judges::report::{Judgement, Judges, Report};
+use squall_judges::report::{Coverage, Feature, Judgement, Judges, Point, Report};
 use squall_language::adapters::SharedSoftware;
 
 /// The time that a step of a duty gets at first, in longest election timeouts. It is nearly always enough.
@@ -90,7 +90,8 @@ const OWED_FOR_FEATURES: [(Duty, u64); 31] = [
 
 /// What has become of a duty.
 pub(crate) enum Outcome {
-    Met,
+    /// With the points of coverage that its run reached.
+    Met(Vec<Point>),
     /// With the run that fails.
     Missed(Box<(Plan, Report)>),
 }
@@ -102,6 +103,7 @@ pub(crate) fn demand(
     seed: u64,
     tested: Tested,
     software: Option<SharedSoftware>,
+    has_coverage: bool,
 ) -> Option<Outcome> {
     let mut choices = Stream::new(seed, "duty", 0, 0);
     let conditions = Conditions::new(drawn, tested, software, &mut choices)?;
@@ -119,7 +121,8 @@ pub(crate) fn demand(
             // Premises can only excuse a failure, and watching them takes time.
             brief.extras.premises.clear();
 
-            let Some(failure) = Failure::of(&bare_report(&brief, options)) else { return Some(Outcome::Met) };
+            let (report, reached) = run_cheaply(&brief, options, has_coverage);
+            let Some(failure) = Failure::of(&report) else { return Some(Outcome::Met(reached)) };
 
             // More time can't excuse a broken rule, and would only make its scenario long. But correct
             // software may need that time to meet the expectations.
@@ -139,7 +142,7 @@ pub(crate) fn demand(
     let verdicts = run.bare_report();
     if Failure::of(&verdicts).is_none() {
         let is_waived = verdicts.expectations.iter().any(|expected| expected.verdict == Judgement::Waived);
-        return (!is_waived).then_some(Outcome::Met);
+        return (!is_waived).then(|| Outcome::Met(Feature::points_of(&plan, &run.judges, &verdicts)));
     }
     let report = run.with_evidence().report();
     Some(Outcome::Missed(Box::new((plan, report))))
@@ -167,9 +170,16 @@ fn choose_duty(
     }
 }
 
-/// The verdicts on a plan, found out as cheaply as possible.
-fn bare_report(plan: &Plan, options: &Options) -> Report {
-    let run =
-        Run::new(plan).with_options(options).without_digest().judge_with(Judges::new(plan).without_causes());
-    run.bare_report()
+/// The verdicts on a plan and the points that it reaches, found out as cheaply as possible.
+fn run_cheaply(plan: &Plan, options: &Options, has_coverage: bool) -> (Report, Vec<Point>) {
+    let mut coverage = has_coverage.then(|| Coverage::new(plan.cluster.nodes()));
+    let run = Run::new(plan).with_options(options).without_digest().maybe_observed_by(coverage.as_mut());
+    let run = run.judge_with(Judges::new(plan).without_causes());
+    let report = run.bare_report();
+
+    // A fault counts only if it took effect.
+    let mut reached = Feature::points_of(plan, &run.judges, &report);
+    let observed = coverage.into_iter().flat_map(Coverage::into_reached);
+    reached.extend(observed.filter(|point| !matches!(point, Point::Fault(_))));
+    (report, reached)
 }

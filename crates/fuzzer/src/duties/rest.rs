@@ -2,6 +2,7 @@
 
 use super::FULL_PATIENCE;
 use super::conditions::Conditions;
+use crate::demands::with_demand;
 use crate::liveness_bounds::event_limit::event_limit;
 use crate::run::one::watch_without_digest;
 use crate::shrink::resolve::Resolver;
@@ -61,7 +62,7 @@ pub(super) fn wait_for(conditions: &Conditions) -> (Plan, Ending) {
 pub(super) fn demanded(script: Plan, conditions: &Conditions) -> Plan {
     let watched = conditions.timeouts(FULL_PATIENCE / 4);
     Plan {
-        about: format!("{} After its faults the cluster has to come to rest.", script.about),
+        about: with_demand(&script.about, "after its faults the cluster has to come to rest"),
         settle: Some(Settle::at(Time::ZERO + script.duration)),
         duration: script.duration + watched,
         expectations: vec![

@@ -1,8 +1,9 @@
 //! Writes the scenario of a duty, step by step. The duties themselves are in the modules of their subjects.
 
-use super::bare_report;
 use super::conditions::Conditions;
 use super::rest::Rest;
+use super::run_cheaply;
+use crate::demands::with_demand;
 use crate::liveness_bounds::event_limit::event_limit;
 use crate::liveness_bounds::possible_members;
 use squall_core::ids::{NodeId, NodeSet};
@@ -17,7 +18,7 @@ use squall_judges::report::RunVerdict;
 use squall_language::adapters;
 use std::num::NonZeroU64;
 
-/// What a duty demands, as the end of the sentence "Once the cluster is at rest, ..". `None` if this cluster
+/// What a duty demands, as the end of the sentence "once the cluster is at rest, ..". `None` if this cluster
 /// or this software does not owe it.
 pub(super) type Demand = Option<&'static str>;
 
@@ -96,12 +97,13 @@ impl<'a> Script<'a> {
         let mut copy = self.clone();
         copy.plan.extras.premises.clear();
         control(&mut copy);
-        bare_report(&copy.finish("it is tried out"), &self.conditions.options).verdict == RunVerdict::Pass
+        run_cheaply(&copy.finish("it is tried out"), &self.conditions.options, false).0.verdict
+            == RunVerdict::Pass
     }
 
     /// The scenario, which ends now and says what it demands.
     pub(super) fn finish(mut self, demand: &str) -> Plan {
-        self.plan.about = format!("{} Once the cluster is at rest, {demand}.", self.plan.about);
+        self.plan.about = with_demand(&self.plan.about, &format!("once the cluster is at rest, {demand}"));
         self.plan.duration = self.now.since(Time::ZERO);
         self.plan.events = self.most_events.or_else(|| event_limit(&self.plan));
         self.plan

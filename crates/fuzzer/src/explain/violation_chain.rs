@@ -4,11 +4,12 @@ use crate::run::one::{Options, watch};
 use squall_core::check::mistake::{Mistake, Wrong};
 use squall_core::check::{Inquiry, Verdict, Violation};
 use squall_core::collections::{IdMap, SharedSort};
-use squall_core::ids::{NodeId, RecordId};
+use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
-use squall_core::trace::{Body, Chain, Note, Observer, Record, Trail, digest};
+use squall_core::time::Time;
+use squall_core::trace::{Body, Chain, Note, Observer, Record, Stimulus, Trail, digest};
 use squall_judges::report::{Judges, Report};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -174,6 +175,10 @@ impl Observer for Examiners {
 
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
         self.judges.payload(software, kind, payload);
+    }
+
+    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        self.judges.stimulated(time, at, stimulus);
     }
 
     fn noted(&mut self, note: &Note<'_>) {

@@ -14,6 +14,7 @@ use super::disarray::DisarrayFinder;
 use super::owed_recovery::{Tested, catching_up};
 use super::possible_members::{bare_quorums, premises};
 use super::stalled_followers::Stalls;
+use crate::demands::with_demand;
 use crate::shrink::remove::{begin, target_for};
 use crate::shrink::resolve::Resolver;
 use squall_core::ids::{NodeId, NodeSet};
@@ -45,15 +46,11 @@ impl Probes {
     }
 
     /// Takes the next record. The view shows the nodes just after it.
+    #[inline(always)]
     pub(crate) fn observe(&mut self, view: &View, record: &Record) {
         self.faults.observe(record);
         self.stalls.observe(view, record);
         self.disarray.observe(view, record);
-    }
-
-    /// An observer for a run of this plan whose judges can't lend their view.
-    pub(crate) fn with_own_view(&mut self, plan: &Plan) -> WithOwnView<'_> {
-        WithOwnView { probes: self, view: View::new(plan) }
     }
 
     /// Whether a follower lacks committed entries, and has answered several times without applying any.
@@ -148,19 +145,6 @@ impl Probes {
     }
 }
 
-/// See [`Probes::with_own_view`].
-pub(crate) struct WithOwnView<'a> {
-    probes: &'a mut Probes,
-    view: View,
-}
-
-impl Observer for WithOwnView<'_> {
-    fn observe(&mut self, record: &Record) {
-        self.view.observe(record);
-        self.probes.observe(&self.view, record);
-    }
-}
-
 /// The probe in which only this quorum goes on after the healing, and has to commit. `None` if the quorum has
 /// all nodes, or if the run owes no progress.
 fn with_quorum_alone(healed: &Plan, quorum: NodeSet, tested: Tested) -> Option<Plan> {
@@ -184,7 +168,10 @@ fn with_quorum_alone(healed: &Plan, quorum: NodeSet, tested: Tested) -> Option<P
     });
 
     Some(Plan {
-        about: format!("{} Only {quorum} go on.", healed.about),
+        about: with_demand(
+            &healed.about,
+            "a quorum has to commit new commands while all other nodes stay down",
+        ),
         duration: (healed_at + within).since(Time::ZERO),
         faults,
         settle: Some(Settle { core: Core::Nodes(quorum), ..Settle::at(healed_at) }),

@@ -81,11 +81,12 @@ impl<'p, O: Observer + Clone> Beginning<'p, O> {
 mod tests {
     use super::*;
     use crate::draw::plan::draw;
-    use crate::liveness_bounds::probes::Probes;
     use crate::run::one::{Options, watch};
+    use crate::run::scout::Scout;
     use crate::run::timeout_probe::tested;
     use crate::seeds::some_of;
     use squall_core::trace::{Body, Record};
+    use squall_judges::report::Judges;
     use squall_language::scenario::read_profile;
 
     fn plans(profile: &'static str) -> impl Iterator<Item = Plan> {
@@ -121,10 +122,10 @@ mod tests {
     fn probes_of_quorums_go_on_from_one_beginning_as_by_their_own_plans() {
         let mut settled = 0;
         for plan in plans("profiles/quick") {
-            let mut probes = Probes::new(&plan);
-            watch(&plan, plan.seed, &mut probes.with_own_view(&plan), &Options::default()).expect("no panic");
+            let mut scout = Scout::new(&plan, Judges::new(&plan), None).until_the_end();
+            watch(&plan, plan.seed, &mut scout, &Options::default()).expect("no panic");
             let tested = tested(plan.cluster.implementation, None);
-            let (quorums, _) = probes.of_disarray(&plan, tested, 0).unwrap_or_default();
+            let (quorums, _) = scout.probes.of_disarray(&plan, tested, 0).unwrap_or_default();
             let [first, .., last] = quorums.as_slice() else { continue };
             let settles = first.settle.expect("a probe settles").from;
             let beginning = Beginning::new(first, Time::from_nanos(settles.nanos() - 1), Vec::new());

@@ -18,7 +18,7 @@ use crate::liveness_bounds::event_limit::{FIRST_LIMIT, HALF_OF_FIRST_LIMIT, even
 use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
-use crate::{claims, duties};
+use crate::{claims, demands, duties};
 use squall_core::plan::{Expectation, Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
@@ -86,7 +86,7 @@ pub struct RandomRun {
     pub left_out: Vec<Unexpressed>,
     /// Its coverage, if recorded.
     pub coverage: Option<Coverage>,
-    /// The points of coverage that show which features took effect.
+    /// The points of coverage that show which features took effect, and those that its duty reached.
     #[doc(hidden)]
     pub effects: Vec<Point>,
     /// The checks whose premises did not hold.
@@ -201,6 +201,12 @@ impl<'a> Hunt<'a> {
         names
     }
 
+    /// Whether a seed gets a second run, which tests a duty.
+    #[doc(hidden)]
+    pub const fn has_duty(seed: u64) -> bool {
+        seed % DUTY_EVERY == 1
+    }
+
     fn tested(&self) -> Tested {
         Tested {
             bound: self.recover_within,
@@ -262,28 +268,32 @@ impl<'a> Hunt<'a> {
 
     /// Runs a plan to its end.
     fn run_whole(&self, plan: Plan, left_out: Vec<Unexpressed>) -> RandomRun {
-        self.run_watched(self.prepared(plan), left_out, None)
+        self.run_watched(self.prepared(plan), left_out, false).0
     }
 
-    /// Runs a plan with its own limit of events, and with an observer for probes if one is given.
-    fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
-        let mut coverage = self.coverage(&plan);
-        let mut probes = probes.map(|probes| probes.with_own_view(&plan));
-        let run = Run::new(&plan)
-            .with_options(&Options::over(self.software))
-            .maybe_observed_by(coverage.as_mut())
-            .maybe_observed_by(probes.as_mut())
-            .judge_with(self.judges(&plan));
+    /// Runs a plan with its own limit of events. If it `is_probed`, also finds the moments for its probes.
+    fn run_watched(
+        &self,
+        plan: Plan,
+        left_out: Vec<Unexpressed>,
+        is_probed: bool,
+    ) -> (RandomRun, Option<Probes>) {
+        let (judges, mut coverage) = (self.judges(&plan), self.coverage(&plan));
+        let options = Options::over(self.software);
+        let (run, probes) = if is_probed {
+            let mut scout = Scout::new(&plan, judges, coverage).until_the_end();
+            let ended = watch(&plan, plan.seed, &mut scout, &options);
+            coverage = scout.coverage;
+            (JudgedRun::new(&plan, scout.judges, ended, &options), Some(scout.probes))
+        } else {
+            let run = Run::new(&plan).with_options(&options).maybe_observed_by(coverage.as_mut());
+            (run.judge_with(judges), None)
+        };
 
         let report = self.report(&run);
-        RandomRun {
-            effects: Feature::points_of(&plan, &run.judges, &report),
-            unjudged: Unjudged::by(&run.judges, &plan),
-            report,
-            plan,
-            left_out,
-            coverage,
-        }
+        let effects = Feature::points_of(&plan, &run.judges, &report);
+        let unjudged = Unjudged::by(&run.judges, &plan);
+        (RandomRun { plan, report, left_out, coverage, effects, unjudged }, probes)
     }
 
     /// Makes the blind run of a seed.
@@ -300,8 +310,7 @@ impl<'a> Hunt<'a> {
 
         let recovery = Recovery::begin(&mut plan, self.tested());
         let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
-        let mut probes = (!is_own || turn.is_some()).then(|| Probes::new(&plan));
-        let run = self.run_watched(self.first_attempt(plan), left_out, probes.as_mut());
+        let (run, probes) = self.run_watched(self.first_attempt(plan), left_out, !is_own || turn.is_some());
         if self.needs_more_events(&run.plan, &run.report) {
             return self.until_recovered(self.run_whole(run.plan, run.left_out), &recovery);
         }
@@ -327,12 +336,12 @@ impl<'a> Hunt<'a> {
 
     /// The run of a seed, unless it has passed and the software misses that seed's duty: then the duty's run.
     fn with_duty(&self, mut run: RandomRun, seed: u64) -> RandomRun {
-        if seed % DUTY_EVERY != 1 || Failure::of(&run.report).is_some() {
+        if !Self::has_duty(seed) || Failure::of(&run.report).is_some() {
             return run;
         }
-        match duties::demand(&run.plan, seed, self.tested(), self.software) {
+        match duties::demand(&run.plan, seed, self.tested(), self.software, self.has_coverage) {
             Some(duties::Outcome::Missed(missed)) => (run.plan, run.report) = *missed,
-            Some(duties::Outcome::Met) => {}
+            Some(duties::Outcome::Met(reached)) => run.effects.extend(reached),
             None => run.unjudged.push(Unjudged::Duty),
         }
         run
@@ -410,6 +419,7 @@ impl Hunter<'_> {
     pub fn run(&mut self, seed: u64) -> RandomRun {
         let run = self.run_by_strategy(seed);
         let mut run = self.hunt.with_duty(run, seed);
+        demands::state_failed(&mut run.plan, &run.report);
 
         // A scenario names the usual limit of events only if it fails by that.
         if run.report.livelock.is_none() {

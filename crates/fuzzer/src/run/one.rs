@@ -8,7 +8,9 @@ use squall_core::ids::Address;
 use squall_core::plan::{Cell, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Act, Backlog, Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stretch};
+use squall_core::trace::{
+    Act, Backlog, Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stimulus, Stretch,
+};
 use squall_core::world::{End, View, World};
 use squall_judges::report::{
     Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
@@ -212,6 +214,13 @@ impl Observer for Both<'_, '_> {
         self.0.backlog(time, backlog);
         for observer in &mut *self.1 {
             observer.backlog(time, backlog);
+        }
+    }
+
+    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        self.0.stimulated(time, at, stimulus);
+        for observer in &mut *self.1 {
+            observer.stimulated(time, at, stimulus);
         }
     }
 

@@ -1,14 +1,14 @@
 //! Runs a probe (`liveness_bounds/probes`) until what it expects has happened.
 
 use super::beginning::Beginning;
-use super::judged::JudgedRun;
-use super::one::{Options, watch};
+use super::judged::{JudgedRun, Run};
+use super::one::{Options, watch_without_digest};
 use crate::shrink::signature::Failure;
-use squall_core::ids::{Index, NodeId};
+use squall_core::ids::{Address, Index, NodeId};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::Time;
-use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
+use squall_core::trace::{Body, Note, Observer, Record, Stimulus};
 use squall_judges::report::{Judges, Report};
 use squall_language::adapters::SharedSoftware;
 
@@ -16,13 +16,14 @@ use squall_language::adapters::SharedSoftware;
 pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<Report> {
     let mut watched = Watched::new(probe)?;
     let options = Options::over(software);
-    let ended = watch(probe, probe.seed, &mut watched, &options);
+    let ended = watch_without_digest(probe, &mut watched, &options);
     if watched.is_done() {
         return None;
     }
+    Failure::of(&JudgedRun::new(probe, watched.judges, ended, &options).bare_report())?;
 
-    let report = JudgedRun::new(probe, watched.judges, ended, &options).report();
-    Failure::of(&report).is_some().then_some(report)
+    // Nearly all probes pass, so only now are the digest and the causes worth their time.
+    Some(Run::new(probe).with_options(&options).judge().report())
 }
 
 /// Of probes that differ only in the quorum that goes on, those that may fail. All go on from one beginning.
@@ -60,7 +61,7 @@ struct Watched {
 impl Watched {
     fn new(probe: &Plan) -> Option<Self> {
         Some(Self {
-            judges: Judges::new(probe),
+            judges: Judges::new(probe).without_causes(),
             settles: probe.settle?.from,
             goal: Index::ZERO,
             expected: *probe.expectations.first()?,
@@ -103,8 +104,8 @@ impl Observer for Watched {
         self.judges.payload(software, kind, payload);
     }
 
-    fn hindered(&mut self, hindrance: &Hindrance) {
-        self.judges.hindered(hindrance);
+    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        self.judges.stimulated(time, at, stimulus);
     }
 
     fn noted(&mut self, note: &Note<'_>) {

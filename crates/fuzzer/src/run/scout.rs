@@ -11,7 +11,7 @@ use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{self, Act, Observer, Record};
+use squall_core::trace::{self, Act, Observer, Record, Stimulus};
 use squall_judges::report::{Coverage, Judges};
 
 /// Whether an expectation asks that every operation succeeds. Only the whole calm can show that.
@@ -65,6 +65,11 @@ impl Scout {
         }
     }
 
+    /// Lets the run last to its end, whatever happens.
+    pub(super) fn until_the_end(self) -> Self {
+        Self { judges: self.judges.stopping_at_violation(false), next_look: None, ..self }
+    }
+
     /// Decides whether the cluster has recovered. That takes time, so each look waits twice as long.
     fn look(&mut self, now: Time) {
         let applied = self.judges.view().nodes.iter().map(|node| node.applied);
@@ -115,6 +120,10 @@ impl Observer for Scout {
 
     fn hindered(&mut self, hindrance: &trace::Hindrance) {
         self.judges.hindered(hindrance);
+    }
+
+    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        self.judges.stimulated(time, at, stimulus);
     }
 
     fn noted(&mut self, note: &trace::Note<'_>) {

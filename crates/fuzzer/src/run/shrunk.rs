@@ -1,5 +1,6 @@
 //! Writes a shrunk scenario as a readable file, with a name, a description and the story of the failure.
 
+use crate::demands::describe;
 use crate::shrink::signature::Signature;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedMap;
@@ -17,7 +18,7 @@ type Names<'a> = &'a dyn Fn(u8) -> String;
 const STORY: usize = 12;
 
 /// Gives a plan a name and a description: what fails, and what that needs.
-pub fn named(plan: Plan, signature: &Signature) -> Plan {
+pub fn named(mut plan: Plan, signature: &Signature) -> Plan {
     let faults = kinds(&plan);
     let short: Vec<String> = if faults.is_empty() {
         vec!["calm".to_owned()]
@@ -40,7 +41,8 @@ pub fn named(plan: Plan, signature: &Signature) -> Plan {
     let faults = if faults.is_empty() { "no fault at all".to_owned() } else { faults.join(", ") };
     let load = if plan.clients.is_some() { "clients" } else { "no clients" };
     let bug = plan.cluster.raft.bug.map(|bug| format!(" The bug {bug:?} is planted.")).unwrap_or_default();
-    Plan { name, about: format!("{rule} It takes {nodes}, {faults} and {load}.{bug}"), ..plan }
+    describe(&mut plan, &format!("{rule} It takes {nodes}, {faults} and {load}.{bug}"));
+    Plan { name, ..plan }
 }
 
 /// The number of faults of each kind, such as `2 crashes`.

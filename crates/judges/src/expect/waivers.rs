@@ -37,6 +37,7 @@ use crate::measure::elections::Reign;
 use crate::measure::faults::FaultSpan;
 use crate::measure::metrics::Believed;
 use crate::measure::{clocks, fault_sources};
+use squall_core::check::mistake::is_unconditional;
 use squall_core::check::{Check, Verdict};
 use squall_core::ids::{NodeId, NodeSet, Term};
 use squall_core::plan::{Action, Expectation, Integrity, Plan};
@@ -87,12 +88,10 @@ impl Waiver {
     /// `SafetyAndEarlierWrites` and `SafetyOfTheLiving`: a forged snapshot can replace any log.
     pub fn covers(&self, check: &Check) -> bool {
         let is_meant = match self.what {
-            // Access rules don't depend on the other nodes.
-            Waived::Safety | Waived::SafetyAndEarlierWrites => check.name != Property::Access.name(),
+            _ if is_unconditional(check.name) => false,
+            Waived::Safety | Waived::SafetyAndEarlierWrites => true,
             // A process can reject any message instead of panicking.
-            Waived::SafetyOfTheLiving => {
-                ![Property::Access, Property::SoundImplementation].map(Property::name).contains(&check.name)
-            }
+            Waived::SafetyOfTheLiving => check.name != Property::SoundImplementation.name(),
             Waived::Reads => check.name == Property::Linearizability.name(),
             Waived::Terms => check.name == Property::TermAndVote.name(),
         };

@@ -1,5 +1,6 @@
 //! Checkers and metrics as one observer.
 
+use crate::contracts::Contracts;
 use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
@@ -9,7 +10,7 @@ use squall_core::ids::{Address, RecordId};
 use squall_core::plan::{Action, Expectation, Plan};
 use squall_core::replica::{Hidden, Software};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Act, Body, Hindrance, Note, Observer, Record};
+use squall_core::trace::{Act, Body, Hindrance, Note, Observer, Record, Stimulus};
 use squall_core::view::View;
 
 /// The checkers, metrics and expectations of a run.
@@ -18,6 +19,8 @@ pub struct Judges {
     checkers: Checkers,
     /// None unless the plan is strict about options.
     promised_options: Option<Box<PromisedOptions>>,
+    /// None unless the plan is strict about defences.
+    contracts: Option<Box<Contracts>>,
     metrics: Metrics,
     /// None if nothing is expected: then they cost nothing.
     expectations: Option<Box<Expectations>>,
@@ -40,6 +43,7 @@ impl Judges {
         if plan.cluster.raft.eager_votes {
             checkers.trust_terms();
         }
+        checkers.set_clocks(&plan.cluster.drifts_ppm);
         for node in plan.extras.nodes.keys() {
             checkers.start_with(*node, plan.initial_members(*node));
         }
@@ -59,6 +63,7 @@ impl Judges {
         Self {
             checkers,
             promised_options,
+            contracts: Contracts::new(plan).map(Box::new),
             metrics: Metrics::new(plan),
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),
@@ -172,6 +177,9 @@ impl Judges {
 impl Observer for Judges {
     fn begins(&mut self, software: &dyn Software) {
         self.checkers.begins(software);
+        if let Some(contracts) = &mut self.contracts {
+            contracts.begins(software);
+        }
         if let Some(promised) = &mut self.promised_options {
             promised.begins(software, &mut self.checkers);
         }
@@ -185,6 +193,9 @@ impl Observer for Judges {
             expectations.observe(self.checkers.view(), record);
         }
         self.checkers.observe(record);
+        if let Some(contracts) = &mut self.contracts {
+            contracts.observe(record, &mut self.checkers);
+        }
         if let Body::FaultStarted { .. }
         | Body::FaultEnded { .. }
         | Body::SettledFor { .. }
@@ -198,6 +209,13 @@ impl Observer for Judges {
     #[inline(always)]
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
         self.checkers.payload(software, kind, payload);
+    }
+
+    #[inline(always)]
+    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        if let Some(contracts) = &mut self.contracts {
+            contracts.stimulated(self.checkers.view(), time, at, stimulus);
+        }
     }
 
     fn acted(&mut self, act: Act, from: Address, to: Address) {

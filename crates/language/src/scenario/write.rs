@@ -53,7 +53,11 @@ pub fn write(plan: &Plan) -> String {
         settle: plan.settle,
         assume: plan.extras.premises.iter().map(premise).collect(),
         expect: plan.expectations.clone(),
-        strict: Strict { steps: plan.extras.strict.steps, options: plan.extras.strict.options },
+        strict: Strict {
+            steps: plan.extras.strict.steps,
+            options: plan.extras.strict.options,
+            defences: plan.extras.strict.defences,
+        },
         found: plan.found.clone(),
     };
     scenario.write(&Names { plan }).file()

@@ -12,6 +12,19 @@ use crate::time::Duration;
 /// Fixed words that name no node, term or entry, such as a verb.
 type Words = &'static str;
 
+const FORCED_MEMBERS: Rule = Rule::Promise("forced members", "a forced entry has a new term");
+const BREAKER: Rule = Rule::Promise("circuit breaker", "breakers open, probe and close as set");
+const BACKOFF: Rule = Rule::Promise("backoff", "clients wait and retry as set");
+const INBOX: Rule = Rule::Promise("inbox", "inboxes admit and serve as set");
+const VALIDATION: Rule = Rule::Promise("validation", "invalid messages are rejected");
+const RIGHTS: Rule = Rule::Promise("access by role", "a role gets only its own messages");
+
+/// Whether the rule of this name rests on no assumption of Raft, so that no fault can waive it.
+pub fn is_unconditional(rule: &str) -> bool {
+    let access = Rule::Safety(Property::Access);
+    [access, FORCED_MEMBERS, BREAKER, BACKOFF, INBOX, VALIDATION, RIGHTS].map(Rule::name).contains(&rule)
+}
+
 macro_rules! table {
     ($($rule:expr => { $($weight:ident $name:ident { $($fact:ident: $type:ty),* } $sentence:literal)* })*) => {
         /// What is wrong, with its facts.
@@ -116,6 +129,9 @@ table! {
         Harm LogsDiffer { node: NodeId, entry: Entry, hash: Hash, known: Hash }
             "{node} has an {entry} with log hash {hash}; another log with an entry of that index and term \
              has {known}"
+        Strict LedBeforeTermDurable { node: NodeId, term: Term }
+            "{node} became leader of term {term} before that term was on its disk. After a crash it \
+             could lead the term again, with other entries"
         Strict SentWrongTerm { node: NodeId, after: Entry, own: Term }
             "{node} sent entries after {after}, but its own is of term {own}"
         Strict AcknowledgedBeyondLog { node: NodeId, index: Index, leader: NodeId, last: Index }
@@ -177,6 +193,9 @@ table! {
         Strict AcknowledgedToDeposed { node: NodeId, index: Index, leader: NodeId, own: Term }
             "{node} acknowledged entry {index} to {leader}, which does not lead its term {own} and had not \
              sent that entry in time"
+        Strict ClaimCanBeLost { node: NodeId, term: Term, claimed: Entry }
+            "{node} asked for votes in term {term} with a log up to {claimed}, before that entry or that \
+             term was on its disk. After a crash the votes could elect it without the entry"
         Doubt ClaimNotDurable { node: NodeId, term: Term, claimed: Entry }
             "{node} asked for votes in term {term} with a log up to {claimed}, before that was on its disk"
     }
@@ -190,6 +209,9 @@ table! {
              {snapshot}: a crash would lose the entries between"
         Breach SnapshotLost { node: NodeId, index: Index, flushed: Index }
             "{node} recovered a snapshot up to entry {index}; one up to {flushed} was flushed"
+        Strict LogBeforeTerm { node: NodeId, what: Words, entry: Entry, written: Term }
+            "{node} wrote {what} up to {entry}, while the last term that it had written was {written}. It \
+             could not start after a crash between the two writes"
         Doubt DisksLie { nodes: NodeSet }
             "from here on, flushes at {nodes} are reported but not made"
     }
@@ -258,6 +280,9 @@ table! {
         }
             "{node} voted for {candidate} in term {term} only {since} after it had promised {leader} to give \
              no vote for {lasts}"
+        Strict LeaseExpired { node: NodeId, bound: NodeSet, members: Members }
+            "{node} answered a read by its lease, although only {bound} had promised to elect nobody else up \
+             to then: no quorum of {members}"
         Strict LeaseWithoutOffice { node: NodeId }
             "{node} answered a read by its lease, although it does not lead"
         Strict LeaseAfterTransfer { node: NodeId }
@@ -360,4 +385,16 @@ table! {
             "{node} sent {follower} more entries while {waiting} appends waited for its answer, with \
              `{option}: {most}`"
     }
+
+    FORCED_MEMBERS => {
+        Breach ForcedInOldTerm { node: NodeId, entry: Entry }
+            "{node} appended its forced members as {entry}. That term had a leader, so another survivor may \
+             have a different entry with the same index and term"
+    }
+
+    BREAKER => { Breach BreakerFailed { who: Address, deed: String } "{who} {deed}" }
+    BACKOFF => { Breach BackoffFailed { who: Address, deed: String } "{who} {deed}" }
+    INBOX => { Breach InboxFailed { who: Address, deed: String } "{who} {deed}" }
+    VALIDATION => { Breach ValidationFailed { who: Address, deed: String } "{who} {deed}" }
+    RIGHTS => { Breach RightsFailed { who: Address, deed: String } "{who} {deed}" }
 }

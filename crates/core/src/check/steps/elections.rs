@@ -58,6 +58,12 @@ impl Elections {
     }
 
     pub(super) fn writes(&mut self, node: &Node, state: HardState) {
+        // Term and vote may be two writes. A crash between them leaves the old vote in the new term, where it
+        // only keeps the node from voting for another.
+        if let Some(earlier) = node.hard_state.vote.filter(|_| node.hard_state.vote == state.vote) {
+            self.candidacies.entry((earlier, state.term)).or_default();
+        }
+
         if state.vote == Some(node.id) {
             self.stands(node, state.term);
         } else if node.hard_state != state {
@@ -74,7 +80,7 @@ impl Elections {
         }
     }
 
-    /// A vote that a node finds on its disk is for a candidate of that term, or from before the run.
+    /// A vote that a node finds on its disk is for a candidate of that term, or was left from earlier.
     pub(super) fn has_booted(&mut self, mut step: Step<'_>, epoch: Epoch) {
         let node = step.node.id;
         self.logs_at_vote[node.slot()] = Last::default();

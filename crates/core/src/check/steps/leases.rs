@@ -2,10 +2,12 @@
 
 use super::{Step, Wrong};
 use crate::collections::SortedMap;
-use crate::ids::{NodeId, Term};
+use crate::ids::{NodeId, NodeSet, Term};
 use crate::replica::{Role, TransferStep};
 use crate::time::{Duration, Time};
 use crate::view::Node;
+
+const MILLION: i128 = 1_000_000;
 
 /// The leases that followers have granted, and the transfers that end them.
 #[derive(Clone, Debug, Default)]
@@ -17,9 +19,16 @@ pub(super) struct Leases {
     transfers: SortedMap<(Term, NodeId), bool>,
     /// The highest term that had a leader. Only that one can have a lease.
     led: Term,
+    /// The lowest rate that each clock has had, in parts per million beyond the true rate.
+    slowest: SortedMap<NodeId, i32>,
 }
 
 impl Leases {
+    pub(super) fn set_clock(&mut self, node: NodeId, ppm: i32) {
+        let slowest = self.slowest.get_or_default(node);
+        *slowest = ppm.min(*slowest);
+    }
+
     #[inline(never)]
     pub(super) fn grants(&mut self, follower: &Node, now: Time, lasts: Duration) {
         self.granted.insert(follower.id, (follower.term(), now, lasts));
@@ -50,11 +59,31 @@ impl Leases {
                 // The promise to elect nobody else does not hold against a successor, which may campaign at
                 // any later time.
                 step.object(Wrong::LeaseAfterTransfer { node });
+            } else if step.findings.is_strict {
+                self.check_true_end(&mut step);
             }
         }
 
         if answered > term {
             step.object(Wrong::LeaseOutlived { node, term, later: answered });
+        }
+    }
+
+    /// A lease truly ends when too few promises are left for a quorum, whatever the leader's clock says.
+    fn check_true_end(&self, step: &mut Step<'_>) {
+        let node = step.node.id;
+        let mut bound = NodeSet::from_iter([node]);
+        for &(follower, (_, at, lasts)) in self.granted.iter() {
+            // A promise lasts longer on a slow clock.
+            let rate = MILLION + i128::from(self.slowest.get(&follower).copied().unwrap_or(0));
+            if i128::from(step.time.since(at).nanos()) * rate <= i128::from(lasts.nanos()) * MILLION {
+                bound.insert(follower);
+            }
+        }
+
+        if !step.is_quorum_with(bound) {
+            let members = step.view.members.in_force(step.node);
+            step.object(Wrong::LeaseExpired { node, bound, members });
         }
     }
 

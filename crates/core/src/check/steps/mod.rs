@@ -9,7 +9,9 @@
 //! | `elections` | votes for one that has asked and deserves it, and leads by a quorum | paper, 5.2, 5.4.1 |
 //! | `acknowledgements` | acknowledges only its leader's durable entries, and keeps them | 5.1, 5.3 |
 //! | `commits` | counts only durable copies, with an entry of its own term | 5.3, 5.4.2 |
+//! | `durability` | makes its term durable before whatever depends on it | figure 2 |
 //! | `members` | changes the voters so that quorums meet | thesis, 4.1, 4.3 |
+//! | `forced_members` | gives an entry that no leader has made a new term | |
 //! | `reads`, `leases` | answers from a state that it knows to be current | 6.4 |
 //! | `stability` | stands and votes only when timeout, pre-vote and stickiness allow | 4.2.3, 9.6 |
 //! | `requests` | hands over and changes members as it was asked to | 3.10, 4.1 |
@@ -25,8 +27,10 @@
 mod acknowledgements;
 mod commits;
 mod doubts;
+mod durability;
 mod elections;
 mod flow;
+mod forced_members;
 mod leases;
 mod members;
 mod reads;
@@ -39,7 +43,7 @@ pub(super) use doubts::Doubts;
 
 use super::committed::CommittedChain;
 use super::finding::Findings;
-use super::mistake::{Mistake, Wrong};
+use super::mistake::{Entry, Mistake, Wrong};
 use crate::ids::{NodeId, NodeSet, RecordId, Term};
 use crate::replica::{HardState, Options, Role, Software, Topic};
 use crate::time::Time;
@@ -49,6 +53,7 @@ use acknowledgements::Acknowledgements;
 use commits::Commits;
 use elections::Elections;
 use flow::Flow;
+use forced_members::ForcedMembers;
 use leases::Leases;
 use reads::Reads;
 use requests::Requests;
@@ -60,6 +65,8 @@ pub(super) struct Steps {
     elections: Elections,
     commits: Commits,
     leases: Leases,
+    forced_members: ForcedMembers,
+    needs_term_before_log: bool,
     /// `None` unless messages are followed.
     strict: Option<Box<(Messages, StrictRules)>>,
 }
@@ -115,6 +122,8 @@ impl Steps {
             elections: Elections::new(nodes),
             commits: Commits::new(nodes),
             leases: Leases::default(),
+            forced_members: ForcedMembers::default(),
+            needs_term_before_log: false,
             strict: None,
         }
     }
@@ -145,7 +154,23 @@ impl Steps {
         rules.flow.forget(node);
     }
 
+    pub(super) fn set_clock(&mut self, node: NodeId, ppm: i32) {
+        self.leases.set_clock(node, ppm);
+    }
+
+    /// Takes a record of the world.
+    #[inline(always)]
+    pub(super) fn follow_fault(&mut self, record: &Record, findings: &Findings) {
+        if let Body::FaultStarted { action: ActionKind::ForceVoters, nodes, .. } = record.body
+            && findings.is_strict
+            && !findings.is_misled
+        {
+            self.forced_members.are_ordered(nodes);
+        }
+    }
+
     pub(super) fn begins(&mut self, software: &dyn Software) {
+        self.needs_term_before_log = software.needs_term_before_log();
         let hidden = software.hidden();
         if hidden.log || hidden.term_and_vote {
             self.strict = None;
@@ -226,6 +251,11 @@ impl Steps {
             }
             Body::Crashed | Body::Stopped { .. } => self.commits.may_lose(node, &node.disk.stored),
             Body::Transfer { step, .. } => self.leases.transfers(node, step),
+            Body::ClockRate { ppm } => self.leases.set_clock(node.id, ppm),
+            Body::Booted { .. } => self.forced_members.boots(node.id, record.time),
+            Body::MembersWritten { index, in_snapshot: false, .. } => {
+                self.forced_members.appends(step, index)
+            }
             _ => {}
         }
     }
@@ -259,10 +289,22 @@ impl Steps {
                 }
             }
             // These are frequent, and need no call.
-            Body::Appended { term, .. } => self.commits.appends(record.node, term),
+            Body::Appended { term, .. } => {
+                self.commits.appends(record.node, term);
+                if view.node(record.node).is_some_and(|node| node.hard_state.term < term) {
+                    self.judge_other(view, &record.apart(), findings);
+                }
+            }
             Body::Flushed { .. } => self.elections.begins_step(),
             Body::Committed { index, .. } if index <= view.committed => {}
-            Body::Applied { .. } | Body::Delivered { .. } => {}
+            Body::Applied { .. }
+            | Body::Delivered { .. }
+            | Body::Invoked { .. }
+            | Body::Returned { .. }
+            | Body::Waited { .. }
+            | Body::Lost { .. }
+            | Body::Refused { .. }
+            | Body::Executed { .. } => {}
             _ => self.judge_other(view, &record.apart(), findings),
         }
     }
@@ -275,10 +317,14 @@ impl Steps {
             Passage::Unknown => self.strict = None,
             Passage::Nothing => {}
             Passage::Made(message) => rules.makes(step, &mut self.elections, message),
-            Passage::Released(message) => acknowledgements::sends(step, message),
+            Passage::Released(message) => {
+                acknowledgements::sends(step, message);
+                durability::sends(step, message);
+            }
             Passage::MadeAndSent(message) => {
                 rules.makes(step, &mut self.elections, message);
                 acknowledgements::sends(step, message);
+                durability::sends(step, message);
             }
             Passage::Arrived(message) => {
                 let options = rules.options[step.node.id.slot()].as_ref();
@@ -316,12 +362,19 @@ impl Steps {
             Body::RoleChanged { role, term, leader } => {
                 if role == Role::Leader && !node.leads(term) {
                     rules.flow.forget(node.id);
+                    durability::leads(step, term);
                 }
                 self.elections.changes_role(step, (role, term), leader);
                 rules.stability.changes_role(step, options, (role, term));
                 rules.reads.changes_quorum(step);
             }
             Body::Rejected { .. } | Body::Denied { .. } => rules.stability.rejects(node.id),
+            Body::Appended { index, term, .. } if self.needs_term_before_log => {
+                durability::writes(step, "its log", Entry { index, term });
+            }
+            Body::SnapshotWritten { index, term, .. } if self.needs_term_before_log => {
+                durability::writes(step, "a snapshot", Entry { index, term });
+            }
             Body::Truncated { from, .. } => rules.acknowledgements.truncates(step, from),
             Body::Committed { index, term, .. } => self.commits.commits_first(step, index, term),
             Body::Accepted { index, .. } => rules.flow.accepts(step, options, index),

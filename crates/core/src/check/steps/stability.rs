@@ -155,7 +155,9 @@ impl Stability {
             message.answers_leader()
                 && (arrived.from, arrived.term, arrived.at) == (message.to, message.term, now)
         };
-        follower.heard = follower.arrived.take_if(is_answered).or(follower.heard);
+        if let Some(answered) = follower.arrived.take_if(is_answered) {
+            follower.heard = Some(answered);
+        }
 
         if message.function == Some(Function::PreVote) {
             follower.pre_votes.get_or_insert_default();

@@ -6,9 +6,10 @@ use crate::check::{Checkers, Inquiry, Verdict};
 use crate::ids::{Address, CallId, ClientId, Index, NodeId, RequestId, Term};
 use crate::replica::{
     Boot, Call, Change, ChangeStep, Changes, Class, Content, Effects, Function, Options, ReadRight, Replica,
-    Role, Software, TransferStep, Unrecoverable,
+    Role, Software, Topic, TransferStep, Unrecoverable,
 };
-use crate::trace::{Body, CLIENT_REQUEST, MembersPart, Observer, Rejection};
+use crate::time::Duration;
+use crate::trace::{ActionKind, Body, CLIENT_REQUEST, FaultSource, MembersPart, Note, Observer, Rejection};
 use std::num::NonZeroU32;
 
 /// A message, as software that describes every payload as this one.
@@ -76,6 +77,9 @@ struct Story {
     options: Options,
     judges_paper: bool,
     judges_options: bool,
+    needs_term_before_log: bool,
+    /// Each note of a node, after the place of the record before it.
+    notes: Vec<(usize, Topic)>,
     /// Each message, after the place of its record.
     messages: Vec<(usize, Says)>,
 }
@@ -89,6 +93,8 @@ impl Story {
             options,
             judges_paper: true,
             judges_options: true,
+            needs_term_before_log: false,
+            notes: Vec::new(),
             messages: Vec::new(),
         }
     }
@@ -113,6 +119,12 @@ impl Story {
             false => self.script.sends(from, to, message.term),
         };
         self.script.receives(to, from);
+        self
+    }
+
+    fn notes(&mut self, node: u32, topic: Topic) -> &mut Self {
+        self.notes.push((self.script.records().len(), topic));
+        self.script.wakes(node);
         self
     }
 
@@ -145,6 +157,7 @@ impl Story {
         let mut checkers = Checkers::new(3);
         let mut inquiry = Inquiry::new(&mut checkers);
         checkers.judge_steps(self.judges_paper);
+        checkers.steps.needs_term_before_log = self.needs_term_before_log;
         for node in (1..=3).map(NodeId).filter(|_| self.judges_options) {
             checkers.hold_to(node, Some(self.options.clone()));
         }
@@ -154,6 +167,10 @@ impl Story {
                 checkers.payload(message, 1, &vec![0; message.bytes]);
             }
             checkers.observe(record);
+            for &(_, topic) in self.notes.iter().filter(|(before, _)| *before == place) {
+                let node = record.node.as_node().expect("only nodes make notes");
+                checkers.noted(&Note { node, time: record.time, record: record.id, topic, text: &[] });
+            }
             inquiry.follow(&mut checkers, record);
         }
         (checkers, inquiry)
@@ -698,4 +715,78 @@ fn software_whose_messages_are_not_shown_is_not_accused() {
     story.script.campaigns(2, 2).leads(2, 2);
     story.messages.clear();
     assert_eq!(story.objection(), "");
+}
+
+#[test]
+fn a_request_for_votes_may_precede_its_term_but_not_its_entries_too() {
+    objects("leader completeness: n2 asked for votes in term 2 with a log up to entry 1", |is_unflushed| {
+        let mut story = Story::led(usual);
+        story.script.stores(1, 1, "a").appends(2, 1, "a");
+        if !is_unflushed {
+            story.script.flushes(2);
+        }
+        story.script.ms(400).campaigns(2, 2).writes(2, 2, Some(2));
+        story.tells(2, 3, candidacy(Function::RequestVote, 2, (1, 1)));
+        story
+    });
+}
+
+#[test]
+fn a_node_leads_only_once_its_term_is_durable() {
+    objects("log matching: n1 became leader of term 1 before", |is_unflushed| {
+        let mut story = Story::with(usual);
+        story.script.campaigns(1, 1).writes(1, 1, Some(1));
+        story.tells(1, 2, candidacy(Function::RequestVote, 1, (0, 0)));
+        story.tells(2, 1, vote(1));
+        if !is_unflushed {
+            story.script.flushes(1);
+        }
+        story.script.leads(1, 1);
+        story
+    });
+}
+
+#[test]
+fn entries_may_precede_their_term_only_if_the_software_can_start_from_that() {
+    let story = |needs_term_before_log, is_term_late: bool| {
+        let mut story = Story { needs_term_before_log, ..Story::led(usual) };
+        if !is_term_late {
+            story.script.writes(3, 1, None);
+        }
+        story.script.stores(1, 1, "a").appends(3, 1, "a");
+        story
+    };
+    objects("recovery: n3 wrote its log up to entry 1 of term 1", |is_term_late| story(true, is_term_late));
+    assert_eq!(story(false, true).objection(), "");
+}
+
+#[test]
+fn a_lease_ends_with_the_promises_of_its_quorum() {
+    let story = |read_at, ppm| {
+        let mut story = Story::led(usual);
+        story.script.record(NodeId(2), Body::ClockRate { ppm });
+        story.notes(2, Topic::GrantsLease { lasts: Duration::from_millis(150) }).script.ms(read_at);
+        story.notes(1, Topic::ReadsByLease);
+        story
+    };
+    let objection = "linearizability: n1 answered a read by its lease, although only n1";
+    objects(objection, |is_late| story(150 + u64::from(is_late), 0));
+    objects(objection, |is_late| story(300 + u64::from(is_late), -500_000));
+}
+
+#[test]
+fn members_that_are_forced_on_several_survivors_need_a_new_term() {
+    let story = |survivors: &[u32], term| {
+        let mut story = Story::led(usual);
+        let (nodes, source) = (survivors.iter().copied().map(NodeId).collect(), FaultSource::Fault(0));
+        let order = Body::FaultStarted { fault: 0, source, action: ActionKind::ForceVoters, nodes };
+        let members =
+            Body::MembersWritten { part: MembersPart::Voters, index: Index(2), nodes, in_snapshot: false };
+
+        story.script.stores(1, 1, "a").stores(2, 1, "a").event(Address::WORLD, order).crashes(2).restarts(2);
+        story.script.appends(2, term, "members").record(NodeId(2), members);
+        story
+    };
+    objects("forced members: n2 appended", |is_old| story(&[2, 3], if is_old { 1 } else { 2 }));
+    assert_eq!(story(&[2], 1).objection(), "");
 }

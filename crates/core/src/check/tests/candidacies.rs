@@ -5,9 +5,33 @@ use super::*;
 #[test]
 fn a_vote_on_disk_for_a_node_that_has_not_stood() {
     let mut s = settled();
-    s.wakes(3).campaigns(3, 2).wakes(2).writes(2, 2, Some(1)).flushes(2).crashes(2).restarts(2);
+    s.wakes(3)
+        .campaigns(3, 2)
+        .wakes(2)
+        .writes(2, 2, None)
+        .writes(2, 2, Some(1))
+        .flushes(2)
+        .crashes(2)
+        .restarts(2);
     let message = s.is_guilty_of(&[OneVote]);
     assert_eq!(message, "n2 restarted with a vote for n1 in term 2, in which n1 has not stood");
+}
+
+#[test]
+fn an_old_vote_may_stand_beside_a_new_term_between_two_writes() {
+    let mut s = settled();
+    s.wakes(3).campaigns(3, 2).asks(3, 1, 2);
+    s.wakes(1).follows(1, 2, None).writes(1, 2, Some(1)).writes(1, 2, Some(3)).flushes(1).grants(1, 3, 2);
+    s.wakes(2).writes(2, 2, Some(1)).flushes(2).crashes(2).restarts(2);
+    s.is_innocent(OneVote);
+}
+
+#[test]
+fn a_candidate_that_writes_its_old_vote_again_has_voted() {
+    let mut s = settled();
+    s.wakes(3).campaigns(3, 2).wakes(1).campaigns(1, 2).writes(1, 2, Some(1)).flushes(1);
+    s.wakes(1).follows(1, 2, None).writes(1, 2, Some(3)).flushes(1).grants(1, 3, 2);
+    s.is_guilty_of(&[OneVote]);
 }
 
 #[test]

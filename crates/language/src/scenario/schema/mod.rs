@@ -141,6 +141,9 @@ pub(super) struct Strict {
     /// Whether nodes have to keep the promises of their options: timeouts, pre-vote, stickiness, transfers,
     /// changes of members and limits of flow.
     pub options: bool,
+    /// Whether circuit breakers, backoff, inboxes, validation and access by role have to keep their
+    /// contracts.
+    pub defences: bool,
 }
 
 /// Where a scenario comes from that `squall fuzz` has found. The run doesn't depend on it.

@@ -21,6 +21,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.nodes = overrides(&CLUSTER.field("nodes"), cluster, notes);
     (extras.system, extras.raft) = (cluster.like, cluster.raft.variations);
     (extras.strict.steps, extras.strict.options) = (scenario.strict.steps, scenario.strict.options);
+    extras.strict.defences = scenario.strict.defences;
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;
     extras.refuse_torn_tail = cluster.disk.refuse_torn_tail;

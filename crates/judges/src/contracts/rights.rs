@@ -1,0 +1,64 @@
+//! The contract of access by role, for software that asks its host for it.
+//!
+//! - A node ignores exactly the replies to questions that its role does not ask, unless they have a later
+//!   term.
+//! - A node that does not lead redirects clients, except for the reads that it may serve.
+
+use super::reactions::{Contract, Reaction, Reactions};
+use squall_core::ids::Address;
+use squall_core::plan::Plan;
+use squall_core::replica::{Class, Function, ReadBy, Reads, Role, Software};
+use squall_core::view::View;
+
+#[derive(Clone, Debug)]
+pub(super) struct Rights {
+    apply: bool,
+    reads: Reads,
+    /// Whether followers pass requests on instead of redirecting them.
+    forwards: bool,
+}
+
+impl Rights {
+    pub(super) fn new(plan: &Plan) -> Self {
+        Self {
+            apply: !plan.extras.skip_role_checks,
+            reads: plan.cluster.raft.reads,
+            forwards: plan.extras.forwards,
+        }
+    }
+
+    pub(super) fn begins(&mut self, software: &dyn Software) {
+        self.apply &= software.has_access_by_role();
+    }
+
+    #[inline(always)]
+    pub(super) fn message(&self, view: &View, at: Address, class: Class, reactions: &mut Reactions) {
+        use Function::*;
+        let Some(node) = view.node(at).filter(|_| self.apply) else { return };
+        let asker = match class.function {
+            Some(AppendEntriesReply | InstallSnapshotReply | ContactReply) => Role::Leader,
+            Some(RequestVoteReply) => Role::Candidate,
+            Some(PreVoteReply) => Role::PreCandidate,
+            Some(ReadIndexReply) => Role::Follower,
+            _ => return,
+        };
+        if node.role() != asker && class.term <= node.term() {
+            reactions.demand(Contract::Rights, at, Reaction::Ignore, "its role does not wait for it");
+        }
+    }
+
+    #[inline(always)]
+    pub(super) fn request(&self, view: &View, at: Address, is_read: bool, reactions: &mut Reactions) {
+        let Some(node) = view.node(at).filter(|_| self.apply && !self.forwards) else { return };
+        let may_serve = match (node.role(), self.reads.by) {
+            (Role::Leader, _) => true,
+            (_, ReadBy::Local) | (Role::Follower, ReadBy::Index | ReadBy::Lease) => {
+                is_read && self.reads.at_followers
+            }
+            _ => false,
+        };
+        if !may_serve {
+            reactions.demand(Contract::Rights, at, Reaction::Refuse, "it does not lead");
+        }
+    }
+}
