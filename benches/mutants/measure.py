@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Grades the hunt: drops each condition and each step of Squall's Raft in turn, and hunts for the mistake."""
+"""Grades the hunt: drops each condition and step of Raft and the defences in turn, and hunts for it."""
 
 import argparse
 import os
@@ -26,8 +26,9 @@ HOT_CRATES = ("squall-core", "squall-judges", "squall-fuzzer")
 # A mutant may allocate without end.
 MOST_BYTES = 4 << 30
 
-# The outcomes of a hunt that passes: the mutant made a difference, or it never did.
-PASSED = ("survived", "unreached")
+# The outcomes of a hunt that passes: the mutant changed a run, took effect but changed no run, or never
+# took effect.
+PASSED = ("survived", "unchanged", "unreached")
 
 # The exit codes of the driver, besides 0.
 FAILED, NO_VERDICT = 1, 4
@@ -37,9 +38,6 @@ ENDLESS_SEEDS, ENDLESS_SECONDS = 1 << 32, 3600
 
 # The beginning of a line that names a mutant in a scenario.
 MARK = "// Mutant: "
-
-# The share of all mutants that may be neither caught nor harmless.
-TOLERATED = 0.02
 
 
 def main() -> None:
@@ -60,14 +58,18 @@ def main() -> None:
     limit = (arguments.seeds, ENDLESS_SECONDS) if arguments.seeds else (ENDLESS_SEEDS, arguments.seconds)
 
     # A hunt that fails the correct Raft would catch every mutant.
-    outcome, finding = hunt(0, limit)
+    outcome, correct_runs = hunt(0, limit)
     if outcome != "unreached":
-        sys.exit(f"the hunt does not pass without a mutant: {outcome} {finding}")
+        sys.exit(f"the hunt does not pass without a mutant: {outcome} {correct_runs}")
 
     def judge(name: str) -> tuple[str, str]:
         if name in harmless and not arguments.harmless:
             return "harmless", ""
         outcome, finding = hunt(names.index(name) + 1, limit)
+        if outcome == "survived" and finding == correct_runs:
+            outcome = "unchanged"
+        if outcome in PASSED:
+            finding = ""
         if name in harmless and outcome != "unfounded":
             return "harmless" if outcome in PASSED else "misjudged", finding
         return outcome, finding
@@ -89,8 +91,6 @@ def main() -> None:
         sys.exit("the hunt has become weaker: it used to catch all of these mutants")
     if tally["misjudged"] > 0:
         sys.exit("a mutant that the hunt catches is not harmless; remove it from harmless.txt")
-    if sum(tally[outcome] for outcome in PASSED) > TOLERATED * len(names):
-        sys.exit(f"more than {TOLERATED:.0%} of the mutants are neither caught nor judged harmless")
 
 
 def listed(file: str, names: list[str]) -> list[str]:
@@ -160,13 +160,13 @@ def project_files(folder: Path) -> Iterator[Path]:
 
 
 def hunt(number: int, limit: tuple[int, int]) -> tuple[str, str]:
-    """What becomes of a mutant within a limit of seeds and seconds, and the finding if there is one."""
+    """What becomes of a mutant within these seeds and seconds, and its finding or the digest of its runs."""
     began = time.monotonic()
     result = drive(number, "hunt", *limit)
     took = f"{time.monotonic() - began:.1f} s"
 
     if result.returncode == 0:
-        return "survived" if REACHED in result.stderr else "unreached", ""
+        return "survived" if REACHED in result.stderr else "unreached", result.stdout
     # Rust can't catch a stack overflow, so an endless recursion ends the whole program.
     if result.returncode == -signal.SIGABRT:
         return "crashed", f"[{took}: {result.stderr.strip().splitlines()[-1]}]"

@@ -1,11 +1,29 @@
-"""Rewrites Squall's Raft so that the variable MUTANT can drop any one of its conditions and steps."""
+"""Rewrites Squall's Raft and its defences so that the variable MUTANT can drop any one condition or step."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-RAFT = "crates/core/src/raft"
+CORE = "crates/core/src"
+RAFT = f"{CORE}/raft"
+
+# The files of the defences. Of one that has other jobs too, only the listed functions are mutated.
+DEFENCES: dict[str, tuple[str, ...]] = {
+    "client/backoff.rs": (),
+    "client/mod.rs": ("admit", "follow_hint", "lose_patience"),
+    "client/retries.rs": (),
+    "cpu/mod.rs": ("arrive", "begin"),
+    "host/admission.rs": (),
+    "host/breakers.rs": (),
+    "host/inbox.rs": ("enqueue", "refuse_request"),
+    "rpc/access.rs": ("denies", "has"),
+    "rpc/breaker.rs": (),
+    "rpc/frame.rs": ("decode", "read"),
+}
+
+# The beginning of the names of their mutants.
+DEFENCE = "defence "
 
 # Files with these words in their paths imitate other systems, plant bugs, or only encode messages.
 NOT_THE_PROTOCOL = (
@@ -38,13 +56,21 @@ pub mod mutant {
         FIRST.call_once(|| eprintln!("REACHED"));
         forced
     }
+
+    pub trait Skip: Copy + PartialEq {
+        fn unless_mutant(self, number: usize, step: impl FnOnce(Self) -> Self) -> Self {
+            let result = step(self);
+            if force(number, false, result != self) { result } else { self }
+        }
+    }
+    impl<T: Copy + PartialEq> Skip for T {}
 }
 """.replace("REACHED", REACHED)
 
 
 @dataclass
 class Change:
-    """A piece of a file that a mutant takes as "true" or "false", or has "dropped"."""
+    """A piece of a file that a mutant takes as "true" or "false", or has "dropped" or "skipped"."""
 
     begin: int
     end: int
@@ -54,31 +80,41 @@ class Change:
         """The code before and after the piece that lets the mutant of this number change it."""
         if self.how == "dropped":
             return f"if crate::mutant::force({number}, false, true) {{ ", " }"
+        if self.how == "skipped":
+            return f".unless_mutant({number}, |value| value", ")"
         return f" crate::mutant::force({number}, {self.how}, ", ") "
 
 
 def rewritten(root: Path) -> tuple[dict[Path, str], list[str]]:
     """The new text of each file that changes, and the names of the mutants from number 1 on."""
     library = Path("crates/core/src/lib.rs")
-    texts = {library: "#![allow(unused_parens)]\n" + (root / library).read_text() + SWITCH}
+    texts = {library: "#![allow(unused_parens, unused_imports)]\n" + (root / library).read_text() + SWITCH}
     names: list[str] = []
 
     for path in sorted((root / RAFT).rglob("*.rs")):
         file = path.relative_to(root / RAFT).as_posix()
         if not any(word in file for word in NOT_THE_PROTOCOL):
-            texts[path.relative_to(root)] = with_mutants(file, path.read_text(), names)
+            text = path.read_text()
+            texts[path.relative_to(root)] = with_mutants(file, text, changes(only_code(text)), names)
+
+    for file, functions in DEFENCES.items():
+        text = (root / CORE / file).read_text()
+        code = only_code(text)
+        found = [*changes(code), *further_changes(code)]
+        chosen = [change for change in found if not functions or function_at(code, change) in functions]
+        mutated = with_mutants(DEFENCE + file, text, chosen, names)
+        texts[Path(CORE, file)] = mutated + "use crate::mutant::Skip;\n"
     return texts, names
 
 
-def with_mutants(file: str, text: str, names: list[str]) -> str:
+def with_mutants(file: str, text: str, chosen: Iterable[Change], names: list[str]) -> str:
     """The text of one file with its mutants, whose names are added to `names`."""
     code = only_code(text)
     insertions: list[tuple[int, str]] = []
-    for change in changes(code):
+    for change in chosen:
         # A name has no line number, so that it outlasts edits elsewhere in the file.
-        function = re.findall(r"\bfn (\w+)", code[: change.begin])[-1]
         piece = " ".join(text[change.begin : change.end].split())
-        name = f"{file} {function} {change.how}: {piece}"
+        name = f"{file} {function_at(code, change)} {change.how}: {piece}"
         while name in names:
             name += " (again)"
         names.append(name)
@@ -86,9 +122,14 @@ def with_mutants(file: str, text: str, names: list[str]) -> str:
         before, after = change.wrapping(len(names))
         insertions += [(change.begin, before), (change.end, after)]
 
-    for place, piece in sorted(insertions, key=lambda insertion: -insertion[0]):
+    # Of two pieces at one place, the one that closes a change has to come first.
+    for place, piece in sorted(reversed(insertions), key=lambda insertion: -insertion[0]):
         text = text[:place] + piece + text[place:]
     return text
+
+
+def function_at(code: str, change: Change) -> str:
+    return str(re.findall(r"\bfn (\w+)", code[: change.begin])[-1])
 
 
 def only_code(text: str) -> str:
@@ -109,6 +150,16 @@ def changes(code: str) -> Iterator[Change]:
         yield from operands(code, found.end())
     for found in re.finditer(r"(?m)(?<=[;{}])\s*\n +(self\.[^\n{}]*;)$", code):
         yield Change(found.start(1), found.end(1), "dropped")
+
+
+def further_changes(code: str) -> Iterator[Change]:
+    """Assignments, limits and conditional values, since defences compute more than they branch."""
+    for found in re.finditer(r"(?m)^ +((?!self\.)\*?[\w.]+ [-+|]?= [^\n{}]*;)$", code):
+        yield Change(found.start(1), found.end(1), "dropped")
+    for found in re.finditer(r"\.(min|max|saturating_mul)\([\w.]+\)", code):
+        yield Change(found.start(), found.end(), "skipped")
+    for found in re.finditer(r"(?m)^ +(\w+|\([^()]*\))\.then(_some)?\(", code):
+        yield from (Change(found.start(1), found.end(1), value) for value in ("false", "true"))
 
 
 def operands(code: str, start: int) -> Iterator[Change]:

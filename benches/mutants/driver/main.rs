@@ -7,7 +7,9 @@
 //! ```
 //!
 //! `SEEDS` is their number, counted from 0. A hunt prints a line on its finding, and then the finding's
-//! scenario. The exit code is 0 for a pass, 1 for a failure and 4 if there is no verdict.
+//! scenario. Without a finding it prints a digest of all runs.
+//!
+//! The exit code is 0 for a pass, 1 for a failure and 4 if there is no verdict.
 
 use squall_core::plan::Plan;
 use squall_core::world::Pulse;
@@ -59,6 +61,7 @@ fn hunt(seeds: u64, seconds: u64) -> ExitCode {
 
     let mut hunter = hunt.hunter();
     let mut has_verdict = false;
+    let mut digest = 0_u128;
     for seed in (0..seeds).take_while(|_| began.elapsed().as_secs() < seconds) {
         let RandomRun { plan, report, .. } = hunter.run(seed);
         if let Some(failure) = Failure::of(&report) {
@@ -66,7 +69,9 @@ fn hunt(seeds: u64, seconds: u64) -> ExitCode {
             return ExitCode::from(FAILED);
         }
         has_verdict |= report.verdict == RunVerdict::Pass;
+        digest = digest.wrapping_add(report.digest.value());
     }
+    println!("{digest:032x}");
     if has_verdict { ExitCode::SUCCESS } else { ExitCode::from(NO_VERDICT) }
 }
 
