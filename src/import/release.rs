@@ -18,7 +18,23 @@ pub(super) fn is_before(release: Release, system: System, reading: &Reading, set
         Some((!is_general, tag))
     });
     let last = tags.max_by_key(|(is_specific, _)| *is_specific);
-    last.and_then(|(_, tag)| parse(tag)).is_some_and(|own| own < release)
+    let own = match last {
+        Some((_, tag)) => parse(tag),
+        None if system == System::Etcd => etcd_of_kubeadm(settings),
+        None => None,
+    };
+    own.is_some_and(|own| own < release)
+}
+
+/// The etcd that kubeadm installs for an old Kubernetes, by `SupportedEtcdVersion` in its `constants.go`.
+/// Releases before 3.3 count as that one, whose defaults they share.
+fn etcd_of_kubeadm(settings: &Settings) -> Option<Release> {
+    let version = settings.own().filter(|setting| setting.name == "kubernetes-version").last()?;
+    match parse(version.entry.value.trim_start_matches("stable-"))? {
+        [1, ..=16, _] => Some([3, 3, 0]),
+        [1, 17..=21, _] => Some([3, 4, 0]),
+        _ => None,
+    }
 }
 
 /// The version of the system that a setting names, such as `v3.4.13`.

@@ -34,6 +34,8 @@ const SHORTEST_MISTYPED: usize = 12;
 /// A flag is looked for in this many lines of its command.
 const LONGEST_COMMAND: usize = 100;
 
+const RENDER_FIRST: &str = "import the file that the template produces, or write the value in its place";
+
 /// The settings of all files, in order. Values are taken for one member at a time.
 pub(super) struct Settings {
     all: Vec<Setting>,
@@ -180,6 +182,11 @@ impl Setting {
         !self.is_variable() && self.entry.value.contains('$')
     }
 
+    /// Whether a template decides its value.
+    fn is_template(&self) -> bool {
+        self.entry.value.starts_with("{{") || self.entry.value == syntax::TEMPLATE
+    }
+
     /// Whether it is a program that a script starts, or one of its arguments.
     fn is_of_command(&self) -> bool {
         self.entry.syntax == Syntax::Shell && self.entry.part > 0 && self.entry.form != Form::Variable
@@ -210,7 +217,11 @@ impl Setting {
         // Command lines have no sections.
         let name = if self.entry.syntax == Syntax::Shell { last(name) } else { name };
         let Some(prefix) = self.name.strip_suffix(name) else { return false };
-        is_only_sections(prefix.strip_suffix("etcd-").unwrap_or(prefix))
+
+        // Ansible's roles put their name before a section, as in `consul_performance`.
+        let is_section_of_role =
+            prefix == "consul-" && self.entry.syntax == Syntax::Yaml && name.contains('.');
+        is_section_of_role || is_only_sections(prefix.strip_suffix("etcd-").unwrap_or(prefix))
     }
 
     /// Whether its key is one typo away from this normalised name.
@@ -274,16 +285,25 @@ impl Settings {
     /// Reads files, each given by name and text.
     pub(super) fn read(files: &[(String, String)]) -> Result<Self, Mistake> {
         let mut all = Vec::new();
+        let mut warnings = Vec::new();
         for (number, (file, text)) in files.iter().enumerate() {
             let text = &syntax::cleaned(text);
             let syntax = Syntax::detect(file, text);
-            let entries = syntax.read(text).map_err(|malformed| Mistake {
+            let as_template = |malformed| {
+                let entries = syntax.read(&syntax::without_templates(text)).map_err(|_| malformed)?;
+                warnings.push(format!("{file} is a template. Its actions and conditions are left out"));
+                Ok(entries)
+            };
+            let entries =
+                syntax.read(text).or_else(as_template).map_err(|malformed: syntax::Malformed| {
+                    Mistake {
                 place: format!("{file}:{}", malformed.line),
                 message: format!("this is not {syntax}: {}", malformed.message),
                 help:
                     "mend the line, or give the file the ending of its format: .yml, .json, .hcl, .toml, .env"
                         .into(),
-            })?;
+            }
+                })?;
 
             let lines: Vec<&str> = text.lines().collect();
             for mut entry in entries {
@@ -316,7 +336,7 @@ impl Settings {
         }
 
         let files = files.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
-        Ok(Self { all, files, reserved: BTreeSet::new(), chosen: Vec::new(), warnings: Vec::new() })
+        Ok(Self { all, files, reserved: BTreeSet::new(), chosen: Vec::new(), warnings })
     }
 
     /// A mistake that is in no single line.
@@ -428,9 +448,11 @@ impl Settings {
     }
 
     /// Of two settings with one key, the greater counts: that of the later file, and within a file the
-    /// member's own rather than a shared one.
-    fn precedence(&self, setting: &Setting) -> (usize, bool) {
-        (setting.part.file, self.chosen.contains(&setting.part))
+    /// member's own rather than a shared one. But systemd's `EnvironmentFile` overrides the unit's own
+    /// variables in any order.
+    fn precedence(&self, setting: &Setting) -> (bool, usize, bool) {
+        let yields_to_file = setting.entry.frame.starts_with("Environment=") && self.has("EnvironmentFile");
+        (!yields_to_file, setting.part.file, self.chosen.contains(&setting.part))
     }
 
     /// Removes the settings of another program that stand in the same file.
@@ -522,10 +544,26 @@ impl Settings {
         let Some(setting) = self.take(key)? else {
             return Ok(Value { origin: format!("{key} = {default} (default)"), value: default });
         };
+        if setting.is_template() {
+            return Err(setting.mistake(format!("a template decides {key}"), RENDER_FIRST));
+        }
+
         let text = setting.entry.value.trim();
         let value = parse(text)
             .ok_or_else(|| setting.mistake(format!("{key} can't be {text:?}"), format!("write {form}")))?;
         Ok(Value { origin: format!("{key} = {value}"), value })
+    }
+
+    /// Leaves out, with a warning, the templates that decide a key which a scenario can do without.
+    pub(super) fn skip_templates(&mut self, key: &str) {
+        let name = normalised(key);
+        let decides_key =
+            |setting: &Setting| setting.is_template() && (setting.is_named(&name) || setting.mentions(&name));
+        let place = self.all().find(|setting| decides_key(setting)).map(Setting::place);
+        if let Some(place) = place {
+            self.warn(format!("{place}: a template decides {key}, so it is not taken"));
+            self.remove(decides_key);
+        }
     }
 
     /// Warns that the system ignores this key wherever it stands.
@@ -599,7 +637,8 @@ impl Settings {
             let may_hold_settings = outer.entry.value.contains([' ', '=', '\n']);
             if may_hold_settings && outer.mentions(&name) {
                 let message = format!("{key} stands within the value of {:?}", outer.entry.key);
-                return Err(outer.mistake(message, "save that value as a file of its own, and import that"));
+                let apart = "save that value as a file of its own, and import that";
+                return Err(outer.mistake(message, if outer.is_template() { RENDER_FIRST } else { apart }));
             }
         }
         Ok(())

@@ -37,3 +37,34 @@ fn advice_goes_where_the_servers_read_it() {
     }
     common::generated(TABLE, &actual);
 }
+
+#[test]
+fn an_environment_file_overrides_its_unit_in_any_order() {
+    let (_folder, unit) =
+        written("[Service]\nEnvironment=ETCD_ELECTION_TIMEOUT=1000\nEnvironmentFile=/etc/etcd.env\n");
+    let (_other, variables) = written("ETCD_ELECTION_TIMEOUT=3000\n");
+    for [first, second] in [[&unit, &variables], [&variables, &unit]] {
+        assert!(stdout(&squall(["from", first, second])).contains("election-timeout = 3000"));
+    }
+}
+
+#[test]
+fn the_version_of_kubernetes_decides_on_pre_vote_unless_etcd_has_its_own() {
+    for (version, etcd, pre_vote) in
+        [("v1.21.14", "", false), ("v1.22.0", "", true), ("v1.21.14", "imageTag: 3.5.0-0", true)]
+    {
+        let (_folder, file) = written(format!(
+            "kind: ClusterConfiguration\nkubernetesVersion: {version}\netcd:\n  local: {{{etcd}}}\n"
+        ));
+        assert!(stdout(&squall(["from", &file])).contains(&format!("pre_vote: {pre_vote},")), "{version}");
+    }
+}
+
+#[test]
+fn the_timers_of_an_ansible_role_are_read_beside_its_templates() {
+    let (_folder, file) = written(
+        "consul_bootstrap_expect: \"{{ lookup('env', 'CONSUL_BOOTSTRAP_EXPECT') }}\"\n\
+         consul_performance:\n  raft_multiplier: 2\n",
+    );
+    assert!(stdout(&squall(["from", "--system", "consul", &file])).contains("raft_multiplier = 2"));
+}

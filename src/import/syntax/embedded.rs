@@ -1,6 +1,6 @@
 //! Configurations that stand within a value, as in config maps, Helm values and the resources of operators.
 
-use super::{Entry, Form, Syntax, indentation};
+use super::{Entry, Form, Syntax, TEMPLATE, indentation};
 
 /// The settings within the value of an entry, or else the entry itself.
 ///
@@ -53,14 +53,14 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
     inner.into_iter().map(placed).collect()
 }
 
-/// A text without the `{{ actions }}` that Helm expands in it. A line of its own is left empty. Any other
+/// A text without the `{{ actions }}` of Helm or Ansible. A line of its own is left empty. Any other
 /// action becomes a word, which is an error if its value is needed.
-fn without_templates(text: &str) -> String {
+pub(in crate::import) fn without_templates(text: &str) -> String {
     let plain = |line: &str| {
         let (before, rest) = line.split_once("{{")?;
         let (_, after) = rest.rsplit_once("}}")?;
         let is_alone = before.trim().is_empty() && after.trim().is_empty();
-        Some(if is_alone { String::new() } else { format!("{before}template{after}") })
+        Some(if is_alone { String::new() } else { format!("{before}{TEMPLATE}{after}") })
     };
     text.lines().map(|line| plain(line).unwrap_or_else(|| line.into()) + "\n").collect()
 }

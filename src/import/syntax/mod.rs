@@ -6,6 +6,8 @@ mod shell;
 mod toml;
 mod yaml;
 
+pub(super) use embedded::without_templates;
+
 use squall_core::plan::System;
 use std::fmt;
 
@@ -17,6 +19,9 @@ const DEEPEST_NESTING: usize = 64;
 
 /// The key of the section that marks a container with a command of its own.
 pub(super) const COMMAND: &str = "[command]";
+
+/// The word that stands for an action of a template.
+pub(super) const TEMPLATE: &str = "template";
 
 /// A setting as a file has it.
 pub(super) struct Entry {

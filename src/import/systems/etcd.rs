@@ -143,6 +143,7 @@ fn embedded(
         ));
     }
 
+    settings.skip_templates("initial-cluster");
     let members = settings.text("initial-cluster")?.and_then(count_members);
     let voters = members.map(|value| Value { value, origin: "the members in initial-cluster".into() });
 

@@ -93,6 +93,7 @@ fn time(settings: &mut Settings, key: &str, default: Duration) -> Result<Value<D
 
 /// Takes a number of servers; `None` if it is not set or 0.
 fn count(settings: &mut Settings, key: &str) -> Result<Option<Value<u64>>, Mistake> {
+    settings.skip_templates(key);
     let servers = settings.number(key, 0, 0..=255)?;
     Ok((servers.value > 0).then_some(servers))
 }

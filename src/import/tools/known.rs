@@ -1,6 +1,9 @@
 //! The tools that Squall knows, each with the source of what is said about it.
+//!
+//! To check the steps for a chart, render it with the old and the new values. `helm upgrade` restarts pods
+//! only if their template differs, and the strategy is not `OnDelete`.
 
-use super::Rule::{Home, Multiplier, NoRaft, Servers, Warning};
+use super::Rule::{Home, Multiplier, NoRaft, Servers, Unread, Warning};
 use super::{Shape, Tool};
 use squall_core::plan::System;
 
@@ -28,6 +31,9 @@ const CHART_ROOTS: &[&str] = &["", "values", "valuesObject", "valuesContent", "v
 const HELM_UPGRADE: &str = "Run `helm upgrade` with these values and the version of the chart that you have. \
                             By default that restarts one pod at a time.";
 
+const HELM_UPGRADE_WITHOUT_RESTART: &str = "Run `helm upgrade` with these values and the version of the chart \
+    that you have. By default that restarts no server: delete its pod to restart it.";
+
 const ANY: Tool = Tool {
     name: "",
     systems: &[],
@@ -36,6 +42,7 @@ const ANY: Tool = Tool {
     weak_signs: &[],
     rules: &[],
     apply: "",
+    checked_with: None,
     restarts_servers: false,
 };
 
@@ -122,8 +129,16 @@ const CONSUL_CHART: Tool = Tool {
             "!server.replicas !server.bootstrapExpect",
             Warning("without server.replicas the chart starts one server, but three before its version 1.0"),
         ),
+        (
+            "!server.extraConfig.leave_on_terminate",
+            Warning(
+                "since version 1.4 the chart sets leave_on_terminate, which is not simulated. A server that \
+                 is stopped leaves the cluster, and so changes the quorum",
+            ),
+        ),
         ("", Home("server.extraConfig", Shape::Json)),
     ],
+    checked_with: Some("2.1.0-dev"),
     apply: HELM_UPGRADE,
     restarts_servers: true,
 };
@@ -175,14 +190,14 @@ const VAULT_CHART: Tool = Tool {
         ("server.standalone.config", Home("server.standalone.config", Shape::Hcl)),
         ("", NoRaft("without server.ha.enabled Vault stores its data in files")),
     ],
-    apply: "Run `helm upgrade` with these values and the version of the chart that you have. By default that \
-            restarts no server: delete its pod to restart it.",
+    apply: HELM_UPGRADE_WITHOUT_RESTART,
+    checked_with: Some("0.34.1"),
     restarts_servers: false,
 };
 
 const UNREAD_MAP: &str = "the servers get further settings from a config map. Import that too";
 
-/// By `values.yaml` and `statefulset.yaml` of bitnami/etcd 12.
+/// By `values.yaml` and `statefulset.yaml` of bitnami/etcd 12, and `run.sh` and `etcd-env.sh` of its image.
 const BITNAMI_ETCD_CHART: Tool = Tool {
     name: "Bitnami's chart for etcd",
     systems: &[System::Etcd],
@@ -194,8 +209,16 @@ const BITNAMI_ETCD_CHART: Tool = Tool {
         ("auth.rbac !replicaCount !statefulset.replicaCount", Servers(1)),
         ("existingConfigmap", Warning(UNREAD_MAP)),
         ("extraEnvVarsCM", Warning(UNREAD_MAP)),
+        (
+            "configuration !extraEnvVars.ETCD_CONFIG_FILE !command !args",
+            Unread(
+                "configuration",
+                "chart 12 mounts it as etcd.conf.yml, but the image reads only etcd.yaml",
+            ),
+        ),
         ("", Home("extraEnvVars", Shape::VariablePairs)),
     ],
+    checked_with: Some("12.0.20"),
     apply: HELM_UPGRADE,
     restarts_servers: true,
 };
@@ -214,6 +237,7 @@ const BITNAMI_CONSUL_CHART: Tool = Tool {
         ("", Multiplier("raftMultiplier", 1)),
         ("", Home("localConfig", Shape::Json)),
     ],
+    checked_with: Some("11.4.33"),
     apply: HELM_UPGRADE,
     restarts_servers: true,
 };
@@ -240,8 +264,8 @@ const BITNAMI_VAULT_CHART: Tool = Tool {
         ),
         ("", Home("server.config", Shape::Hcl)),
     ],
-    apply: HELM_UPGRADE,
-    restarts_servers: true,
+    apply: HELM_UPGRADE_WITHOUT_RESTART,
+    checked_with: Some("1.9.1"),
     ..ANY
 };
 

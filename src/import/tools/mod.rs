@@ -38,6 +38,9 @@ pub(crate) struct Tool {
     rules: &'static [(&'static str, Rule)],
     /// What makes a change take effect.
     apply: &'static str,
+    /// The version of the chart whose rendered manifests confirm `apply`. `None` if that only follows the
+    /// tool's manual or source.
+    checked_with: Option<&'static str>,
     /// Whether that step includes the restart of the servers.
     pub(crate) restarts_servers: bool,
 }
@@ -48,6 +51,8 @@ enum Rule {
     /// It starts no Raft, for this reason.
     NoRaft(&'static str),
     Warning(&'static str),
+    /// The settings at this path never reach the servers, for this reason.
+    Unread(&'static str, &'static str),
     /// It starts this many servers.
     Servers(u64),
     /// It has a key or a variable of its own for Consul's multiplier, with this default.
@@ -155,7 +160,21 @@ impl Tool {
 
     /// Says what makes a change take effect. The tool is only inferred from keys, so the text names it.
     pub(crate) fn how_to_apply(&self, system: System) -> String {
-        format!("Your settings seem to be for {}. {}", self.name, filled(self.apply, system))
+        let mut text = format!("Your settings seem to be for {}. {}", self.name, filled(self.apply, system));
+        if system == System::Vault {
+            text +=
+                " Without auto-unseal each server comes back sealed, so unseal it before the next restarts.";
+            if self.restarts_servers {
+                text += " If a sealed pod counts as ready, first set the strategy `OnDelete`.";
+            }
+        }
+
+        match self.checked_with {
+            Some(version) => {
+                format!("{text} These steps were checked with `helm template` on chart {version}.")
+            }
+            None => format!("{text} These steps are unchecked: they were not tried with the tool."),
+        }
     }
 
     /// For each document with one of these signs, the name of the innermost section that has it.
@@ -196,6 +215,10 @@ impl Tool {
                     ));
                 }
                 Rule::Warning(text) => settings.warn(text.into()),
+                Rule::Unread(path, why) => {
+                    settings.warn(format!("{path} is ignored: {why}"));
+                    settings.remove(|setting| setting.name_within(path).is_some());
+                }
                 Rule::Servers(value) => {
                     reading
                         .servers
@@ -254,4 +277,25 @@ fn holds<'a>(condition: &str, root: &str, settings: &(impl Iterator<Item = &'a S
 fn begins_with(name: &str, path: &str) -> bool {
     let mut sections = name.split('.');
     path.split('.').all(|wanted| sections.next().is_some_and(|section| wanted == "*" || wanted == section))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_steps_say_whether_they_were_checked_and_that_vault_comes_back_sealed() {
+        for tool in TOOLS {
+            let steps = tool.how_to_apply(System::Vault);
+            assert_eq!(steps.contains("unchecked"), tool.checked_with.is_none(), "{steps}");
+            assert!(steps.contains("comes back sealed"), "{steps}");
+        }
+    }
+
+    #[test]
+    fn no_chart_for_vault_restarts_its_servers() {
+        for tool in TOOLS.into_iter().filter(|tool| tool.starts_only(System::Vault)) {
+            assert!(!tool.restarts_servers && tool.apply.contains("restarts no server"), "{}", tool.name);
+        }
+    }
 }
