@@ -60,9 +60,16 @@ const TRUTH: &str = "
     vault-leader-disk-hangs          no       stuck,stuck,stuck                  disk          forwarded
     vault-restart-sealed             yes      serving,serving,serving            sealed
     vault-seal-leader                yes      sealed,serving,serving             sealed        marked as sealed
-    vault-wrong-permissions          yes      failing_to_start,serving,serving   access        permission denied";
+    vault-wrong-permissions          yes      failing_to_start,serving,serving   access        permission denied
+noise-before-slow-disk           unknown  unknown                            disk          slow fdatasync
+nomad-wal                        unknown  out_of_space                       disk_full     no space left
+proxy                            no       cut_off,cut_off,cut_off            configuration proxyconnect
+puts-fail-read-txn               unknown  stuck                              disk          KV/Put
+replay-as-removal                yes      serving,serving,failing_to_start   damaged_data  tocommit
+vault-sealed-evidence            unknown  sealed                             sealed        starts sealed";
 
-const HEALTHY: [&str; 8] = [
+const HEALTHY: [&str; 9] = [
+    "minikube",
     "tally-ignored",
     "vault-bystander",
     "etcd-healthy",
@@ -238,4 +245,12 @@ fn a_leader_that_is_killed_is_down_only_from_its_outage_on() {
 fn a_second_cluster_is_named_beside_the_leader_of_the_first() {
     let report = report("consul-two-bootstrapped", &[]);
     assert!(report.contains("followed by m3. But writes to m2 may go to another cluster."), "{report}");
+}
+
+#[test]
+fn a_log_without_news_is_recognised_as_that_of_a_calm_member() {
+    let (_folder, file) = super::written("2026-01-05 10:00:00.000000 I | mvcc: store.index: compact 100\n");
+    let output = squall(["diagnose", &file]);
+    exits(&output, 2);
+    assert!(super::stderr(&output).contains("etcd logs no complaint"));
 }

@@ -36,6 +36,10 @@ pub struct File {
     pub untimed: u64,
     /// The program that seems to have written it, if Squall can't read that program's logs.
     pub unread_program: Option<String>,
+    /// The system that wrote some of its lines, even if none is about Raft.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub system: Option<System>,
     /// Why it was not read to its end.
     pub problem: Option<String>,
 }

@@ -22,6 +22,13 @@ pub(crate) fn nothing_found(found: &Diagnosis) -> String {
         files => counted(files.len() as u64, "file"),
     };
     let lines = counted(found.files.iter().map(|file| file.lines).sum(), "line");
+    if let Some(system) = found.files.iter().find_map(|file| file.system) {
+        return format!(
+            "{system} logs no complaint, start or election in {place} ({lines})\n\
+             help: that is how a calm member looks. To see who leads, give logs that reach\n      \
+             back to the last election"
+        );
+    }
     format!("nothing of Raft in {place} ({lines}): no start, election or complaint\nhelp: {WHAT_IS_READ}")
 }
 

@@ -228,8 +228,11 @@ impl<'a> Cases<'a> {
             (Reverse(Importance::new(case.rank, case.goes_on)), !case.is_complaint, Reverse(harm))
         });
 
-        // Where no cause is known, what happened says more than a complaint that follows from it.
-        if self.list.iter().all(|case| case.rank <= Rank::Effect) {
+        // A complaint that is not known to have done harm says less than a named cause. Where no cause is
+        // known, it says less than what happened.
+        let names_cause =
+            |case: &Case| case.rank > Rank::Effect && case.goes_on && case.why.cause != Cause::Unknown;
+        if self.list.iter().any(names_cause) || self.list.iter().all(|case| case.rank <= Rank::Effect) {
             self.list.sort_shared_by_key(|case| case.why.cause == Cause::Unknown && case.is_complaint);
         }
 

@@ -1,6 +1,6 @@
 //! The events of one cluster in the order of time, and the questions that rules ask of them.
 
-use super::timers;
+use super::{lives, timers};
 use crate::diagnosis::{Evidence, Origin, System};
 use crate::event::{Event, Fact, Id};
 use crate::read::{Run, Settings};
@@ -329,12 +329,15 @@ impl History {
 
     /// A line as a report cites it.
     pub(super) fn evidence(&self, event: &Event) -> Evidence {
+        // Vault does not log that it starts sealed, and the words of its first line would mislead.
+        let is_start = lives::is_start_of_vault(event);
+        let text = if is_start { "(the first line of a Vault, which starts sealed)" } else { &event.text };
         Evidence {
             file: self.files[event.stream].clone(),
             line: event.line,
             time: event.time,
             member: event.own.map(|own| self.name(own).to_owned()),
-            text: crate::printable(&event.text),
+            text: crate::printable(text),
         }
     }
 }

@@ -40,6 +40,11 @@ impl Office<'_> {
         self.reigns[..begun].last().or(led_earlier)
     }
 
+    /// The first leader that was elected at a time or later.
+    fn next_leader(&self, time: Time) -> Option<Id> {
+        self.reigns.get(self.reigns.partition_point(|reign| reign.from < time)).map(|reign| reign.leader)
+    }
+
     /// The leader that was in office at a time.
     pub(super) fn leader(&self, time: Time) -> Option<Id> {
         // A period without a leader ends at the very moment of the election.
@@ -102,23 +107,30 @@ impl<'a> Voters<'a> {
             let Fact::Configured(size @ 1..) = line.fact else { continue };
             let Some(own) = line.own else { continue };
 
-            // Only the last step of a replay counts.
-            let is_replaced =
-                |later: &Event| matches!(later.fact, Fact::Configured(_)) && later.position > line.position;
+            // Only the last step of a replay counts, and only if the process lived to finish it.
+            let is_replaced = |later: &Event| {
+                let ends_replay =
+                    matches!(later.fact, Fact::Fatal | Fact::Panicked) && !configurations.is_empty();
+                (ends_replay || matches!(later.fact, Fact::Configured(_))) && later.position > line.position
+            };
             if history.by(own, line.time, line.time + REPLAY).any(is_replaced) {
                 continue;
             }
 
-            // A member that was away may have an old configuration, so the leader's own counts more.
-            if let Some(leader) = office.leader(line.time)
-                && leader != own
-                && configurations.last().is_some_and(|last| last.line.is_by(leader))
-            {
-                continue;
+            // A member that was away may have an old configuration, so the leader's own counts more. But one
+            // that is elected without that leader has been given a new one, as in a recovery.
+            let configuration = Configuration::read(&history.events[at..], size);
+            if let Some(leader) = office.leader(line.time).filter(|leader| *leader != own) {
+                let logs_changes = history.system == System::Etcd && history.covers(leader, line.time);
+                let knows_better =
+                    configurations.last().is_some_and(|last| logs_changes || last.line.is_by(leader));
+                let is_recovery = !configuration.has(leader) && office.next_leader(line.time) == Some(own);
+                if knows_better && !is_recovery {
+                    continue;
+                }
             }
 
             // HashiCorp's server that has just joined never logs that it has got its vote.
-            let configuration = Configuration::read(&history.events[at..], size);
             if history.system == System::Etcd || !configuration.nonvoters.contains(&own) {
                 configurations.push(configuration);
             }

@@ -142,6 +142,8 @@ impl<'a> Scales<'a, '_> {
             }
         }
 
+        groups.retain(|group| !self.follows_from_shutdown(group));
+
         let mut charges: Vec<_> = groups.iter().filter_map(|group| self.charge(group)).collect();
         self.add_reason_for_refusals(&groups, &mut charges);
         charges.sort_by_cached_key(Precedence::new);
@@ -535,6 +537,19 @@ impl<'a> Scales<'a, '_> {
         })
     }
 
+    /// Whether a member logs these complaints only while it shuts down. Much fails then, such as a transfer
+    /// to peers that have stopped first, and none of that is why it shuts down.
+    fn follows_from_shutdown(&self, group: &Group<'_>) -> bool {
+        let is_in_shutdown = |run: &&Run| {
+            let spell = group.own.and_then(|own| self.states.absence(own, run.first));
+            let stop = spell.filter(|spell| spell.line.fact == Fact::Stopping);
+            run.is_timed
+                && stop.is_some_and(|stop| stop.line.position < run.quote.position && run.last <= stop.until)
+        };
+        let is_grave = group.level == Level::Fatal || group.weight() >= Some(Weight::Harm);
+        !is_grave && group.runs.iter().all(is_in_shutdown)
+    }
+
     fn is_shutting_down(&self, member: Option<Id>, time: Time) -> bool {
         let spell = member.and_then(|member| self.states.absence(member, time));
         spell.is_some_and(|spell| {
@@ -607,7 +622,9 @@ impl<'a> Scales<'a, '_> {
             let is_shown = rank == Rank::Harm || (rank == Rank::Stated && group.peer.is_some_and(is_telling));
             Verdict::shown_if(is_shown && !row.may_mislead, row.cause, row.means.to_owned())
         } else if rank >= Rank::LastWords {
-            Verdict::shown(Cause::Complaint, format!("{name} ended with this line"))
+            // Any script around the server can print a line without a time.
+            let is_of_server = group.runs[0].is_timed || group.quote.text.starts_with("panic: ");
+            Verdict::shown_if(is_of_server, Cause::Complaint, format!("{name} ended with this line"))
         } else if rank == Rank::Forerunner {
             Verdict::likely(Cause::Complaint, format!("{name} logged this{about} as its trouble began"))
         } else if group.goes_on && group.count > 1 {

@@ -129,6 +129,13 @@ fn is_witness_campaigning(sources: &Sources<'_, '_>, sign: &Event) -> bool {
     sign.time <= row.from + row.length + margin
 }
 
+/// Whether one process of a member logs before and after a period.
+fn has_run_through(history: &History, member: Id, from: Time, until: Time) -> bool {
+    let mut meanwhile = history.by(member, from - history.slack(), until + CLOSING);
+    let has_restarted = meanwhile.any(|line| matches!(line.fact, Fact::Started | Fact::Unsealed));
+    history.covers(member, from) && history.covers(member, until) && !has_restarted
+}
+
 /// Whether the process of a member logs before and after a sign of its end. A firewall that rejects packets
 /// leaves the same signs as a process that is gone.
 fn has_outlived(history: &History, member: Id, sign: &Event) -> bool {
@@ -154,6 +161,18 @@ impl<'a> Missed<'a> {
         let Some(first) = closed().next() else { return false };
         let last = closed().next_back().unwrap_or(first);
         last.time - first.time > CLOSING && !closed().any(|sign| sign.text.contains("refused"))
+    }
+
+    /// Whether connections were closed once, while the member's process went on. etcd replaces its streams
+    /// in that way.
+    fn has_only_reconnected(&self, history: &History, member: Id) -> bool {
+        let Some(first) = self.signs.first() else { return false };
+        let is_closing = |sign: &&Event| {
+            sign.fact == Fact::Closed && sign.time - first.time <= CLOSING && !sign.text.contains("refused")
+        };
+        let Some(later) = history.of(member, first.time + CLOSING).next() else { return false };
+
+        self.signs.iter().all(is_closing) && has_run_through(history, member, first.time, later.time)
     }
 
     /// Whether a sign only repeats an error from before the member was reached.
@@ -196,6 +215,10 @@ impl<'a> Missed<'a> {
 
     /// The spell that the signs show, if it is long enough. It is open if it has no end.
     fn spell(&self, history: &'a History, member: Id, end: Option<Time>) -> Option<Spell<'a>> {
+        if self.has_only_reconnected(history, member) {
+            return None;
+        }
+
         let first = *self.signs.first()?;
         let last = *self.signs.last()?;
         let from = if let Fact::Unheard(length) = first.fact { first.time - length } else { first.time };
@@ -209,6 +232,9 @@ impl<'a> Missed<'a> {
         let state = match failure {
             _ if has_run => State::CutOff,
             Some(Fact::Closed) if self.is_listening() || has_outlived(history, member, first) => {
+                State::CutOff
+            }
+            Some(Fact::Closed) if end.is_some_and(|end| has_run_through(history, member, from, end)) => {
                 State::CutOff
             }
             Some(Fact::Closed) => State::Down,

@@ -96,6 +96,14 @@ pub(super) const ROWS: &[Row] = &[
         ..Row::PLAIN
     },
     Row {
+        cause: Cause::Configuration,
+        writers: &[Writer::EtcdNetwork, Writer::EtcdStore],
+        wordings: wordings!["proxyconnect tcp" => "Go: net/http/transport.go"],
+        means: "The member calls through an HTTP proxy, and that fails",
+        remedy: "Add the addresses of all members to `NO_PROXY` in its environment, and restart it.",
+        ..Row::PLAIN
+    },
+    Row {
         cause: Cause::Resolution,
         wordings: wordings![
             "no such host" => "Go: net/net.go",

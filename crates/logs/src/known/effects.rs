@@ -322,6 +322,7 @@ pub(super) const ROWS: &[Row] = &[
             "session shutdown" => "yamux: const.go",
             "stream closed" => "yamux: const.go",
             "failed to find local node" => "etcd: server/etcdserver/api/rafthttp/stream.go",
+            "prober detected unhealthy status" => "etcd: server/etcdserver/api/rafthttp/probing_status.go",
             "keepalive timeout" => "yamux: const.go",
             "last request still outstanding" => "Consul: agent/consul/stats_fetcher.go",
             "error during forwarded rpc request" => "Vault: vault/request_forwarding.go",

@@ -99,7 +99,7 @@ pub(super) const ROWS: &[Row] = &[
             anything.",
         steps: &[(
             Etcd,
-            "`etcdctl endpoint hashkv --cluster` has the hashes. End with `etcdctl alarm disarm`.",
+            "`etcdctl endpoint hashkv --cluster --rev REVISION` has the hashes. End with `etcdctl alarm disarm`.",
         )],
         can_lose_data: true,
         ..Row::PLAIN

@@ -120,7 +120,11 @@ fn fate_of_write(entry: &Entry<'_>) -> Option<Fact> {
         return None;
     }
     if entry.fields.get("response size")? != "0" {
-        return Some(Fact::Written);
+        // A transaction may only read, and a member can answer that without a quorum.
+        let changes_keys =
+            |request: &str| request.contains("request_put") || request.contains("request_delete");
+        let has_written = method != "Txn" || entry.fields.get("request content").is_some_and(changes_keys);
+        return has_written.then_some(Fact::Written);
     }
 
     // Whole seconds make the facts of a flood equal, so that it can be thinned.

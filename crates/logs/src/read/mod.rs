@@ -63,6 +63,8 @@ pub struct Logs {
     pub(crate) names: Names,
     /// The streams of the file that is being read, by their source.
     sources: BTreeMap<String, Vec<usize>>,
+    /// The title of the section of a bundle that is being read.
+    section: Option<String>,
     /// Number of lines so far that had to do without any time.
     untimed_lines: u64,
     /// Whether the last entry was a bystander's, and so are the lines that continue it.
@@ -129,10 +131,7 @@ impl Logs {
 
     /// Not generic, so that it is compiled with this crate's optimisation and not with the caller's.
     fn read_lines(&mut self, name: &str, input: &mut dyn io::Read) -> Result<(), Unreadable> {
-        self.sources.clear();
-        self.is_bystander = false;
-        self.object = None;
-        self.runs.begin_file();
+        self.begin_section(None);
         let mut file = File { name: printable(name), ..File::default() };
         let result = input::lines(input, |line, ended| self.read_line(line, ended, &mut file));
 
@@ -144,13 +143,29 @@ impl Logs {
         if file.raft > 0 {
             file.unread_program = None;
         }
+        let mut own_streams = self.streams.iter().rev().take_while(|stream| stream.file == self.files.len());
+        file.system = own_streams.find_map(|stream| stream.system);
         self.files.push(file);
         result.map(drop)
+    }
+
+    /// Begins a file, or a section of a bundle. Its lines continue nothing that came before.
+    fn begin_section(&mut self, title: Option<&str>) {
+        self.section = title.map(printable);
+        self.sources.clear();
+        self.is_bystander = false;
+        self.object = None;
+        self.runs.begin_file();
     }
 
     fn read_line(&mut self, line: &str, ended: bool, file: &mut File) -> Result<(), Unreadable> {
         file.lines += 1;
         if self.scrapes.take(line, file) {
+            return Ok(());
+        }
+
+        if let Some(title) = plain::title_of_section(line).filter(|_| self.streams.len() < MOST_SOURCES) {
+            self.begin_section(Some(title));
             return Ok(());
         }
 
@@ -261,6 +276,10 @@ impl Logs {
         entry: &'a Entry<'_>,
         file: &File,
     ) -> Option<Meaning<'a>> {
+        if parts::is_of_client(entry) {
+            return None;
+        }
+
         let is_plain = matches!(entry.style, Style::Bare | Style::Other);
         let program = if is_plain { envelope.source.rsplit(' ').next().unwrap_or_default() } else { "" };
         if is_plain && plain::is_supervisor(program) {
@@ -356,7 +375,7 @@ impl Logs {
         }
 
         self.sources.entry(source.to_owned()).or_default().push(self.streams.len());
-        self.streams.push(Stream::new(self.files.len(), source, system));
+        self.streams.push(Stream::new(self.files.len(), self.section.clone(), source, system));
         self.streams.len() - 1
     }
 

@@ -82,7 +82,19 @@ pub(super) const ERRORS_OF_FORWARDING: [&str; 7] = [
 ];
 
 /// Words in the names of the loggers of Raft and its stores, in HashiCorp's programs.
-const STORES: [&str; 4] = ["raft", "storage", "snapshot", "fsm"];
+const STORES: [&str; 5] = ["raft", "storage", "snapshot", "fsm", "wal"];
+
+/// Whether a line is of a client, although it looks like a server's. The library of etcd's clients logs as
+/// the server does, and Docker and kubectl print their errors into the logs that they fetch.
+pub(super) fn is_of_client(entry: &Entry<'_>) -> bool {
+    match entry.style {
+        Style::Etcd => entry.message == "retrying of unary invoker failed" && !has_error_of_cluster(entry),
+        Style::Bare => ["Error response from daemon", "Error from server ("]
+            .iter()
+            .any(|words| entry.whole.starts_with(words)),
+        _ => false,
+    }
+}
 
 /// Whether a line is about the business of the cluster's users, and so tells only that the process ran.
 pub(super) fn is_bystander(entry: &Entry<'_>, meaning: &Meaning<'_>) -> bool {

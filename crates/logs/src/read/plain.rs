@@ -112,6 +112,14 @@ pub(super) fn add_to<'a>(meaning: &mut Meaning<'a>, entry: &'a Entry<'_>, progra
     }
 }
 
+/// The title in a line such as `==> etcd [0123] <==`, with which `minikube logs` and `tail` begin a section.
+pub(super) fn title_of_section(line: &str) -> Option<&str> {
+    const LONGEST: usize = 300;
+
+    let title = line.trim_end().strip_suffix(" <==")?.trim_start_matches(['*', ' ']).strip_prefix("==> ")?;
+    (title.len() <= LONGEST).then_some(title)
+}
+
 fn is_refusal(text: &str) -> bool {
     match text.strip_prefix("==> ") {
         // `tail` puts the name of each file between arrows.

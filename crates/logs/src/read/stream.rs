@@ -23,6 +23,8 @@ const NEW_YEAR: Span = Span(300 * DAY.0);
 #[derive(Debug)]
 pub(crate) struct Stream {
     pub(crate) file: usize,
+    /// The title of its section, if the file is a bundle of several logs.
+    pub(crate) section: Option<String>,
     pub(crate) source: String,
     /// `None` while no line is known to be of a system.
     pub(crate) system: Option<System>,
@@ -76,9 +78,10 @@ impl Moment {
 }
 
 impl Stream {
-    pub(super) fn new(file: usize, source: &str, system: Option<System>) -> Self {
+    pub(super) fn new(file: usize, section: Option<String>, source: &str, system: Option<System>) -> Self {
         Self {
             file,
+            section,
             source: printable(source),
             system,
             hint: None,
@@ -96,6 +99,24 @@ impl Stream {
             interval: 0,
             background: Vec::new(),
         }
+    }
+
+    /// The path in the title of its section, as `tail` prints it above each file.
+    pub(crate) fn path_in_bundle(&self) -> Option<&str> {
+        self.section.as_deref().filter(|title| title.contains(['.', '/']))
+    }
+
+    /// Whether the title of its section names neither a file nor a server, as `kubelet` does.
+    pub(crate) fn has_foreign_title(&self) -> bool {
+        let names_no_server = self.section.as_ref().is_some_and(|title| Program::named_in(title).is_none());
+        names_no_server && self.path_in_bundle().is_none()
+    }
+
+    /// Whether its prefix is a host and a program that is no server.
+    pub(crate) fn has_foreign_prefix(&self) -> bool {
+        self.source
+            .rsplit_once(' ')
+            .is_some_and(|(_, program)| Program::named_in(program).or(Program::called(program)).is_none())
     }
 
     /// Whether a line of this system can belong to the stream. If so, the stream is of that system from now.

@@ -1,5 +1,6 @@
 //! Stories of clusters, written as the systems log them.
 
+mod bundles;
 mod causes;
 mod complaints;
 mod forms;

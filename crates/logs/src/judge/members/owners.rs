@@ -320,7 +320,7 @@ impl<'a> Owners<'a> {
         }
 
         // Rotation adds a date, or a number after `.log`. Other numbers, as in `etcd-1`, tell members apart.
-        let mut path = self.logs.files[stream.file].name.as_str();
+        let mut path = stream.path_in_bundle().unwrap_or(&self.logs.files[stream.file].name);
         while let Some((stem, end)) = path.rsplit_once(['.', '-']) {
             let is_number = end.bytes().all(|byte| byte.is_ascii_digit());
             let is_rotation = is_number && (end.len() >= "20260105".len() || stem.ends_with(".log"));

@@ -13,6 +13,7 @@ use squall_core::collections::SortedSet;
 /// Gives streams their system, drops the events of those that have none, and completes all times.
 pub(super) fn settle(logs: &mut Logs, runs: &[Run], events: &mut Vec<Event>) {
     guess_missing_systems(logs, runs);
+    disown_foreign_sections(logs, events);
     narrow_down_hashicorp(logs);
     events.retain(|event| match logs.streams[event.stream].system {
         // Only HashiCorp's programs mark their errors so. Above etcd, these are the lines of some script.
@@ -22,6 +23,18 @@ pub(super) fn settle(logs: &mut Logs, runs: &[Run], events: &mut Vec<Event>) {
 
     add_years(logs, events);
     place_untimed(logs, events);
+}
+
+/// Takes the system from the sections of a bundle that are of other programs, which often quote a server's
+/// errors. Only a line that names its member outweighs the title.
+fn disown_foreign_sections(logs: &mut Logs, events: &[Event]) {
+    let of_members: SortedSet<usize> =
+        events.iter().filter(|event| event.own.is_some()).map(|event| event.stream).collect();
+    for (number, stream) in logs.streams.iter_mut().enumerate() {
+        if stream.has_foreign_title() && !of_members.contains(&number) {
+            stream.system = None;
+        }
+    }
 }
 
 /// Gives a system to streams that have complaints, but no line that states a system.
@@ -38,7 +51,8 @@ fn guess_missing_systems(logs: &mut Logs, runs: &[Run]) {
         let is_of_a_log = run.is_timed || run.known.is_some() || begins(&run.quote.text, "failed to ");
         let counts = is_grave || (stated.is_empty() && is_of_a_log);
         let stream = &mut logs.streams[run.quote.stream];
-        if stream.system.is_some() || !counts {
+        let is_beside_server = stream.has_foreign_prefix() && !stated.is_empty();
+        if stream.system.is_some() || !counts || is_beside_server {
             continue;
         }
 

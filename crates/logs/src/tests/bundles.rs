@@ -1,0 +1,43 @@
+//! The lines of other programs, in bundles and journals, change nothing.
+
+use super::*;
+
+const FOREIGN: [&str; 6] = [
+    "Error response from daemon: network demo not found",
+    "Error: unknown flag",
+    "panic: etcd is not reachable",
+    "F0105 10:00:09.000000 1 storage.go:57] Unable to reach etcd: no space left on device",
+    "E0105 10:00:09.000000 1 status.go:71] etcd: x509: certificate has expired or is not yet valid",
+    "fatal error: out of memory",
+];
+
+#[test]
+fn no_line_in_the_section_of_another_program_counts() {
+    for line in FOREIGN {
+        let mut logs = files(&lines(ETCD_BEGINS, id), "ABC", Line::zap);
+        logs[0].1 =
+            format!("==> Last Start <==\n{line}\n* ==> etcd [0a] <==\n{}==> dmesg <==\n{line}\n", logs[0].1);
+        assert!(only(&logs).standing.is_healthy, "{line}");
+    }
+}
+
+#[test]
+fn no_line_with_the_prefix_of_another_program_counts() {
+    for line in FOREIGN {
+        let in_journal =
+            |line: &Line| format!("{} host{} etcd[1]: {}", line.stamp(), line.member, line.zap());
+        let mut logs = files(&lines(ETCD_BEGINS, id), "ABC", in_journal);
+        logs[0].1 += &format!("2026-01-05T10:00:09Z hostA kube-apiserver[2]: {line}\n");
+        assert!(only(&logs).standing.is_healthy, "{line}");
+    }
+}
+
+#[test]
+fn the_files_that_tail_prints_are_read_whatever_their_names() {
+    for ending in ["", ".log"] {
+        let logs = files(&lines(ETCD_BEGINS, id), "ABC", Line::zap);
+        let all: String =
+            logs.iter().map(|(name, log)| format!("==> {}{ending} <==\n{log}\n", &name[..1])).collect();
+        assert!(only(&[("all".into(), all)]).standing.is_healthy);
+    }
+}
