@@ -61,14 +61,19 @@ const TRUTH: &str = "
     vault-restart-sealed             yes      serving,serving,serving            sealed
     vault-seal-leader                yes      sealed,serving,serving             sealed        marked as sealed
     vault-wrong-permissions          yes      failing_to_start,serving,serving   access        permission denied
+cloned-data                      unknown  serving,down,duplicate             membership    restarting
+listens-on-loopback              no       cut_off,cut_off,cut_off            address
+mixed-timers                     no       waiting,waiting,waiting            configuration
 noise-before-slow-disk           unknown  unknown                            disk          slow fdatasync
 nomad-wal                        unknown  out_of_space                       disk_full     no space left
 proxy                            no       cut_off,cut_off,cut_off            configuration proxyconnect
 puts-fail-read-txn               unknown  stuck                              disk          KV/Put
 replay-as-removal                yes      serving,serving,failing_to_start   damaged_data  tocommit
+restored-apart                   unknown  in_another_cluster,in_another_cluster,in_another_cluster cluster_id
 vault-sealed-evidence            unknown  sealed                             sealed        starts sealed";
 
-const HEALTHY: [&str; 9] = [
+const HEALTHY: [&str; 10] = [
+    "consul-json-order",
     "minikube",
     "tally-ignored",
     "vault-bystander",
@@ -193,6 +198,7 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("force-new-cluster", "mpty"),
         ("force-new-cluster", "snapshot status"),
         ("join-times-out", "operator init"),
+        ("listens-on-loopback", "change of its members"),
         ("noise-as-cause", "landlock"),
         ("old-addresses-nomad", "firewall"),
         ("old-addresses-nomad", "newest data"),
@@ -253,4 +259,17 @@ fn a_log_without_news_is_recognised_as_that_of_a_calm_member() {
     let output = squall(["diagnose", &file]);
     exits(&output, 2);
     assert!(super::stderr(&output).contains("etcd logs no complaint"));
+}
+
+#[test]
+fn after_a_restore_the_present_comes_first_and_is_the_only_verdict() {
+    for (trouble, verdict) in [
+        ("restored-well", "Healthy"),
+        ("same-term-again", "Healthy"),
+        ("restored-apart", "At the end there are 3 separate clusters"),
+    ] {
+        let report = report(trouble, &[]);
+        assert!(report.lines().nth(2).is_some_and(|line| line.starts_with(verdict)), "{report}");
+        assert_eq!(report.matches("t the end").count(), 1, "{report}");
+    }
 }

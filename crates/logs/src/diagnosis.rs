@@ -129,6 +129,8 @@ pub struct Cluster {
     pub program: Option<String>,
     /// How things stand when the logs end.
     pub standing: Standing,
+    /// Whether the cluster was restored or made again later. Another entry then has its present state.
+    pub is_superseded: bool,
     /// The program's version, if it was logged.
     pub version: Option<String>,
     /// The election timeout, if it was logged.

@@ -14,6 +14,14 @@ pub(crate) enum Fact {
     Started,
     /// The peer is a name or an address of its own.
     Named,
+    /// It started with this interval of heartbeats.
+    Heartbeat(Span),
+    /// It started with this election timeout.
+    ElectionTimeout(Span),
+    /// It listens for peers on a loopback address, but advertises another one.
+    ListensOnLoopback,
+    /// It started with the id of the peer, which is another machine.
+    Copied,
     /// It has this many voters in its configuration. The next two facts list the members of that.
     Configured(usize),
     /// The peer votes.
@@ -143,9 +151,10 @@ impl Fact {
         matches!(self, Self::Closed | Self::Unreachable | Self::Unconnected | Self::Unresolved)
     }
 
-    /// Whether it only tells who is who.
+    /// Whether it only tells who is who, and how a member is set up.
     pub(crate) const fn is_introduction(self) -> bool {
         matches!(self, Self::Named | Self::Configured(_) | Self::Voter | Self::Nonvoter)
+            || matches!(self, Self::Heartbeat(_) | Self::ElectionTimeout(_) | Self::ListensOnLoopback)
     }
 
     /// Whether it shows that the member works together with a quorum.

@@ -35,6 +35,8 @@ pub enum State {
     Removed,
     /// It runs, but its requests fail, and no other state says why.
     Stuck,
+    /// It runs with the id and a copy of the data of another member.
+    Duplicate,
 }
 
 impl State {
@@ -61,6 +63,7 @@ impl fmt::Display for State {
             Self::FailingToStart => "failing to start",
             Self::Removed => "removed",
             Self::Stuck => "stuck",
+            Self::Duplicate => "running with the id of another member",
         })
     }
 }
@@ -91,6 +94,8 @@ pub struct Standing {
     pub voters: Option<usize>,
     /// Number of further voters that may fail without an end to writes, if the logs show it.
     pub spare_failures: Option<usize>,
+    /// The members that each lead a cluster of their own, if no common one is left.
+    pub separate_leaders: Vec<String>,
     /// What all this rests on, or what the logs can't show, in sentences.
     pub reason: String,
 }

@@ -61,7 +61,9 @@ pub(crate) fn text(found: &Diagnosis, mut page: Page<'_>) -> String {
 /// The clusters, with those in trouble first. Of a cluster that was restored, the latest part comes first.
 pub(super) fn in_order(found: &Diagnosis) -> Vec<&Cluster> {
     let mut clusters: Vec<&Cluster> = found.clusters.iter().collect();
-    clusters.sort_shared_by_key(|cluster| (cluster.standing.is_healthy, std::cmp::Reverse(cluster.until)));
+    clusters.sort_shared_by_key(|cluster| {
+        (cluster.is_superseded, cluster.standing.is_healthy, std::cmp::Reverse(cluster.until))
+    });
     clusters
 }
 

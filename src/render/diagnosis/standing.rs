@@ -7,6 +7,12 @@ use squall_judges::report::format::counted;
 use squall_logs::{Cluster, Member, Standing, State};
 
 pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
+    if cluster.is_superseded {
+        page.gap();
+        return page
+            .paragraph("This is the past: the cluster was restored or made again afterwards.", Style::new());
+    }
+
     let standing = &cluster.standing;
     let (style, verdict) = verdict(standing);
     page.alert(style, &verdict, "");
@@ -29,7 +35,9 @@ fn verdict(standing: &Standing) -> (Style, String) {
         Some(0) => ", but one more failure would stop it".into(),
         Some(spare) => format!(", and can lose {}", counted(spare as u64, "more member")),
     };
+    let clusters = standing.separate_leaders.len();
     match standing.can_write {
+        _ if clusters > 1 => (BAD, format!("At the end there are {clusters} separate clusters.")),
         Some(true) if standing.is_healthy => {
             (GOOD, format!("Healthy: at the end the cluster can write{margin}."))
         }
@@ -51,6 +59,9 @@ fn state(cluster: &Cluster, member: &Member) -> String {
         _ if leads => "leading".into(),
         State::Serving if !may_serve => "following".into(),
         State::CutOff if member.files.is_empty() => "not reached by the others".into(),
+        State::InAnotherCluster if cluster.standing.separate_leaders.contains(&member.name) => {
+            "leading a cluster of its own".into()
+        }
         State::Stuck => "stuck, with failing requests".into(),
         state => state.to_string(),
     };

@@ -87,6 +87,7 @@ const fn label(state: State) -> Option<&'static str> {
         State::FailingToStart => "failing",
         State::Removed => "removed",
         State::Stuck => "stuck",
+        State::Duplicate => "a copy",
         _ => return None,
     })
 }

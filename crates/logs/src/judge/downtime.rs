@@ -176,6 +176,21 @@ impl<'a> Quorum<'a, '_> {
         let may_have_quorum = !self.voters.are_too_many(with_log.count(), time);
         spells.retain(|spell| spell.state != State::CutOff && !(may_have_quorum && is_unseen(spell)));
 
+        // An election refutes witnesses by whom it would have had no quorum.
+        if let Some(reign) = self
+            .office
+            .last_reign(time)
+            .filter(|reign| reign.election_seen && self.office.leader(time).is_some())
+        {
+            let is_older = |spell: &Spell<'_>| spell.source == Source::Witness && spell.from < reign.from;
+            if self.voters.are_too_many(spells.iter().filter(|spell| is_older(spell)).count(), reign.from) {
+                spells.retain(|spell| !is_older(spell));
+            }
+        }
+
+        // A copy may vote in place of its original.
+        spells.retain(|spell| spell.state != State::Duplicate);
+
         // Raft may work in a stuck member, so it counts only beside one that is gone.
         if spells
             .iter()
@@ -293,7 +308,8 @@ impl<'a> Quorum<'a, '_> {
         // A leader that runs would have stepped down, unless its followers answer and only can't write.
         let step_down_due = from + history.timeout * TIMEOUTS_TO_CAMPAIGN;
         let has_log = leader.is_some_and(|leader| history.covers(leader, step_down_due));
-        let is_leader_away = away.iter().any(|spell| Some(spell.member) == leader);
+        let is_leader_away =
+            away.iter().chain(&self.away(step_down_due.min(until))).any(|spell| Some(spell.member) == leader);
         let do_all_answer = away.iter().all(|spell| spell.state == State::OutOfSpace);
         if has_log && !is_leader_away && !do_all_answer {
             return None;

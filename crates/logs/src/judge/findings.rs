@@ -8,6 +8,7 @@
 
 use super::advice::{self, Advice};
 use super::causes::Verdict;
+use super::contradictions::Contradiction;
 use super::history::History;
 use super::states::{Source, Spell};
 use super::weighing::{Charge, Importance, Rank};
@@ -157,6 +158,14 @@ impl<'a> Cases<'a> {
             case.parties =
                 Some(Parties { writer: history.name(own).into(), peer: history.name(peer).into() });
         }
+    }
+
+    /// Adds a contradiction, in place of the cases that it mimics. Call this after all others are added.
+    pub(super) fn add_contradiction(&mut self, found: &Contradiction) {
+        self.list.retain(|case| case.rank == Rank::Contradiction || !found.mimics.contains(&case.why.cause));
+        let case = self.add(&found.why, true);
+        case.rank = Rank::Contradiction;
+        case.advice = Some(Advice { text: found.remedy.into(), can_lose_data: false });
     }
 
     /// Adds that a member started without the data that it had.

@@ -57,6 +57,8 @@ pub(super) struct History {
     pub(super) latest_logs_begin: Time,
     /// Whether earlier events were left out since there were too many.
     pub(super) is_cut_short: bool,
+    /// Whether its members end as the only voters of separate clusters.
+    pub(super) is_split: bool,
     /// The election timeout: logged, estimated or the system's default.
     pub(super) timeout: Span,
     pub(super) timeout_origin: Origin,
@@ -84,6 +86,7 @@ impl History {
             period: Default::default(),
             latest_logs_begin: Time::FIRST,
             is_cut_short: false,
+            is_split: false,
             timeout: SECOND,
             is_coarse: false,
             positions: Vec::new(),
@@ -159,23 +162,46 @@ impl History {
 
         let mut restarts = Vec::new();
         let mut members = SortedMap::<Id, Progress>::new();
-        for event in &self.events {
+        let mut last_election = Time::FIRST;
+        let mut leader = None;
+        for (at, event) in self.events.iter().enumerate() {
             let Some(own) = event.own else { continue };
             let member = members.get_or_default(own);
-            match event.fact {
-                Fact::Started => member.started = member.started.or(Some(event.time)),
-                Fact::Won(Some(term)) | Fact::Follows(term) => match member.started.take() {
-                    // All old terms are forgotten, so that the other members don't show this restart again.
-                    Some(started) if term < member.term && restarts.len() < MOST_SPLITS => {
-                        restarts.push(started);
-                        members.clear();
-                    }
-                    _ => member.term = term,
-                },
-                _ => {}
+            let (term, is_old) = match event.fact {
+                Fact::Started => {
+                    member.started = member.started.or(Some(event.time));
+                    continue;
+                }
+                // A member may follow in one term again and again, but no term is won twice.
+                Fact::Won(Some(term)) => (term, term <= member.term),
+                Fact::Follows(term) => (term, term < member.term),
+                _ => continue,
+            };
+
+            // Beside a leader that goes on, a member with an old term has only strayed.
+            if is_old && leader != Some(own) && leader != event.peer && leads_on(leader, &self.events[at..]) {
+                continue;
             }
+
+            leader = event.peer.or(event.own);
+            member.term = term;
+            if let Some(started) = member.started.take().filter(|_| is_old && restarts.len() < MOST_SPLITS) {
+                // The new cluster begins with the first of the members that have waited for this election.
+                let waiting =
+                    members.values().filter_map(|other| other.started).filter(|time| *time > last_election);
+                restarts.push(waiting.fold(started, Time::min));
+
+                // All old terms are forgotten, so that the other members don't show this restart again.
+                members.clear();
+            }
+            last_election = event.time;
         }
         restarts
+    }
+
+    /// Whether terms begin anew after its end.
+    pub(super) fn is_superseded(&self) -> bool {
+        self.judged_until != Time::LAST
     }
 
     /// Computes the runs, the index, the judged period and the election timeout. Call it with sorted events,
@@ -274,10 +300,12 @@ impl History {
         self.members[member].period.is_some_and(|(first, last)| first <= time && time <= last)
     }
 
-    /// Whether the member's log ends well before the logs of the last minute begin. Such a log was cut from
-    /// another time, so its silence says nothing about the end.
+    /// Whether the member's log ends well before the logs of the last minute begin, or before the cluster
+    /// was restored. Such a log is of another time, so its silence says nothing about the end.
     pub(super) fn is_stale(&self, member: Id) -> bool {
-        self.members[member].period.is_some_and(|(_, last)| last + MINUTE < self.latest_logs_begin)
+        self.members[member]
+            .period
+            .is_some_and(|(_, last)| last + MINUTE < self.latest_logs_begin || last < self.judged_from)
     }
 
     /// The events from one time up to and including another.
@@ -340,4 +368,14 @@ impl History {
             text: crate::printable(text),
         }
     }
+}
+
+/// Whether a leader logs some of these events, and neither steps down nor ends in them.
+fn leads_on(leader: Option<Id>, events: &[Event]) -> bool {
+    let mut own = events.iter().take(NEAR).filter(|event| event.own == leader).peekable();
+    own.peek().is_some()
+        && !own.any(|event| {
+            event.fact.term().is_some()
+                || matches!(event.fact, Fact::Started | Fact::Stopping | Fact::Follower(_))
+        })
 }

@@ -125,7 +125,7 @@ impl<'a> Life<'a> {
     }
 
     /// The line with which it ended, if it has one. An error counts before the shutdown that it brings about.
-    fn end(&self) -> Option<&'a Event> {
+    pub(super) fn end(&self) -> Option<&'a Event> {
         let shutdown = self.shutdown();
         let Some(error) = self.final_error() else { return shutdown };
 
@@ -283,6 +283,10 @@ fn add_spells_while_running<'a>(
                 spells.push(Spell { is_routine, ..spell(State::Sealed, line).until(Some(event.time)) });
             }
             Fact::Removed => spells.push(spell(State::Removed, event)),
+            Fact::Copied => {
+                let end = life.end().map(|end| end.time.max(event.time));
+                spells.push(spell(State::Duplicate, event).until(end));
+            }
             Fact::Strayed => spells.push(spell(State::InAnotherCluster, event)),
             _ => {}
         }

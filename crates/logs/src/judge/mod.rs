@@ -7,7 +7,7 @@
 //! | What does each member complain of? | `complaints` |
 //! | What state is each member in? | `lives`, `witnesses`, `requests`, `states` |
 //! | When could clients not write? | `downtime`, `writes` |
-//! | Which complaints explain that? | `weighing`, `troubles` |
+//! | What explains that? | `contradictions`, `weighing`, `troubles` |
 //! | What is to be said, and what first? | `findings`, `advice`, `standing`, `summary` |
 
 mod advice;
@@ -15,6 +15,7 @@ mod campaigns;
 mod causes;
 mod clocks;
 mod complaints;
+mod contradictions;
 mod downtime;
 mod findings;
 mod history;
@@ -137,6 +138,7 @@ fn cluster(mut history: History) -> Cluster {
         system: history.system,
         program: history.program.map(str::to_owned),
         standing,
+        is_superseded: history.is_superseded(),
         version: history
             .settings
             .version

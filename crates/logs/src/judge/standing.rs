@@ -125,7 +125,7 @@ impl Quorum<'_, '_> {
         is_known.then_some(count)
     }
 
-    fn names(&self, members: &[Id]) -> String {
+    pub(super) fn names(&self, members: &[Id]) -> String {
         let mut names: Vec<String> =
             members.iter().map(|member| self.history.name(*member).to_owned()).collect();
         names.sort_shared();
@@ -244,7 +244,11 @@ impl Quorum<'_, '_> {
         let is_brief = self.history.has_times() && outage.length <= self.history.timeout * ELECTION_TIMEOUTS;
         if self.voters.are_too_many(away.len(), end) {
             Answer::no("Too few of its voters work to form a quorum.".into())
-        } else if is_brief && !had_lost_quorum && !self.keeps_losing_quorum() {
+        } else if is_brief
+            && !had_lost_quorum
+            && !self.keeps_campaigning(outage)
+            && !self.keeps_losing_quorum()
+        {
             Answer::open("The logs end during an election.".into())
         } else if is_of_warnings_alone && outage.length < LONG_OUTAGE {
             Answer::open(
@@ -270,6 +274,21 @@ impl Quorum<'_, '_> {
                 "Writes through {waiting} fail, for lack of a leader{lack}. The other members may have one."
             ))
         }
+    }
+
+    /// Whether an outage has used up more terms than split votes would.
+    fn keeps_campaigning(&self, outage: &Outage) -> bool {
+        const MOST_TERMS: u64 = 5;
+
+        let own_terms = |member| {
+            self.history
+                .of(member, outage.from)
+                .filter(|line| line.fact.is_campaign())
+                .filter_map(|line| line.fact.term())
+        };
+        (0..self.states.steps.len())
+            .map(own_terms)
+            .any(|terms| terms.clone().max() > terms.min().map(|first| first.saturating_add(MOST_TERMS)))
     }
 
     /// Whether leaders step down again and again for lack of a quorum, the last leader among them, and the
@@ -319,9 +338,15 @@ impl Quorum<'_, '_> {
     fn calls_in_vain(&self, leader: Id) -> bool {
         let history = self.history;
         let end = history.end();
+        let elected = self
+            .office
+            .last_reign(end)
+            .filter(|reign| reign.election_seen)
+            .map_or(Time::FIRST, |reign| reign.from);
         let mut absent = self.states.absent_voters(self.voters, end);
+        absent.retain(|spell| spell.state != State::Duplicate);
         absent.retain(|spell| {
-            let mut recent = history.by(leader, end - requests::LONGEST_PAUSE, end);
+            let mut recent = history.by(leader, elected.max(end - requests::LONGEST_PAUSE), end);
             let still_fails =
                 recent.any(|line| line.is_about(spell.member) && line.fact.is_failed_connection());
             still_fails && end - spell.from > requests::LONGEST_PAUSE
@@ -366,7 +391,13 @@ impl Quorum<'_, '_> {
         findings: &[Finding],
     ) -> Standing {
         let history = self.history;
-        let answer = self.corrected(answer, charges, failed);
+        let mut separate_leaders: Vec<String> =
+            self.separate_leaders().iter().map(|spell| history.name(spell.member).to_owned()).collect();
+        separate_leaders.sort_shared();
+        let answer = match separate_leaders.is_empty() {
+            true => self.corrected(answer, charges, failed),
+            false => Answer::open("Each takes writes of its own, which the others never see.".into()),
+        };
         let can_write = answer.can_write == Some(true);
 
         // Health takes all logs, since only its own shows that a member is stuck.
@@ -382,6 +413,7 @@ impl Quorum<'_, '_> {
             leader: self.office.leader(history.end()).map(|leader| history.name(leader).to_owned()),
             voters,
             spare_failures,
+            separate_leaders,
             reason: answer.reason,
         }
     }

@@ -11,7 +11,7 @@ use super::history::History;
 use super::office::{Office, Voters};
 use super::{campaigns, lives, witnesses};
 use crate::cause::Cause;
-use crate::diagnosis::Campaigns;
+use crate::diagnosis::{Campaigns, System};
 use crate::event::{Event, Fact, Id};
 use crate::known::{Weight, Writer};
 use crate::state::State;
@@ -399,6 +399,14 @@ impl<'a> Sources<'a, '_> {
         let history = self.history;
         let begun = &self.office.reigns[..self.office.reigns.partition_point(|reign| reign.from <= time)];
         let Some(reign) = self.office.last_reign(time) else { return false };
+
+        // etcd logs every configuration, so a machine that is not in it follows nobody.
+        let is_outside = [time, history.end()]
+            .into_iter()
+            .all(|time| self.voters.at(time).is_some_and(|configuration| !configuration.has(member)));
+        if is_outside && history.system == System::Etcd {
+            return false;
+        }
 
         // A member with a log follows, or else it would have logged a campaign. The previous leader is an
         // exception: it may be dead, so it has to log something again.

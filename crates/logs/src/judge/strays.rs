@@ -21,6 +21,8 @@ struct Win {
     started: Time,
     won: Time,
     until: Time,
+    /// Whether no line shows that it has ended, or ceased to lead.
+    lasts: bool,
     /// The members of its last configuration in that period. Empty unless it is a voter in that.
     members: Vec<Id>,
 }
@@ -46,6 +48,14 @@ pub(super) fn remove(history: &mut History) {
     history.index();
 
     let wins = wins(history);
+
+    // Of several only voters, none has a better claim to be the cluster.
+    let alone: Vec<&Win> = wins.iter().filter(|win| win.lasts && win.members == [win.member]).collect();
+    if alone.len() > 1 && wins.iter().filter(|win| win.lasts).count() == alone.len() {
+        history.is_split = true;
+        return alone.into_iter().for_each(|win| remove_stray(history, win));
+    }
+
     for win in &wins {
         if wins.iter().any(|other| win.strays_from(other)) {
             remove_stray(history, win);
@@ -91,12 +101,12 @@ fn wins(history: &History) -> Vec<Win> {
     let mut wins = Vec::new();
     for member in 0..history.members.len().min(MOST_MEMBERS) {
         let lives = lives::find(history, member);
-        wins.extend(lives.iter().rev().take(MOST_LIVES).filter_map(|life| first_win(member, life)));
+        wins.extend(lives.iter().rev().take(MOST_LIVES).filter_map(|life| first_win(history, member, life)));
     }
     wins
 }
 
-fn first_win(member: Id, life: &Life<'_>) -> Option<Win> {
+fn first_win(history: &History, member: Id, life: &Life<'_>) -> Option<Win> {
     let events = &life.events;
     let won = events.iter().position(|event| matches!(event.fact, Fact::Won(_)))?;
 
@@ -104,11 +114,13 @@ fn first_win(member: Id, life: &Life<'_>) -> Option<Win> {
     let is_loss = |fact| matches!(fact, Fact::Follower(_) | Fact::NoQuorum | Fact::Stopping);
     let lost = (won..events.len()).find(|at| is_loss(events[*at].fact)).unwrap_or(events.len() - 1);
 
+    let is_last_process = history.of(member, life.last().time.after(1)).next().is_none();
     Some(Win {
         member,
         started: life.first().time,
         won: events[won].time,
         until: events[lost].time,
+        lasts: is_last_process && life.end().is_none() && !is_loss(events[lost].fact),
         members: last_configuration(member, &events[..=lost]).unwrap_or_default(),
     })
 }

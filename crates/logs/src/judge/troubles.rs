@@ -5,6 +5,7 @@
 //! serving. A period is *open* if it lasts until the logs end.
 
 use super::campaigns::{self, longest_wait};
+use super::contradictions::Contradiction;
 use super::downtime::{Quorum, outage_at};
 use super::findings::{self, Cases};
 use super::history::History;
@@ -35,6 +36,7 @@ pub(super) struct Troubles<'a> {
     pub(super) campaigns: Vec<Campaigns>,
     /// The absences of members, without those of healthy clusters.
     spells: Vec<Spell<'a>>,
+    contradictions: Vec<Contradiction>,
     /// Whether the last outage goes on when the logs end.
     is_open: bool,
 }
@@ -48,7 +50,7 @@ impl<'a> Troubles<'a> {
         // Campaigns in an outage without an election were not in vain under a working leader.
         campaigns.retain(|row| outage_at(&outages, row.from + row.length / 2).is_none());
         let is_open = outages.last().is_some_and(|outage| goes_on(history, outage));
-        Self { history, outages, campaigns, spells, is_open }
+        Self { history, outages, campaigns, spells, contradictions: quorum.contradictions(), is_open }
     }
 
     pub(super) fn open_outage(&self) -> Option<&Outage> {
@@ -257,6 +259,9 @@ impl<'a> Troubles<'a> {
                 let is_away = self.spells.iter().any(|spell| spell.member == member && spell.is_open);
                 cases.add_empty_restart(line, is_away);
             }
+        }
+        for contradiction in &self.contradictions {
+            cases.add_contradiction(contradiction);
         }
         cases.findings()
     }

@@ -17,7 +17,7 @@ use super::states::{Source, Spell, States};
 use crate::cause::{Cause, Certainty};
 use crate::diagnosis::{Explanation, Level};
 use crate::event::{Event, Fact, Id};
-use crate::known::{Row, UNREADABLE, Weight, Writer};
+use crate::known::{MISCOUNTED, Row, UNREADABLE, Weight, Writer};
 use crate::read::Run;
 use crate::state::State;
 use crate::text::{dialled, host};
@@ -63,6 +63,8 @@ pub(super) enum Rank {
     LastWords,
     /// A complaint that names a cause which always does harm, or with which a process ended.
     Harm,
+    /// What members say about themselves does not fit together.
+    Contradiction,
 }
 
 /// A period in which the cluster or a member was not well.
@@ -389,10 +391,22 @@ impl<'a> Scales<'a, '_> {
             return Some(&UNREADABLE);
         }
 
+        if is_damage && group.quote.text.contains("tocommit") && self.has_long_followed(group) {
+            return Some(&MISCOUNTED);
+        }
+
         // A failed connection to something that is no member is no mere effect. Neither is a line with which
         // a process ended.
         let misleads = row.weight == Weight::Effect && (self.calls_stranger(group) || self.is_fatal(group));
         (!misleads).then_some(row)
+    }
+
+    /// Whether the process that logged the first of these lines had known a leader for over a timeout.
+    fn has_long_followed(&self, group: &Group<'_>) -> bool {
+        let own = group.own.into_iter().flat_map(|own| self.history.of(own, Time::FIRST));
+        let earlier = own.take_while(|line| line.time <= group.first);
+        let last = earlier.filter(|line| line.fact == Fact::Started || line.fact.is_cooperation()).last();
+        last.is_some_and(|line| line.fact.is_cooperation() && group.first - line.time > self.history.timeout)
     }
 
     /// Whether the complaints are about a call to a host on which no member runs.

@@ -16,7 +16,7 @@ mod storage;
 
 use crate::cause::Cause;
 use crate::diagnosis::System;
-pub(crate) use storage::UNREADABLE;
+pub(crate) use storage::{MISCOUNTED, UNREADABLE};
 
 /// A known complaint.
 #[derive(Debug)]

@@ -39,6 +39,17 @@ pub(crate) const UNREADABLE: Row = Row {
     ..Row::PLAIN
 };
 
+/// Entries that a member seems to have lost while it ran. An emptied directory would show at its start.
+pub(crate) const MISCOUNTED: Row = Row {
+    cause: Cause::DamagedData,
+    weight: Harm,
+    means: "The leader counts on entries that this running member lacks. Another process may have answered \
+        with its id",
+    remedy: "Keep the data directory, and see whether a copy of it runs on another machine.",
+    may_mislead: true,
+    ..Row::PLAIN
+};
+
 pub(super) const ROWS: &[Row] = &[
     Row {
         cause: Cause::DiskFull,

@@ -68,6 +68,11 @@ pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
         zap(entry, &mut meaning);
     }
 
+    meaning.facts.extend(meaning.settings.heartbeat.map(|interval| (Fact::Heartbeat(interval), None)));
+    meaning
+        .facts
+        .extend(meaning.settings.election_timeout.map(|timeout| (Fact::ElectionTimeout(timeout), None)));
+
     meaning.program = match entry.style {
         Style::PingCap => Some("PD"),
         _ => entry.fields.get("node.id").map(|_| "Docker Swarm"),
@@ -260,7 +265,11 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
             initial_cluster(field("initial-cluster").unwrap_or_default(), meaning);
             meaning.add(Fact::Started, None);
             meaning.add(Fact::Named, Some(field("name")?));
-            meaning.add(Fact::Named, Some(field("initial-advertise-peer-urls")?))
+            let advertised = field("initial-advertise-peer-urls")?;
+            if field("listen-peer-urls").is_some_and(is_loopback) && !is_loopback(advertised) {
+                meaning.add(Fact::ListensOnLoopback, None);
+            }
+            meaning.add(Fact::Named, Some(advertised))
         }
         "published local member to cluster through raft" => {
             let [name] = scan(field("local-member-attributes")?, "{Name:*")?;
@@ -298,6 +307,10 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         }
         _ => None,
     }
+}
+
+fn is_loopback(url: &str) -> bool {
+    ["//127.0.0.1:", "//localhost:", "//[::1]:"].iter().any(|host| url.contains(host))
 }
 
 fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {

@@ -34,7 +34,7 @@ use indented::{Object, Part};
 use meaning::Meaning;
 pub(crate) use meaning::Settings;
 use metrics::Scrapes;
-pub(crate) use names::Names;
+pub(crate) use names::{Link, Names};
 pub(crate) use programs::Program;
 pub(crate) use runs::Run;
 use runs::Runs;

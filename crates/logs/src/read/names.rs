@@ -43,6 +43,12 @@ impl Names {
         self.number_below(word, MOST_WORDS / 2)
     }
 
+    /// A second number for the text of a word, for a machine that has it by mistake.
+    pub(crate) fn duplicate(&mut self, word: Id) -> Id {
+        self.words.push(self.words[word].clone());
+        self.words.len() - 1
+    }
+
     fn number_below(&mut self, word: &str, limit: usize) -> Option<Id> {
         let address = word.strip_prefix("https://").or(word.strip_prefix("http://"));
         let word = start(address.map_or(word, |address| address.trim_end_matches('/')), LONGEST_WORD);

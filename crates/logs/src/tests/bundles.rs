@@ -41,3 +41,9 @@ fn the_files_that_tail_prints_are_read_whatever_their_names() {
         assert!(only(&[("all".into(), all)]).standing.is_healthy);
     }
 }
+
+#[test]
+fn the_log_of_a_client_is_no_member_whatever_its_name() {
+    let log = "2026/01/05 10:00:00 [FATAL] dial tcp 192.0.2.1:2379: connect: connection refused\n";
+    assert!(clusters(&[("etcd.log".into(), log)]).is_empty());
+}

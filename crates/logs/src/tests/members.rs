@@ -122,3 +122,18 @@ fn a_member_whose_snapshots_keep_failing_is_behind_for_good() {
         (("c", State::Behind), Cause::Snapshot)
     );
 }
+
+#[test]
+fn data_on_another_machine_is_a_copy_only_while_the_original_runs() {
+    let moved = "
+        20 D starting an etcd server | name=d
+        20.1 D restarting local member | local-member-id=$C
+        21 D raft.node: $C elected leader $A at term 2";
+    let has_copy = |original: &str| {
+        states(&etcd(&[moved, original].concat(), "ABCD")).contains(&("d", State::Duplicate))
+    };
+
+    assert!(has_copy("\n30 C peer became active | local-member-id=$C,peer-id=$A"));
+    assert!(!has_copy("\n10 C received signal; shutting down | signal=terminated"));
+    assert!(!has_copy(""));
+}

@@ -49,6 +49,7 @@ struct Gist {
     /// The causes that are called shown, also those that a deeper one keeps from being a finding.
     shown: Vec<Cause>,
     has_lasting_cause: bool,
+    has_separate_leaders: bool,
 }
 
 impl Gist {
@@ -91,6 +92,7 @@ impl Gist {
             states,
             causes: examples.map(|why| (why.cause, why.certainty)).collect(),
             shown,
+            has_separate_leaders: !cluster.standing.separate_leaders.is_empty(),
             has_lasting_cause: cluster.findings.iter().any(|finding| finding.goes_on),
         }
     }
@@ -113,6 +115,11 @@ impl Gist {
 
     /// The same for the answer, the margin, health and the causes.
     fn answers_no_more_than(&self, whole: &Self) -> bool {
+        // Of several only voters, each can write, as its log alone rightly says.
+        if whole.has_separate_leaders {
+            return true;
+        }
+
         let mut shown = self.causes.iter().filter(|(_, certainty)| *certainty == Certainty::Shown);
         let are_causes_true = shown.all(|(cause, _)| whole.shown.contains(cause));
         let is_health_true = !self.is_healthy || !whole.has_lasting_cause;
@@ -135,9 +142,10 @@ impl Gist {
         })
     }
 
-    /// Whether the members have formed two clusters. A part of the logs may then describe either.
+    /// Whether the members have formed two clusters, or two have one id. A part of the logs may then describe
+    /// either.
     fn is_split(&self) -> bool {
-        self.states.iter().any(|(_, state)| *state == State::InAnotherCluster)
+        self.states.iter().any(|(_, state)| matches!(state, State::InAnotherCluster | State::Duplicate))
     }
 }
 
@@ -146,6 +154,14 @@ fn fixtures() -> Vec<(String, Files)> {
     let read = |file: &PathBuf| (name(file), fs::read_to_string(file).unwrap());
     let folders = entries(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/troubles"));
     folders.iter().map(|folder| (name(folder), entries(folder).iter().map(read).collect())).collect()
+}
+
+/// The one cluster in these logs, without its past before a restore.
+fn present(files: &Files) -> Cluster {
+    let mut clusters = clusters(files);
+    clusters.retain(|cluster| !cluster.is_superseded);
+    assert_eq!(clusters.len(), 1);
+    clusters.remove(0)
 }
 
 fn entries(folder: &Path) -> Vec<PathBuf> {
@@ -159,8 +175,12 @@ fn check(mut change: impl FnMut(&mut Files, &Cluster, &mut Dice), holds: impl Fn
     let mut failures = Vec::new();
     let mut changes = 0;
     for (folder, files) in fixtures() {
-        let whole = only(&files);
+        let whole = present(&files);
         let before = Gist::new(&whole);
+
+        // Logs that no longer show a restore are right to give the causes from before it.
+        let shown = clusters(&files).iter().flat_map(|part| Gist::new(part).shown).collect();
+        let with_past = Gist { shown, ..Gist::new(&whole) };
 
         // Logs that end before the last turn of events are right to describe an earlier state.
         let elections = whole.leaders.iter().map(|reign| reign.from);
@@ -178,9 +198,10 @@ fn check(mut change: impl FnMut(&mut Files, &Cluster, &mut Dice), holds: impl Fn
             let lines: Vec<_> = changed.iter().map(|(name, text)| (name, text.lines().count())).collect();
             for after in clusters(&changed)
                 .iter()
+                .filter(|cluster| !cluster.is_superseded)
                 .filter(|cluster| Some(cluster.until) >= last_turn)
                 .map(Gist::new)
-                .filter(|after| !holds(after, &before))
+                .filter(|after| !holds(after, &before) && !holds(after, &with_past))
             {
                 failures.push(format!("{folder} {lines:?}\n  {before:?}\n  {after:?}"));
             }
@@ -232,7 +253,12 @@ fn the_lines_of_bystanders_change_nothing() {
 fn another_wording_for_an_absent_peer_changes_neither_answer_nor_cause() {
     const WORDINGS: [&str; 3] = ["i/o timeout", "connect: no route to host", "lookup peer: no such host"];
     let mut wordings = WORDINGS.iter().cycle();
-    let reword = |files: &mut Files, _: &Cluster, _: &mut Dice| {
+    let reword = |files: &mut Files, whole: &Cluster, _: &mut Dice| {
+        // There the peer is not absent, and the refusal is the evidence.
+        if whole.findings.iter().any(|finding| finding.example.summary.contains("loopback")) {
+            return;
+        }
+
         let wording = wordings.next().unwrap();
         for (_, text) in files {
             *text = text.replace("connect: connection refused", wording);
@@ -286,14 +312,14 @@ fn a_shifted_clock_makes_no_report_surer_or_false() {
 #[test]
 fn a_healthy_cluster_gets_no_cause_without_the_first_half_of_each_log() {
     let mut healthy = fixtures();
-    healthy.retain(|(_, files)| only(files).standing.is_healthy);
+    healthy.retain(|(_, files)| present(files).standing.is_healthy);
     assert!(!healthy.is_empty());
 
     for (folder, mut files) in healthy {
         for (_, text) in &mut files {
             *text = text.split_inclusive('\n').skip(text.lines().count() / 2).collect();
         }
-        for cluster in clusters(&files) {
+        for cluster in clusters(&files).into_iter().filter(|cluster| !cluster.is_superseded) {
             let causes = Gist::new(&cluster).causes;
             assert!(causes.iter().all(|(cause, _)| *cause == Cause::Unknown), "{folder}: {causes:?}");
         }

@@ -155,5 +155,5 @@ fn different_members(events: &[Event]) -> BTreeSet<[Id; 2]> {
 /// Whether the peer of such a fact is never the member that logs it.
 pub(super) const fn is_about_another(fact: Fact) -> bool {
     fact.is_failed_connection()
-        || matches!(fact, Fact::Reached | Fact::Unheard(_) | Fact::Refused | Fact::Drift(_))
+        || matches!(fact, Fact::Reached | Fact::Unheard(_) | Fact::Refused | Fact::Drift(_) | Fact::Copied)
 }

@@ -1,12 +1,14 @@
 //! Who is who: whose line is it, and of which cluster?
 //!
-//! `streams` settles the system and the times of each stream. `identities` joins the ids, names and addresses
-//! of one member. `owners` gives each line its member. Here the members are split into clusters and named.
+//! `streams` settles the system and the times of each stream. `machines` keeps two machines with one id
+//! apart. `identities` joins the ids, names and addresses of one member. `owners` gives each line its member.
+//! Here the members are split into clusters and named.
 //!
 //! A *stream* is the lines of one file with the same prefix, and a *word* is an id, a name or an address. An
 //! event's `own` (its writer) and `peer` are numbers of words until `enrol` makes them numbers of members.
 
 mod identities;
+mod machines;
 mod owners;
 mod streams;
 
@@ -33,6 +35,8 @@ pub(super) fn histories(logs: &mut Logs) -> Vec<History> {
         events.push(Event { fact: Fact::Complained(number), ..run.quote.clone() });
     }
     streams::settle(logs, &runs, &mut events);
+
+    machines::tell_apart(logs, &mut events);
 
     let system_of = |event: &Event| logs.streams[event.stream].system;
     events.sort_by_key(|event| (system_of(event), event.stream, event.line));

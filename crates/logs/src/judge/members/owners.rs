@@ -9,6 +9,7 @@
 //! Words that are *joined* are of one member, and one of them, the *root*, stands for that member.
 
 use super::identities::{Identities, Kind, is_about_another};
+use super::streams;
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
 use crate::judge::history::Known;
@@ -229,7 +230,7 @@ impl<'a> Owners<'a> {
         if blocks.len() <= 1 {
             let own = blocks.first().copied().or_else(|| self.member_of(stream));
             if let Some(own) = own {
-                self.sources.insert(self.source(number), own);
+                self.sources.insert(streams::source(self.logs, number), own);
             }
             for event in stream {
                 event.own = own;
@@ -251,6 +252,16 @@ impl<'a> Owners<'a> {
     fn join_across_restarts(&mut self, stream: &[Event]) {
         let mut before: Option<&Event> = None;
         let mut has_restarted = false;
+
+        // If it gives the same name again and again, the stream is one machine's, however quick a restart is.
+        let claims = stream
+            .iter()
+            .filter(|event| event.fact == Fact::Named && event.own.is_none())
+            .filter_map(|event| event.peer);
+        let names: Vec<Id> = claims.filter(|word| self.identities.kind(*word) == Kind::Name).collect();
+        let keeps_name = names.len() > 1
+            && names.iter().all(|name| *name == names[0])
+            && self.identities.word(names[0]) != DEFAULT_NAME;
         for event in stream {
             has_restarted |= event.fact == Fact::Started;
             let Some(own) = event.own else { continue };
@@ -258,7 +269,7 @@ impl<'a> Owners<'a> {
             // Where time goes back or stands still, the log of another member may begin.
             if has_restarted
                 && let Some(earlier) = before
-                && earlier.time + SECOND < event.time
+                && (earlier.time + SECOND < event.time || (keeps_name && earlier.time <= event.time))
             {
                 self.identities.join(earlier.own.unwrap_or(own), own);
             }
@@ -310,32 +321,10 @@ impl<'a> Owners<'a> {
         }
     }
 
-    /// A stream's prefix if that says more than the program, or else its file without the marks of rotation.
-    ///
-    /// Without a prefix, `etcd-1.log` and `etcd-1.log.2.gz` both give `etcd-1`.
-    fn source(&self, stream: usize) -> String {
-        let stream = &self.logs.streams[stream];
-        if !stream.source.is_empty() && Program::called(&stream.source).is_none() {
-            return stream.source.clone();
-        }
-
-        // Rotation adds a date, or a number after `.log`. Other numbers, as in `etcd-1`, tell members apart.
-        let mut path = stream.path_in_bundle().unwrap_or(&self.logs.files[stream.file].name);
-        while let Some((stem, end)) = path.rsplit_once(['.', '-']) {
-            let is_number = end.bytes().all(|byte| byte.is_ascii_digit());
-            let is_rotation = is_number && (end.len() >= "20260105".len() || stem.ends_with(".log"));
-            if !is_rotation && !["gz", "log", "txt", "json", "previous"].contains(&end) {
-                break;
-            }
-            path = stem;
-        }
-        path.to_owned()
-    }
-
     /// The member of a stream whose lines name none. The clues are tried from the best to the weakest.
     fn member_of(&mut self, stream: &[Event]) -> Option<Id> {
         // An earlier stream may have had the same source, as rotated files do.
-        let source = self.source(stream[0].stream);
+        let source = streams::source(self.logs, stream[0].stream);
         if let Some(own) = self.sources.get(&source) {
             return Some(*own);
         }

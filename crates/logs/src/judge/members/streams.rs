@@ -59,8 +59,12 @@ fn guess_missing_systems(logs: &mut Logs, runs: &[Run]) {
         // The lines or the file's name may hint at a program, unless the file is of one that is not read.
         let file = &logs.files[stream.file];
         let file_name = file.name.rsplit(['/', '\\']).next().unwrap_or_default();
+
+        // Clients name their logs after etcd too. The server's own logger would have been recognised.
+        let named =
+            Program::named_in(file_name).filter(|program| program.system != System::Etcd || !run.is_timed);
         if file.unread_program.is_none()
-            && let Some(hint) = stream.hint.or(Program::named_in(file_name))
+            && let Some(hint) = stream.hint.or(named)
         {
             stream.system = Some(hint.system);
             stream.program = stream.program.or(hint.name);
@@ -141,4 +145,26 @@ fn place_untimed(logs: &mut Logs, events: &mut Vec<Event>) {
         }
         needs_no_time
     });
+}
+
+/// A stream's prefix if that says more than the program, or else its file without the marks of rotation.
+///
+/// Without a prefix, `etcd-1.log` and `etcd-1.log.2.gz` both give `etcd-1`.
+pub(super) fn source(logs: &Logs, stream: usize) -> String {
+    let stream = &logs.streams[stream];
+    if !stream.source.is_empty() && Program::called(&stream.source).is_none() {
+        return stream.source.clone();
+    }
+
+    // Rotation adds a date, or a number after `.log`. Other numbers, as in `etcd-1`, tell members apart.
+    let mut path = stream.path_in_bundle().unwrap_or(&logs.files[stream.file].name);
+    while let Some((stem, end)) = path.rsplit_once(['.', '-']) {
+        let is_number = end.bytes().all(|byte| byte.is_ascii_digit());
+        let is_rotation = is_number && (end.len() >= "20260105".len() || stem.ends_with(".log"));
+        if !is_rotation && !["gz", "log", "txt", "json", "previous"].contains(&end) {
+            break;
+        }
+        path = stem;
+    }
+    path.to_owned()
 }

@@ -1,0 +1,160 @@
+//! What members say about themselves that does not fit together: their ids, clusters, timers and addresses.
+//!
+//! No single line complains of these, and the complaints that they bring about name wrong causes. So a
+//! contradiction that holds when the logs end comes before all other findings.
+
+use super::causes::Verdict;
+use super::downtime::Quorum;
+use super::history::History;
+use super::lives;
+use super::states::Spell;
+use crate::cause::Cause;
+use crate::diagnosis::Explanation;
+use crate::event::{Event, Fact, Id};
+use crate::state::State;
+
+pub(super) struct Contradiction {
+    pub(super) why: Explanation,
+    pub(super) remedy: &'static str,
+    /// The causes that its effects look like.
+    pub(super) mimics: &'static [Cause],
+}
+
+impl<'a> Quorum<'a, '_> {
+    /// The contradictions that hold when the logs end, the gravest first.
+    pub(super) fn contradictions(&self) -> Vec<Contradiction> {
+        let members = 0..self.states.steps.len();
+        let present: Vec<&Event> = members
+            .filter(|member| !self.history.is_stale(*member))
+            .filter_map(|member| lives::find(self.history, member).pop())
+            .flat_map(|life| life.events)
+            .collect();
+        let found = [
+            self.separate_clusters(),
+            copied_data(self.history, &present),
+            self.loopback(&present),
+            mixed_timers(self.history, &present),
+        ];
+        found.into_iter().flatten().collect()
+    }
+
+    /// The spells of the members that each lead a cluster of their own, if no common one is left.
+    pub(super) fn separate_leaders(&self) -> Vec<Spell<'a>> {
+        let last =
+            (0..self.states.steps.len()).filter_map(|member| self.states.absence(member, self.history.end()));
+        last.filter(|spell| self.history.is_split && spell.state == State::InAnotherCluster).collect()
+    }
+
+    fn separate_clusters(&self) -> Option<Contradiction> {
+        let leaders = self.separate_leaders();
+        if leaders.len() < 2 {
+            return None;
+        }
+
+        let members: Vec<Id> = leaders.iter().map(|spell| spell.member).collect();
+        let summary = format!(
+            "{} each became the only voter of a cluster, as when each is restored or set up alone",
+            self.names(&members)
+        );
+        Some(Contradiction {
+            why: Verdict::shown(Cause::ClusterId, summary).blaming(
+                self.history,
+                None,
+                leaders.iter().map(|spell| Some(spell.line)),
+            ),
+            remedy: "If they should be one cluster, stop the clients, and keep every data directory: each may \
+                have writes that the others lack. Compare their keys before you join or restore anything.",
+            mimics: &[
+                Cause::AllDown,
+                Cause::QuorumDown,
+                Cause::MemberDown,
+                Cause::Shutdown,
+                Cause::Membership,
+            ],
+        })
+    }
+
+    /// A proxy may pass calls on to a loopback address, so peers have to be refused while the member runs.
+    fn loopback(&self, present: &[&Event]) -> Option<Contradiction> {
+        let history = self.history;
+        let mut members = Vec::new();
+        let mut lines = Vec::new();
+        for &start in present.iter().filter(|line| line.fact == Fact::ListensOnLoopback) {
+            let member = start.own?;
+            let last_line = history.last_of(member, history.end().after(1))?;
+            let mut calls = history.near(start.time + history.timeout, last_line.time);
+            if let Some(refusal) = calls.rfind(|line| line.is_about(member) && line.text.contains("refused"))
+            {
+                members.push(member);
+                lines.push([Some(start), Some(refusal)]);
+            }
+        }
+
+        let summary = format!(
+            "The peer port of {} listens on the loopback address, so calls to the advertised address are refused",
+            self.names(&members)
+        );
+        Some(Contradiction {
+            why: Verdict::likely(Cause::Address, summary).blaming(
+                history,
+                members.first().copied(),
+                *lines.first()?,
+            ),
+            remedy: "Put the advertised address into `--listen-peer-urls`, and restart one member at a time.",
+            mimics: &[Cause::Link, Cause::Isolation, Cause::Shutdown],
+        })
+    }
+}
+
+/// The leader takes the answers of a copy for the original's, which then seems to have lost entries.
+fn copied_data(history: &History, present: &[&Event]) -> Option<Contradiction> {
+    let start = *present.iter().find(|line| line.fact == Fact::Copied)?;
+    let original = start.peer?;
+    let is_crash = |line: &&Event| matches!(line.fact, Fact::Fatal | Fact::Panicked);
+    let crash = history.of(original, start.time).find(is_crash);
+
+    let original = history.name(original);
+    let mut summary =
+        format!("{} was started with a copy of the data and the id of {original}", history.name(start.own?));
+    if crash.is_some() {
+        summary += &format!(", and {original} has crashed since");
+    }
+    Some(Contradiction {
+        why: Verdict::shown(Cause::Membership, summary).blaming(history, start.own, [Some(start), crash]),
+        remedy: "Never run two members from copies of one data directory, since the id is in it.",
+        mimics: &[Cause::DamagedData, Cause::Address, Cause::Complaint, Cause::Link],
+    })
+}
+
+/// A member campaigns, and its election timeout is too short for the heartbeats of another.
+fn mixed_timers(history: &History, present: &[&Event]) -> Option<Contradiction> {
+    let intervals = present.iter().filter_map(|line| match line.fact {
+        Fact::Heartbeat(interval) => Some((interval, *line)),
+        _ => None,
+    });
+    let last_winner =
+        history.events.iter().rfind(|line| matches!(line.fact, Fact::Won(_))).and_then(|line| line.own);
+    let (interval, slow) = intervals.max_by_key(|(interval, line)| (*interval, line.own == last_winner))?;
+    let (timeout, hasty) = present.iter().find_map(|line| match line.fact {
+        Fact::ElectionTimeout(timeout) if timeout <= interval => Some((timeout, *line)),
+        _ => None,
+    })?;
+
+    // One campaign is usual after a start.
+    let campaign =
+        history.of(hasty.own?, hasty.time.max(slow.time)).filter(|line| line.fact.is_campaign()).nth(1)?;
+    let summary = format!(
+        "{} has an election timeout of {timeout}, but {} sends heartbeats only every {interval}",
+        history.name(hasty.own?),
+        history.name(slow.own?)
+    );
+    Some(Contradiction {
+        why: Verdict::likely(Cause::Configuration, summary).blaming(
+            history,
+            hasty.own,
+            [slow, hasty, campaign].map(Some),
+        ),
+        remedy: "Give all members the same `--heartbeat-interval` and `--election-timeout`.",
+        mimics: &[Cause::Disruption, Cause::Link],
+    })
+}
