@@ -62,6 +62,8 @@ const TRUTH: &str = "
     vault-seal-leader                yes      sealed,serving,serving             sealed        marked as sealed
     vault-wrong-permissions          yes      failing_to_start,serving,serving   access        permission denied
 cloned-data                      unknown  serving,down,duplicate             membership    restarting
+eof-as-down                      yes      silent,serving,serving,serving     membership    configuration
+learner-and-crash                no       waiting,down,waiting               quorum_down
 listens-on-loopback              no       cut_off,cut_off,cut_off            address
 mixed-timers                     no       waiting,waiting,waiting            configuration
 noise-before-slow-disk           unknown  unknown                            disk          slow fdatasync
@@ -70,6 +72,7 @@ proxy                            no       cut_off,cut_off,cut_off            con
 puts-fail-read-txn               unknown  stuck                              disk          KV/Put
 replay-as-removal                yes      serving,serving,failing_to_start   damaged_data  tocommit
 restored-apart                   unknown  in_another_cluster,in_another_cluster,in_another_cluster cluster_id
+unstarted-voter                  yes      silent,serving,serving,serving     membership    configuration
 vault-sealed-evidence            unknown  sealed                             sealed        starts sealed";
 
 const HEALTHY: [&str; 10] = [
@@ -137,7 +140,7 @@ fn a_healthy_cluster_gets_no_finding_no_complaint_and_no_note() {
     for name in HEALTHY {
         let cluster = cluster(name);
         assert_eq!(cluster["standing"]["is_healthy"], true, "{name}");
-        for key in ["findings", "complaints", "notes"] {
+        for key in ["findings", "complaints", "notes", "steps"] {
             assert_eq!(list(&cluster[key]).len(), 0, "{name}: {}", cluster[key]);
         }
     }
@@ -188,6 +191,7 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("consul-all-restarted", "Hand over"),
         ("consul-removed-server", "firewall"),
         ("corrupt-data-at-start", "one member at a time"),
+        ("eof-as-down", "m3 down"),
         ("etcd-changed-address", "firewall"),
         ("etcd-corrupt-wal", "OOM"),
         ("etcd-disk-full", "OOM"),
@@ -198,6 +202,7 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("force-new-cluster", "mpty"),
         ("force-new-cluster", "snapshot status"),
         ("join-times-out", "operator init"),
+        ("learner", "Cause"),
         ("listens-on-loopback", "change of its members"),
         ("noise-as-cause", "landlock"),
         ("old-addresses-nomad", "firewall"),
@@ -272,4 +277,35 @@ fn after_a_restore_the_present_comes_first_and_is_the_only_verdict() {
         assert!(report.lines().nth(2).is_some_and(|line| line.starts_with(verdict)), "{report}");
         assert_eq!(report.matches("t the end").count(), 1, "{report}");
     }
+}
+
+#[test]
+fn the_steps_are_the_gentlest_that_fit_the_last_state() {
+    let expected: [(&str, &[&str]); 8] = [
+        ("cloned-data", &["Keep m3 from running", "Start m2.", "If m3's own data"]),
+        ("corrupt-data-at-start", &["disaster recovery"]),
+        ("etcd-second-never-starts", &["Start 127.0.1.2:2380.", "Only if no majority"]),
+        ("learner", &["Promote the learner m3"]),
+        ("learner-and-crash", &["Start m2.", "Promote the learner m3"]),
+        ("restored-apart", &[]),
+        ("unstarted-voter-and-crash", &["Start m2.", "Otherwise remove it"]),
+        ("vault-only-voter-sealed", &["Unseal m1"]),
+    ];
+    for (trouble, words) in expected {
+        let cluster = cluster(trouble);
+        let steps = list(&cluster["steps"]);
+        assert_eq!(steps.len(), words.len(), "{trouble}: {steps:?}");
+        assert!(
+            steps.iter().zip(words).all(|(step, words)| text(step).contains(words)),
+            "{trouble}: {steps:?}"
+        );
+    }
+}
+
+#[test]
+fn nothing_is_proposed_for_what_is_fixed() {
+    let cluster = cluster("cured-already");
+    let finding = &cluster["findings"][0];
+    assert!(list(&cluster["steps"]).is_empty() && finding["advice"].is_null(), "{cluster}");
+    assert_eq!(finding["is_resolved"], true);
 }

@@ -131,6 +131,8 @@ pub struct Cluster {
     pub standing: Standing,
     /// Whether the cluster was restored or made again later. Another entry then has its present state.
     pub is_superseded: bool,
+    /// What to do with the members, in order, so that all voters work.
+    pub steps: Vec<String>,
     /// The program's version, if it was logged.
     pub version: Option<String>,
     /// The election timeout, if it was logged.
@@ -245,6 +247,8 @@ pub struct Member {
     pub name: String,
     /// Its id in the lines of etcd.
     pub id: Option<String>,
+    /// Whether it is a learner of etcd when the logs end.
+    pub is_learner: bool,
     /// The files with its log.
     pub files: Vec<String>,
     /// How far its clock is ahead. Its times in the report are corrected by this.
@@ -397,4 +401,6 @@ pub struct Finding {
     pub can_lose_data: bool,
     /// Whether the trouble goes on when the logs end.
     pub goes_on: bool,
+    /// Whether lines show that it was fixed. It then has no advice.
+    pub is_resolved: bool,
 }

@@ -30,7 +30,7 @@ pub(super) fn fill_briefly(page: &mut Page<'_>, cluster: &Cluster, room: usize) 
         page.heading(&lesser_title(finding), &certainty(finding));
 
         // Only the line says what an unknown complaint is, and remedies refer to their line.
-        let advice = finding.advice.as_ref().filter(|_| finding.goes_on);
+        let advice = own_advice(cluster, finding).filter(|_| finding.goes_on);
         let needs_line = advice.is_some() || example.cause == Cause::Complaint || is_mere_complaint(finding);
         let is_above = |line| first.example.evidence.iter().any(|above| is_same_line(above, line));
         match &example.evidence[..example.evidence.len().min(1)] {
@@ -85,7 +85,7 @@ fn fill_one(page: &mut Page<'_>, cluster: &Cluster, finding: &Finding, title: &s
     if let Some(source) = &example.to_decide {
         page.paragraph(&format!("To be sure, look at {source}."), Style::new());
     }
-    if let Some(advice) = &finding.advice {
+    if let Some(advice) = own_advice(cluster, finding) {
         page.paragraph(advice, Style::new());
     }
 }
@@ -101,6 +101,11 @@ fn least_telling(cluster: &Cluster, finding: &Finding, lines: &[Evidence]) -> us
     (0..lines.len()).max_by_key(|at| place_in_order(&lines[*at])).unwrap_or(0)
 }
 
+/// The advice of a finding, unless that is the steps which the report has listed above.
+fn own_advice<'a>(cluster: &Cluster, finding: &'a Finding) -> Option<&'a String> {
+    finding.advice.as_ref().filter(|advice| **advice != cluster.steps.join(" "))
+}
+
 /// Whether a finding only quotes a line, with no trouble whose cause is left to decide.
 fn is_mere_complaint(finding: &Finding) -> bool {
     finding.example.cause == Cause::Unknown && finding.example.to_decide.is_none()
@@ -109,6 +114,7 @@ fn is_mere_complaint(finding: &Finding) -> bool {
 fn main_title(finding: &Finding) -> String {
     match finding.example.cause {
         Cause::Unknown => finding.title.clone(),
+        _ if finding.is_resolved => lesser_title(finding),
         _ => format!("Cause: {}", finding.title),
     }
 }
@@ -117,6 +123,7 @@ fn lesser_title(finding: &Finding) -> String {
     match finding.example.cause {
         _ if is_mere_complaint(finding) => "Also: A complaint".into(),
         Cause::Unknown => "Also: Trouble without a known cause".into(),
+        _ if finding.is_resolved => format!("Over, with nothing left to do: {}", finding.title),
         _ => format!("Also: {}", finding.title),
     }
 }

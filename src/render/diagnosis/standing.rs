@@ -26,6 +26,13 @@ pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
         page.gap();
         page.grid(grid);
     }
+
+    if !cluster.steps.is_empty() {
+        page.heading("What to do", "");
+    }
+    for (number, step) in (1..).zip(&cluster.steps) {
+        page.paragraph(&format!("{number}. {step}"), Style::new());
+    }
 }
 
 /// Whether the cluster can write, and how many more failures it can take.
@@ -74,5 +81,6 @@ fn state(cluster: &Cluster, member: &Member) -> String {
         false => format!(" since some time after {}", moment(cluster, last.from)),
     };
     let log = if member.files.is_empty() { " (no log)" } else { "" };
-    format!("{state}{since}{log}")
+    let role = if member.is_learner { ", a learner" } else { "" };
+    format!("{state}{since}{role}{log}")
 }

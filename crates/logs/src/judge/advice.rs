@@ -3,7 +3,7 @@
 use super::history::History;
 use crate::cause::Cause;
 use crate::diagnosis::System;
-use crate::known::{BACK_UP_FIRST, Row};
+use crate::known::Row;
 
 /// What to change.
 #[derive(Clone, Debug)]
@@ -13,7 +13,7 @@ pub(super) struct Advice {
 }
 
 impl Advice {
-    fn new(history: &History, text: &str, can_lose_data: bool) -> Self {
+    pub(super) fn new(history: &History, text: &str, can_lose_data: bool) -> Self {
         let text =
             if history.program == Some("OpenBao") { text.replace("`vault ", "`bao ") } else { text.into() };
         Self { text, can_lose_data }
@@ -25,43 +25,10 @@ pub(super) fn of_row(history: &History, row: &Row) -> Option<Advice> {
     Some(Advice::new(history, &row.advice(history.system_of_commands())?, row.can_lose_data))
 }
 
-/// The advice for a cause. `goes_on` tells whether its trouble is still there when the logs end.
+/// The advice for a cause. `goes_on` tells whether its trouble is still there when the logs end. What to
+/// do with members that are still away is left to `remedy`.
 pub(super) fn of_cause(history: &History, cause: Cause, goes_on: bool) -> Option<Advice> {
-    let system = history.system_of_commands();
-
-    let (first, otherwise) = match cause {
-        Cause::Address => {
-            ("Give the members their old addresses back.", "If that can't be done and no leader is left")
-        }
-        Cause::Membership if goes_on => {
-            ("Start the new member. Next time, add it without a vote first.", "If it can't be started")
-        }
-        Cause::QuorumDown if goes_on => {
-            ("Bring a majority of the members back.", "If they are lost for good")
-        }
-        _ => return Some(Advice::new(history, &harmless(history, cause, goes_on)?, false)),
-    };
-
-    Some(Advice::new(history, &format!("{first} {otherwise}, {} {BACK_UP_FIRST}", recovery(system)), true))
-}
-
-/// How to regain a quorum. No line shows which member has the newest data, and a recovery without that member
-/// loses writes.
-const fn recovery(system: Option<System>) -> &'static str {
-    match system {
-        // https://developer.hashicorp.com/nomad/docs/manage/outage-recovery
-        // https://developer.hashicorp.com/vault/docs/concepts/integrated-storage#outage-recovery
-        // The election among the remaining servers compares their logs.
-        Some(System::Consul | System::Nomad | System::Vault) => {
-            "follow the program's guide on outages: stop all remaining servers, give each the same \
-             `raft/peers.json` that lists them all, and start them."
-        }
-        Some(System::Etcd) => {
-            "follow etcd's guide on disaster recovery with the member that has the newest data. \
-             `etcdutl snapshot status` gives the revision of a copy of each `member/snap/db`."
-        }
-        _ => "follow the program's guide on a lost quorum with the member that has the newest data.",
-    }
+    Some(Advice::new(history, &harmless(history, cause, goes_on)?, false))
 }
 
 /// The advice for a cause whose cure can't lose data; `None` if there is nothing to advise.
@@ -81,6 +48,13 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
     let or_wait = format!("Raising {timeout} rides out longer stalls, but slows every failover.");
 
     Some(match cause {
+        Cause::QuorumDown | Cause::Silence | Cause::Sealed if goes_on => return None,
+        Cause::Address if system == Some(System::Etcd) => {
+            "While there is a quorum, enter the new address with \
+            `etcdctl member update`. Without one, first give the members their old addresses back."
+                .into()
+        }
+        Cause::Address => "Give the members their old addresses back, and move one at a time.".into(),
         Cause::Shutdown => format!("Hand over before a leader is stopped or removed{transfer}."),
         Cause::Crash => "Find what ended it: the OOM killer, a liveness probe, or a person.".into(),
         Cause::Disk if goes_on => "See whether the disk still answers, and stop no other member meanwhile. \
@@ -101,14 +75,11 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
         Cause::AllDown => {
             "Restart one member at a time, and keep the members from sharing a machine or its power.".into()
         }
-        Cause::MemberDown if goes_on => "Start it again, or remove it from the cluster.".into(),
-        Cause::Silence if goes_on => "See whether it runs, and still at that address. If it does, look for \
-            firewalls, CPU limits and a disk that hangs."
-            .into(),
+
         Cause::Silence => {
             "See whether the machine ran, and look for CPU limits, swapping and lost packets.".into()
         }
-        Cause::Sealed if goes_on => "Unseal it with `vault operator unseal`.".into(),
+
         Cause::Sealed => {
             "Unseal each server before the next is restarted, or let them unseal themselves.".into()
         }

@@ -152,6 +152,28 @@ impl<'a> Group<'a> {
         episodes
     }
 
+    /// Whether they name a cause, and one of the two members has since started anew, found a leader and
+    /// not failed again.
+    pub(super) fn is_overcome(&self, history: &History) -> bool {
+        let works_again = |member: Id| {
+            let is_turn = |line: &&Event| matches!(line.fact, Fact::Started | Fact::Fatal | Fact::Panicked);
+            let last_turn = history.by(member, self.last - SECOND, Time::LAST).filter(is_turn).last();
+            let start =
+                last_turn.filter(|line| line.fact == Fact::Started && line.position > self.quote.position);
+            start.is_some_and(|start| {
+                history
+                    .by(member, start.time, Time::LAST)
+                    .any(|line| line.time > self.last && line.fact.is_cooperation())
+            })
+        };
+
+        // An alarm outlasts a restart, and so do the effects of how a cluster was formed.
+        let outlasts_restart =
+            self.known.is_some_and(|known| known.row.cause == Cause::Bootstrap) && self.level < Level::Fatal;
+        let names_cause = matches!(self.weight(), Some(Weight::Obstacle | Weight::Harm));
+        names_cause && !outlasts_restart && self.own.into_iter().chain(self.peer).any(works_again)
+    }
+
     /// Whether a line says that an alarm of etcd was cleared after these complaints. etcd 3.6 has no such
     /// line.
     pub(super) fn is_cleared(&self, history: &History) -> bool {

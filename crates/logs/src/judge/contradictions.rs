@@ -101,7 +101,7 @@ impl<'a> Quorum<'a, '_> {
                 *lines.first()?,
             ),
             remedy: "Put the advertised address into `--listen-peer-urls`, and restart one member at a time.",
-            mimics: &[Cause::Link, Cause::Isolation, Cause::Shutdown],
+            mimics: &[Cause::Link, Cause::Isolation, Cause::Shutdown, Cause::Unknown],
         })
     }
 }
@@ -121,7 +121,7 @@ fn copied_data(history: &History, present: &[&Event]) -> Option<Contradiction> {
     }
     Some(Contradiction {
         why: Verdict::shown(Cause::Membership, summary).blaming(history, start.own, [Some(start), crash]),
-        remedy: "Never run two members from copies of one data directory, since the id is in it.",
+        remedy: "Stop the copy. Never remove the copied id, which is the original's.",
         mimics: &[Cause::DamagedData, Cause::Address, Cause::Complaint, Cause::Link],
     })
 }

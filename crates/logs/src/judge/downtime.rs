@@ -18,7 +18,7 @@ use crate::diagnosis::{Bound, Explanation, Outage, System};
 use crate::event::{Event, Fact, Id};
 use crate::state::State;
 use crate::text::listed;
-use crate::time::{Span, Time};
+use crate::time::Time;
 use squall_core::collections::SharedSort;
 
 /// Maximum number of absent members whose lines are cited.
@@ -26,9 +26,6 @@ const MOST_CITED: usize = 4;
 
 /// A member that goes down with the others does so within this many changes of its state.
 const MOST_STEPS: usize = 4;
-
-/// A leader that has added a voter in vain steps down within this many timeouts.
-const TIMEOUTS_AFTER_ADDING: i64 = 10;
 
 /// It takes this many voters to say that all went down together.
 const FEWEST_TOGETHER: usize = 2;
@@ -480,28 +477,19 @@ impl<'a> Quorum<'a, '_> {
     /// The explanation if the quorum grew by a voter that never answered.
     ///
     /// For example, n2 is added to a cluster of only n1 and is never started. The quorum is then 2.
-    fn added_in_vain(&self, away: &[Spell<'a>]) -> Option<Explanation> {
+    pub(super) fn added_in_vain(&self, away: &[Spell<'a>]) -> Option<Explanation> {
         let history = self.history;
-
-        // Only the last change of the configuration is looked at.
-        let [.., before, last] = &self.voters.configurations[..] else { return None };
-        let is_new = |spell: &&Spell<'_>| last.voters.contains(&spell.member) && !before.has(spell.member);
-        let spell = away.iter().find(is_new)?;
-
-        // A voter that was reached, or that was missed only much later, has some other trouble.
-        let added = last.line.time;
-        let mut meanwhile = history.near(added, spell.from);
-        let was_reached = meanwhile.any(|event| event.fact == Fact::Reached && event.is_about(spell.member));
-        let soon = Span(0)..history.timeout * TIMEOUTS_AFTER_ADDING;
-        if was_reached || !soon.contains(&(spell.from - added)) {
-            return None;
-        }
+        let (spell, last) = away.iter().find_map(|spell| Some((spell, self.voters.added_in_vain(spell)?)))?;
 
         let name = history.name(spell.member);
         let quorum = last.size / 2 + 1;
-        let summary = format!(
-            "{name} was added as a voter and has not answered since, which raised the quorum to {quorum}"
-        );
+        let mut summary =
+            format!("{name} was added as a voter and did not answer, while the quorum was {quorum}");
+        let others: Vec<Spell<'_>> =
+            away.iter().copied().filter(|other| other.member != spell.member).collect();
+        if !others.is_empty() {
+            summary += &format!(". That was lost with {}", self.describe(&others));
+        }
         let lines = [Some(last.line), Some(spell.line)];
         Some(Verdict::shown(Cause::Membership, summary).blaming(history, Some(spell.member), lines))
     }

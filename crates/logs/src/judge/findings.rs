@@ -32,6 +32,8 @@ struct Case {
     why: Explanation,
     rank: Rank,
     goes_on: bool,
+    /// Whether lines show that its member has got over it.
+    is_resolved: bool,
     advice: Option<Advice>,
     /// Whether it is a group of complaints, which costs nothing by itself.
     is_complaint: bool,
@@ -108,6 +110,7 @@ impl<'a> Cases<'a> {
             rank: rank(why),
             goes_on,
             advice,
+            is_resolved: false,
             is_complaint: false,
             parties: None,
             outage: None,
@@ -148,6 +151,7 @@ impl<'a> Cases<'a> {
         case.rank = charge.rank;
         case.advice.clone_from(&charge.advice);
         case.is_complaint = true;
+        case.is_resolved = charge.is_resolved(history);
 
         // A member that learns of its removal names the peer that told it, which is not at fault.
         let is_about_itself = charge.why.cause == Cause::Membership && charge.rank == Rank::Harm;
@@ -176,6 +180,11 @@ impl<'a> Cases<'a> {
             format!("{name} had been in the cluster, and started again without its data"),
         );
         self.add(&verdict.blaming(self.history, line.own, [Some(line)]), goes_on).rank = Rank::Forerunner;
+    }
+
+    /// Adds that a new voter has not answered until the logs end.
+    pub(super) fn add_unstarted_voter(&mut self, why: &Explanation) {
+        self.add(why, true);
     }
 
     /// Adds that the requests of one member failed.
@@ -335,7 +344,9 @@ impl<'a> Cases<'a> {
 
         let best = best_example(&cases);
         let example = Explanation { evidence: quotes(best, &cases), ..best.why.clone() };
-        let advice = if self.is_explained_further(best) { None } else { best.advice.clone() };
+        let goes_on = cases.iter().any(|case| case.goes_on);
+        let is_resolved = self.history.is_superseded() || (best.is_resolved && !goes_on);
+        let advice = if is_resolved || self.is_explained_further(best) { None } else { best.advice.clone() };
 
         // Complaints cost nothing by themselves, and lengths mean nothing in logs without times.
         let harmful: Vec<&Case> =
@@ -361,7 +372,8 @@ impl<'a> Cases<'a> {
             without_writes,
             cases: count,
             cases_as_certain: if best.is_complaint { count } else { as_certain },
-            goes_on: cases.iter().any(|case| case.goes_on),
+            goes_on,
+            is_resolved,
             can_lose_data: advice.as_ref().is_some_and(|advice| advice.can_lose_data),
             advice: advice.map(|advice| advice.text),
             example,
@@ -385,7 +397,9 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
         State::Down if spell.line.fact == Fact::Stopping => {
             Verdict::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
         }
-        State::Down if !is_in_own_log && history.last_of(spell.member, spell.from).is_none() => {
+        State::Down
+            if !is_in_own_log && (!spell.is_open || history.last_of(spell.member, spell.from).is_none()) =>
+        {
             Verdict::likely(Cause::MemberDown, format!("{name} took no connections{length}"))
         }
         State::Down if spell.line.text.contains("code=exited") => {

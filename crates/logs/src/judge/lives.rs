@@ -233,7 +233,9 @@ pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
         // A process without last words is known to have ended only if another follows it.
         let Some(end) = life.end() else {
             // A log that begins in the last seconds of a process may have lost the line about its shutdown.
-            let is_routine = life.start().is_none() && life.last().time - life.first().time < DYING;
+            // And a member that is removed ends by itself.
+            let is_cut_short = life.start().is_none() && life.last().time - life.first().time < DYING;
+            let is_routine = is_cut_short || life.events.iter().any(|event| event.fact == Fact::Removed);
             spells.extend(
                 next.map(|next| Spell { is_routine, ..unexplained_end(history, member, life, next) }),
             );

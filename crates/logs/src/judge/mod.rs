@@ -8,7 +8,7 @@
 //! | What state is each member in? | `lives`, `witnesses`, `requests`, `states` |
 //! | When could clients not write? | `downtime`, `writes` |
 //! | What explains that? | `contradictions`, `weighing`, `troubles` |
-//! | What is to be said, and what first? | `findings`, `advice`, `standing`, `summary` |
+//! | What is to be said, and what first? | `findings`, `advice`, `standing`, `remedy`, `summary` |
 
 mod advice;
 mod campaigns;
@@ -24,6 +24,7 @@ mod members;
 mod office;
 mod outages;
 mod reigns;
+mod remedy;
 mod requests;
 mod standing;
 mod states;
@@ -131,14 +132,17 @@ fn cluster(mut history: History) -> Cluster {
     troubles.explain_by(&charges);
 
     let failed_writes = writes::failed(&quorum, &troubles.outages, &charges);
-    let findings = troubles.findings(&charges, &failed_writes);
-    let standing = quorum.standing(answer, &charges, &failed_writes, &findings);
+    let mut findings = troubles.findings(&quorum, &charges, &failed_writes);
+    let mut standing = quorum.standing(answer, &charges, &failed_writes, &findings);
+    let steps = quorum.remedy(&standing, &charges, &mut findings);
+    standing.is_healthy &= steps.is_empty();
 
     let mut cluster = Cluster {
         system: history.system,
         program: history.program.map(str::to_owned),
         standing,
         is_superseded: history.is_superseded(),
+        steps,
         version: history
             .settings
             .version
@@ -151,7 +155,7 @@ fn cluster(mut history: History) -> Cluster {
         pre_vote: history.settings.pre_vote,
         from: troubles.outages.first().map_or(Time::LAST, |outage| outage.from).min(history.period.0),
         until: history.end(),
-        members: summary::members(history, &states),
+        members: summary::members(&quorum),
         leaders,
         outages: troubles.outages,
         campaigns_in_vain: troubles.campaigns,

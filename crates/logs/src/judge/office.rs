@@ -4,7 +4,7 @@
 
 use super::history::History;
 use super::reigns::Reign;
-use super::states::MOST_MEMBERS;
+use super::states::{MOST_MEMBERS, Spell};
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
 use crate::time::{SECOND, Span, Time};
@@ -13,6 +13,9 @@ use std::ops::RangeInclusive;
 /// A configuration that its member replaces within this time is a step of a replay, as etcd logs at each
 /// start.
 const REPLAY: Span = SECOND;
+
+/// A voter that was added in vain is missed within this many timeouts.
+const TIMEOUTS_AFTER_ADDING: i64 = 10;
 
 /// Few clusters have fewer members, so logs that name fewer probably miss some.
 pub(super) const USUAL_VOTERS: usize = 3;
@@ -152,6 +155,21 @@ impl<'a> Voters<'a> {
     /// Number of voters at a time: logged, or else guessed from the members that are named.
     pub(super) fn count(&self, time: Time) -> usize {
         self.at(time).map_or_else(|| self.named().max(self.fewest), |configuration| configuration.size)
+    }
+
+    /// The configuration that made an absent member a voter, if the member has not answered since.
+    pub(super) fn added_in_vain(&self, spell: &Spell<'_>) -> Option<&Configuration<'a>> {
+        let Spell { member, from, until, .. } = *spell;
+        let adds_it = |pair: &&[Configuration<'a>]| pair[1].voters.contains(&member) && !pair[0].has(member);
+        let adding = &self.configurations.windows(2).rfind(adds_it)?[1];
+
+        // A voter that has run, or that was missed only much later, has some other trouble.
+        let added = adding.line.time;
+        let is_answer =
+            |event: &Event| event.is_by(member) || (event.fact == Fact::Reached && event.is_about(member));
+        let is_missed_soon = added < until && from - added < self.history.timeout * TIMEOUTS_AFTER_ADDING;
+        let before_return = if spell.is_open { until } else { from.max(added) };
+        (is_missed_soon && !self.history.near(added, before_return).any(is_answer)).then_some(adding)
     }
 
     /// Number of different members that the logs name.

@@ -1,10 +1,11 @@
 //! The plain parts of a cluster's diagnosis: its leaders, its members, and the notes on what limits it.
 
+use super::downtime::Quorum;
 use super::history::History;
 use super::lives::{self, Life};
 use super::office::{Office, USUAL_VOTERS};
 use super::outages::{Gap, misses_leader};
-use super::states::{MOST_MEMBERS, States};
+use super::states::MOST_MEMBERS;
 use super::{reigns, timers};
 use crate::cause::Cause;
 use crate::diagnosis::{Cluster, Member, Outage, Reign, System};
@@ -109,16 +110,18 @@ fn stalls_of_leaders(history: &History, office: &Office<'_>) -> Vec<Span> {
 }
 
 /// The members, by their names.
-pub(super) fn members(history: &History, states: &States<'_>) -> Vec<Member> {
+pub(super) fn members(quorum: &Quorum<'_, '_>) -> Vec<Member> {
+    let history = quorum.history;
     let mut members: Vec<Member> = (0..history.members.len())
         .filter(|number| !history.members[*number].may_be_another)
-        .map(|number| member(history, states, number))
+        .map(|number| member(quorum, number))
         .collect();
     members.sort_shared_by(|one, other| one.name.cmp(&other.name));
     members
 }
 
-fn member(history: &History, states: &States<'_>, member: Id) -> Member {
+fn member(quorum: &Quorum<'_, '_>, member: Id) -> Member {
+    let Quorum { history, states, .. } = *quorum;
     let mut periods = Vec::new();
     for step in states.steps.get(member).into_iter().flatten() {
         periods.push(StatePeriod {
@@ -141,6 +144,7 @@ fn member(history: &History, states: &States<'_>, member: Id) -> Member {
     Member {
         name: known.name.clone(),
         id: known.id.clone(),
+        is_learner: quorum.is_learner(member),
         files: known.files.clone(),
         clock_ahead: known.clock_ahead,
         states: periods,

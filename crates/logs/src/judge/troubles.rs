@@ -5,6 +5,7 @@
 //! serving. A period is *open* if it lasts until the logs end.
 
 use super::campaigns::{self, longest_wait};
+use super::causes::Verdict;
 use super::contradictions::Contradiction;
 use super::downtime::{Quorum, outage_at};
 use super::findings::{self, Cases};
@@ -132,6 +133,7 @@ impl<'a> Troubles<'a> {
             self.explain_start_of_outage(at, &stated);
             self.explain_length_of_outage(at, &stated);
         }
+        self.doubt_outdated_cause();
         for at in 0..self.campaigns.len() {
             self.explain_campaigns(at, &stated);
         }
@@ -193,6 +195,30 @@ impl<'a> Troubles<'a> {
         }
     }
 
+    /// The end of a process does not explain an outage that goes on long after all members run again.
+    fn doubt_outdated_cause(&mut self) {
+        let history = self.history;
+        let settled = history.end() - self.election_time() * 2;
+        let all_run = self.spells.iter().all(|spell| !spell.is_open || spell.state == State::CutOff);
+        let last_start =
+            history.events.iter().rfind(|line| matches!(line.fact, Fact::Started | Fact::Unsealed));
+        let Some(outage) = self.outages.last_mut().filter(|_| self.is_open && all_run) else { return };
+
+        let cause = outage.kept_going_by.as_ref().unwrap_or(&outage.why).cause;
+        let is_about_processes =
+            matches!(cause, Cause::Shutdown | Cause::Crash | Cause::AllDown | Cause::QuorumDown);
+        if let Some(start) =
+            last_start.filter(|start| is_about_processes && (outage.from..settled).contains(&start.time))
+        {
+            let last = |is_sought: fn(Fact) -> bool| {
+                history.near(start.time, Time::LAST).rfind(|line| is_sought(line.fact))
+            };
+            let verdict = Verdict::unknown("The members run again, but elect no leader".into());
+            let lines = [last(Fact::is_failed_connection), last(Fact::is_campaign).or(Some(start))];
+            outage.kept_going_by = Some(verdict.blaming(history, None, lines));
+        }
+    }
+
     /// Replaces the cause of a row of campaigns with the first charge by or about its member at that time.
     fn explain_campaigns(&mut self, at: usize, stated: &[&Charge<'_, '_>]) {
         let row = &self.campaigns[at];
@@ -213,7 +239,12 @@ impl<'a> Troubles<'a> {
     }
 
     /// The findings of all troubles, complaints and failed writes, the most important first.
-    pub(super) fn findings(&self, charges: &[Charge<'_, '_>], failed: &[FailedWrites]) -> Vec<Finding> {
+    pub(super) fn findings(
+        &self,
+        quorum: &Quorum<'a, '_>,
+        charges: &[Charge<'_, '_>],
+        failed: &[FailedWrites],
+    ) -> Vec<Finding> {
         let mut cases = Cases::new(self.history);
         for charge in charges {
             cases.add_charge(charge);
@@ -245,6 +276,10 @@ impl<'a> Troubles<'a> {
                 || self.has_campaigns(spell)
                 || self.is_removal_for_absence(spell)
             {
+                continue;
+            }
+            if let Some(why) = quorum.added_in_vain(&[*spell]).filter(|_| spell.is_open) {
+                cases.add_unstarted_voter(&why);
                 continue;
             }
             let is_part_of_crash = spell.is_open && cases.prolong_crash(spell);

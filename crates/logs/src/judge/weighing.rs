@@ -88,6 +88,11 @@ pub(super) struct Charge<'a, 'b> {
 }
 
 impl Charge<'_, '_> {
+    /// Whether it named a cause that has been fixed since.
+    pub(super) fn is_resolved(&self, history: &History) -> bool {
+        !self.goes_on && self.group.is_overcome(history)
+    }
+
     /// Whether it names the reason for which a member was stuck.
     pub(super) fn explains_stuck(&self, spell: &Spell<'_>) -> bool {
         // Slow syncs and maintenance are logged only when they are over.
@@ -145,6 +150,14 @@ impl<'a> Scales<'a, '_> {
         }
 
         groups.retain(|group| !self.follows_from_shutdown(group));
+
+        // A member that was removed and has joined again was replaced, which is routine.
+        let is_removal = |group: &Group<'_>| {
+            group.known.is_some_and(|known| {
+                known.row.cause == Cause::Membership && known.wording.text.contains("removed")
+            })
+        };
+        groups.retain(|group| !(is_removal(group) && group.is_overcome(self.history)));
 
         let mut charges: Vec<_> = groups.iter().filter_map(|group| self.charge(group)).collect();
         self.add_reason_for_refusals(&groups, &mut charges);
@@ -234,6 +247,7 @@ impl<'a> Scales<'a, '_> {
         // A fatal error is over once its member works again, however recent it is.
         let goes_on = match group.level {
             Level::Fatal => group.goes_on,
+            _ if group.is_overcome(self.history) => false,
             _ => still_holds || self.is_printed_last(group),
         };
         let mut why = self.explain(group, row, rank);

@@ -70,6 +70,7 @@ pub(super) const ROWS: &[Row] = &[
             "scheme is http*while" => "etcd: server/embed/etcd.go",
             "unrecognized environment variable" => "etcd: pkg/flags/flag.go",
             "failed to update storage version" => "etcd: server/etcdserver/version/monitor.go",
+            "cannot get fdusage on" => "etcd: pkg/runtime/fds_other.go",
             "found invalid file" => "etcd: server/etcdmain/etcd.go",
             "failed to detect*schema version" => "etcd: server/etcdserver/server.go",
             "'data-dir' was empty" => "etcd: server/etcdmain/etcd.go",

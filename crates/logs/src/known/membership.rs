@@ -45,9 +45,9 @@ pub(super) const ROWS: &[Row] = &[
             "forcing restart of member" => "etcd 3.3: etcdserver/raft.go",
         ],
         means: "The member was started with `--force-new-cluster`, which removes all other members",
-        remedy: "Take that flag away, stop the clients, and keep every data directory. This member may have \
-            been behind, and then the others have writes that it lacks. Find out which member had the \
-            newest data before that start, and rebuild the cluster from that one.",
+        remedy: "Take that flag away before its next start. Keep the old data directories of the others, \
+            which may have writes that this member lacks. If you need those, stop the clients and rebuild \
+            the cluster from the newest data.",
         steps: STEPS_TO_COMPARE,
         can_lose_data: true,
         ..Row::PLAIN

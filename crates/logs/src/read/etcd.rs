@@ -291,6 +291,7 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         "Running: " | "restarting local member" | "starting local member" => meaning.add(Fact::Started, None),
         "received signal; shutting down" | "closing etcd server" => meaning.add(Fact::Stopping, None),
         "data-dir used by this member must be removed" => meaning.add(Fact::Removed, None),
+        "server error" if field("error")?.contains("permanently removed") => meaning.add(Fact::Removed, None),
         "leadership transfer starting" => meaning.add(Fact::Transfers, field("transferee-member-id")),
         "slow fdatasync" => meaning.add(Fact::SlowSync(span("took")?), None),
         "prober found high clock drift" => {

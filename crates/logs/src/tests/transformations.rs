@@ -31,7 +31,10 @@ impl Dice {
         let timed = starts.filter(|at| {
             text[*at..].starts_with('{') || Stamp::parse(text[*at..].trim_start_matches(' ')).is_some()
         });
-        let places: Vec<usize> = timed.chain([0]).collect();
+
+        // Vault's notice of its shutdown has no time, and belongs to the line below it.
+        let places: Vec<usize> =
+            timed.filter(|at| !text[..*at].ends_with("shutdown triggered\n")).chain([0]).collect();
         places[self.below(places.len())]
     }
 }
@@ -73,6 +76,11 @@ impl Gist {
         {
             shown.push(Cause::QuorumDown);
             shown.extend(why.summary.contains("shut down").then_some(Cause::Shutdown));
+        }
+
+        // The only voter is the leader too.
+        if examples.clone().any(|why| why.summary == "The only voter was shut down") {
+            shown.push(Cause::Shutdown);
         }
 
         // A state that the member's own log shows is as sure.

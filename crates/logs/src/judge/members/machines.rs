@@ -74,12 +74,19 @@ pub(super) fn tell_apart(logs: &mut Logs, events: &mut Vec<Event>) {
         };
         words.push(word);
         if word != tenure.id {
-            if let Some(former) = tenure.former_id {
-                logs.names.links.insert(Link { words: [former, word], stream: tenure.source }, tenure.from);
-            }
             let own = events.iter_mut().filter(|event| sources[event.stream] == tenure.source);
             let starts = give_to_copy(own, tenure, word);
             events.extend(starts);
+        }
+    }
+
+    // A machine stays the same when it gets a new id, even if its log is rotated in between.
+    for (tenure, word) in all.iter().zip(&words) {
+        let is_former = |other: &Tenure| other.source == tenure.source && Some(other.id) == tenure.former_id;
+        if let Some(former) = all.iter().position(is_former) {
+            logs.names
+                .links
+                .insert(Link { words: [words[former], *word], stream: tenure.source }, tenure.from);
         }
     }
 }
@@ -103,7 +110,7 @@ fn tenures(logs: &Logs, source: usize, log: &[&Event]) -> Option<Vec<Tenure>> {
             tenures.push(Tenure {
                 name,
                 id,
-                former_id: tenures.last().map(|last| last.id),
+                former_id: tenures.last().map(|last| last.id).filter(|_| event.fact == Fact::Started),
                 source,
                 from: event.time,
                 until: event.time,
