@@ -13,7 +13,7 @@ use super::history::History;
 use crate::cause::Cause;
 use crate::diagnosis::{Complaint, Level};
 use crate::event::{Event, Fact, Id};
-use crate::known::{self, Match, Weight};
+use crate::known::{self, Match, Weight, Writer};
 use crate::read::Run;
 use crate::time::{MINUTE, SECOND, Span, Time};
 use squall_core::collections::SharedSort;
@@ -167,11 +167,19 @@ impl<'a> Group<'a> {
             })
         };
 
+        // A failed handshake at etcd's peer port names no member. It is taken for the one that connects next.
+        let next_reached = || {
+            let own = self.own.filter(|_| self.runs[0].writer == Writer::EtcdNetwork)?;
+            history.by(own, self.last, Time::LAST).find(|line| line.fact == Fact::Reached)?.peer
+        };
+
         // An alarm outlasts a restart, and so do the effects of how a cluster was formed.
         let outlasts_restart =
             self.known.is_some_and(|known| known.row.cause == Cause::Bootstrap) && self.level < Level::Fatal;
         let names_cause = matches!(self.weight(), Some(Weight::Obstacle | Weight::Harm));
-        names_cause && !outlasts_restart && self.own.into_iter().chain(self.peer).any(works_again)
+        names_cause
+            && !outlasts_restart
+            && self.own.into_iter().chain(self.peer.or_else(next_reached)).any(works_again)
     }
 
     /// Whether a line says that an alarm of etcd was cleared after these complaints. etcd 3.6 has no such

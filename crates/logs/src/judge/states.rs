@@ -115,7 +115,11 @@ impl<'a> States<'a> {
         let history = sources.history;
         let mut spells = Vec::new();
         for member in 0..history.members.len().min(MOST_MEMBERS) {
-            spells.extend(lives::spells(history, member).into_iter().map(|spell| sources.after_reign(spell)));
+            spells.extend(
+                lives::spells(history, member)
+                    .into_iter()
+                    .map(|spell| sources.until_added_again(sources.after_reign(spell))),
+            );
             spells.extend(stalls(history, member));
         }
 
@@ -233,6 +237,20 @@ impl<'a> Sources<'a, '_> {
         let next = gaps.get(gaps.partition_point(|gap| *gap.start() < spell.from));
         let lost = next.map(|gap| *gap.start()).filter(|lost| *lost < spell.until);
         Spell { from: lost.unwrap_or(spell.from), ..spell }
+    }
+
+    /// Ends a removal when the member is added again. HashiCorp's servers need no restart for that.
+    fn until_added_again(&self, spell: Spell<'a>) -> Spell<'a> {
+        if spell.state != State::Removed || self.history.system == System::Etcd {
+            return spell;
+        }
+
+        let with_member =
+            self.voters.configurations.iter().filter(|configuration| configuration.has(spell.member));
+        let mut times = with_member
+            .filter(|configuration| configuration.line.text.starts_with("updating"))
+            .map(|configuration| configuration.line.time);
+        spell.until(times.find(|time| spell.from < *time && *time <= spell.until))
     }
 
     /// The spells from a configuration that drops a member to one that has it again.

@@ -284,6 +284,10 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         }
         "alarm disarmed" => meaning.add(Fact::Disarmed, None),
         "peer became active" => meaning.add(Fact::Reached, Some(field("peer-id")?)),
+        // A reader is the side that has dialled.
+        "established TCP streaming connection with remote peer" if field("stream-reader-type").is_some() => {
+            meaning.add(Fact::Reached, Some(field("remote-peer-id")?))
+        }
         "failed to reach the peer URL" => {
             meaning.add(Fact::of_connection(field("error")?)?, Some(field("remote-member-id")?))
         }
@@ -325,6 +329,10 @@ fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
     } else if let Some([_, peer]) = scan(text, "failed to * * on ").filter(|[_, peer]| is_id(peer)) {
         meaning.add(Fact::of_connection(text)?, Some(peer))
     } else if let Some([peer]) = scan(text, "peer * became active") {
+        meaning.add(Fact::Reached, Some(peer))
+    } else if let Some([peer, _]) =
+        scan(text, "established a TCP streaming connection with peer * (* reader)")
+    {
         meaning.add(Fact::Reached, Some(peer))
     } else if text.starts_with("alarm disarmed") {
         meaning.add(Fact::Disarmed, None)

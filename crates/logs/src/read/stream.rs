@@ -253,6 +253,11 @@ impl Stream {
         let kind = Background { fact, own: line.own, peer };
         let is_new = self.background.len() < MOST_KINDS && !self.background.contains(&kind);
         self.background.extend(is_new.then_some(kind));
+
+        // After a failure, it is news again that the peer was reached.
+        if is_new && fact.is_failed_connection() {
+            self.background.retain(|earlier| (earlier.fact, earlier.peer) != (Fact::Reached, peer));
+        }
         is_new
     }
 }

@@ -137,3 +137,46 @@ fn data_on_another_machine_is_a_copy_only_while_the_original_runs() {
     assert!(!has_copy("\n10 C received signal; shutting down | signal=terminated"));
     assert!(!has_copy(""));
 }
+
+#[test]
+fn a_stream_that_is_closed_and_dialled_again_leaves_its_peer_serving() {
+    let story = "
+        10 A peer became active | peer-id=$C
+        10.05 A lost TCP streaming connection with remote peer | remote-peer-id=$C,error=EOF
+        10.1 A established TCP streaming connection with remote peer | stream-reader-type=x,remote-peer-id=$C";
+    assert!(etcd(story, "ABC").standing.is_healthy);
+}
+
+#[test]
+fn a_vault_that_is_unsealed_at_a_new_address_is_one_member_and_not_sealed() {
+    let process = |minute: u32| {
+        let follows =
+            format!("storage.raft: entering follower state: follower=\"Node at x:{minute} [Follower]\"");
+        let creates = "storage.raft: creating Raft: config={LeaderLeaseTimeout:2500000000, LocalID:a, }";
+        ["proxy environment: x", creates, &follows, "core: vault is unsealed"]
+            .map(|text| format!("2026-01-05T10:0{minute}:00.100Z [INFO]  {text}\n"))
+            .concat()
+    };
+    assert_eq!(states(&only(&[("log".into(), process(1) + &process(2))])), [("a", State::Unknown)]);
+}
+
+#[test]
+fn a_server_that_is_added_again_while_it_runs_is_not_removed() {
+    let story = "
+        20 C .raft: removed ourself, transitioning to follower
+        30 A .raft: updating configuration | servers=[{Suffrage:Voter ID:a Address:$A} {Suffrage:Voter ID:c Address:$C}]";
+    assert_eq!(states(&consul(story, "AC")), [("a", State::Serving), ("c", State::Serving)]);
+}
+
+#[test]
+fn refused_handshakes_are_over_once_the_restarted_peer_connects() {
+    let refusal =
+        |second| format!("\n{second} A rejected connection on peer endpoint | error=tls: bad certificate");
+    let fixed = "
+        40 C starting an etcd server | name=c
+        40.1 A peer became active | peer-id=$C
+        40.2 C raft.node: $C elected leader $A at term 2";
+    let cluster = etcd(&((20..40).map(refusal).collect::<String>() + fixed), "ABC");
+    assert_eq!(cluster.standing.can_write, Some(true));
+    assert!(cluster.findings.iter().all(|finding| finding.advice.is_none()));
+}

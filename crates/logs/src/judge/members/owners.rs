@@ -280,18 +280,20 @@ impl<'a> Owners<'a> {
     }
 
     /// Vault gives its id as it creates its Raft, and its address from then on. If a stream has no other
-    /// writers, the two are one member.
+    /// writers until the next such line, the two are one member.
     fn join_id_and_address(&mut self, stream: &[Event]) {
-        let Some(creation) = stream.iter().find(|event| event.own.is_some()) else { return };
-        let Some(id) = creation.own.filter(|_| creation.text.starts_with("creating Raft")) else { return };
+        let is_creation = |event: &Event| event.text.starts_with("creating Raft");
+        let ids: SortedSet<Id> =
+            stream.iter().filter(|event| is_creation(event)).filter_map(|event| event.own).collect();
+        let Some(id) = only(ids.into_iter()) else { return };
 
-        let others: SortedSet<Id> =
-            stream.iter().filter_map(|event| event.own).filter(|own| *own != id).collect();
-        if let Some(address) = only(others.into_iter())
-            && self.identities.kind(address) == Kind::Address
-            && !self.has_word(id, Kind::Address)
-        {
-            self.identities.join(id, address);
+        for process in stream.split(is_creation).skip(1) {
+            let writers: SortedSet<Id> = process.iter().filter_map(|event| event.own).collect();
+            if let Some(address) =
+                only(writers.into_iter()).filter(|word| self.identities.kind(*word) == Kind::Address)
+            {
+                self.identities.join(id, address);
+            }
         }
     }
 
