@@ -58,11 +58,15 @@ pub(crate) fn text(found: &Diagnosis, mut page: Page<'_>) -> String {
     page.text
 }
 
-/// The clusters, with those in trouble first. Of a cluster that was restored, the latest part comes first.
+/// The clusters, with those in trouble first. But one that ended before another began comes last.
 pub(super) fn in_order(found: &Diagnosis) -> Vec<&Cluster> {
     let mut clusters: Vec<&Cluster> = found.clusters.iter().collect();
+    let is_past = |cluster: &Cluster| {
+        cluster.is_superseded
+            || found.clusters.iter().any(|other| other.system == cluster.system && cluster.until < other.from)
+    };
     clusters.sort_shared_by_key(|cluster| {
-        (cluster.is_superseded, cluster.standing.is_healthy, std::cmp::Reverse(cluster.until))
+        (is_past(cluster), cluster.standing.is_healthy, std::cmp::Reverse(cluster.until))
     });
     clusters
 }

@@ -59,6 +59,8 @@ pub(super) struct History {
     pub(super) is_cut_short: bool,
     /// Whether its members end as the only voters of separate clusters.
     pub(super) is_split: bool,
+    /// Whether another cluster of its system begins after its logs end.
+    pub(super) has_successor: bool,
     /// The election timeout: logged, estimated or the system's default.
     pub(super) timeout: Span,
     pub(super) timeout_origin: Origin,
@@ -87,6 +89,7 @@ impl History {
             latest_logs_begin: Time::FIRST,
             is_cut_short: false,
             is_split: false,
+            has_successor: false,
             timeout: SECOND,
             is_coarse: false,
             positions: Vec::new(),

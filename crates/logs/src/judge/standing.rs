@@ -7,7 +7,7 @@ use super::downtime::Quorum;
 use super::outages::misses_leader;
 use super::requests;
 use super::weighing::{Charge, Rank, Trouble};
-use crate::diagnosis::{FailedWrites, Finding, Outage};
+use crate::diagnosis::{FailedWrites, Finding, Outage, System};
 use crate::event::{Event, Fact, Id};
 use crate::known::{Weight, Writer};
 use crate::state::{Standing, State};
@@ -433,10 +433,17 @@ impl Quorum<'_, '_> {
         if failed.iter().any(|period| period.goes_on) {
             return Answer::no("Its writes fail until the logs end.".into());
         }
-        if self.office.leader(self.history.end()).is_some_and(|leader| self.calls_in_vain(leader)) {
-            return Answer::no(
-                "The leader is in office, but its calls to too many voters keep failing.".into(),
-            );
+
+        if answer.can_write != Some(false)
+            && self.office.leader(self.history.end()).is_some_and(|leader| self.calls_in_vain(leader))
+        {
+            // etcd also sends over connections that its peers have dialled, so there this proves no outage.
+            let reason = "The leader is in office, but its calls to too many voters keep failing.".into();
+            return if self.history.system == System::Etcd {
+                Answer::open(reason)
+            } else {
+                Answer::no(reason)
+            };
         }
         if self.keeps_losing_quorum() && self.fails_since_election() {
             return Answer::no("Its leaders keep losing their quorum, and requests fail.".into());

@@ -180,3 +180,24 @@ fn refused_handshakes_are_over_once_the_restarted_peer_connects() {
     assert_eq!(cluster.standing.can_write, Some(true));
     assert!(cluster.findings.iter().all(|finding| finding.advice.is_none()));
 }
+
+#[test]
+fn a_leader_that_stays_in_office_may_write_although_its_calls_fail() {
+    let round = |second| {
+        format!(
+            "\n{second} A prober detected unhealthy status | remote-peer-id=$B,error=connection refused
+             {second} A prober detected unhealthy status | remote-peer-id=$C,error=connection refused
+             {second} B request stats"
+        )
+    };
+    assert_eq!(etcd(&(20..60).step_by(5).map(round).collect::<String>(), "ABC").standing.can_write, None);
+}
+
+#[test]
+fn a_cluster_that_ended_before_another_began_is_started_only_if_it_was_not_replaced() {
+    let story = "
+        10 C received signal; shutting down | signal=terminated
+        20 D raft.node: dddddddddddddddd elected leader eeeeeeeeeeeeeeee at term 2";
+    let found = clusters(&files(&lines(&[ETCD_BEGINS, story].concat(), id), "ABCD", Line::zap));
+    assert!(found[0].steps[0].contains("replaces this one"), "{:?}", found[0].steps);
+}

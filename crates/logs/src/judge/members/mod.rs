@@ -57,7 +57,19 @@ pub(super) fn histories(logs: &mut Logs) -> Vec<History> {
         }
     }
     histories.reverse();
+    mark_successors(&mut histories);
     histories
+}
+
+/// Marks the clusters that may have been replaced by a later one, as in a restore on new machines.
+fn mark_successors(histories: &mut [History]) {
+    for of_system in histories.chunk_by_mut(|one, next| one.system == next.system) {
+        let latest_start =
+            of_system.iter().filter_map(|history| history.events.first()).map(|event| event.time).max();
+        for history in of_system {
+            history.has_successor = history.events.last().map(|event| event.time) < latest_start;
+        }
+    }
 }
 
 /// Splits events into clusters, whose members name each other. Members that name nobody go to the first

@@ -47,6 +47,9 @@ impl Quorum<'_, '_> {
         // The membership changes by one member at a time. Other steps take their members together.
         let system = self.history.system_of_commands();
         let mut steps = Vec::new();
+        if self.history.has_successor && has(Action::Start) {
+            steps.push(words::UNLESS_REPLACED.to_owned());
+        }
         for alike in plan.chunk_by(|(one, _), (next, _)| one == next && *one < Action::Remove) {
             let concerned: Vec<Id> = alike.iter().map(|(_, seat)| members[*seat]).collect();
             steps.push(words::step(alike[0].0, &self.names(&concerned), system));

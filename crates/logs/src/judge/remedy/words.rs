@@ -4,6 +4,9 @@ use super::plan::Action;
 use crate::diagnosis::System;
 use crate::known::BACK_UP_FIRST;
 
+/// An old cluster that comes back beside its replacement would take writes of its own.
+pub(super) const UNLESS_REPLACED: &str = "If the later cluster in these logs replaces this one, do nothing.";
+
 /// What to do with the members `names`. `system` is `None` for a program whose commands are not known.
 pub(super) fn step(action: Action, names: &str, system: Option<System>) -> String {
     // The makers of Consul and Nomad prefer `force-leave` to `remove-peer` while gossip knows the server.
