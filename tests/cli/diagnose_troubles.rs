@@ -207,6 +207,7 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("noise-as-cause", "landlock"),
         ("old-addresses-nomad", "firewall"),
         ("old-addresses-nomad", "newest data"),
+        ("restored-apart", "no quorum"),
     ] {
         let report = report(trouble, &[]).split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(!report.contains(wrong), "{report}");

@@ -1,6 +1,6 @@
 //! The causes with their lines and remedies, and the complaints that are left.
 
-use super::{MOST_MEMBERS, history, moment};
+use super::{MOST_MEMBERS, history, moment, standing};
 use crate::render::page::{Block, FAINT, Page, TITLE};
 use anstyle::Style;
 use squall_judges::report::format::{count, counted, wrap};
@@ -12,18 +12,22 @@ const WIDEST: usize = 100;
 /// The same in a page, where a longer one would have to be scrolled.
 const WIDEST_IN_PAGE: usize = 96;
 
-/// Adds the first finding in at most `room` lines if it can, and a paragraph for each other one.
+/// Adds the first finding and the steps in at most `room` lines if it can, and then the other findings.
 pub(super) fn fill_briefly(page: &mut Page<'_>, cluster: &Cluster, room: usize) {
-    let Some((first, others)) = cluster.findings.split_first() else { return };
+    let Some((first, others)) = cluster.findings.split_first() else {
+        return standing::fill_steps(page, cluster);
+    };
 
     // Quotes give way until the remedy is on the screen, but one stays.
     let fits = |quotes: &usize| {
         let mut draft = Page::new(&page.form);
         fill_one(&mut draft, cluster, first, &main_title(first), *quotes);
+        standing::fill_steps(&mut draft, cluster);
         draft.text.lines().count() <= room
     };
     let quotes = (1..=first.example.evidence.len()).rev().find(fits).unwrap_or(1);
     fill_one(page, cluster, first, &main_title(first), quotes);
+    standing::fill_steps(page, cluster);
 
     for finding in others {
         let example = &finding.example;
@@ -101,7 +105,7 @@ fn least_telling(cluster: &Cluster, finding: &Finding, lines: &[Evidence]) -> us
     (0..lines.len()).max_by_key(|at| place_in_order(&lines[*at])).unwrap_or(0)
 }
 
-/// The advice of a finding, unless that is the steps which the report has listed above.
+/// The advice of a finding, unless that is the steps which the report lists anyway.
 fn own_advice<'a>(cluster: &Cluster, finding: &'a Finding) -> Option<&'a String> {
     finding.advice.as_ref().filter(|advice| **advice != cluster.steps.join(" "))
 }

@@ -26,7 +26,10 @@ pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
         page.gap();
         page.grid(grid);
     }
+}
 
+/// Adds the steps that bring the members back, if there are any.
+pub(crate) fn fill_steps(page: &mut Page<'_>, cluster: &Cluster) {
     if !cluster.steps.is_empty() {
         page.heading("What to do", "");
     }

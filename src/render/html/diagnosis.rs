@@ -25,6 +25,7 @@ pub(crate) fn render(found: &Diagnosis, simulated: &dyn Fn(&mut Page<'_>)) -> St
             p.faint { (diagnosis::period(cluster)) }
             (part(|page| standing::fill(page, cluster)))
             (part(|page| findings::fill(page, cluster, PAGE_ROWS)))
+            (part(|page| standing::fill_steps(page, cluster)))
             (part(|page| findings::other_complaints(page, cluster, PAGE_ROWS)))
             @if history::is_known(cluster) {
                 (timeline(cluster, at))

@@ -43,14 +43,26 @@ pub(super) struct Troubles<'a> {
 }
 
 impl<'a> Troubles<'a> {
-    pub(super) fn new(quorum: &Quorum<'a, '_>, outages: Vec<Outage>, mut campaigns: Vec<Campaigns>) -> Self {
+    pub(super) fn new(
+        quorum: &Quorum<'a, '_>,
+        mut outages: Vec<Outage>,
+        mut campaigns: Vec<Campaigns>,
+    ) -> Self {
         let history = quorum.history;
         let mut spells = quorum.states.spells();
         spells.retain(|spell| (spell.is_open || !spell.is_routine) && !has_left(history, spell));
 
+        // Clients can write again as soon as the first of several separate clusters has its leader.
+        if let Some(split) = quorum.separate_leaders().iter().map(|spell| spell.from).min() {
+            outages.retain(|outage| outage.from < split);
+            for outage in &mut outages {
+                outage.length = outage.length.min(split - outage.from);
+            }
+        }
+
         // Campaigns in an outage without an election were not in vain under a working leader.
         campaigns.retain(|row| outage_at(&outages, row.from + row.length / 2).is_none());
-        let is_open = outages.last().is_some_and(|outage| goes_on(history, outage));
+        let is_open = !history.is_split && outages.last().is_some_and(|outage| goes_on(history, outage));
         Self { history, outages, campaigns, spells, contradictions: quorum.contradictions(), is_open }
     }
 
