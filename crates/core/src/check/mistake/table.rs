@@ -83,6 +83,8 @@ table! {
              arrived"
         Doubt VoteOfCandidate { node: NodeId, candidate: NodeId, term: Term }
             "{node} voted for {candidate} in term {term}, in which it had stood itself"
+        Doubt OwnVoteErased { node: NodeId, term: Term }
+            "{node} erased its vote for itself in term {term} from its disk, and so could vote again"
     }
 
     Property::TermAndVote => {

@@ -18,6 +18,10 @@ pub(in crate::check) struct Doubts {
     arrival: Option<(RecordId, Message)>,
     /// The last term in which each node has stood since it started.
     stood: IdMap<NodeId, Term>,
+    /// The term and vote that each node has written last.
+    written: IdMap<NodeId, HardState>,
+    /// The write by which a node took back its vote for itself; by node and term.
+    withdrawn: IdMap<(NodeId, Term), RecordId>,
     /// How far a follower may have acknowledged its log; by leader, follower and term.
     matched: IdMap<(NodeId, NodeId, Term), Index>,
     /// The highest acknowledgement of an earlier term, with that term and its `Delivered`; by the same.
@@ -90,16 +94,29 @@ impl Doubts {
             (Body::RoleChanged { role: Role::Candidate, term, .. }, _) => {
                 _ = self.stood.insert(step.node.id, term)
             }
+            (Body::HardStateWritten { term, vote, .. }, _) => self.writes_vote(step, term, vote),
             (Body::Booted { .. }, _) => _ = self.stood.remove(&step.node.id),
             (Body::Served { .. }, _) => self.served = Some(*record),
             _ => {}
         }
     }
 
+    /// A candidate may write its term first and its vote later, which takes nothing back.
+    fn writes_vote(&mut self, step: &Step<'_>, term: Term, vote: Option<NodeId>) {
+        let node = step.node.id;
+        let before = self.written.insert(node, HardState { term, vote });
+        if vote.is_none() && before == Some(HardState { term, vote: Some(node) }) {
+            self.withdrawn.insert((node, term), step.record);
+        }
+    }
+
     fn sends(&mut self, step: &mut Step<'_>, message: &Message) {
         let Message { from, to, term, .. } = *message;
         if message.grants_vote && self.stood.get(&from) == Some(&term) {
-            step.object(Wrong::VoteOfCandidate { node: from, candidate: to, term });
+            match self.withdrawn.get(&(from, term)) {
+                Some(write) => step.object_to(*write, Wrong::OwnVoteErased { node: from, term }),
+                None => step.object(Wrong::VoteOfCandidate { node: from, candidate: to, term }),
+            }
         }
 
         match message.content {
