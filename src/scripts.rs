@@ -9,7 +9,7 @@ use squall_core::plan::Plan;
 use squall_fuzzer::fuzz::{Failure, Signature};
 use squall_fuzzer::runner;
 use squall_fuzzer::runner::{Finding, shrunk};
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::report::{Judgement, Report, RunVerdict};
 use squall_language::scenario;
 
 /// Why a run gives no script.
@@ -89,7 +89,11 @@ impl<'a> Failing<'a> {
 
     /// A comment with the evidence of the original run against its expectation; empty for other failures.
     fn original_evidence(&self, signature: &Signature) -> String {
-        let failed = self.report.expectations.iter().find(|expected| signature.is_of(expected));
+        let failed = self
+            .report
+            .expectations
+            .iter()
+            .find(|expected| expected.verdict == Judgement::Failed && signature.is_of(expected));
         failed.map_or(String::new(), |failed| format!("// In the original run: {}.\n", failed.why))
     }
 }

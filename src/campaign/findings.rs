@@ -278,7 +278,7 @@ fn base_name(campaign: &Campaign, signature: &Signature) -> String {
 fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
     let report = runner::report(plan);
     report.digest.value() == group.digest
-        && Failure::of(&report).is_some_and(|failure| failure.signature == *signature)
+        && Failure::of(&report).is_some_and(|failure| failure.signature == signature.in_present_form())
 }
 
 /// Gives a plan the profile that the user has named. A mixture draws it from another one, whose name would

@@ -8,8 +8,9 @@ use squall::fuzz::{Failure, Shrink, Shrunk, Signature, Trial, draw};
 use squall::plan::{Plan, Start};
 use squall::replica::Bug;
 use squall::rng::Rate;
-use squall::runner::{attempt, fails, find, in_order};
+use squall::runner::{Options, attempt, attempts_like, fails, find, in_order};
 use squall::scenario::{read, write};
+use squall::time::Time;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
@@ -317,4 +318,23 @@ fn an_expectation_that_fails_is_kept_while_the_rest_is_cut() {
     assert_eq!(shrunk.failure.signature, failure.signature);
     assert!(shrunk.plan.faults.len() <= 1, "{:#?}", shrunk.plan);
     assert!(!shrunk.plan.expectations.is_empty());
+}
+
+#[test]
+fn a_violation_is_not_shrunk_to_a_step_that_only_risks_it() {
+    let harmful = plan(
+        r#"(format: 1, name: "harm", seed: 1, duration: "4s", strict: (steps: true),
+            cluster: (voters: 3, first_leader: 2, logs: Each([[1, 1, 1, 1], [1], [1]]), bug: LongerLogWins),
+            faults: [(at: "0s", until: "1500ms", do: Partition(isolate: Node(1)))])"#,
+    );
+    let failure = fails(&harmful).expect("a leader lacks an entry");
+
+    // This run ends after the wrong vote, but before that makes a leader.
+    let risky = Plan { duration: failure.at.since(Time::ZERO), ..harmful.clone() };
+    assert_eq!(fails(&risky).map(|it| it.signature), Some(failure.signature));
+
+    let options = Options::default();
+    let counts = |smaller, original| attempts_like(original, &options)(smaller).failed.is_some();
+    assert!(counts(&harmful, &harmful) && counts(&risky, &risky));
+    assert!(!counts(&risky, &harmful));
 }

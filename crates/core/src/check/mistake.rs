@@ -33,6 +33,12 @@ impl Mistake {
         Self { what, record, time, step: record, evidence: Vec::new() }
     }
 
+    /// Whether a safety property is violated, and not just put at risk.
+    #[doc(hidden)]
+    pub const fn does_harm(&self) -> bool {
+        matches!(self.what.weight(), Weight::Harm | Weight::Breach)
+    }
+
     /// Whether it shows only at the end of the run, and is dated back to the write that was lost.
     pub(super) const fn is_dated_back(&self) -> bool {
         matches!(self.what, Wrong::WriteOnTooFewDisks { .. } | Wrong::WriteCanBeOutvoted { .. })

@@ -6,7 +6,7 @@
 //!   it has to meet it in the smaller scenario too. Otherwise any Raft might fail there.
 //! - **Without faults.** If that meets the expectation, the faults are to blame, and have to remain so.
 
-use super::findings::{attempt_with, judged_attempt};
+use super::findings::judged_attempt;
 use super::judged::Run;
 use super::one::{Options, watch};
 use crate::shrink::likeness::{Causes, Likeness, Probe};
@@ -22,15 +22,28 @@ const CONTROL_SEEDS: u64 = 3;
 /// Returns the function with which [`Shrink`](crate::shrink::search::Shrink) runs the smaller plans of this
 /// script.
 ///
-/// It is [`attempt_with`], unless the script fails an expectation. Then a plan counts as failed only if it
-/// fails by about as much, for the same cause, and with a quorum if the script had one. If other software or
-/// a planted bug fails where Squall's Raft does not, that has to stay so.
+/// If the script violates a safety property, a wrong step that only risks the same violation does not count.
+///
+/// If the script fails an expectation, a plan counts as failed only if it fails by about as much, for the
+/// same cause, and with a quorum if the script had one. If other software or a planted bug fails where
+/// Squall's Raft does not, that has to stay so.
 pub fn attempts_like<'a>(script: &Plan, options: &'a Options) -> impl FnMut(&Plan) -> Trial + use<'a> {
-    let original = Original::new(script, options);
+    let (_, report, mut judges) = judged_attempt(script, options);
+    let is_harmful = does_harm(&report, &mut judges);
+    let original = Original::new(script, options, &report, &judges);
     move |plan| match &original {
-        None => attempt_with(plan, options),
         Some(original) => original.attempt(plan, options),
+        None => {
+            let (Trial { failed, events }, report, mut judges) = judged_attempt(plan, options);
+            Trial { failed: failed.filter(|_| !is_harmful || does_harm(&report, &mut judges)), events }
+        }
     }
+}
+
+/// Whether a run fails by a rule that it has violated, and not just put at risk.
+fn does_harm(report: &Report, judges: &mut Judges) -> bool {
+    let Some(Signature::Safety(rule)) = Signature::of(report) else { return false };
+    judges.checkers_mut().mistake(rule.name()).is_some_and(|mistake| mistake.does_harm())
 }
 
 /// The run that is being shrunk, which fails an expectation.
@@ -48,14 +61,14 @@ struct Original {
 
 impl Original {
     /// `None` if the script fails otherwise, or not at all.
-    fn new(script: &Plan, options: &Options) -> Option<Self> {
-        if script.expectations.is_empty() {
-            return None;
-        }
-        let (_, report, judges) = judged_attempt(script, options);
-        let signature = Signature::of(&report)?;
-        let expectation = report.expectations.iter().find(|it| signature.is_of(it))?.expectation;
-        let likeness = likeness(script, &report, &judges, expectation)?;
+    fn new(script: &Plan, options: &Options, report: &Report, judges: &Judges) -> Option<Self> {
+        let signature = Signature::of(report)?;
+        let expectation = report
+            .expectations
+            .iter()
+            .find(|it| it.verdict == Judgement::Failed && signature.is_of(it))?
+            .expectation;
+        let likeness = likeness(script, report, judges, expectation)?;
         let mut runs = Runs { plan: script, options, expectation, events: 0 };
         let cluster = &script.cluster;
         let is_reference = options.software.is_none()

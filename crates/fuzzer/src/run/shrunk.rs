@@ -5,7 +5,7 @@ use squall_core::check::Verdict;
 use squall_core::collections::SortedMap;
 use squall_core::plan::Plan;
 use squall_core::trace::{Body, Record};
-use squall_judges::report::Report;
+use squall_judges::report::{Judgement, Report};
 
 /// The beginning of every such file.
 pub const BEGINNING: &str = "// Shrunk from ";
@@ -77,7 +77,7 @@ pub fn head(from: &str, plan: &Plan, signature: &Signature, report: &Report, kin
         }
     }
     for expected in &report.expectations {
-        if signature.is_of(expected) {
+        if expected.verdict == Judgement::Failed && signature.is_of(expected) {
             lines.push(format!("{}: {}.", expected.text, expected.why));
         }
     }

@@ -69,6 +69,16 @@ impl Signature {
         }
     }
 
+    /// The same signature as this version writes it. Results of older ones may have times in theirs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn in_present_form(&self) -> Self {
+        match self {
+            Self::Expectation(text) => Self::Expectation(without_bounds(text)),
+            other => other.clone(),
+        }
+    }
+
     /// A name for files, of letters, digits and dashes.
     pub fn slug(&self) -> String {
         slug_of(&self.to_string())
@@ -76,7 +86,7 @@ impl Signature {
 
     /// Whether this is the signature of that expectation.
     pub fn is_of(&self, expected: &Expected) -> bool {
-        matches!(self, Self::Expectation(text) if *text == without_bounds(&expected.failure()))
+        matches!(self, Self::Expectation(text) if without_bounds(text) == without_bounds(&expected.failure()))
     }
 }
 
@@ -172,7 +182,7 @@ fn without_numbers(message: &str) -> String {
 }
 
 /// Blanks the bound in the text of an expectation: `LeaderWithin(bound: "4.188s", after: Settle)` becomes
-/// `LeaderWithin(bound: "..", after: Settle)`.
+/// `LeaderWithin(bound: "..", after: Settle)`. The same goes for the times and the node that it is about.
 fn without_bounds(expectation: &str) -> String {
     // The members of a random run are drawn too.
     if expectation.starts_with("Members(") {
@@ -180,15 +190,18 @@ fn without_bounds(expectation: &str) -> String {
     }
 
     let mut text = expectation.to_owned();
-    for field in [
-        "bound: \"",
-        "within: \"",
-        "Downtime(at_most: \"",
-        "Writes, at_most: \"",
-        "percentile: 100, at_most: \"",
+    for (field, ends) in [
+        ("bound: \"", "\""),
+        ("within: \"", "\""),
+        ("Downtime(at_most: \"", "\""),
+        ("Writes, at_most: \"", "\""),
+        ("percentile: 100, at_most: \"", "\""),
+        (" Between(", ")"),
+        (" At(", ")"),
+        (" node: ", ",)"),
     ] {
         let Some(start) = text.find(field).map(|at| at + field.len()) else { continue };
-        if let Some(length) = text[start..].find('"') {
+        if let Some(length) = text[start..].find(|letter| ends.contains(letter)) {
             text.replace_range(start..start + length, "..");
         }
     }
@@ -220,7 +233,11 @@ mod tests {
             r#"LeaderWithin(bound: "..", after: Settle)"#
         );
         let returns = r#"Returns(within: "2s", after: At("5s"), to: 0.9)"#;
-        assert_eq!(without_bounds(returns), r#"Returns(within: "..", after: At("5s"), to: 0.9)"#);
+        assert_eq!(without_bounds(returns), r#"Returns(within: "..", after: At(..), to: 0.9)"#);
+        assert_eq!(
+            without_bounds(r#"Count(event: FollowerRead, node: 2, during: Between("1.1s", "1.5s"))"#),
+            "Count(event: FollowerRead, node: .., during: Between(..))"
+        );
         assert_eq!(without_bounds("Progress(during: Settle)"), "Progress(during: Settle)");
     }
 }
