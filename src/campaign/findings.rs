@@ -5,7 +5,7 @@ use super::{Campaign, Group, Smallest};
 use crate::files::kinds::Kind;
 use crate::files::seal::sealed;
 use crate::files::uses::Files;
-use crate::files::{create_folder, write_file};
+use crate::files::{create_folder, unless_interrupted, write_file};
 use crate::render::page::{Detail, FAINT, FILED, Form, NO_KINDS, Page, blocks};
 use crate::render::{json, markdown, run_page, text};
 use anyhow::Context;
@@ -82,8 +82,9 @@ impl<'a> Findings<'a> {
         }
 
         let first = campaign.groups.values().next().and_then(|group| self.plans.get_key_value(&group.seed));
-        let report =
-            first.map(|(_, plan)| self.first_report.clone().unwrap_or_else(|| runner::extended_report(plan)));
+        let report = first.and_then(|(_, plan)| {
+            self.first_report.clone().or_else(|| unless_interrupted(|| runner::extended_report(plan)))
+        });
 
         // Whoever asks for coverage wants its tables.
         if detail == Detail::Screen && campaign.covered.is_none() {
@@ -179,8 +180,15 @@ impl<'a> Findings<'a> {
             create_folder(folder)?;
             let file = path(folder, &name, "ron").display().to_string();
 
+            let Some(contents) = unless_interrupted(|| self.contents(plan.clone(), signature, group, &file))
+            else {
+                keep_scenario(campaign, plan, (signature, group), folder, &name)?;
+                files.insert(signature.clone(), file);
+                continue;
+            };
+
             // The scenario is written even beyond the limit: all else can be made from it.
-            for (form, content) in FORMS.into_iter().zip(self.contents(plan, signature, group, &file)) {
+            for (form, content) in FORMS.into_iter().zip(contents) {
                 if form != "ron" && bytes > limit {
                     left_out += u64::from(form == "txt");
                     continue;
@@ -223,18 +231,30 @@ pub(crate) fn keep_scenarios(
 ) -> anyhow::Result<()> {
     create_folder(folder)?;
     for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
-        let Some(mut plan) = plans.get(&group.seed).cloned() else { continue };
-
-        name_after_profile(&mut plan, &campaign.profile, campaign.strategy, group.seed);
-        let version = campaign.implementation.version();
-        plan.found = Some(Found { version, seed: group.seed, digest: group.digest });
-        let text = scenario_text(&plan, campaign, signature, group, None);
-        write_file(&path(folder, &name, "ron"), &text)?;
-
-        // The reports of an earlier hunt would show another run. There may be none.
-        for form in FORMS.into_iter().filter(|form| *form != "ron") {
-            let _ = std::fs::remove_file(path(folder, &name, form));
+        if let Some(plan) = plans.get(&group.seed) {
+            keep_scenario(campaign, plan.clone(), (signature, group), folder, &name)?;
         }
+    }
+    Ok(())
+}
+
+/// Writes the scenario of a finding, without its reports.
+fn keep_scenario(
+    campaign: &Campaign,
+    mut plan: Plan,
+    (signature, group): (&Signature, &Group),
+    folder: &Path,
+    name: &str,
+) -> anyhow::Result<()> {
+    name_after_profile(&mut plan, &campaign.profile, campaign.strategy, group.seed);
+    let version = campaign.implementation.version();
+    plan.found = Some(Found { version, seed: group.seed, digest: group.digest });
+    let text = scenario_text(&plan, campaign, signature, group, None);
+    write_file(&path(folder, name, "ron"), &text)?;
+
+    // The reports of an earlier hunt would show another run. There may be none.
+    for form in FORMS.into_iter().filter(|form| *form != "ron") {
+        let _ = std::fs::remove_file(path(folder, name, form));
     }
     Ok(())
 }

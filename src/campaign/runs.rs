@@ -5,9 +5,10 @@
 
 use super::sample::Sample;
 use super::seeds::Seeds;
+use crate::files::was_interrupted;
 use squall_core::plan::Plan;
 use squall_core::world::Pulse;
-use squall_fuzzer::runner::{Hunt, Hunter, RandomRun};
+use squall_fuzzer::runner::{Hunt, Hunter, RandomRun, abandoning_when};
 use squall_judges::report::{Coverage, Point};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -40,6 +41,8 @@ pub(crate) struct NewRun {
 pub(crate) enum NoRun {
     /// All seeds have had their runs.
     AllMade,
+    /// The user does not want to wait for it.
+    Interrupted,
     /// The time is over, and the next run is still busy.
     TooSlow,
     /// The same, but the run of this seed has also taken most of the campaign's time.
@@ -48,13 +51,15 @@ pub(crate) enum NoRun {
     Hangs(u64),
 }
 
-/// The runs of a campaign. No further one begins once this is dropped.
+/// The runs of a campaign. Those under way are given up once this is dropped.
 pub(crate) struct Runs {
     results: Receiver<NewRun>,
     /// The runs under way, by seed.
     under_way: Arc<Mutex<BTreeMap<u64, Pulse>>>,
     thread: Option<JoinHandle<()>>,
     began: Instant,
+    /// The runs go on for as long as this lives.
+    _interest: Arc<()>,
 }
 
 impl Runs {
@@ -67,25 +72,28 @@ impl Runs {
         let (sender, results) = mpsc::sync_channel(jobs);
         let under_way = Arc::new(Mutex::new(BTreeMap::new()));
 
+        let interest = Arc::new(());
+        let wanted = Arc::downgrade(&interest);
         let pulses = Arc::clone(&under_way);
         let work = move |hunter: &mut Hunter<'_>, seed| {
             pulses.lock().expect("no holder panics").insert(seed, Pulse::of_this_thread());
-            let run = make_run(hunter, seed);
+            let wanted = wanted.clone();
+            let run = abandoning_when(move || wanted.strong_count() == 0, || make_run(hunter, seed));
             pulses.lock().expect("no holder panics").remove(&seed);
             run
         };
-        let pass_on = move |run| sender.send(run).map_or(ControlFlow::Break(()), ControlFlow::Continue);
+        let pass_on = move |run: Option<NewRun>| {
+            run.and_then(|run| sender.send(run).ok()).map_or(ControlFlow::Break(()), ControlFlow::Continue)
+        };
         let thread = std::thread::spawn(move || {
             hunt.for_seeds(jobs, (seeds.count() - done, |number| seeds.nth(done + number)), work, pass_on);
         });
-        Self { results, under_way, thread: Some(thread), began: Instant::now() }
+        Self { results, under_way, thread: Some(thread), began: Instant::now(), _interest: interest }
     }
 
     /// Waits for the next run in the order of the seeds, but only for some seconds once the time `is_over`.
     /// A campaign without such a limit waits for as long as it takes, so that no clock decides its result.
     pub(crate) fn next(&mut self, is_over: Option<impl Fn() -> bool>) -> Result<NewRun, NoRun> {
-        let Some(is_over) = is_over else { return self.results.recv().map_err(|_| self.end()) };
-
         let spent_on_earlier_runs = self.began.elapsed();
         let mut waited = Duration::ZERO;
         let mut overtime = Duration::ZERO;
@@ -95,8 +103,10 @@ impl Runs {
             match self.results.recv_timeout(LOOK_EVERY) {
                 Ok(run) => return Ok(run),
                 Err(RecvTimeoutError::Disconnected) => return Err(self.end()),
+                Err(RecvTimeoutError::Timeout) if was_interrupted() => return Err(NoRun::Interrupted),
                 Err(RecvTimeoutError::Timeout) => {}
             }
+            let Some(is_over) = &is_over else { continue };
 
             waited += LOOK_EVERY;
             let now = self.awaited();

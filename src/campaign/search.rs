@@ -11,7 +11,7 @@ use crate::files::results::ResultsFile;
 use crate::stopwatch::{Stopwatch, timed};
 use squall_core::plan::{Plan, Profile};
 use squall_core::time::Duration;
-use squall_fuzzer::runner::{self, Progress};
+use squall_fuzzer::runner::Progress;
 use squall_judges::report::Interruption;
 use std::num::NonZeroU64;
 use std::ops::ControlFlow;
@@ -91,7 +91,7 @@ impl Search {
             timed(|| Regression::run(file.clone(), plan))
         };
 
-        runner::in_order(jobs, scenarios.len() as u64, run, |_, (regression, wall_ns)| {
+        files::in_order_until_interrupted(jobs, scenarios.len() as u64, run, |_, (regression, wall_ns)| {
             self.campaign.regressions.push(regression);
             self.times.regressions.push(std::time::Duration::from_nanos(wall_ns));
             files::go_on_unless(false)
@@ -127,7 +127,7 @@ impl Search {
         };
 
         match why_none {
-            NoRun::AllMade => {}
+            NoRun::AllMade | NoRun::Interrupted => {}
             NoRun::TooSlow => self.campaign.ran_out_of_time = true,
             NoRun::Outlasts(seed) => self.campaign.outlasting = Some(seed),
             NoRun::Hangs(seed) => self.campaign.add_hanging(seed),

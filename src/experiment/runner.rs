@@ -3,7 +3,7 @@
 //! Results are taken and paid in order, so the number of threads changes nothing.
 
 use super::{Budget, Trial, Trials, cost};
-use crate::files::{go_on_unless, was_interrupted};
+use crate::files::{go_on_unless, in_order_until_interrupted, was_interrupted};
 use squall_core::plan::{Cell, Plan};
 use squall_core::time::Time;
 use squall_fuzzer::runner::{self, Progress, Run};
@@ -60,7 +60,7 @@ impl Runner {
         mut take: impl FnMut(u64, T),
     ) -> Option<()> {
         let progress = self.shows_progress.then(|| bar(count));
-        runner::in_order(self.threads, count, run, |number, result| {
+        in_order_until_interrupted(self.threads, count, run, |number, result| {
             take(number, result);
             progress.iter().for_each(Progress::step);
             go_on_unless(self.budget.left() == 0 || self.panic.get().is_some())

@@ -12,14 +12,14 @@ pub(crate) mod uses;
 
 use anyhow::Context;
 use squall_core::collections::SharedSort;
-use squall_fuzzer::runner::{FileError, error, open, read_limited};
+use squall_fuzzer::runner::{FileError, abandoning_when, error, in_order, open, read_limited};
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use tempfile::NamedTempFile;
 
 /// The longest report that is read, in bytes. In memory it takes several times this size.
@@ -240,13 +240,11 @@ pub fn remove_unfinished_when_interrupted() {
     const EXIT: i32 = 130;
     // `timeout` signals the process and then its group, which is meant as one interrupt.
     const ECHO: std::time::Duration = std::time::Duration::from_millis(500);
-    let mut first = None;
     // If there is no handler, an interrupt ends the process and leaves such a file.
     let _ = ctrlc::set_handler(move || {
         #[expect(clippy::disallowed_methods, reason = "tells interrupts apart; no record sees it")]
         let now = std::time::Instant::now();
-        if REPORTS.load(Ordering::SeqCst) && now - *first.get_or_insert(now) < ECHO {
-            INTERRUPTED.store(true, Ordering::SeqCst);
+        if REPORTS.load(Ordering::SeqCst) && now - *INTERRUPTED.get_or_init(|| now) < ECHO {
             return;
         }
         remove_unfinished();
@@ -264,8 +262,8 @@ pub(crate) fn remove_unfinished() {
 /// Whether the first interrupt only sets a flag.
 static REPORTS: AtomicBool = AtomicBool::new(false);
 
-/// That flag.
-static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+/// That flag, with the time of the interrupt.
+static INTERRUPTED: OnceLock<std::time::Instant> = OnceLock::new();
 
 /// Makes the first interrupt only set a flag for [`was_interrupted`]; the second ends the process.
 pub fn report_when_interrupted() {
@@ -274,7 +272,27 @@ pub fn report_when_interrupted() {
 
 /// Whether the user has interrupted the process.
 pub fn was_interrupted() -> bool {
-    INTERRUPTED.load(Ordering::SeqCst)
+    INTERRUPTED.get().is_some()
+}
+
+/// Calls `work`, which makes runs. Returns `None` if they are still under way a second after an interrupt.
+pub(crate) fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
+    const GRACE: std::time::Duration = std::time::Duration::from_secs(1);
+    abandoning_when(|| INTERRUPTED.get().is_some_and(|time| time.elapsed() >= GRACE), work)
+}
+
+/// [`in_order`] for runs that may be long. It ends at the first that is given up after an interrupt.
+pub(crate) fn in_order_until_interrupted<R: Send>(
+    threads: usize,
+    count: u64,
+    work: impl Fn(u64) -> R + Sync,
+    mut take: impl FnMut(u64, R) -> ControlFlow<()>,
+) {
+    let work = |number| unless_interrupted(|| work(number));
+    in_order(threads, count, work, |number, result| match result {
+        Some(result) => take(number, result),
+        None => ControlFlow::Break(()),
+    });
 }
 
 /// Lets a series of runs go on unless it `is_over` or the user has interrupted the process.

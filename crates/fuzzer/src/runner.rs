@@ -13,6 +13,8 @@ pub use crate::explain::violation_chain::{
     BrokenRule, BrokenRules, Decisive, broken_rules, chain_to_panic, decisive_record,
 };
 pub use crate::explain::without_obstacle::{Tried, remedy, without_cause};
+#[doc(hidden)]
+pub use crate::run::abandon::abandoning_when;
 pub use crate::run::determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
 pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
 pub use crate::run::hunter::{Hunt, Hunter, RandomRun};

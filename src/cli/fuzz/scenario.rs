@@ -15,7 +15,7 @@ use crate::render::page::Detail;
 use crate::render::{html, markdown};
 use crate::stopwatch::Stopwatch;
 use crate::survival::{Answer, Subject, Table, names_of_rows};
-use squall_fuzzer::runner::{Progress, in_order};
+use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::wrap;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile};
@@ -131,7 +131,7 @@ fn run(
     let progress = (!arguments.quiet).then(|| Progress::of_seeds(arguments.has_end().then_some(left)));
     let watch = Stopwatch::start();
     let mut written = Ok(());
-    in_order(
+    files::in_order_until_interrupted(
         arguments.jobs.threads(),
         left,
         |number| subject.run(seeds.nth(done + number)),

@@ -12,7 +12,7 @@ use crate::render::{batch, html, json, markdown, text, verdict_words};
 use crate::scenario_runs::{Ran, Results, Wanted, Work};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
-use squall_fuzzer::runner::{self, Progress};
+use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::counted;
 use squall_judges::report::{Host, option_of_other, shell_word};
 use std::ops::ControlFlow;
@@ -44,7 +44,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
 
     let watch = Stopwatch::start();
     let make = |number| Ran::new(work, number, wanted);
-    runner::in_order(jobs, work.count(), make, |number, ran| printer.take(number, ran));
+    files::in_order_until_interrupted(jobs, work.count(), make, |number, ran| printer.take(number, ran));
     let results = printer.end(wanted.implementation, &Host { wall_ns: watch.nanos() });
 
     print_skipped(work, wanted.implementation, output);

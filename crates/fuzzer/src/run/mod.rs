@@ -1,6 +1,7 @@
 //! Makes runs: `one` at a time, many in a `pool`, or those of a hunt. Only this part of the crate and
 //! `testing` use files and threads.
 
+pub(crate) mod abandon;
 pub(crate) mod beginning;
 pub(crate) mod determinism;
 pub(crate) mod findings;

@@ -1,5 +1,6 @@
 //! Makes one run for an observer. The module `judged` puts these steps together to make a report.
 
+use super::abandon;
 use super::determinism::Checkpoints;
 use super::panics::{Panicked, contain};
 use super::progress::Progress;
@@ -61,7 +62,7 @@ fn run<O: Observer>(
     observer: O,
     options: &Options,
 ) -> Result<End, Panicked> {
-    contain(|| {
+    let ended = contain(|| {
         let software: &dyn Software = match options.software {
             Some(own) => own,
             None => adapters::of(plan.cluster.implementation),
@@ -81,9 +82,10 @@ fn run<O: Observer>(
                 progress.step();
             }
         }
-        world.run_until(end);
-        world.finish()
-    })
+        abandon::run_in_slices(end, |time| world.run_until(time))?;
+        Some(world.finish())
+    });
+    ended.transpose().unwrap_or_else(|| abandon::unwind())
 }
 
 /// [`simulate`] for all observers but the judges: they share one compiled copy of the world.
