@@ -129,6 +129,15 @@ impl Cases {
         self.push(file.clone(), file, 0, Duration::ZERO, Some(broken));
     }
 
+    /// The only case of a command that ends with this error instead of its results.
+    pub(crate) fn of_broken_off(error: &str) -> Self {
+        let headline = error.lines().next().unwrap_or_default().to_owned();
+        let broken = Broken { details: Some(error.to_owned()), ..Broken::new("broken off", headline) };
+        let mut cases = Self::default();
+        cases.push("the whole command".into(), "squall", 0, Duration::ZERO, Some(broken));
+        cases
+    }
+
     /// Adds runs that were not made because of an interrupt.
     pub(crate) fn add_not_made(&mut self, name: String, file: &str, interruption: &Interruption) {
         self.push(name, file, 0, Duration::ZERO, Some(Broken::new("interrupted", interruption.to_string())));
@@ -196,7 +205,7 @@ impl Cases {
     }
 
     /// Writes the cases as JUnit XML.
-    fn write(&self, name: &str, file: &Path) -> anyhow::Result<()> {
+    pub(crate) fn write(&self, name: &str, file: &Path) -> anyhow::Result<()> {
         files::folder_of(file).map_or(Ok(()), create_folder)?;
         write_file(file, &junit::document(name, &self.0))
     }

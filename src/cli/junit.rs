@@ -1,10 +1,11 @@
 //! The option `--junit`.
 
 use super::{Failure, Output};
-use crate::ci::Cases;
+use crate::ci::{Annotations, Cases};
 use crate::files;
 use crate::files::kinds::Kind;
-use std::path::Path;
+use crate::files::uses::Files;
+use std::path::{Path, PathBuf};
 
 /// Fails if the JUnit file can't be written. To be called before the first run.
 pub(super) fn refuse_unwritable(file: Option<&Path>) -> Result<(), Failure> {
@@ -38,4 +39,41 @@ pub(super) fn refuse_input(
             unwritten
         }
     }
+}
+
+/// Replaces the results of an earlier command by an error, which stays unless this one writes its own. So
+/// a command that is refused or killed leaves no file that says all has passed.
+pub(super) fn withdraw_older_results() {
+    let has_content = |file: &PathBuf| file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
+    if let Some(file) = named_file().filter(has_content) {
+        // The command itself reports a file that can't be written.
+        let _ = Cases::of_broken_off("the command has ended without results; see its output")
+            .write("squall", &file);
+    }
+}
+
+/// Tells CI of an error that ends the process at once.
+pub(super) fn report_broken_off(error: &str) {
+    let annotations = Annotations::new();
+    let cases = Cases::of_broken_off(error);
+    cases.annotate(&annotations);
+
+    // The error itself matters more than a file that can't be written.
+    let _ = cases.end("squall", "the command broke off", named_file().as_deref(), &annotations);
+}
+
+/// The file of `--junit`, unless it has content of another kind. A child may fail while the arguments are
+/// still being parsed, so this reads the command line itself.
+fn named_file() -> Option<PathBuf> {
+    let mut words = std::env::args_os().take_while(|word| word != "--");
+    let file = loop {
+        let word = words.next()?;
+        if word == "--junit" {
+            break PathBuf::from(words.next().filter(|value| !value.to_string_lossy().starts_with("--"))?);
+        }
+        if let Some(file) = word.to_str().and_then(|word| word.strip_prefix("--junit=")) {
+            break PathBuf::from(file);
+        }
+    };
+    Files::new().is_free(&file, Kind::Junit).then_some(file)
 }

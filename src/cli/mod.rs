@@ -310,6 +310,7 @@ pub fn main() -> ExitCode {
         Err(error) => return explain(error),
     };
     crate::files::remove_unfinished_when_interrupted();
+    junit::withdraw_older_results();
     let output = Output::new(arguments.color);
     let result = match &arguments.command {
         Command::Run(arguments) => run::run(arguments, &output),
@@ -371,6 +372,7 @@ fn explain(mut error: clap::Error) -> ExitCode {
         harmless => std::io::stderr().write_all(harmless.as_bytes()),
     };
     if error.use_stderr() {
+        junit::withdraw_older_results();
         answer::note_error(&text);
         let _ = answer::conclude(Status::BadInput);
     }

@@ -1,6 +1,6 @@
 //! Starts the program of `--implementation exec:COMMAND`, and ends a command whose adapter has failed.
 
-use super::{Status, answer};
+use super::{Status, answer, junit};
 use crate::ci::as_text;
 use squall_judges::report::format::wrap;
 use squall_language::adapters::SharedSoftware;
@@ -49,6 +49,7 @@ fn end(message: &str, status: Status) -> ! {
     let (headline, rest) = message.split_once('\n').unwrap_or((message, ""));
     let text = format!("error: {}\n{rest}", wrap(headline, 73).replace('\n', "\n       "));
     let _ = writeln!(errors, "{}", as_text(text.trim_end()));
+    junit::report_broken_off(message);
     answer::note_error(&text);
     let _ = answer::conclude(status);
 
