@@ -151,6 +151,9 @@ struct Run<'a> {
     /// Left out if none were lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     lost_writes: Option<LostWrites>,
+    /// The calls that led to a panic; left out unless the software has named them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    traceback: Option<&'a str>,
     /// What the run lacks for a verdict; left out if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     lacking: Option<&'a str>,
@@ -375,6 +378,7 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         digest: report.digest,
         verdict: report.verdict,
         lost_writes: report.lost_writes,
+        traceback: report.traceback.as_deref(),
         lacking: report.lacking.as_deref(),
         liveness_not_judged: report.liveness_not_judged(),
         panicked: report.panicked.as_deref(),

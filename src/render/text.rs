@@ -10,6 +10,7 @@ mod faults;
 mod inboxes;
 mod liveness;
 mod outages;
+mod process;
 
 use super::figures;
 pub use super::page::Form;
@@ -262,12 +263,13 @@ impl Page<'_> {
         }
     }
 
-    fn violations(&mut self, report: &Report) {
+    fn violations(&mut self, report: &ExtendedReport) {
         for check in &report.checks {
             if let Verdict::Violated(violation) = &check.verdict {
                 self.violation(check.name, violation, report.excuse(check));
             }
         }
+        self.help_for_process(report);
         self.broke_off(report);
         let Some(evidence) = &report.evidence else { return };
         self.alert(TITLE, "The last records before the first broken rule", "; those marked > led to it");

@@ -199,6 +199,7 @@ impl Page<'_> {
         if proven.is_none() {
             self.evidence(report);
         }
+        self.help_for_process(report);
         self.broke_off(report);
         self.missed(report);
     }

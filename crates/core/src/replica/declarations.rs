@@ -110,4 +110,7 @@ pub enum Topic {
         /// The receiver.
         to: NodeId,
     },
+    /// The calls that led to the panic in this step.
+    #[doc(hidden)]
+    Traceback,
 }

@@ -52,6 +52,12 @@ pub struct ExtendedReport {
     /// The load and the latency in each part of the run.
     #[doc(hidden)]
     pub over_time: ServiceOverTime,
+    /// The calls that led to the software's first panic, if it has named them.
+    #[doc(hidden)]
+    pub traceback: Option<String>,
+    /// Whether a rule was broken by an acknowledgement that did not wait for the disk.
+    #[doc(hidden)]
+    pub has_early_acknowledgement: bool,
     /// The figures behind each of the report's expectations; empty if none has any.
     measured: Vec<Measured>,
 }
@@ -70,6 +76,8 @@ impl ExtendedReport {
             // The audit reads the logs.
             lost_writes: lost_writes.filter(|_| !judges.hidden().log),
             hidden: judges.hidden(),
+            traceback: judges.traceback.clone(),
+            has_early_acknowledgement: judges.has_early_acknowledgement(),
             effects: effects::of_run(plan, metrics, &report),
             clients: account.figures(),
             client_outages: account.outages(),
@@ -227,6 +235,8 @@ impl From<Report> for ExtendedReport {
             report,
             lost_writes: None,
             hidden: Hidden::default(),
+            traceback: None,
+            has_early_acknowledgement: false,
             over_time: ServiceOverTime::default(),
             groups: Vec::new(),
             blames: Vec::new(),

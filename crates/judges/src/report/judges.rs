@@ -4,10 +4,11 @@ use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, S
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
-use squall_core::check::{Check, Checkers};
+use squall_core::check::mistake::Wrong;
+use squall_core::check::{Check, Checkers, Property};
 use squall_core::ids::{Address, RecordId};
 use squall_core::plan::{Action, Expectation, Plan};
-use squall_core::replica::{Hidden, Software};
+use squall_core::replica::{Hidden, Software, Topic};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Act, Body, Hindrance, Note, Observer, Record};
 use squall_core::view::View;
@@ -25,6 +26,8 @@ pub struct Judges {
     excuses_violations: bool,
     stops_at_violation: bool,
     keeps_hindrances: bool,
+    /// The calls that led to the first panic for which the software has named them.
+    pub(super) traceback: Option<String>,
 }
 
 impl Judges {
@@ -64,6 +67,7 @@ impl Judges {
             excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
             keeps_hindrances: true,
+            traceback: None,
         }
     }
 
@@ -115,6 +119,22 @@ impl Judges {
     /// Whether safety was violated so far in a run that owes it throughout.
     pub fn accuse(&self) -> bool {
         self.violations() > 0 && !self.excuses_violations
+    }
+
+    /// Whether the run fails whatever follows. Unlike [`accuse`](Self::accuse), this counts wrong steps that
+    /// have done no harm yet.
+    #[doc(hidden)]
+    pub fn is_failure_certain(&self) -> bool {
+        !self.excuses_violations && self.first_violation().is_some()
+    }
+
+    /// Whether the rule of durable commits was broken by an acknowledgement that did not wait for the disk.
+    pub(super) fn has_early_acknowledgement(&self) -> bool {
+        let mistake =
+            self.first_violation().and_then(|_| self.checkers.mistake(Property::DurableCommit.name()));
+        mistake.is_some_and(|it| {
+            matches!(it.what, Wrong::AcknowledgedEarly { .. } | Wrong::AcknowledgedUnflushed { .. })
+        })
     }
 
     /// The nodes after the records so far.
@@ -213,6 +233,9 @@ impl Observer for Judges {
     #[inline(always)]
     fn noted(&mut self, note: &Note<'_>) {
         self.checkers.noted(note);
+        if matches!(note.topic, Topic::Traceback) && self.traceback.is_none() {
+            self.traceback = Some(String::from_utf8_lossy(note.text).into_owned());
+        }
     }
 
     #[inline(always)]
