@@ -3,5 +3,6 @@
 //! `own_program.rs` is a test program of its own.
 
 mod adapters;
+mod own_rules;
 mod own_software;
 mod unshielded;

@@ -57,6 +57,12 @@ const PROGRESS_EVERY: Duration = Duration::from_secs(30);
 /// call.
 const LEARNED_REPEATED: u64 = 250;
 
+/// The note in a finding that has passed when it was repeated.
+const FAILS_SOMETIMES: &str = "\
+// It fails only sometimes, so it was not shrunk. Look for a rule or a state that depends on something
+// outside the run: a clock, a global variable or the order of a hash map.
+";
+
 /// Runs scenarios and random runs with one implementation.
 #[derive(Clone, Copy)]
 pub struct Storm {
@@ -64,6 +70,7 @@ pub struct Storm {
     strategy: Strategy,
     jobs: usize,
     budget: Duration,
+    shrinking_budget: Duration,
     recover_within: Option<Duration>,
 }
 
@@ -90,6 +97,7 @@ impl Storm {
             strategy: Strategy::Blind,
             jobs: 0,
             budget: Duration::MAX,
+            shrinking_budget: Duration::MAX,
             recover_within: None,
         }
     }
@@ -116,6 +124,13 @@ impl Storm {
     #[must_use]
     pub const fn within(self, budget: Duration) -> Self {
         Self { budget, ..self }
+    }
+
+    /// Ends the shrinking of a failure after this much real time, with the smallest scenario up to then. By
+    /// default only the number of runs is limited, so that the result does not depend on the machine.
+    #[must_use]
+    pub const fn shrink_within(self, budget: Duration) -> Self {
+        Self { shrinking_budget: budget, ..self }
     }
 
     /// Sets the time within which random runs owe a leader once their faults are over, like
@@ -185,12 +200,14 @@ impl Storm {
     /// in `target/squall/testing`. Also panics like [`hunt`](Self::hunt).
     #[inline]
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
-        if let Some((seed, plan)) = self.first_failure(profile, seeds) {
+        if let Some((seed, plan, report)) = self.first_failure(profile, seeds) {
             if chosen_seeds() == Some(seed..seed + 1) {
-                let story = self.describe_failure(Path::new(profile), &plan, &self.report(&plan, false));
+                let mut again = self.report(&plan, false);
+                repeat::keep_own_violation(report, &mut again);
+                let story = self.describe_failure(Path::new(profile), &plan, &again);
                 panic!("{story}replay: {}", replay(Some(seed)));
             }
-            let found = self.shrink(profile, seed, plan);
+            let found = self.found(profile, seed, plan, report);
             let kept = match found.keep(Path::new(FOLDER)) {
                 Ok(path) => format!("kept in: {}", path.display()),
                 Err(error) => format!("not kept: {error}"),
@@ -207,13 +224,13 @@ impl Storm {
     /// differed.
     #[inline]
     pub fn hunt(&self, profile: &str, seeds: Range<u64>) -> Option<Found> {
-        self.first_failure(profile, seeds).map(|(seed, plan)| self.shrink(profile, seed, plan))
+        self.first_failure(profile, seeds).map(|(seed, plan, report)| self.found(profile, seed, plan, report))
     }
 
-    /// The seed and plan of the first random run that fails.
+    /// The seed, plan and report of the first random run that fails.
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
     #[inline]
-    fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan)> {
+    fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan, Report)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
         self.check_lacks();
         let (ranges, bound) = read_profile(profile);
@@ -228,7 +245,7 @@ impl Storm {
             let lacking = lacking.map(|reason| reason + &notes(&report));
             let has_failed = report.nondeterminism.is_some() || Failure::of(&report).is_some();
             let owed = [Drawn::OwesLeader, Drawn::OwesProgress].map(|it| Drawn::of(&plan).contains(&it));
-            (has_failed.then_some((seed, plan, report.nondeterminism)), lacking, owed, effects)
+            (has_failed.then_some((seed, plan, report)), lacking, owed, effects)
         };
         let nanos = |bound: Duration| u64::try_from(bound.as_nanos()).unwrap_or(u64::MAX);
         let recover_within = self.recover_within.map(|it| time::Duration::from_nanos(nanos(it))).or(bound);
@@ -271,14 +288,14 @@ impl Storm {
                 ));
             }
         }
-        let (seed, plan, nondeterminism) = failing?;
-        if let Some(difference) = nondeterminism {
+        let (seed, plan, report) = failing?;
+        if let Some(difference) = &report.nondeterminism {
             panic!(
                 "seed {seed} of {profile} is not deterministic: {difference}\nreplay: {}",
                 replay(Some(seed))
             );
         }
-        Some((seed, plan))
+        Some((seed, plan, report))
     }
 
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
@@ -295,36 +312,46 @@ impl Storm {
         whole.filter(|whole| whole.verdict != RunVerdict::Expectation).unwrap_or(report)
     }
 
-    /// Shrinks a run that fails.
+    /// The finding for a run that has failed with this report.
     #[inline]
-    fn shrink(&self, profile: &str, seed: u64, plan: Plan) -> Found {
+    fn found(&self, profile: &str, seed: u64, plan: Plan, report: Report) -> Found {
+        eprintln!("{profile}: seed {seed} fails; shrinking it, which `Storm::shrink_within` can limit");
+        let (smallest, report, note) = match self.shrink(&plan) {
+            Some((smallest, report)) => (smallest, report, ""),
+            None => (plan.clone(), report, FAILS_SOMETIMES),
+        };
+
+        let failure = Failure::of(&report).expect("both reports are of failed runs");
+        let head = self.head(profile, &Plan { seed, ..plan }, &failure, &report);
+        let text = head + note + &scenario::write(&smallest);
+        Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
+    }
+
+    /// The smallest plan that fails like this one, with its report; `None` if either passes when repeated.
+    #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
+    #[inline]
+    fn shrink(&self, plan: &Plan) -> Option<(Plan, Report)> {
+        let began = std::time::Instant::now();
         let options = self.options();
-        let Finding { failure, script, .. } = findings::find_with(&plan, &options);
-        let original = failure.expect("the same run fails again");
-        let script = findings::statable(script).ok();
-        let scripted = script.and_then(|script| {
+        let Finding { failure, script, report } = findings::find_with(plan, &options);
+        let original = failure?;
+
+        // A run that can't be written as a script stays as it was drawn.
+        let scripted = findings::statable(script).ok().and_then(|script| {
             let failure = findings::find_with(&script, &options).failure?;
             failure.is_alike(&original).then_some((script, failure))
         });
-        // A run that can't be written as a script stays as it was drawn.
-        let (smallest, failure) = match scripted {
-            None => (plan.clone(), original),
-            Some((script, failure)) => {
-                let mut run = shrink_attempts::attempts_like(&script, &options);
-                let mut kept = |_: &Plan| {};
-                let shrink = Shrink::new(script, failure, &mut run, &mut kept)
-                    .resolved_from(&plan)
-                    .at_most(MOST_RUNS)
-                    .within(Shrink::USUAL_EVENTS);
-                let Shrunk { plan, failure, .. } = shrink.finish();
-                let failure = findings::find_with(&plan, &options).failure.unwrap_or(failure);
-                (shrunk::named(plan, &failure.signature), failure)
-            }
-        };
-        let report = findings::find_with(&smallest, &options).report;
-        let head = self.head(profile, &Plan { seed, ..plan }, &failure, &report);
-        let text = head + &scenario::write(&smallest);
-        Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
+        let Some((script, failure)) = scripted else { return Some((plan.clone(), report)) };
+
+        let mut run = shrink_attempts::attempts_like(&script, &options);
+        let Shrunk { plan: smallest, .. } = Shrink::new(script, failure, &mut run, &mut |_| {})
+            .resolved_from(plan)
+            .at_most(MOST_RUNS)
+            .within(Shrink::USUAL_EVENTS)
+            .until(&|| began.elapsed() >= self.shrinking_budget)
+            .finish();
+        let Finding { failure, report, .. } = findings::find_with(&smallest, &options);
+        Some((shrunk::named(smallest, &failure?.signature), report))
     }
 
     fn check_lacks(&self) {

@@ -29,6 +29,7 @@ mod tests;
 use crate::draw::plan::choose;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
+use crate::run::cut_short;
 use crate::run::judged::Run;
 use crate::run::one::Options;
 use crate::shrink::signature::Failure;
@@ -135,7 +136,7 @@ pub(crate) fn demand(
     };
 
     // This run may be long, so it is made only once, with all that a finding needs.
-    let run = Run::new(&plan).with_options(options).judge();
+    let run = Run::new(&plan).with_options(options).judge_with(judges(&plan));
     let verdicts = run.bare_report();
     if Failure::of(&verdicts).is_none() {
         let is_waived = verdicts.expectations.iter().any(|expected| expected.verdict == Judgement::Waived);
@@ -169,7 +170,10 @@ fn choose_duty(
 
 /// The verdicts on a plan, found out as cheaply as possible.
 fn bare_report(plan: &Plan, options: &Options) -> Report {
-    let run =
-        Run::new(plan).with_options(options).without_digest().judge_with(Judges::new(plan).without_causes());
+    let run = Run::new(plan).with_options(options).without_digest().judge_with(judges(plan).without_causes());
     run.bare_report()
+}
+
+fn judges(plan: &Plan) -> Judges {
+    Judges::new(plan).stopping_at_violation(cut_short::applies_to(plan))
 }

@@ -9,7 +9,7 @@ use super::one::{Options, watch};
 use super::pool::{in_order, in_turns};
 use super::scout::{Scout, is_service};
 use super::unjudged::Unjudged;
-use super::{quiet_probe, timeout_probe};
+use super::{cut_short, quiet_probe, repeat, timeout_probe};
 use crate::draw::plan::{SAMPLE, draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
 use crate::learn::learner::{Choice, Learner, SERIES, Strategy};
@@ -252,7 +252,7 @@ impl<'a> Hunt<'a> {
     }
 
     fn judges(&self, plan: &Plan) -> Judges {
-        let judges = Judges::new(plan);
+        let judges = Judges::new(plan).stopping_at_violation(cut_short::applies_to(plan));
         if self.has_blame { judges } else { judges.without_causes() }
     }
 
@@ -294,8 +294,8 @@ impl<'a> Hunt<'a> {
 
         // A user's software may take dozens of times as long for an event as Squall's Raft, above all as a
         // module. So most of its runs leave out the calm after their recovery.
-        if self.tested().is_foreign && turn.is_none() {
-            return self.run_briefly(plan, left_out, None, None);
+        if self.tested().is_foreign && turn.is_none() || cut_short::applies_to(&plan) {
+            return self.run_briefly(plan, left_out, turn, None);
         }
 
         let recovery = Recovery::begin(&mut plan, self.tested());
@@ -338,12 +338,20 @@ impl<'a> Hunt<'a> {
         run
     }
 
-    /// Runs a plan that breaks a rule after this time. Its recovery does not matter then, and is left out.
-    fn run_broken(&self, mut plan: Plan, after: Duration, left_out: Vec<Unexpressed>) -> RandomRun {
+    /// Repeats a run that has broken a rule after this time. Its recovery does not matter then, and is left
+    /// out.
+    fn run_broken(&self, first: RandomRun, after: Duration) -> RandomRun {
+        if cut_short::applies_to(&first.plan) {
+            return first;
+        }
+
+        let RandomRun { mut plan, left_out, report, .. } = first;
         let needed = plan.settle.map_or(plan.duration, |settle| settle.loaded().since(Time::ZERO)).max(after);
         plan.duration = Duration::from_secs(needed.nanos() / 1_000_000_000 + 1).min(plan.duration);
         plan.expectations.clear();
-        self.run_whole(plan, left_out)
+        let mut again = self.run_whole(plan, left_out);
+        repeat::keep_own_violation(report, &mut again.report);
+        again
     }
 
     /// Runs the plan that the learner chooses, and lets it learn from the run.
@@ -383,23 +391,26 @@ impl<'a> Hunt<'a> {
             learner.learn(choice, situations, scout.probes.faults.clone(), &report);
         }
 
-        if judged.judges.accuse() {
-            return self.run_broken(plan, report.simulated, left_out);
+        let judges = judged.judges;
+        let effects = Feature::points_of(&plan, &judges, &report);
+        let unjudged = Unjudged::by(&judges, &plan);
+        let simulated = report.simulated;
+        let run = RandomRun { plan, report, left_out, coverage: scout.coverage, effects, unjudged };
+
+        if judges.accuse() {
+            return self.run_broken(run, simulated);
         }
         // A broken promise does not end the run.
-        let is_safety = report.verdict == RunVerdict::Safety && judged.judges.first_violation().is_some();
-        if let Some(failure) = Failure::of(&report).filter(|_| is_safety) {
-            return self.run_broken(plan, failure.at.since(Time::ZERO), left_out);
+        let is_safety = run.report.verdict == RunVerdict::Safety && judges.first_violation().is_some();
+        if let Some(failure) = Failure::of(&run.report).filter(|_| is_safety) {
+            return self.run_broken(run, failure.at.since(Time::ZERO));
         }
 
         // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
-        let fails_early = scout.has_recovered && Failure::of(&report).is_some();
-        if fails_early || self.needs_more_events(&plan, &report) {
-            return self.until_recovered(self.run_whole(plan, left_out), &recovery);
+        let fails_early = scout.has_recovered && Failure::of(&run.report).is_some();
+        if fails_early || self.needs_more_events(&run.plan, &run.report) {
+            return self.until_recovered(self.run_whole(run.plan, run.left_out), &recovery);
         }
-        let effects = Feature::points_of(&plan, &judged.judges, &report);
-        let unjudged = Unjudged::by(&judged.judges, &plan);
-        let run = RandomRun { plan, report, left_out, coverage: scout.coverage, effects, unjudged };
         self.probed(self.until_recovered(run, &recovery), Some(&scout.probes), turn)
     }
 }
@@ -410,6 +421,12 @@ impl Hunter<'_> {
     pub fn run(&mut self, seed: u64) -> RandomRun {
         let run = self.run_by_strategy(seed);
         let mut run = self.hunt.with_duty(run, seed);
+        if cut_short::applies_to(&run.plan)
+            && let Some(failure) = Failure::of(&run.report).filter(|it| it.signature.rule().is_some())
+        {
+            (run.plan, run.report) =
+                cut_short::finding(&run.plan, &failure, &Options::over(self.hunt.software));
+        }
 
         // A scenario names the usual limit of events only if it fails by that.
         if run.report.livelock.is_none() {

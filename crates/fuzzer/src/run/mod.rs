@@ -3,6 +3,7 @@
 
 pub(crate) mod abandon;
 pub(crate) mod beginning;
+pub(crate) mod cut_short;
 pub(crate) mod determinism;
 pub(crate) mod findings;
 pub(crate) mod hunter;

@@ -3,7 +3,7 @@
 use super::determinism::{ADVICE, Difference};
 use super::judged::Run;
 use super::one::{Options, watch};
-use crate::shrink::signature::Failure;
+use crate::shrink::signature::{Failure, Signature};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Observer, Record};
 use squall_judges::report::{Judges, Report, RunVerdict};
@@ -55,6 +55,18 @@ pub fn repeat(
         report.verdict = RunVerdict::Nondeterminism;
     }
     report
+}
+
+/// Lets the repetition of a run fail like the `first`, if only that has broken a rule of the software's own.
+///
+/// Such a rule is no part of the records. It may depend on a clock or on other runs, and break only
+/// sometimes.
+pub(crate) fn keep_own_violation(first: Report, again: &mut Report) {
+    let is_own_rule =
+        |signature: Signature| signature.rule().is_some() && !matches!(signature, Signature::Safety(_));
+    if Signature::of(again).is_none() && Signature::of(&first).is_some_and(is_own_rule) {
+        (again.verdict, again.checks) = (first.verdict, first.checks);
+    }
 }
 
 fn is_deterministic(plan: &Plan, options: &Options) -> bool {

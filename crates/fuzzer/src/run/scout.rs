@@ -4,6 +4,7 @@
 //! serves most operations. So it takes about half of a run's events, though most clusters recover within an
 //! election timeout or two. A [`Scout`] observes a run in place of its judges, and ends it then.
 
+use super::cut_short;
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::probes::Probes;
 use squall_core::ids::Address;
@@ -38,6 +39,8 @@ pub(super) struct Scout {
     /// An operation has to succeed that began at this time or later; `None` without clients.
     serves_from: Option<Time>,
     pub(super) has_recovered: bool,
+    /// Whether a wrong step ends the run before it has done harm.
+    is_impatient: bool,
 }
 
 impl Scout {
@@ -62,6 +65,7 @@ impl Scout {
             all_catch_up,
             goal: None,
             has_recovered: false,
+            is_impatient: cut_short::applies_to(plan),
         }
     }
 
@@ -122,6 +126,6 @@ impl Observer for Scout {
     }
 
     fn is_done(&self) -> bool {
-        self.has_recovered || self.judges.is_done()
+        self.has_recovered || self.judges.is_done() || self.is_impatient && self.judges.is_failure_certain()
     }
 }
