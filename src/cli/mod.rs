@@ -311,6 +311,13 @@ pub fn main() -> ExitCode {
     };
     crate::files::remove_unfinished_when_interrupted();
     junit::withdraw_older_results();
+
+    // Other commands repeat a run to see whether it is the same.
+    #[cfg(unix)]
+    if matches!(arguments.command, Command::Fuzz(_) | Command::Shrink(_) | Command::Explain(_)) {
+        squall_process::remember_answers();
+    }
+
     let output = Output::new(arguments.color);
     let result = match &arguments.command {
         Command::Run(arguments) => run::run(arguments, &output),

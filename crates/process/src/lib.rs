@@ -5,7 +5,8 @@
 //! - `program` is the software. It lends a child to each run, which hosts all nodes of that run.
 //! - `node` is the replica, which blocks at syncs and snapshots. Its `instance` asks the child for steps, and
 //!   its `machine` turns the answers into effects.
-//! - `message` is what travels between nodes.
+//! - `message` is what travels between nodes, and `requests` follows the commands that they forward.
+//! - `memory` answers for a node that gets the same inputs as an earlier one.
 //! - `witness` repeats some nodes in another child, to check that they are deterministic.
 //!
 //! A child that ends, hangs or breaks the protocol ends the command. Such a failure may depend on the
@@ -16,11 +17,15 @@
 mod child;
 mod instance;
 mod machine;
+mod memory;
 mod message;
 mod node;
 mod program;
 mod protocol;
+mod requests;
 mod witness;
 
+#[doc(hidden)]
+pub use memory::remember_answers;
 #[doc(hidden)]
 pub use program::{Program, Trouble};

@@ -5,7 +5,8 @@
 
 use crate::message::Message;
 use crate::protocol::{self, unhex};
-use squall_core::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
+use crate::requests::{Receipt, Requests};
+use squall_core::ids::{Index, NodeId, NodeSet, Term, WriteId};
 use squall_core::replica::{
     Boot, Bytes, Connection, Effect, EffectCheck, Effects, Entry, EntryKind, HardState, Members, ReadRight,
     Refusal, Snapshot, Write,
@@ -30,6 +31,7 @@ pub(crate) struct Machine {
     taking: Option<Term>,
     booted: LocalTime,
     connections: BTreeMap<NodeId, Connection>,
+    pub(crate) requests: Requests,
 }
 
 impl Machine {
@@ -51,6 +53,7 @@ impl Machine {
             taking: None,
             booted: boot.now,
             connections: BTreeMap::new(),
+            requests: Requests::new(boot.id, boot.now),
         }
     }
 
@@ -108,7 +111,8 @@ impl Machine {
                 }
                 let snapshot = snapshot.map(|index| self.snapshot(index).cloned()).transpose()?;
                 let mark = self.connection(to).send();
-                let (kind, payload) = Message { mark, snapshot, body }.encode(term, means, out);
+                let receipts = self.requests.receipts_for(to, means);
+                let (kind, payload) = Message { mark, snapshot, body, receipts }.encode(term, means, out);
                 out.push(Effect::Send { to, kind, payload, after: None });
             }
             Asked::SaveTerm { term, vote } => {
@@ -120,27 +124,31 @@ impl Machine {
                     Write::Append { first: at(index), entries: entry(index, term, command, out)? },
                     out,
                 )?;
-                if let Some(request) = request.map(RequestId) {
+                if let Some(request) = request.and_then(|number| self.requests.own(number)) {
                     out.push(Effect::Accepted { request, index: at(index), term: Term(term.into()) });
+                } else {
+                    self.requests.keep(request.map(|request| Receipt { request, index, term }));
                 }
             }
             Asked::Truncate { index } => self.write(Write::TruncateFrom(at(index)), out)?,
             Asked::Compact { index } => self.write(Write::CompactTo(at(index)), out)?,
             Asked::Sync => self.synced = self.written,
             Asked::Apply { index, term, command } => {
+                if let Some(request) = self.requests.forwarded_as(index, term) {
+                    out.push(Effect::Accepted { request, index: at(index), term: Term(term.into()) });
+                }
                 self.apply(at(index), entry(index, term, command, out)?, out)?
             }
             Asked::Refuse { request } => {
+                // Only the node that a client has asked can answer it.
+                let Some(request) = self.requests.own(request) else { return Ok(()) };
                 let hint = out.status.leader;
                 let reason = if hint == Some(self.id) { Refusal::Busy } else { Refusal::NotLeader { hint } };
-                out.push(Effect::Refuse { request: RequestId(request), reason });
+                out.push(Effect::Refuse { request, reason });
             }
             Asked::Serve { request, index } => {
-                out.push(Effect::Serve {
-                    request: RequestId(request),
-                    at: at(index),
-                    right: ReadRight::Index,
-                });
+                let Some(request) = self.requests.own(request) else { return Ok(()) };
+                out.push(Effect::Serve { request, at: at(index), right: ReadRight::Index });
             }
             Asked::TakeSnapshot { index, term } => {
                 self.taking = Some(Term(term.into()));

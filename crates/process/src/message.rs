@@ -1,8 +1,11 @@
 //! A message between nodes. Its meaning travels with it, so that Squall never has to ask the child.
 //!
 //! `term | four numbers of its meaning | mark | snapshot's index, term and length | snapshot | body`
+//!
+//! If it has receipts, [`END_OF_BODY`] and three numbers for each of them follow.
 
 use crate::protocol::Meaning;
+use crate::requests::Receipt;
 use squall_core::ids::{Index, Term};
 use squall_core::replica::{Bytes, Call, Class, Content, Effects, Function, Mark, Snapshot, numbers};
 
@@ -12,11 +15,15 @@ const FIRST_KIND: u8 = 100;
 /// The kind of a message without a function.
 const OTHER: u8 = FIRST_KIND - 1;
 
+/// A byte that no text in UTF-8 has.
+const END_OF_BODY: u8 = 0xff;
+
 /// A message that has arrived.
 pub(crate) struct Message {
     pub(crate) mark: Mark,
     pub(crate) snapshot: Option<Snapshot>,
     pub(crate) body: String,
+    pub(crate) receipts: Vec<Receipt>,
 }
 
 impl Message {
@@ -33,19 +40,34 @@ impl Message {
             }
             buffer.extend_from_slice(&snapshot.data);
             buffer.extend_from_slice(self.body.as_bytes());
+
+            buffer.extend((!self.receipts.is_empty()).then_some(END_OF_BODY));
+            for &Receipt { request, index, term } in &self.receipts {
+                buffer.extend([request, index.into(), term.into()].into_iter().flat_map(u64::to_le_bytes));
+            }
         });
         (function.map_or(OTHER, |function| FIRST_KIND + function as u8), payload)
     }
 
     pub(crate) fn decode(payload: &[u8]) -> Option<Self> {
         let ([.., life, number, breaks, index, term, length], rest) = numbers::<11>(payload)?;
-        let (data, body) = rest.split_at_checked(length as usize)?;
+        let (data, rest) = rest.split_at_checked(length as usize)?;
+        let body = rest.split(|byte| *byte == END_OF_BODY).next()?;
+
+        let mut receipts = Vec::new();
+        let mut rest = rest.get(body.len() + 1..).unwrap_or_default();
+        while let Some(([request, index, term], more)) = numbers(rest) {
+            receipts.push(Receipt { request, index: index as u32, term: term as u32 });
+            rest = more;
+        }
+
         let snapshot =
             Snapshot { index: Index(index), term: Term(term), membership: None, data: data.to_vec() };
         Some(Self {
             mark: Mark { life, number, breaks },
             snapshot: (length > 0).then_some(snapshot),
             body: str::from_utf8(body).ok()?.to_owned(),
+            receipts,
         })
     }
 }

@@ -5,13 +5,13 @@
 //! such a call, and keeps the others until the call is done. A crash meanwhile loses them, just as if the
 //! node had never got that far. The host holds most messages back meanwhile; other inputs wait here.
 
-use crate::instance::Instance;
+use crate::instance::{Instance, Panic};
 use crate::machine::Machine;
 use crate::message::Message;
 use crate::program::Children;
 use crate::protocol::{self, Effect, Input, Start, State, hex};
 use squall_core::ids::{Index, NodeId, Term};
-use squall_core::replica::{self, Arrival, Boot, EffectCheck, Effects, Members, Replica, Role};
+use squall_core::replica::{self, Arrival, Boot, EffectCheck, Effects, Members, Replica, Role, Topic};
 use squall_core::time::{Duration, LocalTime};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -75,15 +75,18 @@ impl Node {
             }
             replica::Input::Receive { from, payload, .. } => self.receive(from, payload),
             replica::Input::Propose { request, command } => {
-                self.inputs.push_back(Input::Propose { request: request.0, command: hex(command) });
+                let request = self.machine.requests.number(request);
+                self.inputs.push_back(Input::Propose { request, command: hex(command) });
             }
-            replica::Input::Read { request } => self.inputs.push_back(Input::Read { request: request.0 }),
+            replica::Input::Read { request } => {
+                self.inputs.push_back(Input::Read { request: self.machine.requests.number(request) })
+            }
             other => other.refuse(out.status.leader, out),
         }
     }
 
     fn receive(&mut self, from: NodeId, payload: &[u8]) {
-        let Some(Message { mark, snapshot, body }) = Message::decode(payload) else { return };
+        let Some(Message { mark, snapshot, body, receipts }) = Message::decode(payload) else { return };
         let reconnected = match self.uses_connections.then(|| self.machine.connection(from).receive(mark)) {
             None | Some(Arrival::InOrder) => false,
             Some(Arrival::Reconnected) => true,
@@ -92,6 +95,7 @@ impl Node {
         if let Some(snapshot) = snapshot {
             self.machine.snapshot_received(snapshot);
         }
+        self.machine.requests.keep(receipts);
         self.inputs.push_back(Input::Receive { from: from.0, body, reconnected });
     }
 
@@ -99,8 +103,8 @@ impl Node {
         self.wake.is_some_and(|wake| wake <= now)
     }
 
-    /// Steps the child with the next input, if there is one. An error is the message of its panic.
-    fn ask(&mut self, now: LocalTime) -> Result<(), String> {
+    /// Steps the child with the next input, if there is one.
+    fn ask(&mut self, now: LocalTime) -> Result<(), Panic> {
         let Some(input) = self.inputs.pop_front() else { return Ok(()) };
         let is_wake = matches!(input, Input::Wake);
         self.is_wake_queued &= !is_wake;
@@ -178,7 +182,10 @@ impl Replica for Node {
         if self.state.is_none()
             && let Err(panic) = self.ask(now)
         {
-            let message = out.bytes(panic.as_bytes());
+            if let Some(traceback) = panic.traceback {
+                out.note(Topic::Traceback, traceback.as_bytes());
+            }
+            let message = out.bytes(panic.message.as_bytes());
             return out.push(replica::Effect::Panicked { message });
         }
         if let Some(state) = self.state.filter(|_| !self.machine.is_blocked())

@@ -1,6 +1,7 @@
 //! A command as software for Squall.
 
 use crate::child::{Child, shown};
+use crate::memory::Memory;
 use crate::message;
 use crate::node::Node;
 use crate::protocol::{Feature, Hello};
@@ -74,6 +75,7 @@ pub(crate) struct Children {
     /// Each with the thread that had it last. Children outlast threads, since their start is slow.
     all: Mutex<Vec<(ThreadId, Lent)>>,
     pub(crate) witness: Witness,
+    pub(crate) memory: Memory,
 }
 
 impl Program {
@@ -107,8 +109,15 @@ impl Program {
         );
 
         let all = Mutex::new(vec![(thread::current().id(), Arc::new(Mutex::new(child)))]);
-        let children =
-            Children { command: command.into(), patience, give_up, hello, all, witness: Witness::default() };
+        let children = Children {
+            command: command.into(),
+            patience,
+            give_up,
+            hello,
+            all,
+            witness: Witness::default(),
+            memory: Memory::default(),
+        };
         Ok(Self { children: Arc::new(children), package, lacks, hidden })
     }
 }

@@ -47,11 +47,9 @@ pub(crate) enum Feature {
     Snapshots,
 }
 
-/// A line to the child.
+/// A line to the child, without the number of its instance.
 #[derive(Serialize)]
 pub(crate) struct Question<'a> {
-    /// One life of one node, from its boot to its crash.
-    pub(crate) instance: u64,
     pub(crate) step: u64,
     pub(crate) now: u64,
     #[serde(flatten)]
@@ -137,6 +135,7 @@ pub(crate) struct Answer {
     pub(crate) effects: Vec<Effect>,
     pub(crate) state: Option<State>,
     pub(crate) panic: Option<String>,
+    pub(crate) traceback: Option<String>,
 }
 
 /// A node at the end of a step. Terms and indexes have 32 bits, so that no sum of them overflows.

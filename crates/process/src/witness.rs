@@ -64,7 +64,7 @@ pub(crate) fn difference(question: &str, once: &str, again: &str) -> Option<Stri
     if once == again {
         return None;
     }
-    let [once, again] = [once, again].map(|line| serde_json::from_str(line).unwrap_or(Value::from(line)));
+    let [once, again] = [once, again].map(compared);
     if once == again {
         return None;
     }
@@ -77,4 +77,13 @@ pub(crate) fn difference(question: &str, once: &str, again: &str) -> Option<Stri
     let parts = parts.find(|[one, other]| one != other).unwrap_or([&once, &again]);
     let [once, again] = parts.map(|part| shown(&part.to_string()));
     Some(format!("  input  {}\n  once   {once}\n  again  {again}\n{REASONS}", shown(question)))
+}
+
+/// The part of an answer that has to be the same. A traceback may have addresses, and no record depends on it.
+fn compared(line: &str) -> Value {
+    let mut answer = serde_json::from_str(line).unwrap_or(Value::from(line));
+    if let Some(fields) = answer.as_object_mut() {
+        fields.remove("traceback");
+    }
+    answer
 }

@@ -54,7 +54,7 @@ class Host:
         self._add(do="save_term", term=term, vote=vote)
 
     def append(self, index: int, entry: Entry, request: int | None = None) -> None:
-        """Writes the next entry. A leader names the request whose command it holds."""
+        """Writes the next entry. A leader names the request whose command it holds, also a forwarded one."""
         self._add(do="append", index=index, term=entry.term, command=entry.command, request=request)
 
     def truncate(self, index: int) -> None:
@@ -62,7 +62,10 @@ class Host:
         self._add(do="truncate", index=index)
 
     def sync(self) -> None:
-        """Blocks the node until all its writes are durable. A crash may lose other writes."""
+        """Blocks the node until all its writes are durable. A crash may lose other writes.
+
+        A library that stores nothing needs this too: no write counts as durable without it.
+        """
         self._add(do="sync")
 
     def apply(self, index: int, entry: Entry) -> None:

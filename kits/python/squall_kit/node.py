@@ -38,7 +38,7 @@ class Node(ABC):
 
     @abstractmethod
     def propose(self, request: int, command: str) -> None:
-        """A client has a command, which the node has to append or refuse."""
+        """A client has a command, which the node has to append, forward or refuse."""
 
     @abstractmethod
     def state(self) -> State:
@@ -50,6 +50,9 @@ class Node(ABC):
 
     def reconnected(self, peer: int) -> None:  # noqa: B027
         """A connection broke and is back. Only software with `connections` gets this."""
+
+    def _discard(self) -> None:  # noqa: B027
+        """Frees what the kit holds for a node that has crashed, or whose run is over."""
 
 
 def serve(
@@ -78,7 +81,8 @@ def serve(
         for line in sys.stdin.buffer:
             question = json.loads(line)
             if question["input"] == "stop":
-                nodes.pop(question["instance"], None)
+                if stopped := nodes.pop(question["instance"], None):
+                    stopped[1]._discard()
                 continue
 
             try:
@@ -87,10 +91,17 @@ def serve(
                     nodes[question["instance"]] = host, boot(host)
                 answer = _step(*nodes[question["instance"]], question)
             except Exception as error:
-                place = traceback.extract_tb(error.__traceback__)[-1]
-                answer = {"panic": f"{error!r} in {place.name}, {Path(place.filename).name}:{place.lineno}"}
+                answer = _panic(error)
             answer["step"] = question["step"]
             channel.write(json.dumps(answer) + "\n")
+
+
+def _panic(error: Exception) -> dict[str, object]:
+    place = traceback.extract_tb(error.__traceback__)[-1]
+    return {
+        "panic": f"{error!r} in {place.name}, {Path(place.filename).name}:{place.lineno}",
+        "traceback": "".join(traceback.format_exception(error)),
+    }
 
 
 def _step(host: Host, node: Node, question: dict[str, Any]) -> dict[str, object]:

@@ -118,3 +118,38 @@ def test_a_mistake_of_the_adapter_is_no_verdict(old: str, new: str, told: str) -
 def test_what_differs_only_between_processes_is_noticed() -> None:
     edit("self.host.random.uniform", "__import__('os').getpid() % 9973 / 1e6 + self.host.random.uniform")
     assert "a second process differs in step" in squall("fuzz lean --seeds 0..1", code=5)
+
+
+def test_a_finding_ends_at_its_broken_rule_although_a_flood_follows() -> None:
+    edit("self.host.sync()", "pass")
+    edit("            self.count_copies()\n        else", "            self.replicate()\n        else")
+    text = squall("fuzz lean --seeds 0..2 --jobs 1 --out found", code=1)
+    assert "still has to call `sync`" in text
+
+    finding = Path("found/lean-durable-commit.ron").read_text()
+    assert re.search(r'duration: "[\d.]+ms"', finding)
+    digest = re.findall(r"digest: \w+", finding)[0]
+    assert digest in squall("run found/lean-durable-commit.ron", code=1)
+
+
+def test_the_write_that_erased_a_candidates_vote_is_the_decisive_step() -> None:
+    edit("    def wake(self) -> None:", FORGETFUL)
+    squall("fuzz lean --seeds 1..2 --out found", code=1)
+    assert "erased its vote for itself" in squall("explain found/lean-one-vote.ron", code=0)
+
+
+FORGETFUL = """
+    def wake(self):
+        if self.role == "candidate":
+            self.role, self.timer = "follower", self.timeout()
+            return self.save(self.term, None)"""
+
+
+def test_a_hunt_repeats_its_finding_from_memory() -> None:
+    edit("self.host.sync()", "pass")
+    edit("self.host = host", "self.host = host; print(host.heartbeat, file=open('boots', 'a'))")
+    squall("fuzz lean --seeds 0..1", code=1)
+
+    # Each node lives up to the broken rule, then a moment longer, and for each life in the second process.
+    boots = Path("boots").read_text().split()
+    assert boots.count(boots[-1]) <= 3 * 4

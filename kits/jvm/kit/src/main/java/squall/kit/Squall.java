@@ -15,6 +15,8 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -59,7 +61,8 @@ public final class Squall {
       long request,
       String command) {}
 
-  private record Answer(long step, JsonArray effects, Node.State state, String panic) {}
+  private record Answer(
+      long step, JsonArray effects, Node.State state, String panic, String traceback) {}
 
   private record Instance(Host host, Node node) {}
 
@@ -90,7 +93,9 @@ public final class Squall {
         }
         answer = step(instances.get(question.instance), question);
       } catch (RuntimeException | AssertionError error) {
-        answer = new Answer(question.step, null, null, firstCause(error));
+        var traceback = new StringWriter();
+        error.printStackTrace(new PrintWriter(traceback));
+        answer = new Answer(question.step, null, null, firstCause(error), traceback.toString());
       }
       answers.write((JSON.toJson(answer) + "\n").getBytes(UTF_8));
     }
@@ -109,7 +114,8 @@ public final class Squall {
       default -> {}
     }
 
-    Answer answer = new Answer(question.step, instance.host.effects, instance.node.state(), null);
+    Answer answer =
+        new Answer(question.step, instance.host.effects, instance.node.state(), null, null);
     instance.host.effects = new JsonArray();
     return answer;
   }
