@@ -31,3 +31,15 @@ def scenario(fields: str, voters: int = 3, flush: str = "1ms") -> None:
     Path("test.ron").write_text(f"""(
         format: 1, name: "test", duration: "2s", clients: (count: 2, arrival: OpenLoop(rate: 30)),
         cluster: (voters: {voters}, first_leader: 1, disk: (flush: Constant("{flush}"))), {fields})""")
+
+
+def ask_each_node() -> None:
+    """Writes a `test.ron` in which each node has to serve writes and reads of one key that overlap."""
+    asked = [(node, do) for do in ["Get", "Put", "Get"] * 4 for node in [1, 2, 3]]
+    requests = (
+        f'(at: "{1000 + 7 * at}ms", node: {node}, do: {do}, key: 0)' for at, (node, do) in enumerate(asked)
+    )
+    Path("test.ron").write_text(f"""(
+        format: 1, name: "test", duration: "2s", cluster: (voters: 3),
+        clients: (count: 1, arrival: OpenLoop(rate: 1), requests: [{", ".join(requests)}]),
+        expect: [Availability(at_least: 1, during: Between("1s", "1400ms"))])""")
