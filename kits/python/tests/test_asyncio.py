@@ -1,0 +1,131 @@
+"""A library that uses asyncio runs in simulated time."""
+
+import asyncio
+import shutil
+from collections.abc import Coroutine
+from pathlib import Path
+from typing import Any, TypeVar
+
+import pytest
+from program import EXAMPLES, ask_each_node, edit, scenario, squall
+
+from squall_kit.aio.loop import Loop
+
+Result = TypeVar("Result")
+
+
+@pytest.fixture(autouse=True)
+def adapter(folder: None) -> None:
+    shutil.copy(EXAMPLES / "async_node.py", "node.py")
+
+
+def simulate(work: Coroutine[Any, Any, Result]) -> tuple[Result, float]:
+    """The result of a coroutine, and the simulated time that it took."""
+    now = 0.0
+    loop = Loop(lambda: now)
+    task = loop.create_task(work)
+    try:
+        while True:
+            loop.run_until_idle()
+            if task.done():
+                return task.result(), now
+            assert loop.next_timer is not None
+            now = loop.next_timer
+    finally:
+        loop.discard()
+
+
+async def fail(error: Exception) -> None:
+    raise error
+
+
+def test_timeouts_threads_and_polling_take_simulated_time() -> None:
+    async def work() -> int:
+        with pytest.raises(asyncio.TimeoutError):
+            await asyncio.wait_for(asyncio.Event().wait(), 3600)
+        while asyncio.get_running_loop().time() < 3600.01:
+            await asyncio.sleep(0)
+        return await asyncio.to_thread(len, "abc")
+
+    length, seconds = simulate(work())
+    assert length == 3 and 3600.01 <= seconds < 3600.02
+
+
+def test_the_sets_of_wait_have_a_fixed_order() -> None:
+    async def work() -> list[int]:
+        done, _ = await asyncio.wait([asyncio.create_task(asyncio.sleep(1, number)) for number in range(20)])
+        return [task.result() for task in done]
+
+    assert simulate(work()) == (list(range(20)), 1)
+
+
+def test_only_a_mistake_that_nobody_handles_is_raised() -> None:
+    async def work(unhandled: Exception) -> bool:
+        await asyncio.gather(fail(KeyError()), return_exceptions=True)
+        with pytest.raises(KeyError):
+            await asyncio.create_task(fail(KeyError()))
+
+        kept = asyncio.create_task(fail(unhandled))
+        await asyncio.sleep(1)
+        return kept.done()
+
+    assert simulate(work(ConnectionError())) == (True, 1)
+    with pytest.raises(IndexError):
+        simulate(work(IndexError()))
+
+
+def test_a_mistake_may_wait_in_a_gather_for_the_other_tasks() -> None:
+    async def work() -> None:
+        await asyncio.gather(fail(KeyError()), asyncio.sleep(1), return_exceptions=True)
+
+    assert simulate(work()) == (None, 1)
+
+
+def test_a_socket_is_refused() -> None:
+    with pytest.raises(NotImplementedError, match="no sockets"):
+        simulate(asyncio.start_server(print, "127.0.0.1", 0))
+
+
+def test_the_guides_library_passes_and_its_mistake_is_found() -> None:
+    squall("run test.ron --check-determinism", code=0)
+
+    Path("async_raft.py").write_text(
+        (EXAMPLES / "async_raft.py").read_text().replace(" and is_up_to_date", "")
+    )
+    assert "leader completeness" in squall("fuzz lean --max-failures 1 --jobs 1", code=1)
+
+
+def test_an_exception_in_a_task_keeps_its_traceback() -> None:
+    edit("self.raft.submit(command)", "__import__('json').loads('')")
+    text = squall("run test.ron", code=1)
+    assert all(f", in {function} " in text for function in ["submit", "loads", "raw_decode"])
+
+
+def test_a_forwarded_command_is_answered() -> None:
+    edit("(AsyncNode):", "(AsyncNode):\n    forwards = True")
+    edit("self.raft.submit(command)", "self.send(self.raft.leader, command)")
+    edit(
+        "return self.raft.handle",
+        "return self.raft.submit(message) if type(message) is str else self.raft.handle",
+    )
+    edit("match message:", "match message:\n            case str(): return 0, means.other()")
+    ask_each_node()
+    squall("run test.ron", code=0)
+
+
+def test_a_winner_may_send_before_it_notes_its_role() -> None:
+    edit("self.raft = Raft(", "self.raft = Hasty(")
+    edit("        await self.raft.run()", "        self.raft.send = self.send\n        await self.raft.run()")
+    edit("class Adapter", HASTY)
+    scenario("strict: (steps: true)")
+    squall("run test.ron", code=0)
+
+
+HASTY = """
+class Hasty(Raft):
+    async def lead(self):
+        __import__("time").sleep(60)
+        self.send(self.peers[0], AppendEntries(self.term, 0, 0, [], 0))
+        await super().lead()
+
+class Adapter"""
