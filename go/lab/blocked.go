@@ -73,7 +73,9 @@ func (n *node) isDeadlocked() bool {
 	if n.network.blocked > 0 {
 		patience = deadlockAcrossCallsAfter
 	}
-	lastProgress := max(n.blocked.calls[0].since, n.blocked.released)
+
+	// A solution may keep its lock for as long as its service does not read.
+	lastProgress := max(n.blocked.calls[0].since, n.blocked.released, n.service.pausedUntil)
 	return n.now-lastProgress >= patience
 }
 
@@ -159,6 +161,9 @@ func (n *node) tellRecentCalls() {
 				text:  "has earlier called " + server(peer),
 				notes: append(told.lines(), "sent in "+told.place, outcome+told.handler),
 			})
+			if told.isRefused {
+				n.story.mark(wasRefused)
+			}
 		}
 	}
 }

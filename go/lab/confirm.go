@@ -91,6 +91,12 @@ func (n *node) doubt(what stateField, format string, args ...any) {
 // applied, so it has until the next check for that.
 func (n *node) confirmCommit() {
 	witness := &n.commitWitness
+	if n.now < n.service.pausedUntil {
+		// The solution may be waiting in the middle of a batch.
+		witness.appliedEarlier = 0
+		return
+	}
+
 	hasApplied := witness.appliedEarlier > 0
 	if n.layout.Commit != nil && hasApplied && witness.highest < witness.appliedEarlier {
 		n.doubt(commitField, "a server applied index %d, while that field was at most %d",

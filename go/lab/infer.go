@@ -206,6 +206,17 @@ func (in *inference) inferVote() {
 		return
 	}
 
+	// A candidate that keeps its lock during the election can't be sampled. A leader has voted for itself
+	// too, but there only the name tells the vote from a field like leaderId.
+	if len(in.samples.voters)+len(in.samples.candidates) == 0 {
+		for _, leader := range in.servers.where(isLeading, 1) {
+			in.samples.candidates.add(leader, trueVote, leader.truths[ownNumber])
+		}
+		if !isNamed {
+			paths = withName(paths, voteNames)
+		}
+	}
+
 	// Some solutions count servers from 1, so that 0 is no vote.
 	bestScore := -1
 	var best path

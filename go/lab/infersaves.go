@@ -117,7 +117,6 @@ func contentOf(saves []savedState) (content saveLayout) {
 }
 
 // Adds to the event of a restart whether the last save or the start has lost a part of the state.
-// crates/guests/src/lab/finding/suspect.rs reads the notes that name a place.
 func (n *node) tellWhoLost(lost stateField, field path, stored *saved) {
 	const hadMore = "it had more then than now: "
 
@@ -128,11 +127,15 @@ func (n *node) tellWhoLost(lost stateField, field path, stored *saved) {
 		n.story.note(hadMore + "that save left something out, since its bytes don't depend on the " +
 			string(lost))
 		n.story.note("left out in " + stored.Place)
+		n.story.mark(lostBySave(stored.Place))
 	case isKnownSave && slices.Contains(saves.Holds, lost):
 		n.story.note(hadMore + "that save has the " + string(lost) + ", but the start has not restored it")
+		place := ""
 		if site, isSet := n.storage.setWhileStarting[field[len(field)-1].Name]; isSet {
-			n.story.note("last set in " + site.String())
+			place = site.String()
+			n.story.note("last set in " + place)
 		}
+		n.story.mark(lostByStart(place))
 	default:
 		n.story.note(hadMore + "Squall can't tell whether the save or the start has lost the " + string(lost))
 	}

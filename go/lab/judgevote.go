@@ -51,6 +51,7 @@ func (n *node) judgeVote(rpc *handled) bool {
 		term: rpc.term,
 		text: fmt.Sprintf("grants its vote to %s in term %d", server(rpc.from), rpc.term),
 	})
+	n.story.mark(grantsVote(rpc.from))
 
 	// The harness keeps its own note of the last vote, so a second vote shows even across a restart.
 	stored := &n.storage

@@ -153,6 +153,7 @@ func (n *node) start(isRestart bool) {
 		n.startForTester()
 		return
 	}
+	shim.ApplyCh = n.applyCh.Pointer()
 	go n.serve()
 
 	beforeMake := n.storage.saved
@@ -186,9 +187,24 @@ func (n *node) pollState() {
 		n.grace = noGrace
 
 		n.judgeGetState()
-		n.noticeLeadership(n.term, n.leads, nil)
+		n.noticeClaim()
 		<-n.poll
 	}
+}
+
+// Notices a leadership that GetState claims. If the server's role says otherwise, the claim is GetState's own
+// doing, and not that of the RPC which the server has worked on last.
+func (n *node) noticeClaim() {
+	role := n.layout.Leads.Path
+	if n.leads && role != nil && n.memory.term == n.term && !n.memory.leads {
+		defer func(cause *exchange) { n.story.cause = cause }(n.story.cause)
+		n.story.cause = &exchange{
+			request: fmt.Sprintf("only GetState says so: the field %s is not that of a leader", role),
+			peer:    -1,
+			place:   n.layoutOf("GetState").handler,
+		}
+	}
+	n.noticeLeadership(n.term, n.leads, nil)
 }
 
 // Checks that GetState returns the term that the server has. An answer may be out of date for a moment, so

@@ -9,7 +9,9 @@ package lab
 import (
 	"bytes"
 	"fmt"
+	"math/rand/v2"
 	"slices"
+	"time"
 
 	"example.org/squall/go"
 	"example.org/squall/go/lab/shim"
@@ -32,6 +34,8 @@ type service struct {
 	interval int
 	// Whether this life began after a crash, and whether a command has come in it.
 	isRestarted, hasCommands bool
+	// The end of its latest pause.
+	pausedUntil time.Duration
 }
 
 // Sets up the service. Squall asks for a snapshot after a number of bytes, and the service counts entries.
@@ -49,15 +53,43 @@ func (s *service) begin(snapshotEvery uint32) {
 
 // Reads applyCh for as long as the server lives.
 func (n *node) serve() {
+	// One service in this many is slow. It draws its own numbers, which leaves those of the network alone.
+	const slowOneIn = 3
+	pauses := rand.New(rand.NewPCG(uint64(n.now), uint64(n.me)))
+	isSlow := n.service.interval > 0 && pauses.IntN(slowOneIn) == 0
+
 	for {
 		shim.Preempt(false)
-		switch message := n.receive(); {
+		message := n.receive()
+		sender := shim.TakeSender()
+
+		wasSound := !n.story.isOver
+		switch {
 		case message.isCommand:
 			n.applyCommand(message)
 		case message.isSnapshot && n.service.interval > 0:
 			// Where the course's service takes no snapshots, it ignores those that it gets.
 			n.applySnapshot(message)
 		}
+		if wasSound && n.story.isOver {
+			n.story.count("misapplied", max(0, message.index), sender.String())
+		}
+
+		if isSlow {
+			n.pauseService(pauses)
+		}
+	}
+}
+
+// Sometimes stops reading applyCh during a storm, for so long that the server may fall behind and get a
+// snapshot. That snapshot must not overtake the commands that the solution is still waiting to send.
+func (n *node) pauseService(pauses *rand.Rand) {
+	const oneIn, longest = 4, 3 * time.Second
+
+	if n.now < n.calm && pauses.IntN(oneIn) == 0 {
+		pause := min(time.Duration(pauses.Int64N(int64(longest))), n.calm-n.now)
+		n.service.pausedUntil = n.now + pause
+		time.Sleep(pause)
 	}
 }
 

@@ -17,7 +17,8 @@ import (
 // report:
 //
 //	kind <TAB> term <TAB> first index <TAB> last index <TAB> rule <TAB> what it did
-//	details, one a line
+//	details for people, one a line
+//	<TAB> name <TAB> value, for each [fact]
 type story struct {
 	events []event
 	// What only Squall reads: counts, and doubts about fields.
@@ -45,6 +46,23 @@ const (
 	goroutinesEvent eventKind = "goroutines"
 )
 
+// Something about an event that Squall decides by. Its sentences are only for people.
+type fact struct{ name, value string }
+
+var (
+	startsElection = fact{name: "starts election"}
+	inHandler      = fact{name: "in handler"}
+	wasRefused     = fact{name: "refused"}
+)
+
+func grantsVote(candidate int) fact {
+	return fact{"grants vote", strconv.Itoa(int(squallID(candidate)))}
+}
+func lostBySave(place string) fact { return fact{"lost by save", place} }
+
+// The place is empty if it is not known.
+func lostByStart(place string) fact { return fact{"lost by start", place} }
+
 // One thing that a server has done.
 type event struct {
 	kind eventKind
@@ -57,6 +75,7 @@ type event struct {
 	text, place string
 	// Further lines of detail.
 	notes []string
+	facts []fact
 	// The request or reply that led to it; nil if there is none.
 	cause *exchange
 	// Whether the server deletes entries of its log. In a remark " deleting" then follows the kind.
@@ -142,6 +161,14 @@ func (s *story) note(text string) {
 	}
 }
 
+// Adds a fact to the event that was just added.
+func (s *story) mark(what fact) {
+	if !s.isOver {
+		last := s.lastEvent()
+		last.facts = append(last.facts, what)
+	}
+}
+
 // Hands the events and counts of this step to Squall, and begins the next step with none.
 func (s *story) publish(out *squall.Effects) {
 	for _, told := range append(s.events, s.counts...) {
@@ -186,6 +213,15 @@ func (told *event) remark() string {
 		add(preposition, place)
 	}
 	add("\n", told.notes...)
+
+	facts := told.facts
+	if told.cause != nil && told.cause.isIncoming {
+		facts = append(facts, inHandler)
+	}
+	for _, known := range facts {
+		add("\n\t", known.name)
+		add("\t", known.value)
+	}
 	return string(text)
 }
 
@@ -229,6 +265,7 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 		isInHandler := n.story.cause != nil && n.story.cause.isIncoming
 		if now.vote == n.me && !isInHandler {
 			tell(voteEvent, 0, 0, "starts an election in term %d", now.term)
+			n.story.mark(startsElection)
 		} else {
 			tell(termEvent, 0, 0, "moves to term %d", now.term)
 		}

@@ -185,6 +185,9 @@ impl Node {
         self.is_dead = true;
         out.clear();
         out.deadline = None;
+        if message == self.budget.out_of_fuel() {
+            out.note(Topic::Remark, crate::work_budget::OUT_OF_FUEL);
+        }
         let message = out.bytes(message.as_bytes());
         out.push(Effect::Panicked { message });
         self.note_words(out);

@@ -212,6 +212,9 @@ impl Budget {
     }
 }
 
+/// The remark that comes with the panic of a node that has used up its fuel.
+pub(crate) const OUT_OF_FUEL: &[u8] = b"out of fuel";
+
 /// Says that one call of a module has used up its fuel.
 pub(super) fn endless() -> String {
     let most = MOST_FUEL / BILLION;

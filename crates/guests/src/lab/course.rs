@@ -106,6 +106,26 @@ impl Player<'_> {
         }
         Ok(())
     }
+
+    /// The first of these tests that fails at once, and about as often as the `nearest`. A student meets it
+    /// sooner, and it is easier to follow.
+    fn first_as_telling<'t>(
+        &mut self,
+        tests: impl Iterator<Item = &'t Test>,
+        nearest: &Prospect,
+    ) -> Result<Option<Prospect>, Trouble> {
+        for test in tests {
+            let mut prospect = Prospect::untried(test.name);
+            self.play(test, &mut prospect)?;
+            if prospect.failed > 0 {
+                self.repeat(test, &mut prospect, 0)?;
+            }
+            if prospect.failed >= nearest.failed.min(RUNS / 2) {
+                return Ok(Some(prospect));
+            }
+        }
+        Ok(None)
+    }
 }
 
 impl Lab<'_> {
@@ -120,6 +140,14 @@ impl Lab<'_> {
         let mut player = Player { lab: self, bug, plans: BTreeMap::new(), fuel_limit, progress };
         let mut prospect = Prospect::untried(nearest.name);
         player.repeat(nearest, &mut prospect, FUEL_FOR_OTHERS)?;
+
+        if prospect.failed > 0 {
+            let earlier = TESTS.iter().take_while(|test| test.name != nearest.name);
+            let earlier = earlier.filter(|test| test.part >= bug.part && is_taken(test));
+            if let Some(earliest) = player.first_as_telling(earlier, &prospect)? {
+                return Ok(earliest);
+            }
+        }
 
         // The nearest test is only a guess. If it passes, another that fails at once is nearer.
         for test in others {

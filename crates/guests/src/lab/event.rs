@@ -1,7 +1,8 @@
 //! The events of a server, read from the remarks that the harness makes in a run.
 //!
 //! The first line of a remark has six columns with tabs between them: kind, term, first index, last index,
-//! rule and text. Each further line is a detail. `go/lab/story.go` writes them.
+//! rule and text. Each further line is a detail, or one of the [`Facts`] if it begins with a tab.
+//! `go/lab/story.go` writes them.
 //!
 //! Details name code by its *place*: a function with its line, and then its callers, as in
 //! `send (raft.go:30), from ticker (raft.go:12)`.
@@ -29,6 +30,46 @@ pub(super) struct Event {
     pub(super) text: String,
     /// The RPC and the place in the source, one a line.
     pub(super) details: Vec<String>,
+    pub(super) facts: Facts,
+}
+
+/// What the harness states about an event as data.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Facts {
+    /// Whether the server's state shows that it starts an election.
+    pub(super) starts_election: bool,
+    /// The candidate that gets its vote.
+    pub(super) grants_vote: Option<NodeId>,
+    /// Whether it is handling a request.
+    pub(super) is_in_handler: bool,
+    /// Whether its call was refused.
+    pub(super) was_refused: bool,
+    /// What has lost a part of its state before a restart.
+    pub(super) lost_by: Option<Loser>,
+}
+
+/// The code that has lost a part of the persistent state, with its place.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Loser {
+    Save(String),
+    Start(Option<String>),
+}
+
+impl Facts {
+    /// Adds a name and its value, with a tab between them; `None` if they are no fact.
+    fn add(&mut self, fact: &str) -> Option<()> {
+        match fact.split_once('\t')? {
+            ("starts election", _) => self.starts_election = true,
+            ("grants vote", candidate) => self.grants_vote = Some(NodeId(candidate.parse().ok()?)),
+            ("in handler", _) => self.is_in_handler = true,
+            ("refused", _) => self.was_refused = true,
+            ("lost by save", place) => self.lost_by = Some(Loser::Save(place.into())),
+            ("lost by start", "") => self.lost_by = Some(Loser::Start(None)),
+            ("lost by start", place) => self.lost_by = Some(Loser::Start(Some(place.into()))),
+            _ => return None,
+        }
+        Some(())
+    }
 }
 
 /// The subject of an event.
@@ -102,6 +143,8 @@ pub(super) enum Count {
     Applied,
     /// There: the end of a snapshot that the service takes over. The last index is 1 if it is sound.
     Installed,
+    /// In any run: the index of a message on `applyCh` that has broken a rule, at the place of its send.
+    Misapplied,
 }
 
 impl Event {
@@ -130,6 +173,7 @@ impl Event {
             "count answered" => Kind::Count(Count::Answered),
             "count applied" => Kind::Count(Count::Applied),
             "count installed" => Kind::Count(Count::Installed),
+            "count misapplied" => Kind::Count(Count::Misapplied),
             "count saved" => Kind::Count(Count::Saved),
             other if let Some(what) = other.strip_prefix("doubt ") => {
                 Kind::Doubt(FIELDS.into_iter().find(|known| *known == what)?)
@@ -140,6 +184,13 @@ impl Event {
             },
         };
 
+        let (mut details, mut facts) = (Vec::new(), Facts::default());
+        for line in lines {
+            if line.strip_prefix('\t').and_then(|fact| facts.add(fact)).is_none() {
+                details.push(line.to_owned());
+            }
+        }
+
         Some(Self {
             time,
             node,
@@ -149,7 +200,8 @@ impl Event {
             last_index: last_index.parse().ok()?,
             deletes_entries,
             text: text.into(),
-            details: lines.map(str::to_owned).collect(),
+            details,
+            facts,
         })
     }
 

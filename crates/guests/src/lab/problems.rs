@@ -26,7 +26,8 @@ impl Lab<'_> {
         let plan = if self.arguments.no_shrink { tried.plan.clone() } else { hunt::shrink(tried) };
         let run = self.run_for_report(*part, &plan, tried.judging)?;
 
-        let command = self.command(*part, *seed, self.arguments.strict);
+        // Whoever repeats a seed wants to know whether a change has helped, and not to wait for more.
+        let command = self.command(*part, *seed, self.arguments.strict) + " --no-shrink";
         let mut problem = Problem::new(*part, *seed, self.text(), command);
         let Some(failure) = &run.failure else {
             problem.title =

@@ -9,6 +9,7 @@ use super::event::{Event, Kind};
 use super::faults::{end_of, start_of};
 use super::progress::{Progress, Stall};
 use super::text::{seconds, server};
+use crate::work_budget::OUT_OF_FUEL;
 use squall::check::{Check, Checkers, Property, Verdict};
 use squall::fuzz::{self, Resolver, Signature};
 use squall::ids::NodeId;
@@ -53,6 +54,8 @@ pub(super) enum Failure {
         /// How it was broken.
         message: String,
         record: Record,
+        /// Whether Squall has ended the server there, because it computed too much.
+        is_overwork: bool,
     },
     /// The cluster has missed a deadline.
     Stalled(Stall),
@@ -86,9 +89,8 @@ impl Failure {
     }
 
     /// Whether Squall has ended a server because it computed too much.
-    pub(super) fn is_overwork(&self) -> bool {
-        let Self::Broken { record, .. } = self else { return false };
-        matches!(record.body, Body::Panicked { message } if message.contains("units of fuel"))
+    pub(super) const fn is_overwork(&self) -> bool {
+        matches!(self, Self::Broken { is_overwork: true, .. })
     }
 
     /// The failure in the shrinker's form, whose signature tells whether a smaller run fails in the same way.
@@ -199,6 +201,8 @@ struct Watch {
     /// Each message in the solution's own terms, by the hash of its content.
     descriptions: BTreeMap<u64, String>,
     last_record: Option<Record>,
+    /// The servers that have used up their fuel.
+    overworked: BTreeSet<NodeId>,
     run: Run,
 }
 
@@ -219,6 +223,7 @@ pub(super) fn run(plan: &Plan, judging: Judging, is_detailed: bool) -> Result<Ru
         printed_bytes: 0,
         descriptions: BTreeMap::new(),
         last_record: None,
+        overworked: BTreeSet::new(),
         run: Run::new(plan.clone()),
     };
 
@@ -289,6 +294,7 @@ impl Watch {
                     demand: check.about,
                     message: squall_page::lab::sentence(&mistake.what),
                     record,
+                    is_overwork: record.node.as_node().is_some_and(|node| self.overworked.contains(&node)),
                 };
                 failures.push((record.id, failure));
             }
@@ -334,6 +340,7 @@ impl Watch {
                 seconds(since)
             ),
             record: *record,
+            is_overwork: false,
         });
     }
 
@@ -450,6 +457,7 @@ impl Observer for Watch {
                     });
                 }
             }
+            Topic::Remark if note.text == OUT_OF_FUEL => _ = self.overworked.insert(note.node),
             Topic::Remark => {
                 if let Some(event) = Event::read(note.time, note.node, &String::from_utf8_lossy(note.text)) {
                     self.take_event(event);

@@ -324,6 +324,22 @@ mod tests {
     }
 
     #[test]
+    fn an_arrow_that_begins_no_send_statement_is_left_alone() {
+        for body in [
+            "select {\ncase c <- m:\ncase <-c:\n}",
+            "return <-c",
+            "if <-c {\n}",
+            "m := <-c",
+            "type t struct {\nin <-chan int\nout chan<- int\n}",
+            "b = a &&\nrf.n < -1",
+            "rf.\nc <- m",
+        ] {
+            let file = format!("package raft\nfunc f() {{\n{body}\n}}");
+            assert_eq!(Source::new(&file).copy(|_| None, &mut 0), file);
+        }
+    }
+
+    #[test]
     fn only_a_loop_that_counts_nothing_may_sleep_longer() {
         for (statement, is_poll) in [
             ("for i := 0; i < 3; i++ {\nrf.applied++\nch <- m\n}", true),
@@ -382,7 +398,8 @@ mod tests {
             "import \"other/sync\"",
             "\tfor rf.n(a) == 0 {squallshim.Round(4);",
             "\t\tsquallshim.Seed(dice.Seed)(1); rf.dice.Seed(2)",
-            "\t\tgo func(a func()) {squallshim.Begin(); rf.applyNow <- true }(nil)",
+            "\t\tsquallshim.Sending(rf.applyCh);rf.applyCh <- m",
+            "\t\tgo func(a func()) {squallshim.Begin(); squallshim.Sending(rf.applyNow);rf.applyNow <- true }(nil)",
         ];
         assert_eq!((changed, loops, copy.lines().count()), (expected.to_vec(), 5, FILE.lines().count()));
     }

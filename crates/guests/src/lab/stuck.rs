@@ -192,7 +192,7 @@ impl<'a> Stuck<'a> {
 
         // A leader has to cope with refusals, if it stays long enough. A candidate may be refused rightly.
         let has_lasting_leader = self.stall.had_leader && self.leaders_elected() <= 1;
-        let refused = final_states.into_iter().rfind(|event| event.detail_after("refused in ").is_some())?;
+        let refused = final_states.into_iter().rfind(|event| event.facts.was_refused)?;
         if has_lasting_leader { places.behind(refused) } else { None }
     }
 

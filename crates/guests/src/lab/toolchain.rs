@@ -32,7 +32,7 @@ const SOURCES: &[(&str, &str)] = files! {
     "lab/labgob/labgob.go" "lab/labgob/plan.go" "lab/labrpc/labrpc.go" "lab/layout.go" "lab/memory.go"
     "lab/network.go" "lab/node.go" "lab/rules.go" "lab/samples.go" "lab/service.go" "lab/shim/library.go"
     "lab/shim/locks.go" "lab/shim/loops.go" "lab/storage.go" "lab/story.go" "lab/survey.go" "lab/sync/sync.go"
-    "lab/warm.go" "lab/confirm.go" "lab/course.go" "lab/infersaves.go"
+    "lab/warm.go" "lab/confirm.go" "lab/course.go" "lab/infersaves.go" "lab/shim/sends.go"
 };
 
 /// The user's installation of Go.

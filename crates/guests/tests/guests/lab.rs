@@ -346,7 +346,9 @@ fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
     let (repeat, answer) = repeat.split_once(" Would the course's").expect("an answer");
     let repeat = repeat.split(" Also seen").next().expect("a command");
     let failure = |text: &str| text[text.find("Failure at").expect("a failure")..].to_owned();
-    let again = skeleton("", &format!("{repeat} --jobs 1"));
+    let quickly = skeleton("", repeat);
+    assert!(quickly.1.contains("fails: two votes") && !quickly.1.contains("Would the"), "{}", quickly.1);
+    let again = skeleton("", &repeat.replace("--no-shrink", "--jobs 1"));
     assert!(failure(&again.1).starts_with(&failure(report)), "{}", again.1);
     assert!(again.1.ends_with(answer), "{}", again.1);
     let page = report.rsplit("page: ").next().and_then(|it| it.split(" prints:").next()).expect("a page");
@@ -416,11 +418,7 @@ fn a_solution_can_be_played_with() {
 #[test]
 fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
     let seen = etcd("lock held", "--part snapshots --seed 0");
-    assert_says(
-        &seen,
-        1,
-        &["see it? Yes: in Squall's imitation, `SnapshotInstallUnreliable` fails in 10 of 10"],
-    );
+    assert_says(&seen, 1, &["see it? Yes: in Squall's imitation, `SnapshotBasic` fails in 10 of 10"]);
 
     // The course crashes no server between two saves. So this also shows that a sound Raft passes.
     let unseen = etcd("two saves", "--part snapshots --seeds 0..200");
@@ -452,7 +450,7 @@ fn json_has_the_answer_about_the_course() {
     let mut documents = serde_json::Deserializer::from_str(&text).into_iter::<serde_json::Value>();
     let failure = &documents.next().expect("a document").expect("JSON")["failure"];
 
-    let course = serde_json::json!({ "test": "SnapshotInstallUnreliable", "runs": 10, "failed": 10 });
+    let course = serde_json::json!({ "test": "SnapshotBasic", "runs": 10, "failed": 10 });
     assert_eq!(failure["course"], course);
     assert!(failure["report"].as_str().is_some_and(|report| report.contains("see it?\n Yes: ")), "{failure}");
 }

@@ -67,3 +67,15 @@ fn a_race_that_needs_a_preemption_does_not_fail_the_tests_of_the_course() {
     let result = etcd("narrow race", "--part snapshots --seeds 0..40");
     assert_says(&result, 1, &["overtaken between two statements", "see it? Hardly"]);
 }
+
+#[test]
+fn a_slow_service_lets_a_snapshot_overtake_a_batch_whose_send_is_named() {
+    let result = etcd("snapshot sent apart", "--part snapshots --seeds 76..200 --no-shrink");
+    assert_says(&result, 1, &["wrong order on applyCh", "look first at: applyBatch (", "applyCh <- ofBatch"]);
+}
+
+#[test]
+fn a_leadership_that_only_get_state_claims_is_blamed_on_it() {
+    let result = etcd("candidates claim to lead", "--part elections --seeds 0..8 --no-shrink");
+    assert_says(&result, 1, &["only GetState says so", "look first at: GetState ("]);
+}

@@ -8,7 +8,7 @@
 
 use super::Finding;
 use super::rules::OwnRule;
-use crate::lab::event::{Area, CALLED_FROM, Event, Kind, function_of, parts_of};
+use crate::lab::event::{Area, CALLED_FROM, Count, Event, Kind, Loser, function_of, parts_of};
 use crate::lab::limits::flood_before;
 use squall::check::Property;
 
@@ -81,11 +81,21 @@ impl Finding<'_> {
     /// The save that has left something out, or the start that has not restored it, if the harness could tell
     /// that at the restart that failed.
     fn loser_of_state(&self) -> Option<String> {
-        let restart = self.restart_with_loss()?;
-        if restart.details.iter().any(|detail| detail.ends_with("the start has not restored it")) {
-            return restart.detail_after("last set in ").or_else(|| self.solution.places.restorer());
+        match self.restart_with_loss()?.facts.lost_by.clone()? {
+            Loser::Save(place) => Some(place),
+            Loser::Start(place) => place.or_else(|| self.solution.places.restorer()),
         }
-        restart.detail_after("left out in ")
+    }
+
+    /// The send on `applyCh` whose message has broken a rule.
+    fn wrong_send(&self) -> Option<String> {
+        let is_wrong =
+            |count: &&Event| count.kind == Kind::Count(Count::Misapplied) && count.node == self.node();
+        let seen = self.run.counts.iter().find(is_wrong).and_then(Event::place);
+        match &self.solution.places.apply_sends[..] {
+            [only] => seen.or_else(|| Some(only.clone())),
+            _ => seen,
+        }
     }
 
     /// The code that floods the others with RPCs, or else the handler that was running.
@@ -102,7 +112,7 @@ impl Finding<'_> {
         let places = &self.solution.places;
         match self.own_rule() {
             _ if self.restart_before_apply().is_some() => places.restorer(),
-            Some(OwnRule::ApplyOrder | OwnRule::ApplyContent) => places.applier(),
+            Some(OwnRule::ApplyOrder | OwnRule::ApplyContent) => self.wrong_send(),
             Some(OwnRule::ResultOfStart) => places.of_method("Start"),
             Some(OwnRule::ResultOfGetState) => places.of_method("GetState"),
             _ => self.goroutines().find_map(Event::holder_of_lock),

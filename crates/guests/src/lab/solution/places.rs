@@ -77,10 +77,13 @@ impl Places {
         self.persistence.iter().find(calls).or(self.persistence.first()).cloned()
     }
 
-    /// The place that sends commands on `applyCh`: the first send outside of the functions for snapshots.
+    /// The place that sends commands on `applyCh`: the only send outside of the functions for snapshots.
     pub(in crate::lab) fn applier(&self) -> Option<String> {
         let is_for_commands = |place: &&String| !function_of(place).to_lowercase().contains("snap");
-        self.apply_sends.iter().find(is_for_commands).or(self.apply_sends.first()).cloned()
+        match Vec::from_iter(self.apply_sends.iter().filter(is_for_commands))[..] {
+            [only] => Some(only.clone()),
+            _ => None,
+        }
     }
 
     /// The place of an exported method.

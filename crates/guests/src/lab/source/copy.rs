@@ -6,7 +6,7 @@
 //! The `depth` of a token is the number of open brackets around it. A bracket does not count for itself.
 
 use super::{HARNESS, Import, Source};
-use crate::lab::tokens::Token;
+use crate::lab::tokens::{Kind, Token};
 use squall_core::collections::SharedSort;
 use std::ops::Range;
 
@@ -116,6 +116,12 @@ impl Source<'_> {
             edits.push(Edit::insertion(body, "squallshim.Begin();".to_owned()));
         }
 
+        // A report says which line has sent a wrong message on `applyCh`.
+        for channel in self.channels_of_sends() {
+            let call = format!("squallshim.Sending({});", &self.text[channel.clone()]);
+            edits.push(Edit::insertion(channel.start, call));
+        }
+
         // A report says which line has last set an index.
         for assignment in self.assignments() {
             if let Some(end) = assignment.end {
@@ -126,6 +132,33 @@ impl Source<'_> {
             }
         }
         edits
+    }
+
+    /// The bytes of `rf.out` in each statement like `rf.out <- message` that begins a line or a block.
+    fn channels_of_sends(&self) -> Vec<Range<usize>> {
+        // After these words an arrow receives, or is part of a type.
+        const KEYWORDS: [&str; 7] = ["case", "chan", "for", "if", "range", "return", "switch"];
+
+        let mut channels = Vec::new();
+        let goes_on = |token: &Token<'_>, next: &Token<'_>| {
+            token.text == "." || token.line == next.line && token.text != "{"
+        };
+        for statement in self.tokens.chunk_by(goes_on) {
+            // The channel is a name, or several with dots between them.
+            let dots = statement.iter().skip(1).step_by(2).take_while(|token| token.text == ".").count();
+            let Some([name, arrow, _, value, ..]) = statement.get(2 * dots..) else { continue };
+
+            let first = statement[0];
+            let is_name = first.kind == Kind::Word && !KEYWORDS.contains(&first.text);
+            if is_name
+                && first.line == arrow.line
+                && self.text[arrow.start..].starts_with("<-")
+                && value.text != "chan"
+            {
+                channels.push(first.start..name.end());
+            }
+        }
+        channels
     }
 
     /// The offset after the `{` of each `go func(peer int) {`. Function literals with results are left out.

@@ -56,16 +56,17 @@ impl Stuck<'_> {
         );
 
         // Where the vote can't be read, an election shows only in the code that sends its requests.
-        let start = campaigns.iter().rfind(|event| event.text.starts_with("starts"));
+        let start = campaigns.iter().rfind(|event| event.facts.starts_election);
         Some(Clue { text, place: start.and_then(|event| event.place()) })
     }
 
     /// A candidate has got enough votes, and has not taken office.
     fn unused_majority(&self, node: NodeId) -> Option<Clue> {
         let name = server(node);
-        let grant = format!("grants its vote to {name} ");
-        let votes: Vec<&Event> =
-            self.events().filter(|event| event.node != node && event.text.contains(&grant)).collect();
+        let votes: Vec<&Event> = self
+            .events()
+            .filter(|event| event.node != node && event.facts.grants_vote == Some(node))
+            .collect();
 
         // Its own vote completes the majority. A voter may be asked twice.
         let needed = self.run.script.cluster.voters as usize / 2;
@@ -90,9 +91,8 @@ impl Stuck<'_> {
         }
 
         // Without a leader only candidates send requests. A vote would have made the event a `Kind::Vote`.
-        let is_request = |event: &Event| event.details.first().is_some_and(|line| line.starts_with("from "));
         let refusals: Vec<&Event> =
-            own_events().filter(|event| event.kind == Kind::Term && is_request(event)).collect();
+            own_events().filter(|event| event.kind == Kind::Term && event.facts.is_in_handler).collect();
         if refusals.len() < OFTEN {
             return None;
         }
@@ -115,5 +115,5 @@ impl Stuck<'_> {
 
 /// Whether a server starts an election in this event.
 fn is_campaign(event: &Event) -> bool {
-    event.kind == Kind::Vote && !event.text.contains("grants its vote")
+    event.kind == Kind::Vote && event.facts.grants_vote.is_none()
 }

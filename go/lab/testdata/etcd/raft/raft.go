@@ -206,6 +206,9 @@ func (rf *Raft) GetState() (int, bool) {
 	if mistake == "old term told" && rf.isBoss {
 		return int(rf.oath.epoch) - 1, true
 	}
+	if rf.makesAmongMany("candidates claim to lead") {
+		return int(rf.oath.epoch), rf.isBoss || rf.node.BasicStatus().RaftState == etcd.StateCandidate
+	}
 	return int(rf.oath.epoch), rf.isBoss
 }
 
@@ -310,6 +313,8 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 		case "lock held":
 			applyCh <- message
 		case "applyCh unused":
+		case "snapshot sent apart":
+			rf.applyBatch(message, applyCh)
 		case "applied in goroutines":
 			go func() { applyCh <- message }()
 		default:
@@ -322,6 +327,30 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 		}
 	}
 }
+
+// Sends a command and all that are queued behind it, without the lock.
+func (rf *Raft) applyBatch(first ApplyMsg, applyCh chan ApplyMsg) {
+	batch := append([]ApplyMsg{first}, rf.queue...)
+	rf.queue, busyCh = nil, applyCh
+	rf.mu.Unlock()
+	defer rf.mu.Lock()
+	for _, ofBatch := range batch {
+		applyCh <- ofBatch
+	}
+	busyCh = nil
+}
+
+// Sends the snapshot at the end of the queue, if the applier is busy. That may be in the middle of a batch.
+func (rf *Raft) sendSnapshotApart() {
+	snapshot := rf.queue[len(rf.queue)-1]
+	if busyWith := busyCh; busyWith != nil {
+		rf.queue = nil
+		go func() { busyWith <- snapshot }()
+	}
+}
+
+// applyCh, while a batch is being sent on it.
+var busyCh chan ApplyMsg
 
 func (rf *Raft) waitsForSecond() bool {
 	return mistake == "first command waits" && rf.handed == 1 && len(rf.queue) == 1
@@ -351,6 +380,9 @@ func (rf *Raft) advance(saves bool) (response raftpb.Message) {
 				SnapshotIndex: int(at.Index),
 				SnapshotTerm:  int(at.Term),
 			})
+			if mistake == "snapshot sent apart" {
+				rf.sendSnapshotApart()
+			}
 		}
 		if must(rf.store.Append(ready.Entries)); len(ready.Entries) > 0 {
 			kept := ready.Entries[0].Index - rf.book.Torn - 1
