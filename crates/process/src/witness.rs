@@ -79,7 +79,7 @@ pub(crate) fn difference(question: &str, once: &str, again: &str) -> Option<Stri
     Some(format!("  input  {}\n  once   {once}\n  again  {again}\n{REASONS}", shown(question)))
 }
 
-/// The part of an answer that has to be the same. A traceback may have addresses, and no record depends on it.
+/// The part of an answer that has to be the same. A traceback may have addresses, and is in no record.
 fn compared(line: &str) -> Value {
     let mut answer = serde_json::from_str(line).unwrap_or(Value::from(line));
     if let Some(fields) = answer.as_object_mut() {
