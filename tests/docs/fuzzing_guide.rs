@@ -34,7 +34,7 @@ fn the_tutorial_says_what_its_commands_print() {
         assert!(tutorial.contains(&format!("`{words}`")), "{words}");
         records.rfind(words).expect(words)
     };
-    assert!(!records[place("n1 appended entry 1")..place("n1 sent AppendEntriesReply")].contains("flushed"));
-    assert!(output_of("--focus").contains("n1 sent AppendEntriesReply"));
-    assert!(output_of("--at").contains("n1 up follower 1 n2 n2 1 t1 0 0 1 write"), "{}", output_of("--at"));
+    assert!(!records[place("n2 appended entry 1")..place("n2 sent AppendEntriesReply")].contains("flushed"));
+    assert!(output_of("--focus").contains("n2 sent AppendEntriesReply"));
+    assert!(output_of("--at").contains("n2 up follower 1 n1 n1 1 t1 0 0 1 write"), "{}", output_of("--at"));
 }
