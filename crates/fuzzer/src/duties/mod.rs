@@ -29,6 +29,7 @@ mod tests;
 use crate::draw::plan::choose;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
+use crate::run::cut_short;
 use crate::run::judged::Run;
 use crate::run::one::Options;
 use crate::shrink::signature::Failure;
@@ -138,7 +139,7 @@ pub(crate) fn demand(
     };
 
     // This run may be long, so it is made only once, with all that a finding needs.
-    let run = Run::new(&plan).with_options(options).judge();
+    let run = Run::new(&plan).with_options(options).judge_with(judges(&plan));
     let verdicts = run.bare_report();
     if Failure::of(&verdicts).is_none() {
         let is_waived = verdicts.expectations.iter().any(|expected| expected.verdict == Judgement::Waived);
@@ -174,7 +175,7 @@ fn choose_duty(
 fn run_cheaply(plan: &Plan, options: &Options, has_coverage: bool) -> (Report, Vec<Point>) {
     let mut coverage = has_coverage.then(|| Coverage::new(plan.cluster.nodes()));
     let run = Run::new(plan).with_options(options).without_digest().maybe_observed_by(coverage.as_mut());
-    let run = run.judge_with(Judges::new(plan).without_causes());
+    let run = run.judge_with(judges(plan).without_causes());
     let report = run.bare_report();
 
     // A fault counts only if it took effect.
@@ -182,4 +183,8 @@ fn run_cheaply(plan: &Plan, options: &Options, has_coverage: bool) -> (Report, V
     let observed = coverage.into_iter().flat_map(Coverage::into_reached);
     reached.extend(observed.filter(|point| !matches!(point, Point::Fault(_))));
     (report, reached)
+}
+
+fn judges(plan: &Plan) -> Judges {
+    Judges::new(plan).stopping_at_violation(cut_short::applies_to(plan))
 }
