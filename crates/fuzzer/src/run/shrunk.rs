@@ -31,7 +31,7 @@ pub fn named(mut plan: Plan, signature: &Signature) -> Plan {
             format!("Breaks the rule of {}: {}.", property.name(), property.about())
         }
         Signature::Panicked(_) => match signature.rule() {
-            Some(name) => format!("Breaks the software's own rule of {name}."),
+            Some(name) => format!("Breaks the rule of {name}."),
             None => "The run panics.".to_owned(),
         },
         Signature::Livelock => "Time stops: there are endless events at one instant.".to_owned(),
