@@ -106,7 +106,7 @@ pub(crate) enum Fact {
     RequestFailed(Span),
     /// A request that it passed on to the leader failed.
     ForwardFailed,
-    /// A write succeeded. Only slow ones are logged.
+    /// A write succeeded. Only slow ones are logged, and the one by which etcd publishes a member.
     Written,
     /// It measured that the peer's clock differs by this time.
     Drift(Span),

@@ -55,7 +55,10 @@ impl<'a> Quorum<'a, '_> {
         }
 
         // HashiCorp's leader may log nothing while it hangs. One follower's word is not enough to blame it.
-        let is_at_leader = |line: &&Event| matches!(line.fact, Fact::ForwardFailed | Fact::WriteTimedOut);
+        // Neither are requests that fail at once, since they may never have reached it.
+        let is_at_leader = |line: &&Event| {
+            matches!(line.fact, Fact::ForwardFailed | Fact::WriteTimedOut) && has_waited(line)
+        };
         let lines: Vec<&Event> = history.events.iter().filter(is_at_leader).collect();
         let leader_at = |line: &Event| self.office.leader(line.time);
         for series in lines.chunk_by(|one, next| are_close(one, next) && leader_at(one) == leader_at(next)) {
@@ -134,6 +137,15 @@ impl<'a> Quorum<'a, '_> {
     }
 }
 
+/// Whether the request of this line failed because no answer came in time.
+fn has_waited(line: &Event) -> bool {
+    match line.fact {
+        Fact::RequestFailed(waited) => waited > Span(0),
+        Fact::ForwardFailed => ["canceled", "deadline"].iter().any(|word| line.text.contains(word)),
+        fact => fact == Fact::WriteTimedOut,
+    }
+}
+
 fn are_close(one: &&Event, next: &&Event) -> bool {
     next.time - one.time <= LONGEST_PAUSE
 }
@@ -152,11 +164,6 @@ pub(super) fn explain(history: &History, stuck: &[Spell<'_>], leader: Option<Id>
         None => format!("{} ran, but its requests failed for {}", listed(&names), spell.until - spell.from),
     };
 
-    let has_waited = match spell.line.fact {
-        Fact::RequestFailed(waited) => waited > Span(0),
-        Fact::ForwardFailed => ["canceled", "deadline"].iter().any(|word| spell.line.text.contains(word)),
-        fact => fact == Fact::WriteTimedOut,
-    };
     let late_answer = late_answer(history, stuck, leader);
 
     // A disk that hangs leaves the connections of etcd alone.
@@ -168,7 +175,7 @@ pub(super) fn explain(history: &History, stuck: &[Spell<'_>], leader: Option<Id>
         Verdict::likely(Cause::Link, format!("{what}. The leader's answers came late, as over a slow link"))
     } else if timeout.is_some() {
         Verdict::likely(Cause::Link, format!("{what}, while connections to peers timed out"))
-    } else if has_waited && (history.system == System::Etcd || of_leader.is_some()) {
+    } else if has_waited(spell.line) && (history.system == System::Etcd || of_leader.is_some()) {
         Verdict::likely(Cause::Disk, format!("{what}, as when a disk hangs"))
     } else {
         Verdict::unknown(what)

@@ -2,6 +2,10 @@
 //!
 //! Logs rarely show a write that succeeds, so **silence proves nothing by itself**. A cluster can write
 //! only if the logs have its leader's election, and the logs of those who would complain if that had changed.
+//!
+//! While a leader is in office, **only trouble at that leader shows that nobody can write**: an alarm, a series
+//! of requests that fail there, or entries that reach no quorum. Earlier leaders and the clients of followers
+//! can only leave the answer open.
 
 use super::downtime::Quorum;
 use super::outages::misses_leader;
@@ -177,6 +181,13 @@ impl Quorum<'_, '_> {
             if has_tally && history.covers(reign.leader, end) && self.voters_in(State::is_absent).is_empty() {
                 return Answer::yes(format!("{leader} was elected by a majority, and logs no step down."));
             }
+            let stuck = self.voters_in(|state| state == State::Stuck);
+            if !stuck.is_empty() {
+                return Answer::open(format!(
+                    "Requests fail at {}. The leader, {leader}, may still take writes.",
+                    self.names(&stuck)
+                ));
+            }
             return Answer::open(format!(
                 "{leader} leads, but these logs don't show that a majority follows it."
             ));
@@ -299,24 +310,13 @@ impl Quorum<'_, '_> {
         let losses: Vec<&Event> = recent.filter(|line| line.fact == Fact::NoQuorum).collect();
         let [.., before, last] = losses[..] else { return false };
 
+        // The only voter is its own quorum, whatever happened while there were more.
+        if self.known_voters() == Some(1) {
+            return false;
+        }
+
         let leader = self.office.last_reign(end).map(|reign| reign.leader);
         losses.iter().any(|loss| loss.own == leader) && end - last.time < (last.time - before.time) * 2
-    }
-
-    /// Whether requests have just failed at too many voters for a quorum, and none has succeeded since the
-    /// last election.
-    fn fails_since_election(&self) -> bool {
-        let history = self.history;
-        let end = history.end();
-        let Some(reign) = self.office.last_reign(end) else { return false };
-
-        let since = reign.from.max(end - requests::LONGEST_PAUSE);
-        let mut failing = self.voters_in(|_| true);
-        failing.retain(|member| {
-            history.of(*member, since).any(|line| requests::start_of_failed(line).is_some())
-        });
-        let has_written = history.between(reign.from, end).iter().any(|line| line.fact == Fact::Written);
-        !has_written && self.voters.are_too_many(failing.len(), end)
     }
 
     /// Whether the leader's connection to a member has just timed out for the second time.
@@ -344,7 +344,7 @@ impl Quorum<'_, '_> {
             .filter(|reign| reign.election_seen)
             .map_or(Time::FIRST, |reign| reign.from);
         let mut absent = self.states.absent_voters(self.voters, end);
-        absent.retain(|spell| spell.state != State::Duplicate);
+        absent.retain(|spell| !matches!(spell.state, State::Duplicate | State::Stuck));
         absent.retain(|spell| {
             let mut recent = history.by(leader, elected.max(end - requests::LONGEST_PAUSE), end);
             let still_fails =
@@ -444,9 +444,6 @@ impl Quorum<'_, '_> {
             } else {
                 Answer::no(reason)
             };
-        }
-        if self.keeps_losing_quorum() && self.fails_since_election() {
-            return Answer::no("Its leaders keep losing their quorum, and requests fail.".into());
         }
         if answer.can_write != Some(true) {
             return answer;

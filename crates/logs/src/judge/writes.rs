@@ -101,20 +101,21 @@ fn while_stuck(quorum: &Quorum<'_, '_>, charges: &[Charge<'_, '_>]) -> Vec<Faile
 }
 
 /// The spells of the voters that are stuck at a time, if the cluster takes no writes for that reason.
+///
+/// The leader has to be among them. A follower may fail its own clients, and yet store the leader's entries.
 fn blocking<'a>(quorum: &Quorum<'a, '_>, time: Time) -> Vec<Spell<'a>> {
     let mut spells = quorum.states.absent_voters(quorum.voters, time);
     let are_too_many = quorum.voters.are_too_many(spells.len(), time);
+    let are_all = spells.len() >= quorum.voters.count(time);
     spells.retain(|spell| spell.state == State::Stuck);
 
     // Each member of etcd answers its own clients. In the other systems the leader answers all.
-    let leader = quorum.office.leader(time);
-    let is_leader_stuck =
-        quorum.history.system != System::Etcd && spells.iter().any(|spell| Some(spell.member) == leader);
-    if (are_too_many || is_leader_stuck) && !quorum.office.lacks_leader(time, time) {
-        spells
-    } else {
-        Vec::new()
-    }
+    let are_enough = are_too_many || quorum.history.system != System::Etcd;
+    let is_leader_stuck = match quorum.office.leader(time) {
+        Some(leader) => spells.iter().any(|spell| spell.member == leader),
+        None => are_all,
+    };
+    if is_leader_stuck && are_enough && !quorum.office.lacks_leader(time, time) { spells } else { Vec::new() }
 }
 
 /// The period of writes that timed out in the leader's queue.

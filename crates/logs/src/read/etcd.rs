@@ -272,6 +272,7 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
             meaning.add(Fact::Named, Some(advertised))
         }
         "published local member to cluster through raft" => {
+            meaning.add(Fact::Written, None);
             let [name] = scan(field("local-member-attributes")?, "{Name:*")?;
             meaning.add(Fact::Named, Some(name))
         }
@@ -349,6 +350,7 @@ fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
         meaning.own = Some(own);
         meaning.add(Fact::Started, None)
     } else if let Some([name]) = scan(text, "published {Name:*") {
+        meaning.add(Fact::Written, None);
         meaning.add(Fact::Named, Some(name))
     } else if let Some([url]) = scan(text, "initial advertise peer URLs = *") {
         meaning.add(Fact::Named, Some(url))

@@ -19,9 +19,9 @@ fn standing(story: &str, logs: &str) -> (Option<bool>, Option<usize>) {
 }
 
 #[test]
-fn a_member_whose_writes_fail_is_no_spare_and_a_majority_of_them_is_an_outage() {
+fn a_member_whose_writes_fail_is_no_spare_and_a_majority_with_the_leader_is_an_outage() {
     assert_eq!(standing(&writes("B", 30..40, "5s", 0), "ABC"), (Some(true), Some(0)));
-    assert_eq!(standing(&writes("BC", 30..40, "5s", 0), "ABC"), (Some(false), None));
+    assert_eq!(standing(&writes("AB", 30..40, "5s", 0), "ABC"), (Some(false), None));
 }
 
 #[test]
@@ -130,4 +130,39 @@ fn a_quiet_leader_that_has_missed_one_follower_is_not_lost_by_that_followers_wor
     }
     let standing = consul(&story, "ABC").standing;
     assert_eq!((standing.can_write, standing.spare_failures), (Some(true), Some(0)));
+}
+
+#[test]
+fn failures_at_followers_alone_leave_open_whether_the_leader_writes() {
+    assert_eq!(standing(&writes("BC", 30..40, "5s", 0), "ABC").0, None);
+
+    for error in ["No cluster leader", "rpc error making call: EOF"] {
+        let mut story = String::new();
+        for (second, member) in (30..50).zip("BC".chars().cycle()) {
+            story += &format!("\n{second} {member} .http: Request error | error={error}");
+        }
+        let cluster = consul(&story, "ABC");
+        assert_eq!((cluster.standing.can_write, cluster.failed_writes.len()), (None, 0), "{error}");
+    }
+}
+
+#[test]
+fn a_member_that_is_published_has_written() {
+    let failure = "\n30 A failed to publish local member to cluster through raft";
+    let success = "\n31 A published local member to cluster through raft | local-member-attributes={Name:a }";
+    assert_eq!(standing(failure, "ABC").0, None);
+    assert_eq!(standing(&[failure, success].concat(), "ABC").0, Some(true));
+}
+
+#[test]
+fn lost_quorums_prove_nothing_against_a_new_leader_and_do_not_bear_on_an_only_voter() {
+    let story = "
+        20 A $A stepped down to follower since quorum is not active
+        25 A $A became leader at term 3
+        35 A $A stepped down to follower since quorum is not active
+        40 A $A became leader at term 4";
+    assert_eq!(standing(&[story, &writes("AB", 42..43, "5s", 0)].concat(), "ABC").0, None);
+
+    let alone = format!("{story}\n39 A $A switched to configuration voters=({})", 0xaaaa_aaaa_aaaa_aaaa_u64);
+    assert_eq!(standing(&alone, "A").0, Some(true));
 }
