@@ -420,12 +420,16 @@ impl<'a> Quorum<'a, '_> {
             return None;
         }
 
-        // A voter did not go down with the others if one of them was back by then, or if a line marks its
-        // end as much later.
+        // A process that ends without a word may have run long past its last line. So the quorum was surely
+        // gone at this time only if lines mark enough of the ends.
+        let marked = spells.iter().filter(|spell| spell.is_exact && spell.from <= time).count();
+        let is_loss_marked = self.voters.are_too_many(marked, time);
+
+        // A voter did not go down with the others if one of them was back by then, or if it ran much longer.
         let first_back = spells.iter().map(|spell| spell.until).min()?;
         let latest = time + self.history.timeout * TIMEOUTS_TO_CAMPAIGN;
         for spell in &spells {
-            let is_surely_late = spell.is_exact && spell.from > latest;
+            let is_surely_late = (spell.is_exact || is_loss_marked) && spell.from > latest;
             if spell.from > first_back || is_surely_late {
                 return None;
             }
@@ -459,9 +463,14 @@ impl<'a> Quorum<'a, '_> {
     /// The explanation for the spells of voters that were all down together.
     fn all_down(&self, away: &[Spell<'a>]) -> Explanation {
         let history = self.history;
-        let summary = match away.iter().all(|spell| spell.line.fact == Fact::Stopping) {
-            true => "All members were shut down at the same time",
-            false => "All members were down at the same time, as after a loss of power",
+        let has_last_words =
+            |spell: &Spell<'_>| matches!(spell.line.fact, Fact::Stopping | Fact::Fatal | Fact::Panicked);
+        let summary = if away.iter().all(|spell| spell.line.fact == Fact::Stopping) {
+            "All members were shut down at the same time"
+        } else if away.iter().any(has_last_words) {
+            "All members were down at the same time"
+        } else {
+            "All members were down at the same time, as after a loss of power"
         };
 
         // If a process ended without a word, its next start is what shows that it was down.

@@ -339,3 +339,20 @@ fn warnings_alone_are_no_sign_of_calm() {
     assert_eq!(can_write(warnings), None);
     assert_eq!(can_write(&[ETCD_BEGINS, warnings].concat()), Some(true));
 }
+
+#[test]
+fn a_member_that_outlives_the_others_did_not_go_down_with_them() {
+    let all_down = |last_line: u32| {
+        let story = format!(
+            "
+            10 A received signal; shutting down
+            10 C received signal; shutting down
+            {last_line} B $B is starting a new election at term 2
+            30 B starting an etcd server | name=b"
+        );
+        let mut examples = etcd(&story, "ABC").findings.into_iter().map(|finding| finding.example);
+        examples.find(|why| why.cause == Cause::AllDown).map(|why| why.summary)
+    };
+    assert_eq!(all_down(11).as_deref(), Some("All members were down at the same time"));
+    assert_eq!(all_down(25), None);
+}
