@@ -68,6 +68,17 @@ pub(super) const ROWS: &[Row] = &[
             `http` to match.",
         ..Row::PLAIN
     },
+    // Go logs this when it loads its own files, so no caller can be at fault.
+    Row {
+        cause: Cause::Certificate,
+        weight: Harm,
+        writers: Writer::ALL,
+        wordings: wordings!["private key does not match public key" => "Go: crypto/tls/tls.go"],
+        means: "A member's certificate does not match its private key",
+        remedy: "Install each certificate together with its key. Don't restart a member that logs this line \
+            before then, since it would not start again.",
+        ..Row::PLAIN
+    },
     Row {
         cause: Cause::Certificate,
         writers: Writer::ALL,
@@ -75,7 +86,6 @@ pub(super) const ROWS: &[Row] = &[
             "bad certificate" => "Go: crypto/tls/alert.go",
             "didn't provide a certificate" => "Go: crypto/tls/handshake_server.go",
             "certificate required" => "Go: crypto/tls/alert.go",
-            "private key does not match public key" => "Go: crypto/tls/tls.go",
             "x509: " => "Go: crypto/x509/verify.go",
         ],
         means: "A certificate was refused, or is missing",

@@ -648,3 +648,19 @@ fn a_lack_of_space_shows_a_full_disk_only_if_the_line_names_a_file() {
     };
     assert_eq!((certainty("write /data/db"), certainty("semget")), (Certainty::Shown, Certainty::Likely));
 }
+
+#[test]
+fn a_wrong_private_key_concerns_the_members_that_still_run_too() {
+    let error = "error=tls: private key does not match public key";
+    let mut story = format!("{ETCD_BEGINS}\n30 B discovery failed | {error}");
+    for member in ['A', 'C'] {
+        story +=
+            &every_five_seconds(20..40, &format!("{member} rejected connection on peer endpoint | {error}"));
+    }
+    let write = |line: &Line| match line.message.split(' ').next() {
+        Some("discovery") => line.zap().replace("info", "fatal"),
+        Some("rejected") => line.zap().replace("info", "warn"),
+        _ => line.zap(),
+    };
+    assert_eq!(only(&files(&lines(&story, id), "ABC", write)).findings[0].members, ["a", "b", "c"]);
+}
