@@ -343,7 +343,16 @@ impl<'a> Cases<'a> {
         assert!(!cases.is_empty(), "the cause of a finding has a case");
 
         let best = best_example(&cases);
-        let example = Explanation { evidence: quotes(best, &cases), ..best.why.clone() };
+        let mut example = Explanation { evidence: quotes(best, &cases), ..best.why.clone() };
+
+        // The finding counts all outages of its cause. An absence that began none must not seem to be at fault.
+        let is_mere_absence = best.absent_from.is_some() && best.outage.is_none();
+        let outage = cases.iter().find(|case| case.outage.is_some() && case.why.member != best.why.member);
+        if let Some(outage) = outage.filter(|_| is_mere_absence) {
+            example.summary += &format!(". {}", outage.why.summary);
+            example.certainty = example.certainty.min(outage.why.certainty);
+        }
+
         let goes_on = cases.iter().any(|case| case.goes_on);
         let is_resolved = self.history.is_superseded() || (best.is_resolved && !goes_on);
         let advice = if is_resolved || self.is_explained_further(best) { None } else { best.advice.clone() };

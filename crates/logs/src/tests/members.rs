@@ -201,3 +201,27 @@ fn a_cluster_that_ended_before_another_began_is_started_only_if_it_was_not_repla
     let found = clusters(&files(&lines(&[ETCD_BEGINS, story].concat(), id), "ABCD", Line::zap));
     assert!(found[0].steps[0].contains("replaces this one"), "{:?}", found[0].steps);
 }
+
+#[test]
+fn a_vault_that_is_sealed_at_the_end_is_not_blamed_for_the_outage_of_others() {
+    let story = "
+        20 B core: marked as sealed
+        20 C core: marked as sealed
+        22 A .raft: failed to contact quorum of nodes, stepping down
+        40 B core: vault is unsealed
+        40 C core: vault is unsealed
+        42 A .raft: entering candidate state | node=Node at $A [Candidate],term=3
+        42.1 A .raft: entering leader state | leader=Node at $A [Leader]
+        90 C core: marked as sealed
+        120 A core: tick";
+    let begins = CONSUL_BEGINS.lines().filter(|line| line.contains(".raft")).collect::<Vec<_>>().join("\n");
+    let follows = "\n0 B .raft: entering follower state | follower=Node at $B [Follower]";
+    let write = |line: &Line| line.hclog().replace("agent.server.", "storage.").replace("agent.server", "");
+    let cluster = only(&files(&lines(&[&begins, follows, story].concat(), address), "ABC", write));
+    let summary = &cluster.findings[0].example.summary;
+    assert!(
+        summary.contains("for the rest of the logs. There was no quorum, with"),
+        "{:#?}",
+        cluster.findings
+    );
+}
