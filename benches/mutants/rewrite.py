@@ -123,7 +123,8 @@ def with_mutants(file: str, text: str, chosen: Iterable[Change], names: list[str
         insertions += [(change.begin, before), (change.end, after)]
 
     # Of two pieces at one place, the one that closes a change has to come first.
-    for place, piece in sorted(reversed(insertions), key=lambda insertion: -insertion[0]):
+    insertions.sort(key=lambda insertion: insertion[0])
+    for place, piece in reversed(insertions):
         text = text[:place] + piece + text[place:]
     return text
 

@@ -206,8 +206,10 @@ impl Campaign {
         }
         *self.verdicts.entry(verdict).or_default() += 1;
 
-        // The points of a seed with a duty come from two runs, so they need not have met.
-        if self.covered.is_some() && !Hunt::has_duty(seed) {
+        // The points of a seed with a duty come from two runs, so they need not have met. These releases
+        // kept no points of duties.
+        let is_one_run = !Hunt::has_duty(seed) || matches!(self.made_by.as_deref(), Some("0.1.6" | "0.1.8"));
+        if self.covered.is_some() && is_one_run {
             self.count_pairs(seed, &drawn, &reached);
         }
         for drawn in drawn {

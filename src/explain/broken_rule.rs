@@ -185,7 +185,7 @@ fn chain_title(broken: &BrokenRule) -> String {
              of the nodes, {fault}:"
         ),
         (None, _) => {
-            "No fault was needed. The shortest chain of records that leads to the broken rule:".into()
+            "The shortest chain of records that leads to the broken rule, which includes no fault:".into()
         }
     }
 }

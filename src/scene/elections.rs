@@ -1,7 +1,7 @@
 //! Why no leader is elected, and why a working leader lost its office or kept it for too long.
 
 use super::cluster::{Challenge, Cluster};
-use super::node::{Node, Traffic, is_candidacy, is_request};
+use super::node::{Node, Traffic, is_answer, is_candidacy, is_request};
 use super::steps::Topic;
 use super::{Suspicion, before, portrait, stalls};
 use squall_core::ids::{NodeId, NodeSet};
@@ -14,12 +14,6 @@ const TOPICS: &[Topic] = &[Topic::Elections, Topic::Exchanges];
 
 /// The step of an election that does not come.
 pub(super) fn no_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
-    // No election is due while the followers hear a leader, even one that is deaf.
-    if let Some(deaf) =
-        lonely_leader(cluster).filter(|lonely| is_heard_by_followers(cluster, lonely.nodes[0]))
-    {
-        return Some(deaf);
-    }
     if !cluster.shows_contents() || cluster.hides_logs {
         let text =
             "Nobody leads. The software hides its logs or its messages, so only the steps can show why.";
@@ -235,18 +229,21 @@ pub(super) fn deposition(cluster: &Cluster<'_>, challenge: Challenge) -> Option<
 /// Why a leader that has lost its quorum is not replaced.
 pub(super) fn missing_successor(cluster: &Cluster<'_>) -> Option<Suspicion> {
     match lonely_leader(cluster) {
-        // It may stay in office. But if the others don't hear it either, they have to elect one of their own.
-        Some(lonely) if lonely.is_lawful && !is_heard_by_followers(cluster, lonely.nodes[0]) => {
-            stalls::suspicion(cluster).or(Some(lonely))
-        }
+        // It may stay in office, so look for a step that the others have left out.
+        Some(lonely) if lonely.is_lawful => stalls::suspicion(cluster).or(Some(lonely)),
         lonely => lonely.or_else(|| stalls::suspicion(cluster)),
     }
 }
 
-/// Whether a healthy node has lately had a request of this leader, and so has no reason to campaign.
-fn is_heard_by_followers(cluster: &Cluster<'_>, leader: NodeId) -> bool {
-    let mut requests = cluster.healthy().filter_map(|node| node.last_heard(leader, is_request));
-    requests.any(|request| !cluster.is_long_ago(request.last.time))
+/// A leader that a quorum keeps answering in vain. Its followers hear it, so no election is due.
+pub(super) fn deaf_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    let lonely = lonely_leader(cluster)?;
+    let leader = cluster.node(lonely.nodes[0])?;
+    let answers = |node: &&Node| {
+        node.last_sent(leader.id, is_answer).is_some_and(|answer| !cluster.is_long_ago(answer.last.time))
+    };
+    let loyal = cluster.nodes.iter().filter(answers).map(|node| node.id).chain([leader.id]);
+    leader.members().is_quorum(loyal.collect()).then_some(lonely)
 }
 
 /// Whether a leader has heard a quorum at times that count as recent.

@@ -17,6 +17,9 @@ const LINK: &[Topic] = &[Topic::Replication, Topic::Exchanges];
 
 /// What keeps a cluster from going on; `None` if it has a leader, and all members keep up.
 pub(super) fn suspicion(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    if let Some(deaf) = elections::deaf_leader(cluster) {
+        return Some(deaf);
+    }
     let Some(leader) = cluster.leader() else {
         return stopped(cluster).or_else(|| elections::no_leader(cluster));
     };

@@ -297,6 +297,9 @@ impl Checkers {
     fn role_changed(&mut self, slot: usize, role: Role, term: Term, record: &Record) {
         let node = &self.view.nodes[slot];
         TermAndVote::check_running(node, term, record, &mut self.findings);
+        if matches!(role, Role::Candidate | Role::Leader) {
+            self.one_vote.stands(node, term, record, &mut self.findings);
+        }
         if role == Role::Leader && !node.leads(term) {
             self.election_safety.elected(node, term, record, &mut self.findings);
             self.completeness.elected(node, term, &self.chain, record, &mut self.findings);

@@ -23,13 +23,18 @@ impl OneVote {
     /// term in between. That is no vote in the new term, unless the node stands in it.
     pub(super) fn writes(&mut self, node: &Node, state: HardState) {
         let before = node.hard_state;
-        if state.vote != Some(node.id) {
-            return;
-        }
-        if matches!(node.role(), Role::Candidate | Role::Leader) && node.term() == state.term {
-            self.leftovers.remove(&(node.id, state.term));
-        } else if before.vote == state.vote && before.term < state.term {
+        let is_carried = state.vote == Some(node.id) && before.vote == state.vote && before.term < state.term;
+        let stands = matches!(node.role(), Role::Candidate | Role::Leader) && node.term() == state.term;
+        if is_carried && !stands {
             self.leftovers.insert((node.id, state.term), ());
+        }
+    }
+
+    /// A node stands in a term. Some software reports that only after it has written its vote.
+    pub(super) fn stands(&mut self, node: &Node, term: Term, record: &Record, findings: &mut Findings) {
+        let is_durable = node.disk.hard_state == HardState { term, vote: Some(node.id) };
+        if self.leftovers.remove(&(node.id, term)).is_some() && is_durable {
+            self.given(node.id, term, node.id, record, findings);
         }
     }
 

@@ -114,7 +114,7 @@ impl Reactions {
                 self.object(
                     Contract::Validation,
                     of,
-                    format!("rejected a message, but not because {because}"),
+                    format!("rejected a message for a later flaw, and missed that {because}"),
                 );
             }
             (Some(Demand { contract, of, reaction, because }), _) => {

@@ -8,7 +8,7 @@ use crate::measure::metrics::Metrics;
 use squall_core::check::mistake::Wrong;
 use squall_core::check::{Check, Checkers, Property};
 use squall_core::ids::{Address, RecordId};
-use squall_core::plan::{Action, Expectation, Plan};
+use squall_core::plan::{Action, Expectation, Implementation, Plan};
 use squall_core::replica::{Hidden, Software, Topic};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Act, Body, Hindrance, Note, Observer, Record, Stimulus};
@@ -39,7 +39,9 @@ impl Judges {
         let expects_violation = plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_)));
         let mut checkers = Checkers::of(plan.cluster.nodes(), plan.cluster.members());
         let strict = plan.extras.strict;
-        if strict.steps || strict.options {
+
+        // OmniPaxos is no Raft, so the model of single steps does not fit it.
+        if (strict.steps || strict.options) && plan.cluster.implementation != Implementation::OmniPaxos {
             checkers.judge_steps(strict.steps);
         }
         let promised_options = PromisedOptions::new(plan, &mut checkers).map(Box::new);
