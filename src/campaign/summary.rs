@@ -101,7 +101,7 @@ impl Campaign {
 
         page.heading(
             "Pairs",
-            &format!("{met} of {all} pairs of features met in a run that had to recover (even seeds)"),
+            &format!("{met} of {all} pairs of features met in a run that had to recover, and had no duty"),
         );
         for (feature, partners) in missing {
             page.paragraph(&format!("{feature}: never with {}", partners.join(", ")), FAINT);

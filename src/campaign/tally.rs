@@ -206,9 +206,11 @@ impl Campaign {
         }
         *self.verdicts.entry(verdict).or_default() += 1;
 
-        // The points of a seed with a duty come from two runs, so they need not have met. These releases
-        // kept no points of duties.
-        let is_one_run = !Hunt::has_duty(seed) || matches!(self.made_by.as_deref(), Some("0.1.6" | "0.1.8"));
+        // A seed that has met a duty has the points of two runs, which need not have come together. Earlier
+        // releases kept no points of duties.
+        let is_unjudged = left_out.iter().any(|name| name == Unjudged::Duty.name());
+        let has_met_duty = Hunt::has_duty(seed) && failure.is_none() && !is_unjudged;
+        let is_one_run = !has_met_duty || matches!(self.made_by.as_deref(), Some("0.1.6" | "0.1.8"));
         if self.covered.is_some() && is_one_run {
             self.count_pairs(seed, &drawn, &reached);
         }

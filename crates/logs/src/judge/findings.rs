@@ -345,7 +345,8 @@ impl<'a> Cases<'a> {
         let best = best_example(&cases);
         let mut example = Explanation { evidence: quotes(best, &cases), ..best.why.clone() };
 
-        // The finding counts all outages of its cause. An absence that began none must not seem to be at fault.
+        // The finding counts all outages of its cause. An absence that began none must not seem to be at
+        // fault.
         let is_mere_absence = best.absent_from.is_some() && best.outage.is_none();
         let outage = cases.iter().find(|case| case.outage.is_some() && case.why.member != best.why.member);
         if let Some(outage) = outage.filter(|_| is_mere_absence) {

@@ -3,9 +3,9 @@
 //! Logs rarely show a write that succeeds, so **silence proves nothing by itself**. A cluster can write
 //! only if the logs have its leader's election, and the logs of those who would complain if that had changed.
 //!
-//! While a leader is in office, **only trouble at that leader shows that nobody can write**: an alarm, a series
-//! of requests that fail there, or entries that reach no quorum. Earlier leaders and the clients of followers
-//! can only leave the answer open.
+//! While a leader is in office, **only trouble at that leader shows that nobody can write**: an alarm, a
+//! series of requests that fail there, or entries that reach no quorum. Earlier leaders and the clients of
+//! followers can only leave the answer open.
 
 use super::downtime::Quorum;
 use super::outages::misses_leader;
