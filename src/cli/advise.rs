@@ -38,14 +38,14 @@ pub(super) struct Arguments {
     /// Compare timers only, by one crash of the leader and a run without faults.
     #[arg(long)]
     calm: bool,
-    /// How often a day the leader pauses or waits for a sync for over a second. Default: 1, or for etcd as in
-    /// `disk.measured`.
+    /// How many times per day the leader pauses or waits for a sync for over a second. Default: 1, or for
+    /// etcd as in `disk.measured`.
     #[arg(long, value_name = "N", value_parser = stalls)]
     stalls: Option<f64>,
     /// Show the table of all timers that were tried.
     #[arg(long)]
     all: bool,
-    /// Also write the advice to this folder, in all forms.
+    /// Also write the advice to this folder, in all formats.
     #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     #[command(flatten)]
@@ -69,8 +69,8 @@ Examples:
   squall advise mine.ron --form html > timers.html
 
 It tries pre-vote, check-quorum, leader stickiness and other timers in the scenario with all its faults. \
-The best change is then run again with other seeds, and recommended only if it shortens outages or cures a failure. The advice names what gets worse. \
-Shorter timeouts also have to stand the stalls of real machines. For a cluster `like` a real system it tries only settings which that system accepts.";
+The best change is then run again with other seeds, and recommended only if it shortens outages or fixes a failure. The advice names what gets worse. \
+Shorter timeouts must also tolerate the stalls of real machines. For a cluster `like` a real system it tries only settings which that system accepts.";
 
 /// Parses the value of `--stalls`. A day has no room for more stalls of a second than it has seconds.
 fn stalls(text: &str) -> Result<f64, &'static str> {
@@ -205,7 +205,7 @@ fn print_first_answer(timers: Setting, scenario: &Scenario, arguments: &Argument
     output.diagnose(&format!("first answer, without your faults: {answer}"));
 }
 
-/// Prints the advice in the form that the user asked for, and with `--out` writes it in all forms.
+/// Prints the advice in the form that the user asked for, and with `--out` writes it in all formats.
 fn print_and_write(
     arguments: &Arguments,
     output: &Output,

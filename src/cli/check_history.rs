@@ -29,8 +29,8 @@ pub(super) struct Arguments {
     /// What reading nil means: the key held nothing (the default), or its value is unknown.
     #[arg(long, value_name = "MEANING")]
     nil: Option<Nil>,
-    /// What a failed cas means: it had no effect, for whatever reason (the default), or the key held another
-    /// value than the expected one.
+    /// What a failed cas means: it had no effect, for whatever reason (the default), or the key held a value
+    /// other than the expected one.
     #[arg(long, value_name = "MEANING")]
     failed_cas: Option<Failed>,
     #[command(flatten)]
@@ -54,13 +54,13 @@ enum Failed {
 }
 
 const FORMS: &str = "\
-Squall recognises these forms by the beginning of the file:
+Squall recognises these formats by the beginning of the file:
   Jepsen's EDN    {:process 0, :type :invoke, :f :write, :value 1}
                   With independent keys, each value is [key value].
   Jepsen's log    INFO jepsen.util - 4 :invoke :read nil
                   The lines of history.txt are read too.
-  JSON            One object a line, or an array of objects.
-                  `squall run FILE --history OUT` writes this form.";
+  JSON            One object per line, or an array of objects.
+                  `squall run FILE --history OUT` writes this format.";
 
 /// The longest history that is read, in bytes.
 const MAX_BYTES: u64 = 256 << 20;

@@ -34,7 +34,7 @@ pub(super) struct Arguments {
     chosen: Chosen,
     #[command(flatten)]
     jobs: Jobs,
-    /// Also write the comparison to this folder, in all forms.
+    /// Also write the comparison to this folder, in all formats.
     #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     #[command(flatten)]

@@ -24,12 +24,12 @@ Examples:
   squall explain elections/split-votes --outage 2
   squall explain bugs/vote-not-persisted  (how a rule came to be broken)
   squall explain default --seed 7                  (the run that seed 7 draws from the profile)
-  squall explain default --seeds 0..100            (how often each cause, and how often its remedy helps)";
+  squall explain default --seeds 0..100            (each cause's frequency, and whether its remedy helps)";
 
 /// Arguments of `squall explain`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_arg("events", |events| events.conflicts_with("seeds")))]
-#[command(mut_arg("seeds", noting("It gives a table of causes")))]
+#[command(mut_arg("seeds", noting("Prints a table of causes")))]
 pub(super) struct Arguments {
     #[command(flatten)]
     given: Given,
@@ -39,18 +39,18 @@ pub(super) struct Arguments {
     /// Like --outage, but counts only the phases without a leader.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with = "seeds")]
     span: Option<NonZeroUsize>,
-    /// Number of seeds with which to try what would have helped; 0 skips it. By default up to 20, as far
-    /// as a few seconds allow.
+    /// Number of seeds to test each remedy with; 0 skips the remedies. By default up to 20, as
+    /// many as fit in a few seconds.
     #[arg(long, value_name = "N", value_parser = between(0, 10_000), conflicts_with_all = ["seeds", "span"])]
     trials: Option<u64>,
-    /// Prove all blame that is shown, and find when any failure was decided, however many runs that takes. By
+    /// Verify each blamed fault, and find when any failure was decided, however many runs that takes. By
     /// default the whole answer gets a few seconds.
     #[arg(long, conflicts_with = "seeds")]
     prove: bool,
-    /// Write the scenario with the best measure to this file.
+    /// Write the scenario with the best remedy to this file.
     #[arg(long, short, value_name = "FILE", conflicts_with_all = ["seeds", "span"])]
     out: Option<PathBuf>,
-    /// The measure that --out writes instead; 1 is the best.
+    /// The remedy that --out writes instead; 1 is the best.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, requires = "out")]
     measure: Option<NonZeroUsize>,
     #[command(flatten)]

@@ -26,7 +26,7 @@ pub(super) struct Arguments {
     /// The released way to name the profile.
     #[arg(long, value_name = "PROFILE", hide = true)]
     profile: Option<String>,
-    /// Number of searches for each bug, each with other seeds; 0 runs only the scripts.
+    /// Number of searches for each bug, each with different seeds; 0 runs only the scripts.
     #[arg(long, value_name = "N", default_value = "20", value_parser = between(0, 1000))]
     starts: u64,
     /// Maximum number of seeds in a search.
@@ -35,7 +35,7 @@ pub(super) struct Arguments {
     /// Measure the processor time until each bug is caught, with and without `fuzz --learn`.
     #[arg(long, conflicts_with_all = ["within", "outages"])]
     race: bool,
-    /// Processor time after which a search of --race is given up.
+    /// Processor time after which a search of --race gives up.
     #[arg(long = "for", alias = "limit", value_name = "TIME", default_value = "10s", requires = "race")]
     time: Duration,
     /// Plant no bugs, but run outages whose cause is known, and count how often the report names it.

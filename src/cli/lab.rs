@@ -43,7 +43,7 @@ pub struct Arguments {
     /// Report a failing run at once: don't make it smaller, and don't try the course's tests.
     #[arg(long)]
     pub no_shrink: bool,
-    /// Let each departure from the paper fail the test, also if it does no harm.
+    /// Fail the test on any deviation from the paper, even a harmless one.
     #[arg(long)]
     pub strict: bool,
     #[command(flatten)]
@@ -53,14 +53,14 @@ pub struct Arguments {
     pub json: bool,
     #[command(flatten)]
     jobs: Jobs,
-    /// Folder for the page of a failing run, and for all that your code printed in it.
+    /// Folder for the page of a failing run, and for everything that your code printed in it.
     #[arg(long, short, value_name = "DIR", default_value = "target/squall/lab")]
     pub out: PathBuf,
     /// Instead of testing it, open your solution as a live cluster in the browser, as `squall play` does.
     /// FILE is a scenario to begin with.
     #[arg(long, value_name = "FILE", num_args = 0..=1, conflicts_with_all = ["time", "seed", "seeds", "no_shrink", "strict", "json", "form"])]
     pub play: Option<Option<PathBuf>>,
-    /// With --play: only print the address, and open no browser.
+    /// With --play: print the address without opening a browser.
     #[arg(long, requires = "play")]
     no_open: bool,
     /// With --play: listen on this port of 127.0.0.1. By default 27238, if it is free.

@@ -32,8 +32,8 @@ pub(super) struct Arguments {
     /// Results files, or folders that contain them.
     #[arg(value_name = "FILE|DIR", required = true)]
     inputs: Vec<PathBuf>,
-    /// Write to this folder: all results in one file, a page about them (index.html), and for each way of
-    /// failing the smallest run's scenario and report.
+    /// Write to this folder: all results in one file, a page about them (index.html), and for each
+    /// distinct failure the smallest run's scenario and report.
     #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     /// The 'exec:COMMAND' that made the results. A results file never starts a program by itself.

@@ -15,7 +15,7 @@ use std::path::Path;
 /// How many runs go on at a time.
 #[derive(Clone, Copy, Debug, Args)]
 pub(super) struct Jobs {
-    /// Number of runs at a time; by default one for each core. The results do not depend on it.
+    /// Number of parallel runs; by default one per core. The results do not depend on it.
     #[arg(long, short, value_name = "N", value_parser = jobs)]
     jobs: Option<NonZeroUsize>,
 }
@@ -104,7 +104,7 @@ pub(super) fn noting(note: &'static str) -> impl FnOnce(Arg) -> Arg {
 /// In which of its `Forms` a command prints its result.
 #[derive(Clone, Copy, Debug, Args)]
 pub(super) struct Printed<Forms: ValueEnum + Send + Sync + 'static = Plain> {
-    /// Print the result in this form; --json is short for --form json.
+    /// Print the result in this format; --json is short for --form json.
     #[arg(long, value_enum, value_name = "FORM")]
     #[arg(default_value = "text", default_value_if("json", "true", "json"))]
     pub(super) form: Forms,
@@ -139,7 +139,7 @@ impl Form {
     pub(super) const FILES: [(&str, Self); 4] =
         [("txt", Self::Text), ("md", Self::Markdown), ("html", Self::Html), ("json", Self::Json)];
 
-    /// Writes a result to a folder in all forms.
+    /// Writes a result to a folder in all formats.
     pub(super) fn write_all(
         folder: &Path,
         name: &str,

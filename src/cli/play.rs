@@ -20,7 +20,7 @@ pub(super) struct Arguments {
     scenario: Option<PathBuf>,
     #[command(flatten)]
     whose: Whose,
-    /// Only print the address, and open no browser.
+    /// Print the address without opening a browser.
     #[arg(long)]
     no_open: bool,
     /// Listen on this port of 127.0.0.1, for example behind a tunnel. By default 27238, if it is free.

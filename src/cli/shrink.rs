@@ -94,7 +94,7 @@ pub(super) struct ResolveArguments {
 /// Arguments of `squall shrink`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = SHRUNKEN, mut_arg("seeds", |seeds| seeds.hide(true)))]
-#[command(mut_arg("jobs", |jobs| jobs.help("At most this many runs at a time. Shrinking needs only one")))]
+#[command(mut_arg("jobs", |jobs| jobs.help("Maximum number of parallel runs. Shrinking needs only one")))]
 pub(super) struct ShrinkArguments {
     #[command(flatten)]
     given: Given,

@@ -33,10 +33,10 @@ pub(super) struct Arguments {
     whose: Whose,
     #[command(flatten)]
     jobs: Jobs,
-    /// Folder for the results in all forms and for finished cells; by default one in target/squall/study.
+    /// Folder for the results in all formats and for finished cells; by default one in target/squall/study.
     #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Repeat all runs and replace the results in the folder, also those of another study.
+    /// Repeat all runs and replace the results in the folder, even those of another study.
     #[arg(long)]
     fresh: bool,
     #[command(flatten)]
@@ -78,7 +78,7 @@ Examples:
   squall study mine.ron --seeds 0..100 --form csv
 
 Finished cells are kept in the results folder. After an interrupt the report covers those; repeat the command to resume. \
-Cells are reused only for the same scenario, seeds, measure and version.";
+Cells are reused only for the same scenario, seeds, metric and version.";
 
 pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let study = read(arguments, output)?;

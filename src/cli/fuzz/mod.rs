@@ -41,7 +41,7 @@ use std::path::{Path, PathBuf};
     )
 ))]
 pub(super) struct Arguments {
-    /// Your scenario, whose faults are then drawn. Or a profile from which whole runs are drawn: a file, or a
+    /// Your scenario, to run with random faults. Or a profile that generates whole runs: a file, or a
     /// name such as quick, default or cruel; `squall list profiles/` shows all.
     #[arg(value_name = "FILE", default_value = "default")]
     profile: String,
@@ -53,7 +53,7 @@ pub(super) struct Arguments {
     /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
     learn: bool,
-    /// With --learn, the number of seeds after which learning begins anew. Longer series reach rarer
+    /// With --learn, the number of seeds after which learning starts over. Longer series reach rarer
     /// situations. By default 1,000; a long search without --shard takes up to 40,000.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, requires = "learn")]
     series: Option<NonZeroU64>,
@@ -85,22 +85,22 @@ pub(super) struct Arguments {
     /// Stop after K failed runs.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroU64>)]
     max_failures: Option<NonZeroU64>,
-    /// Report which events, faults, role changes and refusals the runs reached, and which never. Slows runs
-    /// down.
+    /// Report which events, faults, role changes and refusals the runs reached, and which were missed. Slows
+    /// runs down.
     #[arg(long)]
     coverage: bool,
-    /// Run until all events in the profile's `sometimes` have happened, and the later half of the runs (at
+    /// Run until all events in the profile's `sometimes` have happened, and the second half of the runs (at
     /// least 100) has reached nothing new. The search does not pass if seeds or time run out first. It gives
     /// up on a missing event after ten times that many runs without anything new.
     #[arg(long)]
     until_covered: bool,
     #[command(flatten)]
     jobs: Jobs,
-    /// Folder for the smallest run of each way of failing: its scenario, its report as text and JSON, and an
-    /// HTML page to move through it.
+    /// Folder for the smallest run of each distinct failure: its scenario, its report as text and JSON, and
+    /// an HTML page for stepping through it.
     #[arg(long, short, value_name = "DIR", default_value = FINDINGS)]
     out: PathBuf,
-    /// Write a JUnit XML file with a case for each way of failing.
+    /// Write a JUnit XML file with a case for each distinct failure.
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
     /// Maximum size of the reports in --out, in MiB; beyond it only scenarios are written.
@@ -131,11 +131,11 @@ With a scenario, its cluster, network and clients stay, its faults are replaced,
 The answer is a table of failure modes, with a remedy for each weakness.
 
 With a profile, the scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails is a finding too. \
-One that passes with another digest than in its field `found` is reported as stale.
+One that passes with a digest other than that in its `found` field is reported as stale.
 
 After an interrupt the report covers the runs made so far. The exit code is then 6 unless a run failed; for an unfinished shard it is always 6. \
 The `replay` line repeats a failing run. `squall run` shows its file in --out, `squall shrink` makes it smaller, and `squall resolve` \
-writes it down as a script.";
+writes it out as a script.";
 
 /// The usual folder for the scenarios of random runs.
 pub(super) const FINDINGS: &str = "target/squall/fuzz";

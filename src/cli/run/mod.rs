@@ -78,7 +78,7 @@ pub(super) struct Arguments {
 /// Options that need exactly one run.
 #[derive(Debug, clap::Args)]
 struct Closer {
-    /// Stop the run at this virtual time, such as 1.5s. Expectations are not judged then.
+    /// Stop the run at this virtual time, such as 1.5s. Expectations are then not checked.
     #[arg(long, value_name = "T")]
     until: Option<Duration>,
     /// Maximum number of events, instead of the scenario's; a run that needs more fails as a livelock.
@@ -92,7 +92,7 @@ struct Closer {
     /// kinds are alternatives, a node and a kind must both match. With --trace the records go to that file.
     #[arg(long, value_name = "WHAT")]
     focus: Vec<String>,
-    /// Report which events, faults, role changes and refusals the run reached, and which never.
+    /// Report which events, faults, role changes and refusals the run reached, and which were missed.
     #[arg(long, conflicts_with = "at")]
     coverage: bool,
     /// Write everything that happens in the run to a file, as numbered records.
@@ -102,8 +102,8 @@ struct Closer {
     /// jsonl for all others.
     #[arg(long, value_name = "FORMAT", value_enum, requires = "trace")]
     trace_format: Option<trace::Format>,
-    /// Write an HTML page to move through the run: who led, each message, and what led to an event. It needs
-    /// no network.
+    /// Write an HTML page for stepping through the run: who led, each message, and what led to an event. It
+    /// needs no network.
     #[arg(long, value_name = "FILE", conflicts_with = "at")]
     page: Option<PathBuf>,
     /// Write the clients' operations to a file for `squall check-history`.
