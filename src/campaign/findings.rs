@@ -147,7 +147,7 @@ impl<'a> Findings<'a> {
                 file += &option_of_other(campaign.implementation);
             }
             text += &format!("see its cause: {program} explain {file}\n");
-            text += &format!("make it small: {program} shrink {file} --out small.ron\n");
+            text += &format!("shrink it: {program} shrink {file} --out small.ron\n");
             if files.len() > 1 {
                 text += "these commands work for each written file\n";
             }
@@ -314,7 +314,7 @@ pub(crate) fn name_after_profile(plan: &mut Plan, profile: &str, strategy: Strat
 fn note_on_own_seed(plan: &Plan, seed: u64) -> Option<String> {
     let own = plan.seed;
     (own != seed)
-        .then(|| format!("It varies an earlier run of the hunt, and so its scenario has the seed {own}."))
+        .then(|| format!("It varies an earlier run of the campaign, so its scenario has the seed {own}."))
 }
 
 /// The file of a scenario that was found. With the report of its run, its comment also says what broke.

@@ -45,8 +45,8 @@ impl Campaign {
         let mut found: Vec<u64> = self.groups.values().map(|group| group.after).collect();
         found.sort_shared();
         let steps: Vec<(u64, u64)> = found.into_iter().zip(1..).collect();
-        let grown = Grown { id: "findings", title: "Ways of failing", counts: "ways of failing found" };
-        let head = ["way of failing", "runs", "share", "first seed", "after runs", "after virtual time"];
+        let grown = Grown { id: "findings", title: "Distinct failures", counts: "distinct failures found" };
+        let head = ["failure", "runs", "share", "first seed", "after runs", "after virtual time"];
         let mut grid = Grid::with_head(head).numbers(1..6);
         for (signature, group) in &self.groups {
             grid.rows.push(vec![

@@ -185,8 +185,8 @@ impl Campaign {
 
     fn findings(&self, page: &mut Page<'_>, most: usize) {
         let ways = match self.groups.len() {
-            1 => "1 way of failing".to_owned(),
-            ways => format!("{ways} ways of failing"),
+            1 => "1 distinct failure".to_owned(),
+            ways => format!("{ways} distinct failures"),
         };
         page.heading("Findings", &ways);
         for (signature, group) in self.groups.iter().take(most) {

@@ -45,11 +45,11 @@ pub(crate) fn text(incidents: &[&Incident], form: &Form<'_>) -> Option<String> {
         let mut grid = Grid::default();
         grid.faint_first(vec!["symptom".into(), incident.symptoms.join(", ")]);
         grid.faint_first(vec!["cause".into(), incident.cause.clone()]);
-        grid.faint_first(vec!["cure".into(), incident.cure.clone()]);
+        grid.faint_first(vec!["remedy".into(), incident.cure.clone()]);
         page.grid(grid);
     }
 
-    page.heading(&counted(incidents.len() as u64, "incident"), "to read one, watch it, and run its cure:");
+    page.heading(&counted(incidents.len() as u64, "incident"), "to read one, watch it, and run its remedy:");
     for command in [format!("list {name}"), format!("run {name} --page run.html"), format!("run {cured}")] {
         page.paragraph(&format!("squall {command}"), FAINT);
     }

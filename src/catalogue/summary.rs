@@ -9,7 +9,7 @@ pub(super) fn summary(file: &Shipped) -> String {
 
     // The comment of an incident's cure is only the advice, such as "Turn on pre-vote."
     match file.full_name().strip_prefix("incidents/").and_then(|name| name.strip_suffix("-cured")) {
-        Some(incident) => format!("The cure for {incident}: {sentence}"),
+        Some(incident) => format!("Remedy for {incident}: {sentence}"),
         None => sentence.to_owned(),
     }
 }

@@ -9,7 +9,7 @@ const TOP: &str = ".";
 /// The folders of each topic and its title, in the order of all lists. Related folders share a topic, so that
 /// all fit on one screen.
 pub(super) const TOPICS: &[(&[&str], &str)] = &[
-    (&["cures"], "The four failures, without and with their cures"),
+    (&["cures"], "The four failures, with and without their remedies"),
     (&[TOP], "First runs: a cold start, a crash, a pause"),
     (&["partition", "partial"], "Partitions, complete and partial"),
     (&["unresponsive"], "Nodes that stop answering"),
@@ -67,7 +67,7 @@ mod tests {
 
     /// The folders whose files the page does not list one by one.
     const OTHERS: &str = "
-[incidents/](incidents) holds what went wrong in real systems, each with its cure: [this table](../reports/results/incidents.md) lists them.
+[incidents/](incidents) holds what went wrong in real systems, each with its remedy: [this table](../reports/results/incidents.md) lists them.
 [regressions/](regressions) holds the smallest scenario for each bug that was ever found or planted; `squall fuzz` runs them first.
 ";
 

@@ -111,10 +111,10 @@ fn write_measure(help: Option<&Help>, number: usize, out: &Path) -> Result<(), F
     }
 
     let reason = match help.map(Help::count) {
-        None => "no measures were tried\nhelp: if the run had trouble, ask for them with --trials 20".into(),
-        Some(0) => "no measure helps\nhelp: more seeds may show a small gain, as with --trials 100".into(),
+        None => "no remedies were tried\nhelp: if the run had trouble, ask for them with --trials 20".into(),
+        Some(0) => "no remedy helps\nhelp: more seeds may show a small gain, as with --trials 100".into(),
         Some(count) => {
-            format!("there is no measure {number}\nhelp: the last that helps is --measure {count}")
+            format!("there is no remedy {number}\nhelp: the last that helps is --measure {count}")
         }
     };
     Err(Failure::bad_input(format!("{} was not written: {reason}", out.display())))

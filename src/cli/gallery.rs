@@ -26,16 +26,16 @@ pub(super) struct Arguments {
     /// The released way to name the profile.
     #[arg(long, value_name = "PROFILE", hide = true)]
     profile: Option<String>,
-    /// Number of searches for each bug, each with different seeds; 0 runs only the scripts.
+    /// Number of fuzzing campaigns for each bug, each with different seeds; 0 runs only the scripts.
     #[arg(long, value_name = "N", default_value = "20", value_parser = between(0, 1000))]
     starts: u64,
-    /// Maximum number of seeds in a search.
+    /// Maximum number of seeds in a campaign.
     #[arg(long, value_name = "N", default_value = "5000", value_parser = between(1, APART))]
     within: u64,
     /// Measure the processor time until each bug is caught, with and without `fuzz --learn`.
     #[arg(long, conflicts_with_all = ["within", "outages"])]
     race: bool,
-    /// Processor time after which a search of --race gives up.
+    /// Processor time after which a campaign of --race gives up.
     #[arg(long = "for", alias = "limit", value_name = "TIME", default_value = "10s", requires = "race")]
     time: Duration,
     /// Plant no bugs, but run outages whose cause is known, and count how often the report names it.
@@ -60,7 +60,7 @@ Examples:
 
 Each bug has a script in scenarios/bugs. With the bug, the run has to break the rule that the bug is known to break; without it, the rule \
 has to hold. Then the bug is planted in random runs, and the seeds and simulated time until the first failure are counted. \
-Exit code 0: every bug was caught, by its script and in at least half of the searches. 1: a bug survived.
+Exit code 0: every bug was caught, by its script and in at least half of the campaigns. 1: a bug survived.
 
 With --outages the scenarios in scenarios/outages are run, whose causes are known. Exit code 0: the right cause and fault were named in \
 at least 95 % of the runs. 1: in fewer.";
@@ -139,7 +139,7 @@ fn race(
     output: &Output,
 ) -> Result<Status, Failure> {
     if arguments.starts == 0 {
-        return Err(Failure::bad_input("`--race` needs at least one hunt\nhelp: leave out `--starts 0`"));
+        return Err(Failure::bad_input("`--race` needs at least one campaign\nhelp: leave out `--starts 0`"));
     }
     let report =
         RaceReport::new(exhibits, profile, arguments.starts, arguments.time, arguments.jobs.threads());

@@ -165,7 +165,7 @@ impl Page<'_> {
         let skipped = answer.report.skipped.first().filter(|_| failed.period.is_none());
         match (awaited, skipped) {
             (Some(order), _) => {
-                let text = format!("Behind it: the {} {}.", task(order.task), ending(order));
+                let text = format!("Caused by: the {} {}.", task(order.task), ending(order));
                 self.paragraph(&text, Style::new());
             }
             (_, Some((name, why))) => {
@@ -206,12 +206,12 @@ impl Page<'_> {
                     | Expectation::AvailabilityFor { .. }
                     | Expectation::Latency { .. },
                 ..
-            }) => format!("Behind its worst time, from {} to {}", moment(period.0), moment(period.1)),
+            }) => format!("Cause of its worst period, from {} to {}", moment(period.0), moment(period.1)),
             What::Expectation(Expected { expectation: Expectation::Settled { .. }, .. }) => {
-                "Behind it".into()
+                "Caused by".into()
             }
             _ if concern == Concern::Any => "At that time".into(),
-            _ => "Behind it".into(),
+            _ => "Caused by".into(),
         };
 
         let mut text = format!("{label}: {}.", words::periods(&failed.behind));
@@ -309,7 +309,7 @@ fn course(order: &Order, end: Time) -> String {
         OrderState::GivenUp(Some(why)) => format!("and gave up after {after}: {why}"),
         OrderState::GivenUp(None) => format!("and gave up after {after}: {members} had not been elected"),
         OrderState::Overtaken(node) if node == leader => {
-            format!("but lost its office, and was elected again {after} later")
+            format!("but lost leadership, and was elected again {after} later")
         }
         OrderState::Overtaken(node) => format!("but {node} was elected {after} later"),
         _ => {

@@ -27,7 +27,7 @@ const SHOWN: usize = 3;
 const ROOM: usize = 90;
 
 /// Stands beside shorter timeouts, whose price the scenario does not show.
-const TRADE: &str = "That is a trade, and assumes that leaders stall for over a second once a day. \
+const TRADE: &str = "This trade-off assumes that leaders stall for over a second once a day. \
                      `squall advise` allows one needless election a day; give it your own count with `--stalls`.";
 
 /// The costs of timers are simulated with the seeds that `squall advise` takes, or with fewer if each setting
@@ -158,7 +158,7 @@ impl Help {
         let (_, trials) = self.ranking.helps.get(place)?;
         let reason = trials.first_failure()?;
         let still = if self.ranking.goal.must_pass { " still" } else { "" };
-        Some(format!("with this measure seed {}{still} fails: {reason}", self.first))
+        Some(format!("with this remedy seed {}{still} fails: {reason}", self.first))
     }
 
     /// The text of the scenario with the measure at this place of the ranking.
@@ -166,7 +166,7 @@ impl Help {
         let measure = &self.ranking.helps.get(place)?.0.measure;
         let plan = Plan { about: format!("With {}.", measure.name), found: None, ..measure.plan.clone() };
         Some(format!(
-            "// Made by `squall explain`. The measure names the nodes and times of seed {}.\n{}",
+            "// Made by `squall explain`. The remedy names the nodes and times of seed {}.\n{}",
             self.first,
             scenario::write(&plan)
         ))
@@ -195,7 +195,7 @@ impl Page<'_> {
             let price = remedy.price.words();
             let worse = comparison.side_effects().map_or(String::new(), |worse| format!(" {worse}"));
             let style = if ranking.goal.must_pass && !trials.always_pass() { ODD } else { GOOD };
-            self.paragraph(&format!("{}. With {name}: {effect}. Price: {price}.{worse}", place + 1), style);
+            self.paragraph(&format!("{}. With {name}: {effect}. Cost: {price}.{worse}", place + 1), style);
             if remedy.price.shortens_timeouts() {
                 self.paragraph(TRADE, ODD);
             }
@@ -241,7 +241,7 @@ fn caveat(Ranking { goal, present, helps, left_out, against_expectations, .. }: 
     let enough = (present.seeds() * FEWEST_SEEDS).div_ceil(failures.max(1)).min(10_000);
     (failures < FEW_SEEDS).then(|| {
         format!(
-            "Only {} failed, so a measure may pass by luck: use --trials {enough}.",
+            "Only {} failed, so a remedy may pass by luck: use --trials {enough}.",
             counted(failures, "seed")
         )
     })
@@ -274,11 +274,12 @@ fn rest(
             .push(format!("--json has {helping} more that {}.", if helping == 1 { "helps" } else { "help" }));
     }
     if !left_out.is_empty() {
-        let measures = counted(left_out.len() as u64, "measure");
-        sentences.push(format!("{measures} needed too many runs; `--trials {FEWEST_SEEDS}` tries all."));
+        let remedies =
+            format!("{} {}", left_out.len(), if left_out.len() == 1 { "remedy" } else { "remedies" });
+        sentences.push(format!("{remedies} needed too many runs; `--trials {FEWEST_SEEDS}` tries all."));
     }
     if !helps.is_empty() {
-        sentences.push("`--out FILE` writes measure 1 as a scenario.".into());
+        sentences.push("`--out FILE` writes remedy 1 as a scenario.".into());
     }
     sentences.join(" ")
 }

@@ -258,7 +258,7 @@ impl<'a> RemedyRuns<'a> {
 }
 
 fn progress(runs: u64) -> Progress {
-    Progress::of_stage("trying measures", runs)
+    Progress::of_stage("trying remedies", runs)
 }
 
 impl Track for RemedyRuns<'_> {

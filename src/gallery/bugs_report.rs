@@ -76,7 +76,7 @@ pub(crate) fn table(gallery: &[Verdict], profile: &str, effort: Effort, form: &F
         FAINT,
     );
     if hunted {
-        let many = counted(effort.starts, "hunt");
+        let many = counted(effort.starts, "campaign");
         page.paragraph(
             &format!(
                 "seeds, simulated: number of random runs of the profile `{}` until one fails, and their virtual time; \

@@ -94,7 +94,7 @@ impl<'a> RaceReport<'a> {
         let legend = format!(
             "blind, learning: the median of {} in the profile `{}`, each given up after {limit}. speed-up: blind divided by \
              learning. in events: the same for simulated events, which don't depend on the machine.",
-            counted(self.starts, "hunt"),
+            counted(self.starts, "campaign"),
             self.profile
         );
         page.paragraph(&legend, FAINT);

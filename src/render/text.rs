@@ -222,7 +222,7 @@ impl Page<'_> {
     fn checks(&mut self, report: &ExtendedReport) {
         self.heading("Safety", "");
         let room = self.room() - 42;
-        let mut grid = Grid::with_head(["property", "verdict", "examined", "what it demands"]).numbers([2]);
+        let mut grid = Grid::with_head(["property", "verdict", "examined", "what it requires"]).numbers([2]);
         for check in &report.checks {
             let (word, style) = word(check, report);
             let row =

@@ -47,14 +47,18 @@ pub(super) fn change(cluster: &Cluster<'_>, order: &Order, change: Change) -> Op
         }
         OrderState::Done => {
             let members = portrait::members(leader.members());
-            let mut text =
-                format!("{id} reported the change to {change} as done {after}, and goes by {members}.");
+            let mut text = format!(
+                "{id} reported the change to {change} as done {after}, and its configuration is {members}."
+            );
 
             let entry = leader.state.process.members_index;
             let dissents = |node: &&Node| node.state.commit >= entry && node.members() != leader.members();
             if let Some(other) = cluster.healthy().find(dissents) {
                 let members = portrait::members(other.members());
-                text += &format!(" {} has committed entry {entry} too, but goes by {members}.", other.id);
+                text += &format!(
+                    " {} has committed entry {entry} too, but its configuration is {members}.",
+                    other.id
+                );
                 nodes.insert(1, other.id);
             }
             text
@@ -139,7 +143,7 @@ fn open_change(cluster: &Cluster<'_>, leader: &Node, change: Change, since: Time
         return format!("It {} by {}.", portrait::role(leader), moment(cluster.now));
     }
     if cluster.hides_logs {
-        return format!("It goes by {}.", portrait::members(leader.members()));
+        return format!("Its configuration is {}.", portrait::members(leader.members()));
     }
     if cluster.is_long_ago(since) && leader.members_written_at.is_some_and(|time| !cluster.is_long_ago(time))
     {
@@ -152,7 +156,7 @@ fn open_change(cluster: &Cluster<'_>, leader: &Node, change: Change, since: Time
         return format!("Its last entry with members, {entry}, is not committed.{stall}");
     }
     if let Some(entry) = written.filter(|entry| *entry > leader.state.process.members_index) {
-        return format!("It has committed the members of entry {entry}, but does not go by them.");
+        return format!("It has committed the configuration of entry {entry}, but does not use it.");
     }
     if leader.members().is_joint() {
         let entry = leader.state.process.members_index;

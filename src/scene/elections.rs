@@ -72,7 +72,7 @@ fn best_candidate(cluster: &Cluster<'_>) -> Option<Suspicion> {
     if !best.members().is_quorum(healthy) {
         let members = portrait::members(best.members());
         let text = format!(
-            "{subject}, and goes by {members}. The healthy nodes, {healthy}, are no quorum of these."
+            "{subject}. Its configuration is {members}. The healthy nodes, {healthy}, are not a quorum of it."
         );
         let is_lost = !cluster.view.members.last_committed().is_quorum(healthy);
         return Some(suspect(text, NodeSet::EMPTY)?.excused_if(is_lost, "No Raft elects a leader then."));
@@ -205,7 +205,7 @@ pub(super) fn deposition(cluster: &Cluster<'_>, challenge: Challenge) -> Option<
         }
     }
     if options.pre_vote && cluster.shows_contents() && !node.members().is_quorum(grants) {
-        text += &format!(" It had only the pre-votes of {grants}, which are no quorum.");
+        text += &format!(" It had only the pre-votes of {grants}, which are not a quorum.");
     } else if !options.pre_vote && options.sticky {
         text += " Sticky nodes that hear their leader have to ignore its request.";
     }

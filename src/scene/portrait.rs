@@ -113,7 +113,7 @@ impl Portrait {
             index if goes_by.is_committed => format!("entry {index}, committed"),
             index => format!("entry {index}, not committed"),
         };
-        let mut text = format!(" It goes by {} ({origin}).", members(goes_by.members()));
+        let mut text = format!(" Its configuration is {} ({origin}).", members(goes_by.members()));
 
         if let Some(named) = self.named_by_snapshot {
             let is_same = named.members() == goes_by.members();

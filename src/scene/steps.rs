@@ -416,8 +416,10 @@ fn phrase(items: &[Item]) -> String {
         Body::SnapshotWritten { index, write, .. } => {
             format!("wrote the snapshot up to {index} in write {write}")
         }
-        Body::Membership { index: Index::ZERO, .. } => format!("goes by the initial {}", members(items)),
-        Body::Membership { index, .. } => format!("goes by entry {index} ({})", members(items)),
+        Body::Membership { index: Index::ZERO, .. } => format!("uses the initial {}", members(items)),
+        Body::Membership { index, .. } => {
+            format!("uses the configuration of entry {index} ({})", members(items))
+        }
         Body::MembersWritten { index, in_snapshot, .. } => {
             let place = if in_snapshot { "the snapshot up to" } else { "entry" };
             format!("{place} {index} names {}", members(items))

@@ -179,7 +179,7 @@ impl Answer<'_> {
             page.copyable("why", &command);
         }
         if let Some(file) = finding.remedy.as_ref().and_then(|cure| cure.file.as_ref()) {
-            page.copyable("cured", file);
+            page.copyable("fixed", file);
         }
     }
 }

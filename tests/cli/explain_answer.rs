@@ -40,7 +40,7 @@ fn assert_in_order(text: &str, parts: &[&str]) {
 fn a_failed_expectation_comes_first_with_the_outages_behind_it() {
     let fields = format!(r#"duration: "8s", {CLUSTER}, {TWO_FAULTS}, expect: [Downtime(at_most: "1s")]"#);
     let text = said("explain", &fields, &[]);
-    assert_in_order(&text, &["Expectation failed Downtime(", "Evidence: ", "Behind it: phase", "Phase"]);
+    assert_in_order(&text, &["Expectation failed Downtime(", "Evidence: ", "Caused by: phase", "Phase"]);
     assert!(text.contains("Fault cut (partition): confirmed"), "{text}");
     assert!(text.contains("Fault down (crash n3): confirmed"), "{text}");
     assert!(!text.contains("nobody had led") && !text.contains("asks for votes"), "{text}");

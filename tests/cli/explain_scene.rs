@@ -42,7 +42,7 @@ fn a_broken_rule_shows_the_members_and_the_snapshot_of_its_node() {
     let parts = [
         "Broken rule members",
         "Nodes involved",
-        "It goes by voters n1 n2 n3 (the initial members). Its snapshot names voters n1 n2 n3 n4.",
+        "Its configuration is voters n1 n2 n3 (the initial members). Its snapshot names voters n1 n2 n3 n4.",
         "Their steps",
         "n3 received InstallSnapshot from n1",
         "names voters n1 n2 n3 n4",
@@ -61,7 +61,13 @@ fn members_that_outlive_their_entry_are_shown_with_the_truncation() {
     let text = one_line(&explain("bugs/members-kept-after-truncation", &[]));
     assert_in_order(
         &text,
-        &["Nodes involved", "It goes by", "Their steps", "goes by entry", "truncated its log"],
+        &[
+            "Nodes involved",
+            "Its configuration is",
+            "Their steps",
+            "uses the configuration of entry",
+            "truncated its log",
+        ],
     );
 }
 
@@ -179,7 +185,7 @@ fn a_failed_transfer_is_not_confused_with_an_earlier_one() {
             (when: On(event: Sent(Entries), from: "4s"), do: Transfer(Node(2)))],
         expect: [NoFailedTransfer(within: "300ms")]"#
     ));
-    assert_in_order(&text, &["n1 began a transfer to n2 at 4.", "Behind it: the handover to n2"]);
+    assert_in_order(&text, &["n1 began a transfer to n2 at 4.", "Caused by: the handover to n2"]);
 }
 
 #[test]

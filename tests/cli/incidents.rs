@@ -145,7 +145,7 @@ fn each_cure_removes_its_symptom_as_the_table_says() {
     let table = fs::read_to_string(path(TABLE)).expect("the table");
     let (head, _) = table.split_once("-->\n\n").expect("the comment above the table");
     let made =
-        format!("{head}-->\n\n| Symptom | Cause | Cure | Effect |\n|---|---|---|---|\n{}", rows.concat());
+        format!("{head}-->\n\n| Symptom | Cause | Remedy | Effect |\n|---|---|---|---|\n{}", rows.concat());
     common::generated(TABLE, &made);
 }
 

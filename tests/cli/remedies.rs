@@ -148,7 +148,7 @@ fn the_section_is_short() {
     let (_folder, file) = written(scenario(&format!("cluster: (voters: 3), {CLIENTS}, {faults}")));
     let text = stdout(&squall(["explain", &file, "--trials", "10"]));
     let (_, section) = text.split_once("What would have helped").expect("a heading");
-    assert!(section.lines().count() <= 12 && section.matches("Price:").count() == 3, "{section}");
+    assert!(section.lines().count() <= 12 && section.matches("Cost:").count() == 3, "{section}");
 }
 
 #[test]
@@ -445,7 +445,7 @@ fn a_written_measure_fails_with_the_explained_seed_only_if_the_answer_says_so() 
 
         let text = stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ");
         let (_, measures) = text.split_once("1. With").expect("a measure");
-        let (first, _) = measures.split_once("Price:").expect("its price");
+        let (first, _) = measures.split_once("Cost:").expect("its price");
         assert_eq!(first.contains(&format!("but not with seed {seed}")), fails, "{text}");
         outcomes.push(fails);
     }

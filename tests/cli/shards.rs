@@ -68,7 +68,7 @@ fn the_page_about_merged_results_shows_what_was_found() {
         "<th scope=\"row\">durable commit</th>",
         "squall fuzz canary --seeds ",
         "// It fails by: durable commit.",
-        "ways of failing found",
+        "distinct failures found",
         "points of coverage reached",
     ] {
         assert!(page.contains(part), "{part} is not in {page}");

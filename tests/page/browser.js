@@ -73,7 +73,7 @@ test('a stranger sees who led, when, and why it changed', async () => {
   assert.match(await textOf(page, '.caption'), /n4 loses power/);
   assert.equal(new URL(await addressOf(page)).hash, '#t=5s');
 
-  await page.select('.controls select', '100 ms a second');
+  await page.select('.controls select', '100 ms per second');
   await page.click('.play');
   // On a busy machine a frame may skip a short caption, so any from the election on counts.
   const hasElected = () => {

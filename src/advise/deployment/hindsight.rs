@@ -80,7 +80,7 @@ impl Hindsight {
     /// Adds the proposals from this deployment to a page, each with its settings.
     pub(crate) fn fill(&self, deployment: &Deployment, page: &mut Page<'_>) {
         if self.pre_vote.is_none() && self.timers.is_empty() {
-            page.paragraph("No other settings would have clearly helped. Mend the cause.", Style::new());
+            page.paragraph("No other settings would have clearly helped. Fix the cause.", Style::new());
         }
 
         if let Some(rollout) = &self.pre_vote {
@@ -119,7 +119,7 @@ fn add_sturdy_timers(page: &mut Page<'_>, choice: &Choice, present: &Choice) {
 /// Adds the effect of timers that shorten the outages, and what it rests on.
 fn add_shorter_outages(page: &mut Page<'_>, choice: &Choice, deployment: &Deployment) {
     let present = deployment.present();
-    let price = if deployment.is_trade(choice) { ", in a trade for more needless elections" } else { "" };
+    let price = if deployment.is_trade(choice) { ", at the cost of more needless elections" } else { "" };
     let effect = format!(
         "These timers shorten the outages{price}. {} With them there are about {} needless elections a day \
          instead of {}.",

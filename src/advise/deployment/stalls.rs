@@ -139,7 +139,7 @@ pub(super) fn how_to_measure(system: System) -> String {
         _ => format!("{}.raft.leader.lastContact", system.name().to_lowercase()),
     };
     format!(
-        "To measure, count how often a day the metric {metric} exceeds a second, and give `squall advise` that \
+        "To measure, count how many times a day the metric {metric} exceeds a second, and give `squall advise` that \
          number with --stalls."
     )
 }

@@ -77,7 +77,7 @@ impl Deployment {
             Some(advised) => page.paragraph(&self.advice_to_change(advised), GOOD),
             None => {
                 let text = format!(
-                    "No timers of {} suit these machines. Mend the stalls or the links first.",
+                    "No timers of {} suit these machines. Fix the stalls or the links first.",
                     self.system
                 );
                 page.paragraph(&text, ODD);
@@ -134,11 +134,11 @@ impl Deployment {
                 };
                 format!(
                     "It passes with timeouts of {}, but those {drawback}. `squall explain` also tries other \
-                     measures.",
+                     remedies.",
                     timeout(cure.setting)
                 )
             }
-            None => "`squall explain` says why, and tries other measures.".into(),
+            None => "`squall explain` says why, and tries other remedies.".into(),
         };
         Some(format!("With these timers the scenario fails in {failures}. {way_out}"))
     }
@@ -218,7 +218,7 @@ impl Deployment {
             && outages_ns > LONG_OUTAGES * advised.failover_p90_ns
         {
             caveats.push(format!(
-                "The scenario still has {} of outages a run, far more than one failover. `squall explain` \
+                "The scenario still has {} of downtime per run, far more than one failover. `squall explain` \
                  names their causes.",
                 short_ns(outages_ns)
             ));

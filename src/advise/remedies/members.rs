@@ -80,7 +80,7 @@ fn take_out(
     // A voter that is gone protects against nothing, so the cluster loses no tolerance with it.
     let are_gone = removals.iter().all(|(_, suspect)| is_gone(suspect));
     let mut price = if are_gone {
-        Price::new(Burden::Work, format!("{nodes} can come back only by joining anew"))
+        Price::new(Burden::Work, format!("{nodes} can come back only by rejoining"))
     } else {
         let voters = case.members_at(first).voters.len();
         case.price_of_stop(first).and_voters(voters, voters.saturating_sub(nodes.len()))

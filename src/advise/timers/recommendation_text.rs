@@ -22,7 +22,7 @@ impl Recommendation {
         }
         if let Some(failures) = &drawbacks.failures {
             let text = format!(
-                "The scenario still fails in {}. `squall explain` says why, and tries other measures.",
+                "The scenario still fails in {}. `squall explain` says why, and tries other remedies.",
                 failures.words()
             );
             page.paragraph(&text, ODD);
@@ -46,7 +46,7 @@ impl Recommendation {
             let low = short_mean(spared.low);
             let high = short_mean(spared.high);
             page.paragraph(
-                &format!("Outages are {low} to {high} a run shorter (95 % confidence)."),
+                &format!("Downtime per run is {low} to {high} shorter (95 % confidence)."),
                 Style::new(),
             );
         }

@@ -430,7 +430,7 @@ fn print_last_notes(searched: &Searched, planned: Option<u64>, arguments: &Argum
         let seconds = searched.wall_ns as f64 / 1e9;
         let rate = runs as f64 / seconds.max(1e-9);
         let runs = if runs == 1 { "1 run".into() } else { format!("{runs} runs") };
-        output.diagnose(&format_args!("{runs} in {seconds:.1} s, {rate:.1} a second"));
+        output.diagnose(&format_args!("{runs} in {seconds:.1} s, {rate:.1} per second"));
     }
 
     if let Some(covered) = searched.campaign.uncovered() {

@@ -23,7 +23,7 @@ use std::path::Path;
 
 /// Says that the budget has left a part of the page out.
 const CURVE_LEFT_OUT: &str = "\
-note: the page lacks when the failure was decided, which needs too many runs
+note: the page omits when the failure was decided, which needs too many runs
 help: `squall explain` makes them with --prove";
 
 pub(super) fn run(

@@ -73,13 +73,13 @@ impl Waived {
     }
 
     pub(super) fn text(&self) -> String {
-        format!("runs that broke waived safety rules, which is no failure: {}", self.rules())
+        format!("runs that broke waived safety rules, which is not a failure: {}", self.rules())
     }
 
     /// Why these runs passed.
     pub(super) fn explanation(&self) -> String {
         let mut text = format!(
-            "{} broke safety rules: {}. That is no failure, since the scenario expects it or goes beyond what Raft tolerates.",
+            "{} broke safety rules: {}. That is not a failure, as the scenario expects it or goes beyond what Raft tolerates.",
             counted(self.runs, "run"),
             self.rules()
         );

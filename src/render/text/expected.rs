@@ -34,7 +34,7 @@ impl Page<'_> {
         }
         self.grid(grid);
         if number(Judgement::Vacuous) > 0 {
-            let text = "vacuous: nothing in this run tested the expectation, so it is no pass.";
+            let text = "vacuous: nothing in this run tested the expectation, so it is not a pass.";
             self.paragraph(text, FAINT);
         }
         let notes: SortedSet<_> =
@@ -99,12 +99,12 @@ fn difference(place: usize, report: &ExtendedReport) -> Option<String> {
     Some(match expected.expectation {
         _ if expected.verdict == Judgement::Vacuous => return None,
         Expectation::Count { event: Event::RequestRefused, .. } if counters.floods.refused > 0 => {
-            "RequestRefused includes the requests of floods, which the report counts apart.".into()
+            "RequestRefused includes the requests of floods, which the report counts separately.".into()
         }
         Expectation::Count { event: Event::FrameRejected, .. }
             if counters.client_frames_rejected != Default::default() =>
         {
-            "FrameRejected includes the messages to and from clients, which the report counts apart.".into()
+            "FrameRejected includes the messages to and from clients, which the report counts separately.".into()
         }
         Expectation::Count { event: Event::RepeatAnswered | Event::SessionExpired, node: None, .. } => {
             "`Count` counts an event of a session once for each node, and the report only once.".into()

@@ -174,7 +174,7 @@ impl<'a> Hunt<'a> {
         }
         let what = if leaders == 0 { "liveness" } else { "progress" };
         let exemption = Recovery::begin(&mut self.draw(seed), self.tested()).exemption;
-        let (why, help) = exemption.map_or(("no run owed it", "run more seeds"), Exemption::explanation);
+        let (why, help) = exemption.map_or(("no run required it", "run more seeds"), Exemption::explanation);
         let place = if exemption.is_some() { "run more seeds, or in the profile " } else { "" };
         Some(format!("{what} not judged: {why}\nhelp: {place}{help}"))
     }

@@ -71,8 +71,8 @@ impl Progress {
 
     /// A bar for scripts and hunts, of which some take long.
     pub fn of_hunts(count: u64) -> Self {
-        let template = "{wide_bar} {human_pos} of {human_len} scripts and hunts, for {elapsed}";
-        Self::ticking(count, "scripts and hunts", template)
+        let template = "{wide_bar} {human_pos} of {human_len} scripts and campaigns, for {elapsed}";
+        Self::ticking(count, "scripts and campaigns", template)
     }
 
     /// A line for work whose steps can't be counted, such as "proving the causes". It appears only once the

@@ -75,8 +75,8 @@ pub enum Waived {
 impl fmt::Display for Waived {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Safety | Self::SafetyAndEarlierWrites => "nothing of safety is owed",
-            Self::SafetyOfTheLiving => "nothing of safety is owed but that processes stay alive",
+            Self::Safety | Self::SafetyAndEarlierWrites => "safety is not required",
+            Self::SafetyOfTheLiving => "safety is not required, but processes must stay alive",
             Self::Reads => "reads need not be current",
             Self::Terms => "terms that were shown may be taken back",
         })

@@ -690,7 +690,7 @@ const CORRUPTION = {
       result: 'n3 rejected the message. Its log is one entry short, but nothing in it is wrong.',
     },
     {
-      say: 'Now mend the link.',
+      say: 'Now repair the link.',
       actions: [['end_corruption', 1, 3]],
       until: applied([3], 2),
       result: 'n1 found that n3 lacks the entry, and sent it again. All three logs are the same.',

@@ -325,7 +325,7 @@ table! {
 
     Property::Members => {
         Breach OtherMembers { node: NodeId, reported: Members, members: Members, source: Option<Index> }
-            "{node} goes by {reported}, but its log and snapshot name {members} ({source})"
+            "{node} has the configuration {reported}, but its log and snapshot name {members} ({source})"
         Breach OtherMembersInSnapshot { node: NodeId, last: Index, named: Members, due: Members }
             "{node} wrote a snapshot up to entry {last} with {named}, but up to there the log names {due}"
         Breach ElectedByOldMembers {
@@ -374,7 +374,7 @@ table! {
         Risk SecondChange { node: NodeId }
             "{node} began a change of members before its last had ended"
         Risk MembersBeforeCommit { node: NodeId, index: Index }
-            "{node} went by the members of entry {index} before that was committed"
+            "{node} used the configuration of entry {index} before that was committed"
     }
 
     Rule::Promise("flow limits", "a leader stays within its limits") => {

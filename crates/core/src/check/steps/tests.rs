@@ -658,7 +658,7 @@ fn a_leader_makes_one_change_at_a_time() {
 
 #[test]
 fn members_that_count_once_applied_do_not_count_before() {
-    objects("changes: n1 went by the members of entry 1 before", |has_to_wait| {
+    objects("changes: n1 used the configuration of entry 1 before", |has_to_wait| {
         let mut story = Story::led(|options| options.changes = Changes::new(true, has_to_wait));
         let nodes = [NodeId(1), NodeId(2)].into_iter().collect();
         story.script.appends(1, 1, "a");

@@ -36,7 +36,8 @@ impl History<'_> {
             Setting::Distance => self.describe_distance(node, first.channel.nodes().last().unwrap_or(node)),
             Setting::Bandwidth => {
                 let mut clause = format!("messages of {sender} waited for a slow link");
-                let bandwidth = link.bandwidth.map(|bytes| format!("{} bytes a second", count(bytes.get())));
+                let bandwidth =
+                    link.bandwidth.map(|bytes| format!("{} bytes per second", count(bytes.get())));
                 append(&mut clause, " of ", bandwidth);
                 clause
             }

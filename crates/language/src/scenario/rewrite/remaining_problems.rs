@@ -39,7 +39,7 @@ pub(in crate::scenario) fn with_consequences(
         let problem = &mut errors.problems[number];
         let help = problem.help();
         let stop = if help.ends_with('?') { "" } else { "." };
-        let words = format!("{help}{stop} Then mend this as well: {}; {}", later.message(), later.help());
+        let words = format!("{help}{stop} Then fix this as well: {}; {}", later.message(), later.help());
         let replacement = problem.change().map(|change| Replacement { is_certain: false, ..change.clone() });
         problem.set_help(Help { words, replacement });
     }

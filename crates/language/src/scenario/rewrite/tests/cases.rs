@@ -168,7 +168,7 @@ fn warnings_point_at_what_is_written() {
 fn a_help_tells_of_the_error_that_its_remedy_leads_to() {
     let errors = meaning(&scenario("do Crash(n9)"), Language::Scenario).expect_err("no target");
     assert!(
-        errors[0].help().starts_with("write `Node(9)`. Then mend this as well: there is no node 9"),
+        errors[0].help().starts_with("write `Node(9)`. Then fix this as well: there is no node 9"),
         "{errors:?}"
     );
     assert_eq!(errors[0].replacement(), None);
