@@ -13,7 +13,7 @@ use squall_describe::describe;
 /// What goes wrong.
 #[describe("Action", of = Action)]
 enum Kind {
-    /// Links lose every message, also those on their way.
+    /// Links lose every message, including those in transit.
     #[value(form = "Partition(links)", example = Partition(isolate: Leader))]
     Partition(#[value(flat)] CutLinks),
     /// Links hold every message until the fault ends.
@@ -24,7 +24,7 @@ enum Kind {
     Lose {
         #[value(flat)]
         links: HitLinks,
-        /// How likely each message is hit.
+        /// The probability that each message is hit.
         #[value(example = 0.01, range = > 0..=1)]
         rate: Rate,
     },
@@ -33,7 +33,7 @@ enum Kind {
     Duplicate {
         #[value(flat)]
         links: HitLinks,
-        /// How likely each message is hit.
+        /// The probability that each message is hit.
         #[value(example = 0.01, range = > 0..=1)]
         rate: Rate,
     },
@@ -46,7 +46,7 @@ enum Kind {
         #[value(example = Uniform("10ms", "40ms"))]
         by: Distribution,
     },
-    /// Links are cut and healed again and again.
+    /// Links are repeatedly cut and healed.
     #[value(example = Flap(isolate: Leader, down: Constant("200ms"), up: Uniform("100ms", "300ms")))]
     Flap {
         #[value(flat, is = shape)]
@@ -256,7 +256,7 @@ enum Kind {
     /// Safety is not required then.
     #[value(example = Diverge(Node(3)))]
     Diverge(Target),
-    /// Nodes have other settings of Raft until the fault ends: at once, and also after a restart.
+    /// Nodes have different Raft settings until the fault ends: at once, and also after a restart.
     #[value(example = Configure(target: All, raft: (pre_vote: true)))]
     Configure {
         /// Which nodes.
@@ -277,7 +277,7 @@ enum Kind {
         #[value(example = 20, range = 1..=1_000_000, is = permille)]
         factor: Thousandths,
     },
-    /// Writes arrive from outside, for whose answers nobody waits.
+    /// Writes arrive from outside, and nobody waits for the replies.
     #[value(example = Flood(target: Leader, rate: 20000))]
     Flood {
         /// At which machines.
@@ -300,7 +300,7 @@ enum Kind {
     /// Those of these nodes that lead become followers at once, without a successor.
     #[value(example = StepDown(Leader))]
     StepDown(Target),
-    /// Followers give their leader up, as if their election timeout had run out. Voters campaign; learners
+    /// Followers give up on their leader, as if their election timeout had run out. Voters campaign; learners
     /// know no leader until they hear from one.
     #[value(example = Campaign(Follower(1)))]
     Campaign(Target),
@@ -345,7 +345,7 @@ enum Kind {
     Corrupt {
         #[value(flat)]
         links: HitLinks,
-        /// How likely each message is hit.
+        /// The probability that each message is hit.
         #[value(example = 0.01, range = > 0..=1)]
         rate: Rate,
         /// What happens to its bytes.
@@ -359,7 +359,7 @@ enum Kind {
     Misdirect {
         #[value(flat)]
         links: HitLinks,
-        /// How likely each message is hit.
+        /// The probability that each message is hit.
         #[value(example = 0.01, range = > 0..=1)]
         rate: Rate,
     },
@@ -369,7 +369,7 @@ enum Kind {
     Replay {
         #[value(flat)]
         links: HitLinks,
-        /// How likely each message is hit.
+        /// The probability that each message is hit.
         #[value(example = 0.01, range = > 0..=1)]
         rate: Rate,
     },

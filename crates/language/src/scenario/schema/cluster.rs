@@ -12,7 +12,7 @@ use std::num::NonZeroU32;
 /// The nodes.
 #[describe("cluster")]
 pub(in crate::scenario) struct Cluster {
-    /// How many nodes vote. They have the numbers from 1 on.
+    /// How many nodes vote. They are numbered from 1.
     #[value(example = 5, range = 1..=255)]
     pub voters: u32,
     /// How many further members get the log and don't vote. They are numbered after the voters.
@@ -131,7 +131,7 @@ pub(in crate::scenario) struct Disk {
     /// How long the flushes of a real disk took. It replaces `flush`, except at nodes that have their own.
     #[value(example = (seconds: 86400, buckets: [(up_to: "2ms", count: 99999), (up_to: "8ms", count: 1)]))]
     pub measured: Option<plan::MeasuredFlushes>,
-    /// How likely a crash leaves part of what was not flushed, with a torn end.
+    /// The probability that a crash leaves part of what was not flushed, with a torn end.
     #[value(off = 0, example = 0.5, limit = "0 to 1")]
     pub torn: Rate,
     /// Whether the write that fails during `DiskFull` leaves a torn end.

@@ -11,7 +11,7 @@ const AT_ONCE: Between<Duration> = Between { least: Duration::ZERO, most: Durati
 /// Faults that come a number of times, each with its own draws: either `at` a time or after an election.
 #[describe("faults", of = FaultRanges)]
 struct Fault {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(example = 0.3, limit = "0 to 1")]
     likely: Rate,
     /// The smallest cluster in which they come, for faults that need more nodes.
@@ -91,7 +91,7 @@ impl Group for Beginning {
 /// Faults that come at random until the run settles. Not `Wipe` and `Rot`: in time no quorum would be left.
 #[describe("storm")]
 pub(in crate::scenario) struct DrawnStorm {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(example = 0.5, limit = "0 to 1")]
     likely: Rate,
     /// The smallest cluster in which they come, for faults that need more nodes.

@@ -366,7 +366,7 @@ enum Span {
 /// Something that can happen in a run.
 #[describe(of = plan::Event)]
 enum Event {
-    /// A node begins to ask for pre-votes. It counts once, however often the node repeats its question.
+    /// A node begins to ask for pre-votes. It counts once, however often the node repeats its request.
     PreCandidacy,
     /// A node asks for votes.
     Candidacy,
@@ -380,11 +380,11 @@ enum Event {
     TransferBegun,
     /// A leader asks its successor to campaign at once.
     TransferAsked,
-    /// A leader gives up a transfer and leads on.
+    /// A leader gives up a transfer and remains leader.
     TransferAborted,
     /// A node refuses a transfer: it doesn't lead, is transferring already, or would be its own successor.
     TransferRefused,
-    /// A node starts to use other members: an entry that names them was added to its log or removed from it.
+    /// A node's configuration changes: a configuration entry was added to its log or removed from it.
     MembersChanged,
     /// A leader begins to change the members.
     ChangeBegun,
@@ -392,7 +392,7 @@ enum Event {
     LearnerCaughtUp,
     /// A leader commits a membership change that it began. One that a later leader completes does not count.
     ChangeDone,
-    /// A leader gives up a change of the members.
+    /// A leader gives up a membership change.
     ChangeAborted,
     /// A node refuses to change the members.
     ChangeRefused,
@@ -408,7 +408,7 @@ enum Event {
     FrameDuplicated,
     /// A receiver rejects a message, for any reason.
     FrameRejected,
-    /// The bytes of a message are changed on its way.
+    /// The bytes of a message are changed in transit.
     FrameCorrupted,
     /// A message goes to a node that it is not for.
     FrameMisdirected,
@@ -424,7 +424,7 @@ enum Event {
     LengthWrong,
     /// A message is rejected because its checksum doesn't match.
     ChecksumWrong,
-    /// A message is rejected because it is none of this protocol.
+    /// A message is rejected because it does not belong to this protocol.
     MagicWrong,
     /// A message is rejected because it doesn't name the ends of its link.
     AddressWrong,
@@ -494,7 +494,7 @@ enum Event {
     DiskFilled,
     /// A fault is skipped, because what it waited for never came.
     FaultSkipped,
-    /// A leader begins to send a snapshot, or begins anew after `snapshot_timeout`. Only with Squall's Raft.
+    /// A leader begins to send a snapshot, or starts over after `snapshot_timeout`. Only with Squall's Raft.
     SnapshotSent,
 }
 
@@ -531,6 +531,6 @@ enum Property {
     Access,
     /// The software under test doesn't panic.
     SoundImplementation,
-    /// A node goes by the members that its log and its snapshot name.
+    /// A node's configuration is the one in its log and its snapshot.
     Members,
 }

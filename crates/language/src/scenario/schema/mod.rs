@@ -146,13 +146,13 @@ pub(super) struct Strict {
     pub defences: bool,
 }
 
-/// Where a scenario comes from that `squall fuzz` has found. The run doesn't depend on it.
+/// The origin of a scenario that `squall fuzz` found. The run doesn't depend on it.
 #[describe("found", of = plan::Found)]
 struct Found {
     /// The version of Squall that found it.
     #[value(example = "0.1.0", range = 1..=100)]
     version: String,
-    /// The seed of the hunt that found it. The scenario may have another one, which counts for its run.
+    /// The fuzzing seed that found it. The run uses the scenario's own seed, which may differ.
     #[value(example = 7)]
     seed: u64,
     /// The digest of the run that failed. In `scenarios/regressions`: of the run that has passed since.

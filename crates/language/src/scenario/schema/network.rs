@@ -36,10 +36,10 @@ pub(in crate::scenario) struct Link {
     /// How long a message takes. Between clients and nodes the default is `"0s"`.
     #[value(without = "Uniform(\"1ms\", \"5ms\")", example = Uniform("1ms", "5ms"))]
     pub latency: Option<rng::Distribution>,
-    /// How likely a message is lost.
+    /// The probability that a message is lost.
     #[value(without = "0", example = 0.001, limit = "0 to 1")]
     pub loss: Option<Rate>,
-    /// How likely a message arrives twice. For clients only with `sessions`.
+    /// The probability that a message arrives twice. For clients only with `sessions`.
     #[value(without = "0", example = 0.001, limit = "0 to 1")]
     pub duplicate: Option<Rate>,
     /// How many bytes it carries per second, one message after the other. Without it, or with the greatest
@@ -66,7 +66,7 @@ pub(in crate::scenario) struct DirectedLink {
     pub link: Link,
 }
 
-/// How a length of time is distributed. The values stand with their names, or in this order without them.
+/// How a length of time is distributed. Give the values by name, or by position in this order.
 #[describe]
 enum Distribution {
     /// Always the same.
@@ -84,7 +84,7 @@ enum Distribution {
         /// The mean, before the longest lengths are cut off.
         #[value(example = "4ms", limit = "from `min` to `max`")]
         mean: Duration,
-        /// The longest length. What is longer is cut off.
+        /// The longest length. Longer values are capped.
         #[value(without = "20 times the mean", example = "60ms")]
         max: Option<Duration>,
     },

@@ -47,7 +47,7 @@ struct Disk {
     /// How long a flush takes.
     #[value(example = Uniform("100ms", "400ms"))]
     flush: Option<Distribution>,
-    /// How likely a crash leaves a torn write.
+    /// The probability that a crash leaves a torn write.
     #[value(example = 0.5, limit = "0 to 1")]
     torn: Option<Rate>,
     /// Whether the node serves nothing while it flushes.

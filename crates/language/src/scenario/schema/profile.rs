@@ -35,7 +35,7 @@ pub(in crate::scenario) struct Profile {
     /// timers.
     #[value(example = "30s", range = > "0s"..)]
     pub recover_within: Option<Duration>,
-    /// In what share of the runs they are over only within a random core, and last for ever elsewhere.
+    /// The share of runs in which they are over only within a random core, and last for ever elsewhere.
     #[value(default = 0, example = 0.2, limit = "0 to 1")]
     pub core: Rate,
     /// Other profiles from which some runs are drawn.
@@ -53,7 +53,7 @@ pub(in crate::scenario) struct Profile {
     /// Faults that come a number of times.
     #[value(default = [], example = [(likely: 0.1, at: ("1s", "10s"), for: ("1s", "5s"), do: Wipe(Minority), least_voters: 3)])]
     pub faults: Vec<FaultRanges>,
-    /// Faults that come again and again until the run settles.
+    /// Faults that recur until the run settles.
     #[value(form = "list of storms", default = [], example = [(likely: 0.5, every: ("300ms", "20s"), for: ("30ms", "3s"), do: Crash(Random))])]
     pub storm: Vec<DrawnStorm>,
     /// What has to happen in at least one run. `squall fuzz --until-covered` goes on until all of it has.
@@ -64,7 +64,7 @@ pub(in crate::scenario) struct Profile {
 /// Another profile from which some runs are drawn: those that it has itself for the same seeds.
 #[describe("other")]
 pub(in crate::scenario) struct Other {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(example = 0.05, limit = "0 to 1, together at most 1")]
     pub likely: Rate,
     /// Its name.
@@ -87,22 +87,22 @@ struct Nodes {
     /// The longest election timeout, as a multiple of the shortest.
     #[value(default = (2, 2), example = (1.03, 3), range = 1..=10_000, is = timeout_spread_permille)]
     timeout_spread: Thousandths,
-    /// The most bytes of entries in one message.
+    /// The maximum number of bytes of entries in one message.
     #[value(default = (65536, 65536), example = (1, 65536), range = 1..=524_288)]
     max_batch_bytes: Between<u32>,
     /// Snapshots. Without it there are none.
     #[value(unset = (likely: 0, every: (65536, 65536)), example = (likely: 0.5, every: (2000, 64000)))]
     snapshots: SnapshotRanges,
-    /// Changes of the members. Without it there are none.
+    /// Membership changes. Without it there are none.
     #[value(example = (likely: 0.2, spares: (1, 3), count: (1, 8)))]
     changes: Option<ChangeRanges>,
-    /// In what share of the runs nodes ask for pre-votes.
+    /// The share of runs in which nodes ask for pre-votes.
     #[value(default = 0, example = 0.5, limit = "0 to 1")]
     pre_vote: Rate,
-    /// In what share of the runs leaders check their quorum.
+    /// The share of runs in which leaders check their quorum.
     #[value(default = 0, example = 0.5, limit = "0 to 1")]
     check_quorum: Rate,
-    /// In what share of the runs nodes with a current leader ignore requests for votes.
+    /// The share of runs in which nodes with a current leader ignore requests for votes.
     #[value(default = 0, example = 0.5, limit = "0 to 1")]
     sticky: Rate,
     /// The limits of what a leader sends and accepts. Without it there are none.
@@ -117,26 +117,26 @@ struct Nodes {
     /// What it costs nodes to serve messages. Without it, nothing.
     #[value(unset = (likely: 0, cost_per_frame: ("0s", "0s"), inbox: (1, 1)), example = (likely: 0.3, cost_per_frame: ("1us", "50us")))]
     hosts: HostRanges,
-    /// In what share of the runs leaders have circuit breakers, with a window from 1 to 32 and a cool-down
+    /// The share of runs in which leaders have circuit breakers, with a window from 1 to 32 and a cool-down
     /// from 20ms to 2s.
     #[value(default = 0, example = 0.1, limit = "0 to 1")]
     breakers: Rate,
     /// Flushes take any time between two draws from this range.
     #[value(default = ("500us", "2ms"), example = ("10us", "20ms"), range = > "0s"..)]
     flush: Between<Duration>,
-    /// How likely crashes leave torn writes.
+    /// The probability that crashes leave torn writes.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.1, 1)))]
     torn: Chance,
-    /// In what share of the runs each node has a random priority from 0 to 3.
+    /// The share of runs in which each node has a random priority from 0 to 3.
     #[value(default = 0, example = 0.1, limit = "0 to 1")]
     priorities: Rate,
-    /// In what share of the runs the first logs are `Shuffled`.
+    /// The share of runs in which the first logs are `Shuffled`.
     #[value(default = 0, example = 0.1, limit = "0 to 1")]
     shuffled_logs: Rate,
-    /// In what share of the runs messages are `Keyed`. Otherwise they are `Crc32c`, or `unchecked`.
+    /// The share of runs in which messages are `Keyed`. Otherwise they are `Crc32c`, or `unchecked`.
     #[value(default = 0, example = 0.2, limit = "0 to 1")]
     keyed: Rate,
-    /// In what share of the other runs they are `Unchecked`.
+    /// The share of the other runs in which they are `Unchecked`.
     #[value(default = 0, example = 0.2, limit = "0 to 1")]
     unchecked: Rate,
     /// A bug that is planted in every node, to see how soon it is found.
@@ -147,13 +147,13 @@ struct Nodes {
 /// What reads without an entry in the log are drawn from. They are answered by index or by lease.
 #[describe("reads", of = ReadRanges)]
 struct Reads {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(default = 1, example = 0.5, limit = "0 to 1")]
     likely: Rate,
-    /// In what share of these runs leaders hold leases. Nodes are sticky then.
+    /// The share of these runs in which leaders hold leases. Nodes are sticky then.
     #[value(default = 0, example = 0.5, limit = "0 to 1")]
     leases: Rate,
-    /// In what share of these runs followers answer reads, too.
+    /// The share of these runs in which followers answer reads, too.
     #[value(default = 0, example = 0.3, limit = "0 to 1")]
     followers: Rate,
 }
@@ -161,7 +161,7 @@ struct Reads {
 /// What clocks are drawn from.
 #[describe("clocks", of = ClockRanges)]
 struct Clocks {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(default = 1, example = 0.3, limit = "0 to 1")]
     likely: Rate,
     /// The greatest drift in parts per million. Each clock is fast or slow by up to that, and leases allow
@@ -174,7 +174,7 @@ struct Clocks {
 /// well.
 #[describe("hosts", of = HostRanges)]
 struct Hosts {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(default = 1, example = 0.3, limit = "0 to 1")]
     likely: Rate,
     /// What each message costs. Each 1024 bytes of it cost a quarter of that in addition.
@@ -183,10 +183,10 @@ struct Hosts {
     /// How many messages can wait in each lane.
     #[value(default = (1024, 1024), example = (8, 1024), range = 1..=1_000_000)]
     inbox: Between<u32>,
-    /// In what share of these runs messages of nodes go before those of clients.
+    /// The share of these runs in which messages of nodes go before those of clients.
     #[value(default = 0, example = 0.5, limit = "0 to 1")]
     two_lanes: Rate,
-    /// In what share of these runs a node serves nothing while it flushes.
+    /// The share of these runs in which a node serves nothing while it flushes.
     #[value(default = 0, example = 0.2, limit = "0 to 1")]
     blocking: Rate,
 }
@@ -194,13 +194,13 @@ struct Hosts {
 /// What snapshots are drawn from.
 #[describe("snapshots", of = SnapshotRanges)]
 struct Snapshots {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(default = 1, example = 0.5, limit = "0 to 1")]
     likely: Rate,
     /// After how many bytes of applied entries a node takes one.
     #[value(example = (2000, 64000), range = 1..=1_073_741_824)]
     every: Between<u32>,
-    /// The most bytes of one in one message.
+    /// The maximum number of bytes of one in one message.
     #[value(default = (65536, 65536), example = (256, 65536), range = 1..=524_288)]
     chunk: Between<u32>,
 }
@@ -208,16 +208,16 @@ struct Snapshots {
 /// What the limits of a leader are drawn from.
 #[describe("flow", of = FlowRanges)]
 struct Flow {
-    /// The most messages with entries to one follower that wait for an answer.
+    /// The maximum number of messages with entries to one follower that wait for an answer.
     #[value(unset = (likely: 0, most: (1, 1)), example = (likely: 0.5, most: (1, 256)))]
     inflight: LimitRange,
-    /// The most bytes of entries in these messages.
+    /// The maximum number of bytes of entries in these messages.
     #[value(unset = (likely: 0, most: (1, 1)), example = (likely: 0.5, most: (100, 65536)))]
     inflight_bytes: LimitRange,
-    /// The most bytes of commands that a leader accepts before they are committed.
+    /// The maximum number of bytes of commands that a leader accepts before they are committed.
     #[value(unset = (likely: 0, most: (1, 1)), example = (likely: 0.5, most: (1000, 1000000)))]
     uncommitted_bytes: LimitRange,
-    /// The most bytes of entries that a follower keeps until the entries before them arrive.
+    /// The maximum number of bytes of entries that a follower keeps until the entries before them arrive.
     #[value(unset = (likely: 0, most: (1, 1)), example = (likely: 0.5, most: (100, 100000)))]
     early_bytes: LimitRange,
 }
@@ -225,7 +225,7 @@ struct Flow {
 /// A limit that some runs have.
 #[describe("limit", of = LimitRange)]
 struct Limit {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(default = 1, example = 0.5, limit = "0 to 1")]
     likely: Rate,
     /// The limit.
@@ -233,10 +233,10 @@ struct Limit {
     most: Between<u32>,
 }
 
-/// What changes of the members are drawn from. Half of these runs change one voter at a time.
+/// The ranges for random membership changes. Half of these runs change one voter at a time.
 #[describe("changes", of = ChangeRanges)]
 struct Changes {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(default = 1, example = 0.2, limit = "0 to 1")]
     likely: Rate,
     /// How many learners there are at first.
@@ -256,10 +256,10 @@ struct Links {
     /// Messages take any time between two draws from this range.
     #[value(default = ("1ms", "5ms"), example = ("100us", "20ms"), range = > "0s"..)]
     latency: Between<Duration>,
-    /// How likely messages are lost.
+    /// The probability that messages are lost.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
     loss: Chance,
-    /// How likely messages arrive twice.
+    /// The probability that messages arrive twice.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
     duplicate: Chance,
 }
@@ -267,10 +267,10 @@ struct Links {
 /// Something that happens in some runs only, and there at some rate.
 #[describe("chance", of = Chance)]
 struct Sometimes {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(example = 0.5, limit = "0 to 1")]
     likely: Rate,
-    /// How likely it is in these runs, each time.
+    /// Its probability each time, in these runs.
     #[value(example = (0.0001, 0.1), range = 0.000000001..=1, is = rate_ppb)]
     rate: Billionths,
 }
@@ -278,7 +278,7 @@ struct Sometimes {
 /// What the load is drawn from.
 #[describe("clients", of = ClientRanges)]
 struct Load {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(default = 1, example = 0.9, limit = "0 to 1")]
     likely: Rate,
     /// How many clients.
@@ -287,7 +287,7 @@ struct Load {
     /// Operations per second, of all clients together.
     #[value(example = (10, 400), range = 0.001..=1_000_000, is = rate_milli)]
     rate: Thousandths,
-    /// In what share of these runs clients wait for their answers instead.
+    /// The share of these runs in which clients wait for their answers instead.
     #[value(default = 0, example = 0.2, limit = "0 to 1")]
     closed_loop: Rate,
     /// The time between two operations of a client that waits for its answers.
@@ -305,7 +305,7 @@ struct Load {
     /// How long a client tries an operation.
     #[value(default = ("500ms", "500ms"), example = ("200ms", "2s"), range = > "0s"..)]
     timeout: Between<Duration>,
-    /// In what share of the runs `backoff` is random: the jitter, the waits, and limits of `attempts` or a
+    /// The share of runs in which `backoff` is random: the jitter, the waits, and limits of `attempts` or a
     /// `budget`.
     #[value(default = 0, example = 0.3, limit = "0 to 1")]
     restraint: Rate,
@@ -313,7 +313,7 @@ struct Load {
     /// 1 to 20 times.
     #[value(example = (1, 3), range = 1..=1_000_000)]
     attempts: Option<Between<u32>>,
-    /// In what share of the runs clients have circuit breakers.
+    /// The share of runs in which clients have circuit breakers.
     #[value(default = 0, example = 0.1, limit = "0 to 1")]
     breakers: Rate,
     /// Sessions, and what only then may happen to messages of clients.
@@ -325,13 +325,13 @@ struct Load {
 /// nor lost.
 #[describe("sessions", of = SessionRanges)]
 struct Sessions {
-    /// In what share of the runs.
+    /// The share of runs that have this.
     #[value(example = 0.5, limit = "0 to 1")]
     likely: Rate,
     /// How many sessions are kept. Beyond that, the one that was unused for longest is dropped.
     #[value(default = (10000, 10000), example = (1, 10000), range = 1..=1_000_000)]
     most: Between<u32>,
-    /// In what share of these runs a client that gets no answer asks the next node.
+    /// The share of these runs in which a client that gets no answer asks the next node.
     #[value(default = 0, example = 0.7, limit = "0 to 1")]
     retries: Rate,
     /// How long it waits for the answer.
@@ -340,10 +340,10 @@ struct Sessions {
     /// Messages of clients take any time between two draws from this range.
     #[value(default = ("100us", "100us"), example = ("10us", "20ms"), range = > "0s"..)]
     latency: Between<Duration>,
-    /// How likely messages of clients are lost.
+    /// The probability that messages of clients are lost.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
     loss: Chance,
-    /// How likely messages of clients arrive twice.
+    /// The probability that messages of clients arrive twice.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
     duplicate: Chance,
 }

@@ -34,7 +34,7 @@ struct QuirkFields {
     /// How many bytes of entries before a snapshot stay in the log, for followers that are slightly behind.
     #[value(without = "half of `snapshot_every`", example = 100000, range = 0..=1_073_741_824)]
     trailing_bytes: Option<u32>,
-    /// Whether a leader changes the members even if the voters that answer would be no quorum.
+    /// Whether a leader changes the members even if the voters that answer would not be a quorum.
     #[value(inherited)]
     unchecked_changes: bool,
     /// Whether a leader grants votes and pre-votes that its followers refuse for its sake.
@@ -54,7 +54,7 @@ struct QuirkFields {
     /// How long a snapshot takes to send, besides the time of its bytes on the link. Heartbeats go on.
     #[value(example = "20s", range = > "0s"..)]
     snapshot_transfer: Option<Duration>,
-    /// After this time a leader gives a snapshot transfer up, and begins anew. Chunks on their way still
+    /// After this time a leader abandons a snapshot transfer and starts over. Chunks on their way still
     /// arrive.
     #[value(example = "10s", range = > "0s"..)]
     snapshot_timeout: Option<Duration>,
@@ -127,14 +127,14 @@ struct Common {
     /// The shortest and the longest election timeout. Each timeout is drawn uniformly from between them.
     #[value(default = ("150ms", "300ms"), limit = "both above `heartbeat`, at most 30 days", inherited)]
     election_timeout: (Duration, Duration),
-    /// The most bytes of entries in one message. One entry is always allowed.
+    /// The maximum number of bytes of entries in one message. One entry is always allowed.
     #[value(default = 65536, range = 1..=1_073_741_824)]
     max_batch_bytes: u32,
     /// After how many bytes of applied entries a node takes a snapshot and compacts its log. Without it,
     /// never.
     #[value(example = 1000000, range = 1..=1_073_741_824)]
     snapshot_every: Option<NonZeroU32>,
-    /// The most bytes of a snapshot in one message.
+    /// The maximum number of bytes of a snapshot in one message.
     #[value(default = 65536, range = 1..=4_294_967_295)]
     snapshot_chunk: NonZeroU32,
     #[value(flat)]
@@ -167,19 +167,19 @@ struct Common {
 /// The limits of what a leader sends and accepts.
 #[describe("flow", of = Flow)]
 struct Limits {
-    /// The most messages with entries to one follower that wait for an answer. At the limit it gets
-    /// heartbeats only.
+    /// The maximum number of messages with entries to one follower that wait for an answer. At the limit it
+    /// gets heartbeats only.
     #[value(example = 64, range = 1..=1_073_741_824, inherited)]
     max_inflight: Option<NonZeroU32>,
-    /// The most bytes of entries in these messages. One entry is always allowed.
+    /// The maximum number of bytes of entries in these messages. One entry is always allowed.
     #[value(example = 100000, range = 1..=1_073_741_824)]
     max_inflight_bytes: Option<NonZeroU32>,
-    /// The most bytes of commands that a leader accepts before they are committed. At the limit it is busy;
-    /// one command is always allowed.
+    /// The maximum number of bytes of commands that a leader accepts before they are committed. At the limit
+    /// it is busy; one command is always allowed.
     #[value(example = 1000000, range = 1..=1_073_741_824)]
     max_uncommitted_bytes: Option<NonZeroU32>,
-    /// The most bytes of entries that a follower keeps until the entries before them arrive. Without it, it
-    /// keeps none.
+    /// The maximum number of bytes of entries that a follower keeps until the entries before them arrive.
+    /// Without it, it keeps none.
     #[value(example = 100000, range = 1..=1_073_741_824)]
     max_early_bytes: Option<NonZeroU32>,
 }
@@ -323,7 +323,7 @@ enum Bug {
     ReadIndexFromBeforeRestart,
     /// A read at the leader joins a round of contact that is already under way.
     ReadJoinsRound,
-    /// A read at a follower joins a question for the read index that is already under way.
+    /// A read at a follower joins a request for the read index that is already under way.
     FollowerReadJoinsQuestion,
     /// A leader answers reads by its lease after it has asked a successor to campaign.
     LeaseKeptInTransfer,

@@ -26,7 +26,7 @@ pub(in crate::scenario) struct Study {
     /// What varies. Each choice of values is a cell of the grid; the last axis varies fastest.
     #[value(default = [], example = [(field: "cluster.voters", values: [3, 5, 7])], form = "list of axes", limit = "up to 10000 cells")]
     pub grid: Vec<Axis>,
-    /// What is measured in each run.
+    /// The metric that is measured in each run.
     #[value(example = FirstLeader)]
     pub measure: Measure,
 }
@@ -52,7 +52,7 @@ pub(in crate::scenario) struct Axis {
     pub labels: Vec<String>,
 }
 
-/// What is measured in each run.
+/// The metric that is measured in each run.
 #[describe]
 pub(in crate::scenario) enum Measure {
     /// The first election, from the beginning of the run. The run ends with it.
@@ -67,7 +67,7 @@ pub(in crate::scenario) enum Measure {
         #[value(example = "crash")]
         after: String,
     },
-    /// For which share of the run there is a leader, and operations succeed. The run goes on to its end.
+    /// The share of the run in which there is a leader, and operations succeed. The run goes on to its end.
     Availability,
 }
 
