@@ -189,7 +189,7 @@ fn flow(flow: &Flow) -> String {
 /// The cost of messages to hosts, and their inboxes.
 fn cpu(cluster: &Cluster) -> Option<(&'static str, String)> {
     let Cpu { cost_per_frame, cost_per_kib, inbox, when_full, lanes } = cluster.cpu;
-    let mut text = format!("{cost_per_frame} per message");
+    let mut text = format!("{cost_per_frame} a frame");
     if cost_per_kib > Duration::ZERO {
         text += &format!(" and {cost_per_kib} a KiB");
     }
