@@ -200,7 +200,7 @@ struct Snapshots {
     /// After how many bytes of applied entries a node takes one.
     #[value(example = (2000, 64000), range = 1..=1_073_741_824)]
     every: Between<u32>,
-    /// The maximum number of bytes of one in one message.
+    /// The maximum number of bytes of a snapshot in one message.
     #[value(default = (65536, 65536), example = (256, 65536), range = 1..=524_288)]
     chunk: Between<u32>,
 }
