@@ -1,4 +1,4 @@
-# Runs your scenarios on each commit. Copy it to .github/workflows/squall.yml; docs/failures.md says what it needs.
+# Runs your scenarios on each commit. Copy it to .github/workflows/squall.yml; docs/ci.md says what it needs.
 name: squall
 on: [push, pull_request]
 permissions:

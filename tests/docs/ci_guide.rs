@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 /// The commands of the section on two commits, as a shell would read them.
 fn gate() -> Vec<String> {
     let guide = fs::read_to_string(path("docs/ci.md")).expect("the guide");
-    let (_, section) = guide.split_once("## Availability as a gate").expect("the section");
+    let (_, section) = guide.split_once("## Catch availability regressions").expect("the section");
     let commands =
         section.split("```sh\n").nth(1).and_then(|rest| rest.split("```").next()).expect("commands");
     commands.lines().filter(|line| line.starts_with("squall ")).map(str::to_owned).collect()

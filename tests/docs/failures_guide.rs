@@ -56,7 +56,7 @@ fn the_workflow_passes_with_a_cure_and_fails_without_it() {
     let workflow = read("examples/ci/scenarios.yml");
     let step =
         workflow.lines().find_map(|line| line.trim().strip_prefix("run: ~/.squall/bin/")).expect("a step");
-    assert!(read("docs/failures.md").contains(step));
+    assert!(read("docs/ci.md").contains(step));
 
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("scenarios")).unwrap();
