@@ -4,8 +4,7 @@
 //! says about the process. A line at level info counts if it tells of a failure or an error.
 //!
 //! A report leaves out the complaints that healthy clusters log too, and the last lines of a member that is
-//! retired. It quotes a line that breaks off only after the whole lines, and it quotes a panic with the
-//! function in which the panic happened.
+//! retired. It quotes a panic with the function in which the panic happened.
 //!
 //! A `Run` is a burst of such lines. A *row* is an entry in the table of known complaints.
 
@@ -13,7 +12,7 @@ use super::history::History;
 use crate::cause::Cause;
 use crate::diagnosis::{Complaint, Level};
 use crate::event::{Event, Fact, Id};
-use crate::known::{self, Match, Weight, Writer};
+use crate::known::{Match, Weight, Writer};
 use crate::read::Run;
 use crate::time::{MINUTE, SECOND, Span, Time};
 use squall_core::collections::SharedSort;
@@ -48,8 +47,6 @@ pub(super) struct Group<'a> {
     pub(super) slowest: Span,
     /// Whether they go on until the logs end.
     pub(super) goes_on: bool,
-    /// Whether it is one line that breaks off, so that its lack of a row means nothing.
-    pub(super) is_torn: bool,
 }
 
 /// Gathers the runs of complaints into groups.
@@ -67,25 +64,6 @@ pub(super) fn groups(history: &History) -> Vec<Group<'_>> {
     });
 
     runs.chunk_by(|one, next| key(one) == key(next)).map(|runs| Group::new(history, runs)).collect()
-}
-
-/// Whether a run is a line that breaks off, as pasted lines do: within quotes or brackets, or as the last
-/// line of the logs within the words of a row or of an earlier complaint.
-fn is_torn(history: &History, run: &Run) -> bool {
-    let text = &*run.quote.text;
-    if run.count > 1 || run.level == Level::Fatal || run.known.is_some() || text.contains('…') {
-        return false;
-    }
-
-    let count = |sign: char| text.matches(sign).count();
-    let is_unclosed = count('"') % 2 == 1 || count('(') > count(')');
-    if is_unclosed {
-        return true;
-    }
-
-    let is_last = history.runs.last().is_some_and(|last| std::ptr::eq(last, run));
-    let completes_text = |other: &Run| other.pattern != run.pattern && other.quote.text.starts_with(text);
-    is_last && (known::breaks_off(text) || history.runs.iter().any(completes_text))
 }
 
 impl<'a> Group<'a> {
@@ -106,7 +84,6 @@ impl<'a> Group<'a> {
             last: runs.iter().map(|run| run.last).max().unwrap_or(runs[0].last),
             slowest: slowest.slowest,
             goes_on: false,
-            is_torn: runs.len() == 1 && is_torn(history, slowest),
         };
         group.goes_on = group.lasts_to_the_end(history);
         group

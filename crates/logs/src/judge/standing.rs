@@ -13,10 +13,10 @@ use super::requests;
 use super::weighing::{Charge, Rank, Trouble};
 use crate::diagnosis::{FailedWrites, Finding, Outage, System};
 use crate::event::{Event, Fact, Id};
-use crate::known::{Weight, Writer};
+use crate::known::Weight;
 use crate::state::{Standing, State};
 use crate::text::listed;
-use crate::time::{MINUTE, SECOND, Span, Time};
+use crate::time::{MINUTE, Span, Time};
 use squall_core::collections::{SharedSort, SortedSet};
 
 /// An election in a sound cluster takes up to this many timeouts.
@@ -88,9 +88,7 @@ impl Quorum<'_, '_> {
 
         let history = self.history;
         let is_long = history.has_times() && history.end() - history.period.0 >= LONG_CALM;
-        let would_show = self.has_logs_of_majority()
-            || self.has_nameless_majority()
-            || (is_long && !self.ends_with_complaint_of_raft());
+        let would_show = self.has_logs_of_majority() || self.has_nameless_majority() || is_long;
         would_show && troubles.is_empty() && self.recent_failure().is_none()
     }
 
@@ -103,17 +101,6 @@ impl Quorum<'_, '_> {
         let (earlier, later) = (streams(earlier), streams(later));
         let in_both = earlier.iter().filter(|stream| later.contains(stream));
         self.history.members.is_empty() && self.is_majority(in_both.count())
-    }
-
-    /// Whether Raft itself complains in the last second. A log that was cut there is not calm, however long.
-    fn ends_with_complaint_of_raft(&self) -> bool {
-        let history = self.history;
-        let since = history.end() - SECOND;
-        let is_stall = |line: &Event| matches!(line.fact, Fact::LateHeartbeat(_) | Fact::SlowSync(_));
-        let mut last_runs =
-            history.runs.iter().filter(|run| run.last >= since && run.weight() != Some(Weight::Noise));
-        history.near(since, history.end()).any(is_stall)
-            || last_runs.any(|run| matches!(run.writer, Writer::Store | Writer::EtcdNetwork))
     }
 
     /// Whether every member serves at the end, with or without a vote.

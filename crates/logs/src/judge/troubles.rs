@@ -285,7 +285,6 @@ impl<'a> Troubles<'a> {
             }
             if self.is_in_outage(spell)
                 || self.is_explained_by_complaint(spell, charges)
-                || self.has_campaigns(spell)
                 || self.is_removal_for_absence(spell)
             {
                 continue;
@@ -351,24 +350,6 @@ impl<'a> Troubles<'a> {
                 charge.rank >= Rank::LastWords && charge.group.own == Some(spell.member)
             };
             if says_more && charge.group.overlaps(spell.from - margin, spell.until + margin) {
-                return true;
-            }
-        }
-        false
-    }
-
-    /// Whether a member that seems cut off or silent campaigned in vain at that time. Those campaigns are
-    /// reported, so the absence needs no finding of its own.
-    fn has_campaigns(&self, spell: &Spell<'_>) -> bool {
-        if !is_guessed(spell.state) {
-            return false;
-        }
-
-        let name = self.history.name(spell.member);
-        for row in self.campaigns.iter().rev().take(MOST_TRIED) {
-            let until = row.from + row.length + self.election_time();
-            let overlaps = row.from <= spell.until && spell.from <= until;
-            if overlaps && row.why.member.as_deref() == Some(name) && row.why.cause != Cause::Start {
                 return true;
             }
         }

@@ -193,24 +193,6 @@ impl<'a> Scales<'a, '_> {
         charges.push(Charge { group, rank, goes_on, why: self.explain(group, row, rank), advice });
     }
 
-    /// Whether Vault sealed itself right after this error, or failed to leave its seal with it.
-    fn brings_seal_about(&self, group: &Group<'_>) -> bool {
-        let Some(own) = group.own.filter(|_| group.level == Level::Error && group.peer.is_none()) else {
-            return false;
-        };
-        let Some(spell) = self
-            .states
-            .absence(own, group.first + SECOND)
-            .filter(|spell| spell.state == State::Sealed && !spell.is_routine)
-        else {
-            return false;
-        };
-
-        let names_cause = group.weight() >= Some(Weight::Obstacle);
-        !names_cause
-            && (group.quote.position < spell.line.position || group.quote.text.contains("unseal setup"))
-    }
-
     /// The charge that a group of complaints makes, or `None` if the group is not worth showing.
     fn charge<'c>(&self, group: &'c Group<'a>) -> Option<Charge<'a, 'c>> {
         let relevance = self.relevance(group);
@@ -234,7 +216,6 @@ impl<'a> Scales<'a, '_> {
 
         let rank = match row {
             _ if self.is_fatal(group) => fatal_rank(row),
-            _ if self.brings_seal_about(group) => Rank::Forerunner,
             Some(row) => self.rank_with_row(group, row, &relevance)?,
             None => self.rank_without_row(group, &relevance)?,
         };
@@ -380,10 +361,6 @@ impl<'a> Scales<'a, '_> {
     fn rank_without_row(&self, group: &Group<'_>, relevance: &Relevance) -> Option<Rank> {
         let is_remark = group.runs[0].is_remark;
 
-        // A line that breaks off may be unknown only because its end is missing.
-        if group.is_torn && !is_remark {
-            return relevance.matters.then_some(Rank::Effect);
-        }
         if self.is_printed_last(group) {
             return Some(Rank::Forerunner);
         }
@@ -409,9 +386,8 @@ impl<'a> Scales<'a, '_> {
             return Some(&MISCOUNTED);
         }
 
-        // A failed connection to something that is no member is no mere effect. Neither is a line with which
-        // a process ended.
-        let misleads = row.weight == Weight::Effect && (self.calls_stranger(group) || self.is_fatal(group));
+        // A line with which a process ended is no mere effect.
+        let misleads = row.weight == Weight::Effect && self.is_fatal(group);
         (!misleads).then_some(row)
     }
 
@@ -421,20 +397,6 @@ impl<'a> Scales<'a, '_> {
         let earlier = own.take_while(|line| line.time <= group.first);
         let last = earlier.filter(|line| line.fact == Fact::Started || line.fact.is_cooperation()).last();
         last.is_some_and(|line| line.fact.is_cooperation() && group.first - line.time > self.history.timeout)
-    }
-
-    /// Whether the complaints are about a call to a host on which no member runs.
-    fn calls_stranger(&self, group: &Group<'_>) -> bool {
-        // A member without a known address could be on any host.
-        let members = &self.history.members;
-        let knows_all = !members.is_empty() && members.iter().all(|member| !member.addresses.is_empty());
-        if !knows_all || group.peer.is_some() {
-            return false;
-        }
-
-        let Some(called) = dialled(&group.quote.text) else { return false };
-        let mut addresses = members.iter().flat_map(|member| &member.addresses);
-        addresses.all(|address| host(address) != host(called))
     }
 
     /// Whether a process ended with these lines. A line that looks fatal counts only if its member's own log
@@ -739,7 +701,6 @@ fn is_farewell(group: &Group<'_>, member: Id, retired: Time) -> bool {
 struct Precedence {
     importance: Reverse<Importance>,
     is_fatal: Reverse<bool>,
-    is_torn: bool,
     is_information: bool,
     /// `None` for unknown complaints, which so come before known ones.
     place_in_table: Option<usize>,
@@ -758,7 +719,6 @@ impl Precedence {
         Self {
             importance: Reverse(Importance::new(charge.rank, charge.goes_on)),
             is_fatal: Reverse(group.level == Level::Fatal),
-            is_torn: group.is_torn,
             is_information: level == Level::Info,
             place_in_table: group.known.map(|known| known.place),
             level: Reverse(level),

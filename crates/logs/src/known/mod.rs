@@ -137,22 +137,6 @@ pub(crate) fn look_up(line: &str, writer: Writer) -> Option<Match> {
     None
 }
 
-/// Whether a line ends within the second half of a known text.
-pub(crate) fn breaks_off(line: &str) -> bool {
-    /// The beginnings of shorter texts are ordinary words.
-    const SHORTEST: usize = 24;
-
-    let line = line.to_ascii_lowercase();
-    let texts = rows().flat_map(|row| row.wordings).map(|wording| wording.text);
-    texts.filter(|text| text.len() >= SHORTEST).any(|text| {
-        let mut beginnings = (text.len() / 2..text.len()).map(|length| &text[..length]);
-        beginnings.any(|beginning| {
-            let end = beginning.rsplit('*').next().unwrap_or_default();
-            !end.is_empty() && line.ends_with(end) && is_in(beginning, &line)
-        })
-    })
-}
-
 /// Whether a line has a text, in which a `*` stands for anything.
 fn is_in(text: &str, line: &str) -> bool {
     let mut rest = line;

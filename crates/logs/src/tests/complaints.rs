@@ -329,20 +329,6 @@ fn a_log_that_ends_during_a_start_says_so() {
 }
 
 #[test]
-fn a_line_that_breaks_off_comes_after_whole_ones() {
-    let whole = "2026/01/05 10:00:00 [ERR] raft: Failed to heartbeat to 10.0.0.2:8300: i/o timeout";
-    for torn in
-        ["[ERR] agent: gadget jammed: error=\"dia", "[WARN] raft: Heartbeat timeout reached, starting el"]
-    {
-        let cluster = pasted(&format!("{whole}\n2026/01/05 10:00:01 {torn}\n"));
-        assert!(first(&cluster).1.ends_with("i/o timeout"), "{torn}");
-    }
-
-    let alone = pasted("2026/01/05 10:00:01 [ERR] raft: gadget jammed: error=\"dia");
-    assert!(first(&alone).1.starts_with("gadget jammed"));
-}
-
-#[test]
 fn the_client_of_consul_in_an_old_nomad_makes_no_second_cluster() {
     let cluster = pasted(
         "2026/01/05 10:00:00 [INFO] nomad: adding server a.global (Addr: 10.0.0.1:4647) (DC: dc1)
@@ -487,17 +473,6 @@ fn complaints_that_pass_without_trouble_are_no_cause_with_or_without_the_electio
 }
 
 #[test]
-fn the_error_that_brings_a_seal_about_comes_before_the_seal() {
-    let cluster = pasted(
-        "2026-01-05T10:00:00.000Z [INFO]  core: vault is unsealed
-2026-01-05T10:01:00.000Z [ERROR] core: error performing key upgrades: error=EOF
-2026-01-05T10:01:00.000Z [INFO]  core: marked as sealed
-2026-01-05T10:02:00.000Z [INFO]  core: tick",
-    );
-    assert!(first(&cluster).1.contains("key upgrades"), "{:#?}", cluster.findings);
-}
-
-#[test]
 fn members_that_refuse_each_other_and_log_on_are_not_down() {
     let mut story = "\n21 A $A stepped down to follower since quorum is not active".to_owned();
     for (own, peer) in [('A', 'B'), ('B', 'C'), ('C', 'A')] {
@@ -615,13 +590,6 @@ fn the_repeated_mistakes_of_users_are_no_cause_with_or_without_the_election() {
             assert!(cluster.complaints[0].goes_on);
         }
     }
-}
-
-#[test]
-fn a_long_excerpt_that_ends_with_a_complaint_of_raft_is_not_calm() {
-    let cluster =
-        pasted("2026/01/05 10:00:00 [INFO] raft: tick\n2026/01/05 10:30:00 [ERR] raft: gadget jammed");
-    assert_eq!(first(&cluster).1, "gadget jammed");
 }
 
 #[test]
