@@ -3,15 +3,16 @@
 //! Logs rarely show a write that succeeds, so **silence proves nothing by itself**. A cluster can write
 //! only if the logs have its leader's election, and the logs of those who would complain if that had changed.
 //!
-//! While a leader is in office, **only trouble at that leader shows that nobody can write**: an alarm, a
-//! series of requests that fail there, or entries that reach no quorum. Earlier leaders and the clients of
+//! **"Cannot write" needs first-hand evidence**: members log that they stopped or have no leader, an alarm is
+//! raised, or requests keep failing at the leader. Failed connections, earlier leaders and the clients of
 //! followers can only leave the answer open.
 
 use super::downtime::Quorum;
 use super::outages::misses_leader;
 use super::requests;
+use super::states::Source;
 use super::weighing::{Charge, Rank, Trouble};
-use crate::diagnosis::{FailedWrites, Finding, Outage, System};
+use crate::diagnosis::{FailedWrites, Finding, Outage};
 use crate::event::{Event, Fact, Id};
 use crate::known::Weight;
 use crate::state::{Standing, State};
@@ -235,18 +236,15 @@ impl Quorum<'_, '_> {
         };
         let is_of_warnings_alone = !self.history.events.iter().any(is_information);
 
-        // An election that has just begun may succeed, unless too many voters had long been missed.
-        let mut missed_long = self.states.absent_voters(self.voters, end);
-        missed_long.retain(|spell| end - spell.from > requests::LONGEST_PAUSE);
-        let had_lost_quorum = self.voters.are_too_many(missed_long.len(), end);
+        // An election that has just begun may succeed.
         let is_brief = self.history.has_times() && outage.length <= self.history.timeout * ELECTION_TIMEOUTS;
-        if self.voters.are_too_many(away.len(), end) {
+        if !self.is_confirmed(outage) {
+            Answer::open(
+                "Some members seem unreachable, but no log confirms that the quorum was lost.".into(),
+            )
+        } else if self.voters.are_too_many(away.len(), end) {
             Answer::no("Too few of its voters work to form a quorum.".into())
-        } else if is_brief
-            && !had_lost_quorum
-            && !self.keeps_campaigning(outage)
-            && !self.keeps_losing_quorum()
-        {
+        } else if is_brief && !self.keeps_campaigning(outage) {
             Answer::open("The logs end during an election.".into())
         } else if is_of_warnings_alone && outage.length < LONG_OUTAGE {
             Answer::open(
@@ -272,6 +270,15 @@ impl Quorum<'_, '_> {
                 "Writes through {waiting} fail, for lack of a leader{lack}. The other members may have one."
             ))
         }
+    }
+
+    /// Whether members report an outage first-hand: one has lost its leader, or too many log their own failure.
+    fn is_confirmed(&self, outage: &Outage) -> bool {
+        let end = self.history.end();
+        let mut away = self.away(end);
+        away.retain(|spell| spell.source != Source::Witness);
+        self.voters.are_too_many(away.len(), end)
+            || self.history.between(outage.from, end).iter().any(misses_leader)
     }
 
     /// Whether an outage has used up more terms than split votes would.
@@ -319,26 +326,6 @@ impl Quorum<'_, '_> {
             && lines.any(|line| line.fact == Fact::Reached)
             && lines.any(|line| line.fact == Fact::Unreachable && end - line.time < requests::LONGEST_PAUSE)
             && lines.any(|line| line.fact == Fact::Reached)
-    }
-
-    /// Whether the leader's own log shows that it has long been failing to reach too many voters.
-    fn calls_in_vain(&self, leader: Id) -> bool {
-        let history = self.history;
-        let end = history.end();
-        let elected = self
-            .office
-            .last_reign(end)
-            .filter(|reign| reign.election_seen)
-            .map_or(Time::FIRST, |reign| reign.from);
-        let mut absent = self.states.absent_voters(self.voters, end);
-        absent.retain(|spell| !matches!(spell.state, State::Duplicate | State::Stuck));
-        absent.retain(|spell| {
-            let mut recent = history.by(leader, elected.max(end - requests::LONGEST_PAUSE), end);
-            let still_fails =
-                recent.any(|line| line.is_about(spell.member) && line.fact.is_failed_connection());
-            still_fails && end - spell.from > requests::LONGEST_PAUSE
-        });
-        self.voters.are_too_many(absent.len(), end)
     }
 
     /// Whether a member that logs no trouble may follow a leader: the old one if that logs none either, or
@@ -421,17 +408,6 @@ impl Quorum<'_, '_> {
             return Answer::no("Its writes fail until the logs end.".into());
         }
 
-        if answer.can_write != Some(false)
-            && self.office.leader(self.history.end()).is_some_and(|leader| self.calls_in_vain(leader))
-        {
-            // etcd also sends over connections that its peers have dialled, so there this proves no outage.
-            let reason = "The leader is in office, but its calls to too many voters keep failing.".into();
-            return if self.history.system == System::Etcd {
-                Answer::open(reason)
-            } else {
-                Answer::no(reason)
-            };
-        }
         if answer.can_write != Some(true) {
             return answer;
         }

@@ -74,13 +74,13 @@ fn a_leader_that_keeps_losing_its_quorum_is_not_trusted_until_it_has_lasted() {
         )
     };
     let can_write = |end: &str| consul(&(loss(30) + &win(36) + &loss(50) + end), "ABC").standing.can_write;
-    assert_eq!(can_write(""), Some(false));
+    assert_eq!(can_write(""), None);
     assert_eq!(can_write(&win(56)), None);
     assert_eq!(can_write(&(win(56) + "\n100 A : tick")), Some(true));
 }
 
 #[test]
-fn a_leader_whose_entries_reach_no_quorum_takes_no_writes() {
+fn failed_calls_to_a_majority_leave_the_answer_open() {
     let can_write = |peers: &str| {
         let mut story = String::new();
         for (second, peer) in (30..70).step_by(5).zip(peers.chars().cycle()) {
@@ -92,7 +92,7 @@ fn a_leader_whose_entries_reach_no_quorum_takes_no_writes() {
         }
         consul(&story, "ABC").standing.can_write
     };
-    assert_eq!((can_write("C"), can_write("BC")), (Some(true), Some(false)));
+    assert_eq!((can_write("C"), can_write("BC")), (Some(true), None));
 }
 
 #[test]
@@ -165,4 +165,15 @@ fn lost_quorums_prove_nothing_against_a_new_leader_and_do_not_bear_on_an_only_vo
 
     let alone = format!("{story}\n39 A $A switched to configuration voters=({})", 0xaaaa_aaaa_aaaa_aaaa_u64);
     assert_eq!(standing(&alone, "A").0, Some(true));
+}
+
+#[test]
+fn closed_connections_are_an_outage_only_once_a_member_confirms_it() {
+    let closed = "
+        30 A peer became inactive | peer-id=$B,error=EOF
+        30 A peer became inactive | peer-id=$C,error=EOF";
+    assert_eq!(standing(closed, "ABC").0, None);
+
+    let confirmed = format!("{closed}\n32 A $A stepped down to follower since quorum is not active");
+    assert_eq!(standing(&confirmed, "ABC").0, Some(false));
 }
