@@ -134,7 +134,7 @@ impl Cause {
             Self::Bootstrap => "The servers did not form one cluster",
             Self::Quota => "The database reached its quota",
             Self::DiskFull => "Full disk",
-            Self::DamagedData => "Damaged or lost data",
+            Self::DamagedData => "Damaged or missing data",
             Self::Access => "No access to files",
             Self::Memory => "Out of memory",
             Self::Limit => "Too many open files",

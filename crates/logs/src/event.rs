@@ -30,6 +30,8 @@ pub(crate) enum Fact {
     Nonvoter,
     /// It made a new Vault, with a Raft that ran only for that.
     Initialised,
+    /// It began to replace its configuration with that in `peers.json`.
+    Recovering,
     /// It is sealed, so its Raft does not run.
     Sealed,
     /// It was unsealed.

@@ -12,6 +12,7 @@ use crate::cause::Cause;
 use crate::diagnosis::Explanation;
 use crate::event::{Event, Fact, Id};
 use crate::state::State;
+use crate::time::Time;
 
 pub(super) struct Contradiction {
     pub(super) why: Explanation,
@@ -31,6 +32,7 @@ impl<'a> Quorum<'a, '_> {
             .collect();
         let found = [
             self.separate_clusters(),
+            self.unfinished_restore(),
             copied_data(self.history, &present),
             self.loopback(&present),
             mixed_timers(self.history, &present),
@@ -74,6 +76,27 @@ impl<'a> Quorum<'a, '_> {
         })
     }
 
+    /// Some members of etcd were restored and wait for a quorum, while others are down with their old data.
+    pub(super) fn unfinished_restore(&self) -> Option<Contradiction> {
+        let history = self.history;
+        let (restored, others): (Vec<Id>, Vec<Id>) =
+            (0..self.states.steps.len()).partition(|member| restored_start(history, *member).is_some());
+        let start = restored_start(history, *restored.first()?);
+        let is_down = |member: &&Id| {
+            self.states.absence(**member, history.end()).is_some_and(|spell| spell.state == State::Down)
+        };
+        others.iter().find(is_down)?;
+
+        let summary = format!("A snapshot was restored on {} only", self.names(&restored));
+        Some(Contradiction {
+            why: Verdict::likely(Cause::ClusterId, summary).blaming(history, Some(restored[0]), [start]),
+            remedy: "Don't mix restored and old members, and keep the old data directories, which may have newer \
+                writes. Either restore the same snapshot into a new directory on every member, or stop the \
+                restored members and start the others with their old data.",
+            mimics: &[Cause::QuorumDown, Cause::MemberDown, Cause::Shutdown, Cause::Unknown],
+        })
+    }
+
     /// A proxy may pass calls on to a loopback address, so peers have to be refused while the member runs.
     fn loopback(&self, present: &[&Event]) -> Option<Contradiction> {
         let history = self.history;
@@ -104,6 +127,14 @@ impl<'a> Quorum<'a, '_> {
             mimics: &[Cause::Link, Cause::Isolation, Cause::Shutdown, Cause::Unknown],
         })
     }
+}
+
+/// The line in which a member that has no leader yet went back to term 1. An empty one would start at term 0.
+fn restored_start(history: &History, member: Id) -> Option<&Event> {
+    let start = lives::start_without_leader(history, member)?;
+    let first = history.of(member, start).find(|line| line.fact.term().is_some())?;
+    let has_worked = history.of(member, Time::FIRST).any(|line| line.fact.is_cooperation());
+    (has_worked && first.fact == Fact::Follower(Some(1))).then_some(first)
 }
 
 /// The leader takes the answers of a copy for the original's, which then seems to have lost entries.

@@ -382,7 +382,7 @@ impl<'a> Scales<'a, '_> {
             return Some(&UNREADABLE);
         }
 
-        if is_damage && group.quote.text.contains("tocommit") && self.has_long_followed(group) {
+        if is_damage && group.quote.text.contains("tocommit") && !self.has_just_started(group) {
             return Some(&MISCOUNTED);
         }
 
@@ -391,12 +391,12 @@ impl<'a> Scales<'a, '_> {
         (!misleads).then_some(row)
     }
 
-    /// Whether the process that logged the first of these lines had known a leader for over a timeout.
-    fn has_long_followed(&self, group: &Group<'_>) -> bool {
+    /// Whether the process that logged the first of these lines had only just started or found its leader.
+    fn has_just_started(&self, group: &Group<'_>) -> bool {
         let own = group.own.into_iter().flat_map(|own| self.history.of(own, Time::FIRST));
         let earlier = own.take_while(|line| line.time <= group.first);
         let last = earlier.filter(|line| line.fact == Fact::Started || line.fact.is_cooperation()).last();
-        last.is_some_and(|line| line.fact.is_cooperation() && group.first - line.time > self.history.timeout)
+        last.is_some_and(|line| line.fact == Fact::Started || group.first - line.time <= self.history.timeout)
     }
 
     /// Whether a process ended with these lines. A line that looks fatal counts only if its member's own log

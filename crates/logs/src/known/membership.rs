@@ -191,6 +191,26 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         cause: Cause::Sealed,
+        wordings: wordings!["key upgrades*message authentication failed" => "Vault: vault/raft.go"],
+        means: "Vault cannot decrypt its data, as happens after restoring a snapshot that has other keys",
+        remedy: "Unseal with the keys that were valid where and when the snapshot was taken.",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Membership,
+        wordings: wordings![
+            "ignored streaming request; id mismatch" => "etcd: server/etcdserver/api/rafthttp/http.go",
+            "streaming request ignored (id mismatch" => "etcd 3.3: rafthttp/http.go",
+        ],
+        means: "Peers expect another member id at this address: the data directory is a copy or out of date, \
+            or addresses were swapped",
+        remedy: "Compare each machine's id (`etcdctl endpoint status`) with `etcdctl member list`. If two \
+            machines share an id, stop the copy.",
+        may_mislead: true,
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Sealed,
         wordings: wordings![
             "failed to unseal core" => "Vault: command/server.go",
             "error parsing seal configuration" => "Vault: command/server.go",

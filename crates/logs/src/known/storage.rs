@@ -39,13 +39,14 @@ pub(crate) const UNREADABLE: Row = Row {
     ..Row::PLAIN
 };
 
-/// Entries that a member seems to have lost while it ran. An emptied directory would show at its start.
+/// Entries that a member seems to have lost, with no start just before that would explain it.
 pub(crate) const MISCOUNTED: Row = Row {
     cause: Cause::DamagedData,
     weight: Harm,
-    means: "The leader counts on entries that this running member lacks. Another process may have answered \
-        with its id",
-    remedy: "Keep the data directory, and see whether a copy of it runs on another machine.",
+    means: "The leader expects entries that this member lacks. Either another process answered with its id, \
+        or it lost data",
+    remedy: "Keep the data directory. Check whether a copy of it runs on another machine, and whether the \
+        member was restarted with an empty or older one.",
     may_mislead: true,
     ..Row::PLAIN
 };
@@ -123,10 +124,10 @@ pub(super) const ROWS: &[Row] = &[
             "is out of range [lastindex" => "etcd-io/raft: log.go",
             "has already been bootstrapped" => "etcd: server/etcdserver/bootstrap.go",
         ],
-        means: "The member has lost data that the cluster knows it had, as when its data directory was \
-            emptied",
-        remedy: "If the old data directory still exists, start the member with it. Otherwise, once the \
-            other members take writes without it, remove it and add it again as a new one.",
+        means: "The member cannot find data it once had: its data or WAL directory was moved, emptied or \
+            rolled back",
+        remedy: "Check the data and WAL paths, and use the old files if they still exist. Otherwise, once the \
+            other members accept writes, remove this member and add it again.",
         steps: STEPS_TO_REPLACE,
         can_lose_data: true,
         ..Row::PLAIN

@@ -271,6 +271,8 @@ fn server<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         // This is the first line of Vault, which starts sealed.
         meaning.add(Fact::Started, None);
         meaning.add(Fact::Sealed, None)
+    } else if begins(text, "found peers.json") || begins(text, "raft recovery initiated") {
+        meaning.add(Fact::Recovering, None)
     } else if begins(text, "marked as sealed") {
         meaning.add(Fact::Sealed, None);
         meaning.add(Fact::Stopping, None)

@@ -632,3 +632,23 @@ fn a_wrong_private_key_concerns_the_members_that_still_run_too() {
     };
     assert_eq!(only(&files(&lines(&story, id), "ABC", write)).findings[0].members, ["a", "b", "c"]);
 }
+
+#[test]
+fn a_vault_with_a_foreign_snapshot_needs_the_keys_of_that_snapshot() {
+    let cluster = pasted(
+        "2026-01-05T10:01:00Z [INFO]  core: failed to perform key upgrades: message authentication failed
+2026-01-05T10:01:00Z [INFO]  core: marked as sealed",
+    );
+    assert!(cluster.steps.is_empty() && cluster.findings[0].advice.as_ref().unwrap().contains("snapshot"));
+}
+
+#[test]
+fn a_copied_disk_is_suspected_without_start_lines_and_no_data_is_given_up() {
+    for line in [
+        "E | rafthttp: streaming request ignored (ID mismatch got 1 want 2)",
+        "C | raft: tocommit(9) is out of range [lastIndex(7)]",
+    ] {
+        let finding = pasted(line).findings.remove(0);
+        assert!(!finding.can_lose_data && finding.advice.unwrap().contains("copy"), "{line}");
+    }
+}

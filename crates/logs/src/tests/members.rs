@@ -225,3 +225,23 @@ fn a_vault_that_is_sealed_at_the_end_is_not_blamed_for_the_outage_of_others() {
         cluster.findings
     );
 }
+
+#[test]
+fn old_members_are_not_simply_started_beside_a_restored_one() {
+    let restarted_at = |term: u32| {
+        let stops = ['A', 'B', 'C'].map(|member| format!("\n10 {member} closing etcd server | name=x"));
+        let start =
+            format!("\n20 A starting an etcd server | name=a\n20 A $A became follower at term {term}");
+        etcd(&(stops.concat() + &start), "ABC")
+    };
+    assert_eq!(restarted_at(2).steps, ["Start b and c."]);
+    let restored = restarted_at(1);
+    assert_eq!((restored.steps.len(), restored.findings[0].example.cause), (0, Cause::ClusterId));
+}
+
+#[test]
+fn old_servers_stay_stopped_during_a_recovery() {
+    let story =
+        "\n20 C : shutting down server\n30 A : found peers.json file, recovering Raft configuration...";
+    assert!(consul(story, "ABC").steps[0].contains("Keep c stopped"));
+}

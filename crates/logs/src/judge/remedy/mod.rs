@@ -28,7 +28,7 @@ impl Quorum<'_, '_> {
         findings: &mut [Finding],
     ) -> Vec<String> {
         // Which of several clusters to keep is not for logs to decide.
-        if self.history.is_superseded() || self.history.is_split {
+        if self.history.is_superseded() || self.history.is_split || self.unfinished_restore().is_some() {
             return Vec::new();
         }
 
@@ -52,7 +52,11 @@ impl Quorum<'_, '_> {
         }
         for alike in plan.chunk_by(|(one, _), (next, _)| one == next && *one < Action::Remove) {
             let concerned: Vec<Id> = alike.iter().map(|(_, seat)| members[*seat]).collect();
-            steps.push(words::step(alike[0].0, &self.names(&concerned), system));
+            let names = self.names(&concerned);
+            steps.push(match alike[0].0 {
+                Action::Start | Action::Find if self.is_recovering() => words::start_during_recovery(&names),
+                action => words::step(action, &names, system),
+            });
         }
         if needs_last_resort {
             steps.push(words::last_resort(system));
@@ -76,6 +80,12 @@ impl Quorum<'_, '_> {
             }
         }
         steps
+    }
+
+    /// Whether a recovery with `peers.json` has begun since the last election.
+    fn is_recovering(&self) -> bool {
+        let mut recent = self.history.events.iter().rev().take_while(|line| !line.fact.is_cooperation());
+        recent.any(|line| line.fact == Fact::Recovering)
     }
 
     /// The members at the end, and a seat for each. Further seats are those of voters that no line names.
@@ -121,6 +131,9 @@ impl Quorum<'_, '_> {
                 && charge.why.cause == Cause::DamagedData
                 && charge.advice.as_ref().is_some_and(|advice| advice.can_lose_data)
         };
+        let lacks_key = |charge: &Charge<'_, '_>| {
+            charge.goes_on && charge.group.own == Some(member) && charge.why.cause == Cause::Sealed
+        };
         let has_log = history.members[member].period.is_some();
 
         match spell.state {
@@ -131,7 +144,7 @@ impl Quorum<'_, '_> {
             State::Removed => Condition::Sound,
             _ if history.is_stale(member) && spell.source == Source::OwnLog => Condition::Sound,
             _ if charges.iter().any(shows_damage) => Condition::Damaged,
-            State::Sealed => Condition::Sealed,
+            State::Sealed if !charges.iter().any(lacks_key) => Condition::Sealed,
             State::Down if has_log && !matches!(spell.line.fact, Fact::Fatal | Fact::Panicked) => {
                 Condition::Stopped
             }

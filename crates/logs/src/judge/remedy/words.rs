@@ -20,7 +20,10 @@ pub(super) fn step(action: Action, names: &str, system: Option<System>) -> Strin
 
     match action {
         Action::Stop => format!("Keep {names} from running with the copied data."),
-        Action::Unseal => format!("Unseal {names} with `vault operator unseal`."),
+        Action::Unseal => format!(
+            "Unseal {names} with `vault operator unseal`. If `vault status` says a server is not initialized, \
+             put its data back or rejoin it instead."
+        ),
         Action::Start if system == Some(System::Vault) => format!("Start and unseal {names}."),
         Action::Start => format!("Start {names}."),
         Action::Repair => format!("Fix what holds back {names}, and keep the data."),
@@ -28,15 +31,23 @@ pub(super) fn step(action: Action, names: &str, system: Option<System>) -> Strin
             format!("Check on {names}: start it if it is down, or else check addresses, firewalls and disks.")
         }
         Action::Recover => {
-            format!("If the data of {names} was only moved, put it back. Otherwise {}", recovery(system))
+            format!("Check the data and WAL paths of {names}. Only if the data is lost, {}", recovery(system))
         }
         Action::Remove => format!("Start {names} if it is ready. Otherwise remove it{remove}."),
         Action::Replace => format!(
-            "If {names}'s own data was only moved, put it back. Otherwise, once the others take writes, \
-             remove it{remove}, move its data aside and add it anew. {BACK_UP_FIRST}"
+            "If {names}'s own data and WAL are intact elsewhere, use them. Otherwise, once the others accept \
+             writes, remove it{remove}, move its data aside and add it again. {BACK_UP_FIRST}"
         ),
         Action::Promote => format!("Promote the learner {names}{promote} once it has caught up."),
     }
+}
+
+/// Servers with the old configuration could form a second quorum beside the recovered ones.
+pub(super) fn start_during_recovery(names: &str) -> String {
+    format!(
+        "A recovery with `peers.json` is in progress. Keep {names} stopped unless listed in that file. Start \
+         every listed server with the same file."
+    )
 }
 
 /// The step for a quorum that depends on machines of which the logs know nothing.
