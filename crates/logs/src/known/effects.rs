@@ -104,6 +104,8 @@ pub(super) const ROWS: &[Row] = &[
             "established tcp streaming connection" => "etcd: server/etcdserver/api/rafthttp/stream.go",
             "stopped tcp streaming connection" => "etcd: server/etcdserver/api/rafthttp/stream.go",
             "stepping down from active operation" => "Vault: vault/ha.go",
+            "skipping application of old log" => "hashicorp/raft: raft.go",
+            "skipped attributes update of removed member" => "etcd: server/etcdserver/api/membership/cluster.go",
             "nothing new to snapshot" => "hashicorp/raft: api.go",
             // Probes of a port, and clients that go away or ask for what they may not have.
             "tls handshake error from*: eof" => "Go: net/http/server.go",
@@ -112,7 +114,8 @@ pub(super) const ROWS: &[Row] = &[
             "failed to send watch*response" => "etcd: server/etcdserver/api/v3rpc/watch.go",
             "failed to receive*request from grpc stream" => "etcd: server/etcdserver/api/v3rpc/lease.go",
             "required revision has been compacted" => "etcd: api/v3rpc/rpctypes/error.go",
-            "requested lease not found" => "etcd: api/v3rpc/rpctypes/error.go",
+            "failed to write status*transport is closing" => "grpc-go: server.go",
+            "lease not found" => "etcd: api/v3rpc/rpctypes/error.go",
         ],
         ..Row::PLAIN
     },
@@ -166,6 +169,7 @@ pub(super) const ROWS: &[Row] = &[
         wordings: wordings![
             "suspect * has failed, no acks received" => "memberlist: state.go",
             "marking * as failed, suspect timeout reached" => "memberlist: state.go",
+            "member failed, marking health critical" => "Consul: agent/consul/leader.go",
             "eventmemberfailed" => "serf: serf/serf.go",
         ],
         means: "A member does not answer gossip: it is down or stalled, or its port for gossip is not \
@@ -277,6 +281,7 @@ pub(super) const ROWS: &[Row] = &[
             "first commit in current term" => "etcd: server/etcdserver/read/read.go",
             "not ready to serve consistent reads" => "Consul: agent/structs/errors.go",
             "heartbeat timeout*starting election" => "hashicorp/raft: raft.go",
+            "pre-vote campaign failed" => "hashicorp/raft: raft.go",
             "election timeout reached" => "hashicorp/raft: raft.go",
             "active cluster node not found" => "Vault: http/handler.go",
             "eval broker disabled" => "Nomad: nomad/eval_broker.go",
@@ -318,6 +323,7 @@ pub(super) const ROWS: &[Row] = &[
             "broken pipe" => "Go: syscall/zerrors_linux_amd64.go",
             "tls: internal error" => "Go: crypto/tls/alert.go",
             "lost*streaming connection with" => "etcd: server/etcdserver/api/rafthttp/stream.go",
+            "became inactive (message send" => "etcd: server/etcdserver/api/rafthttp/peer_status.go",
             "read on closed response body" => "Go: net/http/transport.go",
             "lead thread didn't get connection" => "Consul: agent/pool/pool.go",
             "session shutdown" => "yamux: const.go",

@@ -49,7 +49,8 @@ const TROUBLE: [&str; 30] = [
 const SHORT_WORD: usize = 3;
 
 /// Lines after `==> ` that are no failure.
-const NOTICES: [&str; 14] = [
+const NOTICES: [&str; 15] = [
+    "No configuration files",
     "Starting",
     "Loaded",
     "Log data",
@@ -133,7 +134,11 @@ fn is_stack_trace(text: &str) -> bool {
     let is_one_word = !text.contains(' ');
     let is_function = is_one_word && (text.ends_with(')') || text.contains(".com/") || text.contains(".io/"));
     let is_file = text.contains(".go:") && text.split(' ').count() <= 5;
-    has_arguments || is_function || is_file || text.starts_with("goroutine ")
+    has_arguments
+        || is_function
+        || is_file
+        || text.starts_with("goroutine ")
+        || text.starts_with("created by ")
 }
 
 /// The function in a line of a stack trace, unless that only passes a panic on.
