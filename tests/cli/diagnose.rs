@@ -77,7 +77,7 @@ fn a_page_replaces_no_log_and_is_not_read_as_one() {
 fn what_is_no_log_is_refused_with_a_remedy() {
     for (text, says) in [
         (&b"GET /index.html 200\n"[..], "give logs of etcd, Consul, Nomad, Vault or OpenBao"),
-        (b"", "nothing of Raft in"),
+        (b"", "no Raft messages in"),
         (b"[myid:1] - WARN [QuorumPeer] - Cannot open channel to 2\n", "seems to be a log of ZooKeeper"),
         (b"\x28\xb5\x2f\xfd....", "zstdcat FILE | squall diagnose -"),
         (b"\x1f\x8b broken", "can't be read"),

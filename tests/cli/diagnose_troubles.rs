@@ -198,7 +198,7 @@ fn no_remedy_is_given_that_the_evidence_contradicts() {
         ("etcd-one-log-corrupt-wal", "shut down"),
         ("etcd-other-cluster-id", "firewall"),
         ("etcd-second-never-starts", "There is no log"),
-        ("file-name-as-member", "concerns consul"),
+        ("file-name-as-member", "affects consul"),
         ("force-new-cluster", "mpty"),
         ("force-new-cluster", "snapshot status"),
         ("join-times-out", "operator init"),
@@ -264,7 +264,7 @@ fn a_log_without_news_is_recognised_as_that_of_a_calm_member() {
     let (_folder, file) = super::written("2026-01-05 10:00:00.000000 I | mvcc: store.index: compact 100\n");
     let output = squall(["diagnose", &file]);
     exits(&output, 2);
-    assert!(super::stderr(&output).contains("etcd logs no complaint"));
+    assert!(super::stderr(&output).contains("etcd logs no warning"));
 }
 
 #[test]

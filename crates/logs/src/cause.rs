@@ -142,9 +142,9 @@ impl Cause {
             Self::Maintenance => "Long maintenance",
             Self::Slowness => "Slow requests",
             Self::Clock => "Clocks differ",
-            Self::Version => "Versions do not fit",
+            Self::Version => "Incompatible versions",
             Self::Configuration => "Wrong settings",
-            Self::Complaint => "A complaint that Squall does not know",
+            Self::Complaint => "An unrecognized error",
         }
     }
 }

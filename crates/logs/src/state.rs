@@ -55,7 +55,7 @@ impl fmt::Display for State {
             Self::Waiting => "without a leader",
             Self::Silent => "silent",
             Self::CutOff => "unable to reach a peer",
-            Self::Behind => "behind for good",
+            Self::Behind => "unable to catch up",
             Self::OutOfSpace => "out of space",
             Self::Down => "down",
             Self::Sealed => "sealed",

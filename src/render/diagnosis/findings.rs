@@ -87,7 +87,7 @@ fn fill_one(page: &mut Page<'_>, cluster: &Cluster, finding: &Finding, title: &s
     }
 
     if let Some(source) = &example.to_decide {
-        page.paragraph(&format!("To be sure, look at {source}."), Style::new());
+        page.paragraph(&format!("To confirm, look at {source}."), Style::new());
     }
     if let Some(advice) = own_advice(cluster, finding) {
         page.paragraph(advice, Style::new());
@@ -119,15 +119,16 @@ fn main_title(finding: &Finding) -> String {
     match finding.example.cause {
         Cause::Unknown => finding.title.clone(),
         _ if finding.is_resolved => lesser_title(finding),
+        Cause::Complaint => format!("Possible cause: {}", finding.title),
         _ => format!("Cause: {}", finding.title),
     }
 }
 
 fn lesser_title(finding: &Finding) -> String {
     match finding.example.cause {
-        _ if is_mere_complaint(finding) => "Also: A complaint".into(),
-        Cause::Unknown => "Also: Trouble without a known cause".into(),
-        _ if finding.is_resolved => format!("Over, with nothing left to do: {}", finding.title),
+        _ if is_mere_complaint(finding) => "Also logged".into(),
+        Cause::Unknown => "Also: A problem with no known cause".into(),
+        _ if finding.is_resolved => format!("Resolved: {}", finding.title),
         _ => format!("Also: {}", finding.title),
     }
 }
@@ -146,7 +147,8 @@ fn names_member(finding: &Finding) -> bool {
 /// How sure a finding is.
 fn certainty(finding: &Finding) -> String {
     let words = match finding.example.certainty {
-        Certainty::Shown => "the lines show it",
+        _ if finding.example.cause == Cause::Complaint => return String::new(),
+        Certainty::Shown => "shown by the logs",
         Certainty::Likely => "likely",
         _ => return String::new(),
     };
@@ -179,21 +181,21 @@ fn cost(cluster: &Cluster, finding: &Finding) -> Option<String> {
     let mut costs = Vec::new();
     if finding.without_leader > Span::default() {
         let outages = counted(finding.outages as u64, "outage");
-        let in_all = if finding.outages > 1 { " in all" } else { "" };
-        let verb = if cause == Cause::Unknown { "goes for" } else { "began" };
+        let in_all = if finding.outages > 1 { " in total" } else { "" };
+        let verb = if cause == Cause::Unknown { "applies to" } else { "caused" };
         costs.push(format!("{verb} {outages} of {bound}{}{in_all}", finding.without_leader));
     }
     if finding.without_writes > Span::default() {
         costs.push(format!("kept clients from writing for {bound}{}", finding.without_writes));
     }
     if finding.campaigns_in_vain > 0 {
-        costs.push(format!("led to {} in vain", counted(finding.campaigns_in_vain as u64, "campaign")));
+        costs.push(format!("led to {}", counted(finding.campaigns_in_vain as u64, "failed campaign")));
     }
     // The member of a lost quorum is its leader, and the summary has those that were away.
     let members = &finding.members[..finding.members.len().min(MOST_MEMBERS)];
     let adds_names = members.iter().any(|member| !finding.example.summary.contains(member));
     if adds_names && cause != Cause::QuorumDown {
-        costs.push(format!("concerns {}", members.join(", ")));
+        costs.push(format!("affects {}", members.join(", ")));
     }
     (!costs.is_empty()).then(|| format!("This {}.", costs.join(", and ")))
 }
@@ -212,11 +214,11 @@ pub(crate) fn other_complaints(page: &mut Page<'_>, cluster: &Cluster, most: usi
         return;
     }
 
-    page.heading("Other complaints", "(Squall does not know them)");
+    page.heading("Other warnings and errors", "(not recognized)");
     evidence(page, cluster, &lines[..lines.len().min(most)]);
     if lines.len() > most {
         page.paragraph(
-            &format!("These are {most} of {}; `--json` has more.", count(lines.len() as u64)),
+            &format!("Showing {most} of {}; `--json` has more.", count(lines.len() as u64)),
             FAINT,
         );
     }

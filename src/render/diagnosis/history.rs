@@ -155,7 +155,7 @@ fn fill_campaigns(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     if vain.is_empty() {
         return;
     }
-    page.heading("In vain", &counted(vain.iter().map(|row| row.count as u64).sum(), "campaign"));
+    page.heading("Failed campaigns", &counted(vain.iter().map(|row| row.count as u64).sum(), "campaign"));
 
     let mut rows = Vec::new();
     for row in longest(&vain, most, |row| row.length) {

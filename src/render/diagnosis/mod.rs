@@ -179,15 +179,15 @@ pub(super) fn read(found: &Diagnosis) -> String {
     }
     if sum(|file| file.untimed) > 0 {
         text += &format!(
-            " Left out for lack of a time: {} about Raft.",
+            " Skipped for lack of a timestamp: {} about Raft.",
             counted(sum(|file| file.untimed), "line")
         );
     }
     match unused(found)[..] {
         [] => {}
-        [only] => text += &format!(" Nothing of Raft is in {only}."),
+        [only] => text += &format!(" Found no Raft messages in {only}."),
         ref all @ [first, ..] => {
-            text += &format!(" Nothing of Raft is in {} files, such as {first}.", all.len())
+            text += &format!(" Found no Raft messages in {} files, such as {first}.", all.len())
         }
     }
 
@@ -197,7 +197,7 @@ pub(super) fn read(found: &Diagnosis) -> String {
             text += &format!(" {} seems to be a log of {program}, which Squall can't read.", file.name);
         }
         if let Some(problem) = &file.problem {
-            text += &format!(" {} was not read whole: {problem}.", file.name);
+            text += &format!(" {} was only partly read: {problem}.", file.name);
         }
     }
     text

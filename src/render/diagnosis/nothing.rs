@@ -24,12 +24,12 @@ pub(crate) fn nothing_found(found: &Diagnosis) -> String {
     let lines = counted(found.files.iter().map(|file| file.lines).sum(), "line");
     if let Some(system) = found.files.iter().find_map(|file| file.system) {
         return format!(
-            "{system} logs no complaint, start or election in {place} ({lines})\n\
-             help: that is how a calm member looks. To see who leads, give logs that reach\n      \
+            "{system} logs no warning, start or election in {place} ({lines})\n\
+             help: that is normal for a stable member. To see who leads, give logs that reach\n      \
              back to the last election"
         );
     }
-    format!("nothing of Raft in {place} ({lines}): no start, election or complaint\nhelp: {WHAT_IS_READ}")
+    format!("no Raft messages in {place} ({lines}): no start, election or warning\nhelp: {WHAT_IS_READ}")
 }
 
 const WHAT_IS_READ: &str = "\

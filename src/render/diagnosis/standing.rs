@@ -9,8 +9,7 @@ use squall_logs::{Cluster, Member, Standing, State};
 pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
     if cluster.is_superseded {
         page.gap();
-        return page
-            .paragraph("This is the past: the cluster was restored or made again afterwards.", Style::new());
+        return page.paragraph("Earlier history: the cluster was later restored or recreated.", Style::new());
     }
 
     let standing = &cluster.standing;
@@ -53,7 +52,7 @@ fn verdict(standing: &Standing) -> (Style, String) {
         }
         Some(true) => (ODD, format!("At the end the cluster can write{margin}.")),
         Some(false) => (BAD, "At the end the cluster cannot write.".into()),
-        None => (ODD, "These logs don't show that the cluster can write at the end.".into()),
+        None => (ODD, "These logs don't show whether the cluster can write at the end.".into()),
     }
 }
 

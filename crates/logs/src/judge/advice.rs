@@ -55,7 +55,7 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
                 .into()
         }
         Cause::Address => "Give the members their old addresses back, and move one at a time.".into(),
-        Cause::Shutdown => format!("Hand over before a leader is stopped or removed{transfer}."),
+        Cause::Shutdown => format!("Hand over leadership before you stop or remove a leader{transfer}."),
         Cause::Crash => "Find what ended it: the OOM killer, a liveness probe, or a person.".into(),
         Cause::Disk if goes_on => "See whether the disk still answers, and stop no other member meanwhile. \
             Give Raft's log a fast disk of its own."
@@ -106,7 +106,7 @@ fn against_disruption(history: &History) -> &'static str {
 }
 
 /// The log or metric that would confirm a cause for a member, or name another. It ends a sentence that begins
-/// with "To be sure, look at".
+/// with "To confirm, look at".
 pub(super) fn to_decide(history: &History, cause: Cause, member: Option<&str>) -> Option<String> {
     let (disk, network) = match history.system {
         System::Etcd => ("etcd_disk_wal_fsync_duration_seconds", "etcd_network_peer_round_trip_time_seconds"),

@@ -410,7 +410,7 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
         State::Down
             if !is_in_own_log && (!spell.is_open || history.last_of(spell.member, spell.from).is_none()) =>
         {
-            Verdict::likely(Cause::MemberDown, format!("{name} took no connections{length}"))
+            Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
         }
         State::Down if spell.line.text.contains("code=exited") => {
             Verdict::shown(Cause::MemberDown, format!("{name} exited with an error, and was down{length}"))
@@ -420,7 +420,7 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
             Verdict::shown_if(is_in_own_log, Cause::MemberDown, summary)
         }
         State::FailingToStart => {
-            Verdict::shown(Cause::MemberDown, format!("{name} ended again soon after each start"))
+            Verdict::shown(Cause::MemberDown, format!("{name} exited soon after each start"))
         }
 
         State::Sealed if may_still_unseal(spell) => {

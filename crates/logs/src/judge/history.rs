@@ -140,7 +140,7 @@ impl History {
             let mut earlier = std::mem::take(&mut self.events);
             let later = earlier.split_off(earlier.partition_point(|event| event.time < cut));
             let mut part = Self { events: later, judged_from: cut, ..self.clone() };
-            part.notes.push("Terms begin anew here: the cluster was restored or made again.".into());
+            part.notes.push("Terms restart here: the cluster was restored or recreated.".into());
             parts.push(part);
 
             self.events = earlier;

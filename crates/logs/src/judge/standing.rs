@@ -146,7 +146,7 @@ impl Quorum<'_, '_> {
         let state = self.states.at(reign.leader, end).map_or(State::Unknown, |step| step.state);
         if self.office.leader(end).is_none() {
             return Answer::open(format!(
-                "{leader} ceased to lead, and these logs don't name a later leader."
+                "{leader} lost leadership, and these logs don't name a later leader."
             ));
         }
         if state.is_absent() {
@@ -211,7 +211,7 @@ impl Quorum<'_, '_> {
         } else if has_failures {
             String::new()
         } else {
-            " No later line speaks against that.".into()
+            " No later line contradicts this.".into()
         }
     }
 
@@ -243,7 +243,7 @@ impl Quorum<'_, '_> {
                 "Some members seem unreachable, but no log confirms that the quorum was lost.".into(),
             )
         } else if self.voters.are_too_many(away.len(), end) {
-            Answer::no("Too few of its voters work to form a quorum.".into())
+            Answer::no("Too few voters are available to form a quorum.".into())
         } else if is_brief && !self.keeps_campaigning(outage) {
             Answer::open("The logs end during an election.".into())
         } else if is_of_warnings_alone && outage.length < LONG_OUTAGE {
@@ -257,7 +257,7 @@ impl Quorum<'_, '_> {
         } else if stuck_with_log.is_empty() && outage.old_leader.is_some() {
             Answer::open("The leader was lost. A member whose log is missing may have taken over.".into())
         } else if stuck == 0 {
-            Answer::open("These lines say that there is no leader, but they are of no server's Raft.".into())
+            Answer::open("These lines say that there is no leader, but none comes from a Raft server.".into())
         } else {
             let waiting = self.names(&stuck_with_log);
             let mut missed = self.voters_in(State::is_absent);
@@ -446,7 +446,7 @@ impl Quorum<'_, '_> {
         // Complaints that no absent member accounts for may be of writes that fail.
         let has_suspect = charges.iter().any(|charge| charge.goes_on && charge.rank >= Rank::Suspect);
         if has_suspect && self.are_all_serving() {
-            let reason = "It has a leader with a quorum, but the complaints below go on to the end.";
+            let reason = "It has a leader with a quorum, but the warnings below continue to the end.";
             return Answer::open(reason.into());
         }
         answer

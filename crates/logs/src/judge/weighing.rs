@@ -614,9 +614,12 @@ impl<'a> Scales<'a, '_> {
         } else if rank >= Rank::LastWords {
             // Any script around the server can print a line without a time.
             let is_of_server = group.runs[0].is_timed || group.quote.text.starts_with("panic: ");
-            Verdict::shown_if(is_of_server, Cause::Complaint, format!("{name} ended with this line"))
+            Verdict::shown_if(is_of_server, Cause::Complaint, format!("{name} exited with this message"))
         } else if rank == Rank::Forerunner {
-            Verdict::likely(Cause::Complaint, format!("{name} logged this{about} as its trouble began"))
+            Verdict::likely(
+                Cause::Complaint,
+                format!("{name} logged this{about} just before the problem began"),
+            )
         } else if group.goes_on && group.count > 1 {
             Verdict::likely(Cause::Complaint, format!("{name} logs this{about} until the logs end"))
         } else {

@@ -15,7 +15,7 @@ pub(super) const ROWS: &[Row] = &[
         weight: Harm,
         wordings: wordings!["cluster id mismatch" => "etcd: server/etcdserver/api/rafthttp/http.go"],
         means: "Members belong to different clusters. One was started as a new cluster, was restored alone, \
-            or has another list of first members or another token",
+            or has another initial member list or another token",
         remedy: "Check the peer addresses first: one may lead to a foreign cluster. Otherwise keep every \
             data directory, since each side may have writes that the other lacks. Find out which side has \
             the data that you need, and only then add the other members to it anew.",
@@ -45,7 +45,7 @@ pub(super) const ROWS: &[Row] = &[
             "forcing restart of member" => "etcd 3.3: etcdserver/raft.go",
         ],
         means: "The member was started with `--force-new-cluster`, which removes all other members",
-        remedy: "Take that flag away before its next start. Keep the old data directories of the others, \
+        remedy: "Remove that flag before its next start. Keep the old data directories of the others, \
             which may have writes that this member lacks. If you need those, stop the clients and rebuild \
             the cluster from the newest data.",
         steps: STEPS_TO_COMPARE,
@@ -58,7 +58,7 @@ pub(super) const ROWS: &[Row] = &[
             "member count is unequal" => "etcd: server/etcdserver/api/membership/cluster.go",
             "error validating peerurls" => "etcd: server/etcdserver/bootstrap.go",
         ],
-        means: "The members that this one was told of are not those that the cluster has",
+        means: "This member's configured member list differs from the cluster's",
         remedy: "Add the member before it starts, and give it exactly the cluster's list of members.",
         steps: &[(Etcd, "`etcdctl member add` prints the value for `--initial-cluster`.")],
         ..Row::PLAIN
@@ -160,7 +160,7 @@ pub(super) const ROWS: &[Row] = &[
             "but missing from --initial-cluster" => "etcd: server/config/config.go",
             "to match --initial-cluster" => "etcd: server/config/config.go",
         ],
-        means: "The member's own name or address is not in its list of first members",
+        means: "The member's own name or address is not in its initial member list",
         remedy: "Make `--name` and `--initial-advertise-peer-urls` agree with an entry of \
             `--initial-cluster`.",
         ..Row::PLAIN
@@ -244,8 +244,8 @@ pub(super) const ROWS: &[Row] = &[
             "failed to parse peers.json" => "Consul: agent/consul/server.go",
             "cluster address must be set when using raft storage" => "Vault: command/server.go",
         ],
-        means: "The program refuses its settings",
-        remedy: "Correct what the line names.",
+        means: "The server rejects its configuration",
+        remedy: "Correct the setting in the message.",
         ..Row::PLAIN
     },
     Row {
@@ -301,7 +301,7 @@ pub(super) const ROWS: &[Row] = &[
             "failed to audit re" => "Vault: vault/request_handling.go",
         ],
         means: "Vault can write to none of its audit devices, and so refuses requests",
-        remedy: "Mend the file, socket or syslog that the line names.",
+        remedy: "Fix the file, socket or syslog that the line names.",
         ..Row::PLAIN
     },
     // This comes last, since a server is also removed for other trouble.

@@ -182,7 +182,7 @@ pub(super) const ROWS: &[Row] = &[
             "stat *: permission denied" => "Go: syscall/zerrors_linux_amd64.go",
             "cannot access data directory" => "etcd: server/etcdserver/bootstrap.go",
         ],
-        means: "The process may not use one of its files",
+        means: "The process lacks permission for one of its files",
         remedy: "Give the path in the line to the user that the process runs as.",
         ..Row::PLAIN
     },
@@ -263,7 +263,7 @@ pub(super) const ROWS: &[Row] = &[
         cause: Cause::Limit,
         weight: Harm,
         wordings: wordings!["too many open files" => "Go: syscall/zerrors_linux_amd64.go"],
-        means: "The process has as many files and connections open as it may",
+        means: "The process has reached its limit on open files",
         remedy: "Raise its limit (`LimitNOFILE` in systemd), and see which clients hold the connections.",
         ..Row::PLAIN
     },

@@ -26,7 +26,7 @@ pub(super) fn step(action: Action, names: &str, system: Option<System>) -> Strin
         ),
         Action::Start if system == Some(System::Vault) => format!("Start and unseal {names}."),
         Action::Start => format!("Start {names}."),
-        Action::Repair => format!("Fix what holds back {names}, and keep the data."),
+        Action::Repair => format!("Fix the problem reported for {names}. Don't delete any data."),
         Action::Find => {
             format!("Check on {names}: start it if it is down, or else check addresses, firewalls and disks.")
         }
