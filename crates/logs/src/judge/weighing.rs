@@ -382,13 +382,22 @@ impl<'a> Scales<'a, '_> {
             return Some(&UNREADABLE);
         }
 
-        if is_damage && group.quote.text.contains("tocommit") && !self.has_just_started(group) {
+        if is_damage
+            && group.quote.text.contains("tocommit")
+            && (!self.has_just_started(group) || self.has_id_mismatch())
+        {
             return Some(&MISCOUNTED);
         }
 
         // A line with which a process ended is no mere effect.
         let misleads = row.weight == Weight::Effect && self.is_fatal(group);
         (!misleads).then_some(row)
+    }
+
+    /// Whether some machine answers with another id than its peers expect, as a copy does.
+    fn has_id_mismatch(&self) -> bool {
+        let mut known = self.history.runs.iter().filter_map(|run| run.known);
+        known.any(|known| known.row.cause == Cause::Membership && known.wording.text.contains("id mismatch"))
     }
 
     /// Whether the process that logged the first of these lines had only just started or found its leader.
@@ -652,7 +661,8 @@ impl<'a> Scales<'a, '_> {
 
         // Until the peer's last start, the old address may have been right.
         let started = history.of(peer, Time::FIRST).filter(|event| event.fact == Fact::Started).last()?;
-        if group.last < started.time + history.timeout {
+        // A copy of its data on another machine looks like a move.
+if group.last < started.time + history.timeout || self.has_id_mismatch() {
             return None;
         }
 

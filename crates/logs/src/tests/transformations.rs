@@ -125,16 +125,20 @@ impl Gist {
     fn answers_no_more_than(&self, whole: &Self) -> bool {
         // Of several only voters, each can write, as its log alone rightly says.
         if whole.has_separate_leaders {
-            return true;
+            return self.can_write != Some(false) && self.spare_failures <= Some(0);
         }
 
         let mut shown = self.causes.iter().filter(|(_, certainty)| *certainty == Certainty::Shown);
-        let are_causes_true = shown.all(|(cause, _)| whole.shown.contains(cause));
+        // Each side of a split rightly shows that the other side is not in its configuration.
+        let are_causes_true = shown.all(|(cause, _)| {
+            whole.shown.contains(cause) || (whole.is_split() && *cause == Cause::Membership)
+        });
         let is_health_true = !self.is_healthy || !whole.has_lasting_cause;
 
         (self.can_write.is_none() || self.can_write == whole.can_write)
             && self.spare_failures <= whole.spare_failures
-            && (whole.is_split() || (are_causes_true && is_health_true))
+            && are_causes_true
+            && (is_health_true || whole.is_split())
     }
 
     /// Whether no member with a log is wrongly said to serve, or not to.
@@ -150,10 +154,9 @@ impl Gist {
         })
     }
 
-    /// Whether the members have formed two clusters, or two have one id. A part of the logs may then describe
-    /// either.
+    /// Whether the members have formed two clusters. A part of the logs may then describe either.
     fn is_split(&self) -> bool {
-        self.states.iter().any(|(_, state)| matches!(state, State::InAnotherCluster | State::Duplicate))
+        self.states.iter().any(|(_, state)| *state == State::InAnotherCluster)
     }
 }
 
@@ -190,7 +193,7 @@ fn check(mut change: impl FnMut(&mut Files, &Cluster, &mut Dice), holds: impl Fn
         let shown = clusters(&files).iter().flat_map(|part| Gist::new(part).shown).collect();
         let with_past = Gist { shown, ..Gist::new(&whole) };
 
-        // Logs that end before the last turn of events are right to describe an earlier state.
+        // Without the only log of the last turn of events, the others rightly describe an earlier state.
         let elections = whole.leaders.iter().map(|reign| reign.from);
         let last_turn = elections.chain(whole.failed_writes.iter().map(|period| period.from)).max();
 
@@ -207,7 +210,7 @@ fn check(mut change: impl FnMut(&mut Files, &Cluster, &mut Dice), holds: impl Fn
             for after in clusters(&changed)
                 .iter()
                 .filter(|cluster| !cluster.is_superseded)
-                .filter(|cluster| Some(cluster.until) >= last_turn)
+                .filter(|cluster| changed.len() >= files.len() || Some(cluster.until) >= last_turn)
                 .map(Gist::new)
                 .filter(|after| !holds(after, &before) && !holds(after, &with_past))
             {
