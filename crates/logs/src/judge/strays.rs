@@ -1,4 +1,4 @@
-//! Takes out the elections that are not the cluster's, before they can pass for changes of its leader.
+//! Takes out the elections and processes that are not the cluster's, before they can pass for its own.
 
 use super::history::History;
 use super::lives::{self, Life};
@@ -11,6 +11,9 @@ const LONGEST_INIT: Span = MINUTE;
 
 /// Two leaders are side by side if both run for this long after the later has won.
 const SIDE_BY_SIDE: Span = Span(5 * SECOND.0);
+
+/// A process finds out within this time of its start that its port is taken.
+const TIME_TO_LISTEN: Span = Span(3 * SECOND.0);
 
 /// Only this many processes of a member are looked at.
 const MOST_LIVES: usize = 20;
@@ -46,6 +49,7 @@ impl Win {
 pub(super) fn remove(history: &mut History) {
     remove_initialisation(history);
     history.index();
+    remove_second_processes(history);
 
     let wins = wins(history);
 
@@ -76,6 +80,38 @@ fn remove_stray(history: &mut History, win: &Win) {
         }
         !is_of_election(event) && !event.fact.is_introduction()
     });
+}
+
+/// Removes the starts that found their port in use while the member's earlier process may still have held it.
+/// Their errors stay as complaints.
+fn remove_second_processes(history: &mut History) {
+    for member in 0..history.members.len().min(MOST_MEMBERS) {
+        let Some(since) = start_of_second_process(history, member) else { continue };
+        history.events.retain(|event| {
+            let is_of_process = is_exit(event) || matches!(event.fact, Fact::Started | Fact::Sealed);
+            !(is_of_process && event.is_by(member) && event.time >= since)
+        });
+        history.index();
+    }
+}
+
+fn start_of_second_process(history: &History, member: Id) -> Option<Time> {
+    let work = history.of(member, Time::FIRST).filter(|line| line.fact.is_cooperation()).last()?;
+    let mut later = history.of(member, work.time).filter(|line| line.position > work.position);
+    let first = later.clone().find(|line| line.fact == Fact::Started || is_exit(line))?;
+    let error = later.find(|line| is_exit(line) && line.text.contains("address already in use"))?;
+
+    // A failed start logs a shutdown too. An exit before a start is that of the earlier process.
+    let has_exited =
+        is_exit(first) && history.by(member, first.time, error.time).any(|line| line.fact == Fact::Started);
+    let is_missed = history
+        .near(first.time, Time::LAST)
+        .any(|line| line.is_about(member) && line.fact.is_failed_connection());
+    (error.time - first.time <= TIME_TO_LISTEN && !has_exited && !is_missed).then_some(first.time)
+}
+
+const fn is_exit(event: &Event) -> bool {
+    matches!(event.fact, Fact::Stopping | Fact::Fatal | Fact::Panicked | Fact::StartFailed)
 }
 
 /// To make a new Vault, a server runs a Raft of its own for a moment, and then starts the real one.

@@ -417,6 +417,8 @@ impl<'a> Scales<'a, '_> {
             spells.any(|spell| spell.source == Source::OwnLog && spell.until >= group.first)
         };
         match group.level {
+            // The process that ended may have been a second one beside the member.
+            Level::Fatal if group.known.is_some_and(|known| known.row.cause == Cause::Port) => true,
             Level::Fatal => group.own.is_none_or(has_ended),
             Level::Warning => self.is_printed_last(group),
             _ => false,
@@ -662,7 +664,7 @@ impl<'a> Scales<'a, '_> {
         // Until the peer's last start, the old address may have been right.
         let started = history.of(peer, Time::FIRST).filter(|event| event.fact == Fact::Started).last()?;
         // A copy of its data on another machine looks like a move.
-if group.last < started.time + history.timeout || self.has_id_mismatch() {
+        if group.last < started.time + history.timeout || self.has_id_mismatch() {
             return None;
         }
 

@@ -132,7 +132,8 @@ pub(super) const ROWS: &[Row] = &[
         weight: Harm,
         wordings: wordings!["address already in use" => "Go: syscall/zerrors_linux_amd64.go"],
         means: "Another process listens on the member's port",
-        remedy: "Find it with `ss -ltnp`. Stop it, or give the member another port.",
+        remedy: "Find it with `ss -ltnp`. It may be this member, already running. Otherwise stop it, or \
+            give the member another port.",
         ..Row::PLAIN
     },
     Row {

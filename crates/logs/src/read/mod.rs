@@ -308,6 +308,12 @@ impl Logs {
             meaning = Meaning::new(meaning.system);
         }
 
+        // A fatal error in any part of PD also ends its embedded etcd.
+        let is_fatal_in_pd = entry.style == Style::PingCap && entry.level == Level::Fatal;
+        if is_fatal_in_pd && meaning.is_empty() && self.has_stream(&envelope.source, Style::Etcd) {
+            meaning.add(Fact::Fatal, None);
+        }
+
         // A program that embeds a Raft, as k3s does, has much else to complain of.
         if entry.style == Style::Other && meaning.system.is_none() {
             meaning.hint = Program::named_in(&entry.message);

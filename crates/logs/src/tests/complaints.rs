@@ -652,3 +652,34 @@ fn a_copied_disk_is_suspected_without_start_lines_and_no_data_is_given_up() {
         assert!(!finding.can_lose_data && finding.advice.unwrap().contains("copy"), "{line}");
     }
 }
+
+#[test]
+fn a_start_that_finds_its_port_in_use_does_not_prove_that_the_member_is_down() {
+    let standing = |before: &str| {
+        let story = format!(
+            "0 A $A switched to configuration voters=({})
+            1 A $A became leader at term 2
+            59 A {before} | signal=terminated
+            60.0 A starting an etcd server | name=a
+            60.1 A closing etcd server | name=a
+            60.2 A failed | error=bind: address already in use",
+            0xaaaa_aaaa_aaaa_aaaa_u64
+        );
+        let write =
+            |line: &Line| line.zap().replace("info", if line.message == "failed" { "fatal" } else { "info" });
+        let cluster = only(&files(&lines(&story, id), "A", write));
+        (cluster.standing.can_write, first(&cluster).0)
+    };
+    assert_eq!(standing("tick"), (None, Cause::Port));
+    assert_eq!(standing("received signal; shutting down"), (Some(false), Cause::Port));
+}
+
+#[test]
+fn a_fatal_error_anywhere_in_pd_ends_its_member() {
+    let cluster = pasted(
+        r#"[2026/01/05 10:00:01.000 +00:00] [INFO] [raft.go:7] ["aaaaaaaaaaaaaaaa became leader at term 2"]
+[2026/01/05 10:00:02.000 +00:00] [FATAL] [gadget.go:7] ["jammed"]
+"#,
+    );
+    assert_eq!(cluster.members[0].states.last().unwrap().state, State::Down);
+}
