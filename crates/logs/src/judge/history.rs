@@ -159,6 +159,8 @@ impl History {
         struct Progress {
             /// The last term in which the member led or followed.
             term: u64,
+            /// The term of its campaign, which older versions of HashiCorp's Raft omit from the win.
+            sought: Option<u64>,
             /// Its first start since then.
             started: Option<Time>,
         }
@@ -175,8 +177,15 @@ impl History {
                     member.started = member.started.or(Some(event.time));
                     continue;
                 }
+                Fact::Campaigned(term @ 1..) => {
+                    member.sought = Some(term);
+                    continue;
+                }
                 // A member may follow in one term again and again, but no term is won twice.
-                Fact::Won(Some(term)) => (term, term <= member.term),
+                Fact::Won(term) => {
+                    let Some(term) = term.or(member.sought.take()) else { continue };
+                    (term, term <= member.term)
+                }
                 Fact::Follows(term) => (term, term < member.term),
                 _ => continue,
             };

@@ -245,3 +245,10 @@ fn old_servers_stay_stopped_during_a_recovery() {
         "\n20 C : shutting down server\n30 A : found peers.json file, recovering Raft configuration...";
     assert!(consul(story, "ABC").steps[0].contains("Keep c stopped"));
 }
+
+#[test]
+fn a_rebuilt_cluster_is_noticed_even_if_wins_are_logged_without_terms() {
+    let again = CONSUL_BEGINS.replace("\n    ", "\n    10");
+    let found = clusters(&files(&lines(&[CONSUL_BEGINS, &again].concat(), address), "ABC", Line::hclog));
+    assert_eq!((found[0].is_superseded, found[1].standing.can_write), (true, Some(true)));
+}
