@@ -331,6 +331,7 @@ impl<'a> Cases<'a> {
     fn is_explained_further(&self, case: &Case) -> bool {
         let mut last_words = self.list.iter().filter(|other| other.rank >= Rank::LastWords);
         match case.why.cause {
+            _ if case.is_complaint && case.rank == Rank::Harm => false,
             Cause::Crash | Cause::MemberDown => last_words.any(|other| other.why.member == case.why.member),
             Cause::QuorumDown | Cause::AllDown => last_words.next().is_some(),
             _ => false,

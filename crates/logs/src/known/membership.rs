@@ -73,9 +73,9 @@ pub(super) const ROWS: &[Row] = &[
             "found duplicate id in configuration" => "hashicorp/raft: configuration.go",
             "found duplicate address in configuration" => "hashicorp/raft: configuration.go",
         ],
-        means: "Two servers have the same name, id or address, as after a machine or its data was copied",
-        remedy: "Give each server a name and an id of its own. The id is in the data directory, or in the \
-            settings.",
+        means: "Two servers have the same name, id or address, or one came back at a new address",
+        remedy: "If a machine or its data was copied, give the copy its own name and id. The id is in the data \
+            directory or the settings.",
         ..Row::PLAIN
     },
     Row {

@@ -683,3 +683,8 @@ fn a_fatal_error_anywhere_in_pd_ends_its_member() {
     );
     assert_eq!(cluster.members[0].states.last().unwrap().state, State::Down);
 }
+
+#[test]
+fn a_member_that_cannot_reach_the_cluster_it_joins_gets_advice() {
+    assert!(pasted("C | etcdmain: cannot fetch cluster info from peer urls").findings[0].advice.is_some());
+}
