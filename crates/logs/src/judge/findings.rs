@@ -331,6 +331,7 @@ impl<'a> Cases<'a> {
     fn is_explained_further(&self, case: &Case) -> bool {
         let mut last_words = self.list.iter().filter(|other| other.rank >= Rank::LastWords);
         match case.why.cause {
+            _ if case.is_complaint && case.rank == Rank::Harm => false,
             Cause::Crash | Cause::MemberDown => last_words.any(|other| other.why.member == case.why.member),
             Cause::QuorumDown | Cause::AllDown => last_words.next().is_some(),
             _ => false,
@@ -410,7 +411,7 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
         State::Down
             if !is_in_own_log && (!spell.is_open || history.last_of(spell.member, spell.from).is_none()) =>
         {
-            Verdict::likely(Cause::MemberDown, format!("{name} took no connections{length}"))
+            Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
         }
         State::Down if spell.line.text.contains("code=exited") => {
             Verdict::shown(Cause::MemberDown, format!("{name} exited with an error, and was down{length}"))
@@ -420,7 +421,7 @@ fn verdict_on_absence(history: &History, spell: &Spell<'_>) -> Option<Verdict> {
             Verdict::shown_if(is_in_own_log, Cause::MemberDown, summary)
         }
         State::FailingToStart => {
-            Verdict::shown(Cause::MemberDown, format!("{name} ended again soon after each start"))
+            Verdict::shown(Cause::MemberDown, format!("{name} exited soon after each start"))
         }
 
         State::Sealed if may_still_unseal(spell) => {

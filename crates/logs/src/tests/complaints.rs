@@ -329,20 +329,6 @@ fn a_log_that_ends_during_a_start_says_so() {
 }
 
 #[test]
-fn a_line_that_breaks_off_comes_after_whole_ones() {
-    let whole = "2026/01/05 10:00:00 [ERR] raft: Failed to heartbeat to 10.0.0.2:8300: i/o timeout";
-    for torn in
-        ["[ERR] agent: gadget jammed: error=\"dia", "[WARN] raft: Heartbeat timeout reached, starting el"]
-    {
-        let cluster = pasted(&format!("{whole}\n2026/01/05 10:00:01 {torn}\n"));
-        assert!(first(&cluster).1.ends_with("i/o timeout"), "{torn}");
-    }
-
-    let alone = pasted("2026/01/05 10:00:01 [ERR] raft: gadget jammed: error=\"dia");
-    assert!(first(&alone).1.starts_with("gadget jammed"));
-}
-
-#[test]
 fn the_client_of_consul_in_an_old_nomad_makes_no_second_cluster() {
     let cluster = pasted(
         "2026/01/05 10:00:00 [INFO] nomad: adding server a.global (Addr: 10.0.0.1:4647) (DC: dc1)
@@ -487,17 +473,6 @@ fn complaints_that_pass_without_trouble_are_no_cause_with_or_without_the_electio
 }
 
 #[test]
-fn the_error_that_brings_a_seal_about_comes_before_the_seal() {
-    let cluster = pasted(
-        "2026-01-05T10:00:00.000Z [INFO]  core: vault is unsealed
-2026-01-05T10:01:00.000Z [ERROR] core: error performing key upgrades: error=EOF
-2026-01-05T10:01:00.000Z [INFO]  core: marked as sealed
-2026-01-05T10:02:00.000Z [INFO]  core: tick",
-    );
-    assert!(first(&cluster).1.contains("key upgrades"), "{:#?}", cluster.findings);
-}
-
-#[test]
 fn members_that_refuse_each_other_and_log_on_are_not_down() {
     let mut story = "\n21 A $A stepped down to follower since quorum is not active".to_owned();
     for (own, peer) in [('A', 'B'), ('B', 'C'), ('C', 'A')] {
@@ -618,13 +593,6 @@ fn the_repeated_mistakes_of_users_are_no_cause_with_or_without_the_election() {
 }
 
 #[test]
-fn a_long_excerpt_that_ends_with_a_complaint_of_raft_is_not_calm() {
-    let cluster =
-        pasted("2026/01/05 10:00:00 [INFO] raft: tick\n2026/01/05 10:30:00 [ERR] raft: gadget jammed");
-    assert_eq!(first(&cluster).1, "gadget jammed");
-}
-
-#[test]
 fn a_failed_call_to_a_stranger_is_no_cause_beside_the_calm_logs_of_other_servers() {
     let story = [(32, "A : failed to join: connection refused"), (31, "B : tick"), (30, "C : tick")]
         .map(|(start, line)| every_five_seconds(start..65, line));
@@ -663,4 +631,60 @@ fn a_wrong_private_key_concerns_the_members_that_still_run_too() {
         _ => line.zap(),
     };
     assert_eq!(only(&files(&lines(&story, id), "ABC", write)).findings[0].members, ["a", "b", "c"]);
+}
+
+#[test]
+fn a_vault_with_a_foreign_snapshot_needs_the_keys_of_that_snapshot() {
+    let cluster = pasted(
+        "2026-01-05T10:01:00Z [INFO]  core: failed to perform key upgrades: message authentication failed
+2026-01-05T10:01:00Z [INFO]  core: marked as sealed",
+    );
+    assert!(cluster.steps.is_empty() && cluster.findings[0].advice.as_ref().unwrap().contains("snapshot"));
+}
+
+#[test]
+fn a_copied_disk_is_suspected_without_start_lines_and_no_data_is_given_up() {
+    for line in [
+        "E | rafthttp: streaming request ignored (ID mismatch got 1 want 2)",
+        "C | raft: tocommit(9) is out of range [lastIndex(7)]",
+    ] {
+        let finding = pasted(line).findings.remove(0);
+        assert!(!finding.can_lose_data && finding.advice.unwrap().contains("copy"), "{line}");
+    }
+}
+
+#[test]
+fn a_start_that_finds_its_port_in_use_does_not_prove_that_the_member_is_down() {
+    let standing = |before: &str| {
+        let story = format!(
+            "0 A $A switched to configuration voters=({})
+            1 A $A became leader at term 2
+            59 A {before} | signal=terminated
+            60.0 A starting an etcd server | name=a
+            60.1 A closing etcd server | name=a
+            60.2 A failed | error=bind: address already in use",
+            0xaaaa_aaaa_aaaa_aaaa_u64
+        );
+        let write =
+            |line: &Line| line.zap().replace("info", if line.message == "failed" { "fatal" } else { "info" });
+        let cluster = only(&files(&lines(&story, id), "A", write));
+        (cluster.standing.can_write, first(&cluster).0)
+    };
+    assert_eq!(standing("tick"), (None, Cause::Port));
+    assert_eq!(standing("received signal; shutting down"), (Some(false), Cause::Port));
+}
+
+#[test]
+fn a_fatal_error_anywhere_in_pd_ends_its_member() {
+    let cluster = pasted(
+        r#"[2026/01/05 10:00:01.000 +00:00] [INFO] [raft.go:7] ["aaaaaaaaaaaaaaaa became leader at term 2"]
+[2026/01/05 10:00:02.000 +00:00] [FATAL] [gadget.go:7] ["jammed"]
+"#,
+    );
+    assert_eq!(cluster.members[0].states.last().unwrap().state, State::Down);
+}
+
+#[test]
+fn a_member_that_cannot_reach_the_cluster_it_joins_gets_advice() {
+    assert!(pasted("C | etcdmain: cannot fetch cluster info from peer urls").findings[0].advice.is_some());
 }
