@@ -244,3 +244,9 @@ fn is_named_after_run(file: &Path) -> bool {
 fn kind_of(file: &Path) -> Kind {
     if file.extension().is_some_and(|extension| extension == "html") { Kind::Page } else { Kind::LabPrints }
 }
+
+/// Calls `work`, which makes runs. Returns `None` if they are still under way a second after an interrupt.
+#[doc(hidden)]
+pub fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
+    crate::files::unless_interrupted(work)
+}

@@ -5,7 +5,7 @@ use crate::files;
 use crate::files::{create_folder, write_file};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Study};
-use squall_fuzzer::runner::{self, Progress, trial};
+use squall_fuzzer::runner::{Progress, trial};
 use squall_fuzzer::study::Trial;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
@@ -180,7 +180,7 @@ impl<'a> Work<'a> {
         };
 
         let mut failure = None;
-        runner::in_order(threads, pieces.count, work, |piece, made| {
+        files::in_order_until_interrupted(threads, pieces.count, work, |piece, made| {
             match made.and_then(|trials| self.take(pieces.at(piece).0, trials)) {
                 Ok(count) => progress.iter().for_each(|progress| progress.steps(count)),
                 Err(error) => failure = Some(error),

@@ -79,7 +79,8 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
     /// Time within which a leader must be elected once the faults are over, such as 30s. By default it
-    /// follows from the election timeouts. Software that ignores the profile's timers gets at least 120s.
+    /// follows from the election timeouts. Software that ignores the profile's timers gets at least 120s,
+    /// or 30s as a child process.
     #[arg(long, value_name = "T", value_parser = bound)]
     recover_within: Option<Duration>,
     /// Stop after K failed runs.
@@ -184,7 +185,11 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let mut hunt = campaign.hunt(Box::leak(Box::new(profile.clone())));
     hunt.has_coverage = header.coverage;
     hunt.has_blame = false;
-    hunt.note_on_timers().iter().for_each(|note| output.diagnose(&note_on_timers(note, &campaign)));
+
+    // Measuring the timers of a child process can take seconds.
+    if let Some(note) = files::unless_interrupted(|| hunt.note_on_timers()).flatten() {
+        output.diagnose(&note_on_timers(&note, &campaign));
+    }
 
     let done = held.len() as u64;
     let planned = arguments.has_end().then(|| seeds.count());

@@ -7,7 +7,8 @@ use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
-/// A run looks this often whether it has to stop, but leaves the least simulated time between two looks.
+/// A run checks this many times whether it must stop, with at least `LEAST_GAP` of simulated time in between.
+/// The gap starts small and doubles, since busy software may never get far into a long run.
 const LOOKS: u64 = 1000;
 const LEAST_GAP: Duration = Duration::from_millis(10);
 
@@ -39,9 +40,11 @@ pub(super) fn run_in_slices(end: Time, mut run_until: impl FnMut(Time) -> bool) 
     let slices = if must_stop.is_some() { LOOKS } else { 1 };
     let gap = Duration::from_nanos(end.nanos() / slices).max(LEAST_GAP);
 
+    let mut next_gap = if must_stop.is_some() { LEAST_GAP } else { gap };
     let mut now = Time::ZERO;
     while !must_stop.as_ref().is_some_and(|must_stop| must_stop()) {
-        now = end.min(now + gap);
+        now = end.min(now + next_gap);
+        next_gap = next_gap.saturating_mul(2).min(gap);
         if !run_until(now) || now == end {
             return Some(());
         }

@@ -7,7 +7,7 @@ use super::run::{Failure, Run, run};
 use super::solution::Year;
 use super::storms::suits_the_lab;
 use super::trials::{Trials, Tried};
-use squall::cli::lab::Part;
+use squall::cli::lab::{Part, unless_interrupted};
 use squall::fuzz::{Shrink, Trial};
 use squall::plan::Plan;
 use squall::runner::{self, Progress};
@@ -109,8 +109,9 @@ impl Hunt {
         // does not depend on the number of threads.
         let mut hunted = Hunted::default();
         let mut trouble = None;
-        let try_seed = |number| trials.of_seed(seeds.start + number);
+        let try_seed = |number| unless_interrupted(|| trials.of_seed(seeds.start + number));
         runner::in_order(self.threads, count, try_seed, |number, result| {
+            let Some(result) = result else { return ControlFlow::Break(()) };
             let seed = seeds.start + number;
             progress.iter().for_each(Progress::step);
             match result {
@@ -228,7 +229,7 @@ pub(super) fn shrink(original: &Tried) -> Plan {
 /// Runs a plan that the shrinker proposes. One that the lab can't use counts as a run without a failure.
 fn try_smaller(smaller: &Plan, original: &Tried) -> Trial {
     if may_replace(smaller, original)
-        && let Ok(run) = run(smaller, original.judging, false)
+        && let Some(Ok(run)) = unless_interrupted(|| run(smaller, original.judging, false))
     {
         let faults = run.script.faults.len();
         let failed = run.failure.map(|failure| (failure.for_shrinking(faults), run.script));
