@@ -6,11 +6,14 @@
 //! Such a flood also fills the memory. So a run first gets a lower limit, which few reach. If it was taking
 //! events faster than its timers and load explain when it got there, it is a livelock at once. The others are
 //! made again with the full limit.
+//!
+//! A child process needs minutes to reach even the lower limit, so a [`FloodGauge`] watches its pace.
 
 use super::estimates::seconds;
 use super::floods::Floods;
 use squall_core::plan::{Arrival, Plan};
-use squall_core::time::Duration;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Record};
 use std::num::NonZeroU64;
 
 /// Every run may take this many events, which is about a second with Squall's Raft.
@@ -28,6 +31,39 @@ const EVENTS_PER_CAUSE: f64 = 100.0;
 
 /// Software that counts ticks may wake this often.
 const TICKS_PER_SECOND: f64 = 10_000.0;
+
+/// Number of steps over which a [`FloodGauge`] measures the pace. A process takes a few seconds for them.
+const STEPS_PER_WINDOW: u32 = 50_000;
+
+/// Detects a flood while the run is under way.
+pub(crate) struct FloodGauge {
+    plan: Plan,
+    window_start: Time,
+    /// The messages and timers since `window_start`.
+    steps: u32,
+    pub(crate) is_flooded: bool,
+}
+
+impl FloodGauge {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        Self { plan: plan.clone(), window_start: Time::ZERO, steps: 0, is_flooded: false }
+    }
+
+    pub(crate) fn observe(&mut self, record: &Record) {
+        if matches!(record.body, Body::Delivered { .. } | Body::Woke) {
+            self.count_step(record.time);
+        }
+    }
+
+    fn count_step(&mut self, now: Time) {
+        self.steps += 1;
+        if self.steps == STEPS_PER_WINDOW {
+            let explained = explained_events(&self.plan, now.since(self.window_start));
+            self.is_flooded |= explained < f64::from(self.steps);
+            (self.window_start, self.steps) = (now, 0);
+        }
+    }
+}
 
 /// The most events that a run of this plan may take.
 pub(crate) fn event_limit(plan: &Plan) -> Option<NonZeroU64> {
@@ -61,4 +97,26 @@ fn operations_per_second(plan: &Plan) -> f64 {
         Arrival::ClosedLoop { think } => think,
     };
     f64::from(clients.count) / seconds(gap)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_flood_is_detected_after_a_long_calm_but_polling_is_not() {
+        let text = r#"(format: 1, name: "idle", duration: "600s", cluster: (voters: 3))"#;
+        let mut gauge = FloodGauge::new(&squall_language::scenario::read(text).expect("a scenario").0);
+        let mut now = 0;
+        let mut is_flooded_after = |steps: u32, nanos_apart: u64| {
+            for _ in 0..steps {
+                now += nanos_apart;
+                gauge.count_step(Time::from_nanos(now));
+            }
+            gauge.is_flooded
+        };
+
+        assert!(!is_flooded_after(STEPS_PER_WINDOW * 5 / 2, 100_000));
+        assert!(is_flooded_after(STEPS_PER_WINDOW * 2, 1_000));
+    }
 }

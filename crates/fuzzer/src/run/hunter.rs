@@ -14,8 +14,10 @@ use crate::draw::plan::{SAMPLE, draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
 use crate::learn::learner::{Choice, Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
-use crate::liveness_bounds::event_limit::{FIRST_LIMIT, HALF_OF_FIRST_LIMIT, event_limit, is_flood};
-use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
+use crate::liveness_bounds::event_limit::{
+    FIRST_LIMIT, FloodGauge, HALF_OF_FIRST_LIMIT, event_limit, is_flood,
+};
+use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested};
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
 use crate::{claims, demands, duties};
@@ -142,15 +144,15 @@ impl<'a> Hunt<'a> {
 
     /// A note on software that does not use the drawn timers: what was measured, and what follows from it.
     pub fn note_on_timers(&self) -> Option<String> {
-        let Tested { timers, bound, .. } = self.tested();
+        let tested @ Tested { timers, bound, .. } = self.tested();
+        let usual = usual_timeout(self.profile);
+        let (least, most) = timers.timeouts((usual, usual.saturating_mul(2)));
         let measured = match timers {
             Timers::Drawn => return None,
             Timers::Unknown => {
                 "the software's election timeouts are unknown, since no node without links campaigns".into()
             }
             Timers::Own(_) => {
-                let usual = usual_timeout(self.profile);
-                let (least, most) = timers.timeouts((usual, usual.saturating_mul(2)));
                 let longer = match timers.slowness(self.profile) {
                     1 => String::new(),
                     slowness => format!(", so runs and faults last {slowness} times as long"),
@@ -162,7 +164,9 @@ impl<'a> Hunt<'a> {
                 )
             }
         };
-        let bound = bound.map_or(format!("{USUAL_BOUND} or more"), |bound| bound.to_string());
+        let default = tested.default_bound(self.profile.implementation, most);
+        let default = Duration::from_secs(default.nanos() / 1_000_000_000);
+        let bound = bound.map_or(format!("{default} or more"), |bound| bound.to_string());
         Some(format!("{measured}. After the faults it has {bound} to elect a leader"))
     }
 
@@ -387,8 +391,11 @@ impl<'a> Hunt<'a> {
 
         let mut scout = Scout::new(&plan, self.judges(&plan), self.coverage(&plan));
         scout.situations = chosen_by.is_some().then(|| Situations::new(&plan));
+        scout.flood_gauge =
+            (self.events.is_none() && cut_short::applies_to(&plan)).then(|| FloodGauge::new(&plan));
         let options = Options::over(self.software);
         let ended = watch(&plan, plan.seed, &mut scout, &options);
+        let is_flooded = scout.has_seen_flood();
         let mut judged = JudgedRun::new(&plan, scout.judges, ended, &options);
 
         // Expectations about the end of the run can't be judged early. The scout has seen that the others
@@ -413,6 +420,12 @@ impl<'a> Hunt<'a> {
         let is_safety = run.report.verdict == RunVerdict::Safety && judges.first_violation().is_some();
         if let Some(failure) = Failure::of(&run.report).filter(|_| is_safety) {
             return self.run_broken(run, failure.at.since(Time::ZERO));
+        }
+
+        // With a limit at the point where the scout stopped it, a flood fails as a scenario too.
+        if is_flooded {
+            let limited = Plan { events: NonZeroU64::new(run.report.events), ..run.plan };
+            return self.until_recovered(self.run_watched(limited, run.left_out, false).0, &recovery);
         }
 
         // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.

@@ -6,6 +6,7 @@
 
 use super::cut_short;
 use crate::learn::situations::Situations;
+use crate::liveness_bounds::event_limit::FloodGauge;
 use crate::liveness_bounds::probes::Probes;
 use squall_core::ids::Address;
 use squall_core::ids::Index;
@@ -26,6 +27,8 @@ pub(super) struct Scout {
     pub(super) judges: Judges,
     /// What the run reaches, if a hunt learns from it.
     pub(super) situations: Option<Situations>,
+    /// Ends the run at a flood, if set.
+    pub(super) flood_gauge: Option<FloodGauge>,
     pub(super) probes: Probes,
     pub(super) coverage: Option<Coverage>,
     /// When to look next whether the run may end; `None` if it may not.
@@ -58,6 +61,7 @@ impl Scout {
             serves_from: plan.clients.is_some().then_some(owed_from),
             judges: judges.stopping_at_violation(true),
             situations: None,
+            flood_gauge: None,
             probes: Probes::new(plan),
             coverage,
             next_look,
@@ -72,6 +76,10 @@ impl Scout {
     /// Lets the run last to its end, whatever happens.
     pub(super) fn until_the_end(self) -> Self {
         Self { judges: self.judges.stopping_at_violation(false), next_look: None, ..self }
+    }
+
+    pub(super) fn has_seen_flood(&self) -> bool {
+        self.flood_gauge.as_ref().is_some_and(|gauge| gauge.is_flooded)
     }
 
     /// Decides whether the cluster has recovered. That takes time, so each look waits twice as long.
@@ -109,6 +117,7 @@ impl Observer for Scout {
 
         self.probes.observe(self.judges.view(), record);
         self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
+        self.flood_gauge.iter_mut().for_each(|gauge| gauge.observe(record));
         if self.next_look.is_some_and(|look| look <= record.time) {
             self.look(record.time);
         }
@@ -135,6 +144,8 @@ impl Observer for Scout {
     }
 
     fn is_done(&self) -> bool {
-        self.has_recovered || self.judges.is_done() || self.is_impatient && self.judges.is_failure_certain()
+        self.has_recovered
+            || self.judges.is_done()
+            || self.is_impatient && (self.judges.is_failure_certain() || self.has_seen_flood())
     }
 }
