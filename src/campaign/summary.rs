@@ -88,6 +88,9 @@ impl Campaign {
             page.text += &format!("seed {seed} took most of the time, so its software may be flooding\n");
             page.text += &format!("help: let that run end: {}\n", self.replay(seed));
         }
+        if self.regressions.iter().all(|regression| regression.failure.is_none()) {
+            page.qualify_verdict(self.verdict(), self.groups.keys().filter_map(Signature::rule).collect());
+        }
         page.text += &self.statement();
         page.gap();
         page.text += &self.last_lines(form);

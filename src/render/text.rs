@@ -330,6 +330,12 @@ impl Page<'_> {
             let at = moment(Time::ZERO + report.simulated);
             self.note(&format!("stopped at {at}, so expectations were not judged"));
         }
+        let is_failure =
+            |check: &&Check| matches!(check.verdict, Verdict::Violated(_)) && report.excuse(check).is_none();
+        self.qualify_verdict(
+            report.verdict,
+            report.checks.iter().filter(is_failure).map(|check| check.name).collect(),
+        );
         report.mistakes.iter().for_each(|mistake| self.note(mistake));
         if let Some(lacking) = &report.lacking {
             self.note(&format!("too little happened for a verdict: {lacking}"));
@@ -360,6 +366,20 @@ impl Page<'_> {
             let faults = counted(skipped.len() as u64, "fault");
             let storms = first_three(SortedSet::from_iter(skipped).into_iter());
             self.note(&format!("skipped {faults} of {storms}: there was no such target, or no leader"));
+        }
+    }
+
+    /// Adds a note if the verdict is "safety violated", but none of the `broken` rules is a safety property.
+    /// Scripts match the verdict itself, so its words can't change.
+    pub(crate) fn qualify_verdict(&mut self, verdict: RunVerdict, mut broken: Vec<&str>) {
+        broken.retain(|rule| *rule != Property::SoundImplementation.name());
+        let has_property = Property::ALL.iter().any(|property| broken.contains(&property.name()));
+        if verdict == RunVerdict::Safety && !has_property && !broken.is_empty() {
+            let (rules, are) = (broken.join("`, `"), if broken.len() == 1 { "is" } else { "are" });
+            self.note(&format!(
+                "`{rules}` {are} not among Raft's safety properties, but every broken rule gets the same \
+                 verdict"
+            ));
         }
     }
 

@@ -125,11 +125,27 @@ def test_a_finding_ends_at_its_broken_rule_although_a_flood_follows() -> None:
     edit("            self.count_copies()\n        else", "            self.replicate()\n        else")
     text = squall("fuzz lean --seeds 0..2 --jobs 1 --out found", code=1)
     assert "still has to call `sync`" in text
+    assert "not among Raft's safety properties" not in text
 
     finding = Path("found/lean-durable-commit.ron").read_text()
     assert re.search(r'duration: "[\d.]+ms"', finding)
     digest = re.findall(r"digest: \w+", finding)[0]
     assert digest in squall("run found/lean-durable-commit.ron", code=1)
+
+
+def test_a_stuck_run_ends_after_half_a_minute() -> None:
+    edit("len(self.votes) >= self.majority", "False")
+    edit("self.host.random.uniform(*self.host.election_timeout)", "self.host.random.uniform(0.15, 0.3)")
+    text = squall("fuzz lean --seeds 0..1", code=3)
+    assert "it has 30s or more" in text and 'LeaderWithin(bound: "30s"' in text
+
+
+def test_a_vote_that_does_not_reset_the_timer_is_told_apart_from_a_safety_violation() -> None:
+    note = "`election timeout` is not among Raft's safety properties"
+    edit("candidate)\n            self.timer = self.timeout()", "candidate)")
+    assert note in squall("fuzz lean --seeds 0..40 --max-failures 1 --jobs 1 --out found", code=1)
+    text = squall("run found/lean-election-timeout.ron", code=1)
+    assert note in text and "verdict: safety violated digest:" in text
 
 
 def test_the_write_that_erased_a_candidates_vote_is_the_decisive_step() -> None:
