@@ -40,8 +40,9 @@ enum Use {
 pub(crate) struct Files {
     /// Uses of files, by their path with links resolved.
     by_path: RefCell<BTreeMap<PathBuf, Use>>,
-    /// Uses of files, by device and inode: a file may have several names.
-    by_number: RefCell<BTreeMap<Number, Use>>,
+    /// Uses of files, by device and inode: a file may have several names. Each has the path at which it
+    /// was seen, unless it is a standard stream.
+    by_number: RefCell<BTreeMap<Number, (Use, Option<PathBuf>)>>,
     /// Texts that were read, by path.
     texts: RefCell<BTreeMap<PathBuf, Arc<str>>>,
 }
@@ -57,7 +58,7 @@ impl Files {
             .flatten()
             .filter(Metadata::is_file);
         let output = || Use::Writes("standard output".into());
-        let by_number = streams.filter_map(|stream| Some((number(&stream)?, output()))).collect();
+        let by_number = streams.filter_map(|stream| Some((number(&stream)?, (output(), None)))).collect();
         Self { by_path: RefCell::default(), by_number: RefCell::new(by_number), texts: RefCell::default() }
     }
 
@@ -160,14 +161,18 @@ impl Files {
         }
 
         let Place { path, number } = place;
-        path.map(|path| self.by_path.borrow_mut().insert(path, new.clone()));
-        number.map(|number| self.by_number.borrow_mut().insert(number, new));
+        path.clone().map(|path| self.by_path.borrow_mut().insert(path, new.clone()));
+        number.map(|number| self.by_number.borrow_mut().insert(number, (new, path)));
         None
     }
 
     fn known(&self, Place { path, number }: &Place) -> Option<Use> {
         let by_path = path.as_ref().and_then(|path| self.by_path.borrow().get(path).cloned());
-        by_path.or_else(|| self.by_number.borrow().get(number.as_ref()?).cloned())
+        by_path.or_else(|| {
+            // Once a file is replaced, the system may give its inode to an unrelated one.
+            let (known, seen_at) = self.by_number.borrow().get(number.as_ref()?).cloned()?;
+            seen_at.is_none_or(|path| Place::new(&path).number == *number).then_some(known)
+        })
     }
 
     /// Rejects a file where another option needs a folder, and the reverse.
@@ -270,4 +275,24 @@ fn of_stream(stream: impl std::os::fd::AsFd) -> Option<Metadata> {
 #[cfg(not(unix))]
 fn of_stream<Stream>(_: Stream) -> Option<Metadata> {
     None
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_inode_stands_for_a_file_only_until_that_file_is_replaced() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let [first, second] = ["first", "second"].map(|name| folder.path().join(name));
+        fs::write(&first, "").expect("written");
+        fs::hard_link(&first, &second).expect("linked");
+
+        let files = Files::new();
+        files.note(&first, Use::Writes("--out".into()));
+        assert!(files.has(&second));
+
+        fs::remove_file(&first).expect("removed");
+        assert!(files.has(&first) && !files.has(&second));
+    }
 }

@@ -7,7 +7,11 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 
-const OUT: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/lab");
+/// The folder for the output of this test. Reports are named by part and seed, so tests can't share one.
+fn out() -> String {
+    let test = std::thread::current().name().unwrap_or_default().replace("::", "-");
+    format!("{}/lab/{test}", env!("CARGO_TARGET_TMPDIR"))
+}
 
 pub(super) fn data() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../go/lab/testdata")
@@ -16,7 +20,12 @@ pub(super) fn data() -> PathBuf {
 /// The exit code, and all words of the output with one blank between them.
 pub(super) fn lab(folder: &Path, arguments: &str, variable: (&str, &str)) -> (Option<i32>, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-    command.current_dir(folder).arg("lab").args(arguments.split(' ')).args(["--out", OUT]).envs([variable]);
+    command
+        .current_dir(folder)
+        .arg("lab")
+        .args(arguments.split(' '))
+        .args(["--out", &out()])
+        .envs([variable]);
     let output = command.output().expect("it runs");
     let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     (output.status.code(), text.split_whitespace().collect::<Vec<_>>().join(" "))
@@ -299,7 +308,7 @@ fn a_part_holds_only_after_enough_runs_however_short_the_time() {
 #[test]
 fn the_result_can_be_read_as_json() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-    command.current_dir(data()).args(["lab", "skeleton", "--seeds", "0..20", "--json", "--out", OUT]);
+    command.current_dir(data()).args(["lab", "skeleton", "--seeds", "0..20", "--json", "--out", &out()]);
     let output = command.output().expect("it runs");
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
 
@@ -429,7 +438,7 @@ fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
 #[cfg(unix)]
 fn the_failure_is_printed_before_the_tests_of_the_course_are_played() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-    command.current_dir(data()).args(["lab", "etcd", "--part", "d", "--seeds", "0..200", "--out", OUT]);
+    command.current_dir(data()).args(["lab", "etcd", "--part", "d", "--seeds", "0..200", "--out", &out()]);
     command.env("MISTAKE", "two saves").stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut lab = command.spawn().expect("it starts");
     let mut lines = BufReader::new(lab.stdout.take().expect("a pipe")).lines().map_while(Result::ok);
