@@ -25,6 +25,10 @@ func (n *node) judgeEntries(rpc *handled) {
 
 	canCompareLogs := rpc.previous >= 0 && n.layout.showsLog()
 	if rpc.ranAlone() {
+		if canCompareLogs && rpc.isMarkedHeartbeat() {
+			rpc.entries = nil
+		}
+
 		switch {
 		case rpc.after.term < rpc.term:
 			n.depart(laterTermUnseen, nil, "hears from the leader of term %d, but stays in term %d",
@@ -39,6 +43,15 @@ func (n *node) judgeEntries(rpc *handled) {
 	if canCompareLogs && rpc.agrees && len(rpc.entries) > 0 {
 		n.noteAcknowledgement(rpc)
 	}
+}
+
+// Whether the request's only entry is a dummy that marks a heartbeat: it has no term in which a server can
+// lead, and the receiver has not stored it.
+func (rpc *handled) isMarkedHeartbeat() bool {
+	if len(rpc.entries) != 1 || rpc.entries[0].term > 0 {
+		return false
+	}
+	return rpc.lastIndex() > len(rpc.after.log) || rpc.after.termAt(rpc.lastIndex()) > 0
 }
 
 // Notes that the leader may count on the entries of an accepted request, if the log really has them.

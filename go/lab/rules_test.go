@@ -86,6 +86,27 @@ func TestAFollowerIsJudgedByTheStepsOfAppendEntries(t *testing.T) {
 	}
 }
 
+func TestADummyEntryMayMarkAHeartbeat(t *testing.T) {
+	for _, test := range []struct {
+		before, after []entry
+		wanted        *departure
+	}{
+		{logOf(1), logOf(1), nil},
+		{logOf(1, 2), logOf(1, 2), nil},
+		{logOf(1), logOf(1, 0), nil},
+		{logOf(2), logOf(2), gapAccepted},
+	} {
+		follower := readableServer()
+		follower.judgeEntries(&handled{
+			request: request{term: 2, previous: 1, previousTerm: 1, entries: logOf(0)},
+			agrees:  true,
+			before:  &state{term: 2, log: test.before},
+			after:   &state{term: 2, log: test.after},
+		})
+		expectDeparture(t, follower, test.wanted)
+	}
+}
+
 func TestTheEntriesAfterASnapshotStayOnlyIfTheLogMatchesIt(t *testing.T) {
 	for _, test := range []struct {
 		name         string
