@@ -161,6 +161,7 @@ func (n *node) tellRecentCalls() {
 				text:  "has earlier called " + server(peer),
 				notes: append(told.lines(), "sent in "+told.place, outcome+told.handler),
 			})
+			n.story.mark(sentIn(told.place))
 			if told.isRefused {
 				n.story.mark(wasRefused)
 			}
@@ -177,16 +178,24 @@ func (n *node) tellGoroutines() {
 
 	stacks := make([]byte, mostStackBytes)
 	length := runtime.Stack(stacks, true)
-	for _, line := range waitingGoroutines(string(stacks[:length])) {
+	lines, sends := waitingGoroutines(string(stacks[:length]))
+	for _, line := range lines {
 		n.story.note(line)
+	}
+	for _, place := range sends {
+		n.story.mark(blockedSend(place))
 	}
 
 	if shim.Guards.Holders > 0 {
 		n.story.note("the lock is held since " + shim.Guards.Taken.String())
+		n.story.mark(lockedIn(shim.Guards.Taken.String()))
 	}
 }
 
-const waitingForLock = "waiting for a lock"
+const (
+	waitingForLock   = "waiting for a lock"
+	sendingOnChannel = "sending on a channel"
+)
 
 // How Go's name for the state of a goroutine begins, and what a report says for it.
 var waits = []struct{ prefix, words string }{
@@ -195,15 +204,15 @@ var waits = []struct{ prefix, words string }{
 	{"semacquire", waitingForLock},
 	{"sync.Cond", "waiting for a condition"},
 	{"sync.WaitGroup", "waiting for a WaitGroup"},
-	{"chan send", "sending on a channel"},
+	{"chan send", sendingOnChannel},
 	{"chan receive", "receiving from a channel"},
 	{"select", "waiting in a select"},
 	{"sleep", "sleeping"},
 }
 
 // Turns the output of runtime.Stack into a line for each group of goroutines that wait at the same place in
-// the solution, such as "2 sleeping in ticker (raft.go:12)".
-func waitingGoroutines(stacks string) (lines []string) {
+// the solution, such as "2 sleeping in ticker (raft.go:12)". Also returns the places of blocked sends.
+func waitingGoroutines(stacks string) (lines, sends []string) {
 	const mostCalls = 3
 
 	counts := map[string]int{}
@@ -216,9 +225,13 @@ func waitingGoroutines(stacks string) (lines []string) {
 		}
 
 		innermost := calls[:min(len(calls), mostCalls)]
-		line := describeWait(stack) + " in " + strings.Join(innermost, ", from ")
+		wait, place := describeWait(stack), strings.Join(innermost, ", from ")
+		line := wait + " in " + place
 		if counts[line] == 0 {
 			lines = append(lines, line)
+			if wait == sendingOnChannel {
+				sends = append(sends, place)
+			}
 		}
 		counts[line]++
 	}
@@ -230,7 +243,7 @@ func waitingGoroutines(stacks string) (lines []string) {
 	for at, line := range lines {
 		lines[at] = fmt.Sprint(counts[line], " ", line)
 	}
-	return lines
+	return lines, sends
 }
 
 // Says what a goroutine waits for. Its stack begins with a row such as "goroutine 7 [chan send]:".

@@ -58,7 +58,11 @@ var (
 func grantsVote(candidate int) fact {
 	return fact{"grants vote", strconv.Itoa(int(squallID(candidate)))}
 }
-func lostBySave(place string) fact { return fact{"lost by save", place} }
+func happenedIn(place string) fact  { return fact{"place", place} }
+func sentIn(place string) fact      { return fact{"sent in", place} }
+func lockedIn(place string) fact    { return fact{"locked in", place} }
+func blockedSend(place string) fact { return fact{"blocked send", place} }
+func lostBySave(place string) fact  { return fact{"lost by save", place} }
 
 // The place is empty if it is not known.
 func lostByStart(place string) fact { return fact{"lost by start", place} }
@@ -201,11 +205,11 @@ func (told *event) remark() string {
 
 	// An event without a place of its own gets that of its RPC. But a caller may have passed its reply on, so
 	// the event is not said to be in the caller.
-	place, preposition := told.place, "\nin "
+	place, preposition, asFact := told.place, "\nin ", happenedIn
 	if cause := told.cause; cause != nil {
 		add("\n", cause.lines()...)
 		if place == "" && !cause.isIncoming && cause.peer >= 0 {
-			preposition = "\nsent in "
+			preposition, asFact = "\nsent in ", sentIn
 		}
 		place = cmp.Or(place, cause.place)
 	}
@@ -214,13 +218,18 @@ func (told *event) remark() string {
 	}
 	add("\n", told.notes...)
 
-	facts := told.facts
-	if told.cause != nil && told.cause.isIncoming {
-		facts = append(facts, inHandler)
-	}
-	for _, known := range facts {
+	addFact := func(known fact) {
 		add("\n\t", known.name)
 		add("\t", known.value)
+	}
+	for _, known := range told.facts {
+		addFact(known)
+	}
+	if place != "" {
+		addFact(asFact(place))
+	}
+	if told.cause != nil && told.cause.isIncoming {
+		addFact(inHandler)
 	}
 	return string(text)
 }

@@ -246,7 +246,7 @@ impl Conclusion {
         if self.failure.is_some() {
             let lesser: Vec<&Problem> = failing.chain(&self.warnings).collect();
             if !lesser.is_empty() {
-                text.heading(TITLE, "Also seen, and told in full once the failure is mended");
+                text.heading(TITLE, "Also seen, and reported in full once the failure is fixed");
             }
             for Problem { title, suspect, .. } in lesser {
                 let place =

@@ -4,7 +4,7 @@
 //! rule and text. Each further line is a detail, or one of the [`Facts`] if it begins with a tab.
 //! `go/lab/story.go` writes them.
 //!
-//! Details name code by its *place*: a function with its line, and then its callers, as in
+//! Facts name code by its *place*: a function with its line, and then its callers, as in
 //! `send (raft.go:30), from ticker (raft.go:12)`.
 
 use super::fields::FIELDS;
@@ -28,7 +28,7 @@ pub(super) struct Event {
     pub(super) deletes_entries: bool,
     /// What the server did, without its name.
     pub(super) text: String,
-    /// The RPC and the place in the source, one a line.
+    /// The RPC and the place in the source, one a line. These are only for display.
     pub(super) details: Vec<String>,
     pub(super) facts: Facts,
 }
@@ -46,6 +46,14 @@ pub(super) struct Facts {
     pub(super) was_refused: bool,
     /// What has lost a part of its state before a restart.
     pub(super) lost_by: Option<Loser>,
+    /// The place at which it happened.
+    place: Option<String>,
+    /// The place of the call that led to it, if it has no place of its own.
+    pub(super) sent_in: Option<String>,
+    /// The place at which the lock was taken, if a goroutine still holds it.
+    locked_in: Option<String>,
+    /// The places at which goroutines wait to send on a channel.
+    blocked_sends: Vec<String>,
 }
 
 /// The code that has lost a part of the persistent state, with its place.
@@ -59,6 +67,10 @@ impl Facts {
     /// Adds a name and its value, with a tab between them; `None` if they are no fact.
     fn add(&mut self, fact: &str) -> Option<()> {
         match fact.split_once('\t')? {
+            ("place", place) => self.place = Some(place.into()),
+            ("sent in", place) => self.sent_in = Some(place.into()),
+            ("locked in", place) => self.locked_in = Some(place.into()),
+            ("blocked send", place) => self.blocked_sends.push(place.into()),
             ("starts election", _) => self.starts_election = true,
             ("grants vote", candidate) => self.grants_vote = Some(NodeId(candidate.parse().ok()?)),
             ("in handler", _) => self.is_in_handler = true,
@@ -220,10 +232,9 @@ impl Event {
         self.first_index
     }
 
-    /// The solution's code in which it happened: `ticker (raft.go:12)` for the detail
-    /// `in ticker (raft.go:12)`. An innermost helper such as `lock` is left out.
+    /// The solution's code in which it happened. An innermost helper such as `lock` is left out.
     pub(super) fn place(&self) -> Option<String> {
-        let calls = self.detail_after("in ").or_else(|| self.detail_after("sent in "))?;
+        let calls = self.facts.place.as_ref().or(self.facts.sent_in.as_ref())?;
 
         // Many solutions take their lock through a function of their own, whose name tells nothing.
         if let Some((innermost, callers)) = calls.split_once(CALLED_FROM)
@@ -231,31 +242,19 @@ impl Event {
         {
             return Some(callers.to_owned());
         }
-        Some(calls)
+        Some(calls.clone())
     }
 
     /// The place at which the goroutine that holds the lock waits, or else at which it took the lock.
     ///
-    /// Only [`Kind::Goroutines`] has that. Its details list the goroutines, each as `ACTIVITY in PLACE`.
+    /// Only [`Kind::Goroutines`] has that.
     pub(super) fn holder_of_lock(&self) -> Option<String> {
-        let taken_at = self.detail_after("the lock is held since ")?;
+        let taken_at = self.facts.locked_in.as_ref()?;
 
         // The holder is still in one of the functions in which it took the lock. Other goroutines may run
         // the same function, but then they wait for the lock or for a reply, and not for a channel.
-        for line in &self.details {
-            if let Some((activity, waits_at)) = line.split_once(" in ")
-                && activity.ends_with("sending on a channel")
-                && have_common_function(&taken_at, waits_at)
-            {
-                return Some(waits_at.to_owned());
-            }
-        }
-        Some(taken_at)
-    }
-
-    /// The rest of the first detail that begins with these words.
-    pub(super) fn detail_after(&self, words: &str) -> Option<String> {
-        self.details.iter().find_map(|line| line.strip_prefix(words)).map(str::to_owned)
+        let waits_at = self.facts.blocked_sends.iter().find(|send| have_common_function(taken_at, send));
+        Some(waits_at.unwrap_or(taken_at).clone())
     }
 
     /// Whether this log index is in its range.
@@ -293,7 +292,7 @@ mod tests {
 
     #[test]
     fn a_departure_has_its_area_indexes_and_place() {
-        let remark = "departure log/gap\t3\t4\t6\trule\ttext\nin rLock (a.go:1), from Append (a.go:9)";
+        let remark = "departure log/gap\t3\t4\t6\trule\ttext\n\tplace\trLock (a.go:1), from Append (a.go:9)";
         let event = read(remark).expect("an event");
 
         assert!(event.departs_in(Area::Log) && !event.departs_in(Area::Vote));
@@ -305,12 +304,12 @@ mod tests {
     #[test]
     fn the_holder_of_the_lock_sends_on_a_channel_in_the_function_that_took_it() {
         let holder_with = |goroutine: &str| {
-            let head = "goroutines\t1\t0\t0\t\t\nthe lock is held since apply (a.go:1)";
+            let head = "goroutines\t1\t0\t0\t\t\n\tlocked in\tapply (a.go:1)";
             read(&format!("{head}\n{goroutine}"))?.holder_of_lock()
         };
 
-        assert_eq!(holder_with("1 sending on a channel in apply (a.go:5)").unwrap(), "apply (a.go:5)");
-        assert_eq!(holder_with("1 sending on a channel in vote (a.go:7)").unwrap(), "apply (a.go:1)");
-        assert_eq!(holder_with("1 waiting for a reply in apply (a.go:5)").unwrap(), "apply (a.go:1)");
+        assert_eq!(holder_with("\tblocked send\tapply (a.go:5)").unwrap(), "apply (a.go:5)");
+        assert_eq!(holder_with("\tblocked send\tvote (a.go:7)").unwrap(), "apply (a.go:1)");
+        assert_eq!(holder_with("1 sending on a channel in apply (a.go:5)").unwrap(), "apply (a.go:1)");
     }
 }

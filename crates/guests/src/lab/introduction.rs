@@ -82,7 +82,7 @@ impl Lab<'_> {
         let named = if self.survey.named.is_empty() { "" } else { ", and --field is not used" };
         format!(
             "Not found: any field, since Make or GetState panics or does not return. Reports can't show \
-             your state{named} until that is mended."
+             your state{named} until that is fixed."
         )
     }
 

@@ -126,8 +126,8 @@ impl Places {
 
     /// The code that has brought an event about, if that is known.
     pub(in crate::lab) fn behind(&self, event: &Event) -> Option<String> {
-        match event.detail_after("sent in ") {
-            Some(call) => self.taker_of_reply(&call).map(str::to_owned),
+        match &event.facts.sent_in {
+            Some(call) => self.taker_of_reply(call).map(str::to_owned),
             None => event.place(),
         }
     }
