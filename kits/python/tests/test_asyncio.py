@@ -101,6 +101,11 @@ def test_an_exception_in_a_task_keeps_its_traceback() -> None:
     assert all(f", in {function} " in text for function in ["submit", "loads", "raw_decode"])
 
 
+def test_a_library_cannot_swallow_an_exception_from_the_adapter() -> None:
+    edit("match message:", "raise __import__('asyncio').TimeoutError\n        match message:")
+    assert ", in meaning " in squall("run test.ron", code=1)
+
+
 def test_a_forwarded_command_is_answered() -> None:
     edit("(AsyncNode):", "(AsyncNode):\n    forwards = True")
     edit("self.raft.submit(command)", "self.send(self.raft.leader, command)")

@@ -44,6 +44,7 @@ class AsyncNode(Node):
         self.__calls: dict[int, asyncio.Future[Any]] = {}
         # A late reply to an earlier life must not answer a call of this one.
         self.__numbers = itertools.count(host.random.getrandbits(48))
+        self.__send_error: Exception | None = None
         self.__spawn(self.start())
 
     @abstractmethod
@@ -103,6 +104,8 @@ class AsyncNode(Node):
         # All nodes of this process share the generator of `random`.
         random.seed(self.host.random.getrandbits(32))
         self.__loop.run_until_idle()
+        if self.__send_error:
+            raise self.__send_error
         if (now := self.__look()).role == "leader":
             self.__led_in = now.term
 
@@ -134,6 +137,14 @@ class AsyncNode(Node):
             self.host.refuse(request)
 
     def __post(self, to: int, envelope: Envelope, request: Any = None) -> None:
+        try:
+            self.__transmit(to, envelope, request)
+        except Exception as error:
+            # Many libraries treat any exception from their transport as a lost message.
+            self.__send_error = self.__send_error or error
+            raise
+
+    def __transmit(self, to: int, envelope: Envelope, request: Any) -> None:
         # Some libraries count themselves among their peers.
         if to == self.host.id:
             self.__loop.call_soon(self.receive, to, envelope.encode())
