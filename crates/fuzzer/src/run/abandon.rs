@@ -8,7 +8,6 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 /// A run checks this many times whether it must stop, with at least `LEAST_GAP` of simulated time in between.
-/// The gap starts small and doubles, since busy software may never get far into a long run.
 const LOOKS: u64 = 1000;
 const LEAST_GAP: Duration = Duration::from_millis(10);
 
@@ -35,16 +34,16 @@ pub fn abandoning_when<T>(must_stop: impl Fn() -> bool + 'static, work: impl FnO
 }
 
 /// Takes a run to its end with `run_until`, which says whether the run goes on. `None` if it has to stop.
-pub(super) fn run_in_slices(end: Time, mut run_until: impl FnMut(Time) -> bool) -> Option<()> {
+///
+/// Software that `is_slow` may need many seconds for a thousandth of a long run, so it gets the least gap.
+pub(super) fn run_in_slices(end: Time, is_slow: bool, mut run_until: impl FnMut(Time) -> bool) -> Option<()> {
     let must_stop = MUST_STOP.with_borrow(Clone::clone);
     let slices = if must_stop.is_some() { LOOKS } else { 1 };
-    let gap = Duration::from_nanos(end.nanos() / slices).max(LEAST_GAP);
+    let gap = if is_slow { LEAST_GAP } else { Duration::from_nanos(end.nanos() / slices).max(LEAST_GAP) };
 
-    let mut next_gap = if must_stop.is_some() { LEAST_GAP } else { gap };
     let mut now = Time::ZERO;
     while !must_stop.as_ref().is_some_and(|must_stop| must_stop()) {
-        now = end.min(now + next_gap);
-        next_gap = next_gap.saturating_mul(2).min(gap);
+        now = end.min(now + gap);
         if !run_until(now) || now == end {
             return Some(());
         }

@@ -84,7 +84,8 @@ fn run<O: Observer>(
                 progress.step();
             }
         }
-        abandon::run_in_slices(end, |time| world.run_until(time))?;
+        let is_process = adapters::command_in(plan.cluster.implementation.name()).is_some();
+        abandon::run_in_slices(end, is_process, |time| world.run_until(time))?;
         Some(world.finish())
     });
     ended.transpose().unwrap_or_else(|| abandon::unwind())
