@@ -133,13 +133,6 @@ def test_a_finding_ends_at_its_broken_rule_although_a_flood_follows() -> None:
     assert digest in squall("run found/lean-durable-commit.ron", code=1)
 
 
-def test_a_stuck_run_ends_after_half_a_minute() -> None:
-    edit("len(self.votes) >= self.majority", "False")
-    edit("self.host.random.uniform(*self.host.election_timeout)", "self.host.random.uniform(0.15, 0.3)")
-    text = squall("fuzz lean --seeds 0..1", code=3)
-    assert "it has 30s or more" in text and 'LeaderWithin(bound: "30s"' in text
-
-
 def test_a_vote_that_does_not_reset_the_timer_is_told_apart_from_a_safety_violation() -> None:
     note = "`election timeout` is not among Raft's safety properties"
     edit("candidate)\n            self.timer = self.timeout()", "candidate)")

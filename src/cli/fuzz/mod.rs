@@ -79,8 +79,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
     /// Time within which a leader must be elected once the faults are over, such as 30s. By default it
-    /// follows from the election timeouts. Software that ignores the profile's timers gets at least 120s,
-    /// or 30s as a child process.
+    /// follows from the election timeouts. Software that ignores the profile's timers gets at least 120s.
     #[arg(long, value_name = "T", value_parser = bound)]
     recover_within: Option<Duration>,
     /// Stop after K failed runs.

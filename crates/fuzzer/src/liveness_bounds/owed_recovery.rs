@@ -11,7 +11,7 @@
 
 use super::estimates::{duration, seconds};
 use super::owed_by_leaders::HEARTBEATS_UNTIL_RESEND;
-use super::recovery_bounds::{Bounds, SHORTEST_BOUND, with_real_timers};
+use super::recovery_bounds::{Bounds, with_real_timers};
 use crate::draw::plan::LONGEST;
 use crate::draw::timers::Timers;
 use squall_core::plan::{Expectation, Moment, Plan, Span};
@@ -31,6 +31,10 @@ const SMALLEST_LAST_STEP: u64 = 3;
 /// A probe waits for this many of the longest election timeouts, as a duty does, up to the usual bound.
 const TIMEOUTS_OF_PROBE: u64 = 200;
 
+/// It waits this long in any case, for delays that ignore the timers. HashiCorp's Raft may wait 10 s for an
+/// answer, and back off for 10 s more.
+const SHORTEST_PROBE: Duration = Duration::from_secs(30);
+
 /// What a run owes beyond the expectations that were drawn with it.
 #[derive(Clone, Debug)]
 pub(crate) struct Recovery {
@@ -40,8 +44,6 @@ pub(crate) struct Recovery {
     owed: Vec<Owed>,
     /// An outage that begins within this time after settling is followed to its end.
     watched: Duration,
-    /// See [`Bounds::shortened_by`].
-    shortened_by: Duration,
     /// Why the run owes no progress, if it owes none.
     pub(crate) exemption: Option<Exemption>,
 }
@@ -87,13 +89,8 @@ impl Recovery {
         // Outages are watched for half of the first calm, in whole milliseconds.
         let calm_millis = calm(plan).nanos() / 1_000_000;
         let watched = Duration::from_millis(calm_millis / 2);
-        let mut recovery = Self {
-            drawn: plan.expectations.clone(),
-            owed: Vec::new(),
-            watched,
-            shortened_by: Duration::ZERO,
-            exemption: None,
-        };
+        let mut recovery =
+            Self { drawn: plan.expectations.clone(), owed: Vec::new(), watched, exemption: None };
 
         match Bounds::new(plan, tested) {
             Ok(bounds) => recovery.owe_within(&bounds, plan),
@@ -135,16 +132,13 @@ impl Recovery {
         let full_bounds = unmet.filter_map(|judged| self.pending_bound(&judged.expectation, calm));
         let Some(full_bound) = full_bounds.min() else { return false };
 
-        // A shortened bound only cuts off the last attempt, so a run that recovers earlier keeps its digest.
-        let next = next_calm(calm, full_bound + self.shortened_by).min(full_bound);
-        plan.duration = settle_time(plan).since(Time::ZERO) + next;
+        plan.duration = settle_time(plan).since(Time::ZERO) + next_calm(calm, full_bound);
         self.set_expectations(plan);
         true
     }
 
     /// Notes each goal that has a bound as owed, and the exemption if progress has none.
     fn owe_within(&mut self, bounds: &Bounds, plan: &Plan) {
-        self.shortened_by = bounds.shortened_by;
         self.owe(Goal::Leader, bounds.leader, plan);
 
         match bounds.progress {
@@ -225,7 +219,7 @@ pub(crate) fn catching_up(plan: &Plan, tested: Tested) -> Option<Duration> {
 /// snapshot after the other. With timeouts of 100 ms, two minutes of that would be most of a hunt.
 fn least_bound_of_probe(plan: &Plan, timers: Timers) -> Option<Duration> {
     let patience = plan.cluster.raft.election_timeout.1.saturating_mul(TIMEOUTS_OF_PROBE);
-    (timers == Timers::Drawn).then(|| patience.clamp(SHORTEST_BOUND, USUAL_BOUND))
+    (timers == Timers::Drawn).then(|| patience.clamp(SHORTEST_PROBE, USUAL_BOUND))
 }
 
 /// The calm of the attempt after one with this calm. With a full bound of 120 s, 5 s are followed by 20 s and

@@ -15,18 +15,9 @@ use crate::draw::timers::Timers;
 use squall_core::plan::{Clients, Core, Implementation, Plan};
 use squall_core::replica::ReadBy;
 use squall_core::time::Duration;
-use squall_language::adapters::command_in;
 
 /// The least bound for a leader, unless the user names one.
 pub(crate) const USUAL_BOUND: Duration = Duration::from_secs(120);
-
-/// The least bound for a child process, in longest election timeouts. Its steps are slow, and a stuck run
-/// lasts for the whole bound.
-const TIMEOUTS_OF_PROCESS: u64 = 50;
-
-/// No default bound is shorter, because some delays ignore the timers. HashiCorp's Raft may wait 10 s for an
-/// answer, and back off for 10 s more.
-pub(super) const SHORTEST_BOUND: Duration = Duration::from_secs(30);
 
 /// An election or a backlog is not awaited if it may take longer than both this and [`MOST_ROUNDS`].
 const MOST_SECONDS: f64 = 600.0;
@@ -55,21 +46,8 @@ pub(crate) struct Tested {
     pub(crate) bound: Option<Duration>,
 }
 
-impl Tested {
-    /// The least bound for a leader if the user names none. `timeout` is the software's longest election
-    /// timeout.
-    pub(crate) fn default_bound(self, implementation: Implementation, timeout: Duration) -> Duration {
-        if command_in(implementation.name()).is_none() || self.timers == Timers::Unknown {
-            return USUAL_BOUND;
-        }
-        timeout.saturating_mul(TIMEOUTS_OF_PROCESS).clamp(SHORTEST_BOUND, USUAL_BOUND)
-    }
-}
-
 /// The times within which a cluster has to recover.
 pub(super) struct Bounds {
-    /// By how much the default minimum of these bounds is below [`USUAL_BOUND`].
-    pub(super) shortened_by: Duration,
     /// Until there is a leader.
     pub(super) leader: f64,
     /// Until a new entry is committed, or the reason why none is owed.
@@ -89,14 +67,10 @@ impl Bounds {
         let plan = &with_real_timers(plan, tested.timers);
         let estimator = Estimator::new(plan, tested).ok_or(Exemption::Overload)?;
         let leader = estimator.leader()?;
-        let shortened_by = match tested.bound {
-            Some(_) => Duration::ZERO,
-            None => Duration::from_nanos(USUAL_BOUND.nanos() - estimator.default_bound().nanos()),
-        };
 
         match estimator.progress_and_service() {
-            Ok((progress, service)) => Ok(Self { shortened_by, leader, progress: Ok(progress), service }),
-            Err(exemption) => Ok(Self { shortened_by, leader, progress: Err(exemption), service: None }),
+            Ok((progress, service)) => Ok(Self { leader, progress: Ok(progress), service }),
+            Err(exemption) => Ok(Self { leader, progress: Err(exemption), service: None }),
         }
     }
 }
@@ -167,11 +141,6 @@ impl<'a> Estimator<'a> {
         Some(Self { plan, tested, timing, aftermath, longest_wait })
     }
 
-    fn default_bound(&self) -> Duration {
-        let cluster = &self.plan.cluster;
-        self.tested.default_bound(cluster.implementation, cluster.raft.election_timeout.1)
-    }
-
     /// The bound for a leader, even one that is deposed at once.
     fn leader(&self) -> Result<f64, Exemption> {
         self.election_bound(self.timing.eventual_leader()).ok_or(Exemption::Elections)
@@ -201,7 +170,7 @@ impl<'a> Estimator<'a> {
         }
 
         // Otherwise the user's bound, or the usual one, is only a minimum.
-        let minimum = seconds(self.tested.bound.unwrap_or_else(|| self.default_bound()));
+        let minimum = seconds(self.tested.bound.unwrap_or(USUAL_BOUND));
         Some(minimum.max(estimate + self.aftermath))
     }
 

@@ -17,7 +17,7 @@ use crate::learn::situations::Situations;
 use crate::liveness_bounds::event_limit::{
     FIRST_LIMIT, FloodGauge, HALF_OF_FIRST_LIMIT, event_limit, is_flood,
 };
-use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested};
+use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
 use crate::{claims, demands, duties};
@@ -144,15 +144,15 @@ impl<'a> Hunt<'a> {
 
     /// A note on software that does not use the drawn timers: what was measured, and what follows from it.
     pub fn note_on_timers(&self) -> Option<String> {
-        let tested @ Tested { timers, bound, .. } = self.tested();
-        let usual = usual_timeout(self.profile);
-        let (least, most) = timers.timeouts((usual, usual.saturating_mul(2)));
+        let Tested { timers, bound, .. } = self.tested();
         let measured = match timers {
             Timers::Drawn => return None,
             Timers::Unknown => {
                 "the software's election timeouts are unknown, since no node without links campaigns".into()
             }
             Timers::Own(_) => {
+                let usual = usual_timeout(self.profile);
+                let (least, most) = timers.timeouts((usual, usual.saturating_mul(2)));
                 let longer = match timers.slowness(self.profile) {
                     1 => String::new(),
                     slowness => format!(", so runs and faults last {slowness} times as long"),
@@ -164,9 +164,7 @@ impl<'a> Hunt<'a> {
                 )
             }
         };
-        let default = tested.default_bound(self.profile.implementation, most);
-        let default = Duration::from_secs(default.nanos() / 1_000_000_000);
-        let bound = bound.map_or(format!("{default} or more"), |bound| bound.to_string());
+        let bound = bound.map_or(format!("{USUAL_BOUND} or more"), |bound| bound.to_string());
         Some(format!("{measured}. After the faults it has {bound} to elect a leader"))
     }
 
