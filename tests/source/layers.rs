@@ -304,21 +304,6 @@ fn only_the_library_root_merges_crates_and_does_so_by_name() {
     }
 }
 
-/// A crate that leaves its unit tests to `tests/units` and is missing there would pass without any test.
-#[test]
-fn the_unit_tests_of_every_crate_are_built() {
-    let units = fs::read_to_string(path("tests/units/Cargo.toml")).expect("a manifest");
-    let has_tests = |file: &PathBuf| fs::read_to_string(file).expect("a source").contains("#[test]");
-
-    for folder in entries(&path("crates")) {
-        let name = folder.file_name().expect("a name").to_string_lossy();
-        let needs_go = ["guests", "openraft"].contains(&&*name);
-        if !needs_go && sources(&folder.join("src")).iter().any(has_tests) {
-            assert!(units.contains(&format!("crates/{name}/src/lib.rs")), "tests/units lacks `{name}`");
-        }
-    }
-}
-
 const MAP: &str = include_str!("../../ARCHITECTURE.md");
 
 #[test]

@@ -1,49 +1,33 @@
-//! `tests/units` builds the unit tests of the crates with its own dependencies. So no build notices if a
-//! crate's manifest lacks one, which `cargo test -p CRATE --lib` and editors need.
+//! What Cargo's usual commands need from the manifests.
 
-use super::layers::sources;
 use crate::common::path;
-use regex::Regex;
-use std::fs::read_to_string;
+use std::fs;
 
-/// The dependencies in a manifest that come from the workspace.
-fn dependencies(folder: &str) -> Vec<String> {
-    let manifest = read_to_string(path(folder).join("Cargo.toml")).expect("a manifest");
-    let (_, tables) = manifest.split_once("dependencies]\n").expect("dependencies");
-    let line = Regex::new(r"(?m)^([\w-]+)(\.| = \{ )workspace = true").expect("a pattern");
-    line.captures_iter(tables).map(|found| found[1].to_owned()).collect()
+/// The manifests of the crates that can be published, each with its folder.
+fn manifests() -> Vec<(String, String)> {
+    let crates = fs::read_dir(path("crates")).expect("a folder").map(|entry| entry.expect("a crate").path());
+    let folders = crates.chain([path(""), path("scenarios")]);
+    let read = |folder: &std::path::Path| fs::read_to_string(folder.join("Cargo.toml")).expect("a manifest");
+    folders.map(|folder| (folder.display().to_string(), read(&folder))).collect()
+}
+
+/// They use each other's hidden items, which may change in any version.
+#[test]
+fn sibling_crates_pin_each_others_version() {
+    let pin = concat!("version = \"=", env!("CARGO_PKG_VERSION"), "\"");
+    let mut siblings = 0;
+    for (folder, manifest) in manifests() {
+        for line in manifest.lines().filter(|line| line.contains("{ path = ")) {
+            assert!(line.contains(pin), "{folder}: {line}");
+            siblings += 1;
+        }
+    }
+    assert!(siblings > 10, "{siblings}");
 }
 
 #[test]
-fn each_crate_declares_what_its_unit_tests_use() {
-    let offered = dependencies("tests/units");
-    let units = read_to_string(path("tests/units/Cargo.toml")).expect("a manifest");
-    let folders = units.lines().filter_map(|line| line.strip_prefix("path = \"../../")?.split_once("/src/"));
-
-    let mut uses = 0;
-    for (folder, _) in folders {
-        let files = sources(&path(folder).join("src"));
-        let text: String = files.iter().map(|file| read_to_string(file).expect("a source")).collect();
-        let code: Vec<&str> = text.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
-        let declared = dependencies(folder);
-
-        for name in offered.iter().filter(|name| is_used(name, &code)) {
-            assert!(declared.contains(name), "{folder}/Cargo.toml lacks `{name}`");
-            uses += 1;
-        }
+fn no_crate_turns_its_unit_tests_off() {
+    for (folder, manifest) in manifests() {
+        assert!(!manifest.contains("\ntest = false"), "{folder}");
     }
-    assert!(uses > 40, "{uses}");
-}
-
-/// Whether a path in these lines begins with the name of a crate, and no module has that name.
-fn is_used(name: &str, code: &[&str]) -> bool {
-    let name = name.replace('-', "_");
-    let module = format!("mod {name};");
-    if code.iter().any(|line| line.ends_with(&module)) {
-        return false;
-    }
-
-    let beginning = name + "::";
-    let goes_on = |letter: char| letter.is_alphanumeric() || "_:".contains(letter);
-    code.iter().any(|line| line.match_indices(&beginning).any(|(at, _)| !line[..at].ends_with(goes_on)))
 }
