@@ -1,5 +1,61 @@
-//! Squall simulates a Raft cluster under faults and reports whether it stayed safe, how long it had no
-//! leader, and why.
+//! Squall simulates a Raft cluster under faults. It reports whether the cluster stayed safe, how long its
+//! clients had no service, and why.
+//!
+//! Depend on it with `default-features = false`. The default feature, `program`, adds the command-line
+//! program and its report formats, which take minutes to compile with optimisation. The examples on this page
+//! don't need it.
+//!
+//! # Replay a scenario with a seed
+//!
+//! A scenario is a text in RON. [`Run`] simulates it, and the same seed always gives the same run.
+//!
+//! ```
+//! use squall::{Run, report::RunVerdict, scenario};
+//!
+//! let text = r#"(
+//!     format: 1, name: "crash", duration: "5s", cluster: (voters: 3), clients: (count: 2),
+//!     faults: [(at: "2s", do: Crash(Leader))],
+//! )"#;
+//! let (plan, _warnings) = scenario::read(text)?;
+//!
+//! let report = Run::new(&plan).with_seed(7).judge().report();
+//! assert_eq!(report.verdict, RunVerdict::Pass);
+//! # Ok::<(), scenario::Errors>(())
+//! ```
+//!
+//! # Fuzz it
+//!
+//! [`Fuzzer`] keeps the scenario's cluster, clients and expectations, and draws the faults.
+//!
+//! ```
+//! # let text = squall::scenario::shipped::find("leader-crash")[0].text;
+//! let found = squall::Fuzzer::new(text)?.with_seeds(0..30).run();
+//!
+//! for mode in found.failure_modes.iter().filter(|mode| mode.failed > 0) {
+//!     println!("{}: no service for up to {}", mode.name, mode.worst_outage);
+//!     assert!(squall::Run::new(&mode.worst_run).judge().report().failed());
+//! }
+//! # Ok::<(), squall::scenario::Errors>(())
+//! ```
+//!
+//! # Read its election and liveness figures
+//!
+//! An [`ExtendedReport`](report::ExtendedReport) has each [election](report::Election), and
+//! [the service that clients got](report::ServiceFigures).
+//!
+//! ```
+//! # let text = squall::scenario::shipped::find("leader-crash")[0].text;
+//! # let (plan, _) = squall::scenario::read(text)?;
+//! let report = squall::Run::new(&plan).with_seed(7).judge().extended_report();
+//!
+//! for election in &report.elections {
+//!     println!("no leader for {}, {} split votes", election.vacant, election.split_votes);
+//! }
+//! let clients = &report.clients;
+//! println!("{} of {} operations succeeded", clients.done, clients.operations);
+//! println!("{} of downtime in {} outages", clients.downtime, clients.outages);
+//! # Ok::<(), squall::scenario::Errors>(())
+//! ```
 //!
 //! # Test your own Raft
 //!
@@ -20,20 +76,6 @@
 //! [`Journal`](replica::Journal) keeps a log for you. [`cli::main_with`] gives your Raft all commands of the
 //! program.
 //!
-//! # Run a scenario from code
-//!
-//! ```
-//! use squall::{raft::RaftSoftware, report::Judges, scenario, world::World};
-//!
-//! let text = r#"(format: 1, name: "cold start", duration: "2s", cluster: (voters: 5))"#;
-//! let (plan, _) = scenario::read(text).expect("a scenario");
-//! let mut judges = Judges::new(&plan);
-//! let end = World::new(&plan, &RaftSoftware, 7, &mut judges).run();
-//! assert_eq!(judges.violations(), 0);
-//! assert_eq!(judges.metrics().counters().elections, 1);
-//! assert_eq!(World::new(&plan, &RaftSoftware, 7, ()).run().digest, end.digest);
-//! ```
-//!
 //! # How a run is made
 //!
 //! A run depends only on a scenario and a seed:
@@ -50,7 +92,7 @@
 //! |---|---|
 //! | test an implementation with scenarios and random runs | [`testing`], [`replica`] |
 //! | read a scenario | [`scenario`], [`plan`] |
-//! | make a run, and look at its records | [`runner`], [`world`], [`trace`] |
+//! | control a run step by step, or look at its records | [`runner`], [`world`], [`trace`] |
 //! | judge it | [`report`], [`check`], [`property`], [`history`] |
 //! | draw random runs and shrink their failures | [`fuzz`] |
 //! | read Squall's Raft, or choose another | [`raft`], [`adapters`] |
@@ -120,7 +162,9 @@ pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, stati
 #[doc(hidden)]
 #[expect(deprecated, reason = "programs that use them get the warning")]
 pub use squall_core::{client, cpu, disk, host, net, queue};
+pub use squall_fuzzer::runner::{JudgedRun, Run};
 pub use squall_fuzzer::testing;
+pub use squall_fuzzer::{FailureMode, FuzzReport, Fuzzer};
 pub use squall_language::{adapters, scenario};
 
 // Each of the following public modules lists names from two crates. Code of Squall imports them from their
@@ -167,7 +211,7 @@ pub mod report {
     pub use squall_judges::report::{Shortfall, format, parameters};
 }
 
-/// Runs worlds: one, or many in parallel, with progress and files. A panic within a run becomes an error.
+/// The low-level parts of runs: parallel work, progress and files. Start with [`Run`] instead.
 pub mod runner {
     #[cfg(feature = "program")]
     #[allow(deprecated, reason = "only its module is deprecated")]

@@ -23,8 +23,6 @@ pub(crate) use metric::Metric;
 pub(crate) use pairs::{EARLY_ERROR, ERROR, Pairs, SIDE_EFFECT_ERROR};
 pub(crate) use recovery::Recovery;
 pub(crate) use runner::{Runner, run_trial, run_variant};
-pub(crate) use trial::{
-    ServiceTimes, Traffic, Trial, first_election_deadline, first_scheduled_fault, is_set_off,
-};
+pub(crate) use trial::{ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off};
 pub(crate) use trials::{Failures, Figure, Trials};
 pub use values::{FEWEST, Ruling, Values, Wish};

@@ -10,6 +10,7 @@ use squall_core::check::Verdict;
 use squall_core::plan::{Fault, Milestone, Plan, Start, Trigger};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
+use squall_fuzzer::survival::first_scheduled_fault;
 use squall_judges::report::{
     Account, Counters, ExtendedReport, FaultSpan, Judgement, Report, RunVerdict, ServiceFigures,
 };
@@ -256,14 +257,4 @@ fn start_of_counting(original: &Plan, variant: &Plan, report: &Report) -> Time {
     };
 
     report.leaderships.first().map_or(latest_start, |first| first.from.min(latest_start))
-}
-
-/// The earliest time at which a storm begins, or a fault that has a fixed time.
-pub(crate) fn first_scheduled_fault(plan: &Plan) -> Option<Time> {
-    let faults = plan.faults.iter().filter_map(|fault| match fault.start {
-        Start::At(time) => Some(time),
-        Start::When { .. } => None,
-    });
-    let storms = plan.storms.iter().map(|storm| storm.during.0);
-    faults.chain(storms).min()
 }

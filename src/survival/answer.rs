@@ -1,13 +1,10 @@
 //! The result of fuzzing a scenario: its table, its findings, and the scenarios that repeat them.
 
+use super::Table;
 use super::findings::{Finding, findings};
-use super::modes::names_of_rows;
-use super::subject::NotTested;
-use super::table::Row;
-use super::{Subject, Table};
 use crate::ci::Cases;
 use crate::experiment::Runner;
-use crate::files::kinds::{FUZZED, Kind};
+use crate::files::kinds::Kind;
 use crate::files::seal::sealed;
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
@@ -15,6 +12,7 @@ use crate::render::batch::Total;
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::trace::Digest;
+use squall_fuzzer::survival::{NotTested, Row, Subject, names_of_rows, verdict_of_rows};
 use squall_judges::report::{RunVerdict, option_of_other, shell_word};
 use squall_language::scenario;
 use std::path::Path;
@@ -53,21 +51,10 @@ impl<'a> Answer<'a> {
         runner: Option<Runner>,
     ) -> Self {
         let rows = table.rows(accepted);
-        let fails_anyway = rows.iter().any(|row| row.is_calm() && row.is_weak());
-        let mut not_tested = subject.not_tested.clone();
-        for mode in subject.modes.iter().filter(|mode| rows.iter().all(|row| row.name != mode.name)) {
-            let needs = if fails_anyway { "a pass without faults" } else { "more seeds" };
-            not_tested.push(NotTested { name: mode.name.into(), needs: needs.into() });
-        }
-
-        // A pass needs at least one run that met a fault and had a verdict.
-        let weakness = rows.iter().filter(|row| row.is_weak() && !row.accepted).map(|row| row.verdict).max();
-        let has_tested =
-            rows.iter().any(|row| !row.is_calm() && (row.verdict == RunVerdict::Pass || row.accepted));
         Self {
             scenario: &subject.plan.name,
             implementation: subject.plan.cluster.implementation.name(),
-            verdict: weakness.unwrap_or(if has_tested { RunVerdict::Pass } else { RunVerdict::Vacuous }),
+            verdict: verdict_of_rows(&rows),
             runs: table.total.runs,
             digest: table.total.digest,
             incomplete: None,
@@ -76,8 +63,8 @@ impl<'a> Answer<'a> {
             faults_left_out: subject.own_faults,
             long_fault_ns: subject.schedule.long().nanos(),
             findings: findings(subject, table, &rows, runner),
+            not_tested: subject.not_tested_in(&rows),
             rows,
-            not_tested,
             subject,
             total: table.total,
         }
@@ -93,12 +80,8 @@ impl<'a> Answer<'a> {
             let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| folder.join(file));
             let path = paths.find(|path| files.is_free(path, Kind::Script)).expect("the numbers have no end");
 
-            let drawn = if row.is_calm() { Subject::draw_calm } else { Subject::draw }(
-                subject,
-                row.seeds[0],
-                settings,
-            );
-            let text = format!("{FUZZED}{}.\n{}", row.name, scenario::write(&Plan { about, ..drawn.plan }));
+            let run = scenario::write(&Plan { about, ..row.worst_run(subject, settings) });
+            let text = format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.name);
             write_file(&path, &sealed(&text)).map(|()| Some(path.display().to_string()))
         };
 

@@ -1,11 +1,10 @@
 //! What a change of settings gained and lost, row by row. That is `squall diff` for two tables.
 
-use super::outcome::Recovery;
-use super::table::Row;
 use super::text::time;
 use crate::experiment::{Pairs, Ruling, Values, Wish};
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use serde::{Deserialize, Serialize};
+use squall_fuzzer::survival::{Recovery, Row};
 use squall_judges::report::RunVerdict;
 
 /// A typical outage that changes by less than this share is shown only if the change is clear.

@@ -4,13 +4,13 @@
 //! and the row's other failed runs. Those that cure most rows then **repeat the whole table**, to show
 //! that no other row fails because of them.
 
-use super::table::{Row, Table};
-use super::{Outcome, Subject};
+use super::table::{Table, condensed};
 use crate::advise::{Remedy, remedies, usual_faults};
 use crate::experiment::{Budget, Runner};
 use serde::Serialize;
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{Progress, extended_report};
+use squall_fuzzer::survival::{Outcome, Row, Subject};
 use squall_judges::report::RunVerdict;
 use std::cmp::Reverse;
 
@@ -213,8 +213,10 @@ impl Search<'_> {
 
     fn run(&self, seeds: &[u64], settings: &Plan) -> Option<Table> {
         let subject = self.subject;
-        let run =
-            |index: u64| subject.judge(&subject.draw(seeds[index as usize], settings), seeds[index as usize]);
+        let run = |index: u64| {
+            let seed = seeds[index as usize];
+            condensed(subject.judge(subject.draw(seed, settings), seed))
+        };
         let bar = |runs| Progress::of_stage("trying settings", runs);
 
         let mut table = Table::default();

@@ -2,14 +2,13 @@
 
 use super::Answer;
 use super::findings::Finding;
-use super::outcome::Recovery;
-use super::table::Row;
 use crate::experiment::metric::LONGEST_OUTAGE;
 use crate::render::batch::Total;
 use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::verdict_words;
 use anstyle::Style;
-use squall_judges::report::format::{count, counted, percent};
+use squall_fuzzer::survival::{Recovery, Row};
+use squall_judges::report::format::{counted, percent};
 use squall_judges::report::{RunVerdict, with_other};
 
 impl Answer<'_> {
@@ -180,44 +179,6 @@ impl Answer<'_> {
         }
         if let Some(file) = finding.remedy.as_ref().and_then(|cure| cure.file.as_ref()) {
             page.copyable("fixed", file);
-        }
-    }
-}
-
-impl Row {
-    fn is_harmless(&self) -> bool {
-        self.verdict == RunVerdict::Pass && self.recovery == Recovery::Unaffected && self.served > 0.99
-    }
-
-    /// How many of its runs failed.
-    pub(super) fn result(&self) -> String {
-        match self.verdict {
-            _ if self.accepted => "accepted".into(),
-            RunVerdict::Vacuous | RunVerdict::Undecided => "no verdict".into(),
-            _ => format!("{} of {}", count(self.failed), count(self.runs)),
-        }
-    }
-
-    /// Why its worst run failed.
-    pub(super) fn failure(&self) -> String {
-        let reason = self.reason.as_deref().unwrap_or_default();
-        match (self.verdict, self.recovery) {
-            (RunVerdict::Expectation, Recovery::Never) => {
-                format!("Its worst run does not recover, and misses {reason}")
-            }
-            (RunVerdict::Expectation, _) => format!("It misses {reason}"),
-            (verdict, _) => format!("{verdict}: {reason}"),
-        }
-    }
-}
-
-impl Recovery {
-    pub(super) const fn words(self) -> &'static str {
-        match self {
-            Self::Unaffected => "no outage",
-            Self::ByItself => "by itself",
-            Self::WhenFaultEnded => "after the fault",
-            Self::Never => "never",
         }
     }
 }

@@ -65,7 +65,7 @@ fn squall<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
 fn printed_until(part: &str, arguments: &[&str]) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
     command.current_dir(path("")).args(arguments).stdin(Stdio::null()).stdout(Stdio::piped());
-    let mut child = command.spawn().expect("the program runs");
+    let mut child = command.stderr(Stdio::null()).spawn().expect("the program runs");
 
     let mut printed = String::new();
     for line in BufReader::new(child.stdout.take().expect("a pipe")).lines() {
@@ -471,4 +471,14 @@ fn the_readme_shows_what_the_program_does() {
     let readme = fs::read_to_string(path("README.md")).expect("a README");
     let report = stdout(&squall(["run", "leader-crash"]));
     assert!(readme.contains(&format!("```text\n{report}```")), "the README has to show this:\n{report}");
+}
+
+#[test]
+fn the_library_replays_a_seed_as_the_command_does() {
+    let text = fs::read_to_string(path("scenarios/leader-crash.ron")).expect("a scenario");
+    let (plan, _) = squall::scenario::read(&text).expect("valid");
+    let report = squall::Run::new(&plan).with_seed(7).judge().report();
+
+    let printed = stdout(&squall(["run", "leader-crash", "--seed", "7"]));
+    assert_eq!((report.seed, report.digest.to_string().as_str()), (7, digest(&printed)));
 }

@@ -252,3 +252,23 @@ fn an_edited_finding_is_kept() {
     exits(&cluster.fuzz(&["--seeds", "0..26"]), 3);
     assert_eq!(fs::read_to_string(&file).unwrap(), edited);
 }
+
+#[test]
+fn the_library_finds_what_the_command_finds_and_its_runs_replay() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let table = cluster.table(&["--seeds", "3..40"], 3);
+    let text = fs::read_to_string(&cluster.file).expect("a scenario");
+    let fuzzer = |seeds| squall::Fuzzer::new(&text).expect("valid").with_seeds(seeds).with_jobs(3);
+    let found = fuzzer(3..40).run();
+
+    assert_eq!(found.verdict, squall::report::RunVerdict::Expectation);
+    assert_eq!(found.failure_modes.len(), items(&table["failure_modes"]).len());
+    for (mode, row) in found.failure_modes.iter().zip(items(&table["failure_modes"])) {
+        assert_eq!(
+            json!([mode.name, mode.runs, mode.failed, mode.worst_outage.nanos()]),
+            json!([row["name"], row["runs"], row["failed"], row["worst_outage_ns"]])
+        );
+        assert_eq!(squall::Run::new(&mode.worst_run).judge().report().reason(), mode.reason);
+    }
+    assert_eq!(fuzzer(0..0).run().verdict, squall::report::RunVerdict::Vacuous);
+}

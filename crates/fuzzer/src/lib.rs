@@ -18,4 +18,9 @@ pub mod runner;
 mod seeds;
 mod shrink;
 pub mod study;
+#[doc(hidden)]
+pub mod survival;
 pub mod testing;
+
+#[doc(inline)]
+pub use survival::{FailureMode, FuzzReport, Fuzzer};

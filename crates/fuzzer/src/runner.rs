@@ -20,9 +20,7 @@ pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find
 pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
 #[doc(hidden)]
 pub use crate::run::impossible_effects::on_impossible_effect;
-#[doc(hidden)]
-pub use crate::run::judged::{JudgedRun, Run};
-pub use crate::run::judged::{extended_report, report};
+pub use crate::run::judged::{JudgedRun, Run, extended_report, report};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
 pub use crate::run::one::{Look, Options, evidence, excerpt, extend, judge, look, simulate, trial, watch};
 pub use crate::run::panics::Panicked;

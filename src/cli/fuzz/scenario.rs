@@ -14,8 +14,9 @@ use crate::render::json::versioned;
 use crate::render::page::Detail;
 use crate::render::{html, markdown};
 use crate::stopwatch::Stopwatch;
-use crate::survival::{Answer, Subject, Table, names_of_rows};
+use crate::survival::{Answer, Table, condensed};
 use squall_fuzzer::runner::Progress;
+use squall_fuzzer::survival::{Subject, names_of_rows};
 use squall_judges::report::format::wrap;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile};
@@ -134,7 +135,7 @@ fn run(
     files::in_order_until_interrupted(
         arguments.jobs.threads(),
         left,
-        |number| subject.run(seeds.nth(done + number)),
+        |number| condensed(subject.run(seeds.nth(done + number))),
         |_, (sample, outcome)| {
             written = results
                 .as_mut()

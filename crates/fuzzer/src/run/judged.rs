@@ -1,14 +1,4 @@
-//! The way from a plan to its report.
-//!
-//! A [`Run`] says how a plan is to be run, and [`Run::judge`] runs it. The caller then asks the [`JudgedRun`]
-//! for as much of a report as it needs, because each step costs time:
-//!
-//! | Method | Adds | Cost |
-//! |---|---|---|
-//! | [`JudgedRun::bare_report`] | the verdict and the figures | |
-//! | [`JudgedRun::report`] | outages and lags | the search for blame |
-//! | [`JudgedRun::extended_report`] | all blame, slow periods, lost writes | a run, if writes may be lost |
-//! | [`JudgedRun::with_evidence`] | the records before a broken rule | a run, if a rule was broken |
+//! The way from a plan to its report: a [`Run`], and then a [`JudgedRun`].
 
 use super::impossible_effects;
 use super::one::{Options, evidence, extend, outcome, run_with_judges};
@@ -17,6 +7,7 @@ use squall_core::plan::Plan;
 use squall_core::trace::Observer;
 use squall_core::world::End;
 use squall_judges::report::{Evidence, ExtendedReport, Judges, Outcome, Report};
+use std::borrow::Cow;
 
 /// Runs a plan and returns its report.
 pub fn report(plan: &Plan) -> Report {
@@ -28,11 +19,12 @@ pub fn extended_report(plan: &Plan) -> ExtendedReport {
     Run::new(plan).judge().with_evidence().extended_report()
 }
 
-/// A run that is yet to be made. It borrows its options and observers only until it is judged.
-#[doc(hidden)]
+/// Builds one run of a scenario. [`Run::judge`] simulates it.
+///
+/// It borrows its options and observers only until then.
 #[must_use]
 pub struct Run<'plan, 'run> {
-    plan: &'plan Plan,
+    plan: Cow<'plan, Plan>,
     options: Option<&'run Options>,
     observers: Vec<&'run mut dyn Observer>,
     has_digest: bool,
@@ -41,7 +33,13 @@ pub struct Run<'plan, 'run> {
 impl<'plan, 'run> Run<'plan, 'run> {
     /// The run of a plan with its own seed and the default options.
     pub fn new(plan: &'plan Plan) -> Self {
-        Self { plan, options: None, observers: Vec::new(), has_digest: true }
+        Self { plan: Cow::Borrowed(plan), options: None, observers: Vec::new(), has_digest: true }
+    }
+
+    /// Replaces the scenario's seed.
+    pub fn with_seed(mut self, seed: u64) -> Self {
+        self.plan.to_mut().seed = seed;
+        self
     }
 
     /// Sets the options of the run, and of the repetitions that its report needs.
@@ -56,6 +54,7 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 
     /// Adds an observer, if there is one.
+    #[doc(hidden)]
     pub fn maybe_observed_by(self, observer: Option<&'run mut impl Observer>) -> Self {
         match observer {
             Some(observer) => self.observed_by(observer),
@@ -64,33 +63,44 @@ impl<'plan, 'run> Run<'plan, 'run> {
     }
 
     /// Saves the time for the digest. The digest in the report then means nothing.
+    #[doc(hidden)]
     pub fn without_digest(self) -> Self {
         Self { has_digest: false, ..self }
     }
 
-    /// Makes the run with the usual judges of its plan.
+    /// Simulates the run, and checks the safety rules and the scenario's expectations. A panic of a node
+    /// becomes the run's verdict.
     pub fn judge(self) -> JudgedRun<'plan> {
-        let judges = Judges::new(self.plan);
+        let judges = Judges::new(&self.plan);
         self.judge_with(judges)
     }
 
     /// Makes the run with these judges, which were made for its plan and have seen no records.
+    #[doc(hidden)]
     pub fn judge_with(mut self, mut judges: Judges) -> JudgedRun<'plan> {
         let default = Options::default();
         let options = self.options.unwrap_or(&default);
-        let ended = run_with_judges(self.plan, self.has_digest, &mut judges, &mut self.observers, options);
-        JudgedRun::new(self.plan, judges, ended, options)
+        let ended = run_with_judges(&self.plan, self.has_digest, &mut judges, &mut self.observers, options);
+        JudgedRun::of_plan(self.plan, judges, ended, options)
     }
 }
 
-/// A run that is over, from which reports are made.
-#[doc(hidden)]
+/// A finished run. Ask it for as much of a report as you need, because each part costs time:
+///
+/// | Method | Adds | Cost |
+/// |---|---|---|
+/// | [`JudgedRun::bare_report`] | the verdict and the figures | |
+/// | [`JudgedRun::report`] | outages and lags | the search for blame |
+/// | [`JudgedRun::extended_report`] | all blame, slow periods, lost writes | a run, if writes may be lost |
+/// | [`JudgedRun::with_evidence`] | the records before a broken rule | a run, if a rule was broken |
 pub struct JudgedRun<'plan> {
     /// The judges, which have seen the whole run.
+    #[doc(hidden)]
     pub judges: Judges,
     /// How the run ended. The caller may add what only it knows, such as the scenario's file.
+    #[doc(hidden)]
     pub outcome: Outcome,
-    plan: &'plan Plan,
+    plan: Cow<'plan, Plan>,
     /// The options with which the run is repeated.
     options: Options,
     evidence: Option<Evidence>,
@@ -105,7 +115,16 @@ impl<'plan> JudgedRun<'plan> {
         ended: Result<End, Panicked>,
         options: &Options,
     ) -> Self {
-        let outcome = impossible_effects::settle(outcome(plan, ended, options), plan, &judges);
+        Self::of_plan(Cow::Borrowed(plan), judges, ended, options)
+    }
+
+    fn of_plan(
+        plan: Cow<'plan, Plan>,
+        judges: Judges,
+        ended: Result<End, Panicked>,
+        options: &Options,
+    ) -> Self {
+        let outcome = impossible_effects::settle(outcome(&plan, ended, options), &plan, &judges);
         Self { judges, outcome, plan, options: options.again(), evidence: None }
     }
 
@@ -113,20 +132,20 @@ impl<'plan> JudgedRun<'plan> {
     /// repeated up to there.
     #[must_use]
     pub fn with_evidence(mut self) -> Self {
-        self.evidence = evidence(self.plan, &self.judges, &self.options);
+        self.evidence = evidence(&self.plan, &self.judges, &self.options);
         self
     }
 
     /// The report without outages and lags. No verdict depends on these.
     pub fn bare_report(&self) -> Report {
-        let mut report = Report::without_periods(self.plan, &self.judges, self.outcome.clone());
+        let mut report = Report::without_periods(&self.plan, &self.judges, self.outcome.clone());
         report.evidence.clone_from(&self.evidence);
         report
     }
 
     /// The report with outages and lags, each of which names its cause.
     pub fn report(&self) -> Report {
-        let mut report = Report::new(self.plan, &self.judges, self.outcome.clone());
+        let mut report = Report::new(&self.plan, &self.judges, self.outcome.clone());
         report.evidence.clone_from(&self.evidence);
         report
     }
@@ -137,7 +156,8 @@ impl<'plan> JudgedRun<'plan> {
     }
 
     /// [`Self::extended_report`] from a bare report of this run, which the caller has added to.
+    #[doc(hidden)]
     pub fn extend(&self, report: Report) -> ExtendedReport {
-        extend(report, self.plan, &self.judges, &self.options)
+        extend(report, &self.plan, &self.judges, &self.options)
     }
 }

@@ -20,7 +20,7 @@ const FEWEST_OPERATIONS: u64 = 20;
 
 /// The times that all runs of a scenario share.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Schedule {
+pub struct Schedule {
     /// The longest election timeout of any node.
     pub(super) timeout: Duration,
     pub(super) start: Time,
@@ -55,7 +55,7 @@ impl Schedule {
     }
 
     /// The length of a long fault.
-    pub(super) fn long(self) -> Duration {
+    pub fn long(self) -> Duration {
         self.healed.since(self.start)
     }
 }

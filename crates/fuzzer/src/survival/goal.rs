@@ -10,8 +10,7 @@
 use super::draw::Stage;
 use super::modes::{Extent, Mode};
 use super::schedule::Schedule;
-use crate::experiment::first_scheduled_fault;
-use squall_core::plan::{Expectation, Moment, Plan, Span};
+use squall_core::plan::{Expectation, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::Expected;
@@ -20,11 +19,11 @@ use squall_judges::report::Expected;
 const RECOVERED: f64 = 0.5;
 
 /// The expectations that drawn runs have to meet.
-pub(super) struct Goal {
+pub struct Goal {
     expectations: Vec<Expectation>,
     /// The texts of those that are kept, and of the others.
-    pub(super) kept: Vec<String>,
-    pub(super) left_out: Vec<String>,
+    pub kept: Vec<String>,
+    pub left_out: Vec<String>,
     has_load: bool,
 }
 
@@ -60,11 +59,11 @@ impl Goal {
     }
 
     /// Whether a long outage can miss it.
-    pub(super) fn limits_outages(&self) -> bool {
+    pub fn limits_outages(&self) -> bool {
         self.has_share() || self.longest_limit() > Duration::ZERO
     }
 
-    pub(super) fn limits_elections(&self) -> bool {
+    pub fn limits_elections(&self) -> bool {
         self.expectations.iter().copied().any(limits_elections)
     }
 
@@ -147,4 +146,14 @@ fn suits_other_faults(mut expectation: Expectation, plan: &Plan) -> bool {
                 | Expectation::Lag { .. }
                 | Expectation::Count { .. }
         )
+}
+
+/// The earliest time at which a storm begins, or a fault that has a fixed time.
+pub fn first_scheduled_fault(plan: &Plan) -> Option<Time> {
+    let faults = plan.faults.iter().filter_map(|fault| match fault.start {
+        Start::At(time) => Some(time),
+        Start::When { .. } => None,
+    });
+    let storms = plan.storms.iter().map(|storm| storm.during.0);
+    faults.chain(storms).min()
 }

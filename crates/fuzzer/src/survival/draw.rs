@@ -37,8 +37,8 @@ const TIMEOUTS_OF_OVERLOAD: u64 = 4;
 const MOST_REQUESTS: u64 = 20_000;
 
 /// The run of a seed.
-pub(super) struct Drawn {
-    pub(super) plan: Plan,
+pub struct Drawn {
+    pub plan: Plan,
     /// The mode of each of its faults.
     pub(super) modes: Vec<&'static Mode>,
     pub(super) stage: Stage,
@@ -48,7 +48,7 @@ pub(super) struct Drawn {
 impl Subject {
     /// The run of a seed, for a cluster with these `settings`. The lengths of its faults follow their timers:
     /// otherwise long timeouts would pass only because they outlast the faults.
-    pub(super) fn draw(&self, seed: u64, settings: &Plan) -> Drawn {
+    pub fn draw(&self, seed: u64, settings: &Plan) -> Drawn {
         let (round, slot) = (seed / self.seeds_per_round(), seed % self.seeds_per_round());
         let stage = STAGES[(round % STAGES.len() as u64) as usize];
         let schedule = Schedule::new(settings, &self.goal, self.recover_within);

@@ -3,18 +3,19 @@
 use super::Subject;
 use super::draw::{Drawn, Stage};
 use super::modes::Extent;
-use crate::campaign::Sample;
-use crate::experiment::cost;
+use crate::run::judged::Run;
+use crate::run::one::Options;
+use crate::run::repeat;
 use serde::{Deserialize, Serialize};
+use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{self, Options, Run};
 use squall_judges::report::{Judgement, Judges, Report, RunVerdict};
 
 /// How a cluster got over a fault, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Recovery {
+pub enum Recovery {
     /// There was no outage.
     Unaffected,
     /// It served again while the fault lasted.
@@ -24,50 +25,69 @@ pub(super) enum Recovery {
     Never,
 }
 
+impl Recovery {
+    pub const fn words(self) -> &'static str {
+        match self {
+            Self::Unaffected => "no outage",
+            Self::ByItself => "by itself",
+            Self::WhenFaultEnded => "after the fault",
+            Self::Never => "never",
+        }
+    }
+}
+
+/// The run of one seed.
+pub struct SeedRun {
+    pub seed: u64,
+    pub plan: Plan,
+    pub report: Report,
+    pub outcome: Outcome,
+}
+
 /// The result of one seed.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Outcome {
+pub struct Outcome {
     /// The modes of the faults that began.
-    pub(super) modes: Vec<String>,
-    pub(super) verdict: RunVerdict,
-    pub(super) reason: Option<String>,
+    pub modes: Vec<String>,
+    pub verdict: RunVerdict,
+    pub reason: Option<String>,
     /// Whether the fault was short. Such a run can fail, but says nothing about the typical outage.
-    pub(super) is_short: bool,
+    pub is_short: bool,
     /// These figures count from the time at which faults may begin. Without clients they are about leaders.
-    pub(super) longest_outage_ns: u64,
-    pub(super) downtime_ns: u64,
-    pub(super) served_ppb: u64,
-    pub(super) recovery: Recovery,
+    pub longest_outage_ns: u64,
+    pub downtime_ns: u64,
+    pub served_ppb: u64,
+    pub recovery: Recovery,
     /// The events that the run took.
-    pub(super) cost: u64,
+    pub cost: u64,
 }
 
 impl Outcome {
     /// Whether the run missed the goal. One without a verdict did not.
-    pub(crate) fn failed(&self) -> bool {
+    pub fn failed(&self) -> bool {
         self.verdict >= RunVerdict::Expectation
     }
 }
 
 impl Subject {
     /// Runs a seed. If the run fails in the same way without its faults, that run takes its place.
-    pub(crate) fn run(&self, seed: u64) -> (Sample, Outcome) {
-        let (sample, outcome) = self.judge(&self.draw(seed, &self.plan), seed);
-        if outcome.failed() && !outcome.modes.is_empty() {
-            let (calm_sample, calm) = self.judge(&self.draw_calm(seed, &self.plan), seed);
-            if calm.verdict == outcome.verdict && calm.reason == outcome.reason {
-                return (calm_sample, calm);
+    pub fn run(&self, seed: u64) -> SeedRun {
+        let run = self.judge(self.draw(seed, &self.plan), seed);
+        if run.outcome.failed() && !run.outcome.modes.is_empty() {
+            let calm = self.judge(self.draw_calm(seed, &self.plan), seed);
+            if calm.outcome.verdict == run.outcome.verdict && calm.outcome.reason == run.outcome.reason {
+                return calm;
             }
         }
-        (sample, outcome)
+        run
     }
 
-    pub(super) fn judge(&self, drawn: &Drawn, seed: u64) -> (Sample, Outcome) {
+    pub fn judge(&self, drawn: Drawn, seed: u64) -> SeedRun {
         let plan = &drawn.plan;
         let run = Run::new(plan).judge_with(Judges::new(plan).without_causes());
         let mut report = run.bare_report();
-        if runner::is_repeated(seed, seed) {
-            report = runner::repeat(report, plan, (true, false), &Options::default);
+        if repeat::is_repeated(seed, seed) {
+            report = repeat::repeat(report, plan, (true, false), &Options::default);
         }
 
         // The outages since a time, in nanoseconds: the longest and their total. Then the share served.
@@ -119,9 +139,9 @@ impl Subject {
             downtime_ns,
             served_ppb: (served * 1e9) as u64,
             recovery,
-            cost: cost(plan, &report),
+            cost: report.events,
         };
-        (Sample { seed, drawn: Vec::new(), ..Sample::of(plan, &report) }, outcome)
+        SeedRun { seed, plan: drawn.plan, report, outcome }
     }
 }
 

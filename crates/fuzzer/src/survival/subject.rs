@@ -3,22 +3,22 @@
 use super::draw::STAGES;
 use super::goal::Goal;
 use super::modes::{Aim, MODES, Mode, tolerated};
+use super::rows::Row;
 use super::schedule::Schedule;
-use crate::render::batch::lacking;
 use serde::{Deserialize, Serialize};
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Plan, Target};
 use squall_core::time::{Duration, Time};
-use squall_language::scenario;
+use squall_language::{adapters, scenario};
 
 /// The cluster under test.
-pub(crate) struct Subject {
+pub struct Subject {
     /// The user's settings, without faults and expectations.
-    pub(super) plan: Plan,
+    pub plan: Plan,
     /// Number of the scenario's own faults and storms.
-    pub(super) own_faults: usize,
-    pub(super) goal: Goal,
-    pub(super) schedule: Schedule,
+    pub own_faults: usize,
+    pub goal: Goal,
+    pub schedule: Schedule,
     pub(super) recover_within: Option<Duration>,
     pub(super) names_of_sites: Vec<String>,
     /// The sites without which a quorum remains.
@@ -29,15 +29,15 @@ pub(crate) struct Subject {
 
 /// A failure that a scenario does not allow to test.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct NotTested {
-    pub(super) name: String,
+pub struct NotTested {
+    pub name: String,
     /// What it would take.
-    pub(super) needs: String,
+    pub needs: String,
 }
 
 impl Subject {
     /// Takes a scenario and its text, which has the sites.
-    pub(crate) fn new(original: &Plan, text: &str, recover_within: Option<Duration>) -> Self {
+    pub fn new(original: &Plan, text: &str, recover_within: Option<Duration>) -> Self {
         let goal = Goal::new(original);
         let schedule = Schedule::new(original, &goal, recover_within);
 
@@ -80,13 +80,25 @@ impl Subject {
     }
 
     /// Any this many consecutive seeds test each mode in each way.
-    pub(crate) const fn seeds_for_all(&self) -> u64 {
+    pub const fn seeds_for_all(&self) -> u64 {
         self.seeds_per_round() * STAGES.len() as u64
     }
 
     /// A round has a run without a fault, and one for each mode.
     pub(super) const fn seeds_per_round(&self) -> u64 {
         self.modes.len() as u64 + 1
+    }
+
+    /// The failures that these rows say nothing about.
+    pub fn not_tested_in(&self, rows: &[Row]) -> Vec<NotTested> {
+        let fails_anyway = rows.iter().any(|row| row.is_calm() && row.is_weak());
+        let needs = if fails_anyway { "a pass without faults" } else { "more seeds" };
+
+        let mut not_tested = self.not_tested.clone();
+        for mode in self.modes.iter().filter(|mode| rows.iter().all(|row| row.name != mode.name)) {
+            not_tested.push(NotTested { name: mode.name.into(), needs: needs.into() });
+        }
+        not_tested
     }
 
     /// What the scenario or its implementation lacks for a mode.
@@ -99,7 +111,7 @@ impl Subject {
         let aim =
             Aim { plan: &self.plan, follower: Target::Follower(1), site, timeout: self.schedule.timeout };
         let faults = vec![mode.fault(&aim, self.schedule.start..self.schedule.healed)];
-        let feature = lacking(&Plan { faults, ..self.plan.clone() }).into_iter().next()?;
+        let feature = adapters::unexpressed(&Plan { faults, ..self.plan.clone() }).into_iter().next()?;
         Some(format!("an implementation with `{}`", feature.switch))
     }
 }

@@ -121,7 +121,7 @@ const fn node(name: &'static str, action: fn(&Aim<'_>) -> Action) -> Mode {
 }
 
 /// The names of all rows that a table can have.
-pub(crate) fn names_of_rows() -> impl Iterator<Item = &'static str> {
+pub fn names_of_rows() -> impl Iterator<Item = &'static str> {
     MODES.iter().map(|mode| mode.name).chain([TWO_FAULTS, NO_FAULT])
 }
 
