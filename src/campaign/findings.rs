@@ -3,7 +3,7 @@
 
 use super::{Campaign, Group, Smallest};
 use crate::files::kinds::Kind;
-use crate::files::seal::sealed;
+use crate::files::seal::{sealed, sealed_report};
 use crate::files::uses::Files;
 use crate::files::{create_folder, unless_interrupted, write_file};
 use crate::render::page::{Detail, FAINT, FILED, Form, NO_KINDS, Page, blocks};
@@ -215,7 +215,7 @@ impl<'a> Findings<'a> {
         plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
         [
             scenario_text(&plan, self.campaign, signature, group, Some(&report.report)),
-            text::full(&report, None, &FILED),
+            sealed_report("txt", text::full(&report, None, &FILED)),
             json::document_of_run(&report, &Host::default()) + "\n",
             run_page::of_run(&plan, &report, recorder),
         ]

@@ -146,6 +146,6 @@ impl Form {
         render: impl Fn(Self, &text::Form<'_>) -> String,
     ) -> Result<(), FileError> {
         let files = Self::FILES.map(|(extension, form)| (extension, render(form, &FILED)));
-        together::write_forms(folder, Path::new(name), &files)
+        together::write_forms(folder, Path::new(name), &together::marked(files))
     }
 }

@@ -1,11 +1,19 @@
 //! The kinds of files that Squall writes, and how an earlier output of each kind is recognised.
 //!
 //! An output may replace only a file of its own kind. The content decides, since a name proves nothing: in
-//! `--page logs/*.log` the shell makes the first log the page. The marks below are in the files of every
-//! release, so a writer that changes its mark has to add the new one here, and keep the old.
+//! `--page logs/*.log` the shell makes the first log the page.
+//!
+//! | Format | Mark |
+//! |---|---|
+//! | text, Markdown, RON | a last line with a checksum: see `seal` |
+//! | HTML, SVG, JSON | a `generator` that names Squall |
+//! | the formats of other tools, and lines of data | their fixed header or keys |
+//!
+//! So a report's wording is free to change. `unmarked` knows the reports of the releases before these marks.
 
-use super::seal;
-use squall_fuzzer::runner::{MARK, shrunk};
+use super::seal::{Seal, Syntax};
+use super::unmarked;
+use squall_fuzzer::runner::MARK;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
@@ -42,14 +50,11 @@ pub(crate) enum Kind {
     Manual,
 }
 
-/// How much of a file is searched for marks, in bytes. A long description may precede them.
+/// How much of a file is searched for a mark at its beginning, in bytes.
 const MOST_READ: u64 = 1 << 20;
 
-/// The beginning of a report of `squall compare`.
-const COMPARISON: &str = "Implementations side by side: ";
-
-/// The beginning of a run that `squall fuzz` drew for a scenario.
-pub(crate) const FUZZED: &str = "// Drawn by `squall fuzz` for the failure mode ";
+/// The same for a mark at its end. That is more than the longest prints of a module.
+const MOST_READ_TO_END: u64 = 256 << 20;
 
 impl Kind {
     /// The kind of a report's form, which is the extension of its file.
@@ -88,39 +93,57 @@ impl Kind {
     /// Why an output of this kind must not replace the file at `path`; none if that would destroy nothing but
     /// an earlier output.
     pub(super) fn objection(self, path: &Path) -> Option<String> {
-        let is_scenario = matches!(self, Self::Script | Self::Imported | Self::Incident | Self::Remedied);
-        match beginning(path) {
-            Err(error) => Some(format!("can't be read to see what it contains: {error}")),
-            Ok(text) if text.trim().is_empty() => None,
-            Ok(text) if !self.recognises(&text, path) => {
-                Some(format!("does not look like {}", self.description()))
-            }
-            Ok(text) => {
-                (is_scenario && seal::is_edited(&text)).then(|| "was edited after Squall wrote it".into())
-            }
+        let is_sealed = matches!(
+            self,
+            Self::Prose
+                | Self::ModulePrints
+                | Self::Script
+                | Self::Imported
+                | Self::Incident
+                | Self::Remedied
+        );
+        let text = match beginning(path, if is_sealed { MOST_READ_TO_END } else { MOST_READ }) {
+            Ok(text) => text,
+            Err(error) => return Some(format!("can't be read to see what it contains: {error}")),
+        };
+
+        let seal = if is_sealed { Seal::of_text(&text) } else { Seal::Missing };
+        if seal == Seal::Broken {
+            return Some("was edited after Squall wrote it".into());
         }
+        let is_replaceable = text.trim().is_empty() || self.recognises(&text, seal);
+        (!is_replaceable).then(|| format!("does not look like {}", self.description()))
     }
 
-    /// Whether the file at `path`, which begins with `text`, is of this kind.
-    fn recognises(self, text: &str, path: &Path) -> bool {
+    /// Whether a file that begins with `text` is of this kind.
+    fn recognises(self, text: &str, seal: Seal) -> bool {
         let line = text.lines().next().unwrap_or_default();
         match self {
             Self::Page => {
-                line.starts_with(r#"<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">"#)
-                    && line.contains(r#"<meta name="color-scheme" content="light dark">"#)
+                line.contains(r#"<meta name="generator" content="Squall">"#) || unmarked::is_page(text)
             }
             Self::Picture => {
-                line.starts_with("<svg ") && has_all(line, &[r#"viewBox="0 0 1000 "#, "aria-labelledby="])
+                line.starts_with("<svg ") && line.contains(r#" data-generator="Squall" "#)
+                    || unmarked::is_picture(text)
             }
-            Self::Json => begins_with_words(text, r#"{ "format": 1, "version":"#),
+            Self::Json => {
+                text.lines().take(4).any(|line| line == r#"  "generator": "Squall","#)
+                    || unmarked::is_json(text)
+            }
             Self::Csv => line.contains("quantity,kind,trials,unfinished,"),
-            Self::Prose => is_report_as_text(text) || is_report_as_markdown(text),
+            Self::Prose => {
+                matches!(seal, Seal::Intact(Syntax::Text | Syntax::Markdown)) || unmarked::is_prose(text)
+            }
             Self::Junit => line.starts_with("<?xml ") && text.contains(r#"<testsuites name="squall" "#),
             Self::Trace => is_trace(line),
-            Self::ModulePrints => may_be_prints(text, path),
+            Self::ModulePrints => seal == Seal::Intact(Syntax::Log) || has_numbered_print(text),
             Self::LabPrints => is_print_of_lab(line),
             Self::History => has_all(line, &[r#""client":""#, r#""operation":"#, r#""time_ns":"#]),
-            Self::Script => is_script(line),
+            Self::Script => match seal {
+                // The other scenarios name the command that made them.
+                Seal::Intact(Syntax::Ron) => !line.starts_with("// Made by `squall "),
+                _ => unmarked::is_script(line),
+            },
             Self::Imported => line.starts_with("// Made by `squall from`"),
             Self::Incident => line.starts_with("// Made by `squall diagnose`"),
             Self::Remedied => line.starts_with("// Made by `squall explain`"),
@@ -139,10 +162,10 @@ impl Kind {
 
 /// The beginning of an ordinary file. It is empty for anything else: reading a pipe would block, or take
 /// bytes from its reader.
-fn beginning(path: &Path) -> io::Result<String> {
+fn beginning(path: &Path, limit: u64) -> io::Result<String> {
     let mut bytes = Vec::new();
     if path.is_file() {
-        File::open(path)?.take(MOST_READ).read_to_end(&mut bytes)?;
+        File::open(path)?.take(limit).read_to_end(&mut bytes)?;
     }
     Ok(String::from_utf8_lossy(&bytes).trim_start_matches(MARK).to_owned())
 }
@@ -151,44 +174,16 @@ fn has_all(text: &str, marks: &[&str]) -> bool {
     marks.iter().all(|mark| text.contains(mark))
 }
 
-fn has_any(text: &str, marks: &[&str]) -> bool {
-    marks.iter().any(|mark| text.contains(mark))
-}
-
 /// Whether a text begins with these words, with any white space between them.
 fn begins_with_words(text: &str, words: &str) -> bool {
     let mut found = text.split_whitespace();
     words.split(' ').all(|word| found.next() == Some(word))
 }
 
-fn is_report_as_text(text: &str) -> bool {
-    // The title is a name, two spaces and a subject. A long subject goes on in indented lines.
-    let opening: Vec<&str> = text.lines().take(6).collect();
-    let has_title = opening.iter().take(2).any(|line| line.contains("  "));
-    let words: Vec<&str> = opening.iter().flat_map(|line| line.split_whitespace()).collect();
-    let opening = words.join(" ");
-
-    let is_of_runs = has_any(&opening, &[", seed ", ", seeds "]) || opening.starts_with("Not run ");
-    let is_study = has_any(&opening, &[" trial each", " trials each"]);
-    let is_advice = has_any(&opening, &[" Advice from ", " Advice for ", " were tried with "]);
-    has_title && (is_of_runs || is_study || is_advice) || text.starts_with(COMPARISON)
-}
-
-fn is_report_as_markdown(text: &str) -> bool {
-    let Some(text) = text.strip_prefix("# ") else { return false };
-
-    let is_of_runs = has_all(text, &["\n**Verdict: ", ", digest `"]) || text.contains("\n**Not run: ");
-    let is_study = has_any(text, &[" trial in each cell.", " trials in each cell."]);
-    let is_side_by_side = has_all(text, &["\n## Side by side\n", "\n| failed runs | "]);
-    let is_advice = text.starts_with("Timers for ") && text.contains(" were tried with ")
-        || text.starts_with("Settings for ") && text.contains("\nfor all servers of ");
-    is_of_runs || is_study || is_side_by_side || is_advice || text.starts_with(COMPARISON)
-}
-
 fn is_trace(first_line: &str) -> bool {
-    // As text, a record begins with its number, aligned to the right in eight columns.
+    // As text, a record begins with its number, aligned to the right in eight columns. Its time follows.
     let number = first_line.get(..8).and_then(|id| id.trim_start().strip_prefix('#'));
-    let is_text = number.is_some_and(is_number);
+    let is_text = number.is_some_and(is_number) && first_line.split_whitespace().take(5).any(is_time);
 
     let is_json =
         first_line.starts_with(r#"{"id":"#) && has_all(first_line, &[r#""time_ns":"#, r#""what":"#]);
@@ -197,12 +192,9 @@ fn is_trace(first_line: &str) -> bool {
     is_text || is_json || is_chrome || is_shiviz
 }
 
-/// A module may print any text. So this only rules out the other files of `squall run`: scenarios, modules
-/// and outputs.
-fn may_be_prints(text: &str, path: &Path) -> bool {
-    let is_input = path.extension().is_some_and(|extension| extension == "ron") || text.starts_with("\0asm");
-    let outputs = [Kind::Page, Kind::Picture, Kind::Json, Kind::Prose, Kind::Junit, Kind::History];
-    !is_input && !outputs.iter().any(|kind| kind.recognises(text, path))
+/// Whether the prints of a module have a JSON object to which Squall added its keys.
+pub(super) fn has_numbered_print(text: &str) -> bool {
+    text.lines().any(|line| line.starts_with(r#"{"seed":""#) && line.contains(r#"","sequence":"0"#))
 }
 
 /// Whether a line begins with a time and a server, such as `1.250s S2`.
@@ -211,10 +203,8 @@ fn is_print_of_lab(line: &str) -> bool {
     seconds.split('.').all(is_number) && rest.split(' ').next().is_some_and(is_number)
 }
 
-fn is_script(first_line: &str) -> bool {
-    let marks = [shrunk::BEGINNING, FUZZED, "// Drawn from the profile ", "// Learned from the profile "];
-    marks.iter().any(|mark| first_line.starts_with(mark))
-        || first_line.ends_with(", every fault as it happened.")
+fn is_time(word: &str) -> bool {
+    word.starts_with(|letter: char| letter.is_ascii_digit()) && word.ends_with(['s', 'm', 'h', 'd'])
 }
 
 fn is_number(text: &str) -> bool {

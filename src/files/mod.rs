@@ -8,6 +8,7 @@ pub(crate) mod results;
 pub(crate) mod seal;
 pub(crate) mod together;
 pub(crate) mod trace;
+mod unmarked;
 pub(crate) mod uses;
 
 use anyhow::Context;

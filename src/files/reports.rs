@@ -36,7 +36,7 @@ pub(crate) fn write_run_report(
         (run_page::FORM, page),
     ];
     forms.extend(picture);
-    Ok(together::write_together(folder, name, &forms)?)
+    Ok(together::write_together(folder, name, &together::marked(forms))?)
 }
 
 /// Writes why a scenario was not run, in place of its report.
@@ -52,7 +52,7 @@ pub(crate) fn write_not_run(
         ("md", markdown::render_not_run(skipped, implementation)),
         ("html", html::render_not_run(skipped, implementation)),
     ];
-    Ok(together::write_together(folder, &name_of_not_run(skipped), &forms)?)
+    Ok(together::write_together(folder, &name_of_not_run(skipped), &together::marked(forms))?)
 }
 
 /// Writes the summary of a scenario's runs with many seeds.
@@ -66,7 +66,7 @@ pub(crate) fn write_batch(folder: &Path, name: &Path, batch: &Batch) -> anyhow::
         ("html", html::render_batch(batch, &kind_name)),
     ];
     forms.extend(picture.map(|picture| ("svg", picture)));
-    Ok(together::write_together(folder, name, &forms)?)
+    Ok(together::write_together(folder, name, &together::marked(forms))?)
 }
 
 /// Writes a comparison. If a scenario or another file has its name, it gets a number.
@@ -85,7 +85,7 @@ pub(crate) fn write_comparison(folder: &Path, answer: &Answer<'_>, files: &Files
     let numbered = (2..100).map(|number| format!("comparison-{number}"));
     let name = ["comparison".to_owned()].into_iter().chain(numbered).find(is_free);
     let name = name.with_context(|| format!("the comparison can't be written to {}", folder.display()))?;
-    Ok(together::write_together(folder, Path::new(&name), &forms)?)
+    Ok(together::write_together(folder, Path::new(&name), &together::marked(forms))?)
 }
 
 /// The name of the report on a scenario that was not run.

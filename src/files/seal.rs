@@ -1,17 +1,80 @@
-//! The checksum below a generated scenario, which shows whether somebody has edited the file.
+//! The last line of a generated text. It marks the file as Squall's, and shows whether somebody edited it.
 //!
-//! Users add their own faults to what Squall wrote. A command that is repeated must not replace that work.
+//! Users add their own faults to a scenario, and their notes to a report. A command that is repeated must not
+//! replace that work.
 
 use xxhash_rust::xxh3::xxh3_64;
 
-const BEGINNING: &str = "// Once you edit this file, Squall will not replace it. Checksum: ";
+const NOTICE: &str = "Once you edit this file, Squall will not replace it. Checksum: ";
+
+/// How a file's format sets the last line apart from the content.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Syntax {
+    Ron,
+    Text,
+    Markdown,
+    /// What the nodes of a module printed.
+    Log,
+}
+
+/// What the last line says about a text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Seal {
+    Missing,
+    Intact(Syntax),
+    Broken,
+}
+
+impl Syntax {
+    /// The text before and after the notice.
+    const fn delimiters(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Ron => ("// ", ""),
+            Self::Text => ("\n", ""),
+            Self::Markdown => ("\n<!-- ", " -->"),
+            Self::Log => ("# ", ""),
+        }
+    }
+
+    /// A text with its checksum as the last line.
+    pub(super) fn sealed(self, text: &str) -> String {
+        let (open, close) = self.delimiters();
+        format!("{text}{open}{NOTICE}{:08x}{close}\n", xxh3_64(text.as_bytes()) as u32)
+    }
+}
+
+impl Seal {
+    pub(super) fn of_text(text: &str) -> Self {
+        match Self::of_exact_text(text) {
+            // Git on Windows changes the line endings of a committed file, which is not an edit.
+            Self::Broken => Self::of_exact_text(&text.replace("\r\n", "\n")),
+            seal => seal,
+        }
+    }
+
+    fn of_exact_text(text: &str) -> Self {
+        let Some((before, _)) = text.rsplit_once(NOTICE) else { return Self::Missing };
+
+        let fits = |syntax: &Syntax| {
+            before.strip_suffix(syntax.delimiters().0).is_some_and(|content| syntax.sealed(content) == text)
+        };
+        match [Syntax::Ron, Syntax::Text, Syntax::Markdown, Syntax::Log].into_iter().find(fits) {
+            Some(syntax) => Self::Intact(syntax),
+            None => Self::Broken,
+        }
+    }
+}
 
 /// A scenario with its checksum as the last line.
 pub(crate) fn sealed(scenario: &str) -> String {
-    format!("{scenario}{BEGINNING}{:08x}\n", xxh3_64(scenario.as_bytes()) as u32)
+    Syntax::Ron.sealed(scenario)
 }
 
-/// Whether a scenario differs from its checksum. Earlier versions wrote none, so theirs count as unchanged.
-pub(super) fn is_edited(text: &str) -> bool {
-    text.rsplit_once(BEGINNING).is_some_and(|(scenario, _)| sealed(scenario) != text)
+/// The file's content for a report in this form. The other forms get their marks when they are rendered.
+pub(crate) fn sealed_report(form: &str, report: String) -> String {
+    match form {
+        "txt" => Syntax::Text.sealed(&report),
+        "md" => Syntax::Markdown.sealed(&report),
+        _ => report,
+    }
 }

@@ -1,5 +1,6 @@
 //! Writes several files together: all of them, or none.
 
+use super::seal::sealed_report;
 use super::{NewFile, plain};
 use squall_fuzzer::runner::FileError;
 use std::io::Write;
@@ -21,6 +22,11 @@ pub fn write_together(folder: &Path, name: &Path, forms: &[(&str, String)]) -> R
         let _ = std::fs::remove_file(folder.join(name).with_added_extension(form));
     }
     Ok(())
+}
+
+/// The forms of a report with the marks by which a later command knows that it may replace them.
+pub(crate) fn marked<'a>(forms: impl IntoIterator<Item = (&'a str, String)>) -> Vec<(&'a str, String)> {
+    forms.into_iter().map(|(form, report)| (form, sealed_report(form, report))).collect()
 }
 
 /// [`write_together`] without removing anything.

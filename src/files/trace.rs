@@ -1,6 +1,8 @@
 //! Writes a run's records to a file, as a trace or as a history of the clients' operations.
 
 use super::NewFile;
+use super::kinds::has_numbered_print;
+use super::seal::Syntax;
 use crate::trace::{
     self, ChromeTrace, Focus, HistoryLines, JsonLines, Observer, Record, ShiViz, Stretch, TextLines,
     TraceWriter,
@@ -112,8 +114,11 @@ impl TraceFile {
             Some(rest) => format!(r#"{{"seed":"{seed}","sequence":"{sequence:010}","{rest}"#) + "\n",
             None => format!("{line}\n"),
         };
-        self.content =
-            Content::Printed(String::from_utf8_lossy(&bytes).lines().enumerate().map(number).collect());
+        let lines: String = String::from_utf8_lossy(&bytes).lines().enumerate().map(number).collect();
+
+        // The added keys mark the file as Squall's. A last line of ours would break the tools that read JSON.
+        let needs_mark = !lines.is_empty() && !has_numbered_print(&lines);
+        self.content = Content::Printed(if needs_mark { Syntax::Log.sealed(&lines) } else { lines });
         self
     }
 

@@ -38,9 +38,14 @@ pub(crate) fn document_of_run(report: &ExtendedReport, host: &Host) -> String {
     with_key(&document, "verdict", report.verdict)
 }
 
+/// Marks a document as Squall's, so that a later output may replace it.
+const GENERATOR: &str = "Squall";
+
 /// The document up to its first run. Runs are separated by commas.
 pub fn opening() -> String {
-    format!("{{\n  \"format\": {FORMAT},\n  \"version\": \"{VERSION}\",\n  \"runs\": [")
+    format!(
+        "{{\n  \"format\": {FORMAT},\n  \"version\": \"{VERSION}\",\n  \"generator\": \"{GENERATOR}\",\n  \"runs\": ["
+    )
 }
 
 /// One run of the document.
@@ -107,16 +112,18 @@ pub(crate) fn versioned(content: &impl Serialize) -> String {
     struct Document<'a, T> {
         format: u32,
         version: &'static str,
+        generator: &'static str,
         #[serde(flatten)]
         content: &'a T,
     }
-    indented(&Document { format: FORMAT, version: VERSION, content }, "")
+    indented(&Document { format: FORMAT, version: VERSION, generator: GENERATOR, content }, "")
 }
 
-/// The same for an object of `json!`, whose keys are sorted, those two among them.
+/// The same for an object of `json!`, whose keys are sorted, those among them.
 pub(crate) fn versioned_sorted(mut object: Value) -> String {
     object["format"] = FORMAT.into();
     object["version"] = VERSION.into();
+    object["generator"] = GENERATOR.into();
     indented(&object, "") + "\n"
 }
 

@@ -152,7 +152,7 @@ pub(crate) fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> 
     ];
     let has_picture = picture.is_some();
     forms.extend(picture.map(|picture| ("svg", picture)));
-    together::write_forms(folder, Path::new("results"), &forms)?;
+    together::write_forms(folder, Path::new("results"), &together::marked(forms))?;
 
     if !has_picture {
         // A picture would be one of earlier results. There may be none.

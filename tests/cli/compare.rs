@@ -238,7 +238,8 @@ mod with_all {
         for (form, extension) in [("markdown", "md"), ("html", "html"), ("json", "json")] {
             let printed = compared(&[SHORT, "--out", name, "--form", form]);
             let written = std::fs::read_to_string(out.join("comparison").with_extension(extension));
-            assert_eq!(written.expect("a file"), printed, "{form}");
+            let written = written.expect("a file");
+            assert_eq!(written.split("\n<!-- Once you edit").next(), Some(&*printed), "{form}");
         }
         assert!(out.join("comparison.txt").is_file());
         assert!(out.join("comparison.svg").is_file(), "it is no form of a comparison");

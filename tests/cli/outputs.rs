@@ -49,7 +49,16 @@ const REFUSING: &[&str] = &[
 ];
 
 /// What users have in their files, by extension. Most of it is in a format that Squall writes too.
-const FOREIGN: [(&str, &str); 9] = [
+const FOREIGN: [(&str, &str); 15] = [
+    ("txt", "leader-crash  my notes, seed 7\n  the vote splits; Advice for Monday: 3 trials each\n"),
+    ("txt", "      #1 buy milk\n"),
+    ("md", "# Plan\n\nWe need 100 trials in each cell.\n"),
+    ("json", "{\n  \"format\": 1,\n  \"version\": \"2.0\",\n  \"runs\": []\n}\n"),
+    (
+        "html",
+        r#"<!DOCTYPE html><html lang="en"><head><meta charset="utf-8"><meta name="color-scheme" content="light dark">"#,
+    ),
+    ("svg", r#"<svg viewBox="0 0 1000 500" aria-labelledby="mine"></svg>"#),
     ("txt", "#1 buy milk\nverdict: urgent\n"),
     ("md", "# Notes\n\nOn mine.ron\n"),
     ("ron", SCENARIO),
@@ -120,10 +129,11 @@ impl Desk {
     }
 }
 
-/// The texts to put in the way of a file: the one in its format, or all if the user chooses its name.
+/// The texts to put in the way of a file: those in its format, or all if the user chooses its name.
 fn foreign_texts(file: &Path) -> Vec<&'static str> {
     let Some(extension) = file.extension() else { return FOREIGN.map(|(_, text)| text).to_vec() };
-    vec![FOREIGN.iter().find(|(form, _)| extension == *form).map_or("my notes\n", |(_, text)| text)]
+    let texts = Vec::from_iter(FOREIGN.iter().filter(|(form, _)| extension == *form).map(|(_, text)| *text));
+    if texts.is_empty() { vec!["my notes\n"] } else { texts }
 }
 
 #[test]
@@ -218,11 +228,45 @@ fn a_generated_scenario_is_kept_once_it_is_edited() {
 }
 
 #[test]
+fn a_report_is_kept_once_it_is_edited_but_not_for_its_line_endings() {
+    let (desk, line) = (Desk::new(), "run mine.ron --out out");
+    exits(&desk.squall(line), 0);
+
+    for file in ["out/mine.txt", "out/mine.md"].map(|name| desk.path(name)) {
+        let text = fs::read_to_string(&file).expect("a report");
+        for edited in [format!("mine\n{text}"), format!("{text}mine\n"), text.replace("pass", "fine")] {
+            desk.assert_refuses(line, &file, &edited);
+        }
+
+        fs::write(&file, text.replace('\n', "\r\n")).expect("written");
+        exits(&desk.squall(line), 0);
+        assert_eq!(fs::read_to_string(&file).expect("a report"), text);
+    }
+}
+
+#[test]
+fn the_unmarked_reports_of_earlier_releases_are_replaced() {
+    let desk = Desk::new();
+    fs::create_dir(desk.path("out")).expect("made");
+    let reports = Vec::from_iter(fs::read_dir(path("tests/fixtures/unmarked")).expect("a folder").flatten());
+    assert!(reports.len() > 20);
+
+    // The names end in `.old`, so that nothing takes these files for pages of the manual.
+    for report in reports.iter().map(fs::DirEntry::path) {
+        let form = report.with_extension("").extension().expect("a form").to_owned();
+        fs::copy(&report, desk.path("out/mine").with_extension(form)).expect("copied");
+        let output = desk.squall("run mine.ron --out out");
+        assert!(output.status.success(), "{}: {}", report.display(), stderr(&output));
+    }
+}
+
+#[test]
 fn a_file_is_kept_however_the_command_comes_to_it() {
     let desk = Desk::new();
     for (line, file) in [
         ("run --junit new/../idle.ron mine.ron", "idle.ron"),
         ("run --trace-format printed --trace idle.ron mine.ron", "idle.ron"),
+        ("run --trace-format printed --trace m1.log mine.ron", "m1.log"),
         ("diagnose . --page m1.log", "m1.log"),
     ] {
         let before = fs::read(desk.path(file)).expect("an input");

@@ -85,6 +85,7 @@ fn document(title: &str, policy: &str, own_style: &str, data: &Markup, scripts: 
                 meta http-equiv="Content-Security-Policy" content=(policy);
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
+                meta name="generator" content="Squall";
                 link rel="icon" href="data:,";
                 title { (title) }
                 style { (PreEscaped(STYLE)) (PreEscaped(own_style)) }

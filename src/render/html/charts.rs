@@ -60,7 +60,7 @@ impl<'a> Chart<'a> {
         let [title_id, about_id] =
             ["title", "about"].map(|part| format!("{}-{part}-{}", self.id, frame.name));
         html! {
-            svg xmlns="http://www.w3.org/2000/svg" class=(frame.name) viewBox=(view) role="img" aria-labelledby=(format!("{title_id} {about_id}")) {
+            svg xmlns="http://www.w3.org/2000/svg" data-generator="Squall" class=(frame.name) viewBox=(view) role="img" aria-labelledby=(format!("{title_id} {about_id}")) {
                 title id=(title_id) { (self.title) }
                 desc id=(about_id) { (self.about) }
                 (content)

@@ -92,6 +92,7 @@ pub(crate) fn page(title: &str, body: &Markup) -> String {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
+                meta name="generator" content="Squall";
                 title { (title) }
                 style { (PreEscaped(PICTURE_STYLE)) (PreEscaped(STYLE)) }
             }
