@@ -1,4 +1,4 @@
-# Runs `.ci/run` for each commit on main and for each pull request.
+# For each commit on main and each pull request: runs `.ci/run` on Linux, and the golden digests on macOS and Windows.
 name: checks
 on:
   push:
@@ -40,3 +40,20 @@ jobs:
             ~/.cache/squall
           key: checks-1.95.0-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml') }}
       - run: .ci/run
+  # A scenario and a seed must give the same run on every system.
+  digests:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-15, windows-2022]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    env:
+      RUSTUP_TOOLCHAIN: 1.95.0
+    steps:
+      # The scripts need Unix line endings.
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: cargo build --release --locked --all-features -p squall
+      - run: .ci/digests "$PWD/target/release/squall"

@@ -26,7 +26,7 @@ fi
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 if [ -z "${SITE:-}" ]; then
-    if get_rust_for_browsers; then
+    if get_rust_for wasm32-unknown-unknown; then
         export SITE=$folder/site
         cargo run --locked --quiet --manifest-path ../../site/Cargo.toml "$SITE"
     else
