@@ -174,7 +174,11 @@ fn a_shrink_that_is_killed_at_once_leaves_a_scenario_that_fails() {
     let (folder, name) = written(STORMY.replace("voters: 5", "voters: 5, bug: VoteNotPersisted"));
     let out = folder.path().join("small.ron").display().to_string();
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_squall"));
-    let mut child = command.args(["shrink", &name, "--out", &out]).spawn().expect("started");
+    let mut child = command
+        .args(["shrink", &name, "--out", &out])
+        .stderr(std::process::Stdio::null())
+        .spawn()
+        .expect("started");
     while fs::metadata(&out).is_err() && child.try_wait().expect("a child").is_none() {
         std::thread::yield_now();
     }

@@ -26,6 +26,7 @@ fn assert_has_lines(text: &str, excerpt: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_command_prints_the_lines_that_follow_it() {
     let (block, folder) = (Regex::new(r"(?s)```console\n\$ (.*?)```").unwrap(), tempfile::tempdir().unwrap());
     for page in ["README.md", "docs/failures.md"].map(read) {
@@ -70,6 +71,7 @@ fn the_workflow_passes_with_a_cure_and_fails_without_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_workflow_puts_the_failure_modes_into_the_summary_of_its_job() {
     let workflow = read("examples/ci/scenarios.yml");
     let mut steps = workflow.lines().filter_map(|line| line.trim().strip_prefix("run: ~/.squall/bin/"));

@@ -287,7 +287,8 @@ fn the_user_names_the_bound() {
     assert!(
         matches!(owed[..], [Expectation::LeaderWithin { bound, .. }] if bound == Duration::from_millis(20))
     );
-    assert!(slow.hunt("equal-timers", 0..5).is_none());
+    let (profile, software) = (shipped("equal-timers"), software(Timers::Fixed(5_000), false, None));
+    assert!(first_failure(hunt(&profile, Strategy::Blind, software), 5).is_none());
     let text = SHORT_RUNS.replace("settle:", "recover_within: \"40s\", settle:");
     assert_eq!(squall::scenario::recover_within(&text), Some(Duration::from_secs(40)));
 }

@@ -34,6 +34,7 @@ fn main() -> ExitCode {
             Some("timed-storm") => {
                 Storm::squall().jobs(1).within(Duration::from_millis(50)).fuzz("quick", 0..1 << 40)
             }
+            Some("unjudged-storm") => Storm::squall().fuzz("tests/judges/lying-disks.ron", 0..5),
             Some("failing-storm") => example::STORM.fuzz("partitions", 0..1000),
             _ => return example::main(),
         }
@@ -53,6 +54,7 @@ fn main() -> ExitCode {
 
         a_storm_shows_its_progress_and_ends_in_time();
         a_storm_replays_a_seed_without_shrinking();
+        a_storm_that_judges_no_liveness_passes_with_a_warning();
         runs_what_it_was_handed();
         finds_and_replays();
         compares_with_squall();
@@ -60,7 +62,6 @@ fn main() -> ExitCode {
         a_hunt_names_what_it_has_not_tested();
         a_stuck_follower_is_explained();
     });
-    println!("own_program: ok");
     ExitCode::SUCCESS
 }
 
@@ -208,4 +209,10 @@ fn a_stuck_follower_is_explained() {
 
     let (code, text) = program_with(&explain, Some((NEGLIGENT, "ClaimsNothing")));
     assert!(code == Some(0) && !text.contains("Stuck"), "{code:?}: {text}");
+}
+
+fn a_storm_that_judges_no_liveness_passes_with_a_warning() {
+    let (code, text) = program(&["unjudged-storm"]);
+    assert_eq!(code, Some(0), "{text}");
+    assert!(text.contains("liveness not judged: no quorum of intact disks"), "{text}");
 }

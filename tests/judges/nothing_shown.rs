@@ -96,14 +96,6 @@ fn software_that_never_starts_passes_no_test() {
 
 #[test]
 fn random_runs_that_show_nothing_pass_no_test() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let file = folder.path().join("lying.ron");
-    // With lying disks no leader is required, so no expectation fails.
-    let profile = r#"(format: 1, name: "lying", duration: "2s", settle: "1s", cluster: (voters: [(3, 1)]),
-        storm: [(likely: 1, every: ("100ms", "1s"), for: ("30ms", "500ms"), do: LoseFlush(Random))])"#;
-    std::fs::write(&file, profile).expect("written");
-    let profile = file.to_str().expect("a plain name");
-    let told = panic_of(|| Storm::over(&Unbootable).fuzz(profile, 0..5));
+    let told = panic_of(|| Storm::over(&Unbootable).fuzz("tests/judges/lying-disks.ron", 0..5));
     assert!(told.contains("showed anything: no node ever led"), "{told}");
-    Storm::squall().fuzz(profile, 0..5);
 }

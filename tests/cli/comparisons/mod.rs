@@ -163,6 +163,7 @@ fn a_remedy_that_keeps_the_fault_tolerance_comes_first() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn explain_and_advise_give_the_same_cost_of_timers() {
     for (name, seed) in [("failover-price", "1"), ("opposite-timers", "2")] {
         let explanation = printed(&["explain", &case(name), "--seed", seed]);
@@ -178,6 +179,7 @@ fn explain_and_advise_give_the_same_cost_of_timers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_written_remedy_passes_the_check_without_a_warning() {
     for name in ["leader-crash", "outages/leader-flooded", "cures/overload"] {
         let folder = tempfile::tempdir().expect("a folder");

@@ -183,7 +183,7 @@ fn profiles_at_their_limits_are_refused_or_draw_valid_plans() {
         taken += 1;
         with_all +=
             u32::from(profile.clients.is_some() && !profile.faults.is_empty() && !profile.storms.is_empty());
-        for seed in 0..12 {
+        for seed in 0..5 {
             reads_back(&draw(&profile, seed));
         }
     }

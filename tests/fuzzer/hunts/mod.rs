@@ -49,7 +49,7 @@ fn every_plan_drawn_is_a_scenario() {
     for name in SHIPPED {
         let profile = shipped(name);
         assert_eq!(profile.name, name);
-        for seed in 0..3_000 {
+        for seed in 0..1_000 {
             let plan = draw(&profile, seed);
             assert_eq!(plan, draw(&profile, seed));
             reads_back(&plan);

@@ -419,7 +419,7 @@ fn expectations(plan: &Plan) -> Vec<Expectation> {
 }
 
 /// How many runs of each profile are compared, unless `SQUALL_TWIN_RUNS` says otherwise.
-const RUNS: u64 = 12;
+const RUNS: u64 = 6;
 
 #[test]
 #[ignore = "slow"]

@@ -272,7 +272,8 @@ impl Quorum<'_, '_> {
         }
     }
 
-    /// Whether members report an outage first-hand: one has lost its leader, or too many log their own failure.
+    /// Whether members report an outage first-hand: one has lost its leader, or too many log their own
+    /// failure.
     fn is_confirmed(&self, outage: &Outage) -> bool {
         let end = self.history.end();
         let mut away = self.away(end);
