@@ -31,8 +31,15 @@ const MARKDOWN: [[&str; 2]; 6] = [
 /// The first key after `format` and `version`, for each JSON report.
 const FIRST_KEYS: [&str; 5] = ["runs", "scenario", "study", "file", "implementations"];
 
+/// A longer text, in bytes, is taken for a user's. Matching it would take seconds.
+const LONGEST_PROSE: usize = 4 << 20;
+
 /// Whether a text is a report as text or Markdown.
 pub(super) fn is_prose(text: &str) -> bool {
+    if text.len() > LONGEST_PROSE {
+        return false;
+    }
+
     let mut lines = text.lines();
     let first = lines.next().unwrap_or_default();
     let wrapped = lines.take(5).take_while(|line| line.starts_with("  "));
