@@ -17,9 +17,6 @@
 //! variable `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed
 //! again.
 
-// The long functions here are `#[inline]`, so that only crates that call them compile them. The program does
-// not, and would have to wait while they are optimised.
-
 use crate::draw::features::Drawn;
 use crate::learn::learner::Strategy;
 use crate::run::findings::Finding;
@@ -198,7 +195,6 @@ impl Storm {
     /// # Panics
     /// If a run fails, with the smallest scenario that fails in the same way. That is also written to a file
     /// in `target/squall/testing`. Also panics like [`hunt`](Self::hunt).
-    #[inline]
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
         if let Some((seed, plan, report)) = self.first_failure(profile, seeds) {
             if chosen_seeds() == Some(seed..seed + 1) {
@@ -222,14 +218,12 @@ impl Storm {
     /// # Panics
     /// If the profile does not exist, if no run had a leader or served a client, or if a repeated run
     /// differed.
-    #[inline]
     pub fn hunt(&self, profile: &str, seeds: Range<u64>) -> Option<Found> {
         self.first_failure(profile, seeds).map(|(seed, plan, report)| self.found(profile, seed, plan, report))
     }
 
     /// The seed, plan and report of the first random run that fails.
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
-    #[inline]
     fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan, Report)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
         self.check_lacks();
@@ -299,7 +293,6 @@ impl Storm {
     }
 
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
-    #[inline]
     fn repeat(&self, report: Report, plan: &Plan, number: u64, seed: u64) -> Report {
         if self.strategy == Strategy::Blind || Failure::of(&report).is_some() {
             return repeat::repeat(report, plan, (repeat::is_repeated(number, seed), false), &|| {
@@ -313,7 +306,6 @@ impl Storm {
     }
 
     /// The finding for a run that has failed with this report.
-    #[inline]
     fn found(&self, profile: &str, seed: u64, plan: Plan, report: Report) -> Found {
         eprintln!("{profile}: seed {seed} fails; shrinking it, which `Storm::shrink_within` can limit");
         let (smallest, report, note) = match self.shrink(&plan) {
@@ -329,7 +321,6 @@ impl Storm {
 
     /// The smallest plan that fails like this one, with its report; `None` if either passes when repeated.
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
-    #[inline]
     fn shrink(&self, plan: &Plan) -> Option<(Plan, Report)> {
         let began = std::time::Instant::now();
         let options = self.options();
@@ -370,7 +361,6 @@ impl Storm {
     }
 
     /// The message about a scenario that failed.
-    #[inline]
     fn describe_failure(&self, path: &Path, plan: &Plan, report: &Report) -> String {
         let name = path.display().to_string();
         let story = Failure::of(report).map_or(String::new(), |it| self.head(&name, plan, &it, report));
@@ -421,7 +411,6 @@ fn notes(report: &Report) -> String {
 }
 
 /// The RON files in a folder and its subfolders, sorted by name.
-#[inline]
 fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut entries = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
     entries.sort_shared();
@@ -437,7 +426,6 @@ fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// The scenarios at a path, sorted by name.
-#[inline]
 fn scenarios_in(files: &Path) -> Vec<(PathBuf, Plan)> {
     let paths = if files.is_dir() {
         ron_files_in(files).unwrap_or_else(|error| panic!("{}: {error}", files.display()))
@@ -464,7 +452,6 @@ fn read_text(path: &Path) -> String {
 
 /// Reads the profile with this name that comes with Squall, or else from this file, with its
 /// `recover_within`.
-#[inline]
 fn read_profile(profile: &str) -> (Profile, Option<time::Duration>) {
     let text = match scenario::shipped::profile(profile) {
         Some(text) => text.to_owned(),
