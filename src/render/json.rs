@@ -143,6 +143,10 @@ pub(crate) fn by_group(points: impl IntoIterator<Item = Point>) -> BTreeMap<Grou
 pub(crate) fn indented(data: &impl Serialize, by: &str) -> String {
     // No value spans lines: line breaks in texts are escaped.
     let text = serde_json::to_string_pretty(data).expect("keys are strings, and nothing else can fail");
+    indent_lines(&text, by)
+}
+
+fn indent_lines(text: &str, by: &str) -> String {
     let lines: Vec<String> = text.lines().map(|line| format!("{by}{line}")).collect();
     lines.join("\n")
 }

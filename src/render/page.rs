@@ -220,7 +220,11 @@ impl<'a> Page<'a> {
 impl Grid {
     /// A table with a line below the names of its columns.
     pub(crate) fn with_head(names: impl IntoIterator<Item = impl Into<String>>) -> Self {
-        let head: Vec<String> = names.into_iter().map(Into::into).collect();
+        Self::from_head(names.into_iter().map(Into::into).collect())
+    }
+
+    /// The part of [`Self::with_head`] that is not generic, and so is compiled only once.
+    fn from_head(head: Vec<String>) -> Self {
         let styles = (0..head.len()).map(|column| (0, column, FAINT)).collect();
         Self { rows: vec![head], rules: vec![1], styles, ..Self::default() }
     }

@@ -33,9 +33,13 @@ impl<'a> Proposals<'a> {
     ) {
         let mut plan = self.original.clone();
         change(&mut plan);
+        self.add_measure(kind, price, Measure { name: name.into(), plan });
+    }
 
-        if self.is_new(&plan) && self.is_allowed(&plan) {
-            self.remedies.push(Remedy { kind, price, ..Remedy::new(Measure { name: name.into(), plan }) });
+    /// The part of [`Self::add`] that is not generic, and so is compiled only once.
+    fn add_measure(&mut self, kind: Kind, price: Price, measure: Measure) {
+        if self.is_new(&measure.plan) && self.is_allowed(&measure.plan) {
+            self.remedies.push(Remedy { kind, price, ..Remedy::new(measure) });
         }
     }
 

@@ -308,8 +308,7 @@ fn most_frequent(nodes: impl Iterator<Item = NodeId>) -> NodeSet {
     }
 
     let highest = counts.values().copied().max().unwrap_or(0);
-    counts.retain(|_, count| *count == highest);
-    counts.into_keys().collect()
+    counts.into_iter().filter(|(_, count)| *count == highest).map(|(node, _)| node).collect()
 }
 
 #[cfg(test)]
