@@ -38,8 +38,8 @@ fn service_lines(report: &ExtendedReport) -> Vec<String> {
         lines.push(format!("outages: {} in {periods}", short(clients.downtime)));
     }
     if let Some(median) = clients.latency_p50 {
-        let tail = clients.latency_p99.map_or(String::new(), |p99| format!(", 99 % within {}", short(p99)));
-        lines.push(format!("latency: half within {}{tail}", short(median)));
+        let tail = clients.latency_p99.map_or(String::new(), |p99| format!(", p99 {}", short(p99)));
+        lines.push(format!("latency: p50 {}{tail}", short(median)));
     }
     lines
 }

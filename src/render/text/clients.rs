@@ -1,7 +1,6 @@
 //! The harm done to clients: lost writes, and groups without service.
 
 use crate::render::page::{BAD, Block, FAINT, Grid, Page};
-use squall_core::time::Duration;
 use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
 use squall_judges::report::{ExtendedReport, GroupService, NOTICEABLE_WAIT, ServiceFigures};
 
@@ -86,21 +85,17 @@ pub(super) fn availability_line(clients: &ServiceFigures) -> Option<String> {
 
 /// The median latency, and the highest percentile that was reached; none if most operations failed.
 pub(super) fn latency_line(clients: &ServiceFigures) -> Option<String> {
-    let time = |latency| match latency {
-        Duration::ZERO => "at once".into(),
-        _ => format!("within {}", short(latency)),
-    };
     let tail = match (clients.latency_p90, clients.latency_p99) {
-        (_, Some(p99)) => format!(", 99 % {}", time(p99)),
-        (Some(p90), None) => format!(", 90 % {}, over 1 % never", time(p90)),
-        (None, None) => ", over 10 % never".into(),
+        (_, Some(p99)) => format!(", p99 {}", short(p99)),
+        (Some(p90), None) => format!(", p90 {}, over 1 % failed", short(p90)),
+        (None, None) => ", over 10 % failed".into(),
     };
 
     // Otherwise the tail would seem to contradict the share of operations.
     let missed = if clients.latency_p90.is_none() { 0.9 } else { 0.99 };
     let has_omitted = clients.latency_p99.is_none() && clients.share_of_operations() >= Some(missed);
     let omitted = if has_omitted { ", counting those that stuck clients could not begin" } else { "" };
-    Some(format!("half {}{tail}{omitted}", time(clients.latency_p50?)))
+    Some(format!("p50 {}{tail}{omitted}", short(clients.latency_p50?)))
 }
 
 /// The service of a group in a line.
