@@ -278,7 +278,13 @@ fn experiments_import_no_renderer_and_nothing_of_a_command() {
     for file in sources(&src.join("experiment")) {
         let source = fs::read_to_string(&file).expect("a source");
         let imports = named(&source, "crate::", place(&src, &file).1);
-        assert!(imports.iter().all(|name| name == "files"), "{} imports {imports:?}", file.display());
+        for name in imports {
+            assert!(
+                ["experiment", "files"].contains(&name.as_str()),
+                "{} imports `{name}`; let the caller pass in what an experiment needs from there",
+                file.display()
+            );
+        }
     }
 }
 
