@@ -393,7 +393,7 @@ fn what_is_no_lab_or_does_not_compile_is_told() {
 /// The answers of `squall-guests` with these arguments to questions of its live page.
 pub(super) fn played<const N: usize>(arguments: &[&str], questions: [&str; N]) -> [String; N] {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-    command.current_dir(data()).args(arguments).arg("--no-open").stdout(Stdio::piped());
+    command.current_dir(data()).args(arguments).arg("--no-open").stdout(Stdio::piped()).stderr(Stdio::null());
     let (mut server, mut address) = (command.spawn().expect("it starts"), String::new());
     let ask = |question: &str, address: &str| -> std::io::Result<String> {
         let (host, path) = address.trim().trim_start_matches("http://").split_once('/').unwrap_or_default();
