@@ -469,6 +469,13 @@ impl Software for Plain {
 }
 
 #[test]
+fn a_hunt_may_begin_at_any_seed() {
+    for first in 1..=8 {
+        Storm::over(&Plain).jobs(1).fuzz("quick", first..first + 1);
+    }
+}
+
+#[test]
 fn random_runs_go_without_what_the_software_lacks() {
     Storm::over(&Plain).fuzz("quick", 0..20);
     Storm::over(&Plain).learning().fuzz("quick", 0..20);

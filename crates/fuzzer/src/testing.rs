@@ -294,15 +294,21 @@ impl Storm {
 
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
     fn repeat(&self, report: Report, plan: &Plan, number: u64, seed: u64) -> Report {
-        if self.strategy == Strategy::Blind || Failure::of(&report).is_some() {
-            return repeat::repeat(report, plan, (repeat::is_repeated(number, seed), false), &|| {
-                self.options()
-            });
+        if Failure::of(&report).is_some() {
+            return repeat::repeat(report, plan, (true, false), &|| self.options());
         }
-        // The run may have ended early, so two whole runs are compared.
-        let whole = (number == 0 || seed.is_multiple_of(LEARNED_REPEATED)).then(|| self.report(plan, true));
-        // Its expectations may be provisional.
-        whole.filter(|whole| whole.verdict != RunVerdict::Expectation).unwrap_or(report)
+
+        let is_repeated = match self.strategy {
+            Strategy::Blind => {
+                repeat::is_repeated(number, seed) && !repeat::is_deterministic(plan, &self.options())
+            }
+            _ => number == 0 || seed.is_multiple_of(LEARNED_REPEATED),
+        };
+
+        // A run that passes may have ended early, so two whole runs are compared. Only their difference
+        // counts: a seed has to get the same verdict wherever the hunt begins.
+        let whole = is_repeated.then(|| self.report(plan, true));
+        whole.filter(|whole| whole.nondeterminism.is_some()).unwrap_or(report)
     }
 
     /// The finding for a run that has failed with this report.

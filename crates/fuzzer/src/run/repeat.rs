@@ -69,7 +69,8 @@ pub(crate) fn keep_own_violation(first: Report, again: &mut Report) {
     }
 }
 
-fn is_deterministic(plan: &Plan, options: &Options) -> bool {
+/// Whether the runs of this plan are known to be deterministic.
+pub(crate) fn is_deterministic(plan: &Plan, options: &Options) -> bool {
     plan.cluster.implementation == Implementation::Squall
         && options.software.is_none()
         && options.disturbance.is_none()
