@@ -283,6 +283,30 @@ fn results_are_merged_to_the_figures_that_they_had() {
 }
 
 #[test]
+fn tables_of_failure_modes_are_compared_and_their_shards_are_merged() {
+    let with_tables: Vec<_> =
+        releases().into_iter().filter(|release| release.path("tables").exists()).collect();
+    assert!(!with_tables.is_empty());
+
+    for release in with_tables {
+        let (old, merged) =
+            (parsed(&release.read("table-shards.json")), release.json("merge table-shards --json"));
+        for key in ["verdict", "runs", "digest", "goal", "long_fault_ns", "failure_modes"] {
+            assert_kept(&old[key], &merged[key], key);
+        }
+
+        release.write("old.json", &release.read("tables/cluster/table.json"));
+        exits(&release.squall("diff old.json table-shards.json"), 0);
+
+        // Today's table takes the place of the old one.
+        exits(&release.squall("fuzz cluster.ron --seeds 0..200 --accept leader-deaf --out tables"), 0);
+        let difference = release.json("diff old.json tables/cluster/table.json --json");
+        assert_eq!(difference["missing"], serde_json::json!([]));
+        assert_eq!(difference["regressed"], false);
+    }
+}
+
+#[test]
 fn merged_results_name_the_version_that_made_them() {
     for release in earlier() {
         let (output, version) = (release.squall("merge passed --out merged --json"), release.version());

@@ -94,6 +94,20 @@ fi
 for results in failed passed learned; do
     [ ! -d "$results" ] || squall merge "$results" --json >"$results.json"
 done
+if has fuzz --accept; then
+    cat >cluster.ron <<'RON'
+(
+    format: 1, name: "cluster", duration: "20s", cluster: (voters: 3, raft: (pre_vote: true)),
+    clients: (count: 2, arrival: OpenLoop(rate: 10)), expect: [Downtime(of: Writes, at_most: "2s")],
+)
+RON
+    squall fuzz cluster.ron --out tables >/dev/null
+    find tables -name '*.ron' ! -name 'leader-deaf*' ! -name two-faults.ron -delete
+    for shard in 1 2; do
+        squall fuzz cluster.ron --seeds 0..132 --shard "$shard/2" --jobs 1 --out table-shards >/dev/null
+    done
+    squall merge table-shards --json >table-shards.json
+fi
 # Squall reads none of these again.
 find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete
 
@@ -191,5 +205,11 @@ keys_of_refusal() {
         keys_of_refusal check scenario.misspelt --json
         keys_of_refusal check-history scenario.misspelt --json
         keys_of_refusal run scenario.ron shrunk.ron scenario.misspelt --implementation RaftRs --json
+    fi
+    if has fuzz --accept; then
+        keys fuzz cluster.ron --seeds 0..60 --out new-table --json
+        keys diff tables/cluster/table.json table-shards.json --json
+        keys run scenario.ron met.ron --seeds 0..10 --json
+        keys run cures/partition cures/partition-cured --seeds 0..10 --json
     fi
 } >keys.txt

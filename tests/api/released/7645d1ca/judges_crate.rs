@@ -1,0 +1,24 @@
+// @generated from commit 7645d1ca. Don't edit it: see tests/api/README.md.
+use serde::{Serialize};
+use squall_core::ids::{ClientId};
+use squall_core::replica::{Members};
+use squall_core::time::{Duration, Time};
+use squall_judges::report::{Blame, ClientOutage, ExtendedReport, GroupService, LostWrites, Order, Report, RunVerdict, ServiceFigures, SlowPeriod, Summary, Window};
+use std::clone::{Clone};
+use std::cmp::{Eq, Ord, PartialEq, PartialOrd};
+use std::default::{Default};
+use std::fmt::{Debug, Display};
+use std::marker::{Copy, Send, Sync, Unpin};
+use std::option::{Option};
+use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::vec::{Vec};
+const_function!(fn <ClientOutage>::length, (&ClientOutage) -> Duration);
+fields!(struct ClientOutage {from: Time, to: Time, served_reads: bool, is_lasting: bool} ..);
+fields!(struct ExtendedReport {report: Report, lost_writes: Option<LostWrites>, clients: ServiceFigures, client_outages: Vec<ClientOutage>, groups: Vec<GroupService>, blames: Vec<Blame>, lag_blames: Vec<Blame>, slow_periods: Vec<SlowPeriod>, memberships: Vec<(Time, Members)>, orders: Vec<Order>, hidden: squall_core::replica::Hidden} ..);
+fields!(struct GroupService {name: Option<&'static str>, client: Option<ClientId>, clients: u32, invoked: u64, done: u64, longest: Option<Window>, latency: Option<Summary>, figures: ServiceFigures} ..);
+fields!(struct ServiceFigures {operations: u64, done: u64, observed: Duration, uptime: Duration, outages: u64, downtime: Duration, longest_outage: Duration, latency_p50: Option<Duration>, latency_p90: Option<Duration>, latency_p99: Option<Duration>} ..);
+function!(fn <ServiceFigures>::share_of_operations, (&ServiceFigures) -> Option<f64>);
+function!(fn <ServiceFigures>::share_of_time, (&ServiceFigures) -> Option<f64>);
+implements!(for ClientOutage: [Clone + Eq + PartialEq + Debug + Copy + Send + Sync + Unpin + RefUnwindSafe + UnwindSafe]);
+implements!(for RunVerdict: [Serialize + Clone + Eq + Ord + PartialEq + PartialOrd + Default + Debug + Display + Copy + Send + Sync + Unpin + RefUnwindSafe + UnwindSafe]);
+implements!(for ServiceFigures: [Clone + Eq + PartialEq + Default + Debug + Copy + Send + Sync + Unpin + RefUnwindSafe + UnwindSafe]);
