@@ -23,7 +23,7 @@ pub(super) struct Arguments {
     #[arg(value_name = "NEW")]
     new: PathBuf,
     /// How much worse a figure may get before it counts as a regression: in percentage points of
-    /// availability, or, for throughput and for times in a study, relative to the old value.
+    /// availability, or, for throughput, the mean wait and times in a study, relative to the old value.
     #[arg(long, value_name = "P%", value_parser = tolerated, default_value = "0%")]
     tolerate: f64,
     #[command(flatten)]
@@ -43,9 +43,9 @@ Examples:
   squall diff old.json new.json --tolerate 0.1%
 
 Runs are compared seed by seed, so that chance affects both sides alike. The exit code is 3 on a \
-regression: more runs fail, or, with at least 10 seeds, the downtime, the longest outage, the throughput, an availability or the time \
-without a leader got significantly worse, beyond what is tolerated. At most one comparison in 20 reports a regression by \
-chance. The exit code is 4 if part of the old report is missing from the new one, and 2 if \
+regression: more runs fail, or, with at least 10 seeds, the downtime, the mean wait, the longest outage, the throughput, an availability or the time \
+without a leader got significantly worse, beyond what is tolerated. In at most one comparison of 20 these figures regress by \
+chance. A few newly failing seeds are a regression too, which may be chance if an expectation fails rarely. The exit code is 4 if part of the old report is missing from the new one, and 2 if \
 nothing can be compared.
 
 Two reports of a study (`squall study FILE --out DIR` writes DIR/results.json) are compared cell by \

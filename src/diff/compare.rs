@@ -3,7 +3,7 @@
 use super::figure::Figure;
 use super::read::{Document, IMPLEMENTATION, OF_ALL_OPERATIONS, OfRun, Runs};
 use super::study::OfStudy;
-use crate::experiment::metric::{Unit, WHOLE};
+use crate::experiment::metric::{LONGEST_OUTAGE, MEAN_WAIT, Unit, WHOLE};
 use crate::experiment::{self, Metric, Pairs, Ruling, Values, Wish};
 use serde::Serialize;
 use squall_core::collections::{SharedSort, SortedSet};
@@ -91,7 +91,7 @@ pub struct Turn {
     /// The reason for the first one's new verdict, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// Whether they passed before and fail now, and luck does not explain that.
+    /// Whether they passed before and fail now, and that counts as a regression.
     pub regressed: bool,
 }
 
@@ -173,11 +173,13 @@ impl Difference {
         }
         let all: SortedSet<&String> = old.scenarios.keys().chain(new.scenarios.keys()).collect();
         let (mut scenarios, mut unpaired, mut metrics) = (Vec::new(), Vec::new(), Metrics::new());
+        let mut regressions = Vec::new();
         for name in all {
             match (old.scenarios.get(name), new.scenarios.get(name)) {
                 (Some(before), Some(after)) => {
                     match OfScenario::new(name, before, after, tolerated, together) {
                         Some((compared, changes)) => {
+                            regressions.extend(compared.regressions(&changes, &paired(before, after)));
                             scenarios.push(compared);
                             metrics.insert(name.clone(), changes);
                         }
@@ -195,7 +197,6 @@ impl Difference {
         if scenarios.is_empty() {
             return Err(format!("{}\nhelp: make both with the same --seeds", unpaired.join("; ")));
         }
-        let regressions = scenarios.iter().flat_map(|one| one.regressions(&metrics[&one.scenario])).collect();
         let versions = [old.version.clone(), new.version.clone()];
         let compared = |name: &String| scenarios.iter().any(|it| it.scenario == *name && it.only_old == 0);
         let lacks = !old.scenarios.keys().all(compared);
@@ -236,6 +237,10 @@ type Verdict = (Option<String>, String);
 /// Two runs with the same seed.
 type Pair<'a> = (u64, &'a OfRun, &'a OfRun);
 
+fn paired<'a>(old: &'a Runs, new: &'a Runs) -> Vec<Pair<'a>> {
+    old.iter().filter_map(|(seed, run)| Some((*seed, run, new.get(seed)?))).collect()
+}
+
 impl OfScenario {
     /// Compares the runs of a scenario, of `together` that are compared at once; none if they have no common
     /// seed.
@@ -246,8 +251,7 @@ impl OfScenario {
         tolerated: f64,
         together: usize,
     ) -> Option<(Self, Vec<experiment::Change>)> {
-        let pairs: Vec<Pair<'_>> =
-            old.iter().filter_map(|(seed, run)| Some((*seed, run, new.get(seed)?))).collect();
+        let pairs = paired(old, new);
         let (_, first_old, first_new) = *pairs.first()?;
         let whole = |run: &OfRun| vec![(None, run.verdict.to_string())];
         let judged = |run: &OfRun| -> Vec<Verdict> {
@@ -282,13 +286,23 @@ impl OfScenario {
         self.same == self.pairs && self.verdicts.is_empty() && self.judged.is_empty()
     }
 
-    fn regressions(&self, changes: &[experiment::Change]) -> Vec<String> {
+    fn regressions(&self, changes: &[experiment::Change], pairs: &[Pair<'_>]) -> Vec<String> {
+        // Any change gives a seed another run, so a rare miss may only have moved to it.
+        let may_be_chance = self.same < self.pairs && !fail_clearly_more(pairs);
+        let misses = [RunVerdict::Expectation, RunVerdict::Vacuous, RunVerdict::Undecided]
+            .map(|verdict| verdict.to_string());
+
         let failing = self.verdicts.iter().filter(|turn| turn.regressed);
         let failing = failing.map(|turn| {
             let fail = if turn.runs == 1 { "fails" } else { "fail" };
             let (runs, seed) = (counted(turn.runs, "run"), turn.seeds.first().map_or("", String::as_str));
+            let doubt = if may_be_chance && misses.contains(&turn.new) {
+                ". That may be chance: compare more seeds"
+            } else {
+                ""
+            };
             format!(
-                "{}: {runs} that passed {fail} now ({}), the first with seed {seed}",
+                "{}: {runs} that passed {fail} now ({}), the first with seed {seed}{doubt}",
                 self.scenario, turn.new
             )
         });
@@ -327,8 +341,9 @@ pub(super) fn parameters(old: &BTreeMap<String, String>, new: &BTreeMap<String, 
 /// The changed verdicts among those that `of` returns for a run, regressions first.
 fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&OfRun) -> Vec<Verdict>) -> Vec<Turn> {
     // Where luck decides an expectation, some seeds turn either way. A broken rule counts in any case.
-    let failed = |run: &OfRun| Some((run.verdict != RunVerdict::Pass).into());
-    let fail_more = Pairs::known(pairs.iter().map(|(_, old, new)| (failed(old), failed(new)))).fail_more();
+    let has_new_pass =
+        pairs.iter().any(|(_, old, new)| old.verdict != RunVerdict::Pass && new.verdict == RunVerdict::Pass);
+    let fail_more = !has_new_pass || fail_clearly_more(pairs);
     let counts = |verdict| verdict > RunVerdict::Expectation || verdict != RunVerdict::Pass && fail_more;
 
     let mut all: BTreeMap<(Option<String>, String, String), Turn> = BTreeMap::new();
@@ -356,6 +371,12 @@ fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&OfRun) -> Vec<Verdict>) -> Vec<Turn> {
     all
 }
 
+/// Whether more runs fail than before, beyond what luck explains.
+fn fail_clearly_more(pairs: &[Pair<'_>]) -> bool {
+    let failed = |run: &OfRun| Some((run.verdict != RunVerdict::Pass).into());
+    Pairs::known(pairs.iter().map(|(_, old, new)| (failed(old), failed(new)))).fail_more()
+}
+
 /// Compares a metric; `scenarios` is how many are compared at once. None if no pair has it.
 fn change(
     metric: Metric,
@@ -372,6 +393,11 @@ fn change(
     // The tolerance is a share of this whole. Times can't be judged between runs of different lengths.
     let lengths = Pairs::known(pairs.iter().map(|(_, old, new)| (Some(old.simulated), Some(new.simulated))));
     let whole = match metric.unit {
+        // If a further share of the time falls into outages, the mean wait grows by that share of their
+        // length.
+        _ if metric == MEAN_WAIT => {
+            Some(pairs_of(metric).means()[0].max(pairs_of(LONGEST_OUTAGE).means()[1]))
+        }
         Unit::Time => mean(&lengths.old).filter(|_| lengths.old == lengths.new),
         Unit::Share => Some(WHOLE),
         Unit::Count | Unit::Rate => mean(&pairs_of(metric).old),

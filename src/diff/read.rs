@@ -3,7 +3,7 @@
 use super::figure::Figure;
 use super::study::Study;
 use crate::experiment::metric::{
-    CLIENT_AVAILABILITY, DOWNTIME, FAILED_CALLS, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, WHOLE,
+    CLIENT_AVAILABILITY, CONTEXT, DOWNTIME, FAILED_CALLS, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, WHOLE,
 };
 use crate::experiment::{Metric, Recovery, ServiceTimes, Traffic, Trial};
 use serde::de::IgnoredAny;
@@ -84,7 +84,7 @@ impl OfRun {
         trial.begun = trial.service.map_or(trial.invoked, |service| service.operations);
         trial.service = trial.service.filter(|_| trial.invoked > 0);
 
-        let further = Metric::all().filter(|metric| Figure::of(*metric).is_none());
+        let further = Metric::all().chain(CONTEXT).filter(|metric| Figure::of(*metric).is_none());
         for (name, metric, divisor) in further.map(|metric| (metric.name, metric, 1)).chain(COUNTED_METRICS) {
             counters.extend((metric.value)(&trial).map(|value| (name.into(), value / divisor)));
         }

@@ -72,5 +72,5 @@ pub(super) const LEGEND: [&str; 5] = [
     "no clear change: the interval of the difference contains 0.",
     "may be chance: the interval excludes 0, but among this many figures that can happen by chance.",
     "worse: clearly worse, but tolerated, or no regression by itself.",
-    "changed: neither direction is better, or it follows from serving less or more.",
+    "changed: neither direction is better, or it follows from serving less or more, slower or faster.",
 ];

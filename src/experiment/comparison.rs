@@ -1,30 +1,13 @@
 //! What a change gained, what it made worse, and which expectations fail because of it.
 //!
-//! **Chance alone shows a regression in at most one comparison of 20.** The metrics that can regress share
-//! that error. The others have their own, so that showing them makes no verdict less sensitive.
-//!
-//! **Serving less improves nothing.** Operations that fail have no latency, and clients that don't ask meet
-//! no outage and send no messages.
+//! **A winner needs evidence.** A seed that turns from passing to failing proves nothing, since any change
+//! gives it another run.
 
-use super::metric::{
-    CLIENT_AVAILABILITY, CLUSTER, DOWNTIME, LATENCY, LEADER_AVAILABILITY, LEADERLESS, MEAN_LATENCY,
-    NOT_RECOVERED, RECOVERY, SERVICE, THROUGHPUT, TOPICS, Unit, WASTE, WHOLE,
-};
-use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trial, Trials, Values, Wish};
+use super::metric::{LEADER_AVAILABILITY, LEADERLESS, NOT_RECOVERED, SERVICE, TOPICS};
+use super::{Change, Metric, Ruling, Trial, Trials};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
-use squall_judges::report::NOTICEABLE_WAIT;
 use squall_judges::report::format::counted;
-
-/// A change by less than this share of the old value is not worth a mention. For an availability, that value
-/// is what it lacks to 100 %.
-const NOTABLE: f64 = 0.05;
-
-/// Serving less by this share can explain a lower latency or less waste.
-const SLIGHTLY_LESS: f64 = 0.01;
-
-/// Serving less by this share can explain any gain of the clients.
-const MUCH_LESS: f64 = 0.1;
 
 /// How the runs of a new variant differ from those of an old one.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -37,15 +20,9 @@ pub(crate) struct Comparison {
     /// Whether clearly fewer or more runs break a safety rule.
     is_safer: bool,
     is_less_safe: bool,
-}
-
-/// A metric before and after.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-pub(crate) struct Change {
-    #[serde(flatten)]
-    pub(crate) metric: Metric,
-    #[serde(flatten)]
-    pub(crate) values: Values,
+    /// Whether any old run breaks a safety rule, and any new one.
+    #[serde(skip)]
+    is_ever_unsafe: [bool; 2],
 }
 
 /// An expectation, or a kind of verdict, with which more runs fail than before.
@@ -71,12 +48,15 @@ impl Comparison {
             fails_less,
             is_safer: old.change_from(new, is_unsafe).fail_more(),
             is_less_safe: new.change_from(old, is_unsafe).fail_more(),
+            is_ever_unsafe: [old, new].map(|trials| trials.values(is_unsafe).contains(&1)),
         }
     }
 
     /// The metrics with this ruling that changed by enough to be mentioned.
     pub(crate) fn notable(&self, ruling: Ruling) -> impl Iterator<Item = &Change> {
-        self.metrics.iter().filter(move |change| change.values.ruling == ruling && change.is_notable())
+        self.metrics.iter().filter(move |change| {
+            change.values.ruling == ruling && (change.is_notable() || change.is_longer_wait())
+        })
     }
 
     /// The verdict on the new variant, to stand between its name and that of the old one.
@@ -84,25 +64,32 @@ impl Comparison {
         let has_clients = self.metrics.iter().any(|change| SERVICE.contains(&change.metric));
         let deciding = if has_clients { SERVICE } else { &[LEADER_AVAILABILITY] };
         let decides = |change: &Change| {
-            deciding.contains(&change.metric)
-                || change.metric == NOT_RECOVERED
-                || change.is_noticeable(MEAN_LATENCY)
+            change.is_notable() && (deciding.contains(&change.metric) || change.metric == NOT_RECOVERED)
         };
         let has = |ruling| self.notable(ruling).any(decides);
         let by_leader = |ruling| self.notable(ruling).any(|change| change.is_noticeable(LEADERLESS));
         let fails_more = self.new_failures.iter().any(|failure| failure.is_clear);
 
-        match (has(Ruling::Better) || self.fails_less, has(Ruling::Worse) || fails_more) {
+        let (gains, loses) = match (has(Ruling::Better) || self.fails_less, has(Ruling::Worse) || fails_more)
+        {
+            // Clients that are stuck on both sides can't tell for how long the cluster was down.
+            (false, false) => (by_leader(Ruling::Better), by_leader(Ruling::Worse)),
+            by_clients => by_clients,
+        };
+
+        // A slightly longer wait or a rare violation names no winner, but keeps its side from winning.
+        let new_cannot_win =
+            self.metrics.iter().any(Change::is_longer_wait) || self.is_ever_unsafe == [false, true];
+        let old_cannot_win = self.is_ever_unsafe == [true, false];
+
+        match (gains, loses) {
             // Wrong answers are no service, however many there are.
             _ if self.is_safer => "is safer than",
             _ if self.is_less_safe => "is less safe than",
-            (true, false) => "is better than",
-            (false, true) => "is worse than",
-            (true, true) => "is partly better and partly worse than",
-            // Clients that are stuck on both sides can't tell for how long the cluster was down.
-            (false, false) if by_leader(Ruling::Worse) => "is worse than",
-            (false, false) if by_leader(Ruling::Better) => "is better than",
             (false, false) => "is not clearly more or less available than",
+            (true, false) if !new_cannot_win => "is better than",
+            (false, true) if !old_cannot_win => "is worse than",
+            _ => "is partly better and partly worse than",
         }
     }
 
@@ -113,82 +100,6 @@ impl Comparison {
         let worse: Vec<String> = TOPICS.into_iter().filter_map(first).map(Change::words).collect();
         (!worse.is_empty()).then(|| format!("Worse: {}.", worse.join("; ")))
     }
-}
-
-impl Change {
-    /// Compares a metric; none if no seed has it on both sides. `pairs_of` gives the values of any metric,
-    /// and `together` comparisons are made at once. `tolerated` is how much worse the metric may get before
-    /// that is a regression; none if it is not judged.
-    pub(crate) fn new(
-        metric: Metric,
-        pairs_of: &dyn Fn(Metric) -> Pairs,
-        together: usize,
-        tolerated: Option<f64>,
-    ) -> Option<Self> {
-        let pairs = pairs_of(metric);
-
-        // In a closed loop any rise of the latency lowers the throughput, and that alone is no regression.
-        let least = if metric == THROUGHPUT { pairs.means()[0] * NOTABLE } else { 0.0 };
-        let tolerated = tolerated.filter(|_| metric.can_regress()).map(|tolerated| tolerated.max(least));
-        let tests = Metric::all().filter(|other| other.can_regress() == metric.can_regress()).count();
-        let mut values = Values::new(&pairs, metric.wish, together * tests, tolerated)?;
-
-        let margin =
-            if LATENCY.contains(&metric) || WASTE.contains(&metric) { SLIGHTLY_LESS } else { MUCH_LESS };
-        if values.ruling == Ruling::Better && !CLUSTER.contains(&metric) && serves_less(pairs_of, margin) {
-            values.ruling = Ruling::Changed;
-        }
-
-        // A leader is only a means to serve, and more work takes more messages.
-        let (downtime, throughput) = (pairs_of(DOWNTIME), pairs_of(THROUGHPUT).means());
-        values.regressed &= !(CLUSTER.contains(&metric) && downtime.fell(0.0, SIDE_EFFECT_ERROR));
-        let follows_work = values.new * throughput[0] < values.old * throughput[1];
-        if values.ruling == Ruling::Worse && WASTE.contains(&metric) && follows_work {
-            values.ruling = Ruling::Changed;
-        }
-
-        // A run that ended before it had recovered can't show that its time is the shorter one.
-        if metric == RECOVERY && matches!(values.ruling, Ruling::Better | Ruling::Worse) {
-            let [old, new] = pairs_of(NOT_RECOVERED).means();
-            if (if values.difference < 0.0 { new } else { old }) > 0.0 {
-                values.ruling = Ruling::NoneShown;
-            }
-        }
-        Some(Self { metric, values })
-    }
-
-    /// Whether this is a change of that time, by more than clients would notice.
-    fn is_noticeable(&self, time: Metric) -> bool {
-        self.metric == time && self.values.difference.abs() > NOTICEABLE_WAIT.nanos() as f64
-    }
-
-    fn is_notable(&self) -> bool {
-        let is_availability = self.metric.unit == Unit::Share && self.metric.wish == Wish::More;
-        let old = if is_availability { WHOLE - self.values.old } else { self.values.old };
-        self.shows() && (self.values.regressed || self.values.difference.abs() > NOTABLE * old)
-    }
-
-    /// Whether the two means differ as text.
-    pub(crate) fn shows(&self) -> bool {
-        self.metric.text(self.values.old) != self.metric.text(self.values.new)
-    }
-
-    /// Its means, such as "downtime 5.01s instead of 220ms".
-    pub(crate) fn words(&self) -> String {
-        let [old, new] = [self.values.old, self.values.new].map(|mean| self.metric.text(mean));
-        format!("{} {new} instead of {old}", self.metric.name)
-    }
-}
-
-/// Whether the `new` runs serve so much less that none of their gains counts.
-pub(crate) fn serves_much_less(old: &Trials, new: &Trials) -> bool {
-    serves_less(&|metric| new.pairs(old, metric), MUCH_LESS)
-}
-
-/// Whether the number or the share of successes clearly fell by more than this share of its old value.
-fn serves_less(pairs_of: &dyn Fn(Metric) -> Pairs, margin: f64) -> bool {
-    let has_fallen = |pairs: Pairs| pairs.fell(pairs.means()[0] * margin, SIDE_EFFECT_ERROR);
-    has_fallen(pairs_of(THROUGHPUT)) || has_fallen(pairs_of(CLIENT_AVAILABILITY))
 }
 
 impl NewFailure {

@@ -44,6 +44,7 @@ pub(crate) const CLIENT_AVAILABILITY: Metric =
     metric("client availability", Share, More, |run| share(run.done, run.begun));
 pub(crate) const THROUGHPUT: Metric =
     metric("throughput", Rate, More, |run| share(run.done.saturating_mul(1_000), run.service?.observed_ns));
+pub(crate) const MEAN_WAIT: Metric = metric("mean wait", Time, Less, |run| run.service?.mean_wait_ns);
 pub(crate) const WORST_GROUP: Metric = metric("worst group's downtime", Time, Less, |run| run.worst_group);
 pub(crate) const RECOVERY: Metric = metric("time to recover", Time, Less, |run| Some(run.recovery?.time_ns));
 pub(crate) const NOT_RECOVERED: Metric =
@@ -75,7 +76,10 @@ pub(crate) const MESSAGES: Metric = metric("messages", Count, Less, |run| {
 
 /// Whether clients were served. This decides which of two variants is better.
 pub(crate) const SERVICE: &[Metric] =
-    &[DOWNTIME, LONGEST_OUTAGE, CLIENT_AVAILABILITY, TIME_WITH_SERVICE, THROUGHPUT];
+    &[DOWNTIME, MEAN_WAIT, LONGEST_OUTAGE, CLIENT_AVAILABILITY, TIME_WITH_SERVICE, THROUGHPUT];
+/// These follow from outages, which each run judges against its own latency.
+pub(super) const OF_OUTAGES: &[Metric] =
+    &[DOWNTIME, LONGEST_OUTAGE, TIME_WITH_SERVICE, WORST_GROUP, RECOVERY, NOT_RECOVERED];
 /// How long the operations took that succeeded.
 pub(crate) const LATENCY: &[Metric] = &[TAIL_LATENCY, MEAN_LATENCY];
 /// The cluster as seen from inside.
@@ -86,6 +90,13 @@ pub(crate) const WASTE: &[Metric] = &[MESSAGES, REPEATED_REQUESTS, FAILED_CALLS]
 /// All metrics. Those of one topic tend to change together, and the most telling one comes first.
 pub(crate) const TOPICS: [&[Metric]; 6] =
     [SERVICE, &[WORST_GROUP], &[NOT_RECOVERED, RECOVERY], LATENCY, CLUSTER, WASTE];
+
+pub(super) const MEDIAN_LATENCY: Metric =
+    metric("p50 latency", Time, Less, |run| run.service?.latency_p50_ns);
+pub(super) const DEADLINE: Metric = metric("deadline", Time, Neither, |run| Some(run.service?.deadline_ns));
+
+/// These are not shown. They only help to judge the others.
+pub(crate) const CONTEXT: [Metric; 2] = [MEDIAN_LATENCY, DEADLINE];
 
 const fn metric(name: &'static str, unit: Unit, wish: Wish, value: fn(&Trial) -> Option<u64>) -> Metric {
     Metric { name, unit, wish, value }
@@ -108,7 +119,7 @@ impl Metric {
     }
 
     pub(crate) fn named(name: &str) -> Option<Self> {
-        Self::all().find(|metric| metric.name == name)
+        Self::all().chain(CONTEXT).find(|metric| metric.name == name)
     }
 
     /// Its name in a table without definitions.

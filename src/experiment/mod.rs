@@ -8,6 +8,7 @@
 //! and no renderer.
 
 mod budget;
+mod change;
 mod comparison;
 pub(crate) mod metric;
 mod pairs;
@@ -18,11 +19,14 @@ mod trials;
 mod values;
 
 pub(crate) use budget::{Budget, cost};
-pub(crate) use comparison::{Change, Comparison, NewFailure, serves_much_less};
+pub(crate) use change::{Change, serves_much_less, waits_longer};
+pub(crate) use comparison::{Comparison, NewFailure};
 pub(crate) use metric::Metric;
 pub(crate) use pairs::{EARLY_ERROR, ERROR, Pairs, SIDE_EFFECT_ERROR};
 pub(crate) use recovery::Recovery;
 pub(crate) use runner::{Runner, run_trial, run_variant};
-pub(crate) use trial::{ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off};
+pub(crate) use trial::{
+    ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off, is_slower_than_outages,
+};
 pub(crate) use trials::{Failures, Figure, Trials};
 pub use values::{FEWEST, Ruling, Values, Wish};

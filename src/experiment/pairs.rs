@@ -59,11 +59,14 @@ impl Pairs {
         is_above(&differences(&self.old, &self.new), by, error)
     }
 
-    /// For values that are 1 if a run failed: whether more fail than before. One run that passed and now
-    /// fails is enough, unless others went the opposite way. Then luck has to be ruled out.
+    /// For values that are 1 if a run failed: whether more fail than before, beyond what luck explains.
     pub(crate) fn fail_more(&self) -> bool {
-        let turns = differences(&self.old, &self.new);
-        turns.contains(&1) && (!turns.contains(&-1) || self.rose(0.0, SIDE_EFFECT_ERROR))
+        self.rose(0.0, SIDE_EFFECT_ERROR)
+    }
+
+    /// The same pairs, from new to old.
+    pub(crate) fn reversed(self) -> Self {
+        Self { old: self.new, new: self.old }
     }
 
     /// Whether more pairs may still show that the number fell by more than `by`. The mean has to have fallen

@@ -63,6 +63,11 @@ pub(crate) struct ServiceTimes {
     pub(super) uptime_ns: u64,
     pub(super) downtime_ns: u64,
     pub(super) longest_outage_ns: u64,
+    pub(super) mean_wait_ns: Option<u64>,
+    pub(super) latency_p50_ns: Option<u64>,
+    /// 0 in reports up to version 0.1.11, whose time with service had no deadline.
+    #[serde(default)]
+    pub(super) deadline_ns: u64,
 }
 
 /// The [`Counters`] that show waste, under their keys in reports.
@@ -94,7 +99,10 @@ impl Trial {
         // With a higher threshold, halved timeouts would seem to end the outages that they only shorten.
         let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
         let start = start_of_counting(original, plan, report);
-        let whole = Self::new(report, &account.availability_since(start));
+        let mut service = account.availability_since(start);
+        service.latency_p50 = account.median_latency_since(start);
+
+        let whole = Self::new(report, &service);
         let late_start = whole.cold_start.map(|time| time.saturating_sub(start.nanos()));
         let has_groups = !plan.extras.groups.is_empty();
         Self {
@@ -143,6 +151,9 @@ impl Trial {
                 uptime_ns: service.uptime.nanos(),
                 downtime_ns: service.downtime.nanos(),
                 longest_outage_ns: service.longest_outage.nanos(),
+                mean_wait_ns: service.mean_wait.map(Duration::nanos),
+                latency_p50_ns: service.latency_p50.map(Duration::nanos),
+                deadline_ns: service.deadline.nanos(),
             }),
             mean_latency: report.service.latency.map(|latency| latency.mean),
             tail_latency: report.service.latency.map(|latency| latency.p99),
@@ -188,6 +199,12 @@ impl Trial {
         let waits = self.unserved().max(self.waiting);
         waits.saturating_add(self.failing()).saturating_add(self.worst_group.unwrap_or(0))
     }
+}
+
+/// Whether outages understate how long clients waited, as in a backlog: the p99 of successes is beyond the
+/// deadline, and far beyond the longest outage.
+pub(crate) fn is_slower_than_outages(tail_latency: u64, longest_outage: u64, deadline: u64) -> bool {
+    tail_latency > deadline.max(longest_outage.saturating_mul(2))
 }
 
 /// Whether a fault waits for another fault, or for an event that a cluster without trouble does not have.

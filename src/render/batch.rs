@@ -41,7 +41,7 @@ use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::format::count;
 use squall_judges::report::{
-    Cause, Effect, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict,
+    Cause, Effect, ExtendedReport, GroupService, Interruption, LostWrites, PATIENCE, Report, RunVerdict,
     ServiceFigures, StandstillSums, with_other,
 };
 use std::collections::BTreeMap;
@@ -71,7 +71,7 @@ pub struct Figures {
     /// The lengths of the later periods without a leader, in nanoseconds.
     failovers: Vec<u64>,
     service: ServiceFigures,
-    /// Each `Downtime` that only reads have met, with its evidence.
+    /// Each `Downtime` that hides the wait of writes or of a group, with its evidence.
     met_despite_outage: Vec<String>,
     terms: u64,
     /// Time without a leader, by cause.
@@ -113,7 +113,7 @@ impl Figures {
             failovers: failovers(report),
             service: report.clients,
             met_despite_outage: report
-                .met_by_reads()
+                .met_in_part()
                 .map(|met| format!("{}: {}", met.text, met.why))
                 .collect(),
             terms: report.counters.terms,
@@ -207,6 +207,8 @@ pub struct Batch {
     pub(crate) other_undone: Option<&'static str>,
     total: Total,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
+    /// The time within which an operation has to succeed to count as service.
+    deadline: Duration,
     /// In the order of [`SUMMARISED`].
     series: [Series; SUMMARISED.len()],
     cold_starts: Periods,
@@ -252,7 +254,8 @@ impl Batch {
     /// A summary without runs, for a plan from this file with these seeds.
     pub fn new(plan: &Plan, file: String, seeds: Range<u64>) -> Self {
         let implementation = plan.cluster.implementation;
-        Self { scenario: plan.name.clone(), file, implementation, seeds, ..Self::default() }
+        let deadline = plan.extras.deadline.unwrap_or(PATIENCE);
+        Self { scenario: plan.name.clone(), file, implementation, seeds, deadline, ..Self::default() }
     }
 
     /// Adds a run. Keeps the report of the first one that failed.

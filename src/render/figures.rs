@@ -172,8 +172,11 @@ impl Table {
         );
         self.count("not done", failed, &meaning);
 
-        let meaning = "share of the time since the first operation; stuck clients count too";
+        let meaning = "share of the time since the first operation, without outages and missed deadlines";
         self.add("time with service", share(clients.share_of_time()), meaning);
+        if let Some(wait) = clients.mean_wait {
+            self.add("mean wait", short(wait), "until a success; failed operations count too");
+        }
         self.add("downtime", short(clients.downtime), &format!("in {}", counted(clients.outages, "outage")));
         if clients.outages > 1 {
             self.add("longest outage", short(clients.longest_outage), "");

@@ -13,7 +13,6 @@ use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
 use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, with_other};
-use squall_language::scenario::changes;
 use squall_page::Recorder;
 use std::path::Path;
 use std::time::Duration;
@@ -168,7 +167,7 @@ impl<'a> Results<'a> {
             batch.interrupt();
         }
         if let [first, _, ..] = &self.work.scenarios[..] {
-            self.side_by_side.complete(&batch, changes(&first.plan, &scenario.plan));
+            self.side_by_side.complete(&batch, &scenario.plan, &first.plan);
         }
         if let Some(folder) = self.wanted.folder {
             self.troubles.extend(write_batch(folder, &scenario.report_name(), &batch).err());

@@ -124,6 +124,7 @@ const AVAILABILITY: &[Quantity] = &[
     of_metric(metric::FAILED_CALLS, "requests between nodes that got no answer in time"),
     of_metric(metric::REPEATED_REQUESTS, "requests of clients after the first one of each operation"),
     of_metric(metric::MESSAGES, "all that nodes and clients sent"),
+    of_metric(metric::MEAN_WAIT, "how long a client had to wait for a success, averaged over time"),
 ];
 
 /// The quantities of a measure. A trial without the first one is unfinished.

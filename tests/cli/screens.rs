@@ -58,7 +58,10 @@ fn each_default_output_fits_a_screen_and_begins_with_its_answer() {
         ("run cures/corruption --seeds 0..10", "no failure"),
         ("run cures/hardened --seeds 0..10", "no failure"),
         ("run bad.ron good.ron --seeds 0..10", "good.ron is better than bad.ron"),
-        ("run good.ron bad.ron cures/partition cures/corruption leader-crash --seeds 0..10", "is worse"),
+        (
+            "run good.ron bad.ron cures/partition cures/corruption leader-crash --seeds 0..10",
+            "1 of 5 scenarios failed",
+        ),
         (
             "run bad.ron good.ron cold-start leader-crash cures/partition cures/hardened --seeds 0..1",
             "1 of 6 scenarios failed",

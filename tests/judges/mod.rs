@@ -17,6 +17,7 @@ mod nothing_shown;
 mod outages;
 mod service;
 mod single_steps;
+pub(crate) mod slow_service;
 mod statistics;
 mod twin;
 mod view;

@@ -173,7 +173,7 @@ test('the page has the totals of the terminal, and shows backoff as a defence', 
 
   assert.deepEqual(await textsOf(user, '.totals dt'), ['clients', 'faults', 'defences']);
   for (const line of await textsOf(user, '.totals dd'))
-    assert.ok(terminal.includes(line.replace(/^(outages|latency): /, '')), line);
+    assert.ok(terminal.includes(line.replace(/(outages|latency|wait): /, '')), line);
 
   const rows = await user.page.evaluate(() => player.timeline.countedRows);
   assert.deepEqual(

@@ -179,6 +179,7 @@ impl Watch {
             Some(counters.calls_failed),
             has_clients.then(|| counters.requests_sent.saturating_sub(service.invoked)),
             Some(counters.frames_sent + counters.client_frames_sent),
+            clients.mean_wait.map(Duration::nanos),
         ]
     }
 

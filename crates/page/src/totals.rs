@@ -37,6 +37,7 @@ fn service_lines(report: &ExtendedReport) -> Vec<String> {
         let periods = counted(report.client_outages.len() as u64, "period");
         lines.push(format!("outages: {} in {periods}", short(clients.downtime)));
     }
+    lines.extend(clients.mean_wait.map(|wait| format!("mean wait: {}", short(wait))));
     if let Some(median) = clients.latency_p50 {
         let tail = clients.latency_p99.map_or(String::new(), |p99| format!(", p99 {}", short(p99)));
         lines.push(format!("latency: p50 {}{tail}", short(median)));

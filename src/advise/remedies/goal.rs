@@ -4,7 +4,9 @@
 
 use super::suspects::{clients_suffer, members_suffer};
 use crate::advise::FEW_SEEDS;
-use crate::experiment::{EARLY_ERROR, Figure, SIDE_EFFECT_ERROR, Trial, Trials, serves_much_less};
+use crate::experiment::{
+    EARLY_ERROR, Figure, SIDE_EFFECT_ERROR, Trial, Trials, serves_much_less, waits_longer,
+};
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
@@ -143,6 +145,7 @@ impl Trials {
         let bearable = goal.bearable_harm(-loss.difference());
         let parts: [Figure; 3] = [Trial::unserved, Trial::failing, |trial| trial.worst_group.unwrap_or(0)];
         let harms_clients = serves_much_less(present, self)
+            || (goal.trouble == Trouble::Service && waits_longer(present, self))
             || parts.iter().any(|part| self.change_from(present, part).rose(bearable, SIDE_EFFECT_ERROR));
         !(harms_clients || self.break_safety(present) || self.dodge_faults(present))
     }

@@ -2,7 +2,7 @@
 
 use super::read::{Columns, Measured, Study};
 use crate::diff::compare::{Parameter, parameters};
-use crate::experiment::metric::WHOLE;
+use crate::experiment::metric::{MEAN_WAIT, TIME_WITH_SERVICE, WHOLE};
 use crate::experiment::{Change, Metric, Pairs, Ruling, Values, Wish};
 use crate::study_results::Kind;
 use serde::Serialize;
@@ -106,6 +106,15 @@ impl OfStudy {
         // Reports of older versions lack the scenario's text.
         let has_both_scenarios = !old.scenario.is_empty() && !new.scenario.is_empty();
         let shared_quantities = old.quantities.len().min(new.quantities.len());
+        let mut quantities = compare_quantities(&new.quantities[..shared_quantities], &common, tolerated);
+
+        // Reports without a mean wait measured the time with service without a deadline.
+        let has_deadline =
+            |study: &Study| study.quantities.iter().any(|quantity| quantity.name == MEAN_WAIT.name);
+        if has_deadline(old) != has_deadline(new) {
+            quantities.retain(|quantity| quantity.name != TIME_WITH_SERVICE.name);
+        }
+
         Ok(Self {
             study: new.name.clone(),
             axes: new.axes.clone(),
@@ -116,7 +125,7 @@ impl OfStudy {
             panicked: panicked(old, new),
             lacks: !gone.is_empty(),
             unpaired,
-            quantities: compare_quantities(&new.quantities[..shared_quantities], &common, tolerated),
+            quantities,
         })
     }
 

@@ -1,11 +1,11 @@
 //! The election and liveness report over many seeds, on one screen.
 
 use super::Batch;
-use crate::experiment::Metric;
 use crate::experiment::metric::{
-    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, TAIL_LATENCY, THROUGHPUT,
-    TIME_WITH_SERVICE, WORST_GROUP,
+    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, MEAN_WAIT, TAIL_LATENCY,
+    THROUGHPUT, TIME_WITH_SERVICE, WORST_GROUP,
 };
+use crate::experiment::{Metric, is_slower_than_outages};
 use crate::render::load::Load;
 use crate::render::page::{FAINT, Form, Grid, ODD, Page};
 use crate::render::text::effect_rows;
@@ -14,8 +14,9 @@ use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{Cause, option_of_other, shell_word};
 
 /// The metrics of the table, the most telling first.
-const SHOWN: [Metric; 9] = [
+const SHOWN: [Metric; 10] = [
     DOWNTIME,
+    MEAN_WAIT,
     LONGEST_OUTAGE,
     CLIENT_AVAILABILITY,
     WORST_GROUP,
@@ -64,7 +65,8 @@ impl Batch {
         page.gap();
         page.grid(self.events(most));
 
-        let worst = [DOWNTIME, LEADERLESS].into_iter().filter_map(|metric| self.series(metric).worst);
+        let worst =
+            [DOWNTIME, WORST_GROUP, LEADERLESS].into_iter().filter_map(|metric| self.series(metric).worst);
         if let Some((_, seed)) = worst.into_iter().find(|(time, _)| *time > 0) {
             let (program, option) = (self.implementation.program(), option_of_other(self.implementation));
             page.copyable(
@@ -81,6 +83,15 @@ impl Batch {
     /// For how long clients, or else nodes, had to wait.
     fn headline(&self) -> Option<String> {
         let total = |metric| self.series(metric).estimate(metric).mean;
+        let [tail, outage] = [TAIL_LATENCY, LONGEST_OUTAGE].map(|metric| total(metric).unwrap_or(0.0) as u64);
+        if is_slower_than_outages(tail, outage, self.deadline.nanos())
+            && let Some([median, worst]) = self.median_and_worst(MEAN_WAIT)
+        {
+            return Some(format!(
+                "Slow service: the mean wait was {median} in the median run, and {worst} at worst."
+            ));
+        }
+
         let (metric, lack) = match self.series(DOWNTIME).worst {
             _ if total(WORST_GROUP) > total(DOWNTIME) => (WORST_GROUP, "A group of clients had no service"),
             Some((0, _)) => return Some("Clients had no outage in any run.".into()),

@@ -6,12 +6,13 @@ use crate::experiment::{Metric, Trial, Wish};
 use std::cell::OnceCell;
 
 /// The metrics of a summary, each with its meaning.
-pub(super) const SUMMARISED: [(Metric, &str); 14] = [
+pub(super) const SUMMARISED: [(Metric, &str); 15] = [
     (metric::LEADER_AVAILABILITY, "share of time with a leader"),
     (metric::CLIENT_AVAILABILITY, "share of operations that succeeded"),
     (metric::TIME_WITH_SERVICE, "share of the time"),
     (metric::DOWNTIME, "total of all outages in a run, also at the cold start"),
     (metric::LONGEST_OUTAGE, "per run"),
+    (metric::MEAN_WAIT, "until a success; failed operations count too"),
     (metric::THROUGHPUT, "rate of successes"),
     (metric::WORST_GROUP, "per run"),
     (metric::MEAN_LATENCY, "per run, of the operations that succeeded"),

@@ -94,7 +94,7 @@ impl Waived {
     }
 }
 
-/// The runs that met a `Downtime` only by their reads.
+/// The runs that met a `Downtime` only by their reads, or by other groups of clients.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct MetDespiteOutage {
     pub(super) runs: u64,
@@ -108,7 +108,7 @@ pub(super) struct MetDespiteOutage {
 impl MetDespiteOutage {
     pub(super) fn text(&self) -> String {
         let (runs, why) = (counted(self.runs, "run"), self.why.join(". "));
-        format!("{runs} met a Downtime only by their reads. With seed {}, {why}.", self.seed)
+        format!("{runs} met a Downtime that hides a longer wait. With seed {}, {why}.", self.seed)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to
 //! type next.
 
-use super::clients::{availability_line, group_line, latency_line, unserved_group};
+use super::clients::{availability_line, group_line, latency_line, unserved_group, wait_line};
 use super::outages::{blamed_faults, failed_operations, lists_leaderless};
 use crate::render::figures::lagging;
 use crate::render::load::{Load, period_of};
@@ -123,6 +123,7 @@ impl Page<'_> {
         let mut row = |name: &str, text: String| grid.faint_first(vec![name.to_string(), wrap(&text, room)]);
         availability_line(&report.clients).into_iter().for_each(|line| row("clients", line));
         latency_line(&report.clients).into_iter().for_each(|line| row("latency", line));
+        wait_line(&report.clients).into_iter().for_each(|line| row("wait", line));
         leaderless_line(report).into_iter().for_each(|line| row("leader", line));
         slow_line(report).into_iter().for_each(|line| row("slow", line));
         if let Some(worst) = report.worst_group() {
@@ -171,7 +172,7 @@ impl Page<'_> {
                 "expected",
                 format!("{} of {} met{untested}", number(Judgement::Held), report.expectations.len()),
             );
-            report.met_by_reads().for_each(|met| row("", format!("{}: {}", met.text, met.why)));
+            report.met_in_part().for_each(|met| row("", format!("{}: {}", met.text, met.why)));
         }
         self.grid(grid);
     }

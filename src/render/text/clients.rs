@@ -1,6 +1,8 @@
 //! The harm done to clients: lost writes, and groups without service.
 
+use crate::experiment::is_slower_than_outages;
 use crate::render::page::{BAD, Block, FAINT, Grid, Page};
+use crate::render::times::short_ns;
 use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
 use squall_judges::report::{ExtendedReport, GroupService, NOTICEABLE_WAIT, ServiceFigures};
 
@@ -11,10 +13,11 @@ const SINGLES: usize = 5;
 pub(in crate::render) const WITHOUT_SERVICE: &str = "in which clients waited and no operation succeeded";
 
 impl Page<'_> {
-    /// Lost writes and a group without service, if there are any. Every form has this directly below its
-    /// title.
+    /// Lost writes, slow service and a group without service, if there are any. Every form has this directly
+    /// below its title.
     pub(crate) fn harm(&mut self, report: &ExtendedReport) {
         report.lost_writes.iter().for_each(|lost| self.warning(&format!("{lost}.")));
+        slow_service(report).iter().for_each(|sentence| self.warning(sentence));
         unserved_group(report).iter().for_each(|sentence| self.warning(sentence));
     }
 
@@ -96,6 +99,24 @@ pub(super) fn latency_line(clients: &ServiceFigures) -> Option<String> {
     let has_omitted = clients.latency_p99.is_none() && clients.share_of_operations() >= Some(missed);
     let omitted = if has_omitted { ", counting those that stuck clients could not begin" } else { "" };
     Some(format!("p50 {}{tail}{omitted}", short(clients.latency_p50?)))
+}
+
+/// The mean wait in a line; none if nobody asked.
+pub(super) fn wait_line(clients: &ServiceFigures) -> Option<String> {
+    Some(format!("mean {} until a success", short(clients.mean_wait?)))
+}
+
+/// A sentence about waits that the outages don't show.
+fn slow_service(report: &ExtendedReport) -> Option<String> {
+    let (clients, latency) = (&report.clients, report.service.latency?);
+    let mean_wait = clients.mean_wait?;
+    is_slower_than_outages(latency.p99, clients.longest_outage.nanos(), clients.deadline.nanos()).then(|| {
+        format!(
+            "Slow service: the mean wait was {}, and operations took up to {}.",
+            short(mean_wait),
+            short_ns(latency.max)
+        )
+    })
 }
 
 /// The service of a group in a line.

@@ -1,5 +1,8 @@
 //! All commands that compare runs give one answer, and name what it costs.
 
+mod evidence;
+mod slowness;
+
 use super::{exits, squall, stderr, stdout, written};
 use crate::common::{plan, some_of};
 use crate::fuzzer::innocents::asked_seeds;

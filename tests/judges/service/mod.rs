@@ -33,6 +33,8 @@ fn each_case_gets_the_verdict_of_its_clients() {
         ("progress-inflight", &[Failed]),
         ("noprogress", &[Held]),
         ("quorum-corrupt", &[Failed]),
+        ("backlog", &[Failed, Held]),
+        ("backlog-none", &[Held, Held]),
         ("transfer", &[Waived]),
         ("downtime-cold", &[Failed, Failed]),
     ] {
@@ -70,11 +72,12 @@ fn stuck_clients_count_while_others_are_served() {
 
 #[test]
 fn steady_service_over_slow_links_is_no_outage() {
-    for latency in ["100ms", "600ms"] {
+    for (latency, deadline) in [("100ms", "1s"), ("600ms", "2s")] {
         let fields = format!(
             r#"duration: "60s", network: (default: (latency: Constant("{latency}"))),
             cluster: (voters: 3, first_leader: 1, raft: (election_timeout: ("5s", "10s"))),
-            clients: (count: 1, start: "5s", arrival: ClosedLoop(think: "1ms"), timeout: "10s"),
+            clients: (count: 1, start: "5s", arrival: ClosedLoop(think: "1ms"), timeout: "10s",
+                deadline: "{deadline}"),
             expect: [Availability(at_least: 1.0, during: Run), Returns(within: "100ms", after: At("10s"))]"#
         );
         assert_eq!(verdicts(&run(&fields, 0)), [Held, Held], "{latency}");
@@ -160,4 +163,56 @@ fn one_repeated_request_is_no_outage() {
         assert!(!report.service.windows.is_empty());
         assert_eq!(report.client_outages, [], "{arrival}");
     }
+}
+
+#[test]
+fn stalls_on_both_sides_of_the_threshold_for_outages_have_a_similar_mean_wait() {
+    // Four fifths of the time fall into a stall.
+    for (name, stall) in [("stalls-140", 0.14), ("stalls-160", 0.16)] {
+        let wait = case(name, 0).clients.mean_wait.expect("operations").as_secs_f64();
+        assert!((0.65..0.85).contains(&(wait / stall)), "{name}: {wait}");
+    }
+}
+
+#[test]
+fn failed_reads_and_an_outage_without_an_end_are_no_service() {
+    assert_eq!(case("outage-never-ends", 1).clients.share_of_time(), Some(0.0));
+
+    // Two fifths of the operations fail for 10 of 19 seconds.
+    let share = case("reads-out", 0).clients.share_of_time().expect("operations");
+    assert!((0.74..0.84).contains(&share), "{share}");
+}
+
+#[test]
+fn a_downtime_names_the_group_whose_wait_it_hides() {
+    let report = case("site-out", 0);
+    let why = &report.met_in_part().next().expect("a note").why;
+    assert!(why.contains(r#"add a `Downtime` with `clients: "far"`"#), "{why}");
+}
+
+#[test]
+fn a_scenario_sets_its_deadline() {
+    for (deadline, right) in [("", Held), (r#"deadline: "50ms""#, Failed), (r#"deadline: "300ms""#, Held)] {
+        let fields = format!(
+            r#"duration: "3s", cluster: (voters: 3, first_leader: 1), network: (default: (latency: "30ms")),
+            clients: (count: 2, start: "1s", {deadline}), expect: [Availability(at_least: 0.99)]"#
+        );
+        assert_eq!(verdicts(&run(&fields, 0)), [right], "{deadline}");
+    }
+}
+
+#[test]
+fn a_client_that_asks_rarely_carries_no_failure_into_a_later_period() {
+    let fields = r#"duration: "12s", cluster: (voters: 3, first_leader: 1),
+        clients: (count: 100, arrival: OpenLoop(rate: 30)), faults: [(at: "2s", for: "3s", do: Crash(All))],
+        expect: [Availability(at_least: 1.0, during: Between("7s", "12s"))]"#;
+    assert_eq!(verdicts(&run(fields, 0)), [Held]);
+}
+
+#[test]
+fn the_limit_to_memory_counts_the_operations() {
+    let text = r#"(format: 1, name: "long", duration: "72h", cluster: (voters: 3, raft: (snapshot_every: 1000000)),
+        clients: (count: 4, arrival: OpenLoop(rate: 1000)))"#;
+    let errors = squall::scenario::read(text).expect_err("13 GB of operations").to_string();
+    assert!(errors.contains("the history of all operations"), "{errors}");
 }

@@ -68,6 +68,7 @@ fn expect_service(plan: &mut Plan, seed: u64) -> Range<u64> {
     let thousandths = 1 + draw(100_000) as u32;
     let clients = plan.extras.groups.first().map(|group| group.name);
 
+    plan.extras.deadline = (draw(2) == 0).then(|| Duration::from_millis(1 << draw(12)));
     plan.found = None;
     plan.extras.premises.clear();
     plan.expectations = vec![

@@ -53,6 +53,8 @@ struct Wait {
     has_failure: bool,
     /// Number of its operations that failed or were late.
     unserved: u64,
+    /// Whether no success followed.
+    is_lasting: bool,
 }
 
 impl Wait {
@@ -126,18 +128,19 @@ impl<'a> History<'a> {
 
         let mut waits = Vec::new();
         let (mut from, mut not_overtaken) = (0, 0);
-        for (index, to) in successes.iter().map(|(index, it)| (*index, it.ended)).chain([(0, self.end)]) {
+        let ends = successes.iter().map(|(index, it)| (*index, it.ended, false));
+        for (index, to, is_lasting) in ends.chain([(0, self.end, true)]) {
             let begun = self.operations[not_overtaken..].iter().take_while(|it| it.began <= to);
             let open = begun.filter(|it| {
                 it.ended >= from && (it.began < to || (it.ended == to && it.outcome != Outcome::Open))
             });
-            waits.extend(self.waits_between(from, to, &open.collect::<Vec<_>>()));
+            waits.extend(self.waits_between(from, to, is_lasting, &open.collect::<Vec<_>>()));
             (from, not_overtaken) = (to, not_overtaken.max(index + 1));
         }
         waits
     }
 
-    fn waits_between(&self, from: u64, to: u64, open: &[&Operation]) -> Vec<Wait> {
+    fn waits_between(&self, from: u64, to: u64, is_lasting: bool, open: &[&Operation]) -> Vec<Wait> {
         let quiet = self.plan.settle.filter(|it| it.quiet > Duration::ZERO).map(|it| it.loaded().nanos());
         let mut pieces = Vec::new();
         let mut series: Vec<&Operation> = Vec::new();
@@ -149,6 +152,7 @@ impl<'a> History<'a> {
                 to: it.ended.min(to),
                 has_failure,
                 unserved: is_unserved.into(),
+                is_lasting,
             };
 
             if is_unserved && (series.len() >= 2 || series.iter().any(|earlier| earlier.client == it.client))
@@ -228,16 +232,59 @@ impl<'a> History<'a> {
     fn uptime(&self, period: &Range<u64>) -> (u64, u64) {
         let Some(first) = self.operations.first() else { return (0, 0) };
         let period = period.start.max(first.began)..period.end.min(self.end);
+        let all = period.end.saturating_sub(period.start);
+
+        let final_outage = self.outages().into_iter().find(|it| it.is_lasting);
+        let period = period.start..period.end.min(final_outage.map_or(NEVER, |it| it.from));
         let downtime: u64 = self.outages().iter().map(|it| it.length_in(&period)).sum();
 
         let clients = self.each_client();
-        let own = clients.iter().flat_map(Self::outages);
-        let stuck =
-            own.filter(|it| (it.has_failure && self.think().is_some()) || it.to - it.from > self.patience);
-        let mean = stuck.map(|it| it.length_in(&period)).sum::<u64>().div_ceil(clients.len() as u64);
+        let mean = clients
+            .iter()
+            .map(|client| client.time_down(&period))
+            .sum::<u64>()
+            .div_ceil(clients.len() as u64);
+        (period.end.saturating_sub(period.start) - downtime.max(mean), all)
+    }
 
-        let all = period.end.saturating_sub(period.start);
-        (all - downtime.max(mean), all)
+    /// The time in a period for which the one client of these operations was down.
+    fn time_down(&self, period: &Range<u64>) -> u64 {
+        let deadline = self.plan.extras.deadline.map_or(SECOND, Duration::nanos);
+        let is_bad = |it: &Operation| it.outcome == Outcome::Failed || it.took() > deadline;
+        let decided = self.only(|it| it.is_done() || is_bad(it)).operations;
+
+        let mut total = 0;
+        for (index, bad) in decided.iter().enumerate().filter(|(_, it)| is_bad(it)) {
+            let next = decided.get(index + 1);
+            let mut to = next.map_or(self.end, |next| next.began);
+            if bad.began < period.start && !next.is_some_and(is_bad) {
+                to = if self.think().is_some() { to.min(bad.ended) } else { 0 };
+            }
+            total += self.without_quiet(bad.began.max(period.start), to.min(period.end));
+        }
+        total
+    }
+
+    fn mean_wait(&self) -> Option<u64> {
+        let (mut sum, mut weights) = (0, 0);
+        for client in self.each_client() {
+            let successes: BTreeSet<u64> =
+                client.only(Operation::is_done).operations.iter().map(|it| it.ended).collect();
+            for (index, it) in client.operations.iter().enumerate() {
+                let success = successes.range(it.ended..).next().copied().unwrap_or(self.end);
+                let wait = it.took() + self.without_quiet(it.ended, success);
+                let next = client.operations.get(index + 1).map_or(self.end, |next| next.began);
+                let weight = u128::from(self.without_quiet(it.began, next));
+                (sum, weights) = (sum + weight * u128::from(wait), weights + weight);
+            }
+        }
+        sum.checked_div(weights).map(|mean| mean as u64)
+    }
+
+    /// The time between two moments in which clients may ask.
+    fn without_quiet(&self, from: u64, to: u64) -> u64 {
+        let quiet = self.plan.settle.map_or(0..0, |it| it.from.nanos()..it.loaded().nanos());
+        to.saturating_sub(from) - to.min(quiet.end).saturating_sub(from.max(quiet.start))
     }
 
     /// A test of whether an operation counts as failed.
@@ -333,6 +380,7 @@ impl<'a> History<'a> {
         let run = 0..NEVER;
         differ.note("share of operations", &(told.done, told.operations), &self.share(&run));
         differ.note("time with service", &(told.uptime.nanos(), told.observed.nanos()), &self.uptime(&run));
+        differ.note("mean wait", &told.mean_wait.map(Duration::nanos), &self.mean_wait());
 
         let lengths: Vec<u64> = self.outages().iter().map(|it| it.to - it.from).collect();
         let own = (lengths.len() as u64, lengths.iter().sum(), lengths.iter().copied().max().unwrap_or(0));
@@ -406,6 +454,7 @@ fn join(mut waits: Vec<Wait>, are_pieces: bool) -> Vec<Wait> {
             Some(last) => {
                 last.to = last.to.max(wait.to);
                 last.has_failure |= wait.has_failure;
+                last.is_lasting |= wait.is_lasting;
                 last.unserved =
                     if are_pieces { last.unserved + wait.unserved } else { last.unserved.max(wait.unserved) };
             }

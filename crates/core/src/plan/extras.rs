@@ -25,6 +25,9 @@ pub struct Extras {
     pub serial_calls: bool,
     /// Clients begin no operation before this time.
     pub clients_start: Time,
+    /// The time within which an operation has to succeed to count as service; `None` for one second. It does
+    /// not affect a run.
+    pub deadline: Option<Duration>,
     /// Groups of clients. They take the clients in order, from the first; the rest belong to none.
     pub groups: Vec<ClientGroup>,
     /// Whether followers forward the requests of clients to their leader.

@@ -137,11 +137,11 @@ impl ExtendedReport {
         })
     }
 
-    /// Each `Downtime` that only reads have met: with `of: Writes` it would have failed.
+    /// Each `Downtime` that held, but would have failed for writes or for one group alone.
     #[doc(hidden)]
-    pub fn met_by_reads(&self) -> impl Iterator<Item = &Expected> {
+    pub fn met_in_part(&self) -> impl Iterator<Item = &Expected> {
         let all = self.expectations.iter().zip(&self.measured);
-        all.filter(|(_, measured)| measured.is_met_by_reads).map(|(expected, _)| expected)
+        all.filter(|(_, measured)| measured.hides_wait).map(|(expected, _)| expected)
     }
 
     /// Each lag beside its blame, in the order of the report.

@@ -3,6 +3,7 @@
 use super::run_report::Report;
 use super::verdict::RunVerdict;
 use crate::expect::expectations::{Expected, Judgement};
+use crate::words::parameters::CLIENT_GROUPS;
 use squall_core::plan::{Event, Expectation, NodeState, Span};
 use squall_core::time::Duration;
 
@@ -19,6 +20,10 @@ impl Report {
         (self.verdict == RunVerdict::Pass && !is_judged).then_some(match self.service.invoked {
             _ if self.cut => "the run was stopped early; let it run to its end",
             0 => "a cluster that hangs would pass too; add `LeaderWithin` to `expect`",
+            _ if self.parameters.iter().any(|(name, _)| *name == CLIENT_GROUPS) => {
+                "a cluster that hangs would pass too; expect a `Downtime(of: Writes)`, and another with \
+                 `clients` for each group"
+            }
             // The threshold is the shortest election timeout.
             _ if self.service.threshold > Duration::from_secs(1) => {
                 "a cluster that hangs would pass too; expect a `Downtime(of: Writes)` of at most ten election \

@@ -39,7 +39,7 @@ pub use crate::measure::options_in_force::options_at;
 pub use crate::measure::orders::{Order, OrderState, Task};
 pub use crate::measure::refusal_counts::{Aborts, NoChanges, NoTransfers};
 #[doc(hidden)]
-pub use crate::measure::service::{Account, NOTICEABLE_WAIT};
+pub use crate::measure::service::{Account, NOTICEABLE_WAIT, PATIENCE};
 pub use crate::measure::service::{
     ClientOutage, GroupService, Served, ServiceFigures, ServiceOverTime, ServiceStep, Window,
 };

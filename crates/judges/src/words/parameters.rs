@@ -12,6 +12,9 @@ use squall_core::replica::{Changes, Flow, ReadBy};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 
+/// The name of the parameter that lists the groups of clients.
+pub(crate) const CLIENT_GROUPS: &str = "client groups";
+
 /// The run's parameters, as pairs of a name and a text.
 pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
     let raft = &plan.cluster.raft;
@@ -123,13 +126,14 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         extras.refuse_torn_tail.then(|| ("torn writes", "keep a node from starting".to_string())),
         extras.send_queue.map(|most| ("send queue", most.to_string())),
         (!extras.joiners.is_empty()).then(|| ("joiners", extras.joiners.to_string())),
-        (!groups.is_empty()).then(|| ("client groups", groups.join("; "))),
+        (!groups.is_empty()).then(|| (CLIENT_GROUPS, groups.join("; "))),
         (extras.deletes.parts() > 0)
             .then(|| ("deletes", format!("{:.1} % of the puts", 100.0 * extras.deletes.as_f64()))),
         extras.leave_busy.then(|| ("busy leaders", "clients ask another node".to_string())),
         (!nodes.is_empty()).then(|| ("single nodes", nodes.join("; "))),
         (!extras.requests.is_empty()).then(|| ("scripted requests", extras.requests.len().to_string())),
         (extras.clients_start > Time::ZERO).then(|| ("clients start", extras.clients_start.to_string())),
+        extras.deadline.map(|deadline| ("deadline", deadline.to_string())),
     ];
     all.into_iter().flatten()
 }

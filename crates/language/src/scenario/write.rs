@@ -154,6 +154,7 @@ fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {
         keys: clients.keys,
         value_bytes: clients.value_bytes,
         timeout: clients.timeout,
+        deadline: extras.deadline,
         backoff: clients.backoff,
         retry_after: clients.retry_after,
         sessions: clients.sessions.is_some(),

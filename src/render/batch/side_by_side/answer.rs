@@ -1,7 +1,7 @@
 //! The answer of a comparison: on one screen, as a page, and as JSON.
 
-use super::{Average, Row, SideBySide};
-use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, SERVICE, TOPICS};
+use super::{Average, NOT_RANKED, Row, SideBySide};
+use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, SERVICE, TOPICS};
 use crate::experiment::{Comparison, Metric, Ruling};
 use crate::render::html;
 use crate::render::load::Side;
@@ -15,6 +15,8 @@ use squall_judges::report::format::counted;
 #[derive(Serialize)]
 pub(crate) struct Answer<'a> {
     baseline: &'a str,
+    /// Whether all scenarios are variants of the baseline.
+    ranked: bool,
     variants: Vec<Variant<'a>>,
     #[serde(skip)]
     all: &'a SideBySide,
@@ -33,28 +35,34 @@ struct Variant<'a> {
 }
 
 impl SideBySide {
-    /// The comparison; none for a single scenario or a suite.
+    /// The comparison; none for a single scenario or a large suite.
     pub(crate) fn answer(&self) -> Option<Answer<'_>> {
-        let (first, others) = self.rows.split_first().filter(|_| self.is_comparison())?;
+        let (first, others) = self.rows.split_first().filter(|_| self.are_few())?;
+        let ranked = self.is_comparison();
         let variants = others.iter().map(|row| {
             let comparison = Comparison::new(&first.trials, &row.trials);
-            let statement = if row.trials.0.len() < FEWEST_PAIRS {
+            let statement = if !ranked {
+                format!("{} is not ranked against {}", row.name, first.name)
+            } else if row.trials.0.len() < FEWEST_PAIRS {
                 format!("{} needs at least {FEWEST_PAIRS} seeds to be compared with {}", row.name, first.name)
             } else {
                 format!("{} {} {}", row.name, comparison.verdict(), first.name)
             };
             Variant { scenario: &row.name, statement, changes: &row.changes, comparison, row }
         });
-        Some(Answer { baseline: &first.name, variants: variants.collect(), all: self })
+        Some(Answer { baseline: &first.name, ranked, variants: variants.collect(), all: self })
     }
 
     /// The comparison or the suite for a terminal, which leaves room for the `last_lines`.
     pub(crate) fn screen(&self, form: &Form<'_>, last_lines: &str) -> String {
-        let answer = self.answer();
+        let answer = self.answer().filter(|answer| answer.ranked);
         Page::screen(form, last_lines, |page, most| {
             match &answer {
                 Some(answer) => answer.fill(page, most, true),
-                None => self.suite(page, most),
+                None => {
+                    page.title(&self.failed_scenarios(), "(figures are means)");
+                    self.suite(page, most);
+                }
             }
             page.paragraph("--full has all tables, and the report of each scenario.", FAINT);
         })
@@ -64,13 +72,19 @@ impl SideBySide {
     fn suite(&self, page: &mut Page<'_>, most: usize) {
         let (failed, passed): (Vec<&Row>, Vec<&Row>) =
             self.rows.iter().partition(|row| row.trials.failed() > 0);
-        let all = counted(self.rows.len() as u64, "scenario");
-        page.title(&format!("{} of {all} failed", failed.len()), "(figures are means)");
-        self.harm(page, most.div_ceil(4));
-
         let shown = failed.into_iter().chain(passed).take(most);
         page.grid(Self::by_scenario(shown, |row, metric| row.mean(metric)));
         page.more(self.rows.len(), most, "scenario");
+
+        self.harm(page, most.div_ceil(4));
+        if self.are_few() {
+            page.paragraph(NOT_RANKED, FAINT);
+        }
+    }
+
+    fn failed_scenarios(&self) -> String {
+        let failed = self.rows.iter().filter(|row| row.trials.failed() > 0).count();
+        format!("{failed} of {} failed", counted(self.rows.len() as u64, "scenario"))
     }
 
     /// The lost writes and the failures of at most `most` scenarios.
@@ -89,6 +103,10 @@ impl SideBySide {
 impl Answer<'_> {
     /// The title and the content of a page.
     pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
+        if !self.ranked {
+            return (self.all.failed_scenarios(), blocks(NO_KINDS, |page| self.all.suite(page, usize::MAX)));
+        }
+
         let blocks = blocks(NO_KINDS, |page| {
             self.fill(page, usize::MAX, self.variants.len() > 1);
             self.all.table(page);
@@ -149,7 +167,8 @@ impl Answer<'_> {
     fn means(&self, most: usize) -> Grid {
         let rows = &self.all.rows;
         let has_clients = rows.iter().any(|row| SERVICE.iter().any(|metric| row.has(*metric)));
-        let main: &[Metric] = if has_clients { &[DOWNTIME, CLIENT_AVAILABILITY] } else { &[LEADERLESS] };
+        let main: &[Metric] =
+            if has_clients { &[DOWNTIME, MEAN_WAIT, CLIENT_AVAILABILITY] } else { &[LEADERLESS] };
         let is_shown = |metric: &&Metric| {
             main.contains(metric) || self.variants.iter().any(|variant| variant.word_on(**metric).is_some())
         };

@@ -8,17 +8,23 @@ use super::failures::Failures;
 use super::intervals::Average;
 use super::series::Series;
 use super::{Batch, Figures};
-use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, NOT_RECOVERED, RECOVERY};
+use crate::experiment::metric::{
+    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, NOT_RECOVERED, RECOVERY,
+};
 use crate::experiment::{Comparison, Metric, Trials};
 use crate::render::load::Load;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
+use squall_core::plan::{Action, Plan};
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_judges::report::Effect;
 use squall_judges::report::format::{count, counted, wrap};
+use squall_language::scenario::changes;
 
 /// More scenarios than this are taken for a test suite. Only their service is shown, and they are not
 /// compared with the first one.
 pub(crate) const MOST_COMPARED: usize = 5;
+
+const NOT_RANKED: &str = "These scenarios are not ranked, since their faults or lengths differ. To rank them, give them the same `name`.";
 
 const LEGEND: [&str; 3] = [
     "time to recover: after the last fault began or ended; ≥ if some runs ended first.",
@@ -40,6 +46,8 @@ struct Row {
     trials: Trials,
     /// The settings in which it differs from the first.
     changes: Vec<String>,
+    /// Whether it faces another test than the first, so that its figures can't rank it.
+    is_unrelated: bool,
     load: Load,
     effects: Vec<Effect>,
     failures: Failures,
@@ -113,16 +121,21 @@ impl SideBySide {
         row.trials.0.push(run.trial.clone());
     }
 
-    /// Takes the summary of the scenario that was added last, and its `changes` against the first.
-    pub(crate) fn complete(&mut self, batch: &Batch, changes: Vec<String>) {
+    /// Takes the summary of the scenario that was added last, its `plan`, and that of the `first` scenario.
+    pub(crate) fn complete(&mut self, batch: &Batch, plan: &Plan, first: &Plan) {
         if let Some(row) = self.rows.last_mut() {
-            (row.changes, row.load) = (changes, batch.load());
+            (row.changes, row.load) = (changes(first, plan), batch.load());
+            row.is_unrelated = !are_variants(first, plan);
             (row.effects, row.failures) = (batch.effects.clone(), batch.failures.clone());
         }
     }
 
-    fn is_comparison(&self) -> bool {
+    fn are_few(&self) -> bool {
         (2..=MOST_COMPARED).contains(&self.rows.len())
+    }
+
+    fn is_comparison(&self) -> bool {
+        self.are_few() && !self.rows.iter().any(|row| row.is_unrelated)
     }
 
     /// After an interrupt the last scenario has the fewest runs.
@@ -144,6 +157,8 @@ impl SideBySide {
             for other in others {
                 page.verdict_on(&other.name, &first.name, &Comparison::new(&first.trials, &other.trials));
             }
+        } else if self.are_few() {
+            page.paragraph(NOT_RANKED, FAINT);
         }
 
         self.unsafe_runs(&mut page, usize::MAX);
@@ -188,9 +203,9 @@ impl SideBySide {
 
     /// A row for each scenario, with its service.
     fn by_scenario<'a>(rows: impl Iterator<Item = &'a Row>, cell: impl Fn(&Row, Metric) -> String) -> Grid {
-        let metrics = [DOWNTIME, CLIENT_AVAILABILITY, LEADERLESS];
+        let metrics = [DOWNTIME, MEAN_WAIT, CLIENT_AVAILABILITY, LEADERLESS];
         let names = ["scenario", "failed"].into_iter().chain(metrics.map(|metric| metric.name));
-        let mut grid = Grid::with_head(names.map(|name| wrap(name, 12))).numbers(1..5);
+        let mut grid = Grid::with_head(names.map(|name| wrap(name, 12))).numbers(1..6);
         for row in rows {
             let mut cells = vec![row.name.clone(), row.failed()];
             cells.extend(metrics.map(|metric| cell(row, metric)));
@@ -198,6 +213,12 @@ impl SideBySide {
         }
         grid
     }
+}
+
+/// Whether two scenarios face the same test, or say by their name that they are meant to be compared.
+fn are_variants(one: &Plan, other: &Plan) -> bool {
+    let has_same_faults = one.actions().map(Action::kind).eq(other.actions().map(Action::kind));
+    one.name == other.name || (has_same_faults && one.duration == other.duration)
 }
 
 /// A range such as `180-195ms`. A unit that both ends have is written once, so that 80 columns suffice.

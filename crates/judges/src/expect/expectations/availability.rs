@@ -52,6 +52,13 @@ impl Availability {
         }
         if let Some(share) = figures.share_of_time().filter(|_| self.counts_time) {
             why = format!("clients had service for {} of the time; {why}", percent(share));
+
+            let is_slow =
+                |operation: &&Operation| operation.is_done() && run.account.misses_deadline(operation);
+            let slow = operations.counted(span.window()).filter(is_slow).count() as u64;
+            if slow > 0 {
+                why += &format!("; done after the `deadline` of {}: {}", figures.deadline, count(slow));
+            }
         }
 
         let is_enough = self.limits.at_least.is_none_or(|least| least.is_reached(part, whole));
@@ -71,9 +78,18 @@ impl Availability {
         let worst_time = if (part, whole) == (figures.done, figures.operations) {
             Shortfall::worst_time(&operations, period, Operation::is_done, run)
         } else {
+            // A backlog has no outage.
+            let is_on_time = |operation: &Operation| !run.account.misses_deadline(operation);
             Shortfall::longest_outage(&operations, period)
+                .or_else(|| Shortfall::worst_time(&operations, period, is_on_time, run))
         };
-        Some(worst_time?.by(millionths(whole - part, whole)))
+
+        // After an outage that never ended, a period may have no operations at all.
+        Some(
+            worst_time
+                .unwrap_or_else(|| Shortfall::between(period.from, period.to).lasting(true))
+                .by(millionths(whole - part, whole)),
+        )
     }
 
     /// The lower share, as a part and a whole. None if no operation counts and nobody was stuck.

@@ -2,19 +2,32 @@
 
 use super::limits::Limits;
 use super::shortfall::Shortfall;
+use super::subject::Subject;
 use super::{Judged, Miss, Run};
 use crate::measure::service::{Kind, Window};
+use squall_core::plan::{Expectation, GroupName, Plan};
 use squall_core::time::Duration;
 
 #[derive(Clone, Debug)]
 pub(super) struct Downtime {
     limits: Limits<Duration>,
     kind: Kind,
+    /// The groups among its clients that no expectation names. The successes of others hide their waits.
+    unwatched_groups: Vec<(GroupName, Subject)>,
 }
 
 impl Downtime {
-    pub(super) const fn new(limits: Limits<Duration>, counts_only_writes: bool) -> Self {
-        Self { limits, kind: if counts_only_writes { Kind::Writes } else { Kind::All } }
+    pub(super) fn new(limits: Limits<Duration>, expectation: Expectation, plan: &Plan) -> Self {
+        let is_unwatched = |name: &GroupName| {
+            expectation.group().is_none()
+                && plan.expectations.iter().all(|other| other.group() != Some(*name))
+        };
+        let names = plan.extras.groups.iter().map(|group| group.name).filter(is_unwatched);
+        Self {
+            limits,
+            kind: if expectation.counts_only_writes() { Kind::Writes } else { Kind::All },
+            unwatched_groups: names.map(|name| (name, Subject::of_group(name, plan))).collect(),
+        }
     }
 
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
@@ -31,22 +44,36 @@ impl Downtime {
         let why = format!("the longest time without {service} was {length}, from {from} on");
         let why = self.limits.judge(length, why)?;
         Ok(match self.hidden_wait(run) {
-            Some(writes) => {
-                format!("{why}; writes waited for {writes}. To limit that wait, add `of: Writes`")
-            }
+            Some(hidden) => format!("{why}; {hidden}"),
             None => why,
         })
     }
 
-    /// The longest wait of writes, if it is above the limit and reads count too.
-    pub(super) fn hidden_wait(&self, run: &Run<'_>) -> Option<Duration> {
-        let limit = self.limits.at_most.filter(|_| self.kind == Kind::All)?;
+    /// A sentence on a wait above the limit that other successes hide: that of writes, or of a group.
+    pub(super) fn hidden_wait(&self, run: &Run<'_>) -> Option<String> {
+        let limit = self.limits.at_most?;
         let period = run.moments.lasted(self.limits.during, run.end).ok()?.window();
         if run.end.since(period.from) <= limit {
             return None;
         }
-        let longest = run.operations().longest_wait(Kind::Writes, period)?.window.length();
-        (longest > limit).then_some(longest)
+        let excessive_wait = |clients: &Subject, kind| {
+            let longest = clients.select(run.account.all()).longest_wait(kind, period)?.window.length();
+            (longest > limit).then_some(longest)
+        };
+
+        if self.kind == Kind::All
+            && let Some(wait) = excessive_wait(run.subject, Kind::Writes)
+        {
+            return Some(format!("writes waited for {wait}. To limit that wait, add `of: Writes`"));
+        }
+
+        let groups = self.unwatched_groups.iter();
+        let (wait, name) = groups
+            .filter_map(|(name, clients)| Some((excessive_wait(clients, self.kind)?, name.as_str())))
+            .max()?;
+        Some(format!(
+            "group {name} waited for {wait}. To limit that wait, add a `Downtime` with `clients: {name:?}`"
+        ))
     }
 
     pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {

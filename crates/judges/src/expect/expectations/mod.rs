@@ -390,7 +390,7 @@ impl Watch {
             }
             Expectation::Downtime { at_least, at_most, during, .. } => {
                 let limits = Limits { at_least, at_most, during };
-                Self::Downtime(Downtime::new(limits, expectation.counts_only_writes()))
+                Self::Downtime(Downtime::new(limits, expectation, plan))
             }
             Expectation::Lag { node, at_least, at_most, during } => {
                 Self::Lag(Box::new(Lag::new(node, Limits { at_least, at_most, during }, plan)))

@@ -144,8 +144,8 @@ pub(crate) struct Measured {
     pub(crate) shortfall: Option<Shortfall>,
     /// The greatest lag in entries, for a `Lag`.
     pub(crate) greatest_lag: Option<u64>,
-    /// Whether it is a `Downtime` that writes alone would have missed.
-    pub(crate) is_met_by_reads: bool,
+    /// Whether it is a `Downtime` that writes or a group alone would have missed.
+    pub(crate) hides_wait: bool,
 }
 
 impl Expectations {
@@ -165,11 +165,15 @@ impl Expectations {
             let run = Run { end, view, election_timeout, moments, account, reigns, checks, subject };
             let has_failed = matches!(self.judge(*expectation, watch, &run), Err(Miss::Failed(_)));
             let greatest_lag = if let Watch::Lag(lag) = watch { lag.greatest(&run) } else { None };
+            let hides_wait = match watch {
+                Watch::Downtime(downtime) => !has_failed && downtime.hidden_wait(&run).is_some(),
+                _ => false,
+            };
             Measured {
                 has_failed,
                 shortfall: has_failed.then(|| watch.shortfall(&run)).flatten(),
                 greatest_lag,
-is_met_by_reads: matches!(watch, Watch::Downtime(downtime) if !has_failed && downtime.hidden_wait(&run).is_some()),
+                hides_wait,
             }
         });
         all.collect()

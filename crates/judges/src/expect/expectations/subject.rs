@@ -3,7 +3,7 @@
 use crate::measure::service::Selection;
 use squall_core::collections::SortedSet;
 use squall_core::ids::Address;
-use squall_core::plan::{Expectation, Plan};
+use squall_core::plan::{Expectation, GroupName, Plan};
 
 /// The addresses whose records count; `None` for all.
 #[derive(Clone, Debug)]
@@ -14,10 +14,12 @@ impl Subject {
         if let Expectation::Count { node: Some(node), .. } = expectation {
             return Self(Some(SortedSet::from_iter([node.into()])));
         }
-        Self(expectation.group().map(|name| {
-            let clients = plan.extras.grouped_clients().filter(|(_, group)| group.name == name);
-            clients.map(|(client, _)| client.into()).collect()
-        }))
+        expectation.group().map_or(Self(None), |name| Self::of_group(name, plan))
+    }
+
+    pub(super) fn of_group(name: GroupName, plan: &Plan) -> Self {
+        let clients = plan.extras.grouped_clients().filter(|(_, group)| group.name == name);
+        Self(Some(clients.map(|(client, _)| client.into()).collect()))
     }
 
     /// The operations of its clients.

@@ -352,7 +352,11 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
     // A slow success excuses no backlog.
     let mut backlog = Script::of(3);
     backlog.ms(5000).invokes(1, 1).ms(8000).done(1, 1).ms(8200).invokes(1, 2).ms(9500).invokes(1, 3);
-    assert!(expected(&backlog, available).why.ends_with("still without any: 1"));
+    assert!(
+        expected(&backlog, available)
+            .why
+            .ends_with("still without any: 1; done after the `deadline` of 1s: 1")
+    );
     // If none was ever done, any noticeable wait counts.
     let mut never = Script::of(3);
     never.ms(9849).invokes(1, 1);
@@ -436,7 +440,8 @@ fn availability_is_the_share_done_of_what_began_in_the_span() {
         Expectation::Availability { at_least: None, at_most, during }
     };
     let first = between(5000, 5050);
-    let why = "clients had service for 100 % of the time; \
+    // One of two clients is down for 3 of 50 ms.
+    let why = "clients had service for 97.00 % of the time; \
                7 done of 10 operations that began from 5s to 5.05s, 70.00 %; refused: 2, without answer in time: 1";
     is(&s, share(0.7, first), Held, why);
     is(&s, share(0.700_001, first), Failed, why);

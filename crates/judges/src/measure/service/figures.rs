@@ -1,5 +1,7 @@
 //! The figures that sum up the service of some clients.
 
+use super::mean_wait::mean_wait;
+use super::uptime::uptime;
 use super::{Account, ClientOutage, Selection, Window};
 use crate::measure::statistics::Summary;
 use squall_core::time::{Duration, Time};
@@ -15,8 +17,13 @@ pub struct ServiceFigures {
     /// The time from the first operation to the end of the run.
     pub observed: Duration,
     /// The part of that time with service: it lacks the downtime, or the mean time for which single
-    /// clients were stuck if that is longer.
+    /// clients missed the deadline if that is longer.
     pub uptime: Duration,
+    /// The time within which an operation had to succeed to count towards the uptime.
+    pub deadline: Duration,
+    /// How long a client had to wait for a success, averaged over time; none if nobody asked. Failed
+    /// operations count too.
+    pub mean_wait: Option<Duration>,
     /// Number of outages.
     pub outages: u64,
     /// The total length of the outages.
@@ -101,6 +108,11 @@ impl Account<'_> {
         self.all().availability(Window::since(start))
     }
 
+    /// The median latency of all operations from this time on; none if most of them failed.
+    pub fn median_latency_since(&self, start: Time) -> Option<Duration> {
+        self.all().latencies(Window::since(start)).percentile(50_000)
+    }
+
     /// The total length from `start` on of the waits that are longer than `threshold`, outages or not.
     pub fn waiting_since(&self, start: Time, threshold: Duration) -> Duration {
         let waits = self.all().waits_longer_than(threshold);
@@ -141,16 +153,15 @@ impl Selection<'_> {
     pub(crate) fn availability(&self, period: Window) -> ServiceFigures {
         let Some(first) = self.first() else { return ServiceFigures::default() };
         let observed = Window { from: period.from.max(first.began), to: period.to.min(self.account.end) };
-        let together = ServiceFigures::of_outages(&self.outages(), observed);
-
-        // One client that is served must not hide that the others are stuck.
-        let clients = self.by_client();
-        let stuck: u128 = clients.iter().map(|client| u128::from(client.time_stuck(observed).nanos())).sum();
-        let mean_stuck = Duration::from_nanos(stuck.div_ceil(clients.len() as u128) as u64);
-        let uptime = together.uptime.min(observed.to.since(observed.from + mean_stuck));
-
-        let tally = self.tally(period);
-        ServiceFigures { operations: tally.counted(), done: tally.done, uptime, ..together }
+        let (outages, clients, tally) = (self.outages(), self.by_client(), self.tally(period));
+        ServiceFigures {
+            operations: tally.counted(),
+            done: tally.done,
+            uptime: uptime(&clients, &outages, observed),
+            deadline: self.account.log.deadline,
+            mean_wait: mean_wait(&clients, observed),
+            ..ServiceFigures::of_outages(&outages, observed)
+        }
     }
 
     pub(super) fn latency_of_successes(&self) -> Option<Summary> {

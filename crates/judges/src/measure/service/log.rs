@@ -3,7 +3,7 @@
 //! Each takes 52 bytes. They are kept because the periods that matter are often known only afterwards.
 
 use super::waits::Wait;
-use super::{NOTICEABLE_WAIT, Window};
+use super::{NOTICEABLE_WAIT, PATIENCE, Window};
 use squall_core::ids::{ClientId, OperationId, RecordId};
 use squall_core::plan::{Arrival, Plan};
 use squall_core::time::{Duration, Time};
@@ -67,6 +67,8 @@ pub(crate) struct Log {
     pub(crate) threshold: Duration,
     /// A wait above this length is an outage even if clients are used to it.
     pub(super) longest_tolerated: Option<Duration>,
+    /// The time within which an operation has to succeed to count as service.
+    pub(super) deadline: Duration,
     /// The time after which a client gives an operation up.
     pub(super) timeout: Duration,
     /// The pause of a closed-loop client between two operations; none if clients ask by the clock.
@@ -92,6 +94,7 @@ impl Log {
             is_writer: Vec::new(),
             threshold: NOTICEABLE_WAIT,
             longest_tolerated: None,
+            deadline: plan.extras.deadline.unwrap_or(PATIENCE),
             timeout: plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout),
             think,
             known_outages: OnceLock::new(),

@@ -10,6 +10,8 @@
 //! | this one | Was an operation late? |
 //! | `selection` | How many operations of some clients succeeded in a period? |
 //! | `waits` | When did these clients go without service? |
+//! | `uptime` | For how much of the time were they served within the deadline? |
+//! | `mean_wait` | How long did they wait for a success, on average? |
 //! | `latencies` | How long did their operations take? |
 //! | `failures` | When did operations keep failing outside all outages? |
 //! | `figures`, `groups`, `over_time` | What does a report say of all that? |
@@ -19,8 +21,10 @@ mod figures;
 mod groups;
 mod latencies;
 mod log;
+mod mean_wait;
 mod over_time;
 mod selection;
+mod uptime;
 mod waits;
 
 pub(crate) use failures::Failing;
@@ -43,8 +47,9 @@ pub const NOTICEABLE_WAIT: Duration = Duration::from_millis(150);
 /// outage, and steady service over slow links is none.
 const TIMES_USUAL: u64 = 5;
 
-/// No client gets used to waiting longer than this, unless the cluster is that slow even at its best.
-const PATIENCE: Duration = Duration::from_secs(1);
+/// No client gets used to waiting longer than this, unless the cluster is that slow even at its best. It is
+/// also the default deadline.
+pub const PATIENCE: Duration = Duration::from_secs(1);
 
 /// Nor does any client get used to waiting longer than this, however slow the cluster is.
 const MOST_PATIENCE: Duration = Duration::from_secs(5);

@@ -110,32 +110,6 @@ impl Selection<'_> {
         outages
     }
 
-    /// For how much of a period the one client of these operations was stuck. A retry that succeeds soon only
-    /// adds to its latency, and a failure holds up only a closed loop.
-    pub(super) fn time_stuck(&self, period: Window) -> Duration {
-        let is_closed_loop = self.account.log.think.is_some();
-        if !is_closed_loop && !self.account.exceeds_patience(self.longest_time_without_write()) {
-            return Duration::ZERO;
-        }
-
-        let mut waits = self.unserved_waits();
-        waits.retain(|wait| {
-            (wait.has_failure && is_closed_loop) || self.account.exceeds_patience(wait.window.length())
-        });
-        let parts = waits.iter().filter_map(|wait| wait.window.within(period));
-        parts.fold(Duration::ZERO, |sum, part| sum + part.length())
-    }
-
-    /// The longest time in which no write succeeded, asked for or not. No wait is longer.
-    fn longest_time_without_write(&self) -> Duration {
-        let (mut longest, mut last) = (Duration::ZERO, Time::ZERO);
-        for write in self.succeeded.iter().map(|index| self.get(*index)).filter(|success| success.is_write) {
-            longest = longest.max(write.ended.since(last));
-            last = write.ended;
-        }
-        longest.max(self.account.end.since(last))
-    }
-
     /// The waits that are outages.
     fn unserved_waits(&self) -> Vec<Wait> {
         let Account { log, end, .. } = *self.account;

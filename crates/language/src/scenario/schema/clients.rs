@@ -36,6 +36,9 @@ pub(in crate::scenario) struct Clients {
     /// How long a client tries an operation, with all its retries.
     #[value(default = "500ms", range = > "0s"..)]
     pub timeout: Duration,
+    /// How soon an operation has to succeed to count towards the time with service. Clients don't act on it.
+    #[value(without = "1s", example = "200ms", range = > "0s"..)]
+    pub deadline: Option<Duration>,
     /// How long a refused client waits before it asks again.
     #[value(default = (), example = (base: "20ms", cap: "2s"))]
     pub backoff: plan::Backoff,

@@ -52,6 +52,9 @@ const COPIES: f64 = 6.0;
 /// Bytes that the checkers keep of an entry while an absent node still has it on disk.
 const CHECKED: f64 = 30.0;
 
+/// Bytes kept of each client operation, from which service is measured.
+const OPERATION: f64 = 52.0;
+
 /// Bytes kept of each fault for the report.
 const FAULT: f64 = 700.0;
 
@@ -190,6 +193,8 @@ fn logged(plan: &Plan, clients: &Clients) -> (f64, f64) {
 /// Notes an error if a run would take too much memory.
 fn memory(plan: &Plan, load: &Load, notes: &mut Notes<'_>) {
     let bytes = load.memory(plan);
+    let operations = plan.duration.as_secs_f64() * operations_per_second(plan);
+    let with_operations = bytes + operations * OPERATION;
     if bytes > MOST_BYTES {
         let message =
             format!("the logs would grow to about {:.0} GiB; at most {} fit", bytes / GIB, MOST_BYTES / GIB);
@@ -203,6 +208,13 @@ fn memory(plan: &Plan, load: &Load, notes: &mut Notes<'_>) {
             }
         };
         notes.error(&DURATION, message, help);
+    } else if with_operations > MOST_BYTES {
+        let message = format!(
+            "the logs and the history of all operations would take about {:.1} GiB; at most {} fit",
+            with_operations / GIB,
+            MOST_BYTES / GIB
+        );
+        notes.error(&DURATION, message, "shorten `duration`, or ask for fewer operations");
     }
 }
 

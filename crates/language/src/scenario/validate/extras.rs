@@ -51,6 +51,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
         extras.requests = clients.requests.iter().map(Into::into).collect();
         extras.only_requests = matches!(clients.arrival, schema::Arrival::Scripted);
         extras.clients_start = clients.start;
+        extras.deadline = clients.deadline;
         (extras.deletes, extras.leave_busy) = (clients.deletes, clients.leave_busy);
         extras.discover_members = clients.discover_members;
     }

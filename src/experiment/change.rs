@@ -1,0 +1,165 @@
+//! Whether one metric got better or worse, in view of the others.
+//!
+//! **Chance alone shows a regression of a metric in at most one comparison of 20.** The metrics that can
+//! regress share that error. The others have their own, so that showing them makes no verdict less sensitive.
+//!
+//! **Serving less improves nothing.** Operations that fail have no latency, and clients that don't ask meet
+//! no outage and send no messages.
+//!
+//! **Serving slowly improves nothing.** A stall that is an outage for a fast cluster is within the usual
+//! latency of a slow one.
+
+use super::metric::{
+    CLIENT_AVAILABILITY, CLUSTER, DEADLINE, DOWNTIME, LATENCY, LONGEST_OUTAGE, MEAN_WAIT, MEDIAN_LATENCY,
+    NOT_RECOVERED, OF_OUTAGES, RECOVERY, THROUGHPUT, TIME_WITH_SERVICE, Unit, WASTE, WHOLE,
+};
+use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trials, Values, Wish};
+use serde::Serialize;
+use squall_judges::report::{NOTICEABLE_WAIT, PATIENCE};
+
+/// A change by less than this share of the old value is not worth a mention. For an availability, that value
+/// is what it lacks to 100 %.
+const NOTABLE: f64 = 0.05;
+
+/// Serving less by this share can explain a lower latency or less waste.
+const SLIGHTLY_LESS: f64 = 0.01;
+
+/// Serving less by this share can explain any gain of the clients.
+const MUCH_LESS: f64 = 0.1;
+
+/// Gives the old and new values of any metric.
+type PairsOf<'a> = &'a dyn Fn(Metric) -> Pairs;
+
+/// A metric before and after.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub(crate) struct Change {
+    #[serde(flatten)]
+    pub(crate) metric: Metric,
+    #[serde(flatten)]
+    pub(crate) values: Values,
+}
+
+impl Change {
+    /// Compares a metric; none if no seed has it in the same sense on both sides. `together` comparisons are
+    /// made at once. `tolerated` is how much worse the metric may get before that is a regression; none if it
+    /// is not judged.
+    pub(crate) fn new(
+        metric: Metric,
+        pairs_of: PairsOf<'_>,
+        together: usize,
+        tolerated: Option<f64>,
+    ) -> Option<Self> {
+        if metric == TIME_WITH_SERVICE && pairs_of(DEADLINE).difference() != 0.0 {
+            return None;
+        }
+        let pairs = pairs_of(metric);
+
+        // The least rise of the latency shows in the mean wait, and in the throughput of a closed loop.
+        let least = if [THROUGHPUT, MEAN_WAIT].contains(&metric) { pairs.means()[0] * NOTABLE } else { 0.0 };
+        let tolerated = tolerated.filter(|_| metric.can_regress()).map(|tolerated| tolerated.max(least));
+        let tests = Metric::all().filter(|other| other.can_regress() == metric.can_regress()).count();
+        let mut values = Values::new(&pairs, metric.wish, together * tests, tolerated)?;
+
+        let is_only_apparent = match values.ruling {
+            Ruling::Better => is_apparent_gain(metric, pairs_of),
+            Ruling::Worse => is_apparent_loss(metric, pairs_of),
+            _ => false,
+        };
+        if is_only_apparent {
+            (values.ruling, values.regressed) = (Ruling::Changed, false);
+        }
+
+        // A leader is only a means to serve.
+        values.regressed &= !(CLUSTER.contains(&metric) && pairs_of(DOWNTIME).fell(0.0, SIDE_EFFECT_ERROR));
+
+        // A run that ended before it had recovered can't show that its time is the shorter one.
+        if metric == RECOVERY && matches!(values.ruling, Ruling::Better | Ruling::Worse) {
+            let [old, new] = pairs_of(NOT_RECOVERED).means();
+            if (if values.difference < 0.0 { new } else { old }) > 0.0 {
+                values.ruling = Ruling::NoneShown;
+            }
+        }
+        Some(Self { metric, values })
+    }
+
+    /// Whether this is a change of that time, by more than clients would notice.
+    pub(super) fn is_noticeable(&self, time: Metric) -> bool {
+        self.metric == time && self.values.difference.abs() > NOTICEABLE_WAIT.nanos() as f64
+    }
+
+    pub(super) fn is_notable(&self) -> bool {
+        let is_availability = self.metric.unit == Unit::Share && self.metric.wish == Wish::More;
+        let old = if is_availability { WHOLE - self.values.old } else { self.values.old };
+        self.shows() && (self.values.regressed || self.values.difference.abs() > NOTABLE * old)
+    }
+
+    /// Whether this is a clear rise of the mean wait, however small.
+    pub(super) fn is_longer_wait(&self) -> bool {
+        self.metric == MEAN_WAIT && self.values.ruling == Ruling::Worse && self.shows()
+    }
+
+    /// Whether the two means differ as text.
+    pub(crate) fn shows(&self) -> bool {
+        self.metric.text(self.values.old) != self.metric.text(self.values.new)
+    }
+
+    /// Its means, such as "downtime 5.01s instead of 220ms".
+    pub(crate) fn words(&self) -> String {
+        let [old, new] = [self.values.old, self.values.new].map(|mean| self.metric.text(mean));
+        format!("{} {new} instead of {old}", self.metric.name)
+    }
+}
+
+/// Whether the `new` runs serve so much less that none of their gains counts.
+pub(crate) fn serves_much_less(old: &Trials, new: &Trials) -> bool {
+    serves_less(&|metric| new.pairs(old, metric), MUCH_LESS)
+}
+
+/// Whether the mean wait is clearly and notably longer in the `new` runs.
+pub(crate) fn waits_longer(old: &Trials, new: &Trials) -> bool {
+    rose_notably(&new.pairs(old, MEAN_WAIT))
+}
+
+/// Whether a metric improved only because the new runs serve less, or more slowly.
+fn is_apparent_gain(metric: Metric, pairs_of: PairsOf<'_>) -> bool {
+    let margin = if LATENCY.contains(&metric) || WASTE.contains(&metric) { SLIGHTLY_LESS } else { MUCH_LESS };
+    (!CLUSTER.contains(&metric) && serves_less(pairs_of, margin))
+        || (OF_OUTAGES.contains(&metric) && hides_outages(pairs_of))
+}
+
+/// Whether a metric got worse only because the new runs serve more, or faster.
+fn is_apparent_loss(metric: Metric, pairs_of: PairsOf<'_>) -> bool {
+    if WASTE.contains(&metric) {
+        // More work takes more messages.
+        let ([old, new], [old_work, new_work]) = (pairs_of(metric).means(), pairs_of(THROUGHPUT).means());
+        new * old_work < old * new_work
+    } else if LATENCY.contains(&metric) {
+        // Operations that failed before are slow successes. The usual operation must not have paid for that.
+        pairs_of(CLIENT_AVAILABILITY).rose(0.0, SIDE_EFFECT_ERROR)
+            && pairs_of(MEAN_WAIT).count() > 0
+            && !rose_notably(&pairs_of(MEAN_WAIT))
+            && !rose_notably(&pairs_of(MEDIAN_LATENCY))
+    } else {
+        OF_OUTAGES.contains(&metric) && hides_outages(&|metric| pairs_of(metric).reversed())
+    }
+}
+
+/// Whether the new runs may have fewer outages only because they are slow: their clients wait longer, and
+/// nothing was gained in the outages that are too long for a latency to hide.
+fn hides_outages(pairs_of: PairsOf<'_>) -> bool {
+    let mut long_outages = pairs_of(LONGEST_OUTAGE);
+    for length in long_outages.old.iter_mut().chain(&mut long_outages.new) {
+        *length = PATIENCE.nanos().max(*length);
+    }
+    pairs_of(MEAN_WAIT).difference() > 0.0 && !rose_notably(&long_outages.reversed())
+}
+
+/// Whether the number or the share of successes clearly fell by more than this share of its old value.
+fn serves_less(pairs_of: PairsOf<'_>, margin: f64) -> bool {
+    let has_fallen = |pairs: Pairs| pairs.fell(pairs.means()[0] * margin, SIDE_EFFECT_ERROR);
+    has_fallen(pairs_of(THROUGHPUT)) || has_fallen(pairs_of(CLIENT_AVAILABILITY))
+}
+
+fn rose_notably(pairs: &Pairs) -> bool {
+    pairs.rose(pairs.means()[0] * NOTABLE, SIDE_EFFECT_ERROR)
+}
