@@ -102,4 +102,5 @@ tests! {
     scripted_requests_are_the_only_load_and_go_to_the_node_that
     measured_flushes_replace_the_clusters_but_not_those_of_a_node_that
     a_real_system_writes_all_that_arrived_during_a_flush_with_the
+    clients_with_links_of_their_own_keep_their_distance_and_are_not
 }

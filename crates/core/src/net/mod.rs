@@ -126,7 +126,7 @@ impl Network {
         for from in nodes() {
             for to in nodes().filter(|to| *to != from) {
                 let model = first + self.link(from.into(), to.into()).model;
-                for (from, to) in plan.extras.client_links_along(from, to) {
+                for (from, to) in plan.extras.client_links_along(from, to, NodeSet::EMPTY) {
                     self.link_mut(from, to).model = model;
                 }
             }

@@ -30,6 +30,8 @@ pub struct Extras {
     pub deadline: Option<Duration>,
     /// Groups of clients. They take the clients in order, from the first; the rest belong to none.
     pub groups: Vec<ClientGroup>,
+    /// The clients beside these nodes have links of their own, which faults of the nodes' links don't hit.
+    pub own_links: NodeSet,
     /// Whether followers forward the requests of clients to their leader.
     pub forwards: bool,
     /// The nodes that don't campaign while their logs are empty.
@@ -159,13 +161,16 @@ impl Extras {
         self.groups.iter().any(|group| group.local_reads)
     }
 
-    /// The links of clients that run along the link between these nodes.
+    /// The links of clients that run along the link between these nodes, except for clients beside the
+    /// `spared` nodes.
     pub(crate) fn client_links_along(
         &self,
         from: NodeId,
         to: NodeId,
+        spared: NodeSet,
     ) -> impl Iterator<Item = (Address, Address)> {
         self.grouped_clients().filter_map(move |(client, group)| match group.beside? {
+            site if spared.contains(site) => None,
             site if site == from => Some((client.into(), to.into())),
             site if site == to => Some((from.into(), client.into())),
             _ => None,

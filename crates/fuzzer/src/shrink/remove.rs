@@ -238,6 +238,7 @@ fn renumber(plan: &mut Plan, number: Numbering<'_>) {
         own.voters = if_any(own.voters);
     }
     extras.joiners = renumbered(extras.joiners);
+    extras.own_links = renumbered(extras.own_links);
     retain_nodes(&mut plan.cluster.priorities, number);
     retain_nodes(&mut plan.cluster.drifts_ppm, number);
 

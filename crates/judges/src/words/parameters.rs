@@ -127,6 +127,7 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         extras.send_queue.map(|most| ("send queue", most.to_string())),
         (!extras.joiners.is_empty()).then(|| ("joiners", extras.joiners.to_string())),
         (!groups.is_empty()).then(|| (CLIENT_GROUPS, groups.join("; "))),
+        (!extras.own_links.is_empty()).then(|| ("own links", format!("clients beside {}", extras.own_links))),
         (extras.deletes.parts() > 0)
             .then(|| ("deletes", format!("{:.1} % of the puts", 100.0 * extras.deletes.as_f64()))),
         extras.leave_busy.then(|| ("busy leaders", "clients ask another node".to_string())),

@@ -141,6 +141,7 @@ fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {
         count: clients.count,
         start: extras.clients_start,
         groups: extras.groups.clone(),
+        own_links: Some(extras.own_links).filter(|nodes| !nodes.is_empty()),
         requests: extras.requests.iter().map(Into::into).collect(),
         arrival: match clients.arrival {
             _ if extras.only_requests => Arrival::Scripted,

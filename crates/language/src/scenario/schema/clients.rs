@@ -63,6 +63,10 @@ pub(in crate::scenario) struct Clients {
     /// Some of the `count` clients, which ask only certain nodes or run beside one.
     #[value(off = [], example = [(name: "east", nodes: [1])])]
     pub groups: Vec<ClientGroup>,
+    /// The clients beside these nodes have links of their own: as slow as the node's, but spared by faults of
+    /// the node's links.
+    #[value(example = [1], limit = "nodes of the cluster")]
+    pub own_links: Option<NodeSet>,
     /// Operations that the first client begins at given times.
     #[value(off = [], example = [(at: "1s", node: 1, do: Put)])]
     pub requests: Vec<Request>,

@@ -47,6 +47,8 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     if let Some(clients) = &scenario.clients {
         check_groups(clients, cluster.size(), notes);
         extras.groups.clone_from(&clients.groups);
+        extras.own_links = clients.own_links.unwrap_or_default();
+        node_set(&CLIENTS.field("own_links"), extras.own_links, cluster.size(), notes);
         check_requests(clients, scenario, notes);
         extras.requests = clients.requests.iter().map(Into::into).collect();
         extras.only_requests = matches!(clients.arrival, schema::Arrival::Scripted);
