@@ -33,14 +33,19 @@ pub(crate) struct NewFailure {
     old: u64,
     new: u64,
     runs: u64,
-    /// Whether luck does not explain the rise.
+    /// Whether neither luck nor a new expectation explains the rise.
     pub(crate) is_clear: bool,
 }
 
 impl Comparison {
     pub(crate) fn new(old: &Trials, new: &Trials) -> Self {
         let change = |metric| Change::new(metric, &|metric| new.pairs(old, metric), 1, Some(0.0));
-        let fails_less = old.change_from(new, |trial| (!trial.passes()).into()).fail_more();
+
+        // To drop or loosen an expectation improves nothing.
+        let fails =
+            |trial: &Trial| trial.missed.iter().any(|reason| applies_to_both(reason, old, new)).into();
+        let fails_less = old.change_from(new, fails).fail_more();
+
         let is_unsafe = |trial: &Trial| u64::from(!trial.broken_rules.is_empty());
         Self {
             metrics: Metric::all().filter_map(change).collect(),
@@ -102,6 +107,12 @@ impl Comparison {
     }
 }
 
+/// Whether the runs of both sides could fail for this reason.
+fn applies_to_both(reason: &str, old: &Trials, new: &Trials) -> bool {
+    let [old, new] = [old, new].map(|trials| trials.0.first().is_some_and(|trial| trial.expects(reason)));
+    old == new
+}
+
 impl NewFailure {
     /// Each reason is counted by itself, so a change can't hide a new failure behind an old one.
     pub(crate) fn all(old: &Trials, new: &Trials) -> Vec<Self> {
@@ -109,9 +120,10 @@ impl NewFailure {
         let mut all = Vec::new();
         for reason in reasons {
             let fails = new.change_from(old, |trial| trial.missed.contains(reason).into());
+            let is_comparable = applies_to_both(reason, old, new);
             let [old, new] = [&fails.old, &fails.new].map(|runs| runs.iter().sum());
             if new > old {
-                let (runs, is_clear) = (fails.count() as u64, fails.fail_more());
+                let (runs, is_clear) = (fails.count() as u64, is_comparable && fails.fail_more());
                 all.push(Self { reason: reason.clone(), old, new, runs, is_clear });
             }
         }

@@ -14,6 +14,7 @@ use squall_fuzzer::survival::first_scheduled_fault;
 use squall_judges::report::{
     Account, Counters, ExtendedReport, FaultSpan, Judgement, Report, RunVerdict, ServiceFigures,
 };
+use xxhash_rust::xxh3::xxh3_64;
 
 /// One run. Times are in nanoseconds. A fact is `None` if the run, or what is known of it, lacks that fact.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,6 +24,8 @@ pub(crate) struct Trial {
     pub(crate) failure: Option<String>,
     /// All expectations that failed, and the verdict if it has another reason.
     pub(crate) missed: Vec<String>,
+    /// A hash of the text of each expectation.
+    pub(crate) expected: Vec<u64>,
     /// The safety rules that broke, even if the scenario expects or waives that.
     pub(crate) broken_rules: Vec<&'static str>,
     pub(crate) length: u64,
@@ -135,6 +138,7 @@ impl Trial {
             verdict: report.verdict,
             failure: report.failed().then(|| report.reason().unwrap_or_default()),
             missed,
+            expected: report.expectations.iter().map(|expected| xxh3_64(expected.text.as_bytes())).collect(),
             broken_rules: report
                 .checks
                 .iter()
@@ -172,6 +176,11 @@ impl Trial {
     /// Whether all rules and expectations held.
     pub(crate) const fn passes(&self) -> bool {
         self.failure.is_none()
+    }
+
+    /// Whether the run had the expectation with this text.
+    pub(super) fn expects(&self, text: &str) -> bool {
+        self.expected.contains(&xxh3_64(text.as_bytes()))
     }
 
     /// Whether a rule of safety was broken, or the software panicked.

@@ -21,7 +21,11 @@ fn slower_links_disks_or_processors_are_hardly_ever_called_better() {
         let [(_fast, fast), (_slow, slow)] = [fast, slow].map(|drawn| written(drawn.text("")));
         let text = printed(&["run", &fast, &slow, "--seeds", "0..20"]);
         assert!(text.contains(" than "), "{text}");
-        text.contains(" is better than ") || text.contains(" is partly better ")
+        let is_wrong = text.contains(" is better than ") || text.contains(" is partly better ");
+        if is_wrong {
+            println!("seed {seed}: {text}");
+        }
+        is_wrong
     };
     let wrong: Vec<u64> = seeds.clone().filter(is_misjudged).collect();
     println!("called better: {wrong:?}");
