@@ -4,7 +4,7 @@ use crate::experiment::is_slower_than_outages;
 use crate::render::page::{BAD, Block, FAINT, Grid, Page};
 use crate::render::times::short_ns;
 use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
-use squall_judges::report::{ExtendedReport, GroupService, NOTICEABLE_WAIT, ServiceFigures};
+use squall_judges::report::{ExtendedReport, GroupService, NOTICEABLE_WAIT, PATIENCE, ServiceFigures};
 
 /// Maximum number of single clients in the table.
 const SINGLES: usize = 5;
@@ -80,8 +80,10 @@ pub(in crate::render) fn group_name(group: &GroupService) -> String {
 /// Both shares of availability in a line; none if no operation counts.
 pub(super) fn availability_line(clients: &ServiceFigures) -> Option<String> {
     let (done, time) = (percent(clients.share_of_operations()?), percent(clients.share_of_time()?));
+    let is_own_deadline = clients.mean_wait.is_some() && clients.deadline != PATIENCE;
+    let within = if is_own_deadline { format!(" within {}", clients.deadline) } else { String::new() };
     Some(format!(
-        "{done} of {} done; service for {time} of the time",
+        "{done} of {} done; service{within} for {time} of the time",
         counted(clients.operations, "operation")
     ))
 }
