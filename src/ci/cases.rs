@@ -26,6 +26,8 @@ pub(super) struct Case {
     /// Wall time of its runs, summed over threads.
     pub(super) time: Duration,
     pub(super) failure: Option<Broken>,
+    /// Why it neither passed nor failed, if so.
+    pub(super) skipped: Option<String>,
 }
 
 /// How a case failed.
@@ -77,7 +79,7 @@ pub(crate) struct Cases(Vec<Case>);
 
 impl Cases {
     fn push(&mut self, name: String, file: &str, runs: u64, time: Duration, failure: Option<Broken>) {
-        self.0.push(Case { name, file: file.to_owned(), runs, time, failure });
+        self.0.push(Case { name, file: file.to_owned(), runs, time, failure, skipped: None });
     }
 
     /// Adds a run of a scenario that took this wall time. Runs of one file are one case.
@@ -113,6 +115,18 @@ impl Cases {
         let broken =
             |(message, replay)| Broken { replays: Vec::from_iter(replay), ..Broken::new("finding", message) };
         self.push(name.into(), file, runs, Duration::ZERO, failure.map(broken));
+    }
+
+    /// Adds a failure mode without a verdict that counts.
+    pub(crate) fn add_skipped(&mut self, name: &str, file: &str, why: String) {
+        self.0.push(Case {
+            name: name.into(),
+            file: file.into(),
+            runs: 0,
+            time: Duration::ZERO,
+            failure: None,
+            skipped: Some(why),
+        });
     }
 
     /// Adds a scenario that was skipped because this implementation can't express it.
@@ -255,7 +269,14 @@ mod tests {
     fn failed(name: &str, message: &str) -> Case {
         let (kind, replays) = ("safety".into(), vec!["squall run 'a|b.ron' --seed 1".into()]);
         let failure = Some(Broken { kind, message: message.into(), details: None, runs: 1, replays });
-        Case { name: name.into(), file: "a|b.ron".into(), runs: 1, time: Duration::ZERO, failure }
+        Case {
+            name: name.into(),
+            file: "a|b.ron".into(),
+            runs: 1,
+            time: Duration::ZERO,
+            failure,
+            skipped: None,
+        }
     }
 
     #[test]

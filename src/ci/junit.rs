@@ -11,15 +11,17 @@ pub(super) fn document(name: &str, cases: &[Case]) -> String {
     let is_error = |case: &&Case| case.failure.is_some() && case.runs == 0;
     let errors = cases.iter().filter(is_error).count();
     let failures = cases.iter().filter(|case| case.failure.is_some()).count() - errors;
+    let skipped = cases.iter().filter(|case| case.skipped.is_some()).count();
     let time = seconds(cases.iter().map(|case| case.time).sum());
     let document = html! {
-        testsuites name="squall" tests=(cases.len()) skipped="0" failures=(failures) errors=(errors) time=(time) {
-            "\n" testsuite name=(plain(name)) tests=(cases.len()) skipped="0" errors=(errors) failures=(failures) time=(time) {
+        testsuites name="squall" tests=(cases.len()) skipped=(skipped) failures=(failures) errors=(errors) time=(time) {
+            "\n" testsuite name=(plain(name)) tests=(cases.len()) skipped=(skipped) errors=(errors) failures=(failures) time=(time) {
                 @for case in cases {
                     "\n"
                     testcase name=(plain(&case.name)) classname=(plain(&class_name(&case.file))) time=(seconds(case.time))
                         file=(plain(&case.file)) {
                         properties { property name="runs" value=(case.runs) {} }
+                        @if let Some(why) = &case.skipped { skipped message=(plain(why)) {} }
                         @if let Some(broken) = &case.failure {
                             @let (message, kind, text) = (plain(&broken.message), plain(&broken.kind), plain(&broken.text()));
                             @if is_error(&case) { error message=(message) type=(kind) { (text) } }
@@ -71,6 +73,7 @@ mod tests {
     #[test]
     fn names_are_escaped() {
         let case = Case {
+            skipped: None,
             name: "a<b> & \"c\"\u{1b}[31m".into(),
             file: "x.ron".into(),
             runs: 1,

@@ -103,7 +103,7 @@ impl Trial {
         let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
         let start = start_of_counting(original, plan, report);
         let mut service = account.availability_since(start);
-        service.latency_p50 = account.median_latency_since(start);
+        service.latency_p50 = account.latency_since(start, 50);
 
         let whole = Self::new(report, &service);
         let late_start = whole.cold_start.map(|time| time.saturating_sub(start.nanos()));

@@ -11,10 +11,10 @@ use crate::files::{create_folder, write_file};
 use crate::render::batch::Total;
 use serde::Serialize;
 use squall_core::plan::Plan;
+use squall_core::time::Duration;
 use squall_core::trace::Digest;
-use squall_fuzzer::survival::{NotTested, Row, Subject, names_of_rows, verdict_of_rows};
+use squall_fuzzer::survival::{ErrorBudget, Layout, NotTested, Row, Subject, names_of_rows};
 use squall_judges::report::{RunVerdict, option_of_other, shell_word};
-use squall_language::scenario;
 use std::path::Path;
 
 /// All that is printed. It is also the JSON document.
@@ -32,6 +32,9 @@ pub(crate) struct Answer<'a> {
     expectations_left_out: &'a [String],
     faults_left_out: usize,
     long_fault_ns: u64,
+    layout: &'a Layout,
+    pub(super) error_budget: Option<ErrorBudget>,
+    assumed_cost_per_frame_ns: Option<u64>,
     #[serde(rename = "failure_modes")]
     pub(super) rows: Vec<Row>,
     pub(super) not_tested: Vec<NotTested>,
@@ -40,6 +43,8 @@ pub(crate) struct Answer<'a> {
     pub(super) subject: &'a Subject,
     #[serde(skip)]
     pub(super) total: Total,
+    #[serde(skip)]
+    accepted: &'a [String],
 }
 
 impl<'a> Answer<'a> {
@@ -47,14 +52,14 @@ impl<'a> Answer<'a> {
     pub(crate) fn new(
         subject: &'a Subject,
         table: &Table,
-        accepted: &[String],
+        accepted: &'a [String],
         runner: Option<Runner>,
     ) -> Self {
-        let rows = table.rows(accepted);
+        let rows = subject.rows(&table.runs, accepted);
         Self {
             scenario: &subject.plan.name,
             implementation: subject.plan.cluster.implementation.name(),
-            verdict: verdict_of_rows(&rows),
+            verdict: subject.verdict(&rows, accepted),
             runs: table.total.runs,
             digest: table.total.digest,
             incomplete: None,
@@ -62,11 +67,15 @@ impl<'a> Answer<'a> {
             expectations_left_out: &subject.goal.left_out,
             faults_left_out: subject.own_faults,
             long_fault_ns: subject.schedule.long().nanos(),
+            layout: &subject.layout,
+            error_budget: subject.goal.error_budget(subject.schedule),
+            assumed_cost_per_frame_ns: subject.assumed_cost.map(Duration::nanos),
             findings: findings(subject, table, &rows, runner),
             not_tested: subject.not_tested_in(&rows),
             rows,
             subject,
             total: table.total,
+            accepted,
         }
     }
 
@@ -80,7 +89,7 @@ impl<'a> Answer<'a> {
             let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| folder.join(file));
             let path = paths.find(|path| files.is_free(path, Kind::Script)).expect("the numbers have no end");
 
-            let run = scenario::write(&Plan { about, ..row.worst_run(subject, settings) });
+            let run = subject.write(&Plan { about, ..row.worst_run(subject, settings) });
             let text = format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.name);
             write_file(&path, &sealed(&text)).map(|()| Some(path.display().to_string()))
         };
@@ -104,13 +113,36 @@ impl<'a> Answer<'a> {
     pub(crate) fn cases(&self, file: &str) -> Cases {
         let mut cases = Cases::default();
         for row in names_of_rows().filter_map(|name| self.row(name)) {
-            let failure = (row.is_weak() && !row.accepted).then(|| (row.failure(), self.command("run", row)));
-            cases.add_mode(&row.name, file, row.runs, failure);
+            if row.is_weak() && row.only_informs() {
+                cases.add_skipped(&row.name, file, format!("{}, with an assumed capacity", row.failure()));
+            } else if matches!(row.verdict, RunVerdict::Vacuous | RunVerdict::Undecided) {
+                cases.add_skipped(&row.name, file, row.failure());
+            } else {
+                let failure = row.fails_the_table().then(|| (self.failure(row), self.command("run", row)));
+                cases.add_mode(&row.name, file, row.runs, failure);
+            }
+        }
+        for NotTested { name, needs } in &self.not_tested {
+            match self.weakness_of_layout(name).filter(|_| !self.accepted.contains(name)) {
+                Some(why) => cases.add_mode(name, file, 0, Some((why, None))),
+                None => cases.add_skipped(name, file, format!("not tested: needs {needs}")),
+            }
         }
         if let Some(why) = self.incomplete.or((self.verdict == RunVerdict::Vacuous).then_some("no verdict")) {
             cases.add_mode("all failure modes", file, 0, Some((why.into(), None)));
         }
         cases
+    }
+
+    /// Why a row fails.
+    pub(super) fn failure(&self, row: &Row) -> String {
+        let of_layout = self.weakness_of_layout(&row.name).filter(|_| row.verdict == RunVerdict::Expectation);
+        of_layout.unwrap_or_else(|| row.failure())
+    }
+
+    fn weakness_of_layout(&self, row: &str) -> Option<String> {
+        let (_, why) = self.subject.weaknesses_of_layout().find(|(name, _)| *name == row)?;
+        Some(format!("{why}. If you accept that, add `--accept {row}`"))
     }
 
     pub(super) fn row(&self, name: &str) -> Option<&Row> {

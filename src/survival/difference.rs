@@ -4,7 +4,7 @@ use super::text::time;
 use crate::experiment::{Pairs, Ruling, Values, Wish};
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use serde::{Deserialize, Serialize};
-use squall_fuzzer::survival::{Recovery, Row};
+use squall_fuzzer::survival::{Course, Recovery, Row, is_about_layout};
 use squall_judges::report::RunVerdict;
 
 /// A typical outage that changes by less than this share is shown only if the change is clear.
@@ -39,6 +39,11 @@ struct Change {
 }
 
 impl Saved {
+    /// Whether version 0.1.11 made its runs.
+    fn is_older(&self) -> bool {
+        self.failure_modes.iter().all(|row| row.impact.is_none())
+    }
+
     /// Reads a table; `Ok(None)` if the text is anything else.
     pub(crate) fn parse(text: &str) -> Result<Option<Self>, String> {
         #[derive(Deserialize)]
@@ -69,20 +74,39 @@ impl Difference {
                 let pairs = Pairs::new(&before.outages_ns, &row.outages_ns);
                 Values::new(&pairs, Wish::Less, new.failure_modes.len(), Some(pairs.means()[0] * tolerated))
             });
+
+            // An older version did not test every mode, so a row that it lacks may always have been weak.
+            let is_new_mode = before.is_none()
+                && old.is_older()
+                && !new.is_older()
+                && row.verdict <= RunVerdict::Expectation;
             let (ruling, regressed) =
                 match gravity(Some(row), goal_changed).cmp(&gravity(before.as_ref(), goal_changed)) {
+                    _ if is_new_mode => (Ruling::NoneShown, false),
                     std::cmp::Ordering::Less => (Ruling::Better, false),
                     std::cmp::Ordering::Greater => (Ruling::Worse, true),
                     std::cmp::Ordering::Equal => {
                         values.map_or((Ruling::NoneShown, false), |values| (values.ruling, values.regressed))
                     }
                 };
+            let (ruling, regressed) =
+                match before.as_ref().and_then(|before| before.impact.as_ref()).zip(row.impact.as_ref()) {
+                    // The outages of all clients together don't show that a group has lost its service.
+                    Some((old, new)) if old.course <= Course::ByItself && new.course >= Course::Down => {
+                        (Ruling::Worse, true)
+                    }
+                    Some((old, new)) if ruling == Ruling::Better && new.course > old.course => {
+                        (Ruling::NoneShown, false)
+                    }
+                    _ => (ruling, regressed),
+                };
+            let regressed = regressed && !row.only_informs();
             changes.push(Change { old: before, new: row.clone(), ruling, regressed });
         }
         changes.sort_by_key(|change| (change.ruling != Ruling::Worse, change.ruling != Ruling::Better));
 
         let names = old.failure_modes.iter().map(|row| row.name.clone());
-        let missing = names.filter(|name| find(new, name).is_none()).collect();
+        let missing = names.filter(|name| find(new, name).is_none() && !is_about_layout(name)).collect();
         Self { regressed: changes.iter().any(|change| change.regressed), missing, goal_changed, changes }
     }
 
@@ -105,7 +129,7 @@ impl Difference {
     pub(crate) fn fill(&self, page: &mut Page<'_>, most: usize) {
         let cell = |row: &Row| {
             let result = if row.is_weak() { "fails" } else { "passes" };
-            format!("{result}, {}\n{}", time(row.typical_outage_ns), row.recovery.words())
+            format!("{result}, {}\n{}", time(row.shown().typical_outage_ns), row.shown().course.words())
         };
         let mut grid = Grid::with_head(["failure", "old", "new", "change"]);
         let shown: Vec<&Change> = self.changes.iter().filter(|change| change.is_notable()).collect();
@@ -114,6 +138,7 @@ impl Difference {
                 _ if *regressed => ("regression", BAD),
                 Ruling::Worse => ("worse", ODD),
                 Ruling::Better => ("better", GOOD),
+                _ if old.is_none() => ("new", FAINT),
                 Ruling::TooFew => ("too few seeds", FAINT),
                 _ => ("no clear change", FAINT),
             };
@@ -149,6 +174,7 @@ impl Change {
         let differs = |old: &Row| {
             old.typical_outage_ns.abs_diff(self.new.typical_outage_ns) as f64
                 > old.typical_outage_ns as f64 * NOTABLE
+                || old.is_degraded() != self.new.is_degraded()
         };
         matches!(self.ruling, Ruling::Better | Ruling::Worse) || self.old.as_ref().is_none_or(differs)
     }

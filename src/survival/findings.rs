@@ -1,8 +1,8 @@
 //! Finds the setting that removes each weakness, and joins the rows that have the same one.
 //!
 //! The candidates are the settings that `explain` proposes for a row's worst run. Each has to pass that run
-//! and the row's other failed runs. Those that cure most rows then **repeat the whole table**, to show
-//! that no other row fails because of them.
+//! and the row's other failed runs. Those that cure most rows then have to pass fresh seeds of the row, and
+//! **repeat each row of the table**, to look for rows that fail because of them.
 
 use super::table::{Table, condensed};
 use crate::advise::{Remedy, remedies, usual_faults};
@@ -10,15 +10,20 @@ use crate::experiment::{Budget, Runner};
 use serde::Serialize;
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{Progress, extended_report};
-use squall_fuzzer::survival::{Outcome, Row, Subject};
+use squall_fuzzer::survival::{Outcome, Row, Subject, is_about_layout};
 use squall_judges::report::RunVerdict;
 use std::cmp::Reverse;
 
-/// The search may take as many events as this many tables.
-const TABLES: u64 = 12;
+/// The search may take as many events as this many tables with one run of each stage.
+const TABLES: u64 = 20;
 
 /// Maximum number of a row's failed runs that are repeated.
 const REPEATED: u64 = 6;
+
+/// A remedy has to pass this many fresh runs of its row, of which at least this many fail without it. Any
+/// change passes a run that fails rarely, by luck.
+const FRESH_RUNS: usize = 20;
+const FEWEST_FRESH_FAILURES: u64 = 5;
 
 /// Maximum number of settings for one row that repeat the whole table.
 const FINALISTS: usize = 3;
@@ -64,33 +69,42 @@ pub(crate) fn findings(
     rows: &[Row],
     runner: Option<Runner>,
 ) -> Vec<Finding> {
-    let mut open: Vec<&Row> = rows.iter().filter(|row| row.is_weak() && !row.accepted).collect();
+    let mut open: Vec<&Row> = rows.iter().filter(|row| row.fails_the_table()).collect();
     let mut findings = Vec::new();
 
     let sample = &table.runs[..table.runs.len().min(subject.seeds_for_all() as usize)];
     let mean_cost = sample.iter().map(|(_, run)| run.cost).sum::<u64>() / sample.len().max(1) as u64;
     let budget = Budget::new(mean_cost.saturating_mul(subject.seeds_for_all() * TABLES), mean_cost);
     let search = runner.map(|runner| Search { subject, rows, sample, runner: runner.within(budget) });
-    let is_complete = search.is_some_and(|search| search.cure_all(&mut open, &mut findings).is_some());
+    let searched = search.and_then(|search| search.cure_all(&mut open, &mut findings)).unwrap_or_default();
 
     // Without a remedy, rows that fail in the same way are taken for one weakness.
     while let Some(&first) = open.first() {
         let way = |row: &Row| {
             let reason = row.reason.clone().filter(|_| row.verdict == RunVerdict::Expectation);
-            (row.verdict, reason, row.recovery, row.is_calm())
+            (
+                row.verdict,
+                reason,
+                row.recovery,
+                (row.is_calm() || is_about_layout(&row.name)).then(|| row.name.clone()),
+            )
         };
         let modes = open.extract_if(.., |row| way(row) == way(first)).map(|row| row.name.clone()).collect();
-        findings.push(Finding { modes, remedy: None, searched: is_complete && is_curable(first, subject) });
+        findings.push(Finding { modes, remedy: None, searched: searched.contains(&first.name) });
     }
     findings.sort_by_key(|finding| rows.iter().position(|row| row.name == finding.modes[0]));
     findings
 }
 
-/// A setting would only hide a bug of the software. A cluster that fails without a fault needs `explain`.
+/// A setting would only hide a bug of the software. A cluster that fails without a fault needs `explain`,
+/// and a weak layout needs other members.
 fn is_curable(row: &Row, subject: &Subject) -> bool {
     let cluster = &subject.plan.cluster;
     let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
-    !row.is_calm() && (row.verdict == RunVerdict::Expectation || row.verdict == RunVerdict::Safety && is_own)
+    !row.is_calm()
+        && !row.assumed
+        && !is_about_layout(&row.name)
+        && (row.verdict == RunVerdict::Expectation || row.verdict == RunVerdict::Safety && is_own)
 }
 
 /// Its methods return `None` after an interrupt, or once the budget is spent.
@@ -104,12 +118,19 @@ struct Search<'a> {
 
 impl Search<'_> {
     /// Takes the rows that a setting cures out of `open`. Each remedy builds on the earlier ones, so that the
-    /// last one has all, and a row may need two.
-    fn cure_all(&self, open: &mut Vec<&Row>, findings: &mut Vec<Finding>) -> Option<()> {
+    /// last one has all, and a row may need two. Returns the rows for which all settings were tried.
+    fn cure_all(&self, open: &mut Vec<&Row>, findings: &mut Vec<Finding>) -> Option<Vec<String>> {
+        let mut curable = Vec::new();
+        for row in open.iter().filter(|row| is_curable(row, self.subject)) {
+            if self.run(&self.fresh_seeds(row), &self.subject.plan)?.total.failed >= FEWEST_FRESH_FAILURES {
+                curable.push(row.name.clone());
+            }
+        }
+
         let mut applied: Vec<Remedy> = Vec::new();
         let mut hopeless: Vec<&str> = Vec::new();
         while let Some(&row) =
-            open.iter().find(|row| is_curable(row, self.subject) && !hopeless.contains(&&*row.name))
+            open.iter().find(|row| curable.contains(&row.name) && !hopeless.contains(&&*row.name))
         {
             let settings = applied.last().map_or(&self.subject.plan, |last| &last.measure.plan);
             let Some((mut cure, modes)) = self.cure(row, open, settings)? else {
@@ -130,24 +151,29 @@ impl Search<'_> {
             }
             findings.push(Finding { modes, remedy: Some(cure), searched: true });
         }
-        Some(())
+        Some(curable)
+    }
+
+    fn fresh_seeds(&self, row: &Row) -> Vec<u64> {
+        self.subject.fresh_seeds_like(row.seeds[0]).take(FRESH_RUNS).collect()
     }
 
     /// The best change of `settings` for a row, if there is one, and the `open` rows that it cures.
     fn cure(&self, row: &Row, open: &[&Row], settings: &Plan) -> Option<Option<(Cure, Vec<String>)>> {
         let mut seeds: Vec<u64> = self.sample.iter().map(|(seed, _)| *seed).collect();
         seeds.extend(open.iter().flat_map(|row| failed_seeds(row)));
+        seeds.extend(self.fresh_seeds(row));
         seeds.sort_unstable();
         seeds.dedup();
 
         let mut found: Vec<(Cure, Vec<String>)> = Vec::new();
         for remedy in self.finalists(row, open, settings)? {
             let after = match self.run(&seeds, &remedy.measure.plan) {
-                Some(table) => table.rows(&[]),
+                Some(table) => self.subject.rows(&table.runs, &[]),
                 None if found.is_empty() => return None,
                 None => break,
             };
-            let fails = |name: &String| after.iter().any(|row| row.name == *name && row.is_weak());
+            let fails = |name: &String| after.iter().any(|row| row.name == *name && row.fails_the_table());
             if fails(&row.name) {
                 continue;
             }
@@ -163,7 +189,8 @@ impl Search<'_> {
                 file: None,
                 remedy,
             };
-            found.push((cure, open.iter().map(|row| row.name.clone()).filter(|name| !fails(name)).collect()));
+            let cured = open.iter().filter(|row| !row.is_calm() && !fails(&row.name));
+            found.push((cure, cured.map(|row| row.name.clone()).collect()));
         }
 
         found.sort_by_key(|(cure, cured)| (cure.breaks.len(), Reverse(cured.len())));
@@ -202,10 +229,9 @@ impl Search<'_> {
         let stage = |plan: &Plan| (plan.faults.clone(), plan.cluster.voters, plan.cluster.first_leader);
         all.retain(|remedy| !remedy.is_aimed() && stage(&remedy.measure.plan) == stage(&plan));
 
-        // A drawn run may have moved the clients of a site.
+        // A drawn run may have cut the clients of a site off with it.
         for remedy in &mut all {
-            let groups = remedy.measure.plan.extras.groups.iter_mut().zip(&settings.extras.groups);
-            groups.for_each(|(group, original)| group.beside = original.beside);
+            remedy.measure.plan.extras.own_links = settings.extras.own_links;
         }
         all.sort_by_key(|remedy| remedy.price.order());
         all

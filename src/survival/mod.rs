@@ -5,6 +5,7 @@
 mod answer;
 mod difference;
 mod findings;
+mod notes;
 mod table;
 mod text;
 

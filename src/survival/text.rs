@@ -2,13 +2,14 @@
 
 use super::Answer;
 use super::findings::Finding;
+use super::notes::label;
 use crate::experiment::metric::LONGEST_OUTAGE;
 use crate::render::batch::Total;
 use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::verdict_words;
 use anstyle::Style;
-use squall_fuzzer::survival::{Recovery, Row};
-use squall_judges::report::format::{counted, percent};
+use squall_fuzzer::survival::Row;
+use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, with_other};
 
 impl Answer<'_> {
@@ -19,11 +20,18 @@ impl Answer<'_> {
         let text = Page::screen(form, &last_lines, |page, most| {
             let most = if detail == Detail::Screen { most } else { usize::MAX };
             page.title(&self.name(), &self.statement());
-            if detail != Detail::Quiet {
+            self.layout(page);
+            if detail == Detail::Quiet {
+                self.worst_group().iter().for_each(|group| page.paragraph(group, Style::new()));
+                self.limits(page);
+            } else {
                 self.table(page, most);
             }
-            self.findings.iter().take(most.div_ceil(2)).for_each(|finding| self.finding(finding, page));
-            page.more(self.findings.len(), most.div_ceil(2), "finding");
+
+            // A finding takes the room of several rows.
+            let few = most.div_ceil(10);
+            self.findings.iter().take(few).for_each(|finding| self.finding(finding, page));
+            page.more(self.findings.len(), few, "finding");
         });
         text + &last_lines
     }
@@ -31,6 +39,7 @@ impl Answer<'_> {
     /// The title and the content of a page.
     pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
+            self.layout(page);
             self.table(page, usize::MAX);
             self.findings.iter().for_each(|finding| self.finding(finding, page));
             page.paragraph(
@@ -43,21 +52,24 @@ impl Answer<'_> {
 
     /// The result in a few words.
     pub(crate) fn statement(&self) -> String {
-        if self.rows.iter().any(|row| row.is_calm() && row.is_weak()) {
+        if self.rows.iter().any(Row::fails_without_fault) {
             return "fails without any fault".into();
         }
-        let modes = || self.rows.iter().filter(|row| !row.is_calm());
+        let modes = || self.rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
         let survived = modes().filter(|row| row.verdict == RunVerdict::Pass).count();
         let mut text = format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"));
 
         // Neither a goal that asks for little nor a short test may sound like a robust cluster.
-        let waits = |row: &&Row| {
-            row.recovery == Recovery::WhenFaultEnded
-                && row.worst_outage_ns > self.subject.schedule.long().nanos() / 2
-        };
-        let waiting = modes().filter(|row| row.verdict == RunVerdict::Pass).filter(waits).count();
-        if waiting > 0 {
-            text += &format!(", but in {waiting} of these it is down until the fault ends");
+        let degraded = modes().filter(|row| row.is_degraded()).count();
+        if degraded > 0 {
+            text += &format!(", {degraded} of them degraded");
+        }
+        let accepted = self.rows.iter().filter(|row| row.accepted).count();
+        if accepted > 0 {
+            text += &format!("; {} accepted", counted(accepted as u64, "failing row"));
+        }
+        if self.rows.iter().any(|row| row.cold_start) {
+            text += "; its cold start misses the goal";
         }
         if self.not_tested.len() > modes().count() {
             text += &format!("; {} are not tested", self.not_tested.len());
@@ -69,88 +81,88 @@ impl Answer<'_> {
         format!("{}{}", self.scenario, with_other(self.subject.plan.cluster.implementation))
     }
 
+    fn layout(&self, page: &mut Page<'_>) {
+        let style = if self.subject.weaknesses_of_layout().next().is_some() { BAD } else { Style::new() };
+        page.paragraph(&format!("Layout: {}", self.subject.layout.words()), style);
+    }
+
     fn table(&self, page: &mut Page<'_>, most: usize) {
-        let head = ["failure", "typical", "worst", "served", "recovers", "failed"];
-        let mut grid = Grid::with_head(head).numbers(1..4);
         let (harmless, others): (Vec<&Row>, Vec<&Row>) = self.rows.iter().partition(|row| row.is_harmless());
-        for row in others.iter().take(most) {
-            let [typical, worst] = [row.typical_outage_ns, row.worst_outage_ns].map(time);
-            let cells = vec![
-                row.name.clone(),
-                typical,
-                worst,
-                percent(row.served),
-                row.recovery.words().into(),
-                row.result(),
-            ];
-            grid.push_styled(cells, row.is_weak().then_some((5, if row.accepted { ODD } else { BAD })));
+        let (shown, hidden) = others.split_at(others.len().min(most));
+        if !shown.is_empty() {
+            page.grid(self.grid(shown));
         }
-        if !others.is_empty() {
-            page.grid(grid);
-        }
-        if let Some(worst) = others.iter().skip(most).map(|row| row.worst_outage_ns).max() {
-            let rows = counted((others.len() - most) as u64, "more row");
-            page.paragraph(&format!("--full has {rows}, whose longest outage is {}.", time(worst)), FAINT);
+        if !hidden.is_empty() {
+            let failing = hidden.iter().filter(|row| row.is_weak()).count();
+            let degraded = hidden.iter().filter(|row| row.is_degraded()).count();
+            let rows = counted(hidden.len() as u64, "more row");
+            page.paragraph(&format!("--full has {rows}: {failing} failing, {degraded} degraded."), FAINT);
         }
 
-        let names: Vec<&str> = harmless.iter().filter(|row| !row.is_calm()).map(|row| &*row.name).collect();
+        // Neither the names of harmless rows nor the method may take the room of other rows.
+        let has_room = most > others.len();
+        let names: Vec<String> = harmless.into_iter().filter(|row| !row.is_calm()).map(label).collect();
         if !names.is_empty() {
-            page.paragraph(&format!("No outage, and over 99 % served: {}.", names.join(", ")), GOOD);
+            let names = if has_room { names.join(", ") } else { counted(names.len() as u64, "further row") };
+            page.paragraph(&format!("No outage, and over 99 % served: {names}."), GOOD);
         }
-        if !self.not_tested.is_empty() {
-            page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
+
+        let few = most.div_ceil(4);
+        for note in
+            [self.worst_group(), self.repeated_elections(few), self.sequential_caller(few), self.allowance()]
+                .iter()
+                .flatten()
+        {
+            page.paragraph(note, Style::new());
         }
-        page.paragraph(&self.method(), FAINT);
+        self.assumption().iter().for_each(|assumption| page.paragraph(assumption, ODD));
+        self.limits(page);
+        self.remarks_on_goal().iter().for_each(|remark| page.paragraph(remark, FAINT));
+        if has_room {
+            page.paragraph(&self.method(), FAINT);
+        }
         if let Some(command) = self.rows.first().and_then(|row| self.command("run", row)) {
             page.copyable("replay a row", &command);
         }
     }
 
-    /// Each thing that is lacking, after the failures that need it.
-    fn lacks(&self) -> Vec<String> {
-        let mut left: Vec<_> = self.not_tested.iter().collect();
-        let mut clauses = Vec::new();
-        while let Some(needs) = left.first().map(|first| &first.needs) {
-            let names: Vec<&str> =
-                left.extract_if(.., |one| one.needs == *needs).map(|one| &*one.name).collect();
-            clauses.push(format!("{} (needs {needs})", names.join(", ")));
+    fn grid(&self, rows: &[&Row]) -> Grid {
+        // A terminal has room for either. With a goal of availability, the cost says more than the outage.
+        let figures = match self.error_budget {
+            None => ["typical", "worst", "served", "cost"],
+            Some(_) => ["worst", "served", "cost", "in 30d"],
+        };
+        let mut grid =
+            Grid::with_head([&["failure"][..], &figures, &["recovers", "failed"]].concat()).numbers(1..5);
+
+        for row in rows {
+            let impact = row.shown();
+            let mut cells =
+                vec![label(row), time(impact.worst_outage_ns), percent(impact.served), time(impact.cost_ns)];
+            match self.error_budget {
+                None => cells.insert(1, time(impact.typical_outage_ns)),
+                Some(_) => cells.push(impact.allowed_in_30_days.map_or("-".into(), count)),
+            }
+            cells.extend([impact.course.words().into(), row.result()]);
+
+            let weak = row.is_weak().then_some((6, if row.fails_the_table() { BAD } else { ODD }));
+            grid.push_styled(cells, weak.or(row.is_degraded().then_some((5, ODD))));
         }
-        clauses
+        grid
     }
 
-    /// What the figures mean, and what became of the scenario's own faults and expectations.
-    fn method(&self) -> String {
-        let subject = self.subject;
-        let outage = if subject.plan.clients.is_some() { "outage" } else { "period without a leader" };
-        let mut text =
-            format!("Times are a run's longest {outage}; faults last up to {}.", subject.schedule.long());
-        if subject.own_faults > 0 {
-            text += " They replace yours, also in expectations.";
+    /// What a pass does not show.
+    fn limits(&self, page: &mut Page<'_>) {
+        if !self.not_tested.is_empty() {
+            page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
         }
-        text += &match &subject.goal.kept[..] {
-            [] => " Only safety and recovery are judged.".into(),
-            kept => format!(" Goal: safety, recovery, {}.", kept.join(", ")),
-        };
-        let unlisted = self.total.runs - self.rows.iter().map(|row| row.runs).sum::<u64>();
-        if unlisted > 0 {
-            text += &format!(" No row has the {} with a fault that fails alone.", counted(unlisted, "pair"));
-        }
-        if subject.goal.limits_elections() {
-            text += " Elections are limited only where the leader has no fault.";
-        }
-        if !subject.goal.limits_outages() {
-            text += " To limit outages, add `Downtime` to `expect`.";
-        }
-        if !subject.goal.left_out.is_empty() {
-            text += &format!(" Left out, as written for other faults: {}.", subject.goal.left_out.join(", "));
-        }
-        text
+        self.confidence().iter().for_each(|confidence| page.paragraph(confidence, FAINT));
     }
 
     fn finding(&self, finding: &Finding, page: &mut Page<'_>) {
         let row = self.row(&finding.modes[0]).expect("findings come from rows");
         page.heading("Weakness", &finding.modes.join(", "));
-        page.paragraph(&format!("{}.", row.failure()), BAD);
+        page.paragraph(&format!("{}.", self.failure(row)), BAD);
         match &finding.remedy {
             Some(cure) => {
                 let others = match &cure.breaks[..] {

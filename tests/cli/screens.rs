@@ -68,7 +68,7 @@ fn each_default_output_fits_a_screen_and_begins_with_its_answer() {
         ),
         ("fuzz default --seeds 0..20", "no failure"),
         ("fuzz canary --seeds 0..10 --out out", "10 of 10 seeds failed"),
-        ("fuzz good.ron --out out", "survives"),
+        ("fuzz good.ron --seeds 0..140 --out out", "survives"),
         ("diff out/good.json out/bad.json", "regression"),
         ("diff out/bad.json out/good.json", "no regression"),
     ] {

@@ -81,7 +81,10 @@ fn the_workflow_puts_the_failure_modes_into_the_summary_of_its_job() {
     fs::create_dir(folder.path().join("scenarios")).unwrap();
     fs::copy(path("scenarios/cures/partition-cured.ron"), folder.path().join("scenarios/cluster.ron"))
         .unwrap();
-    let output = shell(&format!("GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary {step}"), folder.path());
+    let output = shell(
+        &format!("GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary {step} --seeds 0..34"),
+        folder.path(),
+    );
     assert_eq!(output.status.code(), Some(3), "{output:?}");
     assert!(fs::read_to_string(folder.path().join("summary")).unwrap().contains("| leader-deaf "));
 }

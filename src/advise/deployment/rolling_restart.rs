@@ -94,11 +94,6 @@ const HARMS: [Harm; 4] = [
 const MORE_ELECTIONS: &str = "there are more elections on the way than with the old or the new settings";
 const WORSE_SERVICE: &str = "clients are served worse on the way than with the old or the new settings";
 
-/// Whether a leader of this system transfers its leadership when it is stopped.
-pub(super) const fn hands_over(system: System) -> bool {
-    !matches!(system, System::Consul | System::Nomad)
-}
-
 impl RollingRestart<'_> {
     /// Rehearses this restart, each script with these seeds; `None` if the runs were interrupted.
     pub(super) fn rehearse(&self, seeds: &Range<u64>, runner: &Runner) -> Option<Verdict> {
@@ -238,7 +233,7 @@ impl RollingRestart<'_> {
         let mut now = timeout;
         for &node in &script.restarted {
             let target = Target::Node(node);
-            let stop = Action::Stop { target, hand_over: hands_over(self.system) };
+            let stop = Action::Stop { target, hand_over: self.system.hands_over() };
             plan.faults.push(fault_at(now, End::For(timeout), stop));
 
             // The member gets its settings in the last nanosecond before it starts again.

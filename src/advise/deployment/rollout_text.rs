@@ -3,7 +3,6 @@
 //! A rollout has an `objection` if it is harmful to change all settings in one rolling restart. It then has
 //! several `steps`, or none if no safe way was found.
 
-use super::rolling_restart::hands_over;
 use super::rollout::Rollout;
 use crate::import::spelling::Edit;
 use crate::render::page::{Block, ODD, Page, TITLE};
@@ -89,7 +88,7 @@ impl Rollout {
         let healthy = if self.system == System::Vault { "unsealed and healthy" } else { "healthy" };
         let mut text =
             format!("Restart one server at a time, the leader last, and wait until each is {healthy}.");
-        if !hands_over(self.system) {
+        if !self.system.hands_over() {
             text += " Transfer the leadership first, or the leader's restart costs a failover.";
         }
         text

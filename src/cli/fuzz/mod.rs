@@ -37,7 +37,7 @@ use std::path::{Path, PathBuf};
 #[command(mut_arg(
     "seeds",
     noting(
-        "By default 0..1000, 0..10000 with --learn, or endless with --for; for a scenario, six for each failure mode"
+        "By default 0..1000, 0..10000 with --learn, or endless with --for; for a scenario, as many as each verdict needs"
     )
 ))]
 pub(super) struct Arguments {

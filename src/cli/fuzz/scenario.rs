@@ -112,7 +112,8 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     Ok(output.settle(status, &troubles))
 }
 
-/// Runs the seeds that the `results` of a shard still lack, until a limit is reached.
+/// Runs the seeds that the `results` of a shard still lack, until a limit is reached. Unless the user has
+/// chosen seeds or a time, the table chooses its own, from the first of these on.
 fn run(
     subject: &Subject,
     seeds: &Seeds,
@@ -129,25 +130,39 @@ fn run(
 
     let done = table.total.runs;
     let left = seeds.count() - done;
-    let progress = (!arguments.quiet).then(|| Progress::of_seeds(arguments.has_end().then_some(left)));
+    let is_adaptive = arguments.has_end() && arguments.chosen.range()?.is_none();
+    let planned = (arguments.has_end() && !is_adaptive).then_some(left);
+    let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned));
+
     let watch = Stopwatch::start();
+    let is_over = |table: &Table| {
+        arguments.time.is_some_and(|time| watch.nanos() >= time.nanos())
+            || arguments.max_failures.is_some_and(|most| table.total.failed >= most.get())
+            || files::was_interrupted()
+    };
+
     let mut written = Ok(());
-    files::in_order_until_interrupted(
-        arguments.jobs.threads(),
-        left,
-        |number| condensed(subject.run(seeds.nth(done + number))),
-        |_, (sample, outcome)| {
+    let mut run_seeds = |count: u64, nth: &(dyn Fn(u64) -> u64 + Sync), table: &mut Table| {
+        let run = |number| condensed(subject.run(nth(number)));
+        files::in_order_until_interrupted(arguments.jobs.threads(), count, run, |_, (sample, outcome)| {
             written = results
                 .as_mut()
                 .map_or(Ok(()), |results| results.write(&(sample.line_with(&outcome) + "\n")));
             table.add(&sample, outcome);
             progress.iter().for_each(Progress::step);
+            files::go_on_unless(is_over(table) || written.is_err())
+        });
+    };
 
-            let is_late = arguments.time.is_some_and(|time| watch.nanos() >= time.nanos());
-            let has_enough = arguments.max_failures.is_some_and(|most| table.total.failed >= most.get());
-            files::go_on_unless(is_late || has_enough || written.is_err())
-        },
-    );
+    if is_adaptive {
+        while !is_over(&table)
+            && let next @ [_, ..] = &subject.next_seeds(seeds.range.start, &table.runs)[..]
+        {
+            run_seeds(next.len() as u64, &|number| next[number as usize], &mut table);
+        }
+    } else {
+        run_seeds(left, &|number| seeds.nth(done + number), &mut table);
+    }
     written?;
     Ok(table)
 }

@@ -67,6 +67,12 @@ impl System {
         matches!(self, Self::Etcd | Self::Pd)
     }
 
+    /// Whether a leader transfers its leadership when it is stopped.
+    #[doc(hidden)]
+    pub const fn hands_over(self) -> bool {
+        !matches!(self, Self::Consul | Self::Nomad)
+    }
+
     /// How long a new leader waits for every member to answer before it serves clients.
     #[doc(hidden)]
     pub fn roll_call(self) -> Option<Duration> {

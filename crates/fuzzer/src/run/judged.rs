@@ -1,9 +1,10 @@
 //! The way from a plan to its report: a [`Run`], and then a [`JudgedRun`].
 
 use super::impossible_effects;
-use super::one::{Options, evidence, extend, outcome, run_with_judges};
+use super::one::{Options, evidence, extend, outcome, run_until_decided, run_with_judges};
 use super::panics::Panicked;
 use squall_core::plan::Plan;
+use squall_core::time::Time;
 use squall_core::trace::Observer;
 use squall_core::world::End;
 use squall_judges::report::{Evidence, ExtendedReport, Judges, Outcome, Report};
@@ -116,6 +117,29 @@ impl<'plan> JudgedRun<'plan> {
         options: &Options,
     ) -> Self {
         Self::of_plan(Cow::Borrowed(plan), judges, ended, options)
+    }
+
+    /// Makes a run without looking for causes, and cuts it at the first of the `checkpoints` at which it
+    /// `is_decided`.
+    pub(crate) fn until_decided(
+        plan: &'plan Plan,
+        checkpoints: &[Time],
+        mut is_decided: impl FnMut(&Judges, Time) -> bool,
+    ) -> Self {
+        let mut judges = Judges::new(plan).without_causes();
+        let mut until = None;
+        let ended = run_until_decided(
+            plan,
+            (plan.seed, true),
+            &mut judges,
+            &Options::default(),
+            checkpoints,
+            &mut |judges, now| {
+                until = is_decided(judges, now).then_some(now);
+                until.is_some()
+            },
+        );
+        Self::new(plan, judges, ended, &Options { until, ..Options::default() })
     }
 
     fn of_plan(

@@ -60,9 +60,21 @@ pub fn simulate<O: Observer>(
 
 fn run<O: Observer>(
     plan: &Plan,
+    seed_and_digest: (u64, bool),
+    observer: O,
+    options: &Options,
+) -> Result<End, Panicked> {
+    run_until_decided(plan, seed_and_digest, observer, options, &[], &mut |_, _| false)
+}
+
+/// Ends a run at the first of the `checkpoints` at which its observer shows that it `is_decided`.
+pub(super) fn run_until_decided<O: Observer>(
+    plan: &Plan,
     (seed, has_digest): (u64, bool),
     observer: O,
     options: &Options,
+    checkpoints: &[Time],
+    is_decided: &mut dyn FnMut(&O, Time) -> bool,
 ) -> Result<End, Panicked> {
     let ended = contain(|| {
         let software: &dyn Software = match options.software {
@@ -85,7 +97,15 @@ fn run<O: Observer>(
             }
         }
         let is_process = adapters::command_in(plan.cluster.implementation.name()).is_some();
-        abandon::run_in_slices(end, is_process, |time| world.run_until(time))?;
+        let mut checkpoints = checkpoints.iter().copied().peekable();
+        abandon::run_in_slices(end, is_process, |time| {
+            while let Some(checkpoint) = checkpoints.next_if(|checkpoint| *checkpoint <= time) {
+                if !world.run_until(checkpoint) || is_decided(world.observer(), checkpoint) {
+                    return false;
+                }
+            }
+            world.run_until(time)
+        })?;
         Some(world.finish())
     });
     ended.transpose().unwrap_or_else(|| abandon::unwind())

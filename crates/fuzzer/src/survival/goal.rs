@@ -1,15 +1,17 @@
 //! What becomes of a scenario's expectations once its faults are replaced.
 //!
-//! - One about the whole run stays.
+//! - One about the whole run is about the time after the warm-up. Only runs without a fault also judge the
+//!   cold start, which would otherwise hide what each fault does.
 //! - One about a fault, or about the time after `settle`, is about the drawn fault.
 //! - A limit to elections holds only where the leader can stay in office.
 //! - One that was written for the times or the results of the scenario's own faults is left out.
 //!
 //! Every run also has to recover.
 
-use super::draw::Stage;
-use super::modes::{Extent, Mode};
+use super::draw::{Drawn, Stage};
+use super::modes::is_about_layout;
 use super::schedule::Schedule;
+use serde::Serialize;
 use squall_core::plan::{Expectation, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
@@ -18,6 +20,19 @@ use squall_judges::report::Expected;
 /// A cluster has recovered if it serves this share. More would accuse one whose links are always poor.
 const RECOVERED: f64 = 0.5;
 
+/// The period for which error budgets are usually stated.
+const THIRTY_DAYS: Duration = Duration::from_secs(30 * 24 * 3_600);
+
+/// The time without service that a goal of availability allows.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct ErrorBudget {
+    pub availability: f64,
+    /// The part of a run that is judged, and what the goal allows in it.
+    pub judged_ns: u64,
+    pub per_run_ns: u64,
+    pub per_30_days_ns: u64,
+}
+
 /// The expectations that drawn runs have to meet.
 pub struct Goal {
     expectations: Vec<Expectation>,
@@ -25,6 +40,15 @@ pub struct Goal {
     pub kept: Vec<String>,
     pub left_out: Vec<String>,
     has_load: bool,
+    /// The time that the scenario measures its shares over; zero if it limits no share.
+    pub(super) length_for_shares: Duration,
+}
+
+impl ErrorBudget {
+    /// The nanoseconds that remain for failures if this share of the time is `lost` without any.
+    pub(super) fn left_in_30_days(self, lost: f64) -> u64 {
+        self.per_30_days_ns.saturating_sub((THIRTY_DAYS.nanos() as f64 * lost) as u64)
+    }
 }
 
 impl Goal {
@@ -33,20 +57,56 @@ impl Goal {
             plan.expectations.iter().partition(|expectation| suits_other_faults(**expectation, plan));
         let texts = |all: &[Expectation]| all.iter().map(|one| Expected::text_of(one, plan)).collect();
         let has_load = plan.clients.is_some() && !plan.extras.only_requests;
-        Self { kept: texts(&expectations), left_out: texts(&others), expectations, has_load }
+        let shares = expectations.iter().copied().filter(|expectation| limits_share(*expectation));
+        let length = |mut expectation: Expectation| match expectation.span_mut() {
+            Some(Span::Between(from, to)) => to.since(*from),
+            _ => (Time::ZERO + plan.duration).since(plan.extras.clients_start),
+        };
+        let length_for_shares = shares.map(length).max().unwrap_or_default();
+        Self {
+            kept: texts(&expectations),
+            left_out: texts(&others),
+            expectations,
+            has_load,
+            length_for_shares,
+        }
     }
 
     /// The longest wait that any expectation allows.
     pub(super) fn longest_limit(&self) -> Duration {
-        let limits = self.expectations.iter().filter_map(|expectation| match *expectation {
+        self.limits().max().unwrap_or_default()
+    }
+
+    /// The waits that its expectations allow.
+    pub(super) fn limits(&self) -> impl Iterator<Item = Duration> {
+        self.expectations.iter().filter_map(|expectation| match *expectation {
             Expectation::Downtime { at_most, .. } | Expectation::Latency { at_most, .. } => at_most,
             Expectation::LeaderWithin { bound: within, .. }
             | Expectation::Returns { within, .. }
             | Expectation::NoLeaderWithoutQuorum { within }
             | Expectation::NoLaggards { within } => Some(within),
             _ => None,
+        })
+    }
+
+    /// What the strictest availability over the whole run allows; none without such a goal.
+    pub fn error_budget(&self, schedule: Schedule) -> Option<ErrorBudget> {
+        let demanded = self.expectations.iter().filter_map(|expectation| match *expectation {
+            Expectation::Availability { at_least, during, .. }
+            | Expectation::AvailabilityFor { at_least, during, .. } => {
+                at_least.filter(|_| matches!(during, Span::Run | Span::Between(..)))
+            }
+            _ => None,
         });
-        limits.max().unwrap_or_default()
+        let availability = demanded.map(Rate::as_f64).reduce(f64::max)?;
+        let allowed = |time: Duration| (time.nanos() as f64 * (1.0 - availability)).round() as u64;
+        let judged = schedule.end.since(schedule.start);
+        Some(ErrorBudget {
+            availability,
+            judged_ns: judged.nanos(),
+            per_run_ns: allowed(judged),
+            per_30_days_ns: allowed(THIRTY_DAYS),
+        })
     }
 
     /// The time from which all expectations watch. No fault begins earlier.
@@ -60,66 +120,99 @@ impl Goal {
 
     /// Whether a long outage can miss it.
     pub fn limits_outages(&self) -> bool {
-        self.has_share() || self.longest_limit() > Duration::ZERO
+        self.length_for_shares > Duration::ZERO || self.longest_limit() > Duration::ZERO
     }
 
     pub fn limits_elections(&self) -> bool {
         self.expectations.iter().copied().any(limits_elections)
     }
 
-    /// Whether an expectation limits a share of the time or of the operations.
-    pub(super) fn has_share(&self) -> bool {
-        use Expectation::{Availability, AvailabilityFor, Latency};
-        self.expectations
-            .iter()
-            .any(|one| matches!(one, Availability { .. } | AvailabilityFor { .. } | Latency { .. }))
-    }
+    /// The expectations of a run that has its faults. That of the recovery comes last.
+    pub(super) fn of_run(&self, run: &Drawn) -> Vec<Expectation> {
+        let Schedule { healed, recovered, end, .. } = run.schedule;
+        let mut all: Vec<Expectation> =
+            self.expectations.iter().filter_map(|expectation| adapted(*expectation, run)).collect();
 
-    /// The expectations of a run with a fault of each of these modes. That of the recovery comes last.
-    pub(super) fn of_run(&self, modes: &[&Mode], stage: Stage, schedule: Schedule) -> Vec<Expectation> {
-        let last_fault = (modes.len() as u32).checked_sub(1);
-        let is_overload = modes.iter().any(|mode| mode.extent == Extent::Overload);
-        let may_need_election = !modes.iter().all(|mode| mode.spares_leader());
+        // However little the goal asks, a cluster without a quorum misses this.
+        if run.modes.iter().any(|mode| is_about_layout(mode.name)) {
+            let bound = Duration::from_nanos(run.schedule.long().nanos() / 2);
+            all.push(Expectation::LeaderWithin { bound, after: Moment::Fault(0) });
+        }
+        if run.modes.is_empty() {
+            all.extend(self.expectations.iter().filter(|expectation| covers_cold_start(**expectation)));
+        }
 
-        let Schedule { start, healed, recovered, end, .. } = schedule;
-        let adapted = |mut expectation: Expectation| {
-            if limits_elections(expectation) && may_need_election {
-                return None;
-            }
-            for moment in expectation.moments_mut() {
-                *moment = match *moment {
-                    _ if is_overload => return None,
-                    Moment::Fault(_) => Moment::Fault(last_fault?),
-                    Moment::End(_) | Moment::Settle => Moment::End(last_fault?),
-                    fixed => fixed,
-                };
-            }
-            let is_of_safety = expectation.holds().is_some();
-            let Some(span) = expectation.span_mut() else {
-                return (is_of_safety || !is_overload).then_some(expectation);
-            };
-            *span = match *span {
-                _ if is_overload => Span::Between(recovered, end),
-                Span::Run => Span::Run,
-                Span::Between(from, _) => Span::Between(from, end),
-                Span::Settle => Span::Between(healed, end),
-                // No cluster gets over a fault before that fault's end if it is short enough.
-                Span::Fault(_) if matches!(stage, Stage::Short | Stage::Awkward) => {
-                    Span::Between(start, healed)
-                }
-                Span::Fault(_) => Span::Fault(last_fault?),
-            };
-            Some(expectation)
-        };
-
-        let recovery = if self.has_load {
+        // Clients that are tied to a damaged node can't recover, and no cluster could help them.
+        all.push(if self.has_load && !run.leaves_damage() {
             let during = Span::Between(recovered, end);
             Expectation::Availability { at_least: Rate::new(RECOVERED), at_most: None, during }
         } else {
             Expectation::LeaderWithin { bound: recovered.since(healed), after: Moment::At(healed) }
-        };
-        self.expectations.iter().copied().filter_map(adapted).chain([recovery]).collect()
+        });
+        all
     }
+}
+
+/// What an expectation of the scenario means after the warm-up of a run; none if it does not apply.
+fn adapted(mut expectation: Expectation, run: &Drawn) -> Option<Expectation> {
+    let Schedule { start, healed, recovered, end, .. } = run.schedule;
+    let last_fault = (run.plan.faults.len() as u32).checked_sub(1);
+    let has_short_faults = run.stage != Stage::Long || run.plan.faults.len() > run.modes.len();
+
+    if is_defeated_by_test(expectation, run) {
+        return None;
+    }
+
+    let is_first_election = matches!(expectation, Expectation::LeaderWithin { after: Moment::Start, .. });
+    for moment in expectation.moments_mut() {
+        *moment = match *moment {
+            _ if run.is_overload() || is_first_election => return None,
+            Moment::Fault(_) => Moment::Fault(last_fault?),
+            Moment::End(_) | Moment::Settle if run.leaves_damage() => return None,
+            Moment::End(_) | Moment::Settle => Moment::End(last_fault?),
+            fixed => fixed,
+        };
+    }
+
+    let is_of_safety = expectation.holds().is_some();
+    let Some(span) = expectation.span_mut() else {
+        return (is_of_safety || !run.is_overload()).then_some(expectation);
+    };
+    *span = match *span {
+        _ if run.is_overload() => Span::Between(recovered, end),
+        Span::Run | Span::Between(..) => Span::Between(start, end),
+        Span::Settle if run.leaves_damage() => return None,
+        Span::Settle => Span::Between(healed, end),
+        // No cluster gets over a fault before that fault's end if it is short enough.
+        Span::Fault(_) if has_short_faults => Span::Between(start, healed),
+        Span::Fault(_) => Span::Fault(last_fault?),
+    };
+    Some(expectation)
+}
+
+/// Whether the test itself would make any cluster miss an expectation.
+fn is_defeated_by_test(expectation: Expectation, run: &Drawn) -> bool {
+    match expectation {
+        // An assumed cost of messages adds to every latency.
+        Expectation::Latency { .. } if run.is_assumed => true,
+        Expectation::NoLaggards { .. } | Expectation::Lag { .. } | Expectation::InState { .. } => {
+            run.leaves_damage()
+        }
+        _ if limits_elections(expectation) => !run.modes.iter().all(|mode| mode.spares_leader()),
+        _ => expectation.group().is_some_and(|group| run.cuts_off(group)),
+    }
+}
+
+/// Whether an expectation judges the time before the first leader.
+pub(super) fn covers_cold_start(mut expectation: Expectation) -> bool {
+    matches!(expectation, Expectation::LeaderWithin { after: Moment::Start, .. })
+        || expectation.span_mut() == Some(&mut Span::Run)
+}
+
+/// Whether an expectation limits a share of the time or of the operations.
+const fn limits_share(expectation: Expectation) -> bool {
+    use Expectation::{Availability, AvailabilityFor, Latency};
+    matches!(expectation, Availability { .. } | AvailabilityFor { .. } | Latency { .. })
 }
 
 const fn limits_elections(expectation: Expectation) -> bool {

@@ -1,6 +1,6 @@
 //! `squall fuzz SCENARIO` for programs.
 
-use super::{Row, Subject, rows, verdict_of_rows};
+use super::{Outcome, Row, Subject};
 use crate::runner::in_order;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -16,7 +16,7 @@ use std::ops::{ControlFlow, Range};
 #[must_use]
 pub struct Fuzzer {
     subject: Subject,
-    seeds: Range<u64>,
+    seeds: Option<Range<u64>>,
     jobs: usize,
 }
 
@@ -24,8 +24,11 @@ pub struct Fuzzer {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct FuzzReport {
-    /// The worst verdict of any failure mode; vacuous if no run had both a fault and a verdict.
+    /// The worst verdict of any failure mode that does not only inform; vacuous if no run had both a fault
+    /// and a verdict.
     pub verdict: RunVerdict,
+    /// How many voters and which sites may fail, in words.
+    pub layout: String,
     /// The failure modes that were tested, the worst first.
     pub failure_modes: Vec<FailureMode>,
     /// The failures that were not tested, each with what a test would need.
@@ -48,6 +51,20 @@ pub struct FailureMode {
     pub worst_outage: Duration,
     /// The worst run. Replay it with [`Run`](crate::runner::Run), or save it with [`scenario::write`].
     pub worst_run: Plan,
+    /// The worst run as a scenario, with the sites that a [`Plan`] does not have.
+    pub worst_scenario: String,
+    /// The longest outage of any group of clients in any run.
+    pub worst_group_outage: Duration,
+    /// The availability for the worst group while the fault lasts, from 0 to 1.
+    pub served_during_fault: f64,
+    /// The mean time of service that one such failure costs.
+    pub cost: Duration,
+    /// Whether it passes, although normal service does not return while the fault lasts.
+    pub is_degraded: bool,
+    /// Whether it rests on an assumed capacity, and so does not decide the verdict.
+    pub only_informs: bool,
+    /// If it passes: the share of runs that may still fail, with 95 % confidence.
+    pub may_still_fail: Option<f64>,
 }
 
 impl Fuzzer {
@@ -58,12 +75,12 @@ impl Fuzzer {
     pub fn new(text: &str) -> Result<Self, Errors> {
         let (plan, _warnings) = scenario::read(text)?;
         let subject = Subject::new(&plan, text, None);
-        Ok(Self { seeds: 0..subject.seeds_for_all(), subject, jobs: 0 })
+        Ok(Self { seeds: None, subject, jobs: 0 })
     }
 
-    /// Sets the seeds. By default there are just enough to test every failure mode.
+    /// Sets the seeds. By default each failure mode gets as many as its verdict needs.
     pub fn with_seeds(self, seeds: Range<u64>) -> Self {
-        Self { seeds, ..self }
+        Self { seeds: Some(seeds), ..self }
     }
 
     /// Sets the number of runs at a time. The default, 0, is one per core.
@@ -73,30 +90,55 @@ impl Fuzzer {
 
     /// Runs all seeds.
     pub fn run(&self) -> FuzzReport {
-        let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
         let mut outcomes = Vec::new();
-        in_order(
-            if self.jobs == 0 { cores } else { self.jobs },
-            self.seeds.end.saturating_sub(self.seeds.start),
-            |number| self.subject.run(self.seeds.start + number).outcome,
-            |number, outcome| {
-                outcomes.push((self.seeds.start + number, outcome));
-                ControlFlow::Continue(())
-            },
-        );
+        match &self.seeds {
+            Some(seeds) => self.run_seeds(
+                seeds.end.saturating_sub(seeds.start),
+                &|number| seeds.start + number,
+                &mut outcomes,
+            ),
+            None => {
+                while let seeds @ [_, ..] = &self.subject.next_seeds(0, &outcomes)[..] {
+                    self.run_seeds(seeds.len() as u64, &|number| seeds[number as usize], &mut outcomes);
+                }
+            }
+        }
 
-        let rows = rows(&outcomes, &[]);
+        let rows = self.subject.rows(&outcomes, &[]);
         let not_tested = self.subject.not_tested_in(&rows);
         FuzzReport {
-            verdict: verdict_of_rows(&rows),
+            verdict: self.subject.verdict(&rows, &[]),
+            layout: self.subject.layout.words(),
             failure_modes: rows.into_iter().map(|row| self.failure_mode(row)).collect(),
             not_tested: not_tested.into_iter().map(|failure| (failure.name, failure.needs)).collect(),
         }
     }
 
+    /// Adds the outcomes of `count` seeds, which `nth` gives.
+    fn run_seeds(&self, count: u64, nth: &(dyn Fn(u64) -> u64 + Sync), outcomes: &mut Vec<(u64, Outcome)>) {
+        let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
+        in_order(
+            if self.jobs == 0 { cores } else { self.jobs },
+            count,
+            |number| self.subject.run(nth(number)).outcome,
+            |number, outcome| {
+                outcomes.push((nth(number), outcome));
+                ControlFlow::Continue(())
+            },
+        );
+    }
+
     fn failure_mode(&self, row: Row) -> FailureMode {
+        let (worst_run, impact) = (row.worst_run(&self.subject, &self.subject.plan), row.shown());
         FailureMode {
-            worst_run: row.worst_run(&self.subject, &self.subject.plan),
+            worst_scenario: self.subject.write(&worst_run),
+            worst_run,
+            worst_group_outage: Duration::from_nanos(impact.worst_outage_ns),
+            served_during_fault: impact.served,
+            cost: Duration::from_nanos(impact.cost_ns),
+            is_degraded: row.is_degraded(),
+            only_informs: row.only_informs(),
+            may_still_fail: row.may_still_fail,
             worst_outage: Duration::from_nanos(row.worst_outage_ns),
             name: row.name,
             runs: row.runs,

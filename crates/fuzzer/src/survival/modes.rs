@@ -1,10 +1,12 @@
 //! The table of failure modes.
 
+use super::Layout;
 use squall_core::ids::NodeSet;
 use squall_core::plan::Action::{self, Clog, Crash, Deaf, DiskStall, Mute, Partition, Pause};
 use squall_core::plan::Shape::{self, Isolate};
 use squall_core::plan::Target::{self, Follower, Leader, Rest};
 use squall_core::plan::{Corruption, Edge, Plan};
+use squall_core::replica::System;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 
@@ -14,6 +16,10 @@ pub(super) const NO_FAULT: &str = "no-fault";
 /// The row of the runs with two faults, each of which the cluster survives alone.
 pub(super) const TWO_FAULTS: &str = "two-faults";
 
+/// The rows of a layout in which one node, or one site, takes the quorum with it.
+pub(super) const CRITICAL_NODE: &str = "critical-node";
+pub(super) const CRITICAL_SITE: &str = "critical-site";
+
 /// A flood has this many times the requests that a node can take.
 const FLOOD_FACTOR: u64 = 5;
 
@@ -22,6 +28,7 @@ pub(super) struct Mode {
     /// It begins with the part that fails.
     pub(super) name: &'static str,
     pub(super) extent: Extent,
+    pub(super) pattern: Pattern,
     pub(super) action: fn(&Aim<'_>) -> Action,
 }
 
@@ -33,23 +40,42 @@ pub(super) enum Extent {
     /// The same, but in a small cluster it would be like another mode.
     NodeOfMany,
     Minority,
+    /// A site without which a quorum remains.
     Site,
+    CriticalNode,
+    CriticalSite,
     /// The capacity that clients need.
     Overload,
+}
+
+/// When the action of a mode takes place.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Pattern {
+    Once,
+    /// Several times, each shorter than an election timeout.
+    Briefly,
+    /// Once, and its follower restarts.
+    WithRestart,
+    /// For each voter in turn.
+    InTurn,
 }
 
 /// What a mode needs to know to become an action.
 pub(super) struct Aim<'a> {
     pub(super) plan: &'a Plan,
     pub(super) follower: Target,
-    pub(super) site: NodeSet,
+    /// The site or the node whose turn it is.
+    pub(super) nodes: NodeSet,
     /// The longest election timeout.
     pub(super) timeout: Duration,
 }
 
 pub(super) const LEADER_CRASH: Mode = node("leader-crash", |_| Crash(Leader));
 
-pub(super) static MODES: [Mode; 28] = [
+pub(super) static MODES: [Mode; 34] = [
+    // The layout.
+    mode(CRITICAL_NODE, Extent::CriticalNode, |aim| Crash(Target::Nodes(aim.nodes))),
+    mode(CRITICAL_SITE, Extent::CriticalSite, |aim| Crash(Target::Nodes(aim.nodes))),
     // Partitions.
     node("leader-isolated", |_| Partition(Isolate(Leader))),
     node("follower-isolated", |aim| Partition(Isolate(aim.follower))),
@@ -61,6 +87,7 @@ pub(super) static MODES: [Mode; 28] = [
         links: links_of_leader([aim.follower], false),
         rate: share(0.5),
     }),
+    node("leader-lossy", |_| Action::Lose { links: Isolate(Leader), rate: share(0.2) }),
     mode("leader-reaches-one", Extent::NodeOfMany, |aim| {
         Partition(links_of_leader((2..aim.plan.cluster.voters).map(Follower), false))
     }),
@@ -72,17 +99,18 @@ pub(super) static MODES: [Mode; 28] = [
         Partition(Shape::Keep(links.map(|(from, to)| Edge { from, to, one_way: false }).collect()))
     }),
     mode("minority-isolated", Extent::Minority, |aim| {
-        let minority = [Leader].into_iter().chain((1..tolerated(aim.plan)).map(Follower));
+        let minority = [Leader].into_iter().chain((1..(aim.plan.cluster.voters - 1) / 2).map(Follower));
         Partition(Shape::Groups(vec![minority.collect(), vec![Rest]]))
     }),
     mode("site-isolated", Extent::Site, |aim| {
-        Partition(Shape::Groups(vec![aim.site.iter().map(Target::Node).collect(), vec![Rest]]))
+        Partition(Shape::Groups(vec![aim.nodes.iter().map(Target::Node).collect(), vec![Rest]]))
     }),
     // Unresponsive peers.
     LEADER_CRASH,
     node("follower-crash", |aim| Crash(aim.follower)),
     mode("minority-crash", Extent::Minority, |_| Crash(Target::Minority)),
     node("leader-pause", |_| Pause(Leader)),
+    node("leader-stalls", |_| Pause(Leader)).happening(Pattern::Briefly),
     node("follower-pause", |aim| Pause(aim.follower)),
     node("leader-deaf", |_| Deaf(Leader)),
     node("leader-mute", |_| Mute(Leader)),
@@ -93,6 +121,11 @@ pub(super) static MODES: [Mode; 28] = [
     node("leader-slow-disk", |aim| aim.slow_disk(Leader)),
     node("leader-busy-disk", |aim| aim.busy_disk(Leader)),
     node("follower-slow-disk", |aim| aim.slow_disk(aim.follower)),
+    node("rolling-restart", |aim| Action::Stop {
+        target: Target::Nodes(aim.nodes),
+        hand_over: aim.plan.extras.system.is_some_and(System::hands_over),
+    })
+    .happening(Pattern::InTurn),
     // Overload.
     mode("leader-flood", Extent::Overload, |aim| {
         let cost = aim.plan.machines().map(|machine| machine.cpu.cost_per_frame.nanos()).max().unwrap_or(0);
@@ -110,10 +143,11 @@ pub(super) static MODES: [Mode; 28] = [
         kind: Corruption::BitFlip(1, 3),
         clients: false,
     }),
+    node("follower-bad-disk", |aim| Action::Rot(aim.follower)).happening(Pattern::WithRestart),
 ];
 
 const fn mode(name: &'static str, extent: Extent, action: fn(&Aim<'_>) -> Action) -> Mode {
-    Mode { name, extent, action }
+    Mode { name, extent, pattern: Pattern::Once, action }
 }
 
 const fn node(name: &'static str, action: fn(&Aim<'_>) -> Action) -> Mode {
@@ -125,12 +159,16 @@ pub fn names_of_rows() -> impl Iterator<Item = &'static str> {
     MODES.iter().map(|mode| mode.name).chain([TWO_FAULTS, NO_FAULT])
 }
 
-/// Number of voters that may fail.
-pub(super) const fn tolerated(plan: &Plan) -> u32 {
-    plan.cluster.voters.saturating_sub(1) / 2
+/// Whether a table has this row only if the layout is weak.
+pub fn is_about_layout(row: &str) -> bool {
+    [CRITICAL_NODE, CRITICAL_SITE].contains(&row)
 }
 
 impl Mode {
+    const fn happening(self, pattern: Pattern) -> Self {
+        Self { pattern, ..self }
+    }
+
     /// Whether the leader keeps a healthy quorum, so that no election is needed.
     pub(super) fn spares_leader(&self) -> bool {
         self.name.starts_with("follower-") || self.name.starts_with("link-")
@@ -139,13 +177,15 @@ impl Mode {
 
 impl Extent {
     /// The setting that a scenario lacks for such a failure; none if it can be tested.
-    pub(super) fn lacks(self, plan: &Plan, has_site: bool) -> Option<&'static str> {
-        let has_capacity = plan.machines().all(|machine| machine.cpu.cost_per_frame > Duration::ZERO);
+    pub(super) fn lacks(self, plan: &Plan, layout: &Layout) -> Option<&'static str> {
         match self {
-            Self::Node if tolerated(plan) < 1 => Some("3 `voters`"),
-            Self::NodeOfMany | Self::Minority if tolerated(plan) < 2 => Some("5 `voters`"),
-            Self::Site if !has_site => Some("a minority in `network.sites`"),
-            Self::Overload if !has_capacity => Some("`cluster.host.cost_per_frame`"),
+            Self::Node if plan.cluster.voters < 3 => Some("3 `voters`"),
+            Self::NodeOfMany | Self::Minority if plan.cluster.voters < 5 => Some("5 `voters`"),
+            Self::Node | Self::NodeOfMany if layout.tolerated_failures == 0 => Some("fewer witnesses"),
+            Self::Minority if !layout.tolerates_any_minority() => Some("fewer witnesses"),
+            Self::Site if layout.sites.iter().all(|site| site.critical) => {
+                Some("a minority in `network.sites`")
+            }
             _ => None,
         }
     }

@@ -1,18 +1,18 @@
 //! Makes the run of a seed, and keeps what the table needs of it.
 
 use super::Subject;
-use super::draw::{Drawn, Stage};
-use super::modes::Extent;
-use crate::run::judged::Run;
+use super::draw::{Drawn, STAGES, Stage};
+use super::goal::covers_cold_start;
+use super::impact::{Finished, Impact, parts};
 use crate::run::one::Options;
 use crate::run::repeat;
 use serde::{Deserialize, Serialize};
-use squall_core::plan::Plan;
+use squall_core::plan::{Plan, Span};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::FaultSource;
-use squall_judges::report::{Judgement, Judges, Report, RunVerdict};
+use squall_judges::report::{Judgement, Report, RunVerdict};
 
-/// How a cluster got over a fault, from best to worst.
+/// When the outages of all clients together ended, from best to worst. A [`Course`](super::Course) also
+/// knows of groups and of partial outages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Recovery {
@@ -23,17 +23,6 @@ pub enum Recovery {
     WhenFaultEnded,
     /// Not by the end of the run.
     Never,
-}
-
-impl Recovery {
-    pub const fn words(self) -> &'static str {
-        match self {
-            Self::Unaffected => "no outage",
-            Self::ByItself => "by itself",
-            Self::WhenFaultEnded => "after the fault",
-            Self::Never => "never",
-        }
-    }
 }
 
 /// The run of one seed.
@@ -60,6 +49,16 @@ pub struct Outcome {
     pub recovery: Recovery,
     /// The events that the run took.
     pub cost: u64,
+    /// Whether the run had an assumed capacity.
+    #[serde(default)]
+    pub(super) is_assumed: bool,
+    /// Whether the run missed its goal only before the end of the warm-up.
+    #[serde(default)]
+    pub(super) fails_by_cold_start: bool,
+    /// The site that was lost, if any.
+    pub(super) site: Option<String>,
+    /// None in results of version 0.1.11.
+    pub(super) impact: Option<Impact>,
 }
 
 impl Outcome {
@@ -67,94 +66,120 @@ impl Outcome {
     pub fn failed(&self) -> bool {
         self.verdict >= RunVerdict::Expectation
     }
+
+    /// Whether it missed the goal under an assumption that may not hold. That excuses no graver verdict.
+    pub fn fails_by_assumption(&self) -> bool {
+        self.is_assumed && self.verdict == RunVerdict::Expectation
+    }
 }
 
 impl Subject {
     /// Runs a seed. If the run fails in the same way without its faults, that run takes its place.
     pub fn run(&self, seed: u64) -> SeedRun {
-        let run = self.judge(self.draw(seed, &self.plan), seed);
+        let drawn = self.draw(seed, &self.plan);
+        let is_first_stage = (seed / self.seeds_per_round()).is_multiple_of(STAGES.len() as u64);
+        let sequential_rate = is_first_stage.then(|| drawn.sequential_rate()).flatten();
+
+        let mut run = self.judge(drawn, seed);
         if run.outcome.failed() && !run.outcome.modes.is_empty() {
             let calm = self.judge(self.draw_calm(seed, &self.plan), seed);
-            if calm.outcome.verdict == run.outcome.verdict && calm.outcome.reason == run.outcome.reason {
+            if fail_alike(&calm, &run) {
                 return calm;
             }
+        }
+        if let Some(impact) = &mut run.outcome.impact {
+            impact.sequential_rate = sequential_rate;
         }
         run
     }
 
     pub fn judge(&self, drawn: Drawn, seed: u64) -> SeedRun {
-        let plan = &drawn.plan;
-        let run = Run::new(plan).judge_with(Judges::new(plan).without_causes());
+        let run = drawn.run_until_decided();
         let mut report = run.bare_report();
+        let end = Time::ZERO + report.simulated;
         if repeat::is_repeated(seed, seed) {
-            report = repeat::repeat(report, plan, (true, false), &Options::default);
+            let until = report.cut.then_some(end);
+            report = repeat::repeat(report, &drawn.plan, (true, false), &|| Options {
+                until,
+                ..Options::default()
+            });
         }
 
-        // The outages since a time, in nanoseconds: the longest and their total. Then the share served.
-        // A group that the goal names stands for all clients if it fares worse.
-        let account = run.judges.metrics().account(Time::ZERO + report.simulated);
-        let since = |start: Time| {
-            let groups = plan.expectations.iter().filter_map(|expectation| expectation.group());
-            let groups =
-                groups.filter_map(|name| account.group_availability_since(plan, name.as_str(), start));
-            let service = groups.fold(account.availability_since(start), |worst, group| {
-                std::cmp::max_by_key(worst, group, |service| service.downtime)
-            });
-            let Some(share_of_time) = service.share_of_time() else {
-                return leaderless_since(start, &report);
-            };
-            let served = service.share_of_operations().unwrap_or(1.0).min(share_of_time);
-            (service.longest_outage.nanos(), service.downtime.nanos(), served)
-        };
+        let finished =
+            Finished { drawn: &drawn, report: &report, account: run.judges.metrics().account(end) };
+        let outcome = self.outcome(&finished);
+        SeedRun { seed, plan: drawn.plan, report, outcome }
+    }
 
-        // A run that fails without a fault may do so by its cold start.
-        let start = if drawn.modes.is_empty() && report.failed() { Time::ZERO } else { drawn.schedule.start };
-        let (longest_outage_ns, downtime_ns, served) = since(start);
+    fn outcome(&self, run: &Finished<'_>) -> Outcome {
+        let Finished { drawn, report, .. } = *run;
+        let mut missed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
+        let fails_by_cold_start = report.verdict == RunVerdict::Expectation
+            && missed.all(|expected| covers_cold_start(expected.expectation));
+        let start = if fails_by_cold_start { Time::ZERO } else { drawn.schedule.start };
+        let (figures, impact) = (run.of_goal(start), run.impact(self, start));
 
-        let is_overload = drawn.modes.iter().any(|mode| mode.extent == Extent::Overload);
-        let last_start = (0..plan.faults.len()).filter_map(|index| start_of(index, &report)).max();
-        let lasted = drawn.schedule.healed.since(last_start.unwrap_or_default());
+        let begun = drawn.modes.iter().enumerate().filter(|(index, _)| run.start_of(*index).is_some());
+        let modes: Vec<String> = begun.map(|(_, mode)| mode.name.into()).collect();
+        let lasted = drawn.schedule.healed.since(run.last_start().unwrap_or_default());
         let is_short = drawn.stage == Stage::Short || lasted.saturating_mul(2) < drawn.schedule.long();
 
-        // A cluster that was down for most of the fault's last quarter had not got over it.
-        let quarter = drawn.schedule.long().nanos() / 4;
-        let last_quarter = drawn.schedule.start + Duration::from_nanos(3 * quarter);
-        let down_at_last = since(last_quarter).1.saturating_sub(since(drawn.schedule.healed).1);
-        let recovery = match report.expectations.last() {
-            Some(recovery) if recovery.verdict == Judgement::Failed => Recovery::Never,
-            _ if report.simulated < plan.duration => Recovery::Never,
-            _ if downtime_ns == 0 => Recovery::Unaffected,
-            _ if is_overload || !is_short && down_at_last > quarter / 4 * 3 => Recovery::WhenFaultEnded,
-            _ => Recovery::ByItself,
-        };
-
-        let begun = drawn.modes.iter().enumerate().filter(|(index, _)| start_of(*index, &report).is_some());
-        let modes: Vec<String> = begun.map(|(_, mode)| mode.name.into()).collect();
-        let outcome = Outcome {
+        // A run that was ended early would have lost no more.
+        let whole_ns = if report.cut { drawn.schedule.end.since(start).nanos() } else { impact.observed_ns };
+        Outcome {
             is_short: is_short || modes.len() < drawn.modes.len(),
             modes,
             verdict: report.verdict,
             reason: report.reason(),
-            longest_outage_ns,
-            downtime_ns,
-            served_ppb: (served * 1e9) as u64,
-            recovery,
+            longest_outage_ns: figures.longest_outage,
+            downtime_ns: figures.downtime,
+            served_ppb: parts(1.0 - impact.lost_ns as f64 / whole_ns.max(1) as f64),
+            recovery: recovery(run, figures.downtime, is_short),
             cost: report.events,
-        };
-        SeedRun { seed, plan: drawn.plan, report, outcome }
+            is_assumed: drawn.is_assumed,
+            fails_by_cold_start,
+            site: self.site_of(drawn.test).map(str::to_owned),
+            impact: Some(impact),
+        }
     }
 }
 
-/// When the fault with this index began, if it did.
-fn start_of(index: usize, report: &Report) -> Option<Time> {
-    let spans = report.faults.iter().filter(|fault| fault.source == FaultSource::Fault(index as u32));
-    spans.filter_map(|fault| fault.from_ns).min().map(Time::from_nanos)
+/// Whether a run without faults fails like the `faulty` one.
+fn fail_alike(calm: &SeedRun, faulty: &SeedRun) -> bool {
+    // Overloads and rolling restarts are judged over other periods, so the reasons may differ in these.
+    let first_missed = |run: &SeedRun| {
+        let mut missed = run
+            .report
+            .expectations
+            .iter()
+            .find(|expected| expected.verdict == Judgement::Failed)?
+            .expectation;
+        missed.span_mut().into_iter().for_each(|span| *span = Span::Run);
+        Some(missed)
+    };
+    match (calm.outcome.verdict, faulty.outcome.verdict) {
+        (RunVerdict::Expectation, RunVerdict::Expectation) => {
+            !calm.outcome.fails_by_cold_start && first_missed(calm) == first_missed(faulty)
+        }
+        (one, other) => one == other && calm.outcome.reason == faulty.outcome.reason,
+    }
 }
 
-/// The longest and the total time without a leader since `start`, and the share of the time with one.
-fn leaderless_since(start: Time, report: &Report) -> (u64, u64, f64) {
-    let times = report.elections.iter().map(|one| (one.from + one.vacant).since(one.from.max(start)).nanos());
-    let total: u64 = times.clone().sum();
-    let whole = (Time::ZERO + report.simulated).since(start).nanos().max(1);
-    (times.max().unwrap_or(0), total, 1.0 - total as f64 / whole as f64)
+fn recovery(run: &Finished<'_>, downtime_ns: u64, is_short: bool) -> Recovery {
+    let Finished { drawn, report, .. } = *run;
+
+    // A cluster that was down for most of the fault's last quarter had not got over it.
+    let stayed_down = || {
+        let quarter = drawn.schedule.long().nanos() / 4;
+        let last_quarter = drawn.schedule.start + Duration::from_nanos(3 * quarter);
+        run.of_goal(last_quarter).downtime.saturating_sub(run.of_goal(drawn.schedule.healed).downtime)
+            > quarter / 4 * 3
+    };
+    match report.expectations.last() {
+        Some(recovery) if recovery.verdict == Judgement::Failed => Recovery::Never,
+        _ if !report.cut && report.simulated < drawn.plan.duration => Recovery::Never,
+        _ if downtime_ns == 0 => Recovery::Unaffected,
+        _ if drawn.is_overload() || !is_short && stayed_down() => Recovery::WhenFaultEnded,
+        _ => Recovery::ByItself,
+    }
 }

@@ -14,6 +14,9 @@ const LONG_FAULT: (Duration, u64) = (Duration::from_secs(8), 6);
 const RECOVERY: (Duration, u64) = (Duration::from_secs(4), 4);
 const JUDGED: (Duration, u64) = (Duration::from_secs(2), 1);
 
+/// In a rolling restart, each node has at least this many election timeouts until the next one stops.
+const TIMEOUTS_OF_TURN: u64 = 4;
+
 /// Clients begin about this many operations in a long fault and in the judged period, however rarely they
 /// ask.
 const FEWEST_OPERATIONS: u64 = 20;
@@ -29,6 +32,8 @@ pub struct Schedule {
     /// The cluster has to serve again from then on.
     pub(super) recovered: Time,
     pub(super) end: Time,
+    /// A period of this length shows whether the cluster serves.
+    pub(super) judged: Duration,
 }
 
 impl Schedule {
@@ -47,11 +52,19 @@ impl Schedule {
 
         let start = (plan.extras.clients_start + period(WARM_UP)).max(goal.first_judged());
         let recovered = start + long + recover_within.unwrap_or(recovery);
-        let end = recovered + period(JUDGED).max(clients.sample);
+        let judged = period(JUDGED).max(clients.sample);
 
         // A share of the run means less in a shorter run.
-        let end = if goal.has_share() { end.max(Time::ZERO + plan.duration) } else { end };
-        Self { timeout, start, healed: start + long, recovered, end }
+        let end = (recovered + judged).max(start + goal.length_for_shares);
+        Self { timeout, start, healed: start + long, recovered, end, judged }
+    }
+
+    /// The schedule with enough time for this many nodes to restart in turn.
+    pub(super) fn with_turns(self, nodes: u32) -> Self {
+        let healed =
+            self.healed.max(self.start + self.timeout.saturating_mul(TIMEOUTS_OF_TURN * u64::from(nodes)));
+        let recovered = self.recovered + healed.since(self.healed);
+        Self { healed, recovered, end: self.end.max(recovered + self.judged), ..self }
     }
 
     /// The length of a long fault.

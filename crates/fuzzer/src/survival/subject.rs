@@ -1,12 +1,13 @@
 //! A scenario without its faults, and the failures that can be tested with it.
 
-use super::draw::STAGES;
+use super::capacity::assumed_cost;
 use super::goal::Goal;
-use super::modes::{Aim, MODES, Mode, tolerated};
+use super::layout::Layout;
+use super::modes::{Aim, CRITICAL_NODE, CRITICAL_SITE, Extent, MODES, Mode, TWO_FAULTS};
 use super::rows::Row;
 use super::schedule::Schedule;
 use serde::{Deserialize, Serialize};
-use squall_core::ids::NodeSet;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Plan, Target};
 use squall_core::time::{Duration, Time};
 use squall_language::{adapters, scenario};
@@ -19,12 +20,26 @@ pub struct Subject {
     pub own_faults: usize,
     pub goal: Goal,
     pub schedule: Schedule,
+    pub layout: Layout,
+    /// The cost of a message in runs with an overload, if the scenario states none.
+    pub assumed_cost: Option<Duration>,
     pub(super) recover_within: Option<Duration>,
-    pub(super) names_of_sites: Vec<String>,
-    /// The sites without which a quorum remains.
-    pub(super) sites: Vec<NodeSet>,
-    pub(super) modes: Vec<&'static Mode>,
-    pub(super) not_tested: Vec<NotTested>,
+    /// Seeds take these in turn. Once through them is a *round*.
+    pub(super) tests: Vec<Test>,
+    not_tested: Vec<NotTested>,
+    text: String,
+}
+
+/// What a seed tests. A row may have several tests, such as one for each site.
+#[derive(Clone, Copy)]
+pub(super) enum Test {
+    NoFault,
+    /// A mode, and the site or node that it takes away if that is not drawn.
+    Single(&'static Mode, NodeSet),
+    /// A drawn mode, as soon as a leader that has restarted is replaced.
+    AfterElection,
+    /// Two drawn modes together, or one after the other if the cluster tolerates only one failure.
+    Pair,
 }
 
 /// A failure that a scenario does not allow to test.
@@ -49,80 +64,140 @@ impl Subject {
         plan.expectations.clear();
         plan.extras.premises.clear();
 
-        let own_faults = original.faults.len() + original.storms.len();
+        // The clients of a site run beside its first node, but must not be cut off with that node alone.
+        let sites = scenario::sites(text);
+        let of_sites = original
+            .extras
+            .groups
+            .iter()
+            .filter(|group| sites.iter().any(|(name, _)| name == group.name.as_str()));
+        plan.extras.own_links =
+            plan.extras.own_links.union(of_sites.filter_map(|group| group.beside).collect());
+
         let mut subject = Self {
             plan,
-            own_faults,
+            own_faults: original.faults.len() + original.storms.len(),
             goal,
             schedule,
+            layout: Layout::new(original, &sites),
+            assumed_cost: assumed_cost(original),
             recover_within,
-            names_of_sites: Vec::new(),
-            sites: Vec::new(),
-            modes: Vec::new(),
+            tests: vec![Test::NoFault],
             not_tested: Vec::new(),
+            text: text.into(),
         };
-        for (name, nodes) in scenario::sites(text) {
-            match lack_of_site(nodes, original) {
-                None => subject.sites.push(nodes),
-                Some(needs) => subject
-                    .not_tested
-                    .push(NotTested { name: format!("the loss of site {name}"), needs: needs.into() }),
-            }
-            subject.names_of_sites.push(name);
-        }
-        for mode in &MODES {
-            match subject.lacks(mode) {
-                None => subject.modes.push(mode),
-                Some(needs) => subject.not_tested.push(NotTested { name: mode.name.into(), needs }),
-            }
-        }
+        subject.add_tests();
         subject
     }
 
-    /// Any this many consecutive seeds test each mode in each way.
-    pub const fn seeds_for_all(&self) -> u64 {
-        self.seeds_per_round() * STAGES.len() as u64
+    /// A drawn run as a scenario, with the user's sites.
+    pub fn write(&self, run: &Plan) -> String {
+        scenario::write_with_sites(run, &self.plan, &self.text)
     }
 
-    /// A round has a run without a fault, and one for each mode.
-    pub(super) const fn seeds_per_round(&self) -> u64 {
-        self.modes.len() as u64 + 1
+    /// The rows that fail by the layout alone, each with the reason.
+    pub fn weaknesses_of_layout(&self) -> impl Iterator<Item = (&'static str, String)> {
+        let rows = [
+            (CRITICAL_NODE, self.layout.critical_node_words()),
+            (CRITICAL_SITE, self.layout.critical_site_words()),
+        ];
+        rows.into_iter().filter_map(|(row, why)| Some((row, why?)))
     }
 
     /// The failures that these rows say nothing about.
     pub fn not_tested_in(&self, rows: &[Row]) -> Vec<NotTested> {
-        let fails_anyway = rows.iter().any(|row| row.is_calm() && row.is_weak());
-        let needs = if fails_anyway { "a pass without faults" } else { "more seeds" };
+        let needs =
+            if rows.iter().any(Row::fails_without_fault) { "a pass without faults" } else { "more seeds" };
 
         let mut not_tested = self.not_tested.clone();
-        for mode in self.modes.iter().filter(|mode| rows.iter().all(|row| row.name != mode.name)) {
-            not_tested.push(NotTested { name: mode.name.into(), needs: needs.into() });
+        for test in &self.tests {
+            let name = match *test {
+                Test::Single(mode, _) => mode.name,
+                Test::Pair => TWO_FAULTS,
+                Test::NoFault | Test::AfterElection => continue,
+            };
+            let lacking = match (rows.iter().find(|row| row.name == name), self.site_of(*test)) {
+                (None, _) => name.into(),
+                (Some(row), Some(site)) if row.lacks_site(site) => format!("the loss of site {site}"),
+                _ => continue,
+            };
+            if not_tested.iter().all(|known| known.name != lacking) {
+                not_tested.push(NotTested { name: lacking, needs: needs.into() });
+            }
         }
         not_tested
     }
 
+    /// The name of the site that a test takes away, if any.
+    pub(super) fn site_of(&self, test: Test) -> Option<&str> {
+        let Test::Single(Mode { extent: Extent::Site | Extent::CriticalSite, .. }, nodes) = test else {
+            return None;
+        };
+        self.layout.sites.iter().find(|site| site.nodes == nodes).map(|site| &*site.name)
+    }
+
+    /// Whether all clients run beside these nodes.
+    pub(super) fn has_all_clients(&self, site: NodeSet) -> bool {
+        let there = self
+            .plan
+            .extras
+            .groups
+            .iter()
+            .filter(|group| group.beside.is_some_and(|node| site.contains(node)));
+        self.plan
+            .clients
+            .as_ref()
+            .is_some_and(|clients| clients.count == there.map(|group| group.count).sum::<u32>())
+    }
+
+    fn add_tests(&mut self) {
+        for mode in &MODES {
+            match self.lacks(mode) {
+                Some(needs) => self.not_tested.push(NotTested { name: mode.name.into(), needs }),
+                None => {
+                    self.tests.extend(self.targets(mode).into_iter().map(|nodes| Test::Single(mode, nodes)))
+                }
+            }
+        }
+        match Extent::Node.lacks(&self.plan, &self.layout) {
+            Some(needs) => self.not_tested.push(NotTested { name: TWO_FAULTS.into(), needs: needs.into() }),
+            None => self.tests.extend([Test::AfterElection, Test::Pair]),
+        }
+
+        if let Some(site) =
+            self.layout.sites.iter().find(|site| !site.critical && self.has_all_clients(site.nodes))
+        {
+            let name = format!("cutting off the clients of site {}", site.name);
+            self.not_tested.push(NotTested { name, needs: "clients at another site".into() });
+        }
+    }
+
+    /// The nodes that each test of a mode takes away; an empty set if they are drawn.
+    fn targets(&self, mode: &Mode) -> Vec<NodeSet> {
+        let sites = |critical| {
+            self.layout.sites.iter().filter(|site| site.critical == critical).map(|site| site.nodes).collect()
+        };
+        match mode.extent {
+            Extent::CriticalNode => {
+                self.layout.critical_nodes.iter().map(|node| NodeSet::from_iter([node])).collect()
+            }
+            Extent::CriticalSite => sites(true),
+            Extent::Site => sites(false),
+            _ => vec![NodeSet::EMPTY],
+        }
+    }
+
     /// What the scenario or its implementation lacks for a mode.
     fn lacks(&self, mode: &Mode) -> Option<String> {
-        if let Some(setting) = mode.extent.lacks(&self.plan, !self.sites.is_empty()) {
+        if let Some(setting) = mode.extent.lacks(&self.plan, &self.layout) {
             return Some(setting.into());
         }
 
-        let site = self.sites.first().copied().unwrap_or(NodeSet::EMPTY);
+        let nodes = NodeSet::from_iter([NodeId(1)]);
         let aim =
-            Aim { plan: &self.plan, follower: Target::Follower(1), site, timeout: self.schedule.timeout };
+            Aim { plan: &self.plan, follower: Target::Follower(1), nodes, timeout: self.schedule.timeout };
         let faults = vec![mode.fault(&aim, self.schedule.start..self.schedule.healed)];
         let feature = adapters::unexpressed(&Plan { faults, ..self.plan.clone() }).into_iter().next()?;
         Some(format!("an implementation with `{}`", feature.switch))
     }
-}
-
-/// What a cluster would need to serve anybody without the site of these nodes; none if it has that.
-fn lack_of_site(nodes: NodeSet, plan: &Plan) -> Option<&'static str> {
-    if nodes.intersection(plan.cluster.members().voters).len() > tolerated(plan) {
-        return Some("a quorum at the other sites");
-    }
-    let there =
-        plan.extras.groups.iter().filter(|group| group.beside.is_some_and(|node| nodes.contains(node)));
-    let clients_there: u32 = there.map(|group| group.count).sum();
-    (plan.clients.as_ref()?.count == clients_there).then_some("clients at another site")
 }

@@ -157,7 +157,8 @@ impl Judges {
     }
 
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
-    pub(crate) fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
+    #[doc(hidden)]
+    pub fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
         let judged = |it: &Expectations| it.judged(end, self.view(), &self.metrics, checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
     }

@@ -57,6 +57,8 @@ pub use problem::{Errors, Problem, USUAL_WIDTH, Warning};
 pub use study::{Fetch, read_study, read_study_for};
 pub use validate::is_possible;
 pub use write::write;
+#[doc(hidden)]
+pub use write::write_with_sites;
 
 use described::Shape;
 use document::{Document, Mistake};

@@ -2,11 +2,13 @@
 //! one plan.
 
 use super::described::{Names, Shape};
+use super::meaning_of;
 use super::schema::{
     Arrival, Beginning, Clients, Clock, Cluster, DirectedLink, Disk, Ending, Fault, Integrity, Link, Network,
     Node, NodeOrSite, Premise, Raft, Rpc, Scenario, Storm, Strict, Targets, per_second,
 };
 use super::validate::{overlapping, refused};
+use super::vocabulary::Language;
 use squall_core::plan::{self, Cpu, Extras, Plan};
 use std::num::NonZeroU64;
 
@@ -16,6 +18,33 @@ use std::num::NonZeroU64;
 /// If the plan breaks its own rules: a link that ends at many nodes, a name or a fault that is not there, a
 /// fault that something refers to and that has no id.
 pub fn write(plan: &Plan) -> String {
+    scenario(plan).write(&Names { plan }).file()
+}
+
+/// Like [`write()`] for a variation of the `original` plan, with the sites that are in its `text`. The
+/// variation must not have `names`, since those of the sites may be among them.
+#[doc(hidden)]
+pub fn write_with_sites(plan: &Plan, original: &Plan, text: &str) -> String {
+    let mut scenario = scenario(plan);
+    if let Ok((source, _)) = meaning_of(text, Language::Scenario, |source: Scenario, _| source)
+        && !source.network.sites.is_empty()
+    {
+        // Links and groups that have changed no longer follow from the sites, and stay written out.
+        if plan.network == original.network {
+            scenario.network.links = source.network.links;
+        }
+        (scenario.network.sites, scenario.network.between) = (source.network.sites, source.network.between);
+        match scenario.clients.as_mut().zip(source.clients) {
+            Some((clients, source)) if plan.extras.groups == original.extras.groups => {
+                clients.groups = source.groups
+            }
+            _ => scenario.network.sites.iter_mut().for_each(|site| site.clients = 0),
+        }
+    }
+    scenario.write(&Names { plan }).file()
+}
+
+fn scenario(plan: &Plan) -> Scenario {
     let (overlapping, refused) = (overlapping(plan), refused(plan));
     let fault = |(place, fault): (usize, &plan::Fault)| Fault {
         id: fault.id.clone(),
@@ -37,7 +66,7 @@ pub fn write(plan: &Plan) -> String {
         r#for: Some(storm.length),
         r#do: storm.action.clone(),
     };
-    let scenario = Scenario {
+    Scenario {
         format: 1,
         name: plan.name.clone(),
         about: plan.about.clone(),
@@ -59,8 +88,7 @@ pub fn write(plan: &Plan) -> String {
             defences: plan.extras.strict.defences,
         },
         found: plan.found.clone(),
-    };
-    scenario.write(&Names { plan }).file()
+    }
 }
 
 const fn premise(&plan::Premise { nodes, state, during, .. }: &plan::Premise) -> Premise {

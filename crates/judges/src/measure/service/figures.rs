@@ -108,9 +108,9 @@ impl Account<'_> {
         self.all().availability(Window::since(start))
     }
 
-    /// The median latency of all operations from this time on; none if most of them failed.
-    pub fn median_latency_since(&self, start: Time) -> Option<Duration> {
-        self.all().latencies(Window::since(start)).percentile(50_000)
+    /// A percentile of the latency of all operations from this time on; none if it falls on a failure.
+    pub fn latency_since(&self, start: Time, percent: u32) -> Option<Duration> {
+        self.all().latencies(Window::since(start)).percentile(percent * 1_000)
     }
 
     /// The total length from `start` on of the waits that are longer than `threshold`, outages or not.

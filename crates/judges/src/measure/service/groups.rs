@@ -77,10 +77,13 @@ impl Account<'_> {
         self.groups(plan).iter().map(downtime).max().unwrap_or_default()
     }
 
-    /// The figures of a named group from `start` on, without the latencies; none if there is no such group.
-    pub fn group_availability_since(&self, plan: &Plan, name: &str, start: Time) -> Option<ServiceFigures> {
-        let group = self.groups(plan).into_iter().find(|group| group.name == Some(name))?;
-        Some(group.operations.availability(Window::since(start)))
+    /// The figures in a period, without the latencies: of each named group, then of the other clients.
+    pub fn availability_by_group(
+        &self,
+        plan: &Plan,
+        period: Window,
+    ) -> Vec<(Option<&'static str>, ServiceFigures)> {
+        self.groups(plan).iter().map(|group| (group.name, group.operations.availability(period))).collect()
     }
 
     /// The named groups, then the other clients if there are any. Clients are numbered in that order.

@@ -1,5 +1,9 @@
 //! `squall fuzz SCENARIO`: the table of failure modes.
 
+mod evidence;
+mod figures;
+mod layout;
+
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};
 use std::fs;
@@ -8,6 +12,9 @@ use std::process::Output;
 const PRE_VOTE: &str = "voters: 5, raft: (pre_vote: true)";
 const CHECK_QUORUM: &str = "voters: 5, raft: (pre_vote: true, check_quorum: true)";
 const GOAL: &str = r#"expect: [Downtime(of: Writes, at_most: "2s")]"#;
+
+/// Enough seeds for each stage of each mode, at a fraction of the cost of a default table.
+const FEW_ROUNDS: &[&str] = &["--seeds", "0..140"];
 
 /// A scenario in a folder that also takes the results.
 struct Cluster {
@@ -23,6 +30,23 @@ impl Cluster {
     fn of(fields: &str) -> Self {
         let (folder, file) = written(format!(r#"(format: 1, name: "<mine>", duration: "20s", {fields})"#));
         Self { folder, file }
+    }
+
+    /// One of the scenarios beside this file.
+    fn case(name: &str) -> Self {
+        let text = fs::read_to_string(crate::common::path(&format!("tests/cli/survival/{name}.ron")));
+        let (folder, file) = written(text.expect("a case"));
+        Self { folder, file }
+    }
+
+    /// The flag that accepts every row, which saves the search for remedies.
+    fn accepting_all() -> String {
+        format!("--accept={}", Vec::from_iter(squall_fuzzer::survival::names_of_rows()).join(","))
+    }
+
+    /// What it prints, on one line.
+    fn printed(&self, flags: &[&str]) -> String {
+        Vec::from_iter(stdout(&self.fuzz(flags)).split_whitespace()).join(" ")
     }
 
     fn path(&self, name: &str) -> String {
@@ -55,7 +79,7 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 
 #[test]
 fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
-    let table = Cluster::new(PRE_VOTE, GOAL).table(&[], 3);
+    let table = Cluster::new(PRE_VOTE, GOAL).table(FEW_ROUNDS, 3);
     let [finding] = items(&table["findings"]) else { panic!("{table}") };
     assert!(items(&finding["modes"]).contains(&json!("leader-deaf")));
     assert_eq!(finding["remedy"]["with"], "check-quorum");
@@ -64,7 +88,7 @@ fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
     let rows = &table["failure_modes"];
     assert_eq!(rows[0]["recovery"], "when_fault_ended");
     assert_eq!(named(rows, "leader-crash")["recovery"], "by_itself");
-    assert_eq!(named(&table["not_tested"], "leader-flood")["needs"], "`cluster.host.cost_per_frame`");
+    assert_eq!(named(rows, "leader-flood")["assumed"], true);
 }
 
 #[test]
@@ -74,7 +98,7 @@ fn a_follower_that_wakes_sets_off_retries_and_backoff_ends_them() {
         r#"cluster: (voters: 3, host: (cost_per_frame: "1ms")), {GOAL},
         clients: (count: 8, arrival: OpenLoop(rate: 150), timeout: "2s", retry_after: "100ms", sessions: true)"#
     ));
-    let table = cluster.table(&[], 3);
+    let table = cluster.table(FEW_ROUNDS, 3);
     assert_eq!(named(&table["failure_modes"], "follower-pause")["recovery"], "never");
 
     let has_pause = |finding: &&Value| items(&finding["modes"]).contains(&json!("follower-pause"));
@@ -85,7 +109,7 @@ fn a_follower_that_wakes_sets_off_retries_and_backoff_ends_them() {
 #[test]
 fn each_file_repeats_the_verdict_of_its_row_and_a_cured_one_passes_the_whole_table() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
-    let table = cluster.table(&[], 3);
+    let table = cluster.table(FEW_ROUNDS, 3);
     for row in items(&table["failure_modes"]) {
         exits(&squall(["run", row["file"].as_str().unwrap()]), if row["failed"] == 0 { 0 } else { 3 });
     }
@@ -99,8 +123,11 @@ fn each_file_repeats_the_verdict_of_its_row_and_a_cured_one_passes_the_whole_tab
 fn every_fault_leaves_a_quorum_that_serves_while_it_lasts() {
     for voters in 3..=7 {
         let cluster = Cluster::new(&CHECK_QUORUM.replace('5', &voters.to_string()), "");
-        for row in items(&cluster.table(&[], 0)["failure_modes"]) {
-            assert!(row["worst_outage_ns"].as_u64().unwrap() < 4_000_000_000, "{voters}: {row}");
+        for row in items(&cluster.table(FEW_ROUNDS, 0)["failure_modes"]) {
+            assert!(
+                row["assumed"] == true || row["worst_outage_ns"].as_u64().unwrap() < 4_000_000_000,
+                "{voters}: {row}"
+            );
         }
     }
 }
@@ -132,7 +159,7 @@ fn a_cluster_that_tolerates_no_fault_gets_no_pass() {
 fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
     let own = r#"faults: [(id: "all", at: "5s", for: "5s", do: Crash(All))],
         expect: [Downtime(at_least: "4s"), Progress(during: Fault("all"))]"#;
-    let table = Cluster::new(PRE_VOTE, own).table(&[], 3);
+    let table = Cluster::new(PRE_VOTE, own).table(FEW_ROUNDS, 3);
     assert_eq!(table["faults_left_out"], 1);
     assert_eq!(items(&table["expectations_left_out"]).len(), 1);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
@@ -142,7 +169,7 @@ fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
 #[test]
 fn a_limit_to_elections_accuses_only_those_that_were_needless() {
     let table =
-        Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]").table(&["--seeds", "0..26"], 3);
+        Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]").table(&["--seeds", "0..33"], 3);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
     assert_eq!(named(&table["failure_modes"], "follower-isolated")["failed"], 1);
 }
@@ -150,7 +177,7 @@ fn a_limit_to_elections_accuses_only_those_that_were_needless() {
 #[test]
 fn a_timeout_that_only_outlasts_the_faults_is_no_remedy() {
     let table =
-        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").table(&["--seeds", "0..22"], 3);
+        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").table(&["--seeds", "0..29"], 3);
     let remedy = table["findings"][0]["remedy"].to_string();
     assert!(remedy.contains("pre-vote") && !remedy.contains("election timeouts"), "{remedy}");
 }
@@ -160,9 +187,13 @@ fn the_clients_of_a_site_always_reach_the_quorum() {
     let sites = r#"network: (
         sites: [(name: "a", nodes: [1, 2], clients: 4), (name: "b", nodes: [3, 4, 5])],
         between: [(sites: ("a", "b"), latency: "5ms")]), expect: [Downtime(at_most: "4s")]"#;
-    let table =
-        Cluster::new(&format!("{CHECK_QUORUM}, first_leader: 1"), sites).table(&["--seeds", "0..26"], 0);
-    assert_eq!(named(&table["not_tested"], "the loss of site a")["needs"], "clients at another site");
+    let table = Cluster::new(&format!("{CHECK_QUORUM}, first_leader: 1"), sites)
+        .table(&["--seeds", "0..35", "--accept", "critical-site"], 0);
+    assert_eq!(
+        named(&table["not_tested"], "cutting off the clients of site a")["needs"],
+        "clients at another site"
+    );
+    assert_eq!(named(&table["failure_modes"], "site-isolated")["failed"], 0);
 }
 
 #[test]
@@ -171,16 +202,16 @@ fn the_figures_are_those_of_the_group_that_the_goal_names() {
         r#"cluster: (voters: 3, first_leader: 1, rpc: (forward: true)), expect: [Downtime(clients: "app", at_most: "2s")],
         clients: (count: 4, arrival: OpenLoop(rate: 40), groups: [(name: "app", nodes: [1])])"#,
     );
-    let table = cluster.table(&["--seeds", "0..22"], 3);
+    let table = cluster.table(&["--seeds", "0..29"], 3);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["recovery"], "when_fault_ended");
 }
 
 #[test]
 fn dropping_the_goal_hides_no_outage_and_is_no_gain() {
     let [strict, lax] = [GOAL, ""].map(|goal| Cluster::new(PRE_VOTE, goal));
-    strict.fuzz(&["--seeds", "0..26"]);
-    let text = stdout(&lax.fuzz(&["--seeds", "0..26"]));
-    assert!(text.contains(", but in 2 of these"), "{text}");
+    strict.fuzz(&["--seeds", "0..33"]);
+    let text = stdout(&lax.fuzz(&["--seeds", "0..33"]));
+    assert!(text.contains(" of them degraded") && text.contains("after the fault"), "{text}");
 
     let [old, new] = [&strict, &lax].map(|cluster| cluster.path("out/scenario/table.json"));
     let text = stdout(&squall(["diff", &old, &new]));
@@ -192,7 +223,7 @@ fn only_weaknesses_that_are_not_accepted_fail_a_job() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let junit = cluster.path("junit.xml");
     for (accepted, code, failures) in [("bare-quorum", 3, 1), ("bare-quorum,leader-deaf", 0, 0)] {
-        exits(&cluster.fuzz(&["--seeds", "0..26", "--accept", accepted, "--junit", &junit]), code);
+        exits(&cluster.fuzz(&["--seeds", "0..33", "--accept", accepted, "--junit", &junit]), code);
         assert_eq!(fs::read_to_string(&junit).unwrap().matches("<failure").count(), failures);
     }
 
@@ -219,7 +250,7 @@ fn jobs_and_shards_do_not_change_the_table() {
 fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
     let clusters = [PRE_VOTE, CHECK_QUORUM].map(|settings| Cluster::new(settings, GOAL));
     let [weak, cured] = clusters.each_ref().map(|cluster| {
-        cluster.fuzz(&[]);
+        cluster.fuzz(FEW_ROUNDS);
         cluster.path("out/scenario/table.json")
     });
 
@@ -235,7 +266,7 @@ fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
 #[test]
 fn pages_have_the_table_and_keep_names_as_text() {
     for form in ["markdown", "html"] {
-        let page = stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..26", "--form", form]));
+        let page = stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..33", "--form", form]));
         assert!(page.contains("after the fault") && page.contains("check-quorum"), "{page}");
         assert!(page.contains("mine") && !page.replace("\\<", "").contains("<mine>"), "{page}");
     }
@@ -245,11 +276,11 @@ fn pages_have_the_table_and_keep_names_as_text() {
 fn an_edited_finding_is_kept() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let file = cluster.path("out/scenario/leader-deaf.ron");
-    cluster.fuzz(&["--seeds", "0..26"]);
+    cluster.fuzz(&["--seeds", "0..33"]);
     let edited = fs::read_to_string(&file).unwrap().replace("voters: 5", "voters: 7");
     fs::write(&file, &edited).unwrap();
 
-    exits(&cluster.fuzz(&["--seeds", "0..26"]), 3);
+    exits(&cluster.fuzz(&["--seeds", "0..33"]), 3);
     assert_eq!(fs::read_to_string(&file).unwrap(), edited);
 }
 

@@ -1,0 +1,158 @@
+//! The sentences below the table: what its columns can't show, and what it rests on.
+
+use super::Answer;
+use super::text::time;
+use crate::render::page::listed;
+use squall_fuzzer::survival::{Course, Row};
+use squall_judges::report::format::{at_most, count, counted};
+
+/// A sequential caller that keeps more than this share of its rate is not worth a mention.
+const HARDLY_SLOWED: f64 = 0.9;
+
+impl Answer<'_> {
+    /// The group that is worst off while others are served.
+    pub(super) fn worst_group(&self) -> Option<String> {
+        let hidden = self.rows.iter().filter_map(|row| {
+            let impact = row.impact.as_ref().filter(|impact| impact.course >= Course::Degraded)?;
+            (impact.worst_outage_ns / 2 > row.worst_outage_ns).then_some((
+                impact.worst_outage_ns,
+                impact.worst_group.as_ref()?,
+                &row.name,
+            ))
+        });
+        let (outage, group, row) = hidden.max()?;
+        Some(format!(
+            "Group {group} has no service for up to {} ({row}) while others are served. To limit that, expect a `Downtime` with `clients: {group:?}`.",
+            time(outage)
+        ))
+    }
+
+    pub(super) fn repeated_elections(&self, most: usize) -> Option<String> {
+        let rows = self.rows.iter().filter(|row| row.shown().repeats_elections);
+        let names: Vec<String> = rows.map(label).collect();
+        (!names.is_empty()).then(|| format!("Repeated elections: {}.", listed(&names, most)))
+    }
+
+    /// The rows that slow a sequential caller down, the worst first.
+    pub(super) fn sequential_caller(&self, most: usize) -> Option<String> {
+        let mut shares: Vec<(f64, &Row)> =
+            self.rows.iter().filter_map(|row| Some((row.shown().sequential_share?, row))).collect();
+        shares.retain(|(share, _)| *share <= HARDLY_SLOWED);
+        shares.sort_by(|(one, _), (other, _)| one.total_cmp(other));
+
+        let rows: Vec<String> =
+            shares.iter().map(|(share, row)| format!("{:.0} % in {}", share * 100.0, label(row))).collect();
+        (!rows.is_empty())
+            .then(|| format!("One sequential writer keeps this much of its rate: {}.", listed(&rows, most)))
+    }
+
+    pub(super) fn allowance(&self) -> Option<String> {
+        let budget = self.error_budget?;
+        Some(format!(
+            "The goal of {} allows {} of outage in a run of {}, and {} in 30 days. \"in 30d\" is how many such failures fit into that.",
+            exact_percent(budget.availability),
+            time(budget.per_run_ns),
+            time(budget.judged_ns),
+            long_time(budget.per_30_days_ns)
+        ))
+    }
+
+    pub(super) fn assumption(&self) -> Option<String> {
+        let cost = self.subject.assumed_cost.filter(|_| self.rows.iter().any(|row| row.assumed))?;
+        Some(format!(
+            "* Assumes that a node handles {} messages a second, so it does not decide the verdict. Set `cluster.host.cost_per_frame` to make it count.",
+            count(1_000_000_000 / cost.nanos())
+        ))
+    }
+
+    /// How rare a failure the passing rows could have missed.
+    pub(super) fn confidence(&self) -> Option<String> {
+        let bound = |harmless: bool| {
+            let rows = self.rows.iter().filter(|row| row.is_harmless() == harmless && !row.assumed);
+            rows.filter_map(|row| row.may_still_fail).reduce(f64::max)
+        };
+        let shares = match (bound(false), bound(true)) {
+            (Some(hit), Some(harmless)) if harmless > hit => {
+                format!("{} of runs, or {} if it had no outage", at_most(hit), at_most(harmless))
+            }
+            (hit, harmless) => format!("{} of runs", at_most(hit.or(harmless)?)),
+        };
+        Some(format!(
+            "A row that passes may still fail in {shares} (95 % confidence). More `--seeds` find rarer failures."
+        ))
+    }
+
+    /// Each thing that is lacking, after the failures that need it.
+    pub(super) fn lacks(&self) -> Vec<String> {
+        let mut left: Vec<_> = self.not_tested.iter().collect();
+        let mut clauses = Vec::new();
+        while let Some(needs) = left.first().map(|first| &first.needs) {
+            let names: Vec<&str> =
+                left.extract_if(.., |one| one.needs == *needs).map(|one| &*one.name).collect();
+            clauses.push(format!("{} (needs {needs})", names.join(", ")));
+        }
+        clauses
+    }
+
+    /// What the figures mean, and what became of the scenario's own faults and expectations.
+    pub(super) fn method(&self) -> String {
+        let subject = self.subject;
+        let outage = if subject.plan.clients.is_some() { "outage" } else { "period without a leader" };
+        let mut text = format!(
+            "typical, worst: a run's longest {outage}. served: during the fault. cost: service lost per failure. Most faults last {}.",
+            subject.schedule.long()
+        );
+        if subject.own_faults > 0 {
+            text += " They replace yours, also in expectations.";
+        }
+        text += &match &subject.goal.kept[..] {
+            [] => " Only safety and recovery are judged.".into(),
+            kept => format!(" Goal: safety, recovery, {}.", kept.join(", ")),
+        };
+        let unlisted = self.total.runs - self.rows.iter().map(|row| row.runs).sum::<u64>();
+        if unlisted > 0 {
+            text += &format!(
+                " Not counted: {} with two faults, one of which fails alone.",
+                counted(unlisted, "run")
+            );
+        }
+        if subject.goal.limits_elections() {
+            text += " Elections are limited only where the leader has no fault.";
+        }
+        text
+    }
+
+    /// What a reader may not expect of the goal.
+    pub(super) fn remarks_on_goal(&self) -> Vec<String> {
+        let goal = &self.subject.goal;
+        let mut remarks = Vec::new();
+        if !goal.limits_outages() {
+            remarks.push("To limit outages, add `Downtime` to `expect`.".into());
+        }
+        if let Some(deadline) = self.subject.plan.extras.deadline {
+            remarks.push(format!("Only operations within your `deadline` of {deadline} count as served."));
+        }
+        if !goal.left_out.is_empty() {
+            remarks.push(format!("Left out, as written for other faults: {}.", goal.left_out.join(", ")));
+        }
+        remarks
+    }
+}
+
+/// The name of a row, with a mark if it rests on an assumption.
+pub(super) fn label(row: &Row) -> String {
+    format!("{}{}", row.name, if row.assumed { "*" } else { "" })
+}
+
+fn long_time(nanos: u64) -> String {
+    match nanos as f64 / 60e9 {
+        ..1.0 => time(nanos),
+        minutes @ ..120.0 => format!("{minutes:.1} minutes"),
+        minutes => format!("{:.1} hours", minutes / 60.0),
+    }
+}
+
+/// A share with all its nines.
+fn exact_percent(share: f64) -> String {
+    format!("{} %", (share * 1e8).round() / 1e6)
+}

@@ -1,0 +1,77 @@
+//! What a verdict of the table rests on.
+
+use super::{CHECK_QUORUM, Cluster, GOAL, items, named};
+use serde_json::json;
+use std::collections::BTreeSet;
+use std::fs;
+
+#[test]
+fn runs_go_where_the_verdict_is_in_doubt_for_any_jobs_and_in_the_library() {
+    let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);
+    let table = cluster.table(&["--jobs", "1", &Cluster::accepting_all()], 0);
+    let rows = &table["failure_modes"];
+    assert_eq!(["leader-deaf", "follower-crash"].map(|row| &named(rows, row)["runs"]), [4, 12]);
+    assert!(named(rows, "leader-crash")["may_still_fail"].as_f64().unwrap() < 0.08);
+
+    let found = squall::Fuzzer::new(&fs::read_to_string(&cluster.file).unwrap()).unwrap().with_jobs(3).run();
+    assert_eq!(found.failure_modes.len(), items(rows).len());
+    for (mode, row) in found.failure_modes.iter().zip(items(rows)) {
+        assert_eq!(
+            json!([mode.name, mode.runs, mode.failed, mode.cost.nanos()]),
+            json!([row["name"], row["runs"], row["failed"], row["impact"]["cost_ns"]])
+        );
+    }
+
+    let seeds: BTreeSet<u64> = found.failure_modes.iter().map(|mode| mode.worst_run.seed).collect();
+    assert_eq!(seeds.len(), found.failure_modes.len(), "no two rows share a seed");
+}
+
+#[test]
+fn the_default_finds_a_weakness_that_four_runs_miss() {
+    let table = Cluster::case("lucky-pass").table(&[&Cluster::accepting_all()], 0);
+    assert!(items(&table["failure_modes"]).iter().any(|row| row["failed"] != 0 && row["assumed"] == false));
+}
+
+#[test]
+fn what_is_not_tested_shows_in_quiet_output_and_junit() {
+    let cluster = Cluster::new(CHECK_QUORUM, GOAL);
+    let junit = cluster.path("junit.xml");
+    let text = cluster.printed(&["--seeds", "0..30", "--quiet", "--junit", &junit]);
+    assert!(
+        text.contains("Not tested: site-isolated") && text.contains("two-faults (needs more seeds)"),
+        "{text}"
+    );
+    assert!(text.contains("may still fail in 100 % of runs"), "{text}");
+    assert!(
+        fs::read_to_string(junit).unwrap().contains(r#"<skipped message="not tested: needs more seeds">"#)
+    );
+}
+
+#[test]
+fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
+    for (host, code) in [("", 0), (r#"host: (cost_per_frame: "555us")"#, 3)] {
+        let cluster = Cluster::new(&format!("{CHECK_QUORUM}, {host}"), "");
+        let others: Vec<&str> =
+            squall_fuzzer::survival::names_of_rows().filter(|name| *name != "leader-slow-cpu").collect();
+
+        // Clients that keep repeating their requests sustain the overload.
+        let retries = r#"rate: 20), timeout: "5s", retry_after: "20ms", sessions: true,
+            backoff: (base: "1ms", cap: "1ms")"#;
+        fs::write(&cluster.file, fs::read_to_string(&cluster.file).unwrap().replace("rate: 10)", retries))
+            .unwrap();
+        let table = cluster.table(&["--seeds", "26..30", "--accept", &others.join(",")], code);
+        assert_eq!(named(&table["failure_modes"], "leader-slow-cpu")["failed"], 1);
+    }
+}
+
+#[test]
+fn no_row_fails_by_an_expectation_that_its_own_fault_rules_out() {
+    let cluster = Cluster::new(
+        CHECK_QUORUM,
+        r#"network: (sites: [(name: "a", nodes: [1], clients: 2)]),
+        expect: [NoLaggards(within: "5s"), Downtime(clients: "a", at_most: "4s")]"#,
+    );
+    let rows = &cluster.table(&["--seeds", "0..35", &Cluster::accepting_all()], 0)["failure_modes"];
+    assert_eq!(["site-isolated", "follower-bad-disk"].map(|row| &named(rows, row)["failed"]), [0, 0]);
+    assert_eq!(named(rows, "site-isolated")["impact"]["course"], "down");
+}

@@ -1,0 +1,67 @@
+//! The figures of the table, as clients would see them.
+
+use super::{Cluster, named};
+use serde_json::Value;
+
+/// The table of a case with these seeds, and its page.
+fn table(case: &str, seeds: &str) -> (Value, String) {
+    let cluster = Cluster::case(case);
+    let table = cluster.table(&["--seeds", seeds, &Cluster::accepting_all()], 0);
+    (table, std::fs::read_to_string(cluster.path("out/scenario/table.html")).unwrap())
+}
+
+fn impact<'a>(table: &'a Value, row: &str) -> &'a Value {
+    &named(&table["failure_modes"], row)["impact"]
+}
+
+fn number(value: &Value) -> f64 {
+    value.as_f64().expect("a number")
+}
+
+#[test]
+fn elections_that_go_on_are_no_recovery() {
+    let (table, page) = table("plain", "0..29");
+    assert_eq!(impact(&table, "follower-deaf")["course"], "degraded");
+    assert_eq!(impact(&table, "follower-deaf")["repeats_elections"], true);
+    assert_eq!(impact(&table, "leader-crash")["course"], "by_itself");
+    assert!(page.contains("of them degraded"));
+}
+
+#[test]
+fn a_member_that_swallows_its_requests_degrades_etcd_and_stops_a_sequential_caller() {
+    let (table, _) = table("etcd-defaults", "0..11");
+    let isolated = impact(&table, "follower-isolated");
+    assert_eq!(isolated["course"], "degraded");
+    assert!((0.6..0.75).contains(&number(&isolated["served"])), "{isolated}");
+    assert!(number(&isolated["sequential_share"]) < 0.15, "{isolated}");
+    assert!(number(&impact(&table, "follower-crash")["sequential_share"]) > 0.9);
+}
+
+#[test]
+fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
+    let (table, page) = table("pinned-group", "0..200");
+    let crash = impact(&table, "follower-crash");
+    assert_eq!([&crash["worst_group"], &crash["course"]], ["app", "down"]);
+    assert!(number(&crash["worst_outage_ns"]) > 13e9, "{crash}");
+    assert!(page.contains("Group app has no service"));
+}
+
+#[test]
+fn a_goal_of_availability_gets_its_budget_and_each_row_its_cost() {
+    let (table, page) = table("slo", "0..11");
+    assert!(page.contains("allows 30.0ms of outage in a run of 30.0s, and 43.2 minutes in 30 days"));
+
+    let crash = impact(&table, "leader-crash");
+    let cost = number(&crash["cost_ns"]);
+    assert!((cost / number(&crash["worst_outage_ns"]) - 1.0).abs() < 0.01, "{crash}");
+    assert_eq!(number(&crash["allowed_in_30_days"]), (2_592e9 / cost).floor());
+}
+
+#[test]
+fn a_slow_cold_start_is_named_and_hides_no_row() {
+    let (table, page) = table("cold", "0..11");
+    assert!(page.contains("its cold start misses the goal"));
+    let failed = ["no-fault", "leader-crash", "follower-crash"]
+        .map(|row| &named(&table["failure_modes"], row)["failed"]);
+    assert_eq!(failed, [1, 1, 0]);
+}
