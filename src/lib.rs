@@ -127,6 +127,8 @@ mod experiment;
 #[cfg(feature = "program")]
 mod explain;
 #[cfg(feature = "program")]
+mod failure_modes;
+#[cfg(feature = "program")]
 mod files;
 #[cfg(feature = "program")]
 mod gallery;
@@ -137,6 +139,8 @@ mod import;
 mod incident;
 #[cfg(feature = "program")]
 mod play_server;
+#[cfg(feature = "program")]
+mod remedy;
 #[cfg(feature = "program")]
 mod render;
 #[cfg(feature = "program")]
@@ -153,9 +157,6 @@ mod second_process;
 mod stopwatch;
 #[cfg(feature = "program")]
 mod study_results;
-#[cfg(feature = "program")]
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod survival;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
 /// Internals that keep working for programs that use them.

@@ -2,10 +2,8 @@
 
 use super::SEARCH_SEEDS;
 use crate::experiment::run_variant;
-use squall_core::plan::{Cell, Plan};
-use squall_fuzzer::runner::{Options, cost_of_run, watch};
-use squall_fuzzer::study::Watch;
-use squall_judges::report::{Counters, Judges};
+use squall_core::plan::Plan;
+use squall_judges::report::Judges;
 use std::ops::Range;
 
 /// The events for one piece of advice: some seconds of one processor. A search that would take more with all
@@ -15,12 +13,6 @@ pub(super) const BUDGET: u64 = 16_000_000;
 /// Says that a search got only its first seeds.
 pub(super) const HURRIED: &str =
     "More runs would take long; `--seeds 0..100` makes them, and can show rarer failures.";
-
-/// The cost of a trial, which is run to find that out. One that panics costs nothing: the search ends there.
-pub(super) fn cost_of_trial(cell: &Cell, seed: u64) -> u64 {
-    let end = watch(&cell.plan, seed, &mut Watch::new(&cell.plan, cell.measure), &Options::default());
-    end.map_or(0, |end| cost_of_run(&cell.plan, &Counters { records: end.records, ..Counters::default() }))
-}
 
 /// The cost of the whole scenario, which is run to find that out.
 pub(super) fn cost_of_scenario(plan: &Plan) -> u64 {

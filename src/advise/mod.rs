@@ -5,7 +5,7 @@
 //! else gets worse. Seeds are added in `rounds`. Each changed plan is checked as a scenario first
 //! (`validity`), so advice is always valid.
 //!
-//! The module answers three questions.
+//! The module answers two questions.
 //!
 //! # Which timers and options suit this scenario?
 //!
@@ -28,14 +28,8 @@
 //! # Which settings should a real etcd, Consul or TiKV get?
 //!
 //! That is `squall advise` for a cluster that is `like` a system, and its result is a `deployment`. It has
-//! only timers that are `deployable` on that system, and that stand the `stalls` of real machines;
-//! `fragility` measures how well they do. A `rollout` leads to them in steps, each a `rolling_restart` that
-//! has held in a rehearsal. For `squall diagnose`, `hindsight` picks the timers that would have helped in an
-//! incident.
-//!
-//! # What would have helped in this run?
-//!
-//! That is a part of `squall explain`, which tries `remedies`.
+//! only timers that this system accepts, and that stand the stalls of real machines. For `squall diagnose`,
+//! `hindsight` picks the timers that would have helped in an incident.
 //!
 //! # Boundaries
 //!
@@ -43,35 +37,20 @@
 //! Functions that take its `Runner` return `None` if the runs were interrupted.
 //! Nothing here reads or writes a file, and no result depends on the number of threads or on the real time.
 
-mod contest;
 mod cost;
 mod deployment;
 pub(crate) mod released;
-mod remedies;
-mod rounds;
 mod timers;
-mod validity;
 
-pub(crate) use deployment::choice::TimerCosts;
-pub(crate) use deployment::deployable::in_terms_of_system;
-pub(crate) use deployment::fragility::Fragility;
+pub use crate::remedy::propose::measures::{Measure, measures, other_options, other_timers};
+pub use crate::remedy::timers::calm_trials::{crash, horizon, quiet};
+pub use crate::remedy::timers::setting::{Setting, one_way};
 pub(crate) use deployment::hindsight::Hindsight;
-pub(crate) use deployment::rollout::Rollout;
-pub(crate) use deployment::stalls::{Stalls, USUAL_STALLS};
 pub(crate) use deployment::{Conditions, Deployment, Scope};
 pub use released::{Means, Runs};
-pub(crate) use remedies::goal::{Goal, Trouble};
-pub use remedies::measures::{Measure, measures, other_options, other_timers};
-pub(crate) use remedies::measures::{Remedy, aimed_remedies, remedies};
-pub(crate) use remedies::race::{Race, Round, State, Track};
-pub(crate) use remedies::ranking::Ranking;
-pub(crate) use remedies::suspects::usual_faults;
-pub(crate) use remedies::thinning;
-pub(crate) use rounds::{FEW_SEEDS, rounds};
 pub use timers::advice::{Advice, AsItStands, OfSetting, Versus};
-pub use timers::calm_trials::{crash, horizon, quiet};
 pub use timers::choice::{FIRST, better, promising};
-pub use timers::grid::{Setting, grid, one_way, thesis_rule};
+pub use timers::grid::{grid, thesis_rule};
 pub use timers::recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use timers::rehearsal::{Rehearsal, RuledOut};
 pub(crate) use timers::search::{NoAdvice, Request, Search};

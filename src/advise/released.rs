@@ -1,7 +1,7 @@
 //! The released forms of [`Trials`] and of the [`Runner`].
 
-use super::contest::is_advisable;
 use crate::experiment::{Pairs, Runner, Trial, Trials};
+use crate::remedy::search::contest::is_advisable;
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::statistics::{Interval, mean};

@@ -5,14 +5,13 @@
 use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
-use crate::advise::{
-    Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search, Setting, Stalls, USUAL_STALLS,
-    in_terms_of_system,
-};
+use crate::advise::{Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search};
 use crate::experiment::{Runner, run_trial};
 use crate::files;
 use crate::files::create_folder;
 use crate::files::uses::refuse_unwritable;
+use crate::remedy::rollout::deployable::in_terms_of_system;
+use crate::remedy::{Setting, Stalls, USUAL_STALLS};
 use crate::render::json::versioned;
 use crate::render::text;
 use crate::stopwatch::{Stopwatch, timed};

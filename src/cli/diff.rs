@@ -3,11 +3,11 @@
 use super::options::{Form, Printed};
 use super::{Failure, Output, Status, answer};
 use crate::diff::{Difference, Document, Metrics};
+use crate::failure_modes::{self, Saved};
 use crate::files;
 use crate::render::json::versioned;
 use crate::render::page::{NO_KINDS, Page, blocks};
 use crate::render::{html, markdown};
-use crate::survival::{self, Saved};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
 
@@ -91,7 +91,7 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
 /// Compares two results of `squall fuzz SCENARIO`.
 fn diff_tables(old: &Saved, new: &Saved, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let difference = survival::Difference::new(old, new, arguments.tolerate);
+    let difference = failure_modes::Difference::new(old, new, arguments.tolerate);
     let status = status(difference.regressed, !difference.missing.is_empty());
     let title = format!("Difference: {}", difference.outcome());
     let blocks = blocks(NO_KINDS, |page| difference.fill(page, usize::MAX));

@@ -11,11 +11,11 @@ use crate::campaign::{
     joined_header,
 };
 use crate::experiment::Runner;
+use crate::failure_modes::{Answer, Table};
 use crate::files::kinds::Kind;
 use crate::files::results::ResultsReader;
 use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
 use crate::render::page::Detail;
-use crate::survival::{Answer, Table};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
 use squall_fuzzer::runner::Progress;

@@ -144,8 +144,8 @@ impl<'a> Explanation<'a> {
 mod tests {
     use super::super::{periods, proofs, stories};
     use super::*;
-    use crate::advise::Rollout;
     use crate::experiment::Runner;
+    use crate::remedy::Rollout;
     use squall_core::time::Duration;
     use squall_fuzzer::runner::extended_report;
 

@@ -1,11 +1,13 @@
 //! Measures that an operator can take, tried over the same seeds and ranked.
 
 use super::answer::Question;
-use super::remedy_runs::{Request, try_all};
-use crate::advise::{FEW_SEEDS, Goal, Ranking, Remedy, Rollout, Runs, Stalls, TimerCosts, Trouble, remedies};
+use crate::advise::Runs;
 use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_LATENCY, WORST_GROUP};
 use crate::experiment::{Budget, Change, Comparison, Metric, Ruling, Runner, Trial, Trials};
 use crate::files::was_interrupted;
+use crate::remedy::propose::measures::remedies;
+use crate::remedy::search::remedy_runs::{Request, try_all};
+use crate::remedy::{FEW_SEEDS, Goal, Ranking, Remedy, Rollout, Stalls, TimerCosts, Trouble};
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use serde_json::{Value, json};
 use squall_core::plan::Plan;
@@ -26,7 +28,7 @@ const SHOWN: usize = 3;
 /// Number of characters for the names of the measures that don't help.
 const ROOM: usize = 90;
 
-/// Stands beside shorter timeouts, whose price the scenario does not show.
+/// Stands beside shorter timeouts, whose cost the scenario does not show.
 const TRADE: &str = "This trade-off assumes that leaders stall for over a second once a day. \
                      `squall advise` allows one needless election a day; give it your own count with `--stalls`.";
 
@@ -98,12 +100,12 @@ pub(super) fn tried(
     let mut rollouts: Vec<Option<Rollout>> = ranking.helps.iter().map(|_| None).collect();
     let mut unrehearsed = Vec::new();
     for place in shown.iter().copied().chain(hidden) {
-        let Remedy { measure, price, .. } = &mut ranking.helps[place].0;
-        if price.timeouts.is_some()
+        let Remedy { measure, cost, .. } = &mut ranking.helps[place].0;
+        if cost.timeouts.is_some()
             && let Some(before) = present_timers.get_or_insert_with(|| timer_costs(plan, &runner))
             && let Some(after) = timer_costs(&measure.plan, &runner)
         {
-            price.add_trials(before, &after);
+            cost.add_trials(before, &after);
         }
         match Rollout::of_timers(plan, &measure.plan, &runner) {
             Some(rollout) => rollouts[place] = rollout,
@@ -174,7 +176,7 @@ impl Help {
 }
 
 impl Page<'_> {
-    /// Prints the best measures with their prices, and names some that don't help.
+    /// Prints the best measures with their costs, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
         let Help { seeds, first, load_divisor, ranking, shown, rollouts, unrehearsed } = help;
         self.heading(
@@ -192,11 +194,11 @@ impl Page<'_> {
             let name = &remedy.measure.name;
             let comparison = Comparison::new(&ranking.present, trials);
             let effect = effect(trials, &comparison, ranking, *first);
-            let price = remedy.price.words();
+            let cost = remedy.cost.words();
             let worse = comparison.side_effects().map_or(String::new(), |worse| format!(" {worse}"));
             let style = if ranking.goal.must_pass && !trials.always_pass() { ODD } else { GOOD };
-            self.paragraph(&format!("{}. With {name}: {effect}. Cost: {price}.{worse}", place + 1), style);
-            if remedy.price.shortens_timeouts() {
+            self.paragraph(&format!("{}. With {name}: {effect}. Cost: {cost}.{worse}", place + 1), style);
+            if remedy.cost.shortens_timeouts() {
                 self.paragraph(TRADE, ODD);
             }
             if let Some(rollout) = &rollouts[*place] {
@@ -320,7 +322,7 @@ fn effect(trials: &Trials, comparison: &Comparison, ranking: &Ranking, seed: u64
 pub(super) fn value(help: &Help) -> Value {
     let Ranking { goal, present, helps, others, against_expectations, left_out } = &help.ranking;
     let change = |before: u64, after: u64| json!({ "before": before, "after": after });
-    let helps = helps.iter().zip(&help.rollouts).map(|((Remedy { measure, price, .. }, trials), rollout)| {
+    let helps = helps.iter().zip(&help.rollouts).map(|((Remedy { measure, cost, .. }, trials), rollout)| {
         let spared = Runs::new(trials).spared(&Runs::new(present)).map(|spared| [spared.low, spared.high]);
         json!({
             "with": measure.name,
@@ -329,9 +331,9 @@ pub(super) fn value(help: &Help) -> Value {
             "comparison": Comparison::new(present, trials),
             "rollout": rollout,
             "price": {
-                "text": price.words(),
-                "failover_ns": price.failover.map(|(old, new)| change(old, new)),
-                "failures_tolerated": price.tolerated.map(|(old, new)| change(old.into(), new.into())),
+                "text": cost.words(),
+                "failover_ns": cost.failover.map(|(old, new)| change(old, new)),
+                "failures_tolerated": cost.tolerated.map(|(old, new)| change(old.into(), new.into())),
             },
         })
     });

@@ -19,8 +19,6 @@
 //! half of it, then remedies with their costs and rollouts, and last the time at which a failure was decided.
 
 mod answer;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod baseline;
 mod broken_rule;
 mod causes;
 mod document;
@@ -34,8 +32,6 @@ pub(crate) mod likelihood;
 mod outage_text;
 mod periods;
 mod proofs;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod remedy_runs;
 mod scene_text;
 mod spans;
 mod stories;

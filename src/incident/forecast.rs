@@ -2,8 +2,9 @@
 //! lengths of the syncs come from the metrics of the real cluster.
 
 use super::{Incident, measured};
-use crate::advise::{Fragility, Stalls};
 use crate::experiment::Runner;
+use crate::remedy::Stalls;
+use crate::remedy::timers::fragility::Fragility;
 use crate::render::page::{FAINT, Grid, Page};
 use anstyle::Style;
 use serde::Serialize;

@@ -14,7 +14,7 @@ mod simulated;
 
 pub(crate) use simulated::Simulated;
 
-use crate::advise::Stalls;
+use crate::remedy::Stalls;
 use faults::Faults;
 use forecast::Forecast;
 use recurrence::Recurrence;

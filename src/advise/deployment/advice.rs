@@ -1,14 +1,15 @@
 //! A [`Deployment`], the advice for a real system, in the form of an [`Advice`], which any other scenario
 //! gets. Scripts read that form in JSON, so they need not know whether a scenario imitates a system.
 
-use super::deployable::{with_pre_vote, with_timers};
-use crate::advise::cost::{BUDGET, cost_of_scenario, cost_of_trial, hurried};
-use crate::advise::timers::calm_trials::{crash, horizon, quiet};
+use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
 use crate::advise::timers::text::timeout;
 use crate::advise::{
-    Advice, AsItStands, Change, Conditions, Deployment, Recommendation, RuledOut, Runs, Setting, Tried,
+    Advice, AsItStands, Change, Conditions, Deployment, Recommendation, RuledOut, Runs, Tried,
 };
 use crate::experiment::Runner;
+use crate::remedy::Setting;
+use crate::remedy::rollout::deployable::{with_pre_vote, with_timers};
+use crate::remedy::timers::calm_trials::{cost_of_trial, crash, horizon, quiet};
 use squall_core::plan::Plan;
 use std::ops::Range;
 

@@ -5,31 +5,18 @@
 //! Timers with which the scenario passes go first, then timers that clearly shorten its outages. Present
 //! timers that suit are not changed for a small gain.
 
-use super::deployable::{Stage, timers_differ};
-use super::fragility::{Fragility, usual_trial};
-use super::stalls::{Stalls, TOLERATED};
-use super::text::daily;
-use crate::advise::cost::cost_of_trial;
-use crate::advise::timers::calm_trials::{crash, failover_time, horizon};
-use crate::advise::validity::objection;
-use crate::advise::{FEW_SEEDS, Setting};
 use crate::experiment::{Comparison, Failures, Runner};
-use crate::render::times::short_ns;
+use crate::remedy::propose::validity::objection;
+use crate::remedy::rollout::deployable::{Stage, timers_differ};
+use crate::remedy::timers::stalls::TOLERATED;
+use crate::remedy::{FEW_SEEDS, Setting, Stalls, TimerCosts};
 use serde::Serialize;
-use squall_core::plan::{Arrival, Clients, Plan, System};
+use squall_core::plan::{Plan, System};
 use squall_core::statistics::Interval;
-use squall_core::time::{Duration, Time};
-use squall_judges::report::Summary;
 use std::ops::Range;
 
 /// Timers are changed for speed alone only if failover then takes at most this share of the time.
 const WORTH_A_CHANGE: f64 = 0.75;
-
-/// The most operations in one minimum election timeout of a trial. More would only take time.
-pub(super) const MOST_OPERATIONS: u64 = 50;
-
-/// Each client has time for at least this many operations before the fault of a trial, to find the leader.
-const OPERATIONS_BEFORE_FAULT: u64 = 3;
 
 /// A choice of timers with its results.
 #[derive(Clone, Debug, Serialize)]
@@ -62,60 +49,6 @@ pub(super) struct Choice {
     /// Whether the scenario was run with it, met its faults, and always passed.
     #[serde(skip)]
     pub(super) always_passes: bool,
-}
-
-/// The two costs of some timers, as trials without the scenario's faults show them.
-pub(crate) struct TimerCosts {
-    /// The time from a leader's crash to the next leader.
-    pub(crate) failover: Summary,
-    always_elects: bool,
-    fragility: Fragility,
-    needless_per_day: f64,
-}
-
-impl TimerCosts {
-    /// Tries the timers of a plan with crashes and with stalls of the leader; `None` if interrupted.
-    pub(crate) fn measure(
-        variant: &Plan,
-        stalls: Stalls<'_>,
-        seeds: &Range<u64>,
-        runner: &Runner,
-    ) -> Option<Self> {
-        let setting = Setting::of(variant);
-        let plan = with_late_load(lightly_loaded(variant));
-
-        // Crash the leader. A trial that ends without a new one counts with the whole time that it waited.
-        let horizon = horizon(&plan, &[setting]);
-        let crashes = runner.repeat(&crash(&plan, setting, horizon), seeds)?;
-        let times = crashes.iter().map(|trial| failover_time(trial).unwrap_or(horizon.nanos()));
-        let failover = Summary::of(times.collect())?;
-        let always_elects = crashes.iter().all(|trial| failover_time(trial).is_some());
-
-        let fragility = Fragility::measure(&plan, stalls, seeds, runner)?;
-        Some(Self {
-            failover,
-            always_elects,
-            needless_per_day: fragility.needless_per_day(stalls),
-            fragility,
-        })
-    }
-
-    /// What [`measure`](Self::measure) costs for each seed: a trial with a crash, and about one with a stall.
-    pub(crate) fn cost_per_seed(variant: &Plan, seed: u64) -> u64 {
-        let setting = Setting::of(variant);
-        let plan = with_late_load(lightly_loaded(variant));
-        let with_crash = crash(&plan, setting, horizon(&plan, &[setting]));
-        cost_of_trial(&with_crash, seed).saturating_add(cost_of_trial(&usual_trial(&plan), seed))
-    }
-
-    /// The trade against the `present` timers, as a clause.
-    pub(crate) fn words(&self, present: &Self) -> String {
-        let [new, old] = [self, present].map(|costs| short_ns(costs.failover.p50));
-        let [needless, before] = [self, present].map(|costs| daily(costs.needless_per_day));
-        format!(
-            "failover takes {new} instead of {old}, with about {needless} needless elections a day instead of {before}"
-        )
-    }
 }
 
 impl Choice {
@@ -207,40 +140,6 @@ pub(super) fn lack_of_margin(
     (stalls.cautious_estimate(system, setting) > TOLERATED).then(|| why.into())
 }
 
-/// The plan with no more load than a trial needs.
-///
-/// Its clients make one operation at a time. Otherwise the operations that pile up while there is no leader
-/// would take most of a trial's time, and they change nothing about an election.
-fn lightly_loaded(plan: &Plan) -> Plan {
-    let mut plan = plan.clone();
-    let shortest_timeout = plan.cluster.raft.election_timeout.0;
-    if let Some(clients) = &mut plan.clients {
-        let own_pause = match clients.arrival {
-            Arrival::OpenLoop { mean } => mean,
-            Arrival::ClosedLoop { think } => think,
-        };
-
-        // The limit is for all clients together, so each pauses for longer the more there are.
-        let between_operations = Duration::from_nanos(shortest_timeout.nanos() / MOST_OPERATIONS);
-        let shortest_pause = between_operations.saturating_mul(clients.count.into());
-        clients.arrival = Arrival::ClosedLoop { think: own_pause.max(shortest_pause) };
-    }
-    plan
-}
-
-/// A [lightly loaded](lightly_loaded) plan whose clients begin only shortly before the fault of a trial.
-///
-/// That fault waits for more than a maximum election timeout, so that the timers of all nodes have settled.
-/// They settle in an idle cluster too, which takes far less time to simulate.
-fn with_late_load(mut plan: Plan) -> Plan {
-    let Some(Clients { arrival: Arrival::ClosedLoop { think }, .. }) = plan.clients else { return plan };
-
-    let warm_up = think.saturating_mul(OPERATIONS_BEFORE_FAULT);
-    let start = Time::from_nanos(Setting::of(&plan).most.nanos().saturating_sub(warm_up.nanos()));
-    plan.extras.clients_start = plan.extras.clients_start.max(start);
-    plan
-}
-
 /// The index of the choice to advise; `None` if no choice suits. `choices` has the shortest timers first.
 pub(super) fn best(choices: &[Choice]) -> Option<usize> {
     let best = best_of(choices, Choice::suits)?;
@@ -275,39 +174,7 @@ fn best_of(choices: &[Choice], is_suitable: fn(&Choice) -> bool) -> Option<usize
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::Pairs;
-
-    #[test]
-    fn a_load_that_begins_near_the_fault_gives_the_same_failover_and_elections() {
-        for cluster in ["like: Etcd, first_leader: 1", "like: Consul"] {
-            let text = format!(
-                r#"(format: 1, name: "cluster", duration: "30s", cluster: ({cluster}, voters: 3),
-                    clients: (count: 4, arrival: OpenLoop(rate: 50), timeout: "1s"))"#
-            );
-            let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-            let whole = lightly_loaded(&plan);
-            let late = with_late_load(whole.clone());
-            assert!(late.extras.clients_start > Time::ZERO);
-
-            let runner = Runner::new(1, false);
-            let setting = Setting::of(&plan);
-            let failovers = |plan: &Plan| {
-                let cell = crash(plan, setting, horizon(plan, &[setting]));
-                let trials = runner.repeat(&cell, &(0..100)).expect("trials");
-                Vec::from_iter(trials.iter().map(|trial| failover_time(trial).expect("a leader")))
-            };
-            let change = Pairs::new(&failovers(&whole), &failovers(&late)).interval().expect("an interval");
-            assert!(change.holds(0.0), "{cluster}: {change:?}");
-
-            // Other seeds change this figure by about a tenth.
-            let stalls = Stalls::Assumed(1.0);
-            let needless = |plan: &Plan| {
-                Fragility::measure(plan, stalls, &(0..100), &runner).expect("trials").needless_per_day(stalls)
-            };
-            let ratio = needless(&late) / needless(&whole);
-            assert!((0.9..1.1).contains(&ratio), "{cluster}: {ratio}");
-        }
-    }
+    use squall_core::time::Duration;
 
     /// A choice that suits, with this time to fail over.
     fn choice(failover_ns: u64) -> Choice {

@@ -5,10 +5,11 @@
 //! in this one incident.
 
 use super::choice::Choice;
-use super::deployable::{Stage, with_timers};
-use super::text::daily;
-use crate::advise::{Deployment, Rollout};
+use crate::advise::Deployment;
 use crate::experiment::Runner;
+use crate::remedy::Rollout;
+use crate::remedy::rollout::deployable::{Stage, with_timers};
+use crate::remedy::timers::costs::daily;
 use crate::render::page::{GOOD, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;

@@ -15,31 +15,24 @@
 
 mod advice;
 pub(super) mod choice;
-pub(super) mod deployable;
-pub(super) mod fragility;
 pub(super) mod hindsight;
-mod rolling_restart;
-pub(super) mod rollout;
-mod rollout_text;
 mod runs;
-pub(super) mod stalls;
 mod text;
-mod threshold;
 
-use crate::advise::contest::Contest;
+use crate::advise::SEARCH_SEEDS;
 use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
-use crate::advise::{Measure, Remedy, SEARCH_SEEDS, Setting};
 use crate::experiment::{Runner, Trials};
 use crate::import::spelling;
-use choice::{Choice, TimerCosts, best, lack_of_margin};
-use deployable::{Stage, has_pre_vote, with_pre_vote, with_timers};
-use rollout::Rollout;
+use crate::remedy::rollout::deployable::{self, Stage, has_pre_vote, with_pre_vote, with_timers};
+use crate::remedy::search::contest::Contest;
+use crate::remedy::timers::stalls::TOLERATED;
+use crate::remedy::{Measure, Remedy, Rollout, Setting, Stalls, TimerCosts};
+use choice::{Choice, best, lack_of_margin};
 use runs::{FIRST_SEEDS, add_scenario_results};
 use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, System};
 use squall_core::time::Duration;
-use stalls::{Stalls, TOLERATED};
 use std::ops::Range;
 
 /// Timers that are up to this many times shorter or longer than the present ones are tried.

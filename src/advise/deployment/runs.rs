@@ -8,9 +8,9 @@
 
 use super::choice::{Choice, best};
 use super::hindsight::shortest_that_keeps_leader;
-use crate::advise::Goal;
-use crate::advise::contest::is_advisable;
 use crate::experiment::{Comparison, Runner, Trial, Trials};
+use crate::remedy::Goal;
+use crate::remedy::search::contest::is_advisable;
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
 use std::ops::Range;

@@ -4,13 +4,15 @@
 //! were tried. Each row of the table is a [`Choice`].
 
 use super::Deployment;
-use super::choice::{Choice, MOST_OPERATIONS};
-use super::fragility::STALL_TRIALS_PER_SEED;
-use super::rollout_text::OWN_IMAGE;
-use super::{deployable, stalls};
+use super::choice::Choice;
 use crate::advise::cost::HURRIED;
-use crate::advise::timers::text::{rate, timeout};
+use crate::advise::timers::text::timeout;
 use crate::experiment::Comparison;
+use crate::remedy::rollout::deployable;
+use crate::remedy::rollout::text::OWN_IMAGE;
+use crate::remedy::timers::costs::{MOST_OPERATIONS, daily};
+use crate::remedy::timers::fragility::STALL_TRIALS_PER_SEED;
+use crate::remedy::timers::stalls;
 use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::times::short_ns;
 use crate::render::{html, markdown};
@@ -323,16 +325,5 @@ impl Deployment {
                 stalls::assumption_in_words(self.stalls_per_day)
             ),
         }
-    }
-}
-
-/// A number of events a day as text, no more exactly than it is known.
-pub(super) fn daily(number: f64) -> String {
-    if number > 0.0 && number < 0.01 {
-        "<0.01".into()
-    } else if (0.1..10.0).contains(&number) {
-        format!("{number:.1}")
-    } else {
-        rate(number)
     }
 }

@@ -6,11 +6,13 @@
 //!
 //! These types are also the JSON of `squall advise`.
 
-use super::calm_trials::quiet_time;
 use super::choice::{better, steadiest};
-use super::grid::{Setting, in_nanos, one_way, thesis_rule};
+use super::grid::thesis_rule;
 use super::recommendation::Drawbacks;
 use crate::advise::{Recommendation, Rehearsal, RuledOut, Tried};
+use crate::remedy::Setting;
+use crate::remedy::timers::calm_trials::quiet_time;
+use crate::remedy::timers::setting::{in_nanos, one_way};
 use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;

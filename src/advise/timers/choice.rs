@@ -4,8 +4,9 @@
 //! needless leader changes in quiet trials, which have no faults. A setting *clearly beats* another if it is
 //! significantly better in one of these costs, and no worse in the other.
 
-use crate::advise::{RuledOut, Setting, Tried};
+use crate::advise::{RuledOut, Tried};
 use crate::experiment::ERROR;
+use crate::remedy::Setting;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use std::cmp::Ordering;

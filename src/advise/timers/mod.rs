@@ -1,7 +1,6 @@
 //! Which timers and options suit a scenario that imitates no real system.
 
 pub(super) mod advice;
-pub(super) mod calm_trials;
 pub(super) mod choice;
 pub(super) mod grid;
 mod picture;

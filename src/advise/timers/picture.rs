@@ -4,7 +4,8 @@
 //! A line connects the *front*: the settings that no other beats in both costs.
 
 use super::advice::{Advice, OfSetting};
-use super::text::{rate, timeout};
+use super::text::timeout;
+use crate::remedy::timers::costs::rate;
 use crate::render::html::{Dot, Look, scatter};
 use crate::render::times::short_mean;
 use maud::{Markup, html};

@@ -4,12 +4,13 @@
 //! the best timers second. **Its choice then has to prove itself with other seeds**, because the best of many
 //! candidates looks better than it is on the seeds that chose it.
 
-use crate::advise::contest::{Contest, Run, is_proved};
 use crate::advise::cost::hurried;
-use crate::advise::deployment::stalls::stands_stalls;
-use crate::advise::remedies::measures::{option_remedies, timer_remedies};
-use crate::advise::{Means, Measure, Runs, Setting};
+use crate::advise::{Means, Runs};
 use crate::experiment::{Comparison, Failures, Trials};
+use crate::remedy::propose::measures::{option_remedies, timer_remedies};
+use crate::remedy::search::contest::{Contest, Run, is_proved};
+use crate::remedy::timers::stalls::stands_stalls;
+use crate::remedy::{Measure, Setting};
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::replica::Options;

@@ -1,8 +1,8 @@
 //! Runs of the whole scenario with a setting: one that does well after a crash may do badly there.
 
-use super::grid::Setting;
 use crate::experiment::metric::{DOWNTIME, LEADER_CHANGES, LEADERLESS};
 use crate::experiment::{Metric, SIDE_EFFECT_ERROR, Trial, Trials};
+use crate::remedy::Setting;
 use serde::Serialize;
 use squall_judges::report::{Report, RunVerdict};
 

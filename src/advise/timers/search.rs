@@ -12,17 +12,19 @@
 //!
 //! Candidates are named by their index in the search's lists.
 
-use super::calm_trials::{crash, horizon, quiet};
 use super::grid::grid;
 use super::recommendation::Drawbacks;
-use crate::advise::cost::{BUDGET, cost_of_scenario, cost_of_trial, hurried};
-use crate::advise::deployment::stalls::stands_stalls;
-use crate::advise::validity::{check, objection};
+use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
 use crate::advise::{
-    Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, better, other_options,
-    other_timers, promising, rounds, thesis_rule,
+    Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Tried, better, promising, thesis_rule,
 };
 use crate::experiment::{EARLY_ERROR, Runner};
+use crate::remedy::Setting;
+use crate::remedy::propose::measures::{other_options, other_timers};
+use crate::remedy::propose::validity::{check, objection};
+use crate::remedy::search::rounds::rounds;
+use crate::remedy::timers::calm_trials::{cost_of_trial, crash, horizon, quiet};
+use crate::remedy::timers::stalls::stands_stalls;
 use squall_core::plan::{Cell, Plan};
 use squall_core::time::Duration;
 use std::ops::Range;

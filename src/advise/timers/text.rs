@@ -7,9 +7,10 @@
 
 use super::advice::{Advice, AsItStands, OfSetting, Versus};
 use super::picture::picture;
-use crate::advise::Setting;
 use crate::advise::cost::HURRIED;
-use crate::advise::deployment::stalls;
+use crate::remedy::Setting;
+use crate::remedy::timers::costs::rate;
+use crate::remedy::timers::stalls;
 use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, WIDE, blocks};
 use crate::render::times::{short_mean, short_ns};
 use crate::render::{html, markdown};
@@ -402,19 +403,5 @@ fn range(interval: Option<Interval>, format: fn(f64) -> String) -> String {
     match interval {
         Some(Interval { low, high }) => format!("{}-{}", format(low), format(high)),
         None => "–".into(),
-    }
-}
-
-/// A number of events in some time: with two decimals below ten, and otherwise as a whole number.
-pub(crate) fn rate(events: f64) -> String {
-    // From here on two decimals would round to 10.00.
-    const ROUNDS_TO_TEN: f64 = 9.995;
-
-    if events == 0.0 {
-        "0".into()
-    } else if events < ROUNDS_TO_TEN {
-        format!("{events:.2}")
-    } else {
-        count(events.round() as u64)
     }
 }

@@ -3,9 +3,9 @@
 //! A setting has two costs. Trials with a crash of the leader show its *time* without a leader. Quiet trials,
 //! which have no faults, show its *needless* leader changes.
 
-use super::calm_trials::{failover_time, leader_changes};
-use crate::advise::Setting;
 use crate::experiment::{ERROR, Pairs};
+use crate::remedy::Setting;
+use crate::remedy::timers::calm_trials::{failover_time, leader_changes};
 use squall_core::statistics::mean;
 use squall_fuzzer::study::Trial;
 

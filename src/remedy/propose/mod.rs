@@ -1,0 +1,21 @@
+//! Proposes remedies for a run.
+//!
+//! The run's blame names `suspects`, and `measures` gathers the `proposals` against them.
+
+mod by_hand;
+mod case;
+pub(crate) mod measures;
+mod members;
+mod new_machine;
+mod options_and_timers;
+mod placement;
+mod planned_work;
+mod proposals;
+mod put_off;
+mod repairs;
+mod safeguards;
+mod schedule;
+mod script;
+mod settings;
+pub(crate) mod suspects;
+pub(crate) mod validity;

@@ -1,0 +1,63 @@
+//! Proposes to move the leader to the voter that is best placed, where links differ.
+//!
+//! Distance slows every operation without ever stopping one, so no outage need blame it.
+
+use super::case::{REACTION, action_at, members_at, rounded};
+use super::measures::Kind;
+use super::proposals::Proposals;
+use crate::remedy::cost::{Burden, Cost};
+use squall_core::collections::SharedSort;
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{Action, Plan, Target};
+use squall_core::time::Duration;
+use squall_judges::report::ExtendedReport;
+
+/// Proposes to replace the leader that led longest, if another voter would answer sooner.
+pub(super) fn propose(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
+    let Some(longest) = report.leaderships.iter().max_by_key(|term| term.to.since(term.from)) else { return };
+    let voters = members_at(plan, report, longest.from).voters;
+    let time = |leader: &NodeId| time_for_write(plan, voters, *leader);
+
+    // The first leader has had its turn, and whatever deposed it may last.
+    let first = &report.leaderships[0];
+    let candidates = voters.iter().filter(|node| *node != first.leader && !plan.extras.is_witness(*node));
+    let Some(best) = candidates.min_by_key(time).filter(|best| time(best) < time(&longest.leader)) else {
+        return;
+    };
+
+    // The move would also take the leadership out of the way of a fault that names its node.
+    let mut cost = Cost::default().and_election();
+    if plan.actions().any(|action| action.targets().contains(&Target::Node(longest.leader))) {
+        cost = cost.and(Burden::Foresight, "knowing which node the faults will hit");
+    }
+
+    let name = format!("the leadership moved from {} to the nearer {best}", longest.leader);
+    proposals.add(Kind::Setting, name, cost, |plan| {
+        if longest.term == first.term {
+            plan.cluster.first_leader = Some(best);
+        } else {
+            let at = rounded(longest.from + REACTION);
+            plan.faults.push(action_at(at, Action::Transfer(Target::Node(best))));
+        }
+    });
+}
+
+/// The round trip from a leader to its nearest quorum, plus that to its farthest group of clients.
+fn time_for_write(plan: &Plan, voters: NodeSet, leader: NodeId) -> Duration {
+    let round_trip = |node| latency(plan, leader, node).saturating_add(latency(plan, node, leader));
+    let mut to_voters: Vec<Duration> = voters.iter().map(round_trip).collect();
+    to_voters.sort_shared();
+
+    let to_quorum = to_voters.get(to_voters.len() / 2).copied().unwrap_or_default();
+    let to_clients = plan.extras.groups.iter().filter_map(|group| group.beside).map(round_trip).max();
+    to_quorum.saturating_add(to_clients.unwrap_or_default())
+}
+
+/// A typical latency of a link.
+fn latency(plan: &Plan, from: NodeId, to: NodeId) -> Duration {
+    if from == to {
+        return Duration::ZERO;
+    }
+    let own = plan.network.links.iter().rfind(|(sender, receiver, _)| (*sender, *receiver) == (from, to));
+    own.map_or(&plan.network.default, |(_, _, link)| link).latency.sample(u64::MAX / 2)
+}

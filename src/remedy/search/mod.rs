@@ -1,0 +1,13 @@
+//! Finds the remedies that help.
+//!
+//! Remedies `race` for seeds, which come in `rounds`. How near they come to the `goal` gives a `ranking`.
+//! `remedy_runs` makes the runs for the trouble of one run, and a `contest` those for lasting advice.
+
+mod baseline;
+pub(crate) mod contest;
+pub(crate) mod goal;
+mod race;
+pub(crate) mod ranking;
+pub(crate) mod remedy_runs;
+pub(crate) mod rounds;
+mod thinning;

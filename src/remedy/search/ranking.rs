@@ -1,0 +1,200 @@
+//! Ranks remedies. **If the run failed, that decides**: the remedy that passes with most seeds comes first,
+//! and of those that always pass the cheapest. In another tie the explained seed has to pass.
+//!
+//! Otherwise remedies are ranked by what clients get, and the cheaper comes first where only luck tells two
+//! apart. Those that give up fault tolerance or need foresight come last.
+//!
+//! **No remedy makes more runs fail**, unless all that then fails is an expectation of the trouble itself.
+
+use super::goal::{Goal, Trouble, WORTH};
+use super::race::{Entrant, Race, State};
+use crate::experiment::{ERROR, NewFailure, SIDE_EFFECT_ERROR, Trial, Trials};
+use crate::remedy::Remedy;
+use crate::remedy::cost::{Burden, Cost};
+use squall_core::collections::SharedSort;
+use std::cmp::Reverse;
+
+/// The remedies that were tried.
+#[derive(Debug)]
+pub(crate) struct Ranking {
+    pub(crate) goal: Goal,
+    /// The runs without a remedy.
+    pub(crate) present: Trials,
+    /// The remedies that help, with their runs, best first.
+    pub(crate) helps: Vec<(Remedy, Trials)>,
+    /// The remedies that don't help, or make something worse.
+    pub(crate) others: Vec<Remedy>,
+    /// The names of those among them that would help, each with an expectation that it breaks.
+    pub(crate) against_expectations: Vec<(String, NewFailure)>,
+    /// The remedies that got too few runs to tell, for lack of events.
+    pub(crate) left_out: Vec<Remedy>,
+}
+
+impl Ranking {
+    /// Ranks the remedies of a race that is over. The `symptoms` are expectations that a remedy may break.
+    pub(crate) fn new(Race { goal, present, entrants, .. }: Race, symptoms: &[&str]) -> Self {
+        // The best of many remedies would seem to help by luck alone, so each gets only a part of the error.
+        let error = ERROR / entrants.len().max(1) as f64;
+
+        // A pair has two costs, so it has to pass more often than any single remedy.
+        let singles = entrants.iter().filter(|entrant| entrant.remedy.parts.is_none());
+        let best_single = singles.map(|entrant| entrant.trials.passes()).max().unwrap_or(0);
+
+        let mut helping = Vec::new();
+        let mut others = Vec::new();
+        let mut against_expectations = Vec::new();
+        let mut left_out = Vec::new();
+        for Entrant { mut remedy, trials, state } in entrants {
+            match state {
+                State::Running if remedy.parts.is_some() && trials.passes() <= best_single => {
+                    others.push(remedy)
+                }
+                State::Running if is_help(&remedy, &trials, &present, goal, error) => {
+                    let mut failures = NewFailure::all(&present, &trials).into_iter();
+                    let broken = failures.find(|failure| !symptoms.contains(&failure.reason.as_str()));
+                    if let Some(broken) = broken.filter(|_| trials.passes() <= present.passes()) {
+                        against_expectations.push((remedy.measure.name.clone(), broken));
+                        others.push(remedy);
+                    } else {
+                        remedy.cost = with_drawbacks(remedy.cost, &trials, &present);
+                        helping.push((remedy, trials));
+                    }
+                }
+                State::Running | State::Beaten => others.push(remedy),
+                State::LeftOut => left_out.push(remedy),
+            }
+        }
+
+        // The sort is stable, so the loss still decides where passes and costs don't.
+        let mut helps = best_first(helping, &present, goal);
+        helps.sort_shared_by_key(|(remedy, _)| remedy.cost.is_last_resort());
+        if goal.must_pass {
+            helps.sort_shared_by_key(|(remedy, trials)| {
+                let cost = trials.always_pass().then(|| remedy.cost.order());
+                (Reverse(trials.passes()), trials.first_failure().is_some(), cost)
+            });
+        }
+
+        // The expectations that still newly fail are part of a cost, but don't change the order.
+        for (Remedy { cost, .. }, trials) in &mut helps {
+            for failure in NewFailure::all(&present, trials) {
+                *cost = std::mem::take(cost).and(Burden::Slight, failure.words());
+            }
+        }
+        Self { goal, present, helps, others, against_expectations, left_out }
+    }
+}
+
+/// Whether the runs of a remedy show that it helps. `error` is the accepted chance that a gain is luck.
+fn is_help(remedy: &Remedy, trials: &Trials, present: &Trials, goal: Goal, error: f64) -> bool {
+    if goal.must_pass {
+        if trials.always_pass() || trials.pass_clearly_more(present, error) {
+            return !trials.dodge_faults(present);
+        }
+        if trials.passes() < present.passes() {
+            return false;
+        }
+    }
+
+    // A member that is taken out lags no more, and longer timeouts hide a lag. Neither cures it.
+    let hides_lag = remedy.cost.drops_voters || remedy.cost.timeouts.is_some();
+    trials.help(present, goal, error) && !(goal.trouble == Trouble::Lag && hides_lag)
+}
+
+/// Adds to a cost what a pass does not show: that clients fare worse, or that there are more elections.
+fn with_drawbacks(mut cost: Cost, trials: &Trials, present: &Trials) -> Cost {
+    let noticeable = present.mean(|trial| trial.length) / 100.0;
+    if trials.change_from(present, Trial::loss).rose(noticeable, SIDE_EFFECT_ERROR) {
+        cost = cost.and(Burden::Risk, "worse service");
+    }
+
+    // One election may be the cure, as when a useless leader steps down.
+    let elections = trials.change_from(present, |trial| trial.elections);
+    if elections.rose(cost.own_elections.max(1) as f64, SIDE_EFFECT_ERROR) {
+        let [before, after] = elections.means();
+        cost = cost.and(Burden::Risk, format!("{after:.1} elections instead of {before:.1}"));
+    }
+    cost
+}
+
+/// Orders remedies by their loss. Among remedies whose losses are not clearly different, the cheapest is
+/// first.
+///
+/// If a new disk and a leadership transfer both leave about 1 s of loss, and pre-vote leaves 3 s, the order
+/// is transfer, disk, pre-vote.
+fn best_first(mut unranked: Vec<(Remedy, Trials)>, present: &Trials, goal: Goal) -> Vec<(Remedy, Trials)> {
+    let loss = goal.loss();
+    unranked.sort_shared_by(|(_, a), (_, b)| a.mean(loss).total_cmp(&b.mean(loss)));
+
+    // A fifth of the least gain that counts is too little to tell two remedies apart.
+    let negligible = present.mean(loss) * WORTH / 5.0;
+
+    // Each round takes the cheapest of the remedies that tie with the best remaining one.
+    let mut ranked = Vec::new();
+    while let Some((_, best)) = unranked.first() {
+        let mut cheapest = 0;
+        for (place, (remedy, trials)) in unranked.iter().enumerate() {
+            let ties = !trials.change_from(best, loss).rose(negligible, ERROR);
+            let (cheapest_remedy, _) = &unranked[cheapest];
+            if ties && remedy.cost.order() < cheapest_remedy.cost.order() {
+                cheapest = place;
+            }
+        }
+        ranked.push(unranked.remove(cheapest));
+    }
+    ranked
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Twenty runs with about this downtime.
+    fn trials(unserved: u64) -> Trials {
+        let trial =
+            |seed: u64| Trial { length: 100_000, leaderless: unserved + seed % 3, ..Trial::default() };
+        Trials((0..20).map(trial).collect())
+    }
+
+    /// These runs, of which only the last `passes` pass.
+    fn passing(passes: usize, mut trials: Trials) -> Trials {
+        for trial in trials.0.iter_mut().rev().skip(passes) {
+            trial.failure = Some("too slow".into());
+        }
+        trials
+    }
+
+    /// The names of the remedies that help, in their order.
+    fn ranked(present: Trials, tried: Vec<(&str, Burden, Trials)>) -> Vec<String> {
+        let goal = Goal { trouble: Trouble::Service, must_pass: !present.always_pass() };
+        let mut race = Race::new(goal, Vec::new(), false);
+        race.present = present;
+        for (name, burden, trials) in tried {
+            race.enter(Remedy::example(name, burden), trials);
+        }
+        Ranking::new(race, &[]).helps.into_iter().map(|(remedy, _)| remedy.measure.name).collect()
+    }
+
+    #[test]
+    fn the_cost_decides_only_between_remedies_that_tie() {
+        let all = vec![
+            ("weaker", Burden::Slight, trials(500)),
+            ("useless", Burden::Slight, trials(980)),
+            ("costly", Burden::Hardware, trials(100)),
+            ("cheap", Burden::Work, trials(105)),
+        ];
+        assert_eq!(ranked(trials(1_000), all), ["cheap", "costly", "weaker"]);
+    }
+
+    #[test]
+    fn after_a_failure_passes_decide_and_then_the_cost() {
+        let all = vec![
+            ("least loss", Burden::Slight, passing(0, trials(10))),
+            ("lucky", Burden::Slight, passing(1, trials(1_000))),
+            ("mostly", Burden::Slight, passing(17, trials(50))),
+            ("costly", Burden::Hardware, trials(100)),
+            ("cheap", Burden::Work, trials(1_000)),
+        ];
+        assert_eq!(ranked(passing(0, trials(1_000)), all), ["cheap", "costly", "mostly", "least loss"]);
+    }
+}
