@@ -9,7 +9,6 @@ use crate::render::page::{FAINT, GOOD, Page};
 use crate::render::text::blamed_faults;
 use anstyle::Style;
 use squall_core::time::Duration;
-use squall_core::trace::ActionKind;
 use squall_fuzzer::runner::{self, Tried};
 use squall_judges::report::format::{count, moment, short};
 use squall_judges::report::{Answer as Reply, Blame, Candidacy, Cause, Election, ExtendedReport, FaultSpan};
@@ -128,7 +127,7 @@ fn leaders(span: &Election) -> String {
 /// lost.
 fn took_a_vote(fault: &FaultSpan, period: &Period<'_>) -> bool {
     let misses_some = |(cause, _): &(Cause, Duration)| matches!(cause, Cause::NoQuorumUp | Cause::LeaderDown);
-    matches!(fault.action, ActionKind::Wipe | ActionKind::Rot)
+    fault.action.takes_disks()
         && fault.from_ns.is_some_and(|from| from <= period.to.nanos())
         && period.election.is_some_and(|span| span.why.shares.iter().any(misses_some))
 }

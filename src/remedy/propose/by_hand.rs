@@ -7,7 +7,7 @@
 //! proposed as a closure that changes a copy of the plan. A plan lists the actions of an operator among its
 //! `faults`.
 
-use super::case::{Case, REACTION, Step, action_at, is_down_for_good, is_planned, rounded};
+use super::case::{Case, REACTION, Step, action_at, is_down_for_good, rounded};
 use super::proposals::Proposals;
 use super::script::is_maintenance;
 use super::suspects::{Culprit, Suspect, Suspects};
@@ -40,7 +40,7 @@ pub(super) fn propose(
         let case = Case { plan, report, blamed: &blamed, suspect, rank };
 
         // If the operator's own work is to blame, it could have been done differently.
-        let is_own_work = suspect.fault.is_some_and(is_planned);
+        let is_own_work = suspect.fault.is_some_and(|fault| fault.action.is_planned());
         if is_own_work {
             planned_work::propose(&case, proposals);
         }

@@ -77,7 +77,7 @@ impl Case<'_> {
                 && fault.nodes == first.nodes
                 && fault.directed == first.directed;
             let has_begun = fault.from_ns.is_some();
-            is_same && has_begun && (leaves_damage(fault) || !is_over(fault, at))
+            is_same && has_begun && (fault.action.leaves_damage() || !is_over(fault, at))
         })
     }
 
@@ -132,7 +132,7 @@ impl Case<'_> {
     /// would have ended by itself.
     pub(super) fn cost_of_stop(&self, at: Time) -> Cost {
         let cost = if self.suspect_leads(at) { Cost::default().and_election() } else { Cost::default() };
-        if self.suspect.fault.is_some_and(|fault| fault.to_ns.is_some() && !leaves_damage(fault)) {
+        if self.suspect.fault.is_some_and(|fault| fault.to_ns.is_some() && !fault.action.leaves_damage()) {
             return cost.and(Burden::Foresight, "knowing that the fault will not end at once");
         }
         cost
@@ -178,22 +178,9 @@ pub(super) fn leader_at(report: &ExtendedReport, at: Time) -> Option<NodeId> {
     Some(leadership.leader)
 }
 
-/// Whether a fault is the work of an operator, on a node that is healthy.
-pub(super) fn is_planned(fault: &FaultSpan) -> bool {
-    use ActionKind::{Campaign, ForceVoters, OperatorAt, StepDown, Stop, Transfer};
-    fault.action.changes_members()
-        || matches!(fault.action, Stop | Transfer | StepDown | Campaign | ForceVoters | OperatorAt)
-}
-
 /// Whether a fault takes a node down until the end of the run.
 pub(super) fn is_down_for_good(fault: &FaultSpan) -> bool {
     fault.action.takes_down() && fault.to_ns.is_none()
-}
-
-/// Whether a fault leaves a node with damaged data when it ends.
-pub(super) const fn leaves_damage(fault: &FaultSpan) -> bool {
-    use ActionKind::{Amnesia, Diverge, Reinstall, Restore, Rot, Wipe};
-    matches!(fault.action, Wipe | Rot | Restore | Amnesia | Reinstall | Diverge)
 }
 
 /// Whether a fault has ended by this time.

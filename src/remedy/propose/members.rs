@@ -1,7 +1,7 @@
 //! Proposes to change the members because of a blamed node: to take it out, alone or with those that share
 //! its fate, to replace it, or to force a new cluster without it.
 
-use super::case::{Case, REACTION, Step, action_at, is_down_for_good, leaves_damage, rounded};
+use super::case::{Case, REACTION, Step, action_at, is_down_for_good, rounded};
 use super::measures::Kind;
 use super::new_machine;
 use super::proposals::Proposals;
@@ -11,7 +11,6 @@ use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Plan, System, Target};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::ActionKind;
 use squall_judges::report::FaultSpan;
 
 /// With fewer voters, those that are left when one is stopped are no quorum, and can't change the members.
@@ -42,8 +41,9 @@ pub(super) fn propose(case: &Case<'_>, proposals: &mut Proposals<'_>) {
 /// When an operator would remove the suspect; `None` if that makes no sense.
 fn time_to_remove(case: &Case<'_>) -> Option<Time> {
     // A node that is down for a while, and comes back with its data, needs no repair.
-    let comes_back =
-        |fault: &FaultSpan| fault.action.takes_down() && fault.to_ns.is_some() && !leaves_damage(fault);
+    let comes_back = |fault: &FaultSpan| {
+        fault.action.takes_down() && fault.to_ns.is_some() && !fault.action.leaves_damage()
+    };
     if case.suspect.fault.is_some_and(comes_back) {
         return None;
     }
@@ -105,10 +105,15 @@ fn replace(case: &Case<'_>, at: Time, proposals: &mut Proposals<'_>) {
     let old = case.suspect.node;
     let Some((with_spare, new)) = new_machine::beside(case.plan, case.suspect) else { return };
 
-    let (name, mut cost) = if case.suspect.fault.is_some_and(leaves_damage) {
+    // Emptying a node is no use while a fault goes on damaging its data.
+    let needs_machine = new_machine::is_called_for(case.plan, case.suspect);
+    let has_faulty_machine = needs_machine && !is_gone(case.suspect);
+    let is_damaged = case.suspect.fault.is_some_and(|fault| fault.action.leaves_damage());
+
+    let (name, mut cost) = if is_damaged && !has_faulty_machine {
         let name = format!("{old} removed, emptied and added again as {new} at {at}");
         (name, case.cost_of_stop(at).and(Burden::Work, "all data is copied to it"))
-    } else if new_machine::is_called_for(case.plan, case.suspect) {
+    } else if needs_machine {
         let stopped = if is_gone(case.suspect) { "" } else { "stopped and " };
         let name = format!("{old} {stopped}replaced by a new node, {new}, at {at}");
         (name, case.cost_of_stop(at).and(Burden::Hardware, "a new machine"))
@@ -177,6 +182,5 @@ fn is_gone(suspect: &Suspect<'_>) -> bool {
 
 /// Whether a suspect is gone, or can't vote for lack of a sound disk.
 fn is_lost(suspect: &Suspect<'_>) -> bool {
-    let has_lost_disk = |fault: &FaultSpan| matches!(fault.action, ActionKind::Wipe | ActionKind::Rot);
-    is_gone(suspect) || suspect.fault.is_some_and(has_lost_disk)
+    is_gone(suspect) || suspect.fault.is_some_and(|fault| fault.action.takes_disks())
 }

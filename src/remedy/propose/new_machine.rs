@@ -7,23 +7,16 @@ use super::case::is_down_for_good;
 use super::suspects::{Culprit, Suspect};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Edge, Hits, Plan, Shape, Target};
-use squall_core::trace::{ActionKind, FaultSource, Setting};
+use squall_core::trace::{ActionKind, FaultSource, Hindered, Setting};
 
 /// Whether the suspect's trouble lies in its own machine, and does not end by itself.
 pub(super) fn is_called_for(plan: &Plan, suspect: &Suspect<'_>) -> bool {
-    use ActionKind::{
-        DiskFull, DiskStall, Drift, LoseFlush, Pause, Slow, SlowDisk, SlowStateMachine, WriteErrors,
-    };
     let Some(fault) = suspect.fault else {
         let has_own_settings = plan.extras.nodes.contains_key(&suspect.node);
         return has_own_settings
             && matches!(suspect.culprit, Culprit::Setting(Setting::Flush | Setting::Inbox));
     };
 
-    let is_of_machine = matches!(
-        fault.action,
-        DiskFull | DiskStall | SlowDisk | WriteErrors | LoseFlush | Slow | SlowStateMachine | Pause | Drift
-    );
     let lasts = match fault.source {
         FaultSource::Storm(place) => {
             let storm = &plan.storms[place as usize];
@@ -32,7 +25,13 @@ pub(super) fn is_called_for(plan: &Plan, suspect: &Suspect<'_>) -> bool {
         }
         _ => fault.to_ns.is_none(),
     };
-    is_down_for_good(fault) || is_of_machine && lasts
+    is_down_for_good(fault) || stays_with_machine(fault.action) && lasts
+}
+
+/// Whether a new machine would be free of this kind of fault. A flood or a hang would follow the software.
+fn stays_with_machine(kind: ActionKind) -> bool {
+    use ActionKind::{Drift, LoseFlush, Pause, Slow, SlowStateMachine};
+    kind.hinders() == Hindered::Disk || matches!(kind, LoseFlush | Slow | SlowStateMachine | Pause | Drift)
 }
 
 /// The plan with a spare machine at the site of the suspect, and the number of that machine. `None` if some
@@ -89,7 +88,7 @@ struct Twins {
 impl Twins {
     /// Lets an action hit the new machine too, if it hits the old one's links, or several machines with it.
     fn share(self, action: &mut Action) -> Option<()> {
-        let is_order = action.changes_members() || action.kind() == ActionKind::ForceVoters;
+        let is_order = action.kind().hinders() == Hindered::Membership;
         match action.hits_mut() {
             Hits::Nodes(Target::Nodes(nodes)) if !is_order && nodes.len() > 1 && nodes.contains(self.old) => {
                 nodes.insert(self.new);

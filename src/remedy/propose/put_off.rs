@@ -6,7 +6,7 @@
 //! If the cluster never recovers, the steps are never made. Leaving work undone always spares its harm, so
 //! that is a remedy only while the operator can see a failure that has to be repaired first.
 
-use super::case::{REACTION, is_down_for_good, is_planned, rounded};
+use super::case::{REACTION, is_down_for_good, rounded};
 use super::measures::Kind;
 use super::proposals::Proposals;
 use super::script::{Step, name_of, operator_steps, without_faults};
@@ -105,7 +105,7 @@ pub(super) fn recovery_time(report: &ExtendedReport, fault: &FaultSpan) -> Time 
     let end_of_run = Time::ZERO + report.simulated;
 
     // An order, such as a handover, has no end of its own: it is over once it is given.
-    let is_order = is_planned(fault) && !fault.action.takes_down();
+    let is_order = fault.action.is_planned() && !fault.action.takes_down();
     let ended_ns = if is_order { fault.from_ns } else { fault.to_ns };
     let ended = ended_ns.map_or(end_of_run, Time::from_nanos);
 
@@ -123,7 +123,7 @@ pub(super) fn recovery_time(report: &ExtendedReport, fault: &FaultSpan) -> Time 
 fn awaits_repair(report: &ExtendedReport, fault: &FaultSpan, at: Time) -> bool {
     // A node that the operator has stopped for good is not missing.
     if is_down_for_good(fault) {
-        return !is_planned(fault);
+        return !fault.action.is_planned();
     }
 
     // A node that runs is out of service if it has lagged for long enough to be noticed.

@@ -13,7 +13,7 @@ use squall_core::collections::SortedSet;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{End, Plan};
 use squall_core::time::Time;
-use squall_core::trace::{ActionKind, FaultSource};
+use squall_core::trace::{ActionKind, FaultSource, Hindered};
 use squall_judges::report::{ExtendedReport, FaultSpan};
 
 /// Proposes one repair for each kind of blamed fault.
@@ -74,17 +74,11 @@ fn time_of_repair(plan: &Plan, fault: &FaultSpan) -> Option<Time> {
 
     // A weak machine or a flood is worth mending even if it would recover. Any other fault with an end tells
     // how long its repair took, and to be faster is no advice.
-    let is_due = match fault.action {
-        ActionKind::Flood | ActionKind::Slow => !is_over(fault, at + REACTION),
-        kind if is_of_disk(kind) => !is_over(fault, at + REACTION),
+    let is_due = match fault.action.hinders() {
+        Hindered::Processor | Hindered::Disk => !is_over(fault, at + REACTION),
         _ => plan.faults[place as usize].end == End::Never && plan.settle.is_none(),
     };
     is_due.then_some(at)
-}
-
-const fn is_of_disk(kind: ActionKind) -> bool {
-    use ActionKind::{DiskFull, DiskStall, SlowDisk, WriteErrors};
-    matches!(kind, DiskFull | DiskStall | SlowDisk | WriteErrors)
 }
 
 /// The repair for faults of one kind in words, and its cost; `None` if there is none, as for a crash.
@@ -97,10 +91,10 @@ fn repair_of(faults: &[&FaultSpan]) -> Option<(String, Cost)> {
 
     match first.action {
         Fault::DiskFull => work(format!("free disk space on {nodes}"), "less data, or a larger disk"),
-        kind if is_of_disk(kind) && nodes.len() == 1 => {
+        kind if kind.hinders() == Hindered::Disk && nodes.len() == 1 => {
             hardware(format!("a sound disk for {nodes}"), "a disk, and the time to move to it")
         }
-        kind if is_of_disk(kind) => {
+        kind if kind.hinders() == Hindered::Disk => {
             hardware(format!("sound disks for {nodes}"), "disks, and the time to move to them")
         }
         Fault::Slow => hardware(format!("enough processor time for {nodes}"), "more or reserved processors"),

@@ -1,6 +1,5 @@
 //! The operator's steps in a plan, and changes to them that keep the meaning of its expectations.
 
-use super::case::is_planned;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{End, Expectation, Fault, Milestone, Moment, Plan, Span, Start};
 use squall_core::time::{Duration, Time};
@@ -50,7 +49,7 @@ impl Step<'_> {
 /// The scripted steps that the operator made in a run, in order of time.
 pub(super) fn operator_steps(report: &ExtendedReport) -> Vec<Step<'_>> {
     let mut steps = Vec::new();
-    for fault in report.faults.iter().filter(|fault| is_planned(fault) || is_maintenance(fault)) {
+    for fault in report.faults.iter().filter(|fault| fault.action.is_planned() || is_maintenance(fault)) {
         if let FaultSource::Fault(place) = fault.source
             && let Some(from) = fault.from_ns
         {

@@ -408,7 +408,7 @@ impl Action {
 
     /// Whether it destroys disks, so that nodes may stay silent for good.
     pub const fn takes_disks(&self) -> bool {
-        matches!(self, Self::Wipe(_) | Self::Rot(_) | Self::RotIn { .. })
+        self.kind().takes_disks()
     }
 
     /// Whether it may ask for a leadership transfer.

@@ -95,7 +95,7 @@ fn has_load(plan: &Plan) -> bool {
 }
 
 const fn ends_processes(action: &Action) -> bool {
-    action.takes_down() || matches!(action, Action::DiskFull(_) | Action::ForceVoters(_))
+    action.kind().ends_processes()
 }
 
 const fn is_request_of_operator(action: &Action) -> bool {

@@ -7,7 +7,7 @@
 //! intervals, and everything else for each message or flush.
 //! Delays below a quarter of the shortest timeout are left out, so a calm run has no hindrances.
 
-use crate::action_kind::ActionKind;
+use crate::action_kind::{ActionKind, DataLeft, Hindered};
 use crate::ids::{Address, NodeId, RecordId};
 use crate::replica::Function;
 use crate::time::Time;
@@ -164,12 +164,8 @@ impl Hindrance {
         use Impact::{Blocked, Changed, Marked};
         let down = Some((Process(node), Blocked));
         let (first, second) = match action {
-            Kind::Crash | Kind::Stop | Kind::Pause => (down, None),
             // A node with a blank disk takes no part.
             Kind::Wipe => (Some((Process(node), Marked)), None),
-            Kind::Amnesia | Kind::Reinstall | Kind::Restore | Kind::CopyDisk | Kind::TruncateLog => {
-                (down, Some((Log(node), Marked)))
-            }
             Kind::DiskStall => (Some((Disk(node), Blocked)), None),
             Kind::Rot => (Some((Disk(node), Marked)), None),
             // The process runs until it has something to write.
@@ -192,11 +188,14 @@ impl Hindrance {
             }
             Kind::Hang => (Some((Timer(node), Blocked)), None),
             Kind::Drift => (Some((Timer(node), Changed)), None),
-            Kind::Slow | Kind::Flood => (Some((Inbox(node), Changed)), None),
-            Kind::Transfer | Kind::StepDown | Kind::Campaign => (Some((Role(node), Marked)), None),
-            Kind::ForceVoters => (Some((Membership(node), Marked)), None),
-            _ if action.changes_members() => (Some((Membership(node), Marked)), None),
-            _ => (None, None),
+            _ => match (action.hinders(), action.leaves()) {
+                (Hindered::Process, DataLeft::LostEntries) => (down, Some((Log(node), Marked))),
+                (Hindered::Process, _) => (down, None),
+                (Hindered::Processor, _) => (Some((Inbox(node), Changed)), None),
+                (Hindered::Role, _) => (Some((Role(node), Marked)), None),
+                (Hindered::Membership, _) => (Some((Membership(node), Marked)), None),
+                _ => (None, None),
+            },
         };
         const fn made(time: Time, fault: u32, what: Option<(Channel, Impact)>) -> Option<Hindrance> {
             let Some((channel, impact)) = what else { return None };

@@ -20,6 +20,8 @@ mod stimulus;
 mod text;
 
 pub use crate::action_kind::ActionKind;
+#[doc(hidden)]
+pub use crate::action_kind::{DataLeft, Hindered};
 // These were released here, before they asked the view.
 #[doc(inline)]
 pub use crate::check::{Chain, Trail};

@@ -4,48 +4,28 @@ use crate::run::panics::contain;
 use squall_core::plan::Plan;
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, Hindrance, Observer, Record};
+use squall_core::trace::{ActionKind, Hindered, Hindrance, Observer, Record};
 use squall_core::world::{Remedy, World};
 use squall_judges::report::{Cause, Election, Judges};
 use squall_language::adapters;
 use std::cell::RefCell;
+use std::sync::LazyLock;
 
 /// Faults that keep nodes down.
-const DOWN: &[ActionKind] = &[
-    ActionKind::Crash,
-    ActionKind::Stop,
-    ActionKind::Wipe,
-    ActionKind::Amnesia,
-    ActionKind::Reinstall,
-    ActionKind::CopyDisk,
-    ActionKind::Restore,
-    ActionKind::TruncateLog,
-    ActionKind::Pause,
-    ActionKind::DiskFull,
-    ActionKind::Rot,
-];
+static DOWN: LazyLock<Vec<ActionKind>> = LazyLock::new(|| {
+    kinds(|kind| kind.hinders() == Hindered::Process || kind.takes_disks() || kind == ActionKind::DiskFull)
+});
 /// Faults that keep messages from their receivers.
-const APART: &[ActionKind] = &[
-    ActionKind::Partition,
-    ActionKind::Clog,
-    ActionKind::Deaf,
-    ActionKind::Mute,
-    ActionKind::Starve,
-    ActionKind::SizeLimit,
-    ActionKind::Hang,
-    ActionKind::NewAddress,
-    ActionKind::NewClusterId,
-    ActionKind::Lose,
-    ActionKind::Corrupt,
-    ActionKind::Misdirect,
-];
+static APART: LazyLock<Vec<ActionKind>> =
+    LazyLock::new(|| kinds(|kind| matches!(kind.hinders(), Hindered::Delivery | Hindered::MainLoop)));
 /// Faults that drop messages at random.
 const LOSSY: &[ActionKind] = &[ActionKind::Lose, ActionKind::Corrupt, ActionKind::Misdirect];
 /// Faults that falsify or invent messages.
 const MADE_UP: &[ActionKind] =
     &[ActionKind::Corrupt, ActionKind::Misdirect, ActionKind::Replay, ActionKind::Forge];
 /// Faults that keep hosts busy.
-const BUSY: &[ActionKind] = &[ActionKind::Slow, ActionKind::Flood];
+static BUSY: LazyLock<Vec<ActionKind>> =
+    LazyLock::new(|| kinds(|kind| kind.hinders() == Hindered::Processor));
 
 /// The remedy for a cause, and its wording to follow "the same run again, but"; none if there is nothing to
 /// remove.
@@ -67,19 +47,19 @@ pub fn remedy(cause: Cause) -> Option<(Remedy, &'static str)> {
             "no more messages are changed or made up, and the node with the most complete log campaigns",
         ),
         Cause::LeaderDown | Cause::NoQuorumUp => {
-            (Remedy { lifted: DOWN, ..nothing }, "no node is down or paused")
+            (Remedy { lifted: &DOWN, ..nothing }, "no node is down or paused")
         }
         Cause::LeaderCutOff | Cause::NoConnectedQuorum => {
-            (Remedy { lifted: APART, ..nothing }, "all links are whole")
+            (Remedy { lifted: &APART, ..nothing }, "all links are whole")
         }
         Cause::FramesLost => {
-            (Remedy { lifted: APART, lossless: true, ..nothing }, "no message is lost or changed")
+            (Remedy { lifted: &APART, lossless: true, ..nothing }, "no message is lost or changed")
         }
         Cause::RoundTrip => {
             (Remedy { lifted: &[ActionKind::Delay], near: true, ..nothing }, "messages take no time")
         }
         Cause::Overload => (
-            Remedy { lifted: BUSY, no_load: true, ..nothing },
+            Remedy { lifted: &BUSY, no_load: true, ..nothing },
             "no node is slow, and nobody asks for anything",
         ),
         Cause::SlowLink => (
@@ -97,6 +77,10 @@ pub fn remedy(cause: Cause) -> Option<(Remedy, &'static str)> {
         Cause::Unexplained => return None,
     };
     Some(remedy)
+}
+
+fn kinds(is_wanted: fn(ActionKind) -> bool) -> Vec<ActionKind> {
+    ActionKind::ALL.iter().copied().filter(|kind| is_wanted(*kind)).collect()
 }
 
 /// The result of a run without the cause of one of its spans.

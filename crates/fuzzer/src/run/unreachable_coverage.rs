@@ -18,8 +18,7 @@ pub fn out_of_reach(plan: &Plan) -> BTreeSet<Point> {
 fn is_reachable(point: Point, plan: &Plan) -> bool {
     let any = |is_one: fn(&Action) -> bool| plan.actions().any(is_one);
     // Messages that differ from what a node or client has sent to the receiver.
-    let tampered =
-        || any(|it| matches!(it, Action::Corrupt { .. } | Action::Misdirect { .. } | Action::Forge { .. }));
+    let tampered = || any(|it| it.kind().falsifies_messages() || matches!(it, Action::Misdirect { .. }));
     match point {
         Point::Event(event) if needs_tampering(event) => tampered() && is_possible(event, plan),
         Point::Event(Event::SnapshotSent) => plan.counts_sent_snapshots(),

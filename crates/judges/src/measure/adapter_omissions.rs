@@ -4,7 +4,7 @@
 use super::counters::Counters;
 use squall_core::plan::{Logs, Plan};
 use squall_core::replica::ReadBy;
-use squall_core::trace::ActionKind;
+use squall_core::trace::{ActionKind, Hindered};
 
 /// Something that the software never did in a whole run, although it had to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +38,9 @@ impl Seen {
             && counters.changes_asked == 0
             && counters.requests_sent > 0
             && plan.cluster.logs == Logs::Same;
-        let may_not_apply = has(&[ActionKind::ApplyStall, ActionKind::SlowStateMachine, ActionKind::Hang]);
+        let may_not_apply = plan
+            .actions()
+            .any(|action| matches!(action.kind().hinders(), Hindered::StateMachine | Hindered::MainLoop));
         let answers_no_reads = plan.cluster.raft.reads.by != ReadBy::Log
             && counters.requests_acknowledged > 0
             && counters.reads_served == Default::default()

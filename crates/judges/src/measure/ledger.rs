@@ -6,7 +6,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::{ChangeStep, Function, Role, TransferStep, VoteRefusal};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{
-    ActionKind, Body, BreakerState, Channel, Hindrance, Impact, Origin, Record, Setting, StopReason,
+    ActionKind, Body, BreakerState, Channel, Hindered, Hindrance, Impact, Origin, Record, Setting, StopReason,
 };
 
 /// The end of a stretch that has none yet.
@@ -497,10 +497,10 @@ impl Ledger {
 
 /// Whether a channel stays closed when this kind of fault ends: a damaged process until it starts again, and
 /// a leader's role for as long as it hands over.
-const fn outlasts(channel: Channel, action: Option<ActionKind>) -> bool {
+fn outlasts(channel: Channel, action: Option<ActionKind>) -> bool {
     match channel {
         Channel::Process(_) => {
-            !matches!(action, Some(ActionKind::Crash | ActionKind::Stop | ActionKind::Pause))
+            action.is_none_or(|kind| kind.hinders() != Hindered::Process || kind.leaves_damage())
         }
         _ => matches!(channel, Channel::Role(_)),
     }

@@ -4,7 +4,7 @@ use serde::Serialize;
 use squall_core::collections::SortedMap;
 use squall_core::ids::{Address, Index, NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, Body};
+use squall_core::trace::{Body, Hindered};
 
 /// A span in which there was an effective leader and clients waited, but no entry was committed and no
 /// operation done. Reads that are done don't end it while the leader can't commit its commands, or refuses
@@ -104,11 +104,12 @@ impl Standstills {
     /// Tracks the faults that stall state machines, or make nodes refuse commands.
     pub(crate) fn note_fault(&mut self, body: &Body) {
         match *body {
-            Body::FaultStarted { fault, action, nodes, .. } => match action {
-                ActionKind::ApplyStall | ActionKind::SlowStateMachine => _ = self.hung.insert(fault, nodes),
-                ActionKind::WriteErrors | ActionKind::QuotaAlarm => _ = self.read_only.insert(fault, nodes),
-                _ => {}
-            },
+            Body::FaultStarted { fault, action, nodes, .. } if action.hinders() == Hindered::StateMachine => {
+                self.hung.insert(fault, nodes);
+            }
+            Body::FaultStarted { fault, action, nodes, .. } if action.refuses_commands() => {
+                self.read_only.insert(fault, nodes);
+            }
             Body::FaultEnded { fault, .. } => {
                 self.hung.remove(&fault);
                 self.read_only.remove(&fault);

@@ -11,7 +11,7 @@ use squall_core::ids::{Address, RecordId};
 use squall_core::plan::{Action, Expectation, Implementation, Plan};
 use squall_core::replica::{Hidden, Software, Topic};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Act, Body, Hindrance, Note, Observer, Record, Stimulus};
+use squall_core::trace::{Act, Body, DataLeft, Hindrance, Note, Observer, Record, Stimulus};
 use squall_core::view::View;
 
 /// The checkers, metrics and expectations of a run.
@@ -52,15 +52,8 @@ impl Judges {
         for node in plan.extras.nodes.keys() {
             checkers.start_with(*node, plan.initial_members(*node));
         }
-        let forgets = |it: &Action| {
-            matches!(
-                it,
-                Action::Amnesia(_)
-                    | Action::Reinstall(_)
-                    | Action::Restore { .. }
-                    | Action::TruncateLog { .. }
-                    | Action::ForceVoters(_)
-            )
+        let forgets = |action: &Action| {
+            action.kind().leaves() == DataLeft::LostEntries || matches!(action, Action::ForceVoters(_))
         };
         if plan.actions().any(forgets) || plan.initial_members_differ() {
             checkers.keep_compacted_entries();

@@ -15,7 +15,7 @@ use crate::words::format::moment;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::replica::VoteRefusal;
 use squall_core::time::Time;
-use squall_core::trace::{ActionKind, Channel};
+use squall_core::trace::Channel;
 
 /// Up to this many faults and settings are joined by "and". More of them get a clause of their own.
 const MAX_JOINED: usize = 2;
@@ -237,7 +237,7 @@ impl<'a> Reason<'a> {
         for stretch in self.history.stretches(outage) {
             let Channel::Process(node) = stretch.channel else { continue };
             let action = self.history.ledger.action(stretch.by);
-            let is_down = matches!(action, Some(ActionKind::Crash | ActionKind::Stop));
+            let is_down = action.is_some_and(|kind| kind.takes_down() && !kind.leaves_damage());
             let overlap = Period::new(stretch.from.max(outage.from), stretch.to.min(outage.to));
             if is_down && overlap.length() >= quarter(outage.length()) {
                 nodes.insert(node);

@@ -256,7 +256,7 @@ const fn imitates_no_system(plan: &Plan) -> bool {
 }
 
 fn damages_messages(plan: &Plan) -> bool {
-    plan.actions().any(|action| matches!(action, Action::Corrupt { .. } | Action::Forge { .. }))
+    plan.actions().any(|action| action.kind().falsifies_messages())
 }
 
 /// Whether the waits differ from those of a scenario without `backoff`.

@@ -103,7 +103,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         Event::OperationDone | Event::OperationUnknown | Event::RequestRefused | Event::ReplyLate => load,
         Event::RequestPutOff => load.or(unless(
             plan.all_options().any(|it| it.flow.max_uncommitted_bytes.is_some())
-                || some(|it| it.transfers() || matches!(it, Action::WriteErrors(_) | Action::QuotaAlarm(_))),
+                || some(|it| it.transfers() || it.kind().refuses_commands()),
             "leaders accept every request",
             "limit what they accept, for example `raft: (max_uncommitted_bytes: 1000000)`",
         )),
@@ -134,7 +134,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "let them: `cluster: (disk: (torn: 0.5))`",
         ),
         Event::NodeCrashed | Event::NodeRestarted => unless(
-            some(|it| it.takes_down() || matches!(it, Action::DiskFull(_) | Action::ForceVoters(_))),
+            some(|it| it.kind().ends_processes()),
             "no fault takes a node down",
             "add a `Crash` to `faults` or `storm`",
         ),
@@ -187,7 +187,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "add a fault that does it, for example `Forge(to: All, rate: 20.0)`",
         ),
         Event::FrameBelieved => unless(
-            some(|it| matches!(it, Action::Corrupt { .. } | Action::Forge { .. })),
+            some(|it| it.kind().falsifies_messages()),
             "no message is changed or forged",
             "add a `Corrupt` or a `Forge` to `faults` or `storm`",
         ),
