@@ -97,7 +97,9 @@ fn longest_trouble_at<'a>(
             troubles.push(Trouble { fault, over });
         }
     }
-    troubles.into_iter().max_by_key(|trouble| trouble.over)
+
+    // Of faults that the cluster never recovers from, name one that still lasts.
+    troubles.into_iter().max_by_key(|trouble| (trouble.over, trouble.fault.to_ns.is_none()))
 }
 
 /// When a fault was over and its nodes had caught up; the end of the run if that never came.

@@ -8,9 +8,9 @@ use crate::blame::moment::Moment;
 use crate::blame::period::Period;
 use crate::blame::sources::Sources;
 use crate::blame::ways::Ways;
-use crate::measure::ledger::functions;
+use crate::measure::ledger::{Grip, functions};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::replica::Function;
+use squall_core::replica::{Function, Role};
 use squall_core::trace::{Channel, Setting};
 
 /// A candidate asks for votes or pre-votes.
@@ -18,6 +18,10 @@ const VOTES: Call = Call {
     request: functions(&[Function::RequestVote, Function::PreVote]),
     answer: functions(&[Function::RequestVoteReply, Function::PreVoteReply]),
 };
+
+/// Rival candidates are blamed on a fault only in an outage of more than this many maximum election timeouts.
+/// A shorter one is no worse than an ordinary split vote.
+const RIVALRY_TIMEOUTS: u64 = 2;
 
 /// A candidate in an outage, and the voters that refuse it.
 struct Candidate {
@@ -76,6 +80,7 @@ impl Moment<'_> {
             // A voter stores its vote before it answers.
             let at_disk = self.hindering(Channel::Disk(voter));
             let sources = at_candidate | behind_refusal | on_the_way | long_timeout | at_disk;
+            let sources = sources.or_else(|| self.keeping_rival(voter, node, outage));
             Some(self.with_hidden_faults(sources, node, voter))
         };
 
@@ -96,6 +101,28 @@ impl Moment<'_> {
             sources |= self.inquiry.admit_setting(Setting::Witness, Channel::Role(node), outage.from);
         }
         sources
+    }
+
+    /// The sources that make `rival` spend its votes on itself, because its own requests never reach `node`.
+    ///
+    /// Say that n1 can call n3, but n3 can't call n1. Then n3 campaigns in vain, and n1 does not learn of its
+    /// new terms. Whenever n1 asks, n3 has voted already.
+    fn keeping_rival(&self, rival: NodeId, node: NodeId, outage: Period) -> Sources {
+        if outage.length() <= self.history.max_election_timeout().saturating_mul(RIVALRY_TIMEOUTS) {
+            return Sources::NONE;
+        }
+
+        let turn_of = |node| self.history.roles(node, self.at).last();
+        let (Some(own), Some(of_rival)) = (turn_of(node), turn_of(rival)) else { return Sources::NONE };
+        let has_spent_vote = of_rival.role == Role::Candidate && of_rival.term >= own.term;
+        if !has_spent_vote || self.history.first_candidacy(node, outage).is_none() {
+            return Sources::NONE;
+        }
+
+        self.sources_between(rival.into(), node.into(), |stretch| {
+            stretch.grip == Grip::Blocks
+                && self.hinders_message(stretch, rival.into(), node.into(), VOTES.request)
+        })
     }
 
     /// Looks up which voters refuse a node in an outage.
