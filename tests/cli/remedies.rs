@@ -45,7 +45,7 @@ fn a_handover_is_not_rejected_for_its_election_and_every_measure_has_a_price() {
     assert_eq!(best["with"], "a handover from n2 to n1 at 1.3s", "{help:#}");
     assert_eq!(best["price"]["text"], "one election");
     assert!(helps(&help).iter().all(|it| it["price"]["text"] != ""), "{help:#}");
-    let tolerated = &helping(&help, "n2 stopped and taken out")["price"]["failures_tolerated"];
+    let tolerated = &helping(&help, "n2 killed and taken out")["price"]["failures_tolerated"];
     assert_eq!(tolerated, &json!({ "before": 1, "after": 0 }));
     assert!(!tried(&help).iter().any(|name| name.starts_with("n1") || name.starts_with("n3")), "{help:#}");
 }
@@ -69,7 +69,7 @@ fn the_price_counts_the_voters_of_that_time() {
         r#"cluster: (voters: 5, first_leader: 2, raft: (pre_vote: true)), {CLIENTS},
         faults: [(at: "300ms", do: Remove(Node(5))), (at: "2s", do: WriteErrors(Node(2)))]"#
     ));
-    let price = &helping(&help, "n2 stopped and taken out")["price"];
+    let price = &helping(&help, "n2 killed and taken out")["price"];
     assert!(price["failures_tolerated"].is_null(), "four voters and three tolerate one: {help:#}");
 }
 
@@ -111,7 +111,7 @@ fn a_slow_disk_in_the_quorum_is_replaced_and_not_the_leader_that_comes_back() {
         r#"(at: "500ms", do: SlowDisk(target: Node(1), flush: Constant("120ms"))),
         (at: "2s", for: "3s", do: Crash(Node(2)))"#,
     );
-    helping(&help, "a sound disk for n1");
+    helping(&help, "enough disk throughput for n1");
     assert!(!tried(&help).iter().any(|name| name.starts_with("n2")), "{help:#}");
 }
 
@@ -137,7 +137,7 @@ fn a_member_that_lags_for_good_is_replaced() {
     assert_eq!(help["ranked_by"], "lag", "{help:#}");
     assert_eq!(
         tried(&help)[..helps(&help).len()],
-        ["n3 stopped and replaced by a new node, n4, at 2s"],
+        ["n3 killed and replaced by a new node, n4, at 2s"],
         "{help:#}"
     );
 }
@@ -493,5 +493,5 @@ fn the_remedy_for_the_first_of_two_faults_is_shown() {
     let (_folder, file) =
         written(scenario(&format!("cluster: (voters: 3, first_leader: 2), {CLIENTS}, {faults}")));
     let text = stdout(&squall(["explain", &file]));
-    assert!(text.contains("With a sound disk for n2"), "{text}");
+    assert!(text.contains("With n2 killed and replaced"), "{text}");
 }

@@ -152,7 +152,8 @@ fn drain(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     });
 }
 
-/// Proposes to restart the suspect. That replaces a leader that can't hand over, and frees a stuck process.
+/// Proposes to kill and restart the suspect. That replaces a leader that can't hand over, and frees a stuck
+/// process. A clean shutdown would not do: it may wait for the very disk or loop that hangs.
 fn restart(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     // A restart changes no setting, and does nothing for a node that is down or is being restarted anyway.
     let Some(fault) = case.suspect.fault else { return };
@@ -169,7 +170,7 @@ fn restart(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     let downtime = longest_timeout.saturating_mul(2);
 
     let node = case.suspect.node;
-    let name = format!("{node} restarted at {at}, down for {downtime}");
+    let name = format!("the process of {node} killed at {at} and restarted {downtime} later");
     let mut cost = case.cost_of_stop(at).and_one_down(case.members_at(at).voters.len());
 
     // A hang that would never end is taken to lie in the process, and to end with it.

@@ -87,14 +87,14 @@ fn take_out(
     };
     cost.drops_voters = true;
 
-    let stopped = if are_gone { "" } else { "stopped and " };
+    let killed = if are_gone { "" } else { "killed and " };
     let when = if nodes.len() == 1 { format!("at {first}") } else { format!("in turn, from {first} on") };
-    proposals.add(kind, format!("{nodes} {stopped}taken out of the cluster {when}"), cost, |plan| {
+    proposals.add(kind, format!("{nodes} {killed}taken out of the cluster {when}"), cost, |plan| {
         // A leader takes one change at a time.
         let mut earliest = first;
         for (at, suspect) in removals {
             let at = at.max(earliest);
-            stop_and_change_members(plan, suspect, at, Action::Remove(Target::Node(suspect.node)));
+            kill_and_change_members(plan, suspect, at, Action::Remove(Target::Node(suspect.node)));
             earliest = at + REACTION;
         }
     });
@@ -111,11 +111,12 @@ fn replace(case: &Case<'_>, at: Time, proposals: &mut Proposals<'_>) {
     let is_damaged = case.suspect.fault.is_some_and(|fault| fault.action.leaves_damage());
 
     let (name, mut cost) = if is_damaged && !has_faulty_machine {
-        let name = format!("{old} removed, emptied and added again as {new} at {at}");
+        let killed = if is_gone(case.suspect) { "" } else { "killed, " };
+        let name = format!("{old} {killed}removed, emptied and added again as {new} at {at}");
         (name, case.cost_of_stop(at).and(Burden::Work, "all data is copied to it"))
     } else if needs_machine {
-        let stopped = if is_gone(case.suspect) { "" } else { "stopped and " };
-        let name = format!("{old} {stopped}replaced by a new node, {new}, at {at}");
+        let killed = if is_gone(case.suspect) { "" } else { "killed and " };
+        let name = format!("{old} {killed}replaced by a new node, {new}, at {at}");
         (name, case.cost_of_stop(at).and(Burden::Hardware, "a new machine"))
     } else {
         return;
@@ -131,22 +132,22 @@ fn replace(case: &Case<'_>, at: Time, proposals: &mut Proposals<'_>) {
 
         // These systems count a new member as a voter that is down, so the old one has to go first.
         if matches!(plan.extras.system, Some(System::Etcd | System::Pd)) {
-            stop_and_change_members(plan, case.suspect, at, Action::Remove(Target::Node(old)));
+            kill_and_change_members(plan, case.suspect, at, Action::Remove(Target::Node(old)));
             plan.faults.push(action_at(at + REACTION, Action::AddVoter(Target::Node(new))));
         } else {
-            stop_and_change_members(plan, case.suspect, at, Action::Replace { old: Target::Node(old), new });
+            kill_and_change_members(plan, case.suspect, at, Action::Replace { old: Target::Node(old), new });
         }
     });
 }
 
-/// Adds to a plan that the suspect is shut down at this time, and that `change` of the members follows.
-fn stop_and_change_members(plan: &mut Plan, suspect: &Suspect<'_>, at: Time, change: Action) {
+/// Adds to a plan that the suspect is killed at this time, and that `change` of the members follows.
+fn kill_and_change_members(plan: &mut Plan, suspect: &Suspect<'_>, at: Time, change: Action) {
     // A node that is removed while it runs may go on campaigning.
     if !is_gone(suspect) {
         plan.faults.push(action_at(at, Action::Crash(Target::Node(suspect.node))));
     }
 
-    // The request comes a moment later, since it has to reach the next leader and not the stopped one.
+    // The request comes a moment later, since it has to reach the next leader and not the killed one.
     plan.faults.push(action_at(at + Duration::from_millis(1), change));
 }
 

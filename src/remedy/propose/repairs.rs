@@ -2,6 +2,8 @@
 //!
 //! A single fault ends [`REACTION`] after it first shows, since nobody foresees it. One that comes again and
 //! again is a standing condition that an operator knows of, so it is left out whole.
+//!
+//! A broken disk can't be swapped under a running process. `by_hand` kills or replaces its node instead.
 
 use super::case::{REACTION, is_over, rounded};
 use super::measures::Kind;
@@ -67,7 +69,7 @@ fn recurs(plan: &Plan, place: usize) -> bool {
     actions.filter(|action| action.kind() == own.kind() && action.hits() == own.hits()).count() > 1
 }
 
-/// When a scripted fault is repaired; `None` if it is about to end by itself then.
+/// When a scripted fault is repaired; `None` if it is about to end by itself, or can't be repaired.
 fn time_of_repair(plan: &Plan, fault: &FaultSpan) -> Option<Time> {
     let FaultSource::Fault(place) = fault.source else { return None };
     let at = rounded(Time::from_nanos(fault.from_ns?) + REACTION);
@@ -75,10 +77,16 @@ fn time_of_repair(plan: &Plan, fault: &FaultSpan) -> Option<Time> {
     // A weak machine or a flood is worth mending even if it would recover. Any other fault with an end tells
     // how long its repair took, and to be faster is no advice.
     let is_due = match fault.action.hinders() {
+        _ if needs_new_disk(fault.action) => false,
         Hindered::Processor | Hindered::Disk => !is_over(fault, at + REACTION),
         _ => plan.faults[place as usize].end == End::Never && plan.settle.is_none(),
     };
     is_due.then_some(at)
+}
+
+/// Whether only another disk ends this kind of fault. A disk in use can still get more space or throughput.
+fn needs_new_disk(kind: ActionKind) -> bool {
+    kind.hinders() == Hindered::Disk && !matches!(kind, ActionKind::DiskFull | ActionKind::SlowDisk)
 }
 
 /// The repair for faults of one kind in words, and its cost; `None` if there is none, as for a crash.
@@ -91,10 +99,13 @@ fn repair_of(faults: &[&FaultSpan]) -> Option<(String, Cost)> {
 
     match first.action {
         Fault::DiskFull => work(format!("free disk space on {nodes}"), "less data, or a larger disk"),
-        kind if kind.hinders() == Hindered::Disk && nodes.len() == 1 => {
+        Fault::SlowDisk => {
+            hardware(format!("enough disk throughput for {nodes}"), "more IOPS, or less other load")
+        }
+        kind if needs_new_disk(kind) && nodes.len() == 1 => {
             hardware(format!("a sound disk for {nodes}"), "a disk, and the time to move to it")
         }
-        kind if kind.hinders() == Hindered::Disk => {
+        kind if needs_new_disk(kind) => {
             hardware(format!("sound disks for {nodes}"), "disks, and the time to move to them")
         }
         Fault::Slow => hardware(format!("enough processor time for {nodes}"), "more or reserved processors"),
