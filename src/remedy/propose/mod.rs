@@ -4,10 +4,12 @@
 
 mod by_hand;
 mod case;
+mod clients;
 pub(crate) mod measures;
 mod members;
 mod new_machine;
 mod options_and_timers;
+pub(crate) mod overload;
 mod placement;
 mod planned_work;
 mod proposals;

@@ -1,5 +1,5 @@
-//! Proposes changes to the settings that are blamed for the trouble of a run: those of inboxes, disks, links,
-//! calls, replication and clients.
+//! Proposes changes to the settings that are blamed for the trouble of a run: those of disks, links, calls
+//! and replication. `overload` adds inboxes and retries, and `clients` timeouts and endpoints.
 //!
 //! [`Suspects`] holds what the run's blame names. [`Proposals::add`] takes the kind of a remedy, its name,
 //! its cost, and a closure that changes a copy of the plan. It drops changes that do nothing or are invalid,
@@ -8,9 +8,10 @@
 use super::measures::Kind;
 use super::proposals::Proposals;
 use super::suspects::{Culprit, Suspects};
+use super::{clients, overload};
 use crate::remedy::cost::{Burden, Cost};
 use squall_core::ids::NodeSet;
-use squall_core::plan::{Breaker, Budget, Clients, Lanes, Plan, Sessions, WhenFull};
+use squall_core::plan::{Breaker, Plan};
 use squall_core::replica::Flow;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
@@ -19,13 +20,10 @@ use squall_judges::report::ExtendedReport;
 use std::num::{NonZeroU32, NonZeroU64};
 
 /// A limit is raised by this factor, which is large enough to show whether the limit matters.
-const TENFOLD: NonZeroU32 = NonZeroU32::new(10).expect("not 0");
+pub(super) const TENFOLD: NonZeroU32 = NonZeroU32::new(10).expect("not 0");
 
 /// The latency of a flush on a fast disk.
 const FAST_FLUSH: Duration = Duration::from_millis(1);
-
-/// More patient clients wait this many times as long.
-const MORE_PATIENCE: u64 = 4;
 
 /// Proposes changes to all settings that may have had a part in the run's trouble.
 pub(super) fn propose(
@@ -34,10 +32,7 @@ pub(super) fn propose(
     suspects: &Suspects<'_>,
     proposals: &mut Proposals<'_>,
 ) {
-    let is_overloaded = suspects.blames(Setting::Inbox) || !suspects.hindered_at(Channel::Inbox).is_empty();
-    if is_overloaded && plan.machines().any(|machine| machine.has_inbox()) {
-        relieve_inboxes(plan, proposals);
-    }
+    overload::propose(plan, suspects, proposals);
 
     unblock_disks(plan, suspects, proposals);
     speed_up_disks(plan, report, suspects, proposals);
@@ -48,73 +43,9 @@ pub(super) fn propose(
 
     speed_up_replication(plan, report, suspects, proposals);
 
-    if plan.clients.is_some() {
-        add_endpoints(plan, suspects, proposals);
-        change_client_timeouts(plan, report, suspects, proposals);
-    }
+    clients::propose(plan, report, suspects, proposals);
 
     add_voters(plan, suspects, proposals);
-}
-
-/// Proposes five cures for inboxes that overflow.
-fn relieve_inboxes(plan: &Plan, proposals: &mut Proposals<'_>) {
-    // Let heartbeats and votes overtake the requests of clients.
-    let name = "messages of nodes served before those of clients";
-    let cost = Cost::new(Burden::Slight, "clients wait longer under load");
-    proposals.add(Kind::Setting, name, cost, |plan| plan.cluster.cpu.lanes = Lanes::Two);
-
-    // Make room for a burst.
-    let larger = plan.cluster.cpu.inbox.saturating_mul(TENFOLD);
-    let name = format!("room for {larger} messages in each inbox");
-    let cost = Cost::new(Burden::Work, "more memory, and longer queues");
-    proposals.add(Kind::Setting, name, cost, |plan| plan.cluster.cpu.inbox = larger);
-
-    // Keep the queue short, so that no heartbeat waits for long.
-    let smaller = inbox_that_drains_in_time(plan);
-    let name = format!("inboxes that refuse requests beyond {smaller} messages");
-    let cost = Cost::new(Burden::Work, "bursts of requests are refused");
-    proposals.add(Kind::Setting, name, cost, |plan| {
-        plan.cluster.cpu.inbox = smaller;
-        plan.cluster.cpu.when_full = WhenFull::Refuse;
-    });
-
-    let cost = Cost::new(Burden::Hardware, "faster machines");
-    proposals.add(Kind::Setting, "processors that are twice as fast", cost, |changed| {
-        let half = |cost: Duration| Some(Duration::from_nanos(cost.nanos() / 2));
-        for machine in plan.machines().filter(|machine| machine.cpu.costs()) {
-            let overrides = changed.extras.nodes.entry(machine.id).or_default();
-            overrides.cost_per_frame = half(machine.cpu.cost_per_frame);
-            overrides.cost_per_kib = half(machine.cpu.cost_per_kib);
-        }
-    });
-
-    // Keep retries from adding to the load.
-    let name = "client backoff, with a retry budget of 10 %";
-    let cost = Cost::new(Burden::Work, "some operations fail without a retry");
-    proposals.add(Kind::Setting, name, cost, |plan| {
-        if let Some(Clients { backoff, retry_after, .. }) = &mut plan.clients {
-            backoff.budget.get_or_insert(Budget { ratio: Rate::new(0.1).expect("a share"), burst: 10 });
-            if let Some(wait) = retry_after {
-                backoff.after_silence = true;
-                backoff.base = backoff.base.max(wait.saturating_mul(2)).min(backoff.cap);
-            }
-        }
-    });
-}
-
-/// The size of an inbox that a node empties in a quarter of its election timeout, but at most the present
-/// size. If no such size exists, the present one stays.
-fn inbox_that_drains_in_time(plan: &Plan) -> NonZeroU32 {
-    let cpu = plan.cluster.cpu;
-    let shortest_timeout = plan.cluster.raft.election_timeout.0;
-
-    let Some(messages) = (shortest_timeout.nanos() / 4).checked_div(cpu.cost_per_frame.nanos()) else {
-        return cpu.inbox;
-    };
-    match u32::try_from(messages).ok().and_then(NonZeroU32::new) {
-        Some(size) => size.min(cpu.inbox),
-        None => cpu.inbox,
-    }
 }
 
 /// Proposes that nodes go on working while they write, if a blamed node waits for its disk.
@@ -283,73 +214,6 @@ fn speed_up_replication(
         let name = format!("a timeout of {longer} for sending a snapshot");
         let cost = Cost::new(Burden::Slight, "a transfer that hangs is noticed later");
         proposals.add(Kind::Setting, name, cost, |plan| plan.extras.raft.snapshot_timeout = Some(longer));
-    }
-}
-
-/// Proposes other ways to the leader for clients that may ask only some nodes, their *endpoints*.
-fn add_endpoints(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
-    let endpoints_are_blamed = suspects.blames(Setting::Endpoints);
-    if endpoints_are_blamed {
-        let name = "followers that forward requests";
-        let cost = Cost::new(Burden::Slight, "one more hop for requests");
-        proposals.add(Kind::Setting, name, cost, |plan| plan.extras.forwards = true);
-    }
-
-    for (place, group) in plan.extras.groups.iter().enumerate() {
-        // A group without a list of nodes asks all of them already.
-        let Some(endpoints) = group.nodes else { continue };
-
-        let has_failed_client = plan
-            .extras
-            .grouped_clients()
-            .any(|(client, its_group)| its_group.name == group.name && suspects.clients.contains(&client));
-        let asks_blamed_node = suspects.nodes.iter().any(|suspect| endpoints.contains(suspect.node));
-        if endpoints_are_blamed || has_failed_client || asks_blamed_node {
-            let name = format!("all nodes as endpoints of the group {}", group.name.as_str());
-            let cost = Cost::new(Burden::Slight, "its clients have to reach every node");
-            proposals.add(Kind::Setting, name, cost, |plan| plan.extras.groups[place].nodes = None);
-        }
-    }
-}
-
-/// Proposes that clients try another node sooner, and that they give an operation up later.
-fn change_client_timeouts(
-    plan: &Plan,
-    report: &ExtendedReport,
-    suspects: &Suspects<'_>,
-    proposals: &mut Proposals<'_>,
-) {
-    let Some(clients) = &plan.clients else { return };
-
-    // After an election timeout another node may lead, so a longer wait for a silent node is wasted.
-    let election_timeout = plan.cluster.raft.election_timeout.0;
-    let wait_for_one_node = clients.retry_after.unwrap_or(clients.timeout);
-    let requests_went_unanswered = suspects.awaits_operations || suspects.has_silent_peer();
-    if wait_for_one_node > election_timeout && requests_went_unanswered {
-        let name = format!("clients that ask another node after {election_timeout}");
-        let cost = Cost::new(Burden::Work, "repeated requests, which need sessions");
-        proposals.add(Kind::Setting, name, cost, |plan| {
-            if let Some(clients) = &mut plan.clients {
-                clients.retry_after = Some(election_timeout);
-                clients.backoff.after_silence = true;
-                clients.sessions.get_or_insert(Sessions { most: 1_000 });
-            }
-        });
-    }
-
-    // Clients that failed while others were served may only have given up too soon. Patience shortens no
-    // outage, but it may be all that an expectation asks for.
-    let failed_with_operations = report.failed() && report.service.done < report.service.invoked;
-    if !suspects.clients.is_empty() || failed_with_operations {
-        let longer = clients.timeout.saturating_mul(MORE_PATIENCE);
-        let name = format!("a client timeout of {longer}");
-        let cost =
-            Cost::new(Burden::Risk, format!("clients wait up to {longer} instead of {}", clients.timeout));
-        proposals.add(Kind::Setting, name, cost, |plan| {
-            if let Some(clients) = &mut plan.clients {
-                clients.timeout = longer;
-            }
-        });
     }
 }
 

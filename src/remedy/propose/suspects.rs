@@ -5,6 +5,7 @@
 //! the cluster was hindered, such as a link, or the disk or inbox of a node. This file sums all that up by
 //! node.
 
+use super::overload::suggests_retry_storm;
 use crate::experiment::{first_election_deadline, is_set_off};
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{ClientId, NodeId, NodeSet};
@@ -56,6 +57,10 @@ pub(super) struct Suspects<'a> {
     pub(super) awaits_operations: bool,
     /// Whether some trouble was a wait for more than votes, so that faster replication might help.
     pub(super) awaits_entries: bool,
+    /// The length of the longest trouble in which clients waited although there was a leader.
+    pub(super) longest_wait_under_leader: Duration,
+    /// Whether some trouble has the signs of a retry storm.
+    pub(super) has_retry_storm: bool,
 }
 
 impl<'a> Suspect<'a> {
@@ -171,6 +176,11 @@ impl<'a> Suspects<'a> {
     fn add_blame(&mut self, report: &'a ExtendedReport, period: &Range<Time>, blame: &Blame) {
         self.awaits_operations |= matches!(blame.awaited, Awaited::Operation(_));
         self.awaits_entries |= blame.awaited != Awaited::Votes;
+        self.has_retry_storm |= suggests_retry_storm(report, blame);
+        if matches!(blame.awaited, Awaited::Operation(_)) {
+            self.longest_wait_under_leader =
+                self.longest_wait_under_leader.max(period.end.since(period.start));
+        }
 
         for share in &blame.shares {
             let (culprit, fault) = match &share.source {

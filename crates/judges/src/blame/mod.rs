@@ -67,7 +67,7 @@ use evidence::Evidence;
 use period::Period;
 use squall_core::ids::{NodeId, RecordId};
 use squall_core::time::Duration;
-use squall_core::trace::{Channel, Setting};
+use squall_core::trace::{Channel, Origin, Setting};
 use std::collections::BTreeSet;
 use suspect::Suspect;
 use waits::Wait;
@@ -139,6 +139,13 @@ impl Blame {
         self.shares.iter().filter_map(Share::fault)
     }
 
+    /// Whether messages queued for a node or a link in most of the period, although no fault held them up
+    /// any longer. The load itself then kept the queue full.
+    #[doc(hidden)]
+    pub fn has_lasting_overload(&self) -> bool {
+        self.shares.iter().any(Share::has_lasting_overload)
+    }
+
     /// Whether this setting has a share.
     fn blames(&self, setting: Setting) -> bool {
         self.shares.iter().any(|share| share.source == Source::Setting(setting))
@@ -160,5 +167,20 @@ impl Share {
     pub fn channels(&self) -> Vec<Channel> {
         let channels: BTreeSet<Channel> = self.evidence.iter().map(|piece| piece.root.channel).collect();
         channels.into_iter().collect()
+    }
+
+    fn has_lasting_overload(&self) -> bool {
+        let (mut from, mut to) = (self.period.to, self.period.from);
+        for piece in &self.evidence {
+            let is_queue = matches!(piece.stretch.by, Origin::Setting(Setting::Inbox | Setting::Bandwidth));
+            let fault_ended = if piece.is_indirect() { piece.root.to } else { self.period.from };
+            if is_queue && fault_ended < piece.stretch.to {
+                from = from.min(piece.stretch.from.max(fault_ended));
+                to = to.max(piece.stretch.to);
+            }
+        }
+
+        let overload = Period::new(from.max(self.period.from), to.min(self.period.to));
+        overload.from < overload.to && overload.length() > period::half(self.period.length())
     }
 }
