@@ -1,14 +1,16 @@
 //! Proves the blame of stories by runs without each fault, as far as the budget goes.
 
-use super::periods::{Kind, total};
+use super::periods::{self, Kind, total};
 use super::stories::Story;
 use crate::experiment::Budget;
+use crate::remedy::propose::overload::suggests_retry_storm;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::{self, Harm, Progress, Proof, Proven, Prover, Tried};
 use squall_judges::report::{Report, Suspect};
 use std::cmp::Reverse;
+use std::num::NonZeroU32;
 
 /// This many events take about a second.
 const NOTICEABLE_EVENTS: u64 = 2_000_000;
@@ -35,6 +37,16 @@ pub(super) struct Proofs {
     pub(super) also_needed: Vec<Proven>,
     /// If no fault is blamed for an election: the run without its obstacle.
     pub(super) without_obstacle: Option<Tried>,
+    /// Set if a run without retries shows that they sustained the harm.
+    pub(super) retry_storm: Option<RetryStorm>,
+}
+
+/// A period of overload of which more than half goes if clients never retry.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct RetryStorm {
+    pub(super) length: Duration,
+    /// The part of the period that is still affected without retries.
+    pub(super) remains: Duration,
 }
 
 /// A blamed fault, and its proof.
@@ -52,7 +64,13 @@ pub(super) struct Tested {
 impl Proofs {
     /// The proofs of a story before any run.
     pub(super) fn none(story: &Story<'_>) -> Self {
-        Self { harm: story.harm(), faults: Vec::new(), also_needed: Vec::new(), without_obstacle: None }
+        Self {
+            harm: story.harm(),
+            faults: Vec::new(),
+            also_needed: Vec::new(),
+            without_obstacle: None,
+            retry_storm: None,
+        }
     }
 
     /// Whether all runs were made for this fault, and show that it makes no difference.
@@ -118,6 +136,7 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], budget: &
     // comes first: the search for those that matter together takes far more runs.
     for (inquiry, story) in inquiries.iter_mut().zip(stories) {
         inquiry.remove_obstacle(plan, story, share);
+        inquiry.remove_retries(plan, report, story, if inquiry.is_long { whole } else { share });
         inquiry.test_each_alone(story, if inquiry.is_long { whole } else { share });
     }
     for inquiry in &mut inquiries {
@@ -186,6 +205,37 @@ impl<'a> Inquiry<'a> {
         if is_wanted && can_prove && share.allows(1, self.end) {
             share.budget.spend(share.cost(1, self.end));
             self.proofs.without_obstacle = runner::without_cause(plan, election);
+        }
+    }
+
+    /// Repeats the run with clients that never retry, if the story has the signs of a retry storm.
+    fn remove_retries(&mut self, plan: &Plan, report: &Report, story: &Story<'_>, share: Share<'_>) {
+        let Some(period) = story.longest().iter().max_by_key(|period| period.length()) else { return };
+        let is_wanted = period.laggard().is_none() && suggests_retry_storm(report, period.blame);
+        let end_of_run = Time::ZERO + report.simulated;
+        if !is_wanted || !share.allows(1, end_of_run) {
+            return;
+        }
+
+        let mut without_retries = plan.clone();
+        let Some(clients) = &mut without_retries.clients else { return };
+        clients.retry_after = None;
+        clients.backoff.attempts = Some(NonZeroU32::MIN);
+        share.budget.spend(share.cost(1, end_of_run));
+        let rerun = runner::extended_report(&without_retries);
+
+        // Only trouble that is at least as bad counts: service may well be slow while a queue drains.
+        let mut remains = Duration::ZERO;
+        for other in periods::all(&rerun).iter().filter(|other| other.kind >= period.kind) {
+            let (from, to) = (other.from.max(period.from), other.to.min(period.to));
+            if from < to {
+                remains = remains.saturating_add(to.since(from));
+            }
+        }
+
+        let covers_period = Time::ZERO + rerun.simulated >= period.to;
+        if covers_period && remains.saturating_mul(2) < period.length() {
+            self.proofs.retry_storm = Some(RetryStorm { length: period.length(), remains });
         }
     }
 

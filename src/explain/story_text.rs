@@ -3,7 +3,7 @@
 use super::answer::Answer;
 use super::outage_text::{rerun_line, votes_line};
 use super::periods::{Kind, Period, total};
-use super::proofs::{Proofs, Tested};
+use super::proofs::{Proofs, RetryStorm, Tested};
 use super::stories::Story;
 use super::words::{self, lasting, listed};
 use crate::render::figures::lag_extent;
@@ -123,6 +123,12 @@ impl Page<'_> {
             self.paragraph(&format!("Fault {fault}{part}: {result}."), style);
         }
 
+        if let Some(RetryStorm { length, remains }) = proofs.retry_storm {
+            let left = if remains == Duration::ZERO { "none".into() } else { short(remains) };
+            let result = format!("Without retries, {left} of its {} are affected", short(length));
+            self.paragraph(&format!("Retry storm: confirmed. {result}."), GOOD);
+        }
+
         for proven in &proofs.also_needed {
             let fault = words::suspect(report, &proven.suspect);
             let remains = remains(proven, total(claim));
@@ -134,9 +140,20 @@ impl Page<'_> {
     }
 }
 
+/// The reason for the main period of a story, if the proofs change the one that the report gives.
+pub(super) fn corrected_why(report: &Report, story: &Story<'_>, proofs: &Proofs) -> Option<String> {
+    let corrected = why_without_refuted(report, story, proofs);
+    if proofs.retry_storm.is_none() {
+        return corrected;
+    }
+
+    let trigger = corrected.as_deref().or(story.main().why)?;
+    Some(format!("{trigger}; the retries of clients then sustained the overload"))
+}
+
 /// The reason for the main period of a story, if the proofs refute a fault that the report's reason names.
 /// It only lists what is still blamed.
-pub(super) fn corrected_why(report: &Report, story: &Story<'_>, proofs: &Proofs) -> Option<String> {
+fn why_without_refuted(report: &Report, story: &Story<'_>, proofs: &Proofs) -> Option<String> {
     let blame = story.main().blame;
     if !blame.faults().any(|fault| proofs.refutes(fault)) {
         return None;
