@@ -33,6 +33,7 @@ mod outputs;
 #[cfg(unix)]
 mod pasted;
 mod play;
+mod proposals;
 mod released;
 mod remedies;
 mod score;
