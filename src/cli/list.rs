@@ -6,6 +6,7 @@ use crate::catalogue::incidents::{self, Incident};
 use crate::catalogue::names::{self, ANY};
 use crate::catalogue::{self, topics};
 use serde::Serialize;
+use squall_fuzzer::survival::{Description, describe_row};
 use squall_judges::report::format::wrap;
 use squall_language::scenario::{shipped, vocabulary};
 use std::io::{self, IsTerminal};
@@ -20,7 +21,7 @@ pub(super) struct Arguments {
     #[command(flatten)]
     printed: Printed,
     /// Explain the fault, field or other word NAME of the scenario language instead, such as Pause or
-    /// breaker. Without NAME, print the whole reference.
+    /// breaker, or a failure mode such as bare-quorum. Without NAME, print the whole reference.
     #[arg(long, conflicts_with_all = ["json", "form"])]
     vocabulary: bool,
     /// List the incidents of real clusters instead, or those with these words: a symptom such as "leader
@@ -66,11 +67,26 @@ fn print_folder_or_file(name: &str, output: &Output) -> Result<(), Failure> {
 fn print_vocabulary(word: Option<&str>, output: &Output) -> Result<(), Failure> {
     let text = match word {
         None => ANY.map(|language| vocabulary::text(language, output.width())).join("\n\n"),
-        Some(word) => vocabulary::look_up(word, output.width()).map_err(|help| {
-            Failure::bad_input(format!("the scenario language has no word {word:?}\nhelp: {help}"))
-        })?,
+        Some(word) => explain_word(word, output.width())?,
     };
     Ok(output.print(text)?)
+}
+
+/// What a word means in the scenario language, and as a failure mode. `corruption` is both.
+fn explain_word(word: &str, width: usize) -> Result<String, Failure> {
+    let name = word.to_ascii_lowercase();
+    let mode = describe_row(&name).map(|Description { family, sentence }| {
+        let sentence = wrap(sentence, width.saturating_sub(2)).replace('\n', "\n  ");
+        format!("{name}: a row of `squall fuzz SCENARIO` ({})\n  {sentence}\n", family.title().to_lowercase())
+    });
+
+    match (vocabulary::look_up(word, width), mode) {
+        (Ok(text), Some(mode)) => Ok(format!("{text}\n{mode}")),
+        (Ok(text), None) | (Err(_), Some(text)) => Ok(text),
+        (Err(help), None) => {
+            Err(Failure::bad_input(format!("the scenario language has no word {word:?}\nhelp: {help}")))
+        }
+    }
 }
 
 /// Prints the incidents that have all words of the query.

@@ -186,3 +186,13 @@ fn the_access_table_fits_a_terminal_and_is_the_same_in_json() {
         assert!(table.iter().any(is_row), "{cells:?} is not in {text}");
     }
 }
+
+#[test]
+fn the_vocabulary_explains_every_failure_mode() {
+    let explained = |word: &str| stdout(&squall(["list", "--vocabulary", word]));
+    for name in squall_fuzzer::survival::names_of_rows() {
+        assert!(explained(name).contains(&format!("{name}: a row of")), "{name}");
+    }
+    assert!(explained("bare-quorum").contains("Just enough followers"));
+    assert!(explained("corruption").contains("BitFlip"), "it is also a word of the language");
+}

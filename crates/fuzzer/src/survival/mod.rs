@@ -29,7 +29,7 @@ pub use draw::Drawn;
 pub use goal::{ErrorBudget, Goal, first_scheduled_fault};
 pub use layout::Layout;
 pub use library::{FailureMode, FuzzReport, Fuzzer};
-pub use modes::{is_about_layout, names_of_rows};
+pub use modes::{Description, Family, describe_row, is_about_layout, names_of_rows};
 pub use outcome::{Outcome, Recovery, SeedRun};
 pub use row_impact::{Course, RowImpact};
 pub use rows::Row;

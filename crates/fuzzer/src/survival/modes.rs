@@ -1,5 +1,6 @@
 //! The table of failure modes.
 
+use self::Family::{Overload, Partitions, Unresponsive};
 use super::Layout;
 use squall_core::ids::NodeSet;
 use squall_core::plan::Action::{self, Clog, Crash, Deaf, DiskStall, Mute, Partition, Pause};
@@ -27,9 +28,29 @@ const FLOOD_FACTOR: u64 = 5;
 pub(super) struct Mode {
     /// It begins with the part that fails.
     pub(super) name: &'static str,
+    description: Description,
     pub(super) extent: Extent,
     pub(super) pattern: Pattern,
     pub(super) action: fn(&Aim<'_>) -> Action,
+}
+
+/// What a row tests, for a reader who does not know its name.
+#[derive(Clone, Copy)]
+pub struct Description {
+    pub family: Family,
+    pub sentence: &'static str,
+}
+
+/// A group of similar rows.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Family {
+    Layout,
+    Partitions,
+    Unresponsive,
+    Overload,
+    Corruption,
+    Combinations,
+    NoFault,
 }
 
 /// How much of a cluster a failure takes away.
@@ -70,93 +91,267 @@ pub(super) struct Aim<'a> {
     pub(super) timeout: Duration,
 }
 
-pub(super) const LEADER_CRASH: Mode = node("leader-crash", |_| Crash(Leader));
+pub(super) const LEADER_CRASH: Mode =
+    node("leader-crash", Unresponsive, "The leader crashes, and restarts later.", |_| Crash(Leader));
 
 pub(super) static MODES: [Mode; 34] = [
-    // The layout.
-    mode(CRITICAL_NODE, Extent::CriticalNode, |aim| Crash(Target::Nodes(aim.nodes))),
-    mode(CRITICAL_SITE, Extent::CriticalSite, |aim| Crash(Target::Nodes(aim.nodes))),
-    // Partitions.
-    node("leader-isolated", |_| Partition(Isolate(Leader))),
-    node("follower-isolated", |aim| Partition(Isolate(aim.follower))),
-    node("leader-flapping", |aim| aim.flapping(Leader)),
-    node("follower-flapping", |aim| aim.flapping(aim.follower)),
-    node("link-cut", |aim| Partition(links_of_leader([aim.follower], false))),
-    node("link-one-way", |aim| Partition(links_of_leader([aim.follower], true))),
-    node("link-lossy", |aim| Action::Lose {
-        links: links_of_leader([aim.follower], false),
-        rate: share(0.5),
+    mode(
+        CRITICAL_NODE,
+        Family::Layout,
+        "A node crashes that the cluster can't do without.",
+        Extent::CriticalNode,
+        |aim| Crash(Target::Nodes(aim.nodes)),
+    ),
+    mode(
+        CRITICAL_SITE,
+        Family::Layout,
+        "A whole site goes down that the cluster can't do without.",
+        Extent::CriticalSite,
+        |aim| Crash(Target::Nodes(aim.nodes)),
+    ),
+    node("leader-isolated", Partitions, "The leader is cut off from all other nodes.", |_| {
+        Partition(Isolate(Leader))
     }),
-    node("leader-lossy", |_| Action::Lose { links: Isolate(Leader), rate: share(0.2) }),
-    mode("leader-reaches-one", Extent::NodeOfMany, |aim| {
-        Partition(links_of_leader((2..aim.plan.cluster.voters).map(Follower), false))
+    node("follower-isolated", Partitions, "One follower is cut off from all other nodes.", |aim| {
+        Partition(Isolate(aim.follower))
     }),
-    mode("bare-quorum", Extent::Minority, |aim| {
-        // Just enough followers reach each other, and one of them still hears the leader.
-        let quorum = aim.plan.cluster.voters / 2 + 1;
-        let pairs = (1..=quorum).flat_map(|one| (1..one).map(move |other| (Follower(other), Follower(one))));
-        let links = [(Leader, Follower(1))].into_iter().chain(pairs);
-        Partition(Shape::Keep(links.map(|(from, to)| Edge { from, to, one_way: false }).collect()))
+    node(
+        "leader-flapping",
+        Partitions,
+        "The leader's links go down and come back, again and again.",
+        |aim| aim.flapping(Leader),
+    ),
+    node(
+        "follower-flapping",
+        Partitions,
+        "One follower's links go down and come back, again and again.",
+        |aim| aim.flapping(aim.follower),
+    ),
+    node(
+        "link-cut",
+        Partitions,
+        "The link between the leader and one follower is cut. Both still reach the others.",
+        |aim| Partition(links_of_leader([aim.follower], false)),
+    ),
+    node(
+        "link-one-way",
+        Partitions,
+        "The leader's messages to one follower are lost, but the other direction works.",
+        |aim| Partition(links_of_leader([aim.follower], true)),
+    ),
+    node(
+        "link-lossy",
+        Partitions,
+        "The link between the leader and one follower drops half of its messages.",
+        |aim| Action::Lose { links: links_of_leader([aim.follower], false), rate: share(0.5) },
+    ),
+    node("leader-lossy", Partitions, "All of the leader's links drop a fifth of their messages.", |_| {
+        Action::Lose { links: Isolate(Leader), rate: share(0.2) }
     }),
-    mode("minority-isolated", Extent::Minority, |aim| {
-        let minority = [Leader].into_iter().chain((1..(aim.plan.cluster.voters - 1) / 2).map(Follower));
-        Partition(Shape::Groups(vec![minority.collect(), vec![Rest]]))
-    }),
-    mode("site-isolated", Extent::Site, |aim| {
-        Partition(Shape::Groups(vec![aim.nodes.iter().map(Target::Node).collect(), vec![Rest]]))
-    }),
-    // Unresponsive peers.
+    mode(
+        "leader-reaches-one",
+        Partitions,
+        "The leader reaches only one follower, while all followers reach each other.",
+        Extent::NodeOfMany,
+        |aim| Partition(links_of_leader((2..aim.plan.cluster.voters).map(Follower), false)),
+    ),
+    mode(
+        "bare-quorum",
+        Partitions,
+        "Just enough followers for a quorum reach each other, and only one of them reaches the leader.",
+        Extent::Minority,
+        |aim| {
+            let quorum = aim.plan.cluster.voters / 2 + 1;
+            let pairs =
+                (1..=quorum).flat_map(|one| (1..one).map(move |other| (Follower(other), Follower(one))));
+            let links = [(Leader, Follower(1))].into_iter().chain(pairs);
+            Partition(Shape::Keep(links.map(|(from, to)| Edge { from, to, one_way: false }).collect()))
+        },
+    ),
+    mode(
+        "minority-isolated",
+        Partitions,
+        "A minority that includes the leader is cut off from the other nodes.",
+        Extent::Minority,
+        |aim| {
+            let minority = [Leader].into_iter().chain((1..(aim.plan.cluster.voters - 1) / 2).map(Follower));
+            Partition(Shape::Groups(vec![minority.collect(), vec![Rest]]))
+        },
+    ),
+    mode(
+        "site-isolated",
+        Partitions,
+        "One site is cut off from the others, which still have a quorum.",
+        Extent::Site,
+        |aim| Partition(Shape::Groups(vec![aim.nodes.iter().map(Target::Node).collect(), vec![Rest]])),
+    ),
     LEADER_CRASH,
-    node("follower-crash", |aim| Crash(aim.follower)),
-    mode("minority-crash", Extent::Minority, |_| Crash(Target::Minority)),
-    node("leader-pause", |_| Pause(Leader)),
-    node("leader-stalls", |_| Pause(Leader)).happening(Pattern::Briefly),
-    node("follower-pause", |aim| Pause(aim.follower)),
-    node("leader-deaf", |_| Deaf(Leader)),
-    node("leader-mute", |_| Mute(Leader)),
-    node("follower-deaf", |aim| Deaf(aim.follower)),
-    node("follower-moved", |aim| Action::NewAddress(aim.follower)),
-    node("follower-clogged", |aim| Clog(Isolate(aim.follower))),
-    node("leader-disk-stall", |_| DiskStall(Leader)),
-    node("leader-slow-disk", |aim| aim.slow_disk(Leader)),
-    node("leader-busy-disk", |aim| aim.busy_disk(Leader)),
-    node("follower-slow-disk", |aim| aim.slow_disk(aim.follower)),
-    node("rolling-restart", |aim| Action::Stop {
-        target: Target::Nodes(aim.nodes),
-        hand_over: aim.plan.extras.system.is_some_and(System::hands_over),
-    })
+    node("follower-crash", Unresponsive, "One follower crashes, and restarts later.", |aim| {
+        Crash(aim.follower)
+    }),
+    mode(
+        "minority-crash",
+        Unresponsive,
+        "A minority of the voters crash together, and restart later.",
+        Extent::Minority,
+        |_| Crash(Target::Minority),
+    ),
+    node(
+        "leader-pause",
+        Unresponsive,
+        "The leader freezes, like a suspended virtual machine, and resumes later.",
+        |_| Pause(Leader),
+    ),
+    node(
+        "leader-stalls",
+        Unresponsive,
+        "The leader freezes several times, each for at most an election timeout.",
+        |_| Pause(Leader),
+    )
+    .happening(Pattern::Briefly),
+    node("follower-pause", Unresponsive, "One follower freezes, and resumes later.", |aim| {
+        Pause(aim.follower)
+    }),
+    node(
+        "leader-deaf",
+        Unresponsive,
+        "The leader still sends heartbeats, but receives nothing from the other nodes.",
+        |_| Deaf(Leader),
+    ),
+    node(
+        "leader-mute",
+        Unresponsive,
+        "The leader still hears the other nodes, but its messages to them are lost.",
+        |_| Mute(Leader),
+    ),
+    node(
+        "follower-deaf",
+        Unresponsive,
+        "One follower can send, but receives nothing from the other nodes.",
+        |aim| Deaf(aim.follower),
+    ),
+    node(
+        "follower-moved",
+        Unresponsive,
+        "One follower moves to an address that the other nodes don't know.",
+        |aim| Action::NewAddress(aim.follower),
+    ),
+    node(
+        "follower-clogged",
+        Unresponsive,
+        "Messages to and from one follower are held up, and all arrive later.",
+        |aim| Clog(Isolate(aim.follower)),
+    ),
+    node("leader-disk-stall", Unresponsive, "The leader's disk stops completing writes.", |_| {
+        DiskStall(Leader)
+    }),
+    node(
+        "leader-slow-disk",
+        Unresponsive,
+        "Each flush of the leader's disk takes up to an election timeout.",
+        |aim| aim.slow_disk(Leader),
+    ),
+    node(
+        "leader-busy-disk",
+        Unresponsive,
+        "Each flush of the leader's disk takes up to a twentieth of an election timeout.",
+        |aim| aim.busy_disk(Leader),
+    ),
+    node(
+        "follower-slow-disk",
+        Unresponsive,
+        "Each flush of one follower's disk takes up to an election timeout.",
+        |aim| aim.slow_disk(aim.follower),
+    ),
+    node(
+        "rolling-restart",
+        Unresponsive,
+        "Each voter in turn stops for an election timeout, as in an upgrade.",
+        |aim| Action::Stop {
+            target: Target::Nodes(aim.nodes),
+            hand_over: aim.plan.extras.system.is_some_and(System::hands_over),
+        },
+    )
     .happening(Pattern::InTurn),
-    // Overload.
-    mode("leader-flood", Extent::Overload, |aim| {
-        let cost = aim.plan.machines().map(|machine| machine.cpu.cost_per_frame.nanos()).max().unwrap_or(0);
-        Action::Flood {
-            target: Leader,
-            mean: Duration::from_nanos((cost / FLOOD_FACTOR).max(1_000)),
-            bytes: 16,
-        }
-    }),
-    mode("leader-slow-cpu", Extent::Overload, |_| Action::Slow { target: Leader, permille: 20_000 }),
-    // Corruption.
-    node("corruption", |_| Action::Corrupt {
-        links: Isolate(Leader),
-        rate: share(0.1),
-        kind: Corruption::BitFlip(1, 3),
-        clients: false,
-    }),
-    node("follower-bad-disk", |aim| Action::Rot(aim.follower)).happening(Pattern::WithRestart),
+    mode(
+        "leader-flood",
+        Overload,
+        "The leader gets five times the requests that it can handle.",
+        Extent::Overload,
+        |aim| {
+            let cost =
+                aim.plan.machines().map(|machine| machine.cpu.cost_per_frame.nanos()).max().unwrap_or(0);
+            Action::Flood {
+                target: Leader,
+                mean: Duration::from_nanos((cost / FLOOD_FACTOR).max(1_000)),
+                bytes: 16,
+            }
+        },
+    ),
+    mode(
+        "leader-slow-cpu",
+        Overload,
+        "The leader's processor becomes twenty times slower.",
+        Extent::Overload,
+        |_| Action::Slow { target: Leader, permille: 20_000 },
+    ),
+    node(
+        "corruption",
+        Family::Corruption,
+        "Bits flip in a tenth of the messages to and from the leader.",
+        |_| Action::Corrupt {
+            links: Isolate(Leader),
+            rate: share(0.1),
+            kind: Corruption::BitFlip(1, 3),
+            clients: false,
+        },
+    ),
+    node(
+        "follower-bad-disk",
+        Family::Corruption,
+        "One follower restarts with a flipped bit on its disk, and may stay down.",
+        |aim| Action::Rot(aim.follower),
+    )
+    .happening(Pattern::WithRestart),
 ];
 
-const fn mode(name: &'static str, extent: Extent, action: fn(&Aim<'_>) -> Action) -> Mode {
-    Mode { name, extent, pattern: Pattern::Once, action }
+const fn mode(
+    name: &'static str,
+    family: Family,
+    sentence: &'static str,
+    extent: Extent,
+    action: fn(&Aim<'_>) -> Action,
+) -> Mode {
+    Mode { name, description: Description { family, sentence }, extent, pattern: Pattern::Once, action }
 }
 
-const fn node(name: &'static str, action: fn(&Aim<'_>) -> Action) -> Mode {
-    mode(name, Extent::Node, action)
+const fn node(
+    name: &'static str,
+    family: Family,
+    sentence: &'static str,
+    action: fn(&Aim<'_>) -> Action,
+) -> Mode {
+    mode(name, family, sentence, Extent::Node, action)
 }
 
 /// The names of all rows that a table can have.
 pub fn names_of_rows() -> impl Iterator<Item = &'static str> {
     MODES.iter().map(|mode| mode.name).chain([TWO_FAULTS, NO_FAULT])
+}
+
+/// What the row with this name tests; none if there is no such row.
+pub fn describe_row(name: &str) -> Option<Description> {
+    match name {
+        TWO_FAULTS => Some(Description {
+            family: Family::Combinations,
+            sentence: "Two faults that the cluster survives alone come together, or one after the other.",
+        }),
+        NO_FAULT => Some(Description {
+            family: Family::NoFault,
+            sentence: "Nothing fails. The other rows are compared with this one.",
+        }),
+        _ => MODES.iter().find(|mode| mode.name == name).map(|mode| mode.description),
+    }
 }
 
 /// Whether a table has this row only if the layout is weak.
@@ -172,6 +367,20 @@ impl Mode {
     /// Whether the leader keeps a healthy quorum, so that no election is needed.
     pub(super) fn spares_leader(&self) -> bool {
         self.name.starts_with("follower-") || self.name.starts_with("link-")
+    }
+}
+
+impl Family {
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Layout => "Single points of failure",
+            Self::Partitions => "Partitions",
+            Self::Unresponsive => "Unresponsive peers",
+            Self::Overload => "Overload",
+            Self::Corruption => "Corruption",
+            Self::Combinations => "Combinations",
+            Self::NoFault => "Normal operation",
+        }
     }
 }
 
