@@ -17,12 +17,19 @@ const SERIES_FOR_MINUTE: u64 = 250;
 
 const MINUTE: Duration = Duration::from_secs(60);
 
+/// Git shortens a hash to no fewer digits than this.
+const FEWEST_DIGITS: usize = 4;
+
+/// Only this many digits of a hash choose its seeds.
+const USED_DIGITS: usize = 8;
+
 /// The first seed of the commit with this hash.
 pub(crate) fn first_seed_of_commit(hash: &str) -> Result<u64, String> {
-    let digits = hash.get(..8).filter(|_| hash.bytes().all(|byte| byte.is_ascii_hexdigit()));
+    let length = hash.len().clamp(FEWEST_DIGITS, USED_DIGITS);
+    let digits = hash.get(..length).filter(|_| hash.bytes().all(|byte| byte.is_ascii_hexdigit()));
     let number = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
-    let number = number
-        .ok_or("a hash has at least eight hexadecimal digits, such as those of `git rev-parse HEAD`")?;
+    let number =
+        number.ok_or("a hash has at least four hexadecimal digits, such as those of `git rev-parse HEAD`")?;
     Ok(number * SEEDS_OF_COMMIT)
 }
 

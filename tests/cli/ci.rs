@@ -125,9 +125,14 @@ fn each_commit_has_seeds_of_its_own() {
         "{}",
         stderr(&output)
     );
+
+    let short = run("000000e");
+    exits(&short, 0);
+    assert!(stderr(&short).contains("seeds 14000001..14000003"), "{}", stderr(&short));
+
     for bad in ["HEAD", "123", "0123456g"] {
         let output = run(bad);
         exits(&output, 2);
-        assert!(stderr(&output).contains("eight hexadecimal digits"), "{}", stderr(&output));
+        assert!(stderr(&output).contains("four hexadecimal digits"), "{}", stderr(&output));
     }
 }

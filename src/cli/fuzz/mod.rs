@@ -60,7 +60,7 @@ pub(super) struct Arguments {
     #[command(flatten)]
     whose: Whose,
     /// Use fresh seeds for each commit: a number derived from this hash is added to each seed. The same
-    /// commit always gets the same seeds.
+    /// hash always gets the same seeds. Its first eight digits count, so a shorter form gets other seeds.
     #[arg(long, value_name = "HASH", value_parser = first_seed_of_commit)]
     commit: Option<u64>,
     /// Run one shard of the seeds, such as 2/4, and keep its results in the folder of --out; `squall merge`
