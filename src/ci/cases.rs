@@ -6,7 +6,7 @@ use crate::campaign::{Campaign, Empty, Times};
 use crate::files;
 use crate::files::{create_folder, write_file};
 use crate::render::batch::{Figures, NotRun};
-use crate::render::markdown::{cell, code, prose};
+use crate::render::markdown::{cell, code, literal, prose};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_judges::report::format::{count, counted};
@@ -226,7 +226,7 @@ impl Cases {
 
     /// The job's summary in at most `room` bytes: the statement, and a table of what failed.
     fn summary(&self, title: &str, statement: &str, room: usize) -> String {
-        let mut page = format!("### {}\n\n{}\n", prose(title), prose(statement));
+        let mut page = format!("### {}\n\n{}\n", literal(title), prose(statement));
         let failed: Vec<(&Case, &Broken)> =
             self.0.iter().filter_map(|case| Some((case, case.failure.as_ref()?))).collect();
         if !failed.is_empty() {
@@ -238,7 +238,8 @@ impl Cases {
         for (shown, (case, broken)) in failed.iter().enumerate() {
             let replay =
                 broken.replays.first().map_or(String::new(), |replay| code(replay).replace('|', "\\|"));
-            let row = format!("| {} | {} | {replay} |\n", cell(&case.name), cell(&broken.message));
+            let name = literal(&case.name).replace('|', "\\|");
+            let row = format!("| {name} | {} | {replay} |\n", cell(&broken.message));
             if page.len() + row.len() > room_of_rows {
                 page += &format!("| and {} more | | |\n", failed.len() - shown);
                 break;

@@ -3,6 +3,7 @@
 use super::comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfScenario, Verdict};
 use crate::diff::{FEWEST, Figure, Ruling};
 use crate::experiment::metric::{DOWNTIME, LONGEST_OUTAGE, MESSAGES, THROUGHPUT};
+use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use crate::render::{html, markdown};
 use anstyle::Style;
@@ -186,7 +187,7 @@ impl Page<'_> {
     /// A command on a line of its own, so that it can be copied.
     fn command(&mut self, what: &str, command: &str) {
         self.add_as(
-            Block::Paragraph(format!("{what}: `{command}`"), FAINT),
+            Block::Paragraph(format!("{what}: {}", as_code(command)), FAINT),
             &format!("  {what}: {command}\n"),
         );
     }

@@ -4,6 +4,7 @@ use super::compare::{Difference, Metrics, OfScenario, Parameter, Turn};
 use super::read::COUNTED_METRICS;
 use super::values::LEGEND;
 use crate::experiment::{Change, FEWEST, Ruling};
+use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use crate::render::{html, markdown};
 use anstyle::Style;
@@ -56,7 +57,7 @@ impl Difference {
     /// The title and the content of a page.
     pub(crate) fn blocks(&self, metrics: &Metrics, [old, new]: [&str; 2]) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
-            page.paragraph(&format!("Old: `{old}`. New: `{new}`."), Style::new());
+            page.paragraph(&format!("Old: {}. New: {}.", as_code(old), as_code(new)), Style::new());
             for regression in &self.regressions {
                 page.paragraph(regression, BAD);
             }

@@ -1,6 +1,7 @@
 //! Reports as Markdown.
 
 use super::batch::{Batch, NotRun};
+use super::code_spans::{Piece, as_code, pieces};
 use super::links::{Links, PAGE_LINK};
 use super::page::{BAD, Block, Grid, ODD};
 use super::{over_time, text, verdict_words, without_further_facts};
@@ -21,7 +22,7 @@ pub(crate) fn render_linked(
     undone: Option<&str>,
 ) -> String {
     let parts = text::parts(report, kind);
-    let mut page = format!("# {}\n\n", prose(&report.scenario));
+    let mut page = format!("# {}\n\n", literal(&report.scenario));
     page += &blocks(&parts.harm);
     let file = report.file.as_ref().map_or(String::new(), |file| format!("{}, ", code(file)));
     let with = with_other(report.implementation);
@@ -90,7 +91,7 @@ pub(crate) fn render_batch_linked(
 ) -> String {
     let parts = batch.parts(kind);
     let total = batch.total();
-    let mut page = format!("# {}\n\n", prose(&batch.scenario));
+    let mut page = format!("# {}\n\n", literal(&batch.scenario));
     page += &blocks(&parts.lost_writes);
     page += &format!(
         "**Verdict: {}** ({}), digest `{}`; {}, {}{}.\n\n",
@@ -117,7 +118,7 @@ pub fn render_not_run(it: &NotRun, implementation: Implementation) -> String {
 
 /// A page with these blocks.
 pub(crate) fn page_of(title: &str, all: &[Block]) -> String {
-    let page = format!("# {}\n\n{}", prose(title), blocks(all));
+    let page = format!("# {}\n\n{}", literal(title), blocks(all));
     format!("{}\n", page.trim_end())
 }
 
@@ -165,22 +166,21 @@ fn fenced(lines: &[(bool, String)]) -> String {
 
 /// Inline code, also for text with backticks.
 pub(crate) fn code(text: &str) -> String {
-    let runs = text.split(|c| c != '`').map(str::len).max().unwrap_or(0);
-    let fence = "`".repeat(runs + 1);
-    let gap = if runs > 0 { " " } else { "" };
-    format!("{fence}{gap}{}{gap}{fence}", one_line(text))
+    as_code(&one_line(text))
 }
 
 /// Text on one line with Markdown escaped, except for code in backticks.
 pub(crate) fn prose(text: &str) -> String {
-    let text = one_line(text);
-    let pieces: Vec<&str> = text.split('`').collect();
-    if pieces.len().is_multiple_of(2) {
-        return escaped(&text).replace('`', "\\`");
-    }
-    let pieces = pieces.iter().enumerate();
-    let pieces = pieces.map(|(at, piece)| if at % 2 == 0 { escaped(piece) } else { (*piece).to_string() });
-    pieces.collect::<Vec<_>>().join("`")
+    let markdown = |piece| match piece {
+        Piece::Text(text) => escaped(text),
+        Piece::Code(code) => as_code(code),
+    };
+    pieces(&one_line(text)).into_iter().map(markdown).collect()
+}
+
+/// Text on one line with all Markdown escaped. It is for names, whose backticks don't mark code.
+pub(crate) fn literal(text: &str) -> String {
+    escaped(&one_line(text))
 }
 
 fn one_line(text: &str) -> String {
@@ -190,7 +190,7 @@ fn one_line(text: &str) -> String {
 fn escaped(text: &str) -> String {
     let mut safe = String::new();
     for c in text.chars() {
-        if matches!(c, '\\' | '<' | '*' | '_' | '[' | ']' | '&' | '#') {
+        if matches!(c, '\\' | '<' | '*' | '_' | '[' | ']' | '&' | '#' | '~' | '`') {
             safe.push('\\');
         }
         safe.push(c);

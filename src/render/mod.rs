@@ -4,6 +4,7 @@ pub(crate) mod access;
 pub mod batch;
 pub(crate) mod blame_json;
 pub(crate) mod cluster_state;
+pub(crate) mod code_spans;
 mod comparison;
 pub(crate) mod diagnosis;
 pub(crate) mod figures;

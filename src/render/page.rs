@@ -5,6 +5,7 @@
 //! (`Timeline`) records them, only for a folder of reports. Charts use a palette for colour-blind readers,
 //! and also differ by height, pattern or label. Pages load nothing and have no scripts.
 
+use super::code_spans::as_code;
 use anstyle::{AnsiColor, Style};
 use squall_judges::report::format::counted;
 
@@ -156,7 +157,10 @@ impl<'a> Page<'a> {
 
     /// Adds a line that is not wrapped, so that it can be copied.
     pub(crate) fn copyable(&mut self, label: &str, line: &str) {
-        self.add_as(Block::Paragraph(format!("{label}: `{line}`"), FAINT), &format!("  {label}: {line}\n"));
+        self.add_as(
+            Block::Paragraph(format!("{label}: {}", as_code(line)), FAINT),
+            &format!("  {label}: {line}\n"),
+        );
     }
 
     pub(super) fn add(&mut self, block: Block) {

@@ -3,7 +3,7 @@
 use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Figures, PERCENTILES, Results};
 use crate::render::json::versioned;
-use crate::render::markdown::{prose, table_with};
+use crate::render::markdown::{literal, prose, table_with};
 use crate::render::times::short_mean;
 use serde::Serialize;
 use squall_core::statistics::Missing;
@@ -95,7 +95,7 @@ pub fn markdown(results: &Results) -> String {
 
 /// The same with the picture at this URL.
 pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> String {
-    let mut text = format!("# {}\n", prose(&results.name));
+    let mut text = format!("# {}\n", literal(&results.name));
     if !results.about.is_empty() {
         text += &format!("\n{}\n", prose(&results.about));
     }

@@ -436,3 +436,21 @@ fn the_bound_for_recovery_is_part_of_a_hunt() {
     assert!(stderr(&other).contains("canary with `--recover-within 30s`"), "{}", stderr(&other));
     exits(&fuzz(&["quick", "--recover-within", "0s"]).1, 2);
 }
+
+#[test]
+fn markup_in_names_and_paths_stays_text() {
+    let (folder, file) =
+        super::written(r#"(format: 1, name: "plan ~~b~~ `c`", duration: "5s", cluster: (voters: 2))"#);
+    let out = folder.path().join("a`b`c");
+    let page = |form| {
+        stdout(&squall(["fuzz", &file, "--seeds", "0..2", "--form", form, "--out", out.to_str().unwrap()]))
+    };
+
+    let markdown = page("markdown");
+    assert!(markdown.starts_with(r"# plan \~\~b\~\~ \`c\`"), "{markdown}");
+    assert!(markdown.contains("`` squall ") && markdown.contains("a`b`c"), "{markdown}");
+
+    let html = page("html");
+    assert!(html.contains("plan ~~b~~ `c`") && html.contains("a`b`c"), "{html}");
+    assert!(!html.contains("<code>b</code>") && !html.contains("``"), "{html}");
+}

@@ -3,6 +3,7 @@
 use super::intervals::{Average, range_or_why};
 use super::{Batch, CauseSum, Figures, LISTED, Periods, SUMMARISED};
 use crate::experiment::metric::WASTE;
+use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::render::text;
 use crate::render::times::short_ns;
@@ -272,7 +273,7 @@ fn failing(page: &mut Page<'_>, runs: &[Figures]) {
     for run in runs {
         let (verdict, reason) = (run.verdict.to_string(), run.reason.clone().unwrap_or_default());
         let [code, line] =
-            run.replay.as_ref().map(|it| [format!("`{it}`"), format!("replay: {it}")]).unwrap_or_default();
+            run.replay.as_ref().map(|it| [as_code(it), format!("replay: {it}")]).unwrap_or_default();
         grid.push_styled(vec![verdict.clone(), reason.clone(), code], [(1, BAD)]);
         rows.push([verdict, reason, line]);
     }

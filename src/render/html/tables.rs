@@ -1,5 +1,6 @@
 //! Blocks of a report as HTML.
 
+use crate::render::code_spans::{Piece, pieces};
 use crate::render::page::{BAD, Block, FAINT, GOOD, Grid, ODD};
 use maud::{Markup, html};
 
@@ -115,13 +116,11 @@ fn cell(grid: &Grid, (row, column): (usize, usize), name: Option<&String>, text:
 
 /// Text with code in backticks.
 pub(crate) fn code(text: &str) -> Markup {
-    let pieces: Vec<&str> = text.split('`').collect();
     html! {
-        @if pieces.len().is_multiple_of(2) {
-            (text)
-        } @else {
-            @for (at, piece) in pieces.iter().enumerate() {
-                @if at % 2 == 1 { code { (piece) } } @else { (piece) }
+        @for piece in pieces(text) {
+            @match piece {
+                Piece::Text(text) => (text),
+                Piece::Code(text) => code { (text) },
             }
         }
     }
