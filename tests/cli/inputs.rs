@@ -157,3 +157,21 @@ fn a_merge_names_missing_seeds_and_their_shards() {
         assert!(json["missing"][0].is_array() && (json["verdict"] == "vacuous") == (code == 4), "{json}");
     }
 }
+
+#[test]
+fn retries_without_sessions_are_doubtful_only_if_a_client_writes() {
+    for (load, writes) in [
+        ("mix: (get: 1.0)", false),
+        ("mix: (get: 0.5, cas: 0.5)", true),
+        (r#"mix: (get: 1.0), groups: [(name: "app", count: 1, mix: (put: 1.0))]"#, true),
+        (r#"groups: [(name: "app", count: 2, mix: (get: 1.0))]"#, false),
+    ] {
+        let (_folder, file) = super::written(format!(
+            r#"(format: 1, name: "retries", duration: "5s", cluster: (voters: 3),
+                clients: (count: 2, arrival: OpenLoop(rate: 10), timeout: "1s", retry_after: "100ms", {load}))"#
+        ));
+        let output = squall(["check", &file]);
+        exits(&output, 0);
+        assert_eq!(stderr(&output).contains("may take effect twice"), writes, "{load}");
+    }
+}

@@ -88,22 +88,8 @@ impl Check<'_> {
 
     /// Checks that some client writes, if an expectation counts only writes.
     fn writers(&self, expectation: Expectation, notes: &mut Notes<'_>) {
-        let Some(clients) = &self.plan.clients else { return };
-        let extras = &self.plan.extras;
-        let has_scripted_write = extras.requests.iter().any(|request| !request.reads);
-        if !expectation.counts_only_writes() || has_scripted_write || notes.are_in_part() {
-            return;
-        }
-
-        let named = expectation.group();
-        let groups = extras.groups.iter().filter(|group| named.is_none_or(|name| name == group.name));
-        let mut mixes: Vec<_> = groups.map(|group| group.mix.unwrap_or(clients.mix)).collect();
-        if named.is_none() && extras.grouped_clients().count() < clients.count as usize {
-            mixes.push(clients.mix);
-        }
-
-        // A group that does not exist has no mix, and an error of its own.
-        if !mixes.is_empty() && mixes.iter().all(|mix| mix.put == 0 && mix.cas == 0) {
+        let needs_writes = expectation.counts_only_writes() && !notes.are_in_part();
+        if needs_writes && super::load::only_read(self.plan, expectation.group()) {
             let help = "remove `of: Writes`, or give `put` a share in their `mix`";
             notes.error(&self.path.field("of"), "these clients only read", help);
         }
