@@ -38,6 +38,8 @@ pub(crate) struct Load {
     pub(super) step_ns: u64,
     /// Empty if no client asked.
     pub(super) points: Vec<Point>,
+    /// The periods with faults, if they are not to be rounded to steps.
+    exact_faults: Option<Vec<(u64, u64)>>,
     kinds_of_faults: SortedSet<&'static str>,
 }
 
@@ -156,8 +158,13 @@ impl Load {
             runs: runs.len(),
             step_ns,
             points: (0..longest.service.steps.len() as u64).map(point).collect(),
+            exact_faults: None,
             kinds_of_faults: runs.iter().flat_map(|run| run.kinds_of_faults.iter()).copied().collect(),
         }
+    }
+
+    pub(super) fn with_exact_faults(self, periods: Vec<(u64, u64)>) -> Self {
+        Self { exact_faults: Some(periods), ..self }
     }
 
     pub(super) fn end_ns(&self) -> u64 {
@@ -182,6 +189,10 @@ impl Load {
 
     /// The periods with faults, in nanoseconds.
     pub(super) fn faults(&self) -> Vec<(u64, u64)> {
+        if let Some(periods) = &self.exact_faults {
+            return periods.clone();
+        }
+
         let (mut periods, mut from) = (Vec::new(), 0);
         for alike in self.points.chunk_by(|one, next| one.has_fault == next.has_fault) {
             let to = from + alike.len() as u64 * self.step_ns;

@@ -25,7 +25,7 @@ pub(in crate::render) fn load_chart<'a>(sides: &'a [Side<'_>]) -> Option<Chart<'
 }
 
 #[derive(Clone, Copy)]
-struct Axes {
+pub(super) struct Axes {
     end_ns: u64,
     highest_rate: u64,
     /// Two powers of ten; none if nothing was served.
@@ -33,7 +33,7 @@ struct Axes {
 }
 
 impl Axes {
-    fn around(sides: &[Side<'_>]) -> Option<Self> {
+    pub(super) fn around(sides: &[Side<'_>]) -> Option<Self> {
         let points = sides.iter().flat_map(|(_, load)| &load.points);
         let rates = points.clone().flat_map(|point| [point.offered, point.served]).flatten();
         let decades =
@@ -51,36 +51,40 @@ impl Axes {
         let mut keys = vec![(line_symbol("line offered"), "offered"), (line_symbol("line"), "served")];
         keys.extend(faults.as_deref().map(|name| (area_symbol("band"), name)));
 
-        let mut parts = vec![frame.legend("operations per second", &keys)];
-        parts.push(self.panels(frame, sides, &|load, axis| self.rates(load, axis)));
-        if let Some(range) = self.latencies {
-            let keys = [(line_symbol("line"), "median"), (line_symbol("line tail"), "99th percentile")];
-            parts.push(frame.legend("latency of those that succeeded (logarithmic)", &keys));
-            parts.push(self.panels(frame, sides, &|load, axis| latencies(load, axis, range)));
-        }
+        let rates = panels(frame, self.end_ns, sides, &|load, axis| self.rates(load, axis));
+        let mut parts = vec![frame.legend("operations per second", &keys), rates];
+        parts.extend(self.latency_panels(frame, sides));
         stack(parts)
     }
 
-    /// A plot for each side, below its name. Two stand next to each other where there is room.
-    fn panels(self, frame: Frame, sides: &[Side<'_>], plot: &dyn Fn(&Load, Axis) -> Drawing) -> Drawing {
-        let columns = if frame.width >= 2.0 * Frame::NARROW.width { sides.len().min(2) } else { 1 };
-        let frame =
-            Frame { width: frame.width / columns as f64, steps: frame.steps / columns as u64, ..frame };
+    /// The legend and the plots of the latency; empty if nothing was served.
+    pub(super) fn latency_panels(self, frame: Frame, sides: &[Side<'_>]) -> Vec<Drawing> {
+        let Some(range) = self.latencies else { return Vec::new() };
+        let keys = [(line_symbol("line"), "median"), (line_symbol("line tail"), "99th percentile")];
+        vec![
+            frame.legend("latency of those that succeeded (logarithmic)", &keys),
+            panels(frame, self.end_ns, sides, &|load, axis| latencies(load, axis, range)),
+        ]
+    }
 
-        stack(sides.chunks(columns).map(|row| {
-            let (mut height, mut drawn) = (0.0, html! {});
-            for (column, (name, load)) in row.iter().enumerate() {
-                let title = (!name.is_empty()).then(|| (20.0, html! { text.name.middle x=(n(frame.width / 2.0)) y="16" { (name) } }));
-                let panel;
-                (height, panel) = stack(title.into_iter().chain([plot(load, frame.axis(self.end_ns))]));
-                drawn = html! { (drawn) g transform=(format!("translate({} 0)", n(frame.width * column as f64))) { (panel) } };
-            }
-            (height, drawn)
-        }))
+    /// The plot of one run's rates, with the area below the served one filled, so that an outage is a gap.
+    pub(super) fn filled_rates(self, load: &Load, axis: Axis) -> Drawing {
+        let mut outline = format!("M{} {LOAD_BOTTOM}", n(axis.x(0)));
+        for (point, steps) in load.points.iter().zip(1..) {
+            let y = self.y_of_rate(point.served.map_or(0, |rate| rate.median));
+            outline += &format!("V{}H{}", n(y), n(axis.x(steps * load.step_ns)));
+        }
+
+        let (height, plot) = self.rates(load, axis);
+        (height, html! { path.spread.done d=(format!("{outline}V{LOAD_BOTTOM}z")) {} (plot) })
+    }
+
+    fn y_of_rate(self, rate: u64) -> f64 {
+        LOAD_BOTTOM - (LOAD_BOTTOM - TOP) * rate as f64 / self.highest_rate as f64
     }
 
     fn rates(self, load: &Load, axis: Axis) -> Drawing {
-        let y = |rate: u64| LOAD_BOTTOM - (LOAD_BOTTOM - TOP) * rate as f64 / self.highest_rate as f64;
+        let y = |rate: u64| self.y_of_rate(rate);
         let step = step(self.highest_rate, 5);
         let content = html! {
             @for rate in (0..=self.highest_rate / step).map(|tick| tick * step) {
@@ -92,6 +96,28 @@ impl Axes {
         };
         (LOAD_BOTTOM + LABELS, content)
     }
+}
+
+/// A plot for each side, below its name. Two stand next to each other where there is room.
+pub(super) fn panels<T>(
+    frame: Frame,
+    end_ns: u64,
+    sides: &[(&str, &T)],
+    plot: &dyn Fn(&T, Axis) -> Drawing,
+) -> Drawing {
+    let columns = if frame.width >= 2.0 * Frame::NARROW.width { sides.len().min(2) } else { 1 };
+    let frame = Frame { width: frame.width / columns as f64, steps: frame.steps / columns as u64, ..frame };
+
+    stack(sides.chunks(columns).map(|row| {
+        let (mut height, mut drawn) = (0.0, html! {});
+        for (column, (name, side)) in row.iter().enumerate() {
+            let title = (!name.is_empty()).then(|| (20.0, html! { text.name.middle x=(n(frame.width / 2.0)) y="16" { (name) } }));
+            let panel;
+            (height, panel) = stack(title.into_iter().chain([plot(side, frame.axis(end_ns))]));
+            drawn = html! { (drawn) g transform=(format!("translate({} 0)", n(frame.width * column as f64))) { (panel) } };
+        }
+        (height, drawn)
+    }))
 }
 
 fn latencies(load: &Load, axis: Axis, (low, high): (u64, u64)) -> Drawing {

@@ -7,6 +7,7 @@ pub(crate) mod diagnosis;
 mod frame;
 mod growth;
 mod load;
+mod outages;
 mod scatter;
 mod tables;
 mod timeline;
@@ -21,6 +22,7 @@ pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
 pub(super) use load::load_chart;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
+pub(crate) use outages::{Service, outage_chart};
 pub(crate) use scatter::{Dot, Look, scatter};
 use squall_core::plan::Implementation;
 use squall_judges::report::{ExtendedReport, Report, RunVerdict, with_other};
@@ -85,6 +87,11 @@ pub(crate) fn page_of(title: &str, all: &[Block]) -> String {
 
 /// A self-contained page.
 pub(crate) fn page(title: &str, body: &Markup) -> String {
+    styled_page(title, "", body)
+}
+
+/// The same with a further style sheet.
+pub(crate) fn styled_page(title: &str, own_style: &'static str, body: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -94,7 +101,7 @@ pub(crate) fn page(title: &str, body: &Markup) -> String {
                 meta name="color-scheme" content="light dark";
                 meta name="generator" content="Squall";
                 title { (title) }
-                style { (PreEscaped(PICTURE_STYLE)) (PreEscaped(STYLE)) }
+                style { (PreEscaped(PICTURE_STYLE)) (PreEscaped(STYLE)) (PreEscaped(own_style)) }
             }
             body { main { (body) } }
         }
