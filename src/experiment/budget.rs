@@ -23,6 +23,9 @@ const FAULTS_PER_EVENT: u64 = 25;
 /// To begin, end and report a fault takes as long as this many events, and one more for each active fault.
 const EVENTS_PER_FAULT: u64 = 20;
 
+/// To send, check and store this many bytes of a value on one node takes as long as an event.
+const BYTES_PER_EVENT: u64 = 512;
+
 /// The events that further runs may take. Its clones pay from the same events.
 #[derive(Clone)]
 pub(crate) struct Budget {
@@ -77,12 +80,25 @@ pub(crate) fn cost(plan: &Plan, report: &Report) -> u64 {
 
     let events = cost_of_run(plan, &report.counters).max(report.events);
     let of_faults = report.faults.len() as u64 * (EVENTS_PER_FAULT + mean_active);
-    events.saturating_mul(FAULTS_PER_EVENT + mean_active) / FAULTS_PER_EVENT + of_faults
+
+    let value_bytes = plan.clients.as_ref().map_or(0, |clients| u64::from(clients.value_bytes));
+    let of_values =
+        report.service.invoked * u64::from(plan.cluster.nodes()) * (value_bytes / BYTES_PER_EVENT);
+    of_values + events.saturating_mul(FAULTS_PER_EVENT + mean_active) / FAULTS_PER_EVENT + of_faults
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn large_values_cost_more_than_their_events() {
+        let text = r#"(format: 1, name: "blobs", duration: "1s", cluster: (voters: 3),
+            clients: (count: 1, arrival: OpenLoop(rate: 20), value_bytes: "128KiB"))"#;
+        let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
+        let report = squall_fuzzer::runner::report(&plan);
+        assert!(cost(&plan, &report) > 10 * report.events);
+    }
 
     #[test]
     fn faults_cost_more_if_many_are_active_at_once() {

@@ -14,6 +14,7 @@ pub(crate) mod metric;
 mod pairs;
 mod recovery;
 mod runner;
+mod samples;
 mod trial;
 mod trials;
 mod values;
@@ -24,7 +25,8 @@ pub(crate) use comparison::{Comparison, NewFailure};
 pub(crate) use metric::Metric;
 pub(crate) use pairs::{EARLY_ERROR, ERROR, Pairs, SIDE_EFFECT_ERROR};
 pub(crate) use recovery::Recovery;
-pub(crate) use runner::{Runner, run_trial, run_variant};
+pub(crate) use runner::{Runner, run_trial, run_variant, trial_of_variant};
+pub(crate) use samples::Samples;
 pub(crate) use trial::{
     ServiceTimes, Traffic, Trial, first_election_deadline, is_set_off, is_slower_than_outages,
 };

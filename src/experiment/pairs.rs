@@ -3,7 +3,9 @@
 //! Chance affects two runs with the same seed alike, so the mean of their differences has a far narrower
 //! interval than the difference of the means.
 
+use super::samples::log_of_choices;
 use squall_core::statistics::{Interval, is_above, mean};
+use std::f64::consts::LN_2;
 
 /// The probability that chance alone makes a comparison show a change. Tests that are made together share it.
 pub(crate) const ERROR: f64 = 0.05;
@@ -64,6 +66,17 @@ impl Pairs {
         self.rose(0.0, SIDE_EFFECT_ERROR)
     }
 
+    /// Whether the number fell with more seeds than it rose, beyond what luck explains: the sign test. It is
+    /// exact, so five pairs can be enough.
+    pub(crate) fn fell_more_often(&self, error: f64) -> bool {
+        let differences = differences(&self.old, &self.new);
+        let changed = differences.iter().filter(|difference| **difference != 0).count() as u64;
+        let rose = differences.iter().filter(|difference| **difference > 0).count() as u64;
+
+        let chance_of = |rises| libm::exp(log_of_choices(changed, rises) - changed as f64 * LN_2);
+        (0..=rose).map(chance_of).sum::<f64>() <= error
+    }
+
     /// The same pairs, from new to old.
     pub(crate) fn reversed(self) -> Self {
         Self { old: self.new, new: self.old }
@@ -92,6 +105,16 @@ fn differences(from: &[u64], to: &[u64]) -> Vec<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_sign_test_needs_five_gains_or_seven_against_one_loss() {
+        let is_clear = |gains: usize, losses: usize| {
+            let pairs = [vec![(Some(1), Some(0)); gains], vec![(Some(0), Some(1)); losses]].concat();
+            Pairs::known(pairs.into_iter()).fell_more_often(ERROR)
+        };
+        assert!(is_clear(5, 0) && is_clear(7, 1));
+        assert!(!is_clear(0, 0) && !is_clear(4, 0) && !is_clear(6, 1));
+    }
 
     #[test]
     fn a_small_shift_shows_between_very_different_seeds() {

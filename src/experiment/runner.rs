@@ -4,6 +4,7 @@
 
 use super::{Budget, Trial, Trials, cost};
 use crate::files::{go_on_unless, in_order_until_interrupted, was_interrupted};
+use crate::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
 use squall_core::time::Time;
 use squall_fuzzer::runner::{self, Progress, Run};
@@ -19,6 +20,8 @@ pub(crate) struct Runner {
     /// Whether runs that can hardly change the answer are left out.
     pub(crate) stops_early: bool,
     pub(crate) budget: Budget,
+    /// Runs end once this watch shows these nanoseconds.
+    deadline: Option<(Stopwatch, u64)>,
     /// The error of the first trial that panicked.
     panic: OnceCell<anyhow::Error>,
 }
@@ -30,6 +33,7 @@ impl Runner {
             threads,
             shows_progress,
             stops_early: true,
+            deadline: None,
             budget: Budget::unlimited(1),
             panic: OnceCell::new(),
         }
@@ -38,6 +42,21 @@ impl Runner {
     /// A runner like this one that pays from another budget.
     pub(crate) fn within(&self, budget: Budget) -> Self {
         Self { budget, panic: OnceCell::new(), ..*self }
+    }
+
+    /// Ends its runs after this many nanoseconds of real time, as an interrupt would.
+    pub(crate) fn for_time(self, nanos: Option<u64>) -> Self {
+        Self { deadline: nanos.map(|nanos| (Stopwatch::start(), nanos)), ..self }
+    }
+
+    /// The nanoseconds until its deadline, if it has one.
+    pub(crate) fn time_left(&self) -> Option<u64> {
+        self.deadline.map(|(watch, nanos)| nanos.saturating_sub(watch.nanos()))
+    }
+
+    /// Whether an interrupt or the deadline has ended its runs.
+    pub(crate) fn is_stopped(&self) -> bool {
+        was_interrupted() || self.time_left() == Some(0)
     }
 
     /// Makes all runs with all seeds, even where the result is clear sooner.
@@ -51,7 +70,7 @@ impl Runner {
     }
 
     /// Calls `run` with each number below `count`, and `take` with each result in that order. It ends early
-    /// once the budget is spent, but only an interrupt gives `None`.
+    /// once the budget is spent, but only a [stop](Self::is_stopped) gives `None`.
     pub(crate) fn each<T: Send>(
         &self,
         count: u64,
@@ -63,9 +82,9 @@ impl Runner {
         in_order_until_interrupted(self.threads, count, run, |number, result| {
             take(number, result);
             progress.iter().for_each(Progress::step);
-            go_on_unless(self.budget.left() == 0 || self.panic.get().is_some())
+            go_on_unless(self.budget.left() == 0 || self.panic.get().is_some() || self.is_stopped())
         });
-        (!was_interrupted()).then_some(())
+        (!self.is_stopped()).then_some(())
     }
 
     /// The results of [`each`](Self::each), as far as it comes.
@@ -126,10 +145,13 @@ impl Runner {
 pub(crate) fn run_variant(judges: Judges, original: &Plan, variant: &Plan) -> (Trial, Report, Judges) {
     let run = Run::new(variant).without_digest().judge_with(judges);
     let report = run.report();
-    let account = run.judges.metrics().account(Time::ZERO + report.simulated);
-    let trial =
-        Trial { cost: cost(variant, &report), ..Trial::of_variant(original, variant, &report, &account) };
-    (trial, report, run.judges)
+    (trial_of_variant(original, variant, &report, &run.judges), report, run.judges)
+}
+
+/// The trial of a variant whose run is over.
+pub(crate) fn trial_of_variant(original: &Plan, variant: &Plan, report: &Report, judges: &Judges) -> Trial {
+    let account = judges.metrics().account(Time::ZERO + report.simulated);
+    Trial { cost: cost(variant, report), ..Trial::of_variant(original, variant, report, &account) }
 }
 
 /// Runs one trial on this thread. A panic becomes an error that names the seed.

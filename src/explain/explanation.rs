@@ -181,7 +181,7 @@ mod tests {
         variant.cluster.raft.election_timeout = (Duration::from_secs(2), Duration::from_secs(4));
         let rehearse = |events: u64| {
             let runner = Runner::new(1, false).within(Budget::new(events, 1));
-            let rollout = Rollout::of_timers(&plan, &variant, &runner);
+            let rollout = Rollout::of_change(&plan, &variant, &runner);
             (rollout.flatten().is_some(), events - runner.budget.left())
         };
 

@@ -2,18 +2,22 @@
 
 use super::answer::Question;
 use crate::advise::Runs;
-use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_LATENCY, WORST_GROUP};
-use crate::experiment::{Budget, Change, Comparison, Metric, Ruling, Runner, Trial, Trials};
+use crate::experiment::{Budget, Comparison, Runner, Trial, Trials};
 use crate::files::was_interrupted;
 use crate::remedy::propose::measures::remedies;
+use crate::remedy::propose::options_and_timers::missing_features;
+use crate::remedy::search::contest::{Contest, confirm};
+use crate::remedy::search::race::Track;
 use crate::remedy::search::remedy_runs::{Request, try_all};
-use crate::remedy::{FEW_SEEDS, Goal, Ranking, Remedy, Rollout, Stalls, TimerCosts, Trouble};
-use crate::render::page::{FAINT, GOOD, ODD, Page};
+use crate::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, MOST_FRESH_SEEDS};
+use crate::remedy::{FEW_SEEDS, Goal, Ranking, Remedy, Stalls, Trouble};
+use crate::render::page::{FAINT, ODD, Page};
 use serde_json::{Value, json};
 use squall_core::plan::Plan;
 use squall_judges::report::ExtendedReport;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
+use std::collections::BTreeMap;
 
 /// Minimum and default number of seeds for each measure.
 const FEWEST_SEEDS: u64 = 10;
@@ -28,18 +32,8 @@ const SHOWN: usize = 3;
 /// Number of characters for the names of the measures that don't help.
 const ROOM: usize = 90;
 
-/// Stands beside shorter timeouts, whose cost the scenario does not show.
-const TRADE: &str = "This trade-off assumes that leaders stall for over a second once a day. \
-                     `squall advise` allows one needless election a day; give it your own count with `--stalls`.";
-
-/// The costs of timers are simulated with the seeds that `squall advise` takes, or with fewer if each setting
-/// would take more than this many events.
-const TIMER_SEEDS: u64 = 100;
-const EVENTS_FOR_TIMERS: u64 = 400_000;
-
-/// Stands in place of a rollout that the budget did not last for.
-const UNREHEARSED: &str = "Changing timers one server at a time can be unsafe. Rehearsing that needs too many \
-                           runs; `--trials 10` makes them, and gives the settings.";
+/// The remedies that are shown get fresh seeds. If none holds, the next ones do, up to this many times.
+const ATTEMPTS: usize = 2;
 
 /// The results of all trials.
 pub(crate) struct Help {
@@ -50,10 +44,10 @@ pub(crate) struct Help {
     ranking: Ranking,
     /// The places of the measures that a reader gets to see.
     shown: Vec<usize>,
-    /// For each measure that helps, the way to it if it changes the timers of a real system.
-    rollouts: Vec<Option<Rollout>>,
-    /// The places of the measures whose rollout the budget did not last for.
-    unrehearsed: Vec<usize>,
+    /// The assessments of these, and for programs those of all measures that help, by their places.
+    assessments: BTreeMap<usize, Assessment>,
+    /// A remedy that needs a feature which the implementation lacks.
+    missing_feature: Option<Assessment>,
 }
 
 /// Tries the measures, with seeds from the plan's own on. Returns none if the run had no trouble, or if no
@@ -86,49 +80,103 @@ pub(super) fn tried(
     let seeds = asked_seeds.unwrap_or(usual_seeds.clamp(FEWEST_SEEDS, USUAL_SEEDS));
     let part = if plan.extras.system.is_some() { PART_FOR_ROLLOUTS } else { u64::MAX };
     let racing = &runner.within(runner.budget.keeping_one_in(part));
-    let (race, thinning) = try_all(Request { plan, goal, seeds, runner: racing }, report)?;
-    let load_divisor = thinning.map_or(1, |thinning| thinning.divisor);
+    let (race, mut runs) = try_all(Request { plan, goal, seeds, runner: racing }, report)?;
+    let load_divisor = runs.thinning.map_or(1, |thinning| thinning.divisor);
     let seeds = race.present.seeds();
+
+    // If the first seeds leave no more remedies than are shown, the later ones have had no choice to make.
+    let survivors = race.entrants.iter().filter(|entrant| entrant.trials.seeds() > FEW_SEEDS).count();
+    let is_chosen_early = !goal.must_pass && survivors <= SHOWN;
 
     let symptoms = report.expectations.iter().filter(|expected| expected.expectation.demands_trouble());
     let mut ranking = Ranking::new(race, &Vec::from_iter(symptoms.map(|expected| expected.text.as_str())));
 
+    runs.budget = racing.budget.clone();
+    let (evidence, shown) = keep_proved(&mut ranking, report, is_chosen_early, &runs);
+
     // Trials and rehearsals take many runs, so a reader waits only for those that are shown.
-    let shown = shown(&ranking.helps, report);
-    let mut present_timers = None;
     let hidden = (0..ranking.helps.len()).filter(|place| is_for_programs && !shown.contains(place));
-    let mut rollouts: Vec<Option<Rollout>> = ranking.helps.iter().map(|_| None).collect();
-    let mut unrehearsed = Vec::new();
+    let mut assessor = Assessor::new(plan, Stalls::of(plan, None), &runner);
+    let mut assessments = BTreeMap::new();
     for place in shown.iter().copied().chain(hidden) {
-        let Remedy { measure, cost, .. } = &mut ranking.helps[place].0;
-        if cost.timeouts.is_some()
-            && let Some(before) = present_timers.get_or_insert_with(|| timer_costs(plan, &runner))
-            && let Some(after) = timer_costs(&measure.plan, &runner)
-        {
-            cost.add_trials(before, &after);
-        }
-        match Rollout::of_timers(plan, &measure.plan, &runner) {
-            Some(rollout) => rollouts[place] = rollout,
-            None if was_interrupted() => return None,
-            None => unrehearsed.push(place),
-        }
+        let (remedy, trials) = &ranking.helps[place];
+        let mut assessment = assessor.assess(remedy, Some(&evidence[place]));
+        assessment.meets_goal = assessment.meets_goal.map(|meets| meets && trials.always_pass());
+        assessments.insert(place, assessment);
     }
 
-    Some(Help { seeds, first: plan.seed, load_divisor, ranking, shown, rollouts, unrehearsed })
+    let missing_feature = if goal.must_pass { missing_feature(plan, &runner) } else { None };
+    let help = Help { seeds, first: plan.seed, load_divisor, ranking, shown, assessments, missing_feature };
+    (!was_interrupted()).then_some(help)
 }
 
-/// Simulates the costs of a plan's timers; `None` if it has too few voters to fail over, or if even a few
-/// seeds would take too long.
-fn timer_costs(plan: &Plan, runner: &Runner) -> Option<TimerCosts> {
-    if plan.cluster.voters < 3 {
+/// Gives fresh seeds to the remedies that would be shown, and takes each remedy without a proved gain out of
+/// those that help. Returns the evidence for each that stays, and the places of those to show.
+fn keep_proved(
+    ranking: &mut Ranking,
+    report: &ExtendedReport,
+    is_chosen_early: bool,
+    track: &dyn Track,
+) -> (Vec<Evidence>, Vec<usize>) {
+    let Ranking { goal, present, helps, others, .. } = ranking;
+    let of_race = |(_, after): &(Remedy, Trials)| Evidence {
+        goal: *goal,
+        before: present.clone(),
+        after: after.clone(),
+        is_fresh: false,
+    };
+    let mut evidence: Vec<Evidence> = helps.iter().map(of_race).collect();
+    for evidence in evidence.iter_mut().filter(|all| is_chosen_early && all.after_few_seeds().shows_help()) {
+        *evidence = evidence.after_few_seeds();
+    }
+
+    let first = present.seeds().max(USUAL_SEEDS);
+    let seeds = first..first + present.seeds().max(MOST_FRESH_SEEDS);
+
+    let mut places = Vec::new();
+    for _ in 0..ATTEMPTS {
+        places = shown(helps, report);
+        let open: Vec<usize> = places.iter().copied().filter(|&place| !evidence[place].is_fresh).collect();
+        let remedies: Vec<&Remedy> = open.iter().map(|&place| &helps[place].0).collect();
+        let gathered =
+            Evidence::gather(&remedies, *goal, seeds.clone(), FRESH_SEEDS.max(present.seeds() / 2), track);
+        for (&place, fresh) in open.iter().zip(gathered).filter(|(_, fresh)| fresh.after.seeds() > 0) {
+            evidence[place] = fresh;
+        }
+
+        for place in (0..helps.len()).rev() {
+            if !evidence[place].shows_help() {
+                evidence.remove(place);
+                others.push(helps.remove(place).0);
+                places.retain(|shown| *shown != place);
+                places.iter_mut().filter(|shown| **shown > place).for_each(|shown| *shown -= 1);
+            }
+        }
+        if !places.is_empty() {
+            break;
+        }
+    }
+    (evidence, places)
+}
+
+/// The feature that the implementation lacks, if Squall's Raft fails without it and passes with it.
+fn missing_feature(plan: &Plan, runner: &Runner) -> Option<Assessment> {
+    let (stand_in, features) = missing_features(plan);
+    if features.is_empty() {
         return None;
     }
-    let affordable = EVENTS_FOR_TIMERS / TimerCosts::cost_per_seed(plan, 0).max(1);
-    if affordable < FEW_SEEDS && runner.stops_early {
-        return None;
-    }
-    let seeds = 0..affordable.clamp(FEW_SEEDS, TIMER_SEEDS);
-    TimerCosts::measure(plan, Stalls::of(plan, None), &seeds, &runner.within(Budget::unlimited(1)))
+
+    let run = |plans: &[&Plan], seeds| runner.runs(&stand_in, plans, seeds);
+    let known = &run(&[&stand_in], 0..FEW_SEEDS)?.pop().filter(|runs| runs.passes() == 0)?;
+    let ranking =
+        Contest { plan: &stand_in, known, first_seed: 0, run: &run }.rank(features, FEW_SEEDS, true)?;
+    let (feature, _) = ranking.helps.first()?;
+
+    let evidence = confirm(&stand_in, feature, Goal::PASS, FEW_SEEDS, runner)?;
+    let mut assessment =
+        Assessor::new(&stand_in, Stalls::of(plan, None), runner).assess(feature, Some(&evidence));
+    assessment.not_checked.push(Check::OwnImplementation);
+    assessment.helps().then_some(assessment)
 }
 
 /// The places of the measures that a reader gets to see. Of several that are alike, only the best is shown.
@@ -178,36 +226,31 @@ impl Help {
 impl Page<'_> {
     /// Prints the best measures with their costs, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
-        let Help { seeds, first, load_divisor, ranking, shown, rollouts, unrehearsed } = help;
+        let Help { seeds, first, load_divisor, ranking, shown, assessments, missing_feature } = help;
         self.heading(
             "What would have helped",
-            &format!("means of {}, from seed {first} on", counted(*seeds, "run")),
+            &format!("tried with {}, from seed {first} on", counted(*seeds, "run")),
         );
-
         if let Some(caveat) = caveat(ranking) {
             self.paragraph(&caveat, ODD);
         }
 
         let helps = &ranking.helps;
         for place in shown {
-            let (remedy, trials) = &helps[*place];
-            let name = &remedy.measure.name;
-            let comparison = Comparison::new(&ranking.present, trials);
-            let effect = effect(trials, &comparison, ranking, *first);
-            let cost = remedy.cost.words();
-            let worse = comparison.side_effects().map_or(String::new(), |worse| format!(" {worse}"));
-            let style = if ranking.goal.must_pass && !trials.always_pass() { ODD } else { GOOD };
-            self.paragraph(&format!("{}. With {name}: {effect}. Cost: {cost}.{worse}", place + 1), style);
-            if remedy.cost.shortens_timeouts() {
-                self.paragraph(TRADE, ODD);
-            }
-            if let Some(rollout) = &rollouts[*place] {
-                rollout.fill(self);
-            } else if unrehearsed.contains(place) {
-                self.paragraph(UNREHEARSED, ODD);
+            assessments[place].fill(&format!("{}. ", place + 1), self);
+            let (_, trials) = &helps[*place];
+            if trials.passes() > 0 && trials.first_failure().is_some() {
+                self.paragraph(&format!("It passes with other seeds, but not with seed {first}."), ODD);
             }
         }
+        missing_feature.iter().for_each(|feature| feature.fill("", self));
 
+        if assessments.values().any(|one| one.not_checked != [Check::OtherFaults]) {
+            self.paragraph(
+                &format!("Some checks need too many runs; `--trials {FEWEST_SEEDS}` makes them."),
+                FAINT,
+            );
+        }
         if let Some((name, failure)) = ranking.against_expectations.first() {
             self.paragraph(&format!("Service is better with {name}, but then {}.", failure.words()), ODD);
         }
@@ -235,18 +278,17 @@ fn caveat(Ranking { goal, present, helps, left_out, against_expectations, .. }: 
         let and_keeps = if against_expectations.is_empty() { "" } else { " and keeps your expectations" };
         return helps.is_empty().then(|| format!("Nothing that was {tried} clearly helps{and_keeps}."));
     }
-    if !helps.iter().any(|(_, trials)| trials.always_pass()) {
-        return Some(format!("Nothing that was {tried} makes the run pass with every seed."));
-    }
-
     let failures = present.failed();
-    let enough = (present.seeds() * FEWEST_SEEDS).div_ceil(failures.max(1)).min(10_000);
-    (failures < FEW_SEEDS).then(|| {
-        format!(
+    if failures < FEW_SEEDS && present.passes() > 0 {
+        let enough = (present.seeds() * FEWEST_SEEDS).div_ceil(failures.max(1)).min(10_000);
+        return Some(format!(
             "Only {} failed, so a remedy may pass by luck: use --trials {enough}.",
             counted(failures, "seed")
-        )
-    })
+        ));
+    }
+    let has_cure = helps.iter().any(|(_, trials)| trials.always_pass());
+    (!has_cure)
+        .then(|| format!("Nothing that was {tried} makes the run pass with every seed, and clearly helps."))
 }
 
 /// The first of the measures that don't help, and the flags for all that is not shown. `helping` is the
@@ -286,57 +328,27 @@ fn rest(
     sentences.join(" ")
 }
 
-/// What a measure gains. `seed` is the explained one.
-fn effect(trials: &Trials, comparison: &Comparison, ranking: &Ranking, seed: u64) -> String {
-    let present = &ranking.present;
-    let mut figures = Vec::new();
-    if ranking.goal.must_pass || trials.first_failure().is_some() && comparison.new_failures.is_empty() {
-        let before =
-            if present.passes() > 0 { format!(" instead of {}", present.passes()) } else { String::new() };
-        figures.push(format!("passes in {} of {}{before}", trials.passes(), counted(trials.seeds(), "seed")));
-        if trials.passes() > 0 && trials.first_failure().is_some() {
-            figures.push(format!("but not with seed {seed}"));
-        }
-    }
-
-    if ranking.goal.trouble == Trouble::Lag {
-        let [old, new] = [present, trials].map(|runs| DOWNTIME.text(runs.mean(|trial| trial.lagging)));
-        figures.push(format!("members lag for {new} instead of {old}"));
-        return figures.join(", ");
-    }
-
-    // Without clients, or if their waits were too short to be outages, other metrics show the gain.
-    let gains = |metrics: &[Metric]| -> Vec<String> {
-        let changes = comparison.metrics.iter().filter(|change| metrics.contains(&change.metric));
-        changes
-            .filter(|change| change.shows() && change.values.ruling != Ruling::Worse)
-            .map(Change::words)
-            .collect()
-    };
-    let of_service = gains(&[DOWNTIME, CLIENT_AVAILABILITY, WORST_GROUP]);
-    figures.extend(if of_service.is_empty() { gains(&[MEAN_LATENCY, LEADERLESS]) } else { of_service });
-    figures.join(", ")
-}
-
 /// The results as JSON.
 pub(super) fn value(help: &Help) -> Value {
     let Ranking { goal, present, helps, others, against_expectations, left_out } = &help.ranking;
     let change = |before: u64, after: u64| json!({ "before": before, "after": after });
-    let helps = helps.iter().zip(&help.rollouts).map(|((Remedy { measure, cost, .. }, trials), rollout)| {
+    let helps = helps.iter().zip(help.assessments.values()).map(|((Remedy { measure, cost, .. }, trials), assessment)| {
         let spared = Runs::new(trials).spared(&Runs::new(present)).map(|spared| [spared.low, spared.high]);
         json!({
             "with": measure.name,
             "runs": means(trials),
             "spared_ns": spared,
             "comparison": Comparison::new(present, trials),
-            "rollout": rollout,
+            "rollout": assessment.rollout,
+            "assessment": assessment,
             "price": {
-                "text": cost.words(),
-                "failover_ns": cost.failover.map(|(old, new)| change(old, new)),
+                "text": assessment.cost,
+                "failover_ns": assessment.timers.map(|[old, new]| change(old.failover_ns, new.failover_ns)),
                 "failures_tolerated": cost.tolerated.map(|(old, new)| change(old.into(), new.into())),
             },
         })
     });
+    let unrehearsed = help.assessments.values().filter(|one| one.not_checked.contains(&Check::Rollout));
     json!({
         "seeds": help.seeds,
         "first_seed": help.first.to_string(),
@@ -346,7 +358,8 @@ pub(super) fn value(help: &Help) -> Value {
         "present": means(present),
         "helps": helps.collect::<Vec<_>>(),
         "left_out": left_out.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
-        "unrehearsed": help.unrehearsed.iter().map(|place| &help.ranking.helps[*place].0.measure.name).collect::<Vec<_>>(),
+        "unrehearsed": unrehearsed.map(|assessment| &assessment.with).collect::<Vec<_>>(),
+        "missing_feature": help.missing_feature,
         "against_expectations": against_expectations,
         "no_help": others.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
     })

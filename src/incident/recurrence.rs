@@ -40,7 +40,7 @@ pub(crate) struct Recurrence {
     median: Symptom,
     /// What to deploy, if the symptom comes back.
     deployment: Option<Deployment>,
-    #[serde(skip)]
+    #[serde(rename = "would_have_helped")]
     hindsight: Option<Hindsight>,
 }
 
@@ -159,7 +159,7 @@ impl Recurrence {
             let found = Deployment::search(plan, incident.system, conditions, scope, seeds, runner, |_| {})?;
             let is_known_stall = |fault: &Fault<'_>| fault.kind.is_stall() && fault.has_length;
             let are_stalls = real.outages > 0 && incident.faults.list.iter().all(is_known_stall);
-            hindsight = Some(Hindsight::new(plan, &found, are_stalls, runner)?);
+            hindsight = Some(Hindsight::new(plan, &found, conditions.stalls, are_stalls, runner)?);
             deployment = Some(found);
         }
         Some(Self {

@@ -1,7 +1,11 @@
 //! What a remedy costs, in words for the user and as an order from cheap to expensive.
 
+use crate::experiment::{NewFailure, SIDE_EFFECT_ERROR, Trials};
+use crate::remedy::USUAL_STALLS;
+use crate::remedy::timers::costs::{TimerFigures, daily};
 use crate::remedy::timers::stalls::{TOLERATED, estimate_for};
-use crate::remedy::{TimerCosts, USUAL_STALLS};
+use crate::render::times::short_ns;
+use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -30,20 +34,18 @@ pub(crate) enum Burden {
 }
 
 /// One cost of a remedy.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 struct Part {
     burden: Burden,
     words: String,
 }
 
 /// All costs of a remedy. Pairs hold the value without the remedy, then with it.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Cost {
     parts: Vec<Part>,
     /// The sum of the shortest and the longest election timeout, if these change.
     pub(crate) timeouts: Option<(Duration, Duration)>,
-    /// The median failover in nanoseconds, once other timeouts have been simulated.
-    pub(crate) failover: Option<(u64, u64)>,
     /// Number of voters that may fail, if that changes for a while or for good.
     pub(crate) tolerated: Option<(u32, u32)>,
     /// Number of elections that the remedy itself asks for.
@@ -54,23 +56,22 @@ pub(crate) struct Cost {
 
 impl Cost {
     /// A cost with one cost.
-    pub(super) fn new(burden: Burden, cost: impl Into<String>) -> Self {
+    pub(crate) fn new(burden: Burden, cost: impl Into<String>) -> Self {
         Self::default().and(burden, cost)
     }
 
     /// Adds a cost.
-    pub(super) fn and(mut self, burden: Burden, cost: impl Into<String>) -> Self {
+    pub(crate) fn and(mut self, burden: Burden, cost: impl Into<String>) -> Self {
         self.parts.push(Part { burden, words: cost.into() });
         self
     }
 
     /// Adds the costs of another remedy.
-    pub(super) fn plus(mut self, other: Self) -> Self {
+    pub(crate) fn plus(mut self, other: Self) -> Self {
         self.parts.extend(other.parts);
         Self {
             parts: self.parts,
             timeouts: other.timeouts.or(self.timeouts),
-            failover: other.failover.or(self.failover),
             tolerated: other.tolerated.or(self.tolerated),
             own_elections: self.own_elections + other.own_elections,
             drops_voters: self.drops_voters || other.drops_voters,
@@ -129,9 +130,12 @@ impl Cost {
         };
 
         // `squall advise` would take such timers back from a real system, so any repair comes before them.
-        let is_fragile = plan.extras.system.is_some()
-            && least < old_least
-            && estimate_for(plan, least, USUAL_STALLS) > TOLERATED;
+        // Other clusters may halve theirs, since even the timers of the Raft paper don't stand the usual
+        // stalls.
+        let shortest_usual =
+            if plan.extras.system.is_some() { old_least.nanos() } else { old_least.nanos() / 2 };
+        let is_fragile =
+            least.nanos() < shortest_usual && estimate_for(plan, least, USUAL_STALLS) > TOLERATED;
         let burden = if is_fragile { Burden::Tolerance } else { Burden::Risk };
         let cost = Self { timeouts: Some((before, after)), ..Self::new(burden, cost) };
 
@@ -143,13 +147,33 @@ impl Cost {
     }
 
     /// Adds what trials have shown about the timers `before` and `after` the remedy.
-    pub(crate) fn add_trials(&mut self, before: &TimerCosts, after: &TimerCosts) {
-        self.failover = Some((before.failover.p50, after.failover.p50));
-        self.parts.push(Part { burden: Burden::Risk, words: after.words(before) });
+    pub(super) fn and_timers(self, before: TimerFigures, after: TimerFigures) -> Self {
+        let [new, old] = [after, before].map(|figures| short_ns(figures.failover_ns));
+        let [needless, usual] = [after, before].map(|figures| daily(figures.needless_per_day));
+        let elections = format!("about {needless} needless elections a day instead of {usual}");
+        self.and(Burden::Risk, format!("failover takes {new} instead of {old}, with {elections}"))
+    }
+
+    /// Adds the further elections that runs with the remedy show.
+    pub(super) fn and_elections_in(self, before: &Trials, after: &Trials) -> Self {
+        // One election may be the cure, as when a useless leader steps down.
+        let elections = after.change_from(before, |trial| trial.elections);
+        if !elections.rose(self.own_elections.max(1) as f64, SIDE_EFFECT_ERROR) {
+            return self;
+        }
+        let [before, after] = elections.means();
+        self.and(Burden::Risk, format!("{after:.1} elections instead of {before:.1}"))
+    }
+
+    /// Adds the expectations that more runs miss with the remedy.
+    pub(crate) fn and_failures_in(self, before: &Trials, after: &Trials) -> Self {
+        NewFailure::all(before, after)
+            .iter()
+            .fold(self, |cost, failure| cost.and(Burden::Slight, failure.words()))
     }
 
     /// Whether an operator would try every other remedy first.
-    pub(super) fn is_last_resort(&self) -> bool {
+    pub(crate) fn is_last_resort(&self) -> bool {
         self.parts.iter().any(|cost| cost.burden >= Burden::Foresight)
     }
 
@@ -162,17 +186,18 @@ impl Cost {
         words.join("; ")
     }
 
-    /// Whether the remedy shortens the election timeouts.
-    pub(crate) fn shortens_timeouts(&self) -> bool {
-        self.timeouts.is_some_and(|(before, after)| after < before)
-    }
-
     /// A key that sorts cheaper remedies first: by the heaviest cost, then by the number of costs, then by
     /// how much the timeouts change.
     pub(crate) fn order(&self) -> impl Ord + use<> {
         let heaviest = self.parts.iter().map(|cost| cost.burden).max();
         let change_of_timeouts = self.timeouts.map(|(before, after)| after.nanos().abs_diff(before.nanos()));
         (heaviest, self.parts.len(), change_of_timeouts)
+    }
+}
+
+impl Serialize for Cost {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_str(&self.words())
     }
 }
 

@@ -248,9 +248,9 @@ fn shorter_timers_are_a_trade_whose_assumption_comes_before_the_steps() {
     let text = stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ");
     let parts = [
         "You can trade",
+        "keep your timers",
         "Assumed, not measured",
         "consul.raft.leader.lastContact",
-        "keep your timers",
         "Do it in 2 steps",
         "values.yaml:5:",
         "\"raft_multiplier\": 4",

@@ -78,11 +78,22 @@ fn what_the_logs_show_is_printed_before_the_runs() {
 }
 
 #[test]
-fn the_reason_to_keep_the_timers_comes_before_the_steps_that_change_them() {
+fn timers_that_keep_the_leader_but_harm_clients_are_not_proposed() {
+    let (_, recurrence) = incident(&logs(&["m1", "m2", "m3"]));
+    assert_eq!(recurrence["would_have_helped"], serde_json::json!([]));
+}
+
+#[test]
+fn the_timers_that_would_have_helped_are_assessed_as_advise_does() {
     let (_folder, file) = written("");
-    let report = stdout(&squall(["diagnose", LOGS, "--out", &format!("{file}.ron"), "--seeds", "0..10"]));
-    let (_, after) = report.split_once("keep your timers").expect("the reason");
-    assert!(after.contains("--election-timeout=") && after.contains("Restart one server"), "{report}");
+    let (logs, out) = ("tests/fixtures/troubles/vault-kills-with-init", format!("{file}.ron"));
+    let diagnosis = json(&["diagnose", logs, "--out", &out, "--seeds", "0..10"]);
+    let proposal = &diagnosis["recurrence"]["would_have_helped"][0];
+    assert!(proposal["reason"].as_str().expect("a reason").contains("keep your timers"));
+    assert_eq!(
+        proposal["assessment"],
+        json(&["advise", &out, "--seeds", "0..10"])["deployment"]["assessment"]
+    );
 }
 
 #[test]

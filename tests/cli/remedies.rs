@@ -148,7 +148,7 @@ fn the_section_is_short() {
     let (_folder, file) = written(scenario(&format!("cluster: (voters: 3), {CLIENTS}, {faults}")));
     let text = stdout(&squall(["explain", &file, "--trials", "10"]));
     let (_, section) = text.split_once("What would have helped").expect("a heading");
-    assert!(section.lines().count() <= 12 && section.matches("Cost:").count() == 3, "{section}");
+    assert!(section.lines().count() <= 14 && section.matches("Cost:").count() == 3, "{section}");
 }
 
 #[test]
@@ -217,7 +217,15 @@ fn quick_and_full_help_for(scenario: &str) -> (Value, Value) {
     assert_eq!(quick, help("--jobs", "3"));
     let full = help("--trials", &quick["seeds"].to_string());
     assert_eq!(full["load_divisor"], 1);
-    (quick, full)
+
+    // A race that is decided early has other seeds left for its assessments.
+    let without_assessments = |mut help: Value| {
+        for remedy in help["helps"].as_array_mut().expect("a list") {
+            remedy["assessment"].take();
+        }
+        help
+    };
+    (without_assessments(quick), without_assessments(full))
 }
 
 /// Three voters under a load that is heavy for their timers.
@@ -313,7 +321,7 @@ fn the_first_measure_cures_what_failed() {
             r#"(at: "1s", for: "1s", do: DiskStall(All)), (at: "3s", for: "1s", do: DiskStall(All))"#,
             "sound disks for n1 n2 n3",
         ),
-        ("voters: 3", r#"(at: "3s", do: Stop(Nodes([1, 3])))"#, "n1 n3 taken out of the cluster before"),
+        ("voters: 3", r#"(at: "3s", do: Stop(Nodes([1, 3])))"#, "5 voters instead of 3"),
         (
             "voters: 2",
             r#"(id: "stop", at: "1s", do: Stop(Node(1))), (id: "remove", at: "3s", do: Remove(Node(1)))"#,
@@ -445,7 +453,7 @@ fn a_written_measure_fails_with_the_explained_seed_only_if_the_answer_says_so() 
 
         let text = stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ");
         let (_, measures) = text.split_once("1. With").expect("a measure");
-        let (first, _) = measures.split_once("Cost:").expect("its price");
+        let first = measures.split(". With ").next().expect("its text");
         assert_eq!(first.contains(&format!("but not with seed {seed}")), fails, "{text}");
         outcomes.push(fails);
     }

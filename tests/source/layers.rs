@@ -280,10 +280,22 @@ fn experiments_import_no_renderer_and_nothing_of_a_command() {
         let imports = named(&source, "crate::", place(&src, &file).1);
         for name in imports {
             assert!(
-                ["experiment", "files"].contains(&name.as_str()),
+                ["experiment", "files", "stopwatch"].contains(&name.as_str()),
                 "{} imports `{name}`; let the caller pass in what an experiment needs from there",
                 file.display()
             );
+        }
+    }
+}
+
+#[test]
+fn remedies_import_no_command() {
+    let src = path("src");
+    for file in sources(&src.join("remedy")) {
+        let source = fs::read_to_string(&file).expect("a source");
+        let imports = named(&source, "crate::", place(&src, &file).1);
+        for command in ["advise", "explain", "failure_modes", "incident"] {
+            assert!(!imports.contains(command), "{} imports `{command}`", file.display());
         }
     }
 }

@@ -8,7 +8,7 @@
 //! 3. The scenario's own faults and expectations can rule shorter timers out, and can call for longer ones
 //!    (`runs`).
 //! 4. **The advice is the fastest choice with at most one needless election a day**; `choice` has
-//!    the exceptions. A [`Rollout`] is the way to the advised settings.
+//!    the exceptions. The advised settings get an [`Assessment`].
 //!
 //! If the search would exceed the budget, it gets only its first seeds. The rollout is always rehearsed in
 //! full, since settings without a safe way to them are no advice.
@@ -19,14 +19,14 @@ pub(super) mod hindsight;
 mod runs;
 mod text;
 
-use crate::advise::SEARCH_SEEDS;
 use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
 use crate::experiment::{Runner, Trials};
 use crate::import::spelling;
 use crate::remedy::rollout::deployable::{self, Stage, has_pre_vote, with_pre_vote, with_timers};
-use crate::remedy::search::contest::Contest;
+use crate::remedy::search::contest::{Contest, confirm};
+use crate::remedy::timers::costs::TimerFigures;
 use crate::remedy::timers::stalls::TOLERATED;
-use crate::remedy::{Measure, Remedy, Rollout, Setting, Stalls, TimerCosts};
+use crate::remedy::{Assessment, Assessor, Goal, Measure, Remedy, Rollout, Setting, Stalls, TimerCosts};
 use choice::{Choice, best, lack_of_margin};
 use runs::{FIRST_SEEDS, add_scenario_results};
 use serde::Serialize;
@@ -39,7 +39,7 @@ use std::ops::Range;
 const REACH: u64 = 5;
 
 /// The most seeds for runs of the whole scenario, which take far longer than trials.
-const MOST_SCENARIO_SEEDS: u64 = 2 * SEARCH_SEEDS;
+const MOST_SCENARIO_SEEDS: u64 = 30;
 
 /// What the advised settings have to cope with.
 #[derive(Clone, Copy, Debug)]
@@ -83,7 +83,9 @@ pub(crate) struct Deployment {
     is_hurried: bool,
     /// The lines of configuration to deploy; empty if nothing suits.
     settings: Vec<String>,
-    /// The way to these settings, if they are not the present ones.
+    /// The assessment of these settings unless they are the present ones, and its rollout under a released
+    /// key.
+    assessment: Option<Assessment>,
     rollout: Option<Rollout>,
     /// Whether the settings to deploy turn pre-vote on.
     adds_pre_vote: bool,
@@ -99,6 +101,12 @@ pub(crate) struct Deployment {
     timers_differ: bool,
     /// The timers that were tried, the shortest first. The present ones are among them.
     choices: Vec<Choice>,
+    /// The scenario with each choice.
+    #[serde(skip)]
+    variants: Vec<Plan>,
+    /// The first seed that the search has not used; none if it does not run the scenario.
+    #[serde(skip)]
+    fresh_seeds: Option<u64>,
 }
 
 impl Deployment {
@@ -154,12 +162,7 @@ impl Deployment {
             settings = spelling::lines(&deployable::edits(advised, system, adds_pre_vote));
         }
 
-        let mut rollout = None;
-        if advised != original && scope == Scope::Whole {
-            rollout = Some(Rollout::find(original, system, Stage::of(advised, system), seeds.start, runner)?);
-        }
-
-        Some(Self {
+        let mut deployment = Self {
             scenario: plan.name.clone(),
             system: system.name(),
             like: system,
@@ -169,14 +172,43 @@ impl Deployment {
             seeds: seeds.end - seeds.start,
             is_hurried,
             settings,
-            rollout,
+            rollout: None,
+            assessment: None,
+            fresh_seeds: runs_scenario.then_some(seeds.end),
+            variants: variants.clone(),
             adds_pre_vote,
             lacks_pre_vote: !has_pre_vote(&plan),
             predates_pre_vote: spelling::predate_pre_vote(&plan.extras.written_as),
             has_own_image: spelling::name_own_image(&plan.extras.written_as),
             timers_differ: deployable::timers_differ(&plan),
             choices,
-        })
+        };
+        if advised != original && scope == Scope::Whole {
+            let assessment = deployment.assess(original, advised, stalls, runner)?;
+            deployment.rollout = assessment.rollout.clone();
+            deployment.assessment = Some(assessment);
+        }
+        Some(deployment)
+    }
+
+    /// Assesses one of the variants of the `original` plan; `None` if interrupted.
+    fn assess(
+        &self,
+        original: &Plan,
+        variant: &Plan,
+        stalls: Stalls<'_>,
+        runner: &Runner,
+    ) -> Option<Assessment> {
+        let remedy = Remedy::of_settings(original, variant);
+        let goal = if self.present().clearly_fails() { Goal::PASS } else { Goal::SERVICE };
+        let evidence = self.fresh_seeds.and_then(|first| confirm(original, &remedy, goal, first, runner));
+
+        let figures =
+            |&Choice { failover_ns, needless_per_day, .. }| TimerFigures { failover_ns, needless_per_day };
+        let known = self.variants.iter().cloned().zip(self.choices.iter().map(figures)).collect();
+        let assessment =
+            Assessor::new(original, stalls, runner).knowing(known).assess(&remedy, evidence.as_ref());
+        (!runner.is_stopped()).then_some(assessment)
     }
 
     /// The choice with the present timers.
@@ -217,9 +249,7 @@ fn scenario_seeds(seeds: &Range<u64>) -> Range<u64> {
 
 /// Whether pre-vote can be turned on, and then clearly helps in the scenario without making more runs fail.
 fn pre_vote_helps(plan: &Plan, system: System, seeds: &Range<u64>, runner: &Runner) -> Option<bool> {
-    let has_setting =
-        deployable::pre_vote_value(system).is_some() && !spelling::predate_pre_vote(&plan.extras.written_as);
-    if !has_setting || has_pre_vote(plan) {
+    if !deployable::can_set_pre_vote(plan, system) || has_pre_vote(plan) {
         return Some(false);
     }
 

@@ -7,7 +7,6 @@ use super::Deployment;
 use super::choice::Choice;
 use crate::advise::cost::HURRIED;
 use crate::advise::timers::text::timeout;
-use crate::experiment::Comparison;
 use crate::remedy::rollout::deployable;
 use crate::remedy::rollout::text::OWN_IMAGE;
 use crate::remedy::timers::costs::{MOST_OPERATIONS, daily};
@@ -36,6 +35,10 @@ const MARKS_COLUMN: usize = 5;
 
 const LEGEND: &str = "failover: the median time from a leader's crash to the next leader. needless a day: \
                       elections that these stalls cause. The advice allows one a day.";
+
+/// The reason for timers that [are a trade](Deployment::is_trade).
+pub(super) const TRADE: &str = "You can trade more needless elections for a faster failover. If your machines \
+                                may stall more often than assumed, keep your timers.";
 
 impl Deployment {
     /// The advice as text, for the scenario in this file.
@@ -86,21 +89,23 @@ impl Deployment {
             }
         }
 
-        if let Some(advised) = self.advised() {
-            let side_effects = advised.comparison.as_ref().and_then(Comparison::side_effects);
-            for text in side_effects.into_iter().chain(self.about_failures(advised)) {
-                page.paragraph(&text, ODD);
-            }
-            self.add_assumption(page, advised);
+        if let Some(failures) = self.advised().and_then(|advised| self.about_failures(advised)) {
+            page.paragraph(&failures, ODD);
         }
-        match &self.rollout {
-            Some(rollout) => rollout.fill(page),
+
+        match &self.assessment {
+            Some(assessment) => assessment.fill("", page),
             None if self.has_own_image => page.paragraph(OWN_IMAGE, ODD),
             None => {}
         }
+        let is_stated = self.assessment.as_ref().is_some_and(|assessment| assessment.assumption.is_some());
+        if let Some(per_day) = self.assumed_stalls_per_day.filter(|_| !is_stated && self.advised().is_some())
+        {
+            page.paragraph(&stalls::assumption(per_day, Some(self.like)), Style::new());
+        }
 
         if self.adds_pre_vote {
-            let text = "Pre-vote shortens the outages of the scenario. All figures are with it, also those \
+            let text = "Pre-vote shortens the outages of the scenario. All rows below are with it, also that \
                         of your present timers.";
             page.paragraph(text, Style::new());
         }
@@ -153,17 +158,6 @@ impl Deployment {
             && choice.setting.least < present.setting.least
     }
 
-    /// Adds the assumption behind a choice's needless elections, if there is one, and the way to measure.
-    pub(super) fn add_assumption(&self, page: &mut Page<'_>, choice: &Choice) {
-        let Some(per_day) = self.assumed_stalls_per_day else { return };
-        let text = format!("{} {}", stalls::assumption_in_words(per_day), stalls::how_to_measure(self.like));
-        page.paragraph(&text, Style::new());
-
-        if self.is_trade(choice) {
-            page.paragraph("If your machines may stall more often, keep your timers. Otherwise:", ODD);
-        }
-    }
-
     /// The advice in words, if the present timers stay.
     fn advice_to_keep(&self, present: &Choice) -> String {
         let advice =
@@ -175,7 +169,7 @@ impl Deployment {
         )
     }
 
-    /// The advice in words, if other timers are advised: why to change, and the figures after and before.
+    /// The advice in words, if other timers are advised: why to change.
     fn advice_to_change(&self, advised: &Choice) -> String {
         let present = self.present();
         let reason = if present.ruled_out.is_some() {
@@ -191,23 +185,9 @@ impl Deployment {
             " to shorten the outages of the scenario"
         };
 
-        let advice = if self.is_trade(advised) {
-            "You can trade more needless elections for a faster failover".into()
-        } else {
-            format!("Change the timers{reason}")
-        };
-        let opening = if self.adds_pre_vote {
-            format!("Turn pre-vote on. {advice}. Compared with pre-vote alone, failover")
-        } else {
-            format!("{advice}. Failover")
-        };
-        format!(
-            "{opening} then takes {} instead of {}, with about {} needless elections a day instead of {}.",
-            short_ns(advised.failover_ns),
-            short_ns(present.failover_ns),
-            daily(advised.needless_per_day),
-            daily(present.needless_per_day)
-        )
+        let advice =
+            if self.is_trade(advised) { TRADE.into() } else { format!("Change the timers{reason}.") };
+        if self.adds_pre_vote { format!("Turn pre-vote on. {advice}") } else { advice }
     }
 
     /// Warnings about what the advice does not cure or does not cover, a paragraph for each.

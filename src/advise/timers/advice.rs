@@ -8,11 +8,11 @@
 
 use super::choice::{better, steadiest};
 use super::grid::thesis_rule;
-use super::recommendation::Drawbacks;
 use crate::advise::{Recommendation, Rehearsal, RuledOut, Tried};
-use crate::remedy::Setting;
+use crate::experiment::{Comparison, Failures};
 use crate::remedy::timers::calm_trials::quiet_time;
 use crate::remedy::timers::setting::{in_nanos, one_way};
+use crate::remedy::{Assessment, Setting};
 use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
@@ -102,8 +102,12 @@ pub struct Advice {
     pub recommendation: Option<Recommendation>,
     /// The assumed number of stalls a day that are longer than a second.
     pub(crate) stalls_per_day: f64,
-    #[serde(flatten)]
-    pub(super) drawbacks: Drawbacks,
+    /// The assessment of the recommended change, and its comparison under a released key.
+    pub(super) assessment: Option<Assessment>,
+    pub(super) comparison: Option<Comparison>,
+    /// The runs that fail with the recommended settings.
+    #[serde(skip)]
+    pub(super) failures: Option<Failures>,
     /// Whether the budget has left most seeds out of the recommendation.
     #[serde(skip)]
     pub(super) is_hurried: bool,
@@ -155,7 +159,9 @@ impl Advice {
             as_it_stands: None,
             recommendation: None,
             stalls_per_day: 0.0,
-            drawbacks: Drawbacks::default(),
+            assessment: None,
+            comparison: None,
+            failures: None,
             is_hurried: false,
             is_table_hurried: false,
         };

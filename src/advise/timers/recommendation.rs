@@ -6,11 +6,11 @@
 
 use crate::advise::cost::hurried;
 use crate::advise::{Means, Runs};
-use crate::experiment::{Comparison, Failures, Trials};
+use crate::experiment::{Failures, Trials};
 use crate::remedy::propose::measures::{option_remedies, timer_remedies};
 use crate::remedy::search::contest::{Contest, Run, is_proved};
 use crate::remedy::timers::stalls::stands_stalls;
-use crate::remedy::{Measure, Setting};
+use crate::remedy::{Evidence, Goal, Measure, Remedy, Setting};
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::replica::Options;
@@ -48,14 +48,11 @@ pub struct Change {
     pub spared_ns: Option<Interval>,
 }
 
-/// What a [`Recommendation`] leaves or makes worse.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
-pub(super) struct Drawbacks {
-    /// The runs that fail with the recommended settings.
-    #[serde(skip)]
-    pub(super) failures: Option<Failures>,
-    /// The change against the scenario as it stands.
-    pub(super) comparison: Option<Comparison>,
+/// The runs behind a [`Recommendation`].
+pub(super) enum Basis {
+    /// Nothing helps, and these runs fail.
+    Present(Option<Failures>),
+    Change(Box<Remedy>, Evidence),
 }
 
 impl Recommendation {
@@ -90,7 +87,7 @@ impl Recommendation {
         seeds: &Range<u64>,
         hurries: bool,
         run: Run<'_>,
-    ) -> Option<(Self, Drawbacks)> {
+    ) -> Option<(Self, Basis)> {
         // Choose options first, and then timers to go with them. The search uses the seeds after `seeds`.
         let mut best_runs = run(&[plan], seeds.end..seeds.end.wrapping_add(SEARCH_SEEDS))?.pop()?;
         let mut winners: Vec<Measure> = Vec::new();
@@ -116,22 +113,23 @@ impl Recommendation {
         let seeds = if hurries { hurried(seeds) } else { seeds.clone() };
         let before =
             if hurries && winners.is_empty() { best_runs } else { run(&[plan], seeds.clone())?.pop()? };
-        let mut drawbacks = Drawbacks { failures: before.failures(), comparison: None };
+        let mut basis = Basis::Present(before.failures());
         let mut change = None;
         while let Some(last) = winners.last() {
             let after = run(&[&last.plan], seeds.clone())?.pop()?;
             if is_proved(&after, &before, 1) {
                 let names: Vec<&str> = winners.iter().map(|winner| winner.name.as_str()).collect();
                 change = Some(Change::new(names.join("; "), [plan, &last.plan], [&before, &after]));
-                let comparison = Some(Comparison::new(&before, &after));
-                drawbacks = Drawbacks { failures: after.failures(), comparison };
+                let evidence =
+                    Evidence { goal: Goal::of_runs(&before), before: before.clone(), after, is_fresh: true };
+                basis = Basis::Change(Box::new(Remedy::of_settings(plan, &last.plan)), evidence);
                 break;
             }
             winners.pop();
         }
 
         let (runs, before) = (before.seeds(), Runs::new(&before).means());
-        Some((Self { runs, before, change, tried, against_expectations }, drawbacks))
+        Some((Self { runs, before, change, tried, against_expectations }, basis))
     }
 }
 

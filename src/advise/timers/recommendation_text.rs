@@ -1,8 +1,6 @@
 //! A [`Recommendation`] in words: what to change in a scenario, and a table of what that does.
 
-use super::recommendation::Drawbacks;
-use crate::advise::{Means, Recommendation};
-use crate::experiment::Comparison;
+use crate::advise::{Advice, Means, Recommendation};
 use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, ELECTIONS, LEADERLESS};
 use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
 use crate::render::times::short_mean;
@@ -11,28 +9,19 @@ use squall_judges::report::format::{counted, percent};
 
 impl Recommendation {
     /// Adds the recommendation to a page, as a section of its own.
-    pub(super) fn fill(&self, page: &mut Page<'_>, drawbacks: &Drawbacks, about_stalls: &str) {
+    pub(super) fn fill(&self, page: &mut Page<'_>, advice: &Advice) {
         page.heading(
             "Advice",
             &format!("from {} of the scenario with all its faults", counted(self.runs, "run")),
         );
         self.add_verdict(page);
-        if let Some(side_effects) = drawbacks.comparison.as_ref().and_then(Comparison::side_effects) {
-            page.paragraph(&side_effects, ODD);
-        }
-        if let Some(failures) = &drawbacks.failures {
+        advice.assessment.iter().for_each(|assessment| assessment.fill("", page));
+        if let Some(failures) = &advice.failures {
             let text = format!(
                 "The scenario still fails in {}. `squall explain` says why, and tries other remedies.",
                 failures.words()
             );
             page.paragraph(&text, ODD);
-        }
-
-        // Other timeouts rest on the assumed stalls. For any other advice those are only a footnote.
-        let mut fields = self.change.iter().flat_map(|change| &change.fields);
-        let rests_on_stalls = fields.any(|field| field.starts_with("election_timeout"));
-        if rests_on_stalls {
-            page.paragraph(about_stalls, Style::new());
         }
 
         page.gap();
@@ -54,8 +43,8 @@ impl Recommendation {
             page.paragraph(&format!("Outages are shorter with {name}, but then more runs fail: {why}."), ODD);
         }
         page.paragraph(&format!("Tried: {}. `squall explain` tries more.", self.tried.join("; ")), FAINT);
-        if !rests_on_stalls {
-            page.paragraph(about_stalls, Style::new());
+        if advice.assessment.as_ref().is_none_or(|assessment| assessment.assumption.is_none()) {
+            page.paragraph(&advice.about_stalls(), Style::new());
         }
     }
 

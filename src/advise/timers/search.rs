@@ -13,18 +13,18 @@
 //! Candidates are named by their index in the search's lists.
 
 use super::grid::grid;
-use super::recommendation::Drawbacks;
+use super::recommendation::Basis;
 use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Tried, better, promising, thesis_rule,
 };
 use crate::experiment::{EARLY_ERROR, Runner};
-use crate::remedy::Setting;
 use crate::remedy::propose::measures::{other_options, other_timers};
 use crate::remedy::propose::validity::{check, objection};
 use crate::remedy::search::rounds::rounds;
 use crate::remedy::timers::calm_trials::{cost_of_trial, crash, horizon, quiet};
 use crate::remedy::timers::stalls::stands_stalls;
+use crate::remedy::{Assessor, Remedy, Setting, Stalls};
 use squall_core::plan::{Cell, Plan};
 use squall_core::time::Duration;
 use std::ops::Range;
@@ -222,11 +222,25 @@ impl<'a> Search<'a> {
         if let Some(present) = &self.as_it_stands {
             advice = advice.rehearsed(present, advised, self.ruled_out.clone());
         }
-        if let Some((recommendation, drawbacks)) = recommended {
+        let mut assessor =
+            Assessor::new(self.plan, Stalls::Assumed(self.request.stalls_per_day), self.runner);
+        if let Some(timers) = advised.filter(|_| self.request.is_calm) {
+            let remedy = Remedy::of_settings(self.plan, &timers.put(self.plan.clone()));
+            advice.assessment = Some(assessor.assess(&remedy, None));
+        }
+        if let Some((recommendation, basis)) = recommended {
             advice.stalls_per_day = self.request.stalls_per_day;
             advice.is_hurried = self.hurries;
             advice.recommendation = Some(recommendation);
-            advice.drawbacks = drawbacks;
+            advice.failures = match basis {
+                Basis::Present(failures) => failures,
+                Basis::Change(remedy, evidence) => {
+                    let assessment = assessor.assess(&remedy, Some(&evidence));
+                    advice.comparison = assessment.comparison.clone();
+                    advice.assessment = Some(assessment);
+                    evidence.after.failures()
+                }
+            };
         }
         Ok(advice)
     }
@@ -396,7 +410,7 @@ impl<'a> Search<'a> {
 
     /// Searches the best change for the scenario with all its faults; `None` if that was interrupted. `calm`
     /// holds the timers that are best without those faults.
-    fn recommend(&self, calm: Option<Setting>) -> Option<(Recommendation, Drawbacks)> {
+    fn recommend(&self, calm: Option<Setting>) -> Option<(Recommendation, Basis)> {
         let run = |variants: &[&Plan], seeds: Range<u64>| match &self.as_it_stands {
             // The rehearsal of the present setting may have made exactly these runs.
             Some(present) if variants == [self.plan] && seeds == self.seeds() => {

@@ -92,7 +92,7 @@ impl Advice {
     fn fill(&self, page: &mut Page<'_>, shows_all: bool) {
         // The recommendation is what most users need, so the timers follow it only on request.
         if let Some(recommendation) = &self.recommendation {
-            recommendation.fill(page, &self.drawbacks, &self.about_stalls());
+            recommendation.fill(page, self);
             if self.is_hurried {
                 page.paragraph(HURRIED, FAINT);
             }
@@ -107,6 +107,9 @@ impl Advice {
             page.paragraph(HURRIED, FAINT);
         }
         self.add_front(page);
+        if let Some(assessment) = self.assessment.as_ref().filter(|_| self.recommendation.is_none()) {
+            assessment.fill("", page);
+        }
         if shows_all {
             page.heading("All settings", "");
             let settings: Vec<&OfSetting> = self.settings.iter().collect();
@@ -226,7 +229,7 @@ impl Advice {
     }
 
     /// Says which stalls were assumed of the machines, and what follows from that.
-    fn about_stalls(&self) -> String {
+    pub(super) fn about_stalls(&self) -> String {
         if self.stalls_per_day == 0.0 {
             return NO_STALLS.into();
         }

@@ -132,6 +132,26 @@ impl Remedy {
         }
     }
 
+    /// One remedy with the names and costs of all these changes, which together lead to this plan.
+    pub(crate) fn of_all<'a>(changes: impl IntoIterator<Item = &'a Self>, plan: Plan) -> Self {
+        let changes: Vec<&Self> = changes.into_iter().collect();
+        let cost = changes.iter().fold(Cost::default(), |cost, change| cost.plus(change.cost.clone()));
+
+        let groups = changes.chunk_by(|one, next| one.kind == Kind::Options && next.kind == Kind::Options);
+        let name_of =
+            |group: &[&Self]| Vec::from_iter(group.iter().map(|change| &*change.measure.name)).join(" + ");
+        let name = match &Vec::from_iter(groups.map(name_of))[..] {
+            [first @ .., last] if !first.is_empty() => format!("{}, and {last}", first.join(", ")),
+            only => only.concat(),
+        };
+        Self { cost, ..Self::new(Measure { name, plan }) }
+    }
+
+    /// The remedy that leads from a plan to its variant with other options or timers.
+    pub(crate) fn of_settings(plan: &Plan, changed: &Plan) -> Self {
+        Self::of_all(&options_and_timers::single_changes(plan, changed), changed.clone())
+    }
+
     /// A remedy that changes nothing.
     #[cfg(test)]
     pub(crate) fn example(name: &str, burden: crate::remedy::cost::Burden) -> Self {

@@ -3,16 +3,17 @@
 //! [`Proposals::add`] takes the kind of a remedy, its name, its cost, and a closure that changes a copy of
 //! the plan. It drops changes that do nothing or are invalid.
 
-use super::measures::Kind;
+use super::measures::{Kind, Measure, Remedy, option_remedies};
 use super::proposals::Proposals;
 use crate::import::spelling;
 use crate::remedy::cost::{Burden, Cost};
 use crate::remedy::rollout::deployable;
 use crate::remedy::timers::stalls::TOLERATED;
 use crate::remedy::{Setting, Stalls};
-use squall_core::plan::{Plan, System};
+use squall_core::plan::{Implementation, Plan, System};
 use squall_core::replica::Options;
 use squall_core::time::Duration;
+use squall_language::adapters;
 
 /// Longer election timeouts are tried at these multiples of the present ones.
 const LONGER: [u64; 2] = [2, 5];
@@ -51,14 +52,7 @@ const SWITCHES: [Switch; 3] = [
 
 /// Proposes to switch on the options that are off: first each alone, then several together.
 pub(super) fn propose_options(plan: &Plan, proposals: &mut Proposals<'_>) {
-    let mut switches = SWITCHES;
-    if spelling::predate_pre_vote(&plan.extras.written_as) {
-        let [pre_vote, ..] = &mut switches;
-        pre_vote.cost = "an upgrade to a release that has it";
-    }
-
-    let off: Vec<Switch> =
-        switches.into_iter().filter(|switch| !(switch.is_on)(&plan.cluster.raft)).collect();
+    let off = switched_off(plan);
     for alone in off.chunks(1) {
         propose_together(alone, proposals);
     }
@@ -67,6 +61,84 @@ pub(super) fn propose_options(plan: &Plan, proposals: &mut Proposals<'_>) {
     for count in 2..=off.len() {
         propose_together(&off[..count], proposals);
     }
+}
+
+fn switched_off(plan: &Plan) -> Vec<Switch> {
+    let mut switches = SWITCHES;
+    let [pre_vote, ..] = &mut switches;
+    if spelling::predate_pre_vote(&plan.extras.written_as) {
+        pre_vote.cost = "an upgrade to a release that has it";
+    } else if plan.extras.system == Some(System::Consul) {
+        pre_vote.cost = "one more round trip in each election; it needs Consul 1.20.2 or later";
+    }
+    switches.into_iter().filter(|switch| !switch.is_on_everywhere(plan)).collect()
+}
+
+impl Switch {
+    fn is_on_everywhere(&self, plan: &Plan) -> bool {
+        plan.machines().all(|machine| (self.is_on)(&machine.raft))
+    }
+}
+
+/// A remedy of its own for each option that the `changed` plan switches on, and one for its timers.
+pub(crate) fn single_changes(plan: &Plan, changed: &Plan) -> Vec<Remedy> {
+    let mut remedies = Vec::new();
+    let mut add =
+        |kind, name, cost, plan| remedies.push(Remedy { kind, cost, ..Remedy::new(Measure { name, plan }) });
+
+    for switch in switched_off(plan).iter().filter(|switch| switch.is_on_everywhere(changed)) {
+        let mut variant = plan.clone();
+        (switch.turn_on)(&mut variant.cluster.raft);
+        add(Kind::Options, switch.name.into(), Cost::new(Burden::Slight, switch.cost), variant);
+    }
+
+    let (old, new) = (Setting::of(plan), Setting::of(changed));
+    if old != new || deployable::timers_differ(plan) != deployable::timers_differ(changed) {
+        let (name, cost) = describe_timers(plan, new);
+        add(Kind::Timers, name, cost, deployable::with_timers(plan, new));
+    }
+    remedies
+}
+
+/// Squall's Raft in the place of a plan's implementation, and its remedies that need an option which that
+/// implementation lacks.
+pub(crate) fn missing_features(plan: &Plan) -> (Plan, Vec<Remedy>) {
+    let with = |plan: &Plan, implementation| {
+        let mut plan = plan.clone();
+        plan.cluster.implementation = implementation;
+        plan
+    };
+    let stand_in = with(plan, Implementation::Squall);
+
+    let mut remedies = option_remedies(&stand_in);
+    remedies.retain_mut(|remedy| {
+        let lacked = adapters::unexpressed(&with(&remedy.measure.plan, plan.cluster.implementation));
+        let names: Vec<String> = lacked.iter().map(|feature| format!("`{}`", feature.about())).collect();
+        let work = format!("adding {} to your Raft, which lacks that", names.join(" and "));
+        remedy.cost = remedy.cost.clone().and(Burden::Repair, work);
+        !lacked.is_empty()
+    });
+    (stand_in, remedies)
+}
+
+/// The name and the cost of these timers in the place of a plan's own.
+fn describe_timers(plan: &Plan, setting: Setting) -> (String, Cost) {
+    let Setting { least, most, heartbeat } = setting;
+    let old = Setting::of(plan);
+    let of_timeouts = format!("election timeouts from {least} to {most}");
+    let of_heartbeat = format!("a heartbeat every {heartbeat}");
+
+    let (name, cost) = if setting == old {
+        (of_timeouts, Cost::new(Burden::Slight, "no member keeps timers of its own"))
+    } else if (least, most) == (old.least, old.most) {
+        let cost = if heartbeat < old.heartbeat { "more heartbeats" } else { "fewer heartbeats may be lost" };
+        (of_heartbeat, Cost::new(Burden::Work, cost))
+    } else if heartbeat == old.heartbeat {
+        (of_timeouts, Cost::of_timeouts(plan, least, most))
+    } else {
+        (format!("{of_timeouts} and {of_heartbeat}"), Cost::of_timeouts(plan, least, most))
+    };
+    (plan.extras.system.and_then(|system| deployable::name(plan, system, setting)).unwrap_or(name), cost)
 }
 
 /// Proposes one remedy that switches all these options on.
@@ -122,9 +194,7 @@ pub(super) fn propose_risky_timers(plan: &Plan, proposals: &mut Proposals<'_>) {
 
 /// Proposes exactly these timers.
 pub(super) fn propose_setting(plan: &Plan, setting: Setting, proposals: &mut Proposals<'_>) {
-    let Setting { least, most, heartbeat } = setting;
-    let name = format!("election timeouts from {least} to {most} and a heartbeat every {heartbeat}");
-    let cost = Cost::of_timeouts(plan, least, most);
+    let (name, cost) = describe_timers(plan, setting);
     proposals.add(Kind::Timers, name, cost, |plan| *plan = setting.put(plan.clone()));
 }
 
@@ -147,17 +217,13 @@ fn propose_timeouts(plan: &Plan, proposals: &mut Proposals<'_>) {
         if least <= plan.cluster.raft.heartbeat {
             continue;
         }
-        let name = format!("election timeouts from {least} to {most}");
-        let cost = Cost::of_timeouts(plan, least, most);
-        proposals.add(Kind::Timers, name, cost, |plan| plan.cluster.raft.election_timeout = (least, most));
+        propose_setting(plan, Setting { least, most, ..Setting::of(plan) }, proposals);
     }
 }
 
 fn propose_faster_heartbeat(plan: &Plan, proposals: &mut Proposals<'_>) {
     let heartbeat = half(plan.cluster.raft.heartbeat);
-    let name = format!("a heartbeat every {heartbeat}");
-    let cost = Cost::new(Burden::Work, "twice as many heartbeats");
-    proposals.add(Kind::Timers, name, cost, |plan| plan.cluster.raft.heartbeat = heartbeat);
+    propose_setting(plan, Setting { heartbeat, ..Setting::of(plan) }, proposals);
 }
 
 /// Proposes those of a system's usual timers that are about half, twice and five times as long as the plan's.

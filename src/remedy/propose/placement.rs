@@ -1,9 +1,9 @@
-//! Proposes to move the leader to the voter that is best placed, where links differ.
+//! Proposes other roles for the members: a leader that is better placed, and witnesses that can lead.
 //!
 //! Distance slows every operation without ever stopping one, so no outage need blame it.
 
 use super::case::{REACTION, action_at, members_at, rounded};
-use super::measures::Kind;
+use super::measures::{Kind, Measure, Remedy};
 use super::proposals::Proposals;
 use crate::remedy::cost::{Burden, Cost};
 use squall_core::collections::SharedSort;
@@ -12,8 +12,33 @@ use squall_core::plan::{Action, Plan, Target};
 use squall_core::time::Duration;
 use squall_judges::report::ExtendedReport;
 
-/// Proposes to replace the leader that led longest, if another voter would answer sooner.
 pub(super) fn propose(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
+    move_leader(plan, report, proposals);
+    if let Some(Remedy { measure, cost, .. }) = without_witnesses(plan) {
+        proposals.add(Kind::Setting, measure.name, cost, |plan| *plan = measure.plan);
+    }
+}
+
+/// Makes each witness a full member, if there is any. A witness that has the latest entries can neither lead,
+/// nor vote for a member that lacks them.
+pub(crate) fn without_witnesses(plan: &Plan) -> Option<Remedy> {
+    let witnesses: NodeSet =
+        plan.extras.nodes.keys().copied().filter(|node| plan.extras.is_witness(*node)).collect();
+    let name = match witnesses.len() {
+        0 => return None,
+        1 => format!("the witness {witnesses} made a full member"),
+        _ => format!("the witnesses {witnesses} made full members"),
+    };
+
+    let mut plan = plan.clone();
+    plan.extras.nodes.values_mut().for_each(|overrides| overrides.witness = false);
+    plan.extras.nodes.retain(|_, overrides| *overrides != Default::default());
+    let cost = Cost::new(Burden::Hardware, format!("{witnesses} must store all data, and may lead"));
+    Some(Remedy { cost, ..Remedy::new(Measure { name, plan }) })
+}
+
+/// Proposes to replace the leader that led longest, if another voter would answer sooner.
+fn move_leader(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
     let Some(longest) = report.leaderships.iter().max_by_key(|term| term.to.since(term.from)) else { return };
     let voters = members_at(plan, report, longest.from).voters;
     let time = |leader: &NodeId| time_for_write(plan, voters, *leader);

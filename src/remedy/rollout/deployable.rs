@@ -306,6 +306,11 @@ pub(crate) fn pre_vote_value(system: System) -> Option<(Key, String)> {
     Some((key, value.to_string()))
 }
 
+/// Whether the user's release of a system has a setting for pre-vote.
+pub(crate) fn can_set_pre_vote(plan: &Plan, system: System) -> bool {
+    pre_vote_value(system).is_some() && !spelling::predate_pre_vote(&plan.extras.written_as)
+}
+
 /// Whether all nodes of a plan ask for pre-votes.
 pub(crate) fn has_pre_vote(plan: &Plan) -> bool {
     plan.machines().all(|machine| machine.raft.pre_vote)

@@ -24,7 +24,7 @@ use std::ops::Range;
 const SEEDS: u64 = 4;
 
 /// How to get to the advised settings.
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub(crate) struct Rollout {
     #[serde(skip)]
     pub(super) system: System,
@@ -51,26 +51,25 @@ pub(crate) struct Rollout {
 }
 
 impl Rollout {
-    /// Finds the way from a plan's settings to the timers of its variant. Returns `Some(None)` if there is
-    /// nothing to roll out, because the timers are the same or the plan imitates no real system.
-    pub(crate) fn of_timers(plan: &Plan, variant: &Plan, runner: &Runner) -> Option<Option<Self>> {
+    /// Finds the way from a plan's settings to those of its variant. Returns `Some(None)` if there is nothing
+    /// to roll out, because no setting of a real system changes.
+    pub(crate) fn of_change(plan: &Plan, variant: &Plan, runner: &Runner) -> Option<Option<Self>> {
         let Some(system) = plan.extras.system else { return Some(None) };
-        if Setting::of(variant) == Setting::of(plan) {
+        let (start, goal) = (Stage::of(plan, system), Stage::of(variant, system));
+
+        let makes_timers_equal = deployable::timers_differ(plan) && !deployable::timers_differ(variant);
+        let adds_pre_vote = goal.pre_vote != start.pre_vote && deployable::can_set_pre_vote(plan, system);
+        if goal.timers == start.timers && !makes_timers_equal && !adds_pre_vote {
             return Some(None);
         }
 
-        let rollout = Self::find(plan, system, Stage::of(variant, system), plan.seed, runner)?;
-        Some(Some(rollout))
+        // A release without pre-vote would not start with its setting.
+        let goal = Stage { pre_vote: start.pre_vote || adds_pre_vote, ..goal };
+        Self::find(plan, system, goal, plan.seed, runner).map(Some)
     }
 
     /// Finds the way from a plan's settings to those of the `goal`.
-    pub(crate) fn find(
-        plan: &Plan,
-        system: System,
-        goal: Stage,
-        first_seed: u64,
-        runner: &Runner,
-    ) -> Option<Self> {
+    fn find(plan: &Plan, system: System, goal: Stage, first_seed: u64, runner: &Runner) -> Option<Self> {
         let seeds = first_seed..first_seed.saturating_add(SEEDS);
         let start = Stage::of(plan, system);
         let tool = spelling::tool(&plan.extras.written_as);

@@ -16,7 +16,7 @@ pub(crate) const OWN_IMAGE: &str = "Assumed: your own image adds no settings, an
 
 impl Rollout {
     /// Adds the settings to a page, with the instructions for deploying them.
-    pub(crate) fn fill(&self, page: &mut Page<'_>) {
+    pub(in crate::remedy) fn fill(&self, page: &mut Page<'_>) {
         if self.has_own_image {
             page.paragraph(OWN_IMAGE, ODD);
         }

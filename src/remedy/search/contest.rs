@@ -6,9 +6,8 @@
 use super::goal::Goal;
 use super::race::{Race, Round, Track};
 use super::ranking::Ranking;
-use super::rounds::FEW_SEEDS;
-use crate::experiment::{ERROR, NewFailure, Trial, Trials};
-use crate::remedy::Remedy;
+use crate::experiment::{ERROR, NewFailure, Runner, Trial, Trials};
+use crate::remedy::{Evidence, FRESH_SEEDS, MOST_FRESH_SEEDS, Remedy};
 use squall_core::plan::Plan;
 use std::ops::Range;
 
@@ -31,7 +30,7 @@ impl Contest<'_> {
     /// Ranks changes with up to this many seeds.
     pub(crate) fn rank(&self, changes: Vec<Remedy>, seeds: u64, stops_early: bool) -> Option<Ranking> {
         let count = changes.len();
-        let goal = Goal { must_pass: self.known.failed() >= FEW_SEEDS, ..Goal::SERVICE };
+        let goal = Goal::of_runs(self.known);
         let mut race = Race::new(goal, changes, stops_early);
         race.go_on(seeds, self)?;
 
@@ -39,6 +38,22 @@ impl Contest<'_> {
         ranking.helps.retain(|(_, trials)| is_proved(trials, &ranking.present, count));
         Some(ranking)
     }
+}
+
+/// The evidence for a change of settings, from runs of the scenario with the fresh seeds from `first` on.
+pub(crate) fn confirm(
+    plan: &Plan,
+    remedy: &Remedy,
+    goal: Goal,
+    first: u64,
+    runner: &Runner,
+) -> Option<Evidence> {
+    Evidence::of_one(goal, MOST_FRESH_SEEDS, FRESH_SEEDS, |Range { start, end }| {
+        runner
+            .runs(plan, &[plan, &remedy.measure.plan], first.wrapping_add(start)..first.wrapping_add(end))?
+            .try_into()
+            .ok()
+    })
 }
 
 impl Track for Contest<'_> {
@@ -55,9 +70,10 @@ impl Track for Contest<'_> {
 
 /// Whether a change cures a scenario that fails, or [is advisable](is_advisable) and breaks no expectation.
 pub(crate) fn is_proved(trials: &Trials, present: &Trials, changes: usize) -> bool {
-    // Five runs that all turn from failing to passing are luck in one case of 32.
-    let cures = present.failed() >= FEW_SEEDS.max(trials.failed() * FAILURES_PER_REMAINING_ONE)
-        && !trials.dodge_faults(present);
+    let cures = present.failed() >= trials.failed() * FAILURES_PER_REMAINING_ONE
+        && trials.fail_less(present, ERROR)
+        && !trials.dodge_faults(present)
+        && !trials.do_net_harm(present, Goal::PASS);
     cures || is_advisable(trials, present, changes) && NewFailure::all(present, trials).is_empty()
 }
 

@@ -3,17 +3,17 @@
 //! A remedy helps if more runs pass, or if the [loss](Trial::loss) of clients clearly falls.
 
 use super::rounds::FEW_SEEDS;
-use crate::experiment::{
-    EARLY_ERROR, Figure, SIDE_EFFECT_ERROR, Trial, Trials, serves_much_less, waits_longer,
-};
+use crate::experiment::{ERROR, Figure, SIDE_EFFECT_ERROR, Trial, Trials, serves_much_less, waits_longer};
 use crate::remedy::propose::suspects::{clients_suffer, members_suffer};
-use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_judges::report::{ExtendedReport, RunVerdict};
 
 /// A gain below this share of the present loss is not worth a change.
-pub(super) const WORTH: f64 = 0.05;
+pub(crate) const WORTH: f64 = 0.05;
+
+/// A further loss of this share of a run outweighs a pass.
+const NOTICEABLE_LOSS: f64 = 0.01;
 
 /// A run with this many times the present loss is plainly worse.
 const PLAINLY_WORSE: f64 = 1.25;
@@ -42,6 +42,9 @@ impl Goal {
     /// Better service, in a scenario that passes.
     pub(crate) const SERVICE: Self = Self { trouble: Trouble::Service, must_pass: false };
 
+    /// A pass, with the best service.
+    pub(crate) const PASS: Self = Self { trouble: Trouble::Service, must_pass: true };
+
     /// The goal for this run; `None` if the run had no trouble.
     pub(crate) fn of_run(plan: &Plan, report: &ExtendedReport) -> Option<Self> {
         let must_pass = matches!(report.verdict, RunVerdict::Expectation | RunVerdict::Safety);
@@ -52,6 +55,11 @@ impl Goal {
         } else {
             must_pass.then_some(Self { trouble: Trouble::Service, must_pass })
         }
+    }
+
+    /// The goal for a scenario with these runs: to pass if it often fails, and otherwise better service.
+    pub(crate) fn of_runs(runs: &Trials) -> Self {
+        if runs.failed() >= FEW_SEEDS { Self::PASS } else { Self::SERVICE }
     }
 
     /// The fewest seeds that can show that a remedy helps. Five runs that all turn from failing to passing
@@ -67,7 +75,7 @@ impl Goal {
     }
 
     /// The figure that has to fall, in nanoseconds.
-    pub(super) fn loss(self) -> Figure {
+    pub(crate) fn loss(self) -> Figure {
         match self.trouble {
             Trouble::Service => Trial::loss,
             Trouble::Lag => |trial| trial.lagging,
@@ -85,9 +93,23 @@ impl Goal {
 }
 
 impl Trials {
-    /// Whether more of these runs pass than of the `present` ones, beyond what luck explains.
-    pub(super) fn pass_clearly_more(&self, present: &Self, error: f64) -> bool {
-        self.change_from(present, |trial| trial.passes().into()).rose(0.0, error)
+    /// Whether fewer of these runs fail than of the `present` ones, beyond what luck explains.
+    pub(crate) fn fail_less(&self, present: &Self, error: f64) -> bool {
+        self.change_from(present, |trial| (!trial.passes()).into()).fell_more_often(error)
+    }
+
+    /// Whether clients are worse off in these runs than in the `present` ones, whatever the verdicts say.
+    pub(crate) fn do_net_harm(&self, present: &Self, goal: Goal) -> bool {
+        if self.break_safety(present) || goal.must_pass && present.fail_less(self, ERROR) {
+            return true;
+        }
+
+        // Wrong answers are no service, so right ones may cost any time.
+        let is_safer =
+            self.change_from(present, |trial| (!trial.broken_rules.is_empty()).into()).difference() < 0.0;
+        let gain = -self.change_from(present, goal.loss()).difference();
+        let noticeable = (present.mean(|trial| trial.length) * NOTICEABLE_LOSS).max(goal.bearable_harm(gain));
+        !is_safer && self.change_from(present, Trial::loss).rose(noticeable, ERROR)
     }
 
     /// Whether these first runs of a remedy gain enough to make more of them.
@@ -117,19 +139,6 @@ impl Trials {
         pairs.all(|(with, without)| {
             (loss(with).abs_diff(loss(without)) as f64) < loss(without) as f64 * NO_EFFECT
         })
-    }
-
-    /// Whether more runs would change nothing: each remedy helps beyond doubt, and their order is beyond
-    /// doubt too. `self` holds the runs without a remedy.
-    pub(super) fn is_decided(&self, mut remedies: Vec<&Self>, goal: Goal) -> bool {
-        if !remedies.iter().all(|remedy| remedy.help(self, goal, EARLY_ERROR)) {
-            return false;
-        }
-
-        let loss = goal.loss();
-        remedies.sort_shared_by(|a, b| a.mean(loss).total_cmp(&b.mean(loss)));
-        let mut neighbours = remedies.iter().zip(remedies.iter().skip(1));
-        neighbours.all(|(better, worse)| worse.change_from(better, loss).rose(0.0, EARLY_ERROR))
     }
 
     /// Whether these runs show that their remedy helps: the loss clearly falls, and not at the cost of safety

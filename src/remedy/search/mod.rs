@@ -6,7 +6,7 @@
 mod baseline;
 pub(crate) mod contest;
 pub(crate) mod goal;
-mod race;
+pub(crate) mod race;
 pub(crate) mod ranking;
 pub(crate) mod remedy_runs;
 pub(crate) mod rounds;

@@ -8,7 +8,7 @@
 
 use super::goal::Goal;
 use super::rounds::rounds;
-use crate::experiment::Trials;
+use crate::experiment::{EARLY_ERROR, Trials};
 use crate::remedy::Remedy;
 use crate::remedy::propose::measures::Kind;
 use squall_core::collections::SharedSort;
@@ -149,12 +149,12 @@ impl Race {
         places.sort_by_cached_key(|&place| {
             let Entrant { remedy, trials, .. } = &self.entrants[place];
             let passes = self.goal.must_pass.then(|| trials.passes());
-            let cost = (self.goal.must_pass && trials.always_pass()).then(|| remedy.cost.order());
+            let is_last_resort = self.goal.must_pass && trials.always_pass() && remedy.cost.is_last_resort();
             let change = trials.change_from(&self.present, self.goal.loss()).difference() as i64;
 
             // Before any run, the likeliest help is to end a fault that is blamed.
             let is_repair = matches!(remedy.kind, Kind::Repair(_));
-            (Reverse(passes), cost, change, Reverse(is_repair))
+            (Reverse(passes), is_last_resort, change, Reverse(is_repair))
         });
 
         let ranked = places.clone();
@@ -236,13 +236,17 @@ impl Race {
         }
     }
 
-    /// Whether more seeds would change neither a verdict nor the order. A cure may fail with any further one.
+    /// Whether the winners are beyond doubt. Further seeds are then better spent on confirming them.
     fn is_decided(&self) -> bool {
-        let remaining: Vec<&Trials> = self.running().map(|entrant| &entrant.trials).collect();
-        let counts_passes = self.goal.must_pass && remaining.iter().any(|trials| trials.passes() > 0);
-        self.present.seeds() >= SEEDS_FOR_INTERVAL
-            && !counts_passes
-            && self.present.is_decided(remaining, self.goal)
+        let Self { goal, present, .. } = self;
+        if present.seeds() < SEEDS_FOR_INTERVAL {
+            return false;
+        }
+
+        if goal.must_pass && self.running().any(|entrant| entrant.trials.passes() > 0) {
+            return self.has_cure() && present.passes() == 0;
+        }
+        self.running().all(|entrant| entrant.trials.help(present, *goal, EARLY_ERROR))
     }
 }
 

@@ -1,16 +1,14 @@
-//! Ranks remedies. **If the run failed, that decides**: the remedy that passes with most seeds comes first,
-//! and of those that always pass the cheapest. In another tie the explained seed has to pass.
-//!
-//! Otherwise remedies are ranked by what clients get, and the cheaper comes first where only luck tells two
-//! apart. Those that give up fault tolerance or need foresight come last.
+//! Ranks remedies **by what clients get**. The cheaper comes first only where luck alone tells two apart, and
+//! those that give up fault tolerance or need foresight come last. If the run failed, the number of seeds
+//! that pass comes before all that.
 //!
 //! **No remedy makes more runs fail**, unless all that then fails is an expectation of the trouble itself.
 
 use super::goal::{Goal, Trouble, WORTH};
 use super::race::{Entrant, Race, State};
-use crate::experiment::{ERROR, NewFailure, SIDE_EFFECT_ERROR, Trial, Trials};
+use crate::experiment::{ERROR, NewFailure, Trials};
 use crate::remedy::Remedy;
-use crate::remedy::cost::{Burden, Cost};
+use crate::remedy::cost::Cost;
 use squall_core::collections::SharedSort;
 use std::cmp::Reverse;
 
@@ -44,7 +42,7 @@ impl Ranking {
         let mut others = Vec::new();
         let mut against_expectations = Vec::new();
         let mut left_out = Vec::new();
-        for Entrant { mut remedy, trials, state } in entrants {
+        for Entrant { remedy, trials, state } in entrants {
             match state {
                 State::Running if remedy.parts.is_some() && trials.passes() <= best_single => {
                     others.push(remedy)
@@ -56,7 +54,6 @@ impl Ranking {
                         against_expectations.push((remedy.measure.name.clone(), broken));
                         others.push(remedy);
                     } else {
-                        remedy.cost = with_drawbacks(remedy.cost, &trials, &present);
                         helping.push((remedy, trials));
                     }
                 }
@@ -65,22 +62,7 @@ impl Ranking {
             }
         }
 
-        // The sort is stable, so the loss still decides where passes and costs don't.
-        let mut helps = best_first(helping, &present, goal);
-        helps.sort_shared_by_key(|(remedy, _)| remedy.cost.is_last_resort());
-        if goal.must_pass {
-            helps.sort_shared_by_key(|(remedy, trials)| {
-                let cost = trials.always_pass().then(|| remedy.cost.order());
-                (Reverse(trials.passes()), trials.first_failure().is_some(), cost)
-            });
-        }
-
-        // The expectations that still newly fail are part of a cost, but don't change the order.
-        for (Remedy { cost, .. }, trials) in &mut helps {
-            for failure in NewFailure::all(&present, trials) {
-                *cost = std::mem::take(cost).and(Burden::Slight, failure.words());
-            }
-        }
+        let helps = in_order(helping, |remedy| remedy, &present, goal);
         Self { goal, present, helps, others, against_expectations, left_out }
     }
 }
@@ -88,8 +70,8 @@ impl Ranking {
 /// Whether the runs of a remedy show that it helps. `error` is the accepted chance that a gain is luck.
 fn is_help(remedy: &Remedy, trials: &Trials, present: &Trials, goal: Goal, error: f64) -> bool {
     if goal.must_pass {
-        if trials.always_pass() || trials.pass_clearly_more(present, error) {
-            return !trials.dodge_faults(present);
+        if trials.always_pass() || trials.fail_less(present, error) {
+            return !trials.dodge_faults(present) && !trials.do_net_harm(present, goal);
         }
         if trials.passes() < present.passes() {
             return false;
@@ -101,20 +83,23 @@ fn is_help(remedy: &Remedy, trials: &Trials, present: &Trials, goal: Goal, error
     trials.help(present, goal, error) && !(goal.trouble == Trouble::Lag && hides_lag)
 }
 
-/// Adds to a cost what a pass does not show: that clients fare worse, or that there are more elections.
-fn with_drawbacks(mut cost: Cost, trials: &Trials, present: &Trials) -> Cost {
-    let noticeable = present.mean(|trial| trial.length) / 100.0;
-    if trials.change_from(present, Trial::loss).rose(noticeable, SIDE_EFFECT_ERROR) {
-        cost = cost.and(Burden::Risk, "worse service");
-    }
+/// Orders candidates with their runs, the best first.
+pub(crate) fn in_order<T>(
+    candidates: Vec<(T, Trials)>,
+    remedy: fn(&T) -> &Remedy,
+    present: &Trials,
+    goal: Goal,
+) -> Vec<(T, Trials)> {
+    let cost =
+        |(candidate, trials): &(T, Trials)| remedy(candidate).cost.clone().and_elections_in(present, trials);
 
-    // One election may be the cure, as when a useless leader steps down.
-    let elections = trials.change_from(present, |trial| trial.elections);
-    if elections.rose(cost.own_elections.max(1) as f64, SIDE_EFFECT_ERROR) {
-        let [before, after] = elections.means();
-        cost = cost.and(Burden::Risk, format!("{after:.1} elections instead of {before:.1}"));
+    // The sorts are stable, so the loss still decides where passes don't.
+    let mut ranked = best_first(candidates, cost, present, goal);
+    ranked.sort_shared_by_key(|(candidate, _)| remedy(candidate).cost.is_last_resort());
+    if goal.must_pass {
+        ranked.sort_shared_by_key(|(_, trials)| (Reverse(trials.passes()), trials.first_failure().is_some()));
     }
-    cost
+    ranked
 }
 
 /// Orders remedies by their loss. Among remedies whose losses are not clearly different, the cheapest is
@@ -122,7 +107,12 @@ fn with_drawbacks(mut cost: Cost, trials: &Trials, present: &Trials) -> Cost {
 ///
 /// If a new disk and a leadership transfer both leave about 1 s of loss, and pre-vote leaves 3 s, the order
 /// is transfer, disk, pre-vote.
-fn best_first(mut unranked: Vec<(Remedy, Trials)>, present: &Trials, goal: Goal) -> Vec<(Remedy, Trials)> {
+fn best_first<T>(
+    mut unranked: Vec<(T, Trials)>,
+    cost: impl Fn(&(T, Trials)) -> Cost,
+    present: &Trials,
+    goal: Goal,
+) -> Vec<(T, Trials)> {
     let loss = goal.loss();
     unranked.sort_shared_by(|(_, a), (_, b)| a.mean(loss).total_cmp(&b.mean(loss)));
 
@@ -133,10 +123,13 @@ fn best_first(mut unranked: Vec<(Remedy, Trials)>, present: &Trials, goal: Goal)
     let mut ranked = Vec::new();
     while let Some((_, best)) = unranked.first() {
         let mut cheapest = 0;
-        for (place, (remedy, trials)) in unranked.iter().enumerate() {
-            let ties = !trials.change_from(best, loss).rose(negligible, ERROR);
-            let (cheapest_remedy, _) = &unranked[cheapest];
-            if ties && remedy.cost.order() < cheapest_remedy.cost.order() {
+        for (place, candidate @ (_, trials)) in unranked.iter().enumerate() {
+            // Too few pairs for a test must not make all remedies tie.
+            let behind = trials.change_from(best, loss);
+            let is_always_behind = behind.difference() > present.mean(loss) * WORTH
+                && best.change_from(trials, loss).fell_more_often(ERROR);
+            let ties = !behind.rose(negligible, ERROR) && !is_always_behind;
+            if ties && cost(candidate).order() < cost(&unranked[cheapest]).order() {
                 cheapest = place;
             }
         }
@@ -148,6 +141,8 @@ fn best_first(mut unranked: Vec<(Remedy, Trials)>, present: &Trials, goal: Goal)
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::experiment::Trial;
+    use crate::remedy::cost::Burden;
 
     /// Twenty runs with about this downtime.
     fn trials(unserved: u64) -> Trials {
@@ -187,14 +182,15 @@ mod tests {
     }
 
     #[test]
-    fn after_a_failure_passes_decide_and_then_the_cost() {
+    fn after_a_failure_passes_decide_and_then_the_loss() {
         let all = vec![
             ("least loss", Burden::Slight, passing(0, trials(10))),
+            ("harmful", Burden::Slight, trials(5_000)),
             ("lucky", Burden::Slight, passing(1, trials(1_000))),
             ("mostly", Burden::Slight, passing(17, trials(50))),
             ("costly", Burden::Hardware, trials(100)),
             ("cheap", Burden::Work, trials(1_000)),
         ];
-        assert_eq!(ranked(passing(0, trials(1_000)), all), ["cheap", "costly", "mostly", "least loss"]);
+        assert_eq!(ranked(passing(0, trials(1_000)), all), ["costly", "cheap", "mostly", "least loss"]);
     }
 }

@@ -52,9 +52,9 @@ pub(crate) struct Request<'a> {
     pub(crate) runner: &'a Runner,
 }
 
-/// Tries the remedies for the run of this report. Returns their race, and the load of its runs unless that is
-/// the full one; `None` if interrupted.
-pub(crate) fn try_all(request: Request<'_>, report: &ExtendedReport) -> Option<(Race, Option<Thinning>)> {
+/// Tries the remedies for the run of this report. Returns their race, and its track for further runs; `None`
+/// if interrupted.
+pub(crate) fn try_all<'a>(request: Request<'a>, report: &ExtendedReport) -> Option<(Race, RemedyRuns<'a>)> {
     let Request { plan, goal, seeds, runner: Runner { budget, stops_early, .. } } = request;
     let (mut runs, control) = RemedyRuns::begin(request, report)?;
     let mut race = Race::new(goal, remedies(plan, report, &runs.usual), *stops_early);
@@ -75,7 +75,7 @@ pub(crate) fn try_all(request: Request<'_>, report: &ExtendedReport) -> Option<(
         runs.budget = budget.keeping_one_in(2);
         race.go_on(seeds, &runs)?;
         if runs.holds_under_full_load(&mut race, &control) {
-            return (!was_interrupted()).then_some((race, runs.thinning));
+            return (!was_interrupted()).then_some((race, runs));
         }
 
         // The thin runs have then only sorted out the useless remedies. The others race again.
@@ -92,19 +92,19 @@ pub(crate) fn try_all(request: Request<'_>, report: &ExtendedReport) -> Option<(
 
     runs.budget = budget.clone();
     race.go_on(seeds, &runs)?;
-    Some((race, None))
+    Some((race, runs))
 }
 
 /// Makes runs of one length and under one load, and pays for them.
-struct RemedyRuns<'a> {
+pub(crate) struct RemedyRuns<'a> {
     request: Request<'a>,
     /// The runs of the first few seeds without a remedy.
     first: Vec<Baseline>,
     /// The faults that are blamed in most of them. One run can miss a fault by luck.
     usual: Vec<FaultSource>,
-    thinning: Option<Thinning>,
+    pub(crate) thinning: Option<Thinning>,
     /// The part of the budget that these runs may take.
-    budget: Budget,
+    pub(crate) budget: Budget,
 }
 
 impl<'a> RemedyRuns<'a> {

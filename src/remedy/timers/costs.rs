@@ -5,7 +5,6 @@ use super::fragility::{Fragility, usual_trial};
 use super::setting::Setting;
 use super::stalls::Stalls;
 use crate::experiment::Runner;
-use crate::render::times::short_ns;
 use squall_core::plan::{Arrival, Clients, Plan};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::Summary;
@@ -24,6 +23,14 @@ pub(crate) struct TimerCosts {
     pub(crate) failover: Summary,
     pub(crate) always_elects: bool,
     pub(crate) fragility: Fragility,
+    pub(crate) needless_per_day: f64,
+}
+
+/// The figures of [`TimerCosts`] that users see.
+#[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
+pub(crate) struct TimerFigures {
+    /// The median time from a leader's crash to the next leader.
+    pub(crate) failover_ns: u64,
     pub(crate) needless_per_day: f64,
 }
 
@@ -60,15 +67,6 @@ impl TimerCosts {
         let plan = with_late_load(lightly_loaded(variant));
         let with_crash = crash(&plan, setting, horizon(&plan, &[setting]));
         cost_of_trial(&with_crash, seed).saturating_add(cost_of_trial(&usual_trial(&plan), seed))
-    }
-
-    /// The trade against the `present` timers, as a clause.
-    pub(crate) fn words(&self, present: &Self) -> String {
-        let [new, old] = [self, present].map(|costs| short_ns(costs.failover.p50));
-        let [needless, before] = [self, present].map(|costs| daily(costs.needless_per_day));
-        format!(
-            "failover takes {new} instead of {old}, with about {needless} needless elections a day instead of {before}"
-        )
     }
 }
 

@@ -126,8 +126,14 @@ pub(crate) fn assumption_in_words(stalls_per_day: f64) -> String {
     )
 }
 
+/// Says which stalls are assumed, and how to do better.
+pub(crate) fn assumption(stalls_per_day: f64, system: Option<System>) -> String {
+    let better = system.map_or("Count your own stalls before you rely on that.".into(), how_to_measure);
+    format!("{} {better}", assumption_in_words(stalls_per_day))
+}
+
 /// The sentence that tells the user how to replace the assumption by a measurement.
-pub(crate) fn how_to_measure(system: System) -> String {
+fn how_to_measure(system: System) -> String {
     let metric = match system {
         System::Etcd => {
             return "To measure slow syncs, give etcd's /metrics to `squall diagnose --out`, or give `squall \

@@ -1,0 +1,104 @@
+//! Compares a number between two sets of runs that need not share their seeds, or be equally many.
+//!
+//! Outages are far from normally distributed: most runs may have none, and a few a very long one. So both
+//! tests go by order alone.
+
+use squall_core::statistics::mean;
+use std::f64::consts::SQRT_2;
+
+/// The old and the new values of a number.
+#[derive(Clone, Copy)]
+pub(crate) struct Samples<'a> {
+    pub(crate) old: &'a [u64],
+    pub(crate) new: &'a [u64],
+}
+
+impl Samples<'_> {
+    /// The old and the new mean; none unless both have values.
+    pub(crate) fn means(self) -> Option<[f64; 2]> {
+        Some([mean(self.old)?, mean(self.new)?])
+    }
+
+    /// Whether the new values tend to be higher. `error` is the probability that it only seems so. This is
+    /// the test of Mann and Whitney, with the normal approximation.
+    pub(crate) fn rose(self, error: f64) -> bool {
+        let mut all = [self.old, self.new].concat();
+        all.sort_unstable();
+
+        // Equal values share their ranks. The ranks are shifted so that their mean is 0.
+        let rank = |value: &u64| {
+            let ends =
+                all.partition_point(|other| other < value) + all.partition_point(|other| other <= value);
+            (ends as f64 - all.len() as f64) / 2.0
+        };
+        let [old, new] = [self.old.len(), self.new.len()].map(|count| count as f64);
+        let squares: f64 = all.iter().map(|value| rank(value) * rank(value)).sum();
+        let variance = squares * old * new / ((old + new) * (old + new - 1.0));
+        let deviations = self.new.iter().map(rank).sum::<f64>() / variance.sqrt();
+
+        // The approximation overrates a few odd values among many equal ones. So some threshold also has to
+        // tell the two sets apart in an exact test.
+        let is_split_at = |threshold: &u64| {
+            let above = |values: &[u64]| {
+                (values.iter().filter(|value| *value >= threshold).count() as u64, values.len() as u64)
+            };
+            Self::share_rose(above(self.old), above(self.new), error)
+        };
+        libm::erfc(deviations / SQRT_2) / 2.0 <= error && self.new.iter().any(is_split_at)
+    }
+
+    /// Whether a share is higher, likewise. Each is a number of hits, and a number of runs that is no less.
+    /// This is Fisher's exact test.
+    pub(crate) fn share_rose(
+        (old_hits, old_runs): (u64, u64),
+        (new_hits, new_runs): (u64, u64),
+        error: f64,
+    ) -> bool {
+        let hits = old_hits + new_hits;
+        let all_ways = log_of_choices(old_runs + new_runs, hits);
+        let chance_of =
+            |new| libm::exp(log_of_choices(new_runs, new) + log_of_choices(old_runs, hits - new) - all_ways);
+        (new_hits..=hits.min(new_runs)).map(chance_of).sum::<f64>() <= error
+    }
+}
+
+/// The natural logarithm of a binomial coefficient.
+pub(super) fn log_of_choices(all: u64, chosen: u64) -> f64 {
+    let log_of_factorial = |number: u64| libm::lgamma(number as f64 + 1.0);
+    log_of_factorial(all) - log_of_factorial(chosen) - log_of_factorial(all - chosen)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_core::rng::{Stream, below};
+
+    #[test]
+    fn four_of_four_against_none_is_luck_once_in_seventy_times() {
+        assert!(Samples::share_rose((0, 4), (4, 4), 1.0 / 69.0));
+        assert!(!Samples::share_rose((0, 4), (4, 4), 1.0 / 71.0));
+    }
+
+    /// In how many of 1,000 comparisons the outages rose. One run in `rarity` has one.
+    fn rises(sizes: [usize; 2], rarity: u64, factor: u64) -> usize {
+        let rose = |seed: &u64| {
+            let mut stream = Stream::new(*seed, "samples", 0, 0);
+            let mut outage =
+                || u64::from(below(stream.word(), rarity) == 0) * (100 + below(stream.word(), 200));
+            let old: Vec<u64> = (0..sizes[0]).map(|_| outage()).collect();
+            let new: Vec<u64> = (0..sizes[1]).map(|_| outage() * factor).collect();
+            Samples { old: &old, new: &new }.rose(0.005)
+        };
+        (0..1_000).filter(rose).count()
+    }
+
+    #[test]
+    fn luck_keeps_within_the_error_for_any_sizes_and_doubled_outages_show() {
+        for sizes in [[9, 100], [100, 9], [30, 30], [0, 5]] {
+            for rarity in [1, 3, 50] {
+                assert!(rises(sizes, rarity, 1) <= 10, "{sizes:?}, {rarity}");
+            }
+        }
+        assert!(rises([15, 30], 1, 2) > 980);
+    }
+}
