@@ -33,10 +33,10 @@ jobs:
           key: ${{ steps.cache.outputs.cache-primary-key }}
       - name: your scenarios, with 100 seeds each
         run: ~/.squall/bin/squall run 'scenarios/*.ron' --seeds 0..100 --quiet --out failures
-      # Add `--accept leader-deaf` for a weakness that you know of.
+      # This fails only if a row got worse. Without a baseline it fails too, and says how to make one.
       - name: your cluster, with drawn faults
         if: ${{ !cancelled() && hashFiles('scenarios/cluster.ron') != '' }}
-        run: ~/.squall/bin/squall fuzz scenarios/cluster.ron --out failures
+        run: ~/.squall/bin/squall fuzz scenarios/cluster.ron --baseline scenarios/cluster.json --commit "$GITHUB_SHA" --out failures
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: failure()
         with:

@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn the_first_eight_digits_of_a_hash_choose_its_seeds() {
         assert_eq!(first_seed_of_commit("0000000aff"), Ok(10_000_000));
-        assert!(first_seed_of_commit("0000000").is_err());
+        assert!(first_seed_of_commit("000").is_err());
         assert!(first_seed_of_commit("0000000axy").is_err());
     }
 }

@@ -91,6 +91,17 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
 /// Compares two results of `squall fuzz SCENARIO`.
 fn diff_tables(old: &Saved, new: &Saved, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    if let Some(why) = old.mismatch(new) {
+        return Err(Failure::bad_input(format!(
+            "the tables can't be compared: {why}\nhelp: make both with the same clients"
+        )));
+    }
+    for (path, table) in [(&arguments.old, old), (&arguments.new, new)] {
+        if let Some(why) = &table.incomplete {
+            output.diagnose(&format!("warning: {} is incomplete: {why}", path.display()));
+        }
+    }
+
     let difference = failure_modes::Difference::new(old, new, arguments.tolerate);
     let status = status(difference.regressed, !difference.missing.is_empty());
     let title = format!("Difference: {}", difference.outcome());
@@ -126,14 +137,14 @@ const fn status(regressed: bool, lacks: bool) -> Status {
 
 enum Report {
     OfRuns(Box<Document>),
-    Table(Saved),
+    Table(Box<Saved>),
 }
 
 fn read(path: &Path, output: &Output) -> Result<Report, Failure> {
     let text = output.files.text(path, files::LONGEST_REPORT, "report");
     let text = text.map_err(Failure::bad_input)?;
     let report = Saved::parse(&text).and_then(|table| match table {
-        Some(table) => Ok(Report::Table(table)),
+        Some(table) => Ok(Report::Table(Box::new(table))),
         None => Ok(Report::OfRuns(Box::new(Document::parse(&text)?))),
     });
     report.map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))

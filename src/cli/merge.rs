@@ -1,6 +1,7 @@
 //! `squall merge`: combines the results of shards into one report.
 
-use super::fuzz::scenario::{Accepted, FORMS, TABLE, is_scenario, tell};
+use super::fuzz::scenario::is_scenario;
+use super::fuzz::table::{FORMS, Gate, Report, TABLE};
 use super::fuzz::{print_findings, regressions};
 use super::implementation::{implementation, of_argument};
 use super::inputs::Scenario;
@@ -41,7 +42,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "NAME", value_parser = of_argument)]
     implementation: Option<Implementation>,
     #[command(flatten)]
-    accepted: Accepted,
+    gate: Gate,
     #[command(flatten)]
     jobs: Jobs,
     #[command(flatten)]
@@ -90,6 +91,9 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         return merge_table(&header, &mut readers, arguments, output);
     }
 
+    if arguments.gate.has_baseline() {
+        arguments.gate.refuse_for("the source of these results")?;
+    }
     let (mut profile, _) = scenario::read_profile(&header.text).map_err(|errors| {
         let file = readers[0].path().display().to_string();
         Failure::bad_input(format!("{file}: the profile in it is none: {errors}"))
@@ -160,20 +164,31 @@ fn merge_table(
     let can_repeat = header.other_version().is_none();
     plan.events = header.events;
     let subject = Subject::new(&plan, &header.text, header.recover_within);
-    let runner = can_repeat.then(|| Runner::new(arguments.jobs.threads(), !arguments.quiet));
-    let mut answer = Answer::new(&subject, &table, &arguments.accepted.accept, runner);
+    let baseline = arguments.gate.baseline(&subject, "SCENARIO", output)?;
+    if baseline.is_some() && !can_repeat {
+        return Err(Failure::bad_input(
+            "a baseline needs results of this version\nhelp: repeat the shards, or use `squall diff`",
+        ));
+    }
+
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
+    let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
+    answer.made_by(&header.version);
     if !missing.is_empty() {
         answer.incomplete = Some("seeds are missing");
         answer.verdict = answer.verdict.max(RunVerdict::Vacuous);
         output.diagnose(&format!("seeds are missing\n{}", help_for_missing(&missing, readers)));
     }
 
-    let (status, folder) = (answer.verdict.into(), arguments.out.as_deref().filter(|_| can_repeat));
-    let form = if arguments.printed.is_json() { Form::Json } else { Form::Text };
-    Ok(output.settle(
-        status,
-        &tell(&mut answer, status, folder, form, Detail::of_flags(arguments.quiet, arguments.full), output),
-    ))
+    let report = Report {
+        folder: arguments.out.as_deref().filter(|_| can_repeat),
+        form: if arguments.printed.is_json() { Form::Json } else { Form::Text },
+        detail: Detail::of_flags(arguments.quiet, arguments.full),
+        trials: arguments.gate.trials,
+        runner: can_repeat.then_some(&runner),
+    };
+    let status = answer.verdict.into();
+    Ok(output.settle(status, &report.give(&mut answer, status, output)))
 }
 
 /// Gives each run and its line to `add`, and writes the merged file. Returns the seeds that are missing; none

@@ -1,21 +1,28 @@
 //! The result of fuzzing a scenario: its table, its findings, and the scenarios that repeat them.
 
-use super::Table;
 use super::findings::{Finding, findings};
+use super::plan::{Planning, Task};
+use super::saved::Origin;
+use super::{Baseline, Difference, Saved, Table};
 use crate::ci::Cases;
 use crate::experiment::Runner;
 use crate::files::kinds::Kind;
-use crate::files::seal::sealed;
+use crate::files::seal::{sealed, unsealed};
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
 use crate::render::batch::Total;
+use anyhow::Context;
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_fuzzer::survival::{ErrorBudget, Layout, NotTested, Row, Subject, names_of_rows};
 use squall_judges::report::{RunVerdict, option_of_other, shell_word};
+use std::fs;
 use std::path::Path;
+
+/// The name of the user's file with the plan.
+const PLANNED: &str = "planned";
 
 /// All that is printed. It is also the JSON document.
 #[derive(Serialize)]
@@ -28,6 +35,7 @@ pub(crate) struct Answer<'a> {
     /// Why not all runs were made that were asked for.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) incomplete: Option<&'static str>,
+    origin: Origin,
     goal: &'a [String],
     expectations_left_out: &'a [String],
     faults_left_out: usize,
@@ -39,30 +47,63 @@ pub(crate) struct Answer<'a> {
     pub(super) rows: Vec<Row>,
     pub(super) not_tested: Vec<NotTested>,
     pub(super) findings: Vec<Finding>,
+    #[serde(flatten)]
+    pub(super) planning: Planning,
+    pub(super) baseline: Option<Compared>,
     #[serde(skip)]
     pub(super) subject: &'a Subject,
     #[serde(skip)]
     pub(super) total: Total,
     #[serde(skip)]
-    accepted: &'a [String],
+    accepted: Vec<String>,
+    #[serde(skip)]
+    table: Table,
+    /// Where the JSON of the table is written, if it is.
+    #[serde(skip)]
+    pub(crate) saved_as: Option<String>,
+}
+
+/// How a table differs from its baseline.
+#[derive(Serialize)]
+pub(super) struct Compared {
+    pub(super) file: String,
+    #[serde(flatten)]
+    pub(super) difference: Difference,
 }
 
 impl<'a> Answer<'a> {
-    /// Sums up a table. With a `runner` it searches for remedies.
+    /// Sums up a table. A `baseline` may need further runs, and accepts the weaknesses that it has too.
     pub(crate) fn new(
         subject: &'a Subject,
-        table: &Table,
-        accepted: &'a [String],
-        runner: Option<Runner>,
+        mut table: Table,
+        accepted: &[String],
+        baseline: Option<&Baseline>,
+        runner: &Runner,
     ) -> Self {
-        let rows = subject.rows(&table.runs, accepted);
+        let mut accepted = accepted.to_vec();
+        let (mut compared, mut incomplete, mut best_verdict) = (None, None, RunVerdict::Pass);
+        if let Some(baseline) = baseline {
+            let (difference, is_complete) = baseline.compare(subject, &mut table, &accepted, runner);
+            accepted.retain(|name| difference.regressions().all(|change| change.new.name != *name));
+            accepted.extend(difference.known_weaknesses());
+
+            best_verdict = difference.verdict();
+            if !is_complete {
+                incomplete = Some("rows that look worse need more time");
+                best_verdict = best_verdict.max(RunVerdict::Vacuous);
+            }
+            compared = Some(Compared { file: baseline.file.clone(), difference });
+        }
+
+        let rows = subject.rows(&table.runs, &accepted);
         Self {
             scenario: &subject.plan.name,
             implementation: subject.plan.cluster.implementation.name(),
-            verdict: subject.verdict(&rows, accepted),
+            verdict: subject.verdict(&rows, &accepted).max(best_verdict),
             runs: table.total.runs,
             digest: table.total.digest,
-            incomplete: None,
+            incomplete,
+            origin: Origin::new(subject),
             goal: &subject.goal.kept,
             expectations_left_out: &subject.goal.left_out,
             faults_left_out: subject.own_faults,
@@ -70,40 +111,75 @@ impl<'a> Answer<'a> {
             layout: &subject.layout,
             error_budget: subject.goal.error_budget(subject.schedule),
             assumed_cost_per_frame_ns: subject.assumed_cost.map(Duration::nanos),
-            findings: findings(subject, table, &rows, runner),
+            findings: findings(&rows, &Planning::default()),
+            planning: Planning::default(),
+            baseline: compared,
             not_tested: subject.not_tested_in(&rows),
             rows,
             subject,
             total: table.total,
             accepted,
+            table,
+            saved_as: None,
         }
     }
 
-    /// Writes the worst run of each row as a scenario, and that of each finding with its remedy.
-    pub(crate) fn write(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
+    /// Notes that another version has made the runs.
+    pub(crate) fn made_by(&mut self, version: &str) {
+        self.origin.version = version.into();
+    }
+
+    /// Searches for a plan. `trials` is the number of fresh seeds for its assessment, if the user names one.
+    pub(crate) fn plan(&mut self, trials: Option<u64>, runner: &Runner) {
+        let Self { subject, table, rows, accepted, .. } = &*self;
+        self.planning = Task { subject, table, rows, accepted, trials }.plan(runner);
+        self.findings = findings(&self.rows, &self.planning);
+    }
+
+    /// Removes the plan beside an `earlier` table if the scenario has changed since. To apply that plan would
+    /// undo the change. A plan that the user has edited stays.
+    pub(crate) fn remove_outdated_plan(&self, earlier: &Path, files: &Files) -> anyhow::Result<()> {
+        let plan = earlier.with_file_name(PLANNED).with_extension("ron");
+        if !plan.is_file() || !files.is_free(&plan, Kind::Planned) {
+            return Ok(());
+        }
+
+        let origin = fs::read_to_string(earlier).ok().and_then(|text| Saved::parse(&text).ok()??.origin);
+        if origin.is_none_or(|origin| origin.text == self.origin.text) {
+            return Ok(());
+        }
+        fs::remove_file(&plan).with_context(|| format!("the outdated {} can't be removed", plan.display()))
+    }
+
+    /// Writes the worst run of each row as a scenario.
+    pub(crate) fn write_rows(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
         create_folder(folder)?;
-        let subject = self.subject;
-        let write = |name: &str, row: &Row, settings: &Plan, about: String| {
-            // A file that the user has edited stays, and the new one gets a number.
-            let numbered = (2..).map(|number| format!("{name}-{number}.ron"));
-            let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| folder.join(file));
-            let path = paths.find(|path| files.is_free(path, Kind::Script)).expect("the numbers have no end");
-
-            let run = subject.write(&Plan { about, ..row.worst_run(subject, settings) });
-            let text = format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.name);
-            write_file(&path, &sealed(&text)).map(|()| Some(path.display().to_string()))
-        };
-
         for row in &mut self.rows {
-            row.file = write(&row.name, row, &subject.plan, format!("The worst run with {}.", row.name))?;
-            let finding = self.findings.iter_mut().find(|finding| finding.modes[0] == row.name);
-            if let Some(cure) = finding.and_then(|finding| finding.remedy.as_mut()) {
-                cure.file = write(
-                    &format!("{}-cured", row.name),
-                    row,
-                    &cure.remedy.measure.plan,
-                    format!("With {}.", cure.changes().join("; ")),
-                )?;
+            let text =
+                worst_run(row, self.subject, self.subject, format!("The worst run with {}.", row.name));
+            row.file = Some(write_scenario(&folder.join(&row.name), Kind::Script, &text, files)?);
+        }
+        Ok(())
+    }
+
+    /// Writes the user's file with the plan, and the worst run that the plan fixes.
+    pub(crate) fn write_plan(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
+        let Some(plan) = &mut self.planning.plan else { return Ok(()) };
+        plan.file =
+            Some(write_scenario(&folder.join(PLANNED), Kind::Planned, &unsealed(&plan.subject.text), files)?);
+
+        for finding in &mut self.findings {
+            if let Some(remedy) = &mut finding.remedy
+                && let Some(row) = self.rows.iter().find(|row| row.name == finding.modes[0])
+            {
+                let text =
+                    worst_run(row, self.subject, &plan.subject, format!("With {}.", plan.assessment.with));
+                remedy.file = Some(write_scenario(
+                    &folder.join(format!("{}-cured", row.name)),
+                    Kind::Script,
+                    &text,
+                    files,
+                )?);
             }
         }
         Ok(())
@@ -113,7 +189,13 @@ impl<'a> Answer<'a> {
     pub(crate) fn cases(&self, file: &str) -> Cases {
         let mut cases = Cases::default();
         for row in names_of_rows().filter_map(|name| self.row(name)) {
-            if row.is_weak() && row.only_informs() {
+            let mut regressions = self.baseline.iter().flat_map(|baseline| baseline.difference.regressions());
+            if let Some(change) = regressions.find(|change| change.new.name == row.name) {
+                let why = format!("Worse than the baseline: {}", change.reasons.join(", "));
+                cases.add_mode(&row.name, file, row.runs, Some((why, self.command("run", row))));
+            } else if row.accepted {
+                cases.add_skipped(&row.name, file, format!("A known weakness. {}", row.failure()));
+            } else if row.is_weak() && row.only_informs() {
                 cases.add_skipped(&row.name, file, format!("{}, with an assumed capacity", row.failure()));
             } else if matches!(row.verdict, RunVerdict::Vacuous | RunVerdict::Undecided) {
                 cases.add_skipped(&row.name, file, row.failure());
@@ -127,6 +209,14 @@ impl<'a> Answer<'a> {
                 Some(why) => cases.add_mode(name, file, 0, Some((why, None))),
                 None => cases.add_skipped(name, file, format!("not tested: needs {needs}")),
             }
+        }
+        for name in self.baseline.iter().flat_map(|baseline| &baseline.difference.missing) {
+            cases.add_mode(
+                &format!("{name} of the baseline"),
+                file,
+                0,
+                Some(("no longer tested".into(), None)),
+            );
         }
         if let Some(why) = self.incomplete.or((self.verdict == RunVerdict::Vacuous).then_some("no verdict")) {
             cases.add_mode("all failure modes", file, 0, Some((why.into(), None)));
@@ -155,4 +245,28 @@ impl<'a> Answer<'a> {
         let file = shell_word(row.file.as_ref()?);
         Some(format!("{} {verb} {file}{}", implementation.program(), option_of_other(implementation)))
     }
+}
+
+/// The text of a row's worst run, for the subject of its table or for a variant of that.
+fn worst_run(row: &Row, subject: &Subject, variant: &Subject, about: String) -> String {
+    let run = variant.write(&Plan { about, ..row.worst_run(subject, variant) });
+    format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.name)
+}
+
+/// Writes a scenario, and returns its path. A file that the user has edited stays, and the new one gets a
+/// number.
+fn write_scenario(stem: &Path, kind: Kind, text: &str, files: &Files) -> anyhow::Result<String> {
+    let name = stem.file_name().unwrap_or_default().display();
+    let numbered = (2..).map(|number| format!("{name}-{number}.ron"));
+    let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| stem.with_file_name(file));
+    let path = paths.find(|path| files.is_free(path, kind)).expect("the numbers have no end");
+
+    // A file from Windows keeps its line ends, also after the checksum.
+    let is_from_windows = text.split_inclusive('\n').all(|line| line.ends_with("\r\n"));
+    let text = if is_from_windows {
+        sealed(&text.replace("\r\n", "\n")).replace('\n', "\r\n")
+    } else {
+        sealed(text)
+    };
+    write_file(&path, &text).map(|()| path.display().to_string())
 }

@@ -1,188 +1,227 @@
-//! What a change of settings gained and lost, row by row. That is `squall diff` for two tables.
+//! What got better and worse between two tables, row by row. Both `squall diff` and a baseline use it.
+//!
+//! **A change counts only if it is clear and material.** It is clear if luck can hardly explain it, with any
+//! seeds in either table. It is material if a team would act on it.
 
+use super::Saved;
 use super::text::time;
-use crate::experiment::{Pairs, Ruling, Values, Wish};
-use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
-use serde::{Deserialize, Serialize};
-use squall_fuzzer::survival::{Course, Recovery, Row, is_about_layout};
+use crate::experiment::{FEWEST, Ruling, Samples};
+use serde::Serialize;
+use squall_fuzzer::survival::{Course, Row, is_about_layout};
 use squall_judges::report::RunVerdict;
+use squall_judges::report::format::{count, percent};
 
-/// A typical outage that changes by less than this share is shown only if the change is clear.
-const NOTABLE: f64 = 0.25;
+/// The mean outage has to grow by this share and by this time, and the share served to fall by this much.
+const MATERIAL_GROWTH: f64 = 0.25;
+const MATERIAL_OUTAGE_NS: f64 = 50e6;
+const MATERIAL_LOSS: f64 = 0.05;
 
-/// The part of a table's JSON that is compared.
-#[derive(Deserialize)]
-pub(crate) struct Saved {
-    goal: Vec<String>,
-    long_fault_ns: u64,
-    failure_modes: Vec<Row>,
-}
+/// The share of failed runs has to double, or to rise by this much.
+const MATERIAL_FAILURES: f64 = 0.15;
+
+/// The probability that luck makes one figure of one row clearly worse. A table has up to seventy such
+/// figures, but only a few rows that fail by luck.
+const ERROR_OF_FIGURE: f64 = 0.000_3;
+const ERROR_OF_FAILURES: f64 = 0.002;
 
 /// The changes between two tables.
 #[derive(Serialize)]
 pub(crate) struct Difference {
     pub(crate) regressed: bool,
-    /// The rows of the old table that the new one lacks.
+    /// The rows of the old table that the new one does not test.
     pub(crate) missing: Vec<String>,
+    /// The weaknesses of the old layout that the new one does not have.
+    pub(super) resolved: Vec<String>,
     /// If the goals differ, it is no change that a row now meets or misses its goal.
-    goal_changed: bool,
-    changes: Vec<Change>,
+    pub(super) goal_changed: bool,
+    pub(super) changes: Vec<Change>,
 }
 
 #[derive(Serialize)]
-struct Change {
+pub(super) struct Change {
     /// None if the old table lacks this row.
-    old: Option<Row>,
-    new: Row,
-    ruling: Ruling,
-    regressed: bool,
+    pub(super) old: Option<Row>,
+    pub(super) new: Row,
+    pub(super) ruling: Ruling,
+    pub(super) regressed: bool,
+    /// Whether it looks materially worse, but may be chance.
+    pub(super) in_doubt: bool,
+    /// The figures behind the ruling or the doubt, in words.
+    pub(super) reasons: Vec<String>,
 }
 
-impl Saved {
-    /// Whether version 0.1.11 made its runs.
-    fn is_older(&self) -> bool {
-        self.failure_modes.iter().all(|row| row.impact.is_none())
-    }
+/// A material change of one figure.
+struct Shift {
+    is_worse: bool,
+    is_clear: bool,
+    words: String,
+}
 
-    /// Reads a table; `Ok(None)` if the text is anything else.
-    pub(crate) fn parse(text: &str) -> Result<Option<Self>, String> {
-        #[derive(Deserialize)]
-        struct Head {
-            failure_modes: Option<serde::de::IgnoredAny>,
-        }
-        if !serde_json::from_str(text).is_ok_and(|head: Head| head.failure_modes.is_some()) {
-            return Ok(None);
-        }
-        serde_json::from_str(text)
-            .map_err(|error| format!("this table is damaged: {error}\nhelp: repeat `squall fuzz`"))
-    }
+/// How two tables are compared.
+struct Terms<'a> {
+    old: &'a Saved,
+    new: &'a Saved,
+    tolerated: f64,
 }
 
 impl Difference {
-    /// `tolerated` is the share by which an outage may grow.
+    /// `tolerated` is a share by which outages may grow and the share served may fall, if that is more than
+    /// usual.
     pub(crate) fn new(old: &Saved, new: &Saved, tolerated: f64) -> Self {
-        let find =
-            |table: &Saved, name: &str| table.failure_modes.iter().find(|row| row.name == name).cloned();
-        let goal_changed = old.goal != new.goal;
-        let mut changes = Vec::new();
-        for row in &new.failure_modes {
-            let before = find(old, &row.name);
+        let terms = Terms { old, new, tolerated };
+        let mut changes: Vec<Change> = new.rows.iter().map(|row| terms.change(row)).collect();
+        changes.sort_by_key(|change| {
+            (!change.regressed, change.ruling != Ruling::Worse, change.ruling != Ruling::Better)
+        });
 
-            // An outage that ends only with its fault is as long as that fault was drawn.
-            let is_comparable = old.long_fault_ns == new.long_fault_ns || row.recovery <= Recovery::ByItself;
-            let values = before.as_ref().filter(|_| is_comparable).and_then(|before| {
-                let pairs = Pairs::new(&before.outages_ns, &row.outages_ns);
-                Values::new(&pairs, Wish::Less, new.failure_modes.len(), Some(pairs.means()[0] * tolerated))
-            });
-
-            // An older version did not test every mode, so a row that it lacks may always have been weak.
-            let is_new_mode = before.is_none()
-                && old.is_older()
-                && !new.is_older()
-                && row.verdict <= RunVerdict::Expectation;
-            let (ruling, regressed) =
-                match gravity(Some(row), goal_changed).cmp(&gravity(before.as_ref(), goal_changed)) {
-                    _ if is_new_mode => (Ruling::NoneShown, false),
-                    std::cmp::Ordering::Less => (Ruling::Better, false),
-                    std::cmp::Ordering::Greater => (Ruling::Worse, true),
-                    std::cmp::Ordering::Equal => {
-                        values.map_or((Ruling::NoneShown, false), |values| (values.ruling, values.regressed))
-                    }
-                };
-            let (ruling, regressed) =
-                match before.as_ref().and_then(|before| before.impact.as_ref()).zip(row.impact.as_ref()) {
-                    // The outages of all clients together don't show that a group has lost its service.
-                    Some((old, new)) if old.course <= Course::ByItself && new.course >= Course::Down => {
-                        (Ruling::Worse, true)
-                    }
-                    Some((old, new)) if ruling == Ruling::Better && new.course > old.course => {
-                        (Ruling::NoneShown, false)
-                    }
-                    _ => (ruling, regressed),
-                };
-            let regressed = regressed && !row.only_informs();
-            changes.push(Change { old: before, new: row.clone(), ruling, regressed });
-        }
-        changes.sort_by_key(|change| (change.ruling != Ruling::Worse, change.ruling != Ruling::Better));
-
-        let names = old.failure_modes.iter().map(|row| row.name.clone());
-        let missing = names.filter(|name| find(new, name).is_none() && !is_about_layout(name)).collect();
-        Self { regressed: changes.iter().any(|change| change.regressed), missing, goal_changed, changes }
-    }
-
-    pub(crate) fn outcome(&self) -> &'static str {
-        if self.regressed {
-            "regression"
-        } else if !self.missing.is_empty() {
-            "no regression in the rows that both tables have"
-        } else if self.has_too_few() {
-            "no regression in the verdicts; too few seeds to judge the outages"
-        } else {
-            "no regression"
-        }
-    }
-
-    fn has_too_few(&self) -> bool {
-        self.changes.iter().any(|change| change.ruling == Ruling::TooFew && change.is_notable())
-    }
-
-    pub(crate) fn fill(&self, page: &mut Page<'_>, most: usize) {
-        let cell = |row: &Row| {
-            let result = if row.is_weak() { "fails" } else { "passes" };
-            format!("{result}, {}\n{}", time(row.shown().typical_outage_ns), row.shown().course.words())
+        // The row of a critical site also goes if somebody only deletes the sites.
+        let is_resolved = |name: &String| {
+            is_about_layout(name) && (name != "critical-site" || new.row("site-isolated").is_some())
         };
-        let mut grid = Grid::with_head(["failure", "old", "new", "change"]);
-        let shown: Vec<&Change> = self.changes.iter().filter(|change| change.is_notable()).collect();
-        for Change { old, new, ruling, regressed } in shown.iter().take(most) {
-            let (word, style) = match ruling {
-                _ if *regressed => ("regression", BAD),
-                Ruling::Worse => ("worse", ODD),
-                Ruling::Better => ("better", GOOD),
-                _ if old.is_none() => ("new", FAINT),
-                Ruling::TooFew => ("too few seeds", FAINT),
-                _ => ("no clear change", FAINT),
-            };
-            let cells = vec![
-                new.name.clone(),
-                old.as_ref().map_or("not tested".into(), cell),
-                cell(new),
-                word.into(),
-            ];
-            grid.push_styled(cells, [(3, style)]);
-        }
-        if !shown.is_empty() {
-            page.grid(grid);
-        }
-        page.more(shown.len(), most, "row");
+        let untested = old.rows.iter().filter(|row| counts(row) && !new.row(&row.name).is_some_and(counts));
+        let (resolved, missing) = untested.map(|row| row.name.clone()).partition(is_resolved);
 
-        let same = self.changes.len() - shown.len();
-        page.paragraph(&format!("Times are typical outages. Rows with little or no change: {same}."), FAINT);
-        if self.has_too_few() {
-            page.paragraph("To compare outages, make both tables with `--seeds 0..1000`.", ODD);
+        Self {
+            regressed: changes.iter().any(|change| change.regressed),
+            missing,
+            resolved,
+            goal_changed: !old.has_goal_of(new),
+            changes,
         }
-        if self.goal_changed {
-            page.paragraph("The goals differ, so only safety, recovery and outages are compared.", ODD);
-        }
-        if !self.missing.is_empty() {
-            page.paragraph(&format!("Only in the old table: {}.", self.missing.join(", ")), ODD);
-        }
+    }
+
+    pub(super) fn regressions(&self) -> impl Iterator<Item = &Change> {
+        self.changes.iter().filter(|change| change.regressed)
     }
 }
 
-impl Change {
-    fn is_notable(&self) -> bool {
-        let differs = |old: &Row| {
-            old.typical_outage_ns.abs_diff(self.new.typical_outage_ns) as f64
-                > old.typical_outage_ns as f64 * NOTABLE
-                || old.is_degraded() != self.new.is_degraded()
+/// Whether a row has a verdict that counts.
+fn counts(row: &Row) -> bool {
+    !row.only_informs() && (row.is_weak() || row.verdict == RunVerdict::Pass)
+}
+
+impl Terms<'_> {
+    fn change(&self, new: &Row) -> Change {
+        let old = self.old.row(&new.name);
+        let shifts: Vec<Shift> = match old.filter(|old| counts(old) || !counts(new)) {
+            // Which pairs a table has depends on the modes that fail alone, so their figures can't be
+            // compared.
+            Some(old) if new.is_of_pairs() => self.of_failures(old, new).into_iter().collect(),
+            Some(old) => [self.of_failures(old, new), self.of_outages(old, new), self.of_service(old, new)]
+                .into_iter()
+                .flatten()
+                .collect(),
+            None => self.of_new_row(new).into_iter().collect(),
         };
-        matches!(self.ruling, Ruling::Better | Ruling::Worse) || self.old.as_ref().is_none_or(differs)
+        let words = |is_worse: bool, is_clear: bool| -> Vec<String> {
+            let chosen =
+                shifts.iter().filter(|shift| shift.is_worse == is_worse && shift.is_clear == is_clear);
+            chosen.map(|shift| shift.words.clone()).collect()
+        };
+
+        let (worse, better, doubts) = (words(true, true), words(false, true), words(true, false));
+        let in_doubt = worse.is_empty() && !doubts.is_empty() && !new.only_informs();
+        let (ruling, reasons) = match old {
+            _ if !worse.is_empty() => (
+                Ruling::Worse,
+                worse.into_iter().chain(doubts.iter().map(|doubt| format!("perhaps {doubt}"))).collect(),
+            ),
+            _ if !better.is_empty() => (Ruling::Better, better),
+            Some(old) if old.outages_ns == new.outages_ns && shifts.is_empty() => (Ruling::Same, doubts),
+            Some(old) if has_few_runs(old) || has_few_runs(new) => (Ruling::TooFew, doubts),
+            _ => (Ruling::NoneShown, doubts),
+        };
+        let regressed = ruling == Ruling::Worse && !new.only_informs();
+        Change { old: old.cloned(), new: new.clone(), ruling, regressed, in_doubt, reasons }
+    }
+
+    fn of_new_row(&self, new: &Row) -> Option<Shift> {
+        // An older version did not test every mode, so a row that it lacks may always have been weak.
+        let may_be_old = self.old.is_older() && !self.new.is_older();
+        let is_by_goal = !self.old.has_goal_of(self.new) && !is_about_layout(&new.name);
+        let is_excused = new.verdict == RunVerdict::Expectation && (may_be_old || is_by_goal);
+        let words = format!("a new row that fails {}", failures(new));
+        (new.is_weak() && !is_excused).then_some(Shift { is_worse: true, is_clear: true, words })
+    }
+
+    fn of_failures(&self, old: &Row, new: &Row) -> Option<Shift> {
+        // One run is enough to show that a rule can break.
+        if new.verdict > old.verdict.max(RunVerdict::Expectation) {
+            return Some(Shift { is_worse: true, is_clear: true, words: new.failure() });
+        }
+
+        let share = |row: &Row| row.failed as f64 / row.runs as f64;
+        let is_worse = share(new) > share(old);
+        let (good, bad) = if is_worse { (old, new) } else { (new, old) };
+        let is_material = share(bad) > (2.0 * share(good)).min(share(good) + MATERIAL_FAILURES);
+        let is_by_goal = !self.old.has_goal_of(self.new) && bad.verdict == RunVerdict::Expectation;
+
+        // A few runs prove nothing, but a row that turns from passing to mostly failing must not slip
+        // through.
+        let has_turned = (has_few_runs(old) || has_few_runs(new)) && good.failed == 0 && share(bad) > 0.5;
+        (is_material && !is_by_goal).then(|| Shift {
+            is_worse,
+            is_clear: has_turned
+                || Samples::share_rose((good.failed, good.runs), (bad.failed, bad.runs), ERROR_OF_FAILURES),
+            words: format!("fails {} instead of {}", failures(new), failures(old)),
+        })
+    }
+
+    fn of_outages(&self, old: &Row, new: &Row) -> Option<Shift> {
+        // An outage that ends only with its fault is as long as that fault was drawn.
+        if !self.has_equal_faults() && old.shown().course.min(new.shown().course) >= Course::Down {
+            return None;
+        }
+
+        let samples = match (&old.impact, &new.impact) {
+            (Some(old), Some(new)) => Samples { old: &old.outages_ns, new: &new.outages_ns },
+            _ => Samples { old: &old.outages_ns, new: &new.outages_ns },
+        };
+        let [before, after] = samples.means()?;
+        let least = MATERIAL_OUTAGE_NS.max(before.min(after) * MATERIAL_GROWTH.max(self.tolerated));
+        ((after - before).abs() > least).then(|| Shift {
+            is_worse: after > before,
+            is_clear: is_clear(samples, after > before),
+            words: format!("mean outage {} instead of {}", time(after as u64), time(before as u64)),
+        })
+    }
+
+    fn of_service(&self, old: &Row, new: &Row) -> Option<Shift> {
+        let (old, new) = old.impact.as_ref().zip(new.impact.as_ref())?;
+        let samples = Samples { old: &old.served_ppb, new: &new.served_ppb };
+        let [before, after] = samples.means()?.map(|parts| parts / 1e9);
+
+        // The same failover takes a greater share of a shorter fault. So the time lost has to agree.
+        let loses_more_time =
+            (1.0 - after) * self.new.long_fault_ns as f64 > (1.0 - before) * self.old.long_fault_ns as f64;
+        let is_worse = after < before;
+        let is_lasting = (if is_worse { new } else { old }).course >= Course::Degraded;
+        let is_material = (after - before).abs() > MATERIAL_LOSS.max(self.tolerated);
+        (is_material && (is_lasting || is_worse == loses_more_time)).then(|| Shift {
+            is_worse,
+            is_clear: is_clear(samples, !is_worse),
+            words: format!("{} served instead of {}", percent(after), percent(before)),
+        })
+    }
+
+    const fn has_equal_faults(&self) -> bool {
+        self.old.long_fault_ns == self.new.long_fault_ns
     }
 }
 
-/// How bad a row is, apart from the length of its outages. One that was not tested counts as harmless.
-fn gravity(row: Option<&Row>, ignores_goal: bool) -> (Option<RunVerdict>, Recovery) {
-    let verdict = row.filter(|row| row.is_weak()).map(|row| row.verdict);
-    let verdict = verdict.filter(|verdict| !ignores_goal || *verdict != RunVerdict::Expectation);
-    (verdict, row.map_or(Recovery::ByItself, |row| row.recovery.max(Recovery::ByItself)))
+fn is_clear(Samples { old, new }: Samples<'_>, is_rise: bool) -> bool {
+    let rising = if is_rise { Samples { old, new } } else { Samples { old: new, new: old } };
+    rising.rose(ERROR_OF_FIGURE)
+}
+
+pub(super) fn mostly_have_few_runs(rows: &[Row]) -> bool {
+    rows.iter().filter(|row| has_few_runs(row)).count() > rows.len() / 2
+}
+
+const fn has_few_runs(row: &Row) -> bool {
+    row.runs < FEWEST as u64
+}
+
+pub(super) fn failures(row: &Row) -> String {
+    format!("{} of {}", count(row.failed), count(row.runs))
 }

@@ -1,14 +1,23 @@
 //! The report of `squall fuzz SCENARIO`, whose runs `squall_fuzzer::survival` draws and judges.
 //!
-//! The [`Table`] collects the runs. `findings` joins the weak failure modes that one setting fixes.
+//! The [`Table`] collects the runs, and the [`Answer`] sums them up. Its `findings` join the rows that fail
+//! alike, and its `plan` changes the user's file so that they pass. A [`Saved`] table can be a [`Baseline`],
+//! and the [`Difference`] from it then decides the verdict. The `page` shows all that with pictures.
 
 mod answer;
+mod baseline;
 mod difference;
+mod difference_text;
 mod findings;
 mod notes;
+pub(crate) mod page;
+mod plan;
+mod saved;
 mod table;
 mod text;
 
 pub(crate) use answer::Answer;
-pub(crate) use difference::{Difference, Saved};
+pub(crate) use baseline::Baseline;
+pub(crate) use difference::Difference;
+pub(crate) use saved::Saved;
 pub(crate) use table::{Table, condensed};

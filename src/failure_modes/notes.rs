@@ -95,31 +95,44 @@ impl Answer<'_> {
     }
 
     /// What the figures mean, and what became of the scenario's own faults and expectations.
-    pub(super) fn method(&self) -> String {
+    pub(super) fn method(&self) -> Vec<String> {
         let subject = self.subject;
         let outage = if subject.plan.clients.is_some() { "outage" } else { "period without a leader" };
-        let mut text = format!(
-            "typical, worst: a run's longest {outage}. served: during the fault. cost: service lost per failure. Most faults last {}.",
-            subject.schedule.long()
-        );
+        let mut sentences = vec![
+            format!("typical, worst: the longest {outage} in the median run, and in any run."),
+            format!(
+                "served: the availability while the fault lasts. Most faults last {}.",
+                subject.schedule.long()
+            ),
+            "cost: the time of service that one such failure takes from clients.".into(),
+            match &subject.goal.kept[..] {
+                [] => "failed: runs that break a safety rule, or do not recover.".into(),
+                kept => format!(
+                    "failed: runs that break a safety rule, do not recover, or miss {}.",
+                    kept.join(", ")
+                ),
+            },
+        ];
+
         if subject.own_faults > 0 {
-            text += " They replace yours, also in expectations.";
+            sentences.push("The drawn faults replace yours, also where an expectation names a fault.".into());
         }
-        text += &match &subject.goal.kept[..] {
-            [] => " Only safety and recovery are judged.".into(),
-            kept => format!(" Goal: safety, recovery, {}.", kept.join(", ")),
-        };
         let unlisted = self.total.runs - self.rows.iter().map(|row| row.runs).sum::<u64>();
         if unlisted > 0 {
-            text += &format!(
-                " Not counted: {} with two faults, one of which fails alone.",
+            sentences.push(format!(
+                "two-faults leaves out {} in which one fault would be enough to fail.",
                 counted(unlisted, "run")
-            );
+            ));
         }
         if subject.goal.limits_elections() {
-            text += " Elections are limited only where the leader has no fault.";
+            sentences.push("Elections are limited only where the leader has no fault.".into());
         }
-        text
+        sentences
+    }
+
+    pub(super) fn worst_pair(&self) -> Option<String> {
+        let row = self.rows.iter().find(|row| row.is_of_pairs() && (row.is_weak() || row.is_degraded()))?;
+        Some(format!("The worst pair in {}: {}.", row.name, row.pair.join(", then ")))
     }
 
     /// What a reader may not expect of the goal.

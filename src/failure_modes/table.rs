@@ -1,9 +1,10 @@
 //! The outcomes of all seeds.
 
 use crate::campaign::Sample;
-use crate::experiment::cost;
+use crate::experiment::{Runner, cost};
 use crate::render::batch::Total;
-use squall_fuzzer::survival::{Outcome, SeedRun};
+use squall_fuzzer::runner::Progress;
+use squall_fuzzer::survival::{Outcome, SeedRun, Subject};
 use squall_judges::report::RunVerdict;
 
 /// The runs that were made, in that order.
@@ -14,6 +15,24 @@ pub(crate) struct Table {
 }
 
 impl Table {
+    /// Adds the runs of these seeds, with a `title` for their progress. `None` if they were stopped.
+    pub(super) fn run(
+        &mut self,
+        subject: &Subject,
+        seeds: &[u64],
+        title: &str,
+        runner: &Runner,
+    ) -> Option<()> {
+        let run = |index: u64| condensed(subject.run(seeds[index as usize]));
+        let bar = |runs| Progress::of_stage(title, runs);
+        runner.each(seeds.len() as u64, bar, run, |_, (sample, outcome)| self.add(&sample, outcome))
+    }
+
+    /// The events of all its runs.
+    pub(super) fn cost(&self) -> u64 {
+        self.runs.iter().map(|(_, run)| run.cost).fold(0, u64::saturating_add)
+    }
+
     pub(crate) fn add(&mut self, sample: &Sample, outcome: Outcome) {
         let counts = outcome.failed() && !outcome.fails_by_assumption();
         self.total.add(if counts { outcome.verdict } else { RunVerdict::Pass }, sample.digest);

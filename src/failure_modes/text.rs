@@ -1,53 +1,121 @@
 //! The answer as text, and as blocks for Markdown and HTML.
 
 use super::Answer;
-use super::findings::Finding;
+use super::answer::Compared;
+use super::difference::{failures, mostly_have_few_runs};
+use super::findings::findings;
 use super::notes::label;
+use super::page::Content;
+use super::plan::Planning;
 use crate::experiment::metric::LONGEST_OUTAGE;
 use crate::render::batch::Total;
+use crate::render::page::listed;
 use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::verdict_words;
 use anstyle::Style;
 use squall_fuzzer::survival::Row;
 use squall_judges::report::format::{count, counted, percent};
-use squall_judges::report::{RunVerdict, with_other};
+use squall_judges::report::{RunVerdict, shell_word, with_other};
+
+/// The lines of a screen that the table leaves for the verdict, and for a plan.
+const LINES_OF_VERDICT: usize = 3;
+const LINES_OF_PLAN: usize = 10;
+
+/// A list of rows has room for this many even on a full screen.
+const ROWS_IN_LIST: usize = 4;
 
 impl Answer<'_> {
-    /// The answer as text.
-    pub(crate) fn text(&self, form: &Form<'_>, detail: Detail) -> String {
-        let words = self.incomplete.map(|why| verdict_words(self.verdict, Some(why)));
-        let last_lines = Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form);
-        let text = Page::screen(form, &last_lines, |page, most| {
+    /// The text up to the plan. It is known, and printed, before the search begins.
+    pub(crate) fn opening(&self, form: &Form<'_>, detail: Detail) -> String {
+        let later_lines = LINES_OF_VERDICT + if self.findings.is_empty() { 0 } else { LINES_OF_PLAN };
+        Page::screen(form, &"\n".repeat(later_lines), |page, most| {
             let most = if detail == Detail::Screen { most } else { usize::MAX };
             page.title(&self.name(), &self.statement());
             self.layout(page);
             if detail == Detail::Quiet {
                 self.worst_group().iter().for_each(|group| page.paragraph(group, Style::new()));
-                self.limits(page);
+                self.limits(page, detail);
             } else {
-                self.table(page, most);
+                self.table(page, most, detail);
             }
 
-            // A finding takes the room of several rows.
-            let few = most.div_ceil(10);
-            self.findings.iter().take(few).for_each(|finding| self.finding(finding, page));
-            page.more(self.findings.len(), few, "finding");
-        });
-        text + &last_lines
+            self.changes(page, most.max(ROWS_IN_LIST));
+            self.weaknesses(page, most.div_ceil(10));
+        })
+    }
+
+    /// The rest of the text: the plan and the verdict.
+    pub(crate) fn closing(&self, form: &Form<'_>, detail: Detail) -> String {
+        let mut page = Page::new(&form.of_screen());
+        self.planning.fill(&mut page, if detail == Detail::Full { usize::MAX } else { ROWS_IN_LIST });
+
+        let words = self.incomplete.map(|why| verdict_words(self.verdict, Some(why)));
+        page.text + &Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form)
     }
 
     /// The title and the content of a page.
     pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
+            if self.baseline.is_some() {
+                self.changes(page, usize::MAX);
+                page.heading("All failure modes", "");
+            }
             self.layout(page);
-            self.table(page, usize::MAX);
-            self.findings.iter().for_each(|finding| self.finding(finding, page));
-            page.paragraph(
-                &format!("Verdict: {}.", verdict_words(self.verdict, self.incomplete)),
-                Style::new(),
-            );
+            self.table(page, usize::MAX, Detail::Full);
+            self.weaknesses(page, usize::MAX);
+            self.planning.fill(page, usize::MAX);
+            self.verdict(page);
         });
-        (format!("{}: {}", self.name(), self.statement()), blocks)
+        (self.title(), blocks)
+    }
+
+    /// The content of the HTML page.
+    pub(crate) fn content<'a>(&'a self, title: &'a str) -> Content<'a> {
+        Content {
+            title,
+            subject: self.subject,
+            rows: &self.rows,
+            planned: self.planning.plan.as_ref().map(|plan| (&plan.subject, &plan.rows[..])),
+            opening: blocks(NO_KINDS, |page| {
+                self.verdict(page);
+                self.layout(page);
+                self.changes(page, usize::MAX);
+            }),
+            plan: blocks(NO_KINDS, |page| self.planning.fill(page, usize::MAX)),
+            closing: blocks(NO_KINDS, |page| {
+                page.heading("All figures", "");
+                self.table(page, usize::MAX, Detail::Full);
+            }),
+        }
+    }
+
+    fn title(&self) -> String {
+        format!("{}: {}", self.name(), self.statement())
+    }
+
+    fn verdict(&self, page: &mut Page<'_>) {
+        page.paragraph(&format!("Verdict: {}.", verdict_words(self.verdict, self.incomplete)), Style::new());
+    }
+
+    /// What changed since the baseline, if there is one.
+    fn changes(&self, page: &mut Page<'_>, most: usize) {
+        let Some(Compared { file, difference }) = &self.baseline else { return };
+        page.heading(
+            "Since the baseline",
+            self.incomplete.filter(|_| !difference.regressed).unwrap_or(difference.outcome()),
+        );
+        difference.fill(page, most.max(difference.regressions().count()));
+
+        // A table that was cut short would be a poor baseline.
+        let is_whole = self.incomplete.is_none() && !mostly_have_few_runs(&self.rows);
+        if self.verdict > RunVerdict::Expectation {
+            page.paragraph(&format!("No baseline excuses the verdict \"{}\".", self.verdict), BAD);
+        } else if let Some(table) = self.saved_as.as_ref().filter(|_| is_whole && difference.is_notable()) {
+            page.copyable(
+                "to update the baseline",
+                &format!("cp {} {}", shell_word(table), shell_word(file)),
+            );
+        }
     }
 
     /// The result in a few words.
@@ -59,6 +127,12 @@ impl Answer<'_> {
         let survived = modes().filter(|row| row.verdict == RunVerdict::Pass).count();
         let mut text = format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"));
 
+        let regressions =
+            self.baseline.as_ref().map_or(0, |baseline| baseline.difference.regressions().count());
+        if regressions > 0 {
+            text = format!("{}; {text}", counted(regressions as u64, "regression"));
+        }
+
         // Neither a goal that asks for little nor a short test may sound like a robust cluster.
         let degraded = modes().filter(|row| row.is_degraded()).count();
         if degraded > 0 {
@@ -66,10 +140,14 @@ impl Answer<'_> {
         }
         let accepted = self.rows.iter().filter(|row| row.accepted).count();
         if accepted > 0 {
-            text += &format!("; {} accepted", counted(accepted as u64, "failing row"));
+            let excuse = if self.baseline.is_some() { "tolerated" } else { "accepted" };
+            text += &format!("; {} {excuse}", counted(accepted as u64, "failing row"));
         }
         if self.rows.iter().any(|row| row.cold_start) {
             text += "; its cold start misses the goal";
+        }
+        if let Some(why) = self.incomplete {
+            text += &format!("; {why}");
         }
         if self.not_tested.len() > modes().count() {
             text += &format!("; {} are not tested", self.not_tested.len());
@@ -86,42 +164,53 @@ impl Answer<'_> {
         page.paragraph(&format!("Layout: {}", self.subject.layout.words()), style);
     }
 
-    fn table(&self, page: &mut Page<'_>, most: usize) {
-        let (harmless, others): (Vec<&Row>, Vec<&Row>) = self.rows.iter().partition(|row| row.is_harmless());
-        let (shown, hidden) = others.split_at(others.len().min(most));
+    /// All rows that fail, then degraded ones, and then others, up to `most` if that leaves room for them.
+    fn table(&self, page: &mut Page<'_>, most: usize, detail: Detail) {
+        let (harmless, mut others): (Vec<&Row>, Vec<&Row>) =
+            self.rows.iter().partition(|row| row.is_harmless());
+        let needs_action = |row: &Row| !row.only_informs() && (row.is_weak() || row.is_degraded());
+        others.sort_by_key(|row| (!row.fails_the_table(), !needs_action(row), row.only_informs()));
+        let failing = others.partition_point(|row| row.fails_the_table());
+        let urgent = others.partition_point(|row| needs_action(row)).min(failing + ROWS_IN_LIST);
+
+        let (shown, hidden) = others.split_at(most.clamp(urgent, others.len()));
         if !shown.is_empty() {
             page.grid(self.grid(shown));
         }
-        if !hidden.is_empty() {
-            let failing = hidden.iter().filter(|row| row.is_weak()).count();
-            let degraded = hidden.iter().filter(|row| row.is_degraded()).count();
-            let rows = counted(hidden.len() as u64, "more row");
-            page.paragraph(&format!("--full has {rows}: {failing} failing, {degraded} degraded."), FAINT);
-        }
 
-        // Neither the names of harmless rows nor the method may take the room of other rows.
-        let has_room = most > others.len();
         let names: Vec<String> = harmless.into_iter().filter(|row| !row.is_calm()).map(label).collect();
-        if !names.is_empty() {
-            let names = if has_room { names.join(", ") } else { counted(names.len() as u64, "further row") };
-            page.paragraph(&format!("No outage, and over 99 % served: {names}."), GOOD);
+        if detail == Detail::Full && !names.is_empty() {
+            page.paragraph(&format!("No outage, and over 99 % served: {}.", names.join(", ")), GOOD);
+        } else if hidden.len() + names.len() > 0 {
+            let rows = counted((hidden.len() + names.len()) as u64, "more row");
+            let poor = match hidden.iter().filter(|row| needs_action(row)).count() {
+                0 => String::new(),
+                poor => format!(", {poor} with poor service"),
+            };
+            page.paragraph(&format!("--full explains the columns, and has {rows}{poor}."), FAINT);
         }
 
         let few = most.div_ceil(4);
-        for note in
-            [self.worst_group(), self.repeated_elections(few), self.sequential_caller(few), self.allowance()]
-                .iter()
-                .flatten()
-        {
-            page.paragraph(note, Style::new());
+        let notes = [
+            self.worst_group(),
+            self.repeated_elections(few),
+            self.sequential_caller(few),
+            self.worst_pair(),
+            self.allowance(),
+        ];
+        notes.iter().flatten().for_each(|note| page.paragraph(note, Style::new()));
+
+        if detail == Detail::Full || shown.iter().any(|row| row.assumed) {
+            self.assumption().iter().for_each(|assumption| page.paragraph(assumption, ODD));
         }
-        self.assumption().iter().for_each(|assumption| page.paragraph(assumption, ODD));
-        self.limits(page);
+        self.limits(page, detail);
         self.remarks_on_goal().iter().for_each(|remark| page.paragraph(remark, FAINT));
-        if has_room {
-            page.paragraph(&self.method(), FAINT);
+        if detail == Detail::Full {
+            page.legend(&self.method());
         }
-        if let Some(command) = self.rows.first().and_then(|row| self.command("run", row)) {
+        if let Some(command) =
+            self.rows.first().filter(|_| self.findings.is_empty()).and_then(|row| self.command("run", row))
+        {
             page.copyable("replay a row", &command);
         }
     }
@@ -143,7 +232,8 @@ impl Answer<'_> {
                 None => cells.insert(1, time(impact.typical_outage_ns)),
                 Some(_) => cells.push(impact.allowed_in_30_days.map_or("-".into(), count)),
             }
-            cells.extend([impact.course.words().into(), row.result()]);
+            let result = if self.baseline.is_some() && row.is_weak() { failures(row) } else { row.result() };
+            cells.extend([impact.course.words().into(), result]);
 
             let weak = row.is_weak().then_some((6, if row.fails_the_table() { BAD } else { ODD }));
             grid.push_styled(cells, weak.or(row.is_degraded().then_some((5, ODD))));
@@ -152,46 +242,27 @@ impl Answer<'_> {
     }
 
     /// What a pass does not show.
-    fn limits(&self, page: &mut Page<'_>) {
+    fn limits(&self, page: &mut Page<'_>, detail: Detail) {
         if !self.not_tested.is_empty() {
             page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
         }
-        self.confidence().iter().for_each(|confidence| page.paragraph(confidence, FAINT));
+        if detail == Detail::Full || self.verdict == RunVerdict::Pass {
+            self.confidence().iter().for_each(|confidence| page.paragraph(confidence, FAINT));
+        }
     }
 
-    fn finding(&self, finding: &Finding, page: &mut Page<'_>) {
-        let row = self.row(&finding.modes[0]).expect("findings come from rows");
-        page.heading("Weakness", &finding.modes.join(", "));
-        page.paragraph(&format!("{}.", self.failure(row)), BAD);
-        match &finding.remedy {
-            Some(cure) => {
-                let others = match &cure.breaks[..] {
-                    [] => "No other row fails because of it".into(),
-                    broken => format!("But then these fail: {}", broken.join(", ")),
-                };
-                let base = match &cure.on_top_of[..] {
-                    [] => String::new(),
-                    earlier => format!(", together with {}", earlier.join(" and ")),
-                };
-                let or: String = cure.alternatives.iter().map(|other| format!(" Or: {other}.")).collect();
-                page.paragraph(
-                    &format!("Remedy: {}{base}. Cost: {}. {others}.{or}", cure.with, cure.cost),
-                    GOOD,
-                );
+    /// The first `most` of the ways in which rows fail.
+    fn weaknesses(&self, page: &mut Page<'_>, most: usize) {
+        let findings = findings(&self.rows, &Planning::default());
+        for finding in findings.iter().take(most) {
+            let row = self.row(&finding.modes[0]).expect("findings come from rows");
+            page.heading("Weakness", &listed(&finding.modes, most.max(ROWS_IN_LIST)).replace(';', ","));
+            page.paragraph(&format!("{}.", self.failure(row)), BAD);
+            if let Some(command) = self.command("explain", row) {
+                page.copyable("why", &command);
             }
-            None if finding.searched => page.paragraph("No setting that was tried removes it.", ODD),
-            None if self.incomplete.is_some() => {
-                page.paragraph("The search for a remedy did not finish.", ODD)
-            }
-            None => {}
         }
-
-        if let Some(command) = self.command("explain", row) {
-            page.copyable("why", &command);
-        }
-        if let Some(file) = finding.remedy.as_ref().and_then(|cure| cure.file.as_ref()) {
-            page.copyable("fixed", file);
-        }
+        page.more(findings.len(), most, "finding");
     }
 }
 

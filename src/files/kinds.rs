@@ -43,6 +43,8 @@ pub(crate) enum Kind {
     Incident,
     /// A scenario with a measure that would have helped.
     Remedied,
+    /// A user's scenario with the plan of `fuzz`.
+    Planned,
     /// The runs of a shard, or of several merged ones.
     Results,
     /// The file that says which study a folder belongs to.
@@ -84,6 +86,7 @@ impl Kind {
             Self::Imported => "a scenario made by `squall from`",
             Self::Incident => "a scenario made by `squall diagnose`",
             Self::Remedied => "a scenario made by `squall explain`",
+            Self::Planned => "a scenario with the plan of `squall fuzz`",
             Self::Results => "a results file of `squall fuzz`",
             Self::StudyLabel => "one from `squall study`",
             Self::Manual => "a manual page of Squall",
@@ -101,6 +104,7 @@ impl Kind {
                 | Self::Imported
                 | Self::Incident
                 | Self::Remedied
+                | Self::Planned
         );
         let text = match beginning(path, if is_sealed { MOST_READ_TO_END } else { MOST_READ }) {
             Ok(text) => text,
@@ -147,6 +151,7 @@ impl Kind {
             Self::Imported => line.starts_with("// Made by `squall from`"),
             Self::Incident => line.starts_with("// Made by `squall diagnose`"),
             Self::Remedied => line.starts_with("// Made by `squall explain`"),
+            Self::Planned => seal == Seal::Intact(Syntax::Ron),
             Self::Results => {
                 // A shard may have been killed within its first bytes.
                 let mark = r#"{"results":"#;

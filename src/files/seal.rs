@@ -70,6 +70,13 @@ pub(crate) fn sealed(scenario: &str) -> String {
     Syntax::Ron.sealed(scenario)
 }
 
+/// A user's scenario without the checksum that it may have, and with a complete last line.
+pub(crate) fn unsealed(scenario: &str) -> String {
+    let is_seal = |line: &&str| line.strip_prefix("// ").is_some_and(|comment| comment.starts_with(NOTICE));
+    let text: String = scenario.split_inclusive('\n').filter(|line| !is_seal(line)).collect();
+    if text.ends_with('\n') { text } else { text + "\n" }
+}
+
 /// The file's content for a report in this form. The other forms get their marks when they are rendered.
 pub(crate) fn sealed_report(form: &str, report: String) -> String {
     match form {

@@ -443,7 +443,17 @@ fn markup_in_names_and_paths_stays_text() {
         super::written(r#"(format: 1, name: "plan ~~b~~ `c`", duration: "5s", cluster: (voters: 2))"#);
     let out = folder.path().join("a`b`c");
     let page = |form| {
-        stdout(&squall(["fuzz", &file, "--seeds", "0..2", "--form", form, "--out", out.to_str().unwrap()]))
+        stdout(&squall([
+            "fuzz",
+            &file,
+            "--seeds",
+            "0..2",
+            "--trials=0",
+            "--form",
+            form,
+            "--out",
+            out.to_str().unwrap(),
+        ]))
     };
 
     let markdown = page("markdown");

@@ -42,8 +42,10 @@ impl Folder {
         assert!(text.lines().count() <= 40, "{arguments}:\n{text}");
         assert!(text.lines().take(2).any(|line| line.contains(answer)), "{arguments}:\n{text}");
 
-        // Commands stay on one line, so that they can be copied.
-        let fits = |line: &str| line.chars().count() <= 80 || line.contains(": squall ");
+        // Commands and lines of a diff stay on one line, so that they can be copied.
+        let fits = |line: &str| {
+            line.chars().count() <= 80 || line.contains(": squall ") || line.starts_with(['+', '-'])
+        };
         assert!(text.lines().all(fits), "{arguments}:\n{text}");
         text
     }

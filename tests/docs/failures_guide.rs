@@ -72,21 +72,37 @@ fn the_workflow_passes_with_a_cure_and_fails_without_it() {
 
 #[test]
 #[ignore = "slow"]
-fn the_workflow_puts_the_failure_modes_into_the_summary_of_its_job() {
+fn the_workflow_fails_only_for_a_regression_and_opens_its_summary_with_it() {
     let workflow = read("examples/ci/scenarios.yml");
     let mut steps = workflow.lines().filter_map(|line| line.trim().strip_prefix("run: ~/.squall/bin/"));
     let step = steps.find(|step| step.contains("fuzz")).expect("a step");
 
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("scenarios")).unwrap();
-    fs::copy(path("scenarios/cures/partition-cured.ron"), folder.path().join("scenarios/cluster.ron"))
+    let write = |case: &str| {
+        fs::write(
+            folder.path().join("scenarios/cluster.ron"),
+            read(&format!("tests/cli/survival/{case}.ron")),
+        )
         .unwrap();
-    let output = shell(
-        &format!("GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary {step} --seeds 0..34"),
-        folder.path(),
-    );
-    assert_eq!(output.status.code(), Some(3), "{output:?}");
-    assert!(fs::read_to_string(folder.path().join("summary")).unwrap().contains("| leader-deaf "));
+    };
+    let job = || {
+        fs::write(folder.path().join("summary"), "").unwrap();
+        let variables = "GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary GITHUB_SHA=6b1f5330";
+        shell(&format!("export {variables}; {step} --seeds 0..116 --trials 0"), folder.path())
+    };
+
+    // The first job names the command that makes the baseline.
+    write("accept-before");
+    let refusal = String::from_utf8(job().stderr).unwrap();
+    shell(refusal.lines().find(|line| line.starts_with("  squall fuzz")).expect(&refusal), folder.path());
+    assert_eq!(job().status.code(), Some(0));
+
+    write("accept-after");
+    assert_eq!(job().status.code(), Some(3));
+    let summary = fs::read_to_string(folder.path().join("summary")).unwrap();
+    let (opening, _) = summary.split_once("## All failure modes").expect(&summary);
+    assert!(opening.contains("| leader-deaf | regression |"), "{summary}");
 }
 
 #[test]

@@ -25,6 +25,7 @@ fn main() -> ExitCode {
             Negligent::DawdlesLater,
             Negligent::ClaimsNothing,
             Negligent::DropsEntries,
+            Negligent::LacksCheckQuorum,
         ];
         let software = all.iter().find(|software| *format!("{software:?}") == name).expect("one of these");
         return squall::cli::main_with("negligent", software);
@@ -61,6 +62,7 @@ fn main() -> ExitCode {
         the_workflow_tests_this_program_and_keeps_pages();
         a_hunt_names_what_it_has_not_tested();
         a_stuck_follower_is_explained();
+        a_missing_feature_is_named();
     });
     ExitCode::SUCCESS
 }
@@ -186,6 +188,21 @@ fn a_hunt_names_what_it_has_not_tested() {
     let (code, text) = negligent_hunt("ClaimsNothing", &["--seeds", "0..40", "--quiet"]);
     let line = "not tested, since they took effect in no run: pre-vote\n";
     assert!(code == Some(0) && text.contains(line), "{code:?}: {text}");
+}
+
+fn a_missing_feature_is_named() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let [file, out] = ["deaf.ron", "out"].map(|name| folder.path().join(name).display().to_string());
+    let scenario = r#"(format: 1, name: "deaf", duration: "6s", cluster: (voters: 3, raft: (pre_vote: true)),
+        clients: (count: 2, arrival: OpenLoop(rate: 10)), faults: [(at: "1s", for: "4s", do: Deaf(Leader))],
+        expect: [Downtime(at_most: "2s")])"#;
+    std::fs::write(&file, scenario).expect("written");
+
+    for command in [&["explain", &file][..], &["fuzz", &file, "--seeds", "0..29", "--out", &out]] {
+        let (_, text) = program_with(command, Some((NEGLIGENT, "LacksCheckQuorum")));
+        let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(text.contains("adding `check_quorum` to your Raft"), "{text}");
+    }
 }
 
 fn a_stuck_follower_is_explained() {

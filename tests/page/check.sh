@@ -34,7 +34,7 @@ if [ -z "${SITE:-}" ]; then
     fi
 fi
 
-tests=(browser.js defences.js play.js lessons.js)
+tests=(browser.js defences.js failure-modes.js play.js lessons.js)
 if [ -x "$lab_pages" ]; then
     tests+=(lab.js)
 else

@@ -1,6 +1,7 @@
 //! `squall fuzz`: hunts for failures with random runs of a profile, or of a `scenario`.
 
 pub(super) mod scenario;
+pub(super) mod table;
 
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
@@ -48,7 +49,7 @@ pub(super) struct Arguments {
     #[command(flatten)]
     chosen: Chosen,
     #[command(flatten)]
-    accepted: scenario::Accepted,
+    gate: table::Gate,
     /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the
     /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
@@ -120,6 +121,7 @@ const EXAMPLES: &str = "\
 Examples:
   squall fuzz
   squall fuzz cures/partition-cured
+  squall fuzz mine.ron --baseline baseline.json
   squall fuzz --learn --for 1m
   squall fuzz cruel --for 10m
   squall fuzz mine.ron --seeds 0..20000 --max-failures 1
@@ -128,7 +130,7 @@ Examples:
   squall fuzz --seeds 0..1000000 --shard 2/4 --out results; squall merge results
 
 With a scenario, its cluster, network and clients stay, its faults are replaced, and its expectations are the goal. \
-The answer is a table of failure modes, with a remedy for each weakness.
+The answer is a table of failure modes, and a plan: the changes to your file that proved to help.
 
 With a profile, the scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails is a finding too. \
 One that passes with a digest other than that in its `found` field is reported as stale.
@@ -154,7 +156,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let junit = arguments.junit.as_deref();
     let refuse = |failure| junit::refuse_input("squall fuzz", &arguments.profile, failure, junit, output);
     let (mut profile, text) = profile(&arguments.profile, output).map_err(refuse)?;
-    arguments.refuse_options_of_scenarios()?;
+    arguments.gate.refuse_for(&arguments.profile)?;
     let own = profile.implementation;
     arguments.whose.run_profile(&mut profile).map_err(refuse)?;
     let seeds = arguments.chosen_seeds(if arguments.learn { 10_000 } else { 1000 })?;
@@ -230,16 +232,6 @@ impl Arguments {
         self.chosen.seed.is_some()
             || self.chosen.seeds.is_some()
             || self.time.is_none() && !self.until_covered
-    }
-
-    fn refuse_options_of_scenarios(&self) -> Result<(), Failure> {
-        if self.accepted.accept.is_empty() {
-            return Ok(());
-        }
-        Err(Failure::bad_input(format!(
-            "{} is a profile, but --accept needs a scenario\nhelp: leave it out",
-            self.profile
-        )))
     }
 
     /// The seeds to run. `few` is their usual number.

@@ -1,46 +1,28 @@
 //! `squall fuzz SCENARIO`: draws faults for the user's own cluster.
 
 use super::Arguments;
+use super::table::{FORMS, Report, TABLE};
 use crate::campaign::{Header, Sample, Seeds};
 use crate::cli::inputs::{Scenario, text_of};
-use crate::cli::options::Form;
-use crate::cli::{Failure, Output, Status, answer, junit};
+use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
 use crate::failure_modes::{Answer, Table, condensed};
 use crate::files::kinds::Kind;
 use crate::files::results::{ResultsFile, ResultsReader};
 use crate::files::uses::refuse_unwritable;
-use crate::files::{self, write_file};
-use crate::render::json::versioned;
+use crate::files::{self};
 use crate::render::page::Detail;
-use crate::render::{html, markdown};
 use crate::stopwatch::Stopwatch;
+use squall_core::time::Duration;
 use squall_fuzzer::runner::Progress;
-use squall_fuzzer::survival::{Subject, names_of_rows};
-use squall_judges::report::format::wrap;
+use squall_fuzzer::survival::Subject;
+use squall_judges::report::RunVerdict;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile};
 use std::path::Path;
 
-/// The name of the table's files, and their forms.
-pub(in crate::cli) const TABLE: &str = "table";
-pub(in crate::cli) const FORMS: [&str; 2] = ["json", "html"];
-
-/// The option `--accept`.
-#[derive(Debug, clap::Args)]
-pub(in crate::cli) struct Accepted {
-    /// With a scenario: the failure modes that are known to miss its goal, separated by commas. They don't
-    /// fail the command, unless they break a safety rule.
-    #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = mode)]
-    pub(in crate::cli) accept: Vec<String>,
-}
-
-fn mode(text: &str) -> Result<String, String> {
-    let known = names_of_rows().find(|name| *name == text.trim());
-    known
-        .map(str::to_owned)
-        .ok_or_else(|| format!("write one of\n{}", wrap(&Vec::from_iter(names_of_rows()).join(", "), 80)))
-}
+/// With `--for`, a table leaves half of the time for the work after it, but no more than this.
+const MOST_TIME_AFTER_TABLE: Duration = Duration::from_secs(300);
 
 /// Whether a text is a scenario. In case of doubt it is a profile.
 pub(in crate::cli) fn is_scenario(text: &str) -> bool {
@@ -60,11 +42,22 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
             "{file} is a scenario, but --learn, --coverage and --until-covered need a profile\nhelp: leave them out"
         )));
     }
+    if arguments.is_shard() && arguments.gate.has_baseline() {
+        return Err(Failure::bad_input(
+            "a shard has only a part of the table\nhelp: give --baseline to `squall merge` instead",
+        ));
+    }
+
     let mut scenario = Scenario::read(Path::new(file), arguments.whose.implementation, output)
         .map_err(|failure| junit::refuse_input("squall fuzz", file, failure, junit, output))?;
     scenario.plan.events = arguments.events;
     let subject = Subject::new(&scenario.plan, text, arguments.recover_within);
     let seeds = arguments.chosen_seeds(subject.seeds_for_all())?;
+
+    let baseline = arguments
+        .gate
+        .baseline(&subject, file, output)
+        .map_err(|failure| junit::refuse_input("squall fuzz", file, failure, junit, output))?;
 
     // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
     let folder = (!arguments.is_shard()).then(|| arguments.out.join(scenario.report_name()));
@@ -80,26 +73,32 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     let (results, _) = arguments.results(&header, &seeds, output)?;
 
     files::report_when_interrupted();
+    let runner =
+        Runner::new(arguments.jobs.threads(), !arguments.quiet).for_time(arguments.time.map(Duration::nanos));
     let table = run(&subject, &seeds, results, arguments)?;
-    let wants_remedies = folder.is_some() && !files::was_interrupted();
-    let runner = wants_remedies.then(|| Runner::new(arguments.jobs.threads(), !arguments.quiet));
-    let mut answer = Answer::new(&subject, &table, &arguments.accepted.accept, runner);
+    let has_seeds_left = arguments.is_shard() && table.total.runs < seeds.count();
+    let lacks_time =
+        arguments.time.is_some() && table.total.runs < seeds.count().min(subject.seeds_per_round());
+    let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
     let mut status = Status::from(answer.verdict);
-    if arguments.is_shard() && table.total.runs < seeds.count() {
+    if has_seeds_left {
         (answer.incomplete, status) = (Some("the shard has seeds left"), Status::Failed);
     } else if files::was_interrupted() {
         (answer.incomplete, status) = (Some("interrupted"), status.worst(Status::Failed));
+    } else if lacks_time {
+        answer.verdict = answer.verdict.max(RunVerdict::Vacuous);
+        (answer.incomplete, status) = (Some("the time did not last for each mode"), answer.verdict.into());
     }
 
-    let mut troubles = tell(
-        &mut answer,
-        status,
-        folder.as_deref(),
-        arguments.printed.form,
-        Detail::of_flags(arguments.quiet, arguments.full),
-        output,
-    );
+    let report = Report {
+        folder: folder.as_deref(),
+        form: arguments.printed.form,
+        detail: Detail::of_flags(arguments.quiet, arguments.full),
+        trials: if arguments.is_shard() { Some(0) } else { arguments.gate.trials },
+        runner: Some(&runner),
+    };
+    let mut troubles = report.give(&mut answer, status, output);
     troubles.extend(output.annotations.page(&answer.blocks()).err());
     let cases = answer.cases(file);
     cases.annotate(&output.annotations);
@@ -136,7 +135,14 @@ fn run(
 
     let watch = Stopwatch::start();
     let is_over = |table: &Table| {
-        arguments.time.is_some_and(|time| watch.nanos() >= time.nanos())
+        // A baseline and a plan need time of their own.
+        let wants_plan = table.total.failed > 0 && arguments.gate.trials != Some(0) && !arguments.is_shard();
+        let leaves_time = !arguments.has_end() && (wants_plan || arguments.gate.has_baseline());
+        let left = |time: Duration| {
+            if leaves_time { MOST_TIME_AFTER_TABLE.nanos().min(time.nanos() / 2) } else { 0 }
+        };
+
+        arguments.time.is_some_and(|time| watch.nanos() >= time.nanos() - left(time))
             || arguments.max_failures.is_some_and(|most| table.total.failed >= most.get())
             || files::was_interrupted()
     };
@@ -165,30 +171,4 @@ fn run(
     }
     written?;
     Ok(table)
-}
-
-/// Writes the answer to a folder, if there is one, and prints it. Returns errors.
-pub(in crate::cli) fn tell(
-    answer: &mut Answer<'_>,
-    status: Status,
-    folder: Option<&Path>,
-    form: Form,
-    detail: Detail,
-    output: &Output,
-) -> Vec<anyhow::Error> {
-    let mut troubles = Vec::from_iter(folder.and_then(|folder| answer.write(folder, &output.files).err()));
-    let (title, blocks) = answer.blocks();
-    let render = |form| match form {
-        Form::Text => answer.text(&output.form(), detail),
-        Form::Markdown => markdown::page_of(&title, &blocks),
-        Form::Html => html::page_of(&title, &blocks),
-        Form::Json => answer::with_verdict(versioned(&*answer), status) + "\n",
-    };
-
-    for (extension, form) in Form::FILES.into_iter().filter(|(extension, _)| FORMS.contains(extension)) {
-        let path = folder.map(|folder| folder.join(TABLE).with_extension(extension));
-        troubles.extend(path.and_then(|path| write_file(&path, &render(form)).err()));
-    }
-    troubles.extend(output.print_as(form, render(form)).err());
-    troubles
 }

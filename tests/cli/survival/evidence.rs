@@ -10,7 +10,7 @@ fn runs_go_where_the_verdict_is_in_doubt_for_any_jobs_and_in_the_library() {
     let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);
     let table = cluster.table(&["--jobs", "1", &Cluster::accepting_all()], 0);
     let rows = &table["failure_modes"];
-    assert_eq!(["leader-deaf", "follower-crash"].map(|row| &named(rows, row)["runs"]), [4, 12]);
+    assert_eq!(["leader-deaf", "follower-crash"].map(|row| &named(rows, row)["runs"]), [20, 12]);
     assert!(named(rows, "leader-crash")["may_still_fail"].as_f64().unwrap() < 0.08);
 
     let found = squall::Fuzzer::new(&fs::read_to_string(&cluster.file).unwrap()).unwrap().with_jobs(3).run();
@@ -74,4 +74,10 @@ fn no_row_fails_by_an_expectation_that_its_own_fault_rules_out() {
     let rows = &cluster.table(&["--seeds", "0..35", &Cluster::accepting_all()], 0)["failure_modes"];
     assert_eq!(["site-isolated", "follower-bad-disk"].map(|row| &named(rows, row)["failed"]), [0, 0]);
     assert_eq!(named(rows, "site-isolated")["impact"]["course"], "down");
+}
+
+#[test]
+fn a_time_that_ends_before_each_mode_was_tested_gives_no_pass() {
+    let table = Cluster::new(CHECK_QUORUM, GOAL).table(&["--seeds", "1..99", "--for", "1us"], 4);
+    assert_eq!(table["incomplete"], "the time did not last for each mode");
 }

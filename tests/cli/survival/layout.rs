@@ -26,7 +26,7 @@ fn a_node_or_site_that_takes_the_quorum_fails_until_it_is_accepted() {
 fn a_lax_goal_does_not_excuse_the_loss_of_the_quorum() {
     assert_eq!(
         named(&Cluster::of("cluster: (voters: 1)").table(&[], 3)["failure_modes"], "critical-node")["failed"],
-        4
+        20
     );
 }
 

@@ -1,8 +1,10 @@
 //! `squall fuzz SCENARIO`: the table of failure modes.
 
+mod baseline;
 mod evidence;
 mod figures;
 mod layout;
+mod plans;
 
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};
@@ -39,7 +41,7 @@ impl Cluster {
         Self { folder, file }
     }
 
-    /// The flag that accepts every row, which saves the search for remedies.
+    /// The flag that accepts every row.
     fn accepting_all() -> String {
         format!("--accept={}", Vec::from_iter(squall_fuzzer::survival::names_of_rows()).join(","))
     }
@@ -53,7 +55,26 @@ impl Cluster {
         self.folder.path().join(name).display().to_string()
     }
 
+    /// Fuzzes it without the search for a plan.
     fn fuzz(&self, flags: &[&str]) -> Output {
+        self.fuzz_and_plan(&[flags, &["--trials", "0"]].concat())
+    }
+
+    /// The table of a cluster that fails, with its plan.
+    #[track_caller]
+    fn planned(&self, flags: &[&str]) -> Value {
+        parsed(&self.fuzz_and_plan(&[flags, &["--json"]].concat()), 3)
+    }
+
+    /// The same cluster with one piece of its file replaced.
+    fn edited(self, old: &str, new: &str) -> Self {
+        let text = fs::read_to_string(&self.file).expect("a scenario");
+        assert!(text.contains(old), "{text}");
+        fs::write(&self.file, text.replace(old, new)).expect("written");
+        self
+    }
+
+    fn fuzz_and_plan(&self, flags: &[&str]) -> Output {
         squall([&["fuzz", &self.file, "--out", &self.path("out")], flags].concat())
     }
 
@@ -79,11 +100,13 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 
 #[test]
 fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
-    let table = Cluster::new(PRE_VOTE, GOAL).table(FEW_ROUNDS, 3);
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let table = cluster.planned(FEW_ROUNDS);
     let [finding] = items(&table["findings"]) else { panic!("{table}") };
     assert!(items(&finding["modes"]).contains(&json!("leader-deaf")));
     assert_eq!(finding["remedy"]["with"], "check-quorum");
     assert_eq!(finding["remedy"]["breaks"], json!([]));
+    exits(&squall(["run", finding["remedy"]["file"].as_str().unwrap()]), 0);
 
     let rows = &table["failure_modes"];
     assert_eq!(rows[0]["recovery"], "when_fault_ended");
@@ -93,30 +116,24 @@ fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
 
 #[test]
 #[ignore = "slow"]
-fn a_follower_that_wakes_sets_off_retries_and_backoff_ends_them() {
+fn a_follower_that_wakes_sets_off_retries_and_the_plan_ends_them() {
     let cluster = Cluster::of(&format!(
         r#"cluster: (voters: 3, host: (cost_per_frame: "1ms")), {GOAL},
         clients: (count: 8, arrival: OpenLoop(rate: 150), timeout: "2s", retry_after: "100ms", sessions: true)"#
     ));
-    let table = cluster.table(FEW_ROUNDS, 3);
+    let table = cluster.planned(&["--seeds", "0..58"]);
     assert_eq!(named(&table["failure_modes"], "follower-pause")["recovery"], "never");
 
-    let has_pause = |finding: &&Value| items(&finding["modes"]).contains(&json!("follower-pause"));
-    let remedy = &items(&table["findings"]).iter().find(has_pause).expect("a finding")["remedy"];
-    assert!(format!("{} {}", remedy["with"], remedy["alternatives"]).contains("backoff"), "{remedy}");
+    assert_eq!(named(&table["plan"]["failure_modes"], "follower-pause")["failed"], 0, "{}", table["plan"]);
 }
 
 #[test]
-fn each_file_repeats_the_verdict_of_its_row_and_a_cured_one_passes_the_whole_table() {
+fn each_file_repeats_the_verdict_of_its_row() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let table = cluster.table(FEW_ROUNDS, 3);
     for row in items(&table["failure_modes"]) {
         exits(&squall(["run", row["file"].as_str().unwrap()]), if row["failed"] == 0 { 0 } else { 3 });
     }
-
-    let cured = table["findings"][0]["remedy"]["file"].as_str().unwrap();
-    exits(&squall(["run", cured]), 0);
-    exits(&squall(["fuzz", cured, "--out", &cluster.path("again")]), 0);
 }
 
 #[test]
@@ -177,8 +194,8 @@ fn a_limit_to_elections_accuses_only_those_that_were_needless() {
 #[test]
 fn a_timeout_that_only_outlasts_the_faults_is_no_remedy() {
     let table =
-        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").table(&["--seeds", "0..29"], 3);
-    let remedy = table["findings"][0]["remedy"].to_string();
+        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").planned(&["--seeds", "0..29"]);
+    let remedy = table["plan"]["assessment"]["with"].to_string();
     assert!(remedy.contains("pre-vote") && !remedy.contains("election timeouts"), "{remedy}");
 }
 
@@ -242,7 +259,8 @@ fn jobs_and_shards_do_not_change_the_table() {
     for shard in ["1/2", "2/2", "2/2"] {
         cluster.fuzz(&["--seeds", "0..46", "--shard", shard]);
     }
-    let merge = ["merge", &cluster.path("out"), "--json", "--out", &cluster.path("out/scenario")];
+    let merge =
+        ["merge", &cluster.path("out"), "--json", "--trials=0", "--out", &cluster.path("out/scenario")];
     assert_eq!(parsed(&squall(merge), 3), whole);
 }
 
@@ -267,7 +285,7 @@ fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
 fn pages_have_the_table_and_keep_names_as_text() {
     for form in ["markdown", "html"] {
         let page = stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..33", "--form", form]));
-        assert!(page.contains("after the fault") && page.contains("check-quorum"), "{page}");
+        assert!(page.contains("after the fault") && page.contains("leader-deaf"), "{page}");
         assert!(page.contains("mine") && !page.replace("\\<", "").contains("<mine>"), "{page}");
     }
 }

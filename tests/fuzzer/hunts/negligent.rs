@@ -18,6 +18,9 @@ pub(crate) enum Negligent {
     IgnoresPreVote,
     IgnoresStickiness,
     IgnoresCheckQuorum,
+    /// It says that it has no check-quorum.
+    #[allow(dead_code, reason = "only the tests of a user's program have it")]
+    LacksCheckQuorum,
     IgnoresFlowLimits,
     NeverCompacts,
     ReadsOnlyAtLeaders,
@@ -63,6 +66,10 @@ impl Software for Negligent {
         }
         let raft = RaftSoftware.boot_with_commit(Boot { options: &options, ..boot }, commit, out)?;
         Ok(Box::new(Node { id, raft, negligent: *self }))
+    }
+
+    fn lacks(&self) -> &[(&'static str, &'static str)] {
+        if matches!(self, Self::LacksCheckQuorum) { &[("check_quorum", "not written yet")] } else { &[] }
     }
 
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {

@@ -47,15 +47,27 @@ pub struct Drawn {
 }
 
 impl Subject {
-    /// The run of a seed, for a cluster with these `settings`. The lengths of its faults follow their timers:
-    /// otherwise long timeouts would pass only because they outlast the faults.
-    pub fn draw(&self, seed: u64, settings: &Plan) -> Drawn {
-        self.draw_test(self.tests[(seed % self.seeds_per_round()) as usize], seed, settings)
+    /// The run of a seed. The lengths of its faults follow the timers: otherwise long timeouts would pass
+    /// only because they outlast the faults.
+    pub fn draw(&self, seed: u64) -> Drawn {
+        self.draw_for(self, seed, self.schedule)
+    }
+
+    /// The run in which a `variant` of this cluster meets the failure of this seed.
+    pub fn draw_for(&self, variant: &Self, seed: u64, schedule: Schedule) -> Drawn {
+        let mut test = self.tests[(seed % self.seeds_per_round()) as usize];
+
+        // The variant may have other nodes at the same site.
+        let site = variant.layout.sites.iter().find(|site| Some(&*site.name) == self.site_of(test));
+        if let (Test::Single(_, nodes), Some(site)) = (&mut test, site) {
+            *nodes = site.nodes;
+        }
+        variant.draw_test(test, seed, schedule)
     }
 
     /// The run of the same seed without a fault.
-    pub(super) fn draw_calm(&self, seed: u64, settings: &Plan) -> Drawn {
-        self.draw_test(Test::NoFault, seed, settings)
+    pub(super) fn draw_calm(&self, seed: u64, schedule: Schedule) -> Drawn {
+        self.draw_test(Test::NoFault, seed, schedule)
     }
 
     /// Seeds that are this far apart have the same test.
@@ -63,10 +75,9 @@ impl Subject {
         self.tests.len() as u64
     }
 
-    fn draw_test(&self, test: Test, seed: u64, settings: &Plan) -> Drawn {
+    fn draw_test(&self, test: Test, seed: u64, schedule: Schedule) -> Drawn {
         let round = seed / self.seeds_per_round();
-        let schedule = Schedule::new(settings, &self.goal, self.recover_within);
-        let plan = Plan { seed, ..settings.clone() };
+        let plan = Plan { seed, ..self.plan.clone() };
         let mut drawn =
             Drawn { plan, modes: Vec::new(), test, stage: Stage::Long, schedule, is_assumed: false };
         if let Test::Single(mode, nodes) = test {
@@ -81,7 +92,7 @@ impl Subject {
 
         // Corruption that nobody checks waives the rules of safety, unless a run expects them.
         let corrupts = drawn.plan.actions().any(|action| matches!(action, Action::Corrupt { .. }));
-        if corrupts && settings.cluster.integrity == Integrity::Unchecked && settings.clients.is_some() {
+        if corrupts && self.plan.cluster.integrity == Integrity::Unchecked && self.plan.clients.is_some() {
             drawn.plan.expectations.insert(0, Expectation::Linearizable);
         }
         drawn
@@ -202,9 +213,7 @@ impl<'a> Dice<'a> {
 
     /// Each fault is shorter than any election timeout, so an election because of it is needless.
     fn briefly(&mut self, mode: &Mode, aim: &Aim<'_>, start: Time) -> Vec<Fault> {
-        let shortest =
-            self.plan.machines().map(|machine| machine.raft.election_timeout.0).min().unwrap_or_default();
-        let half = part_of(shortest, 2);
+        let half = part_of(self.schedule.shortest_timeout, 2);
         let step = part_of(self.schedule.healed.since(start), REPETITIONS);
 
         let fault = |number: u64| {

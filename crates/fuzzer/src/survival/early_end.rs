@@ -1,16 +1,22 @@
 //! Ends a run once its faults are over, it meets its goal, and the cluster is back to normal.
 //!
 //! The rest of such a run is like a run without a fault. Those last to their end, and so does every run that
-//! fails. `benches/calibration.rs` compares the verdicts with those of whole runs.
+//! fails. `benches/calibration` compares the verdicts with those of whole runs.
 
 use super::draw::Drawn;
 use crate::run::judged::JudgedRun;
 use squall_core::plan::Expectation;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Judgement, Judges};
+use squall_judges::report::{Judgement, Judges, Report};
 use std::iter::successors;
 
 impl Drawn {
+    /// The report and the judges of its run, which may end early.
+    pub fn judged(&self) -> (Report, Judges) {
+        let run = self.run_until_decided();
+        (run.bare_report(), run.judges)
+    }
+
     /// Makes the run for as long as its verdict is in doubt.
     pub(super) fn run_until_decided(&self) -> JudgedRun<'_> {
         let (start, faults_end) = (self.schedule.start, self.end_of_faults().unwrap_or(self.schedule.end));

@@ -1,14 +1,15 @@
 //! Chooses the seeds of a default table: runs go where a verdict is in doubt.
 //!
 //! Seeds come in batches, and each batch follows from the outcomes of the earlier ones. So the table is the
-//! same for any number of jobs. `benches/calibration.rs` measures what it misses.
+//! same for any number of jobs. `benches/calibration` measures what it misses.
 
 use super::draw::STAGES;
 use super::impact::Margin;
+use super::modes::{NO_FAULT, TWO_FAULTS};
 use super::outcome::Outcome;
 use super::subject::{Subject, Test};
 
-/// A test gets one run of each stage at a time. One failure settles its verdict.
+/// A test gets one run of each stage at a time.
 const BATCH: usize = STAGES.len();
 
 /// The runs for a test that has not failed, by the narrowest margin of any. A failure in a tenth of all runs
@@ -21,16 +22,21 @@ const fn runs_needed(margin: Margin) -> usize {
     }
 }
 
-/// With a goal of availability, the mean cost of a failing row is the answer. That takes this many runs.
-const RUNS_FOR_COST: usize = 20;
+/// The runs for a test that has failed. Fewer could not show later whether it got worse.
+const RUNS_OF_WEAK_TEST: usize = 20;
 
 /// The search for pairs of modes that pass alone ends after this many rounds.
 const MOST_ROUNDS: u64 = 1_000;
 
 impl Subject {
-    /// Further seeds with the test of this one, beyond those of a default table.
-    pub fn fresh_seeds_like(&self, seed: u64) -> impl Iterator<Item = u64> {
-        (MOST_ROUNDS..).map_while(move |round| seed.checked_add(round * self.seeds_per_round()))
+    /// The first seed of each test that gives runs for a row. Each further round has the same tests.
+    pub fn tests_of(&self, row: &str) -> Vec<u64> {
+        let name = |test: &Test| match test {
+            Test::NoFault => NO_FAULT,
+            Test::Single(mode, _) => mode.name,
+            Test::AfterElection | Test::Pair => TWO_FAULTS,
+        };
+        (0..).zip(&self.tests).filter(|(_, test)| name(test) == row).map(|(seed, _)| seed).collect()
     }
 
     /// Any this many consecutive seeds test each mode in each way.
@@ -44,8 +50,6 @@ impl Subject {
         let failing_alone = runs.iter().filter(|(_, run)| run.failed() && run.modes.len() == 1);
         let weak_modes: Vec<&str> = failing_alone.map(|(_, run)| &*run.modes[0]).collect();
 
-        let needs_costs = self.goal.error_budget(self.schedule).is_some();
-
         let mut seeds = Vec::new();
         for first_of_test in first..first + round {
             let test = self.tests[(first_of_test % round) as usize];
@@ -57,12 +61,9 @@ impl Subject {
             let is_known = |mode: &str| is_pair && weak_modes.contains(&mode);
             let telling: Vec<&Outcome> =
                 own.map(|(_, run)| run).filter(|run| !run.modes.iter().any(|mode| is_known(mode))).collect();
-            let is_telling =
-                |seed: &u64| !self.draw(*seed, &self.plan).modes.iter().any(|mode| is_known(mode.name));
+            let is_telling = |seed: &u64| !self.draw(*seed).modes.iter().any(|mode| is_known(mode.name));
 
-            let lacks_cost =
-                needs_costs && telling.len() < RUNS_FOR_COST && telling.iter().any(|run| run.failed());
-            if is_in_doubt(test, &telling) || lacks_cost {
+            if is_in_doubt(test, &telling) {
                 let candidates = (next..first + round * MOST_ROUNDS).step_by(round as usize);
                 seeds.extend(candidates.filter(is_telling).take(BATCH));
             }
@@ -77,8 +78,16 @@ fn is_in_doubt(test: Test, runs: &[&Outcome]) -> bool {
         return true;
     };
 
+    // An overload takes the most events, and decides nothing if its capacity is only assumed.
+    if runs.iter().all(|run| run.is_assumed) {
+        return runs.len() < runs_needed(Margin::Untouched);
+    }
+
     // A run that fails without its fault says nothing about the mode, and if all do, no more runs will.
     let has_failed =
         runs.iter().any(|run| run.failed() && (!run.modes.is_empty() || matches!(test, Test::NoFault)));
-    !has_failed && !runs.iter().all(|run| run.failed()) && runs.len() < runs_needed(margin)
+    if has_failed {
+        return runs.len() < RUNS_OF_WEAK_TEST;
+    }
+    !runs.iter().all(|run| run.failed()) && runs.len() < runs_needed(margin)
 }

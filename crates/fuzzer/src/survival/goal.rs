@@ -34,6 +34,7 @@ pub struct ErrorBudget {
 }
 
 /// The expectations that drawn runs have to meet.
+#[derive(Clone)]
 pub struct Goal {
     expectations: Vec<Expectation>,
     /// The texts of those that are kept, and of the others.

@@ -33,6 +33,11 @@ pub(super) struct Site {
 }
 
 impl Layout {
+    /// The name of a node's site, if there are several sites.
+    pub fn site_of_node(&self, node: NodeId) -> Option<&str> {
+        self.sites.iter().find(|site| site.nodes.contains(node)).map(|site| &*site.name)
+    }
+
     pub(super) fn new(plan: &Plan, sites: &[(String, NodeSet)]) -> Self {
         let voters = plan.cluster.members().voters;
         let quorum = voters.len() / 2 + 1;
@@ -65,6 +70,40 @@ impl Layout {
     /// Whether any minority of the voters may fail. Too many witnesses prevent that.
     pub(super) const fn tolerates_any_minority(&self) -> bool {
         self.tolerated_failures == (self.voters - 1) / 2
+    }
+
+    /// A place for each of these voters, so that no site has a quorum. As few as possible move, and a new
+    /// site is added only if the others are full. Empty if the cluster is at one site.
+    pub fn spread(&self, voters: NodeSet) -> Vec<(String, NodeSet)> {
+        let mut sites: Vec<(String, NodeSet)> =
+            self.sites.iter().map(|site| (site.name.clone(), site.nodes)).collect();
+        if sites.is_empty() {
+            return sites;
+        }
+
+        let most_at_one_site = (voters.len() - 1) / 2;
+        let is_new =
+            |node: &NodeId| node.0 > self.voters && sites.iter().all(|(_, nodes)| !nodes.contains(*node));
+        let mut homeless: Vec<NodeId> = voters.iter().filter(is_new).collect();
+        for (_, nodes) in &mut sites {
+            for node in nodes.intersection(voters).iter().skip(most_at_one_site as usize) {
+                nodes.remove(node);
+                homeless.push(node);
+            }
+        }
+
+        for node in homeless {
+            if let Some((_, nodes)) =
+                sites.iter_mut().find(|(_, nodes)| nodes.intersection(voters).len() < most_at_one_site)
+            {
+                nodes.insert(node);
+            } else {
+                let mut names = (sites.len() + 1..).map(|number| format!("site-{number}"));
+                let name = names.find(|name| sites.iter().all(|(known, _)| known != name));
+                sites.push((name.expect("the numbers have no end"), NodeSet::from_iter([node])));
+            }
+        }
+        sites
     }
 
     /// What may fail, in one to three sentences.

@@ -129,7 +129,7 @@ impl Fuzzer {
     }
 
     fn failure_mode(&self, row: Row) -> FailureMode {
-        let (worst_run, impact) = (row.worst_run(&self.subject, &self.subject.plan), row.shown());
+        let (worst_run, impact) = (row.worst_run(&self.subject, &self.subject), row.shown());
         FailureMode {
             worst_scenario: self.subject.write(&worst_run),
             worst_run,

@@ -76,13 +76,13 @@ impl Outcome {
 impl Subject {
     /// Runs a seed. If the run fails in the same way without its faults, that run takes its place.
     pub fn run(&self, seed: u64) -> SeedRun {
-        let drawn = self.draw(seed, &self.plan);
+        let drawn = self.draw(seed);
         let is_first_stage = (seed / self.seeds_per_round()).is_multiple_of(STAGES.len() as u64);
         let sequential_rate = is_first_stage.then(|| drawn.sequential_rate()).flatten();
 
         let mut run = self.judge(drawn, seed);
         if run.outcome.failed() && !run.outcome.modes.is_empty() {
-            let calm = self.judge(self.draw_calm(seed, &self.plan), seed);
+            let calm = self.judge(self.draw_calm(seed, self.schedule), seed);
             if fail_alike(&calm, &run) {
                 return calm;
             }
@@ -93,7 +93,7 @@ impl Subject {
         run
     }
 
-    pub fn judge(&self, drawn: Drawn, seed: u64) -> SeedRun {
+    fn judge(&self, drawn: Drawn, seed: u64) -> SeedRun {
         let run = drawn.run_until_decided();
         let mut report = run.bare_report();
         let end = Time::ZERO + report.simulated;

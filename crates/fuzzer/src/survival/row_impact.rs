@@ -3,6 +3,7 @@
 use super::goal::ErrorBudget;
 use super::impact::{Impact, WHOLE};
 use super::outcome::{Outcome, Recovery};
+use super::rows::KEPT_OUTAGES;
 use serde::{Deserialize, Serialize};
 use squall_core::statistics::{mean, median, percentile};
 use squall_judges::report::NOTICEABLE_WAIT;
@@ -52,6 +53,11 @@ pub struct RowImpact {
     pub allowed_in_30_days: Option<u64>,
     /// The share of its usual rate that a sequential caller keeps while the fault lasts, if one was tried.
     pub sequential_share: Option<f64>,
+    /// The longest outage and the availability in each of the first runs, by which tables are compared.
+    #[serde(default)]
+    pub outages_ns: Vec<u64>,
+    #[serde(default)]
+    pub served_ppb: Vec<u64>,
 }
 
 /// The service in runs without a fault.
@@ -169,6 +175,8 @@ impl RowImpact {
                 Course::Never => budget.map(|_| 0),
                 _ => budget.and_then(|budget| budget.left_in_30_days(normal.lost).checked_div(cost_ns)),
             },
+            outages_ns: impacts.iter().take(KEPT_OUTAGES).map(|run| run.outage_ns).collect(),
+            served_ppb: impacts.iter().take(KEPT_OUTAGES).map(|run| run.during.served_ppb).collect(),
             sequential_share: sequential_rates.map(|(rate, usual)| (rate / usual).min(1.0)),
         })
     }

@@ -1,10 +1,11 @@
 //! The outcomes of all seeds, by failure mode.
 
-use super::Subject;
 use super::goal::ErrorBudget;
+use super::impact::Margin;
 use super::modes::{NO_FAULT, TWO_FAULTS, names_of_rows};
 use super::outcome::{Outcome, Recovery};
 use super::row_impact::{Course, Normal, RowImpact, sorted};
+use super::{Drawn, Subject};
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
 use squall_core::statistics::{Interval, Z_95, median};
@@ -13,7 +14,7 @@ use squall_judges::report::format::count;
 use std::cmp::Reverse;
 
 /// A row keeps the outages of this many runs, by which `diff` compares it.
-const KEPT_OUTAGES: usize = 200;
+pub(super) const KEPT_OUTAGES: usize = 200;
 
 /// The runs with one failure mode.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -47,6 +48,12 @@ pub struct Row {
     pub cold_start: bool,
     /// If it passes: the share of runs that may still fail, with 95 % confidence.
     pub may_still_fail: Option<f64>,
+    /// Whether a run took more than half of what the goal allows.
+    #[serde(default)]
+    pub near_limit: bool,
+    /// The two modes in its worst run, if that has two.
+    #[serde(default)]
+    pub pair: Vec<String>,
     /// The sites that were lost, the worst first.
     #[serde(default)]
     sites: Vec<String>,
@@ -155,6 +162,8 @@ impl Row {
             cold_start: worst.fails_by_cold_start,
             may_still_fail: (worst.verdict == RunVerdict::Pass)
                 .then(|| Interval::of_rate(0, passes, Z_95).high),
+            near_limit: all().filter_map(|run| run.impact.as_ref()).any(|run| run.margin == Margin::Narrow),
+            pair: if worst.modes.len() > 1 { worst.modes.clone() } else { Vec::new() },
             sites,
             file: None,
             seeds: runs.iter().map(|(seed, _)| *seed).collect(),
@@ -198,6 +207,8 @@ impl Row {
             cost_ns: self.typical_downtime_ns,
             allowed_in_30_days: None,
             sequential_share: None,
+            outages_ns: self.outages_ns.clone(),
+            served_ppb: Vec::new(),
         })
     }
 
@@ -206,10 +217,22 @@ impl Row {
         self.verdict == RunVerdict::Pass && self.shown().course >= Course::Degraded
     }
 
-    /// The plan of its worst run, with these settings.
-    pub fn worst_run(&self, subject: &Subject, settings: &Plan) -> Plan {
-        let draw = if self.is_calm() { Subject::draw_calm } else { Subject::draw };
-        draw(subject, self.seeds[0], settings).plan
+    /// The plan of its worst run, for the `subject` of its table or for a `variant` of that.
+    pub fn worst_run(&self, subject: &Subject, variant: &Subject) -> Plan {
+        self.draw_worst(subject, variant).plan
+    }
+
+    pub fn draw_worst(&self, subject: &Subject, variant: &Subject) -> Drawn {
+        let (seed, schedule) = (self.seeds[0], subject.schedule.covering(variant.schedule));
+        if self.is_calm() {
+            variant.draw_calm(seed, schedule)
+        } else {
+            subject.draw_for(variant, seed, schedule)
+        }
+    }
+
+    pub fn is_of_pairs(&self) -> bool {
+        self.name == TWO_FAULTS
     }
 
     pub fn is_calm(&self) -> bool {
@@ -234,7 +257,9 @@ impl Row {
     pub fn failure(&self) -> String {
         let reason = self.reason.as_deref().unwrap_or_default();
         let site = self.sites.first().map_or(String::new(), |site| format!(" when site {site} is lost"));
-        let reason = format!("{reason}{site}");
+        let pair =
+            if self.pair.is_empty() { String::new() } else { format!(" with {}", self.pair.join(" and ")) };
+        let reason = format!("{reason}{site}{pair}");
         match (self.verdict, self.recovery) {
             _ if self.cold_start => {
                 format!("The cold start alone misses {reason}. To leave it out, set `start` in `clients`")

@@ -26,6 +26,8 @@ const FEWEST_OPERATIONS: u64 = 20;
 pub struct Schedule {
     /// The longest election timeout of any node.
     pub(super) timeout: Duration,
+    /// The shortest one.
+    pub(super) shortest_timeout: Duration,
     pub(super) start: Time,
     /// All faults are over by then.
     pub(super) healed: Time,
@@ -56,7 +58,29 @@ impl Schedule {
 
         // A share of the run means less in a shorter run.
         let end = (recovered + judged).max(start + goal.length_for_shares);
-        Self { timeout, start, healed: start + long, recovered, end, judged }
+        let shortest_timeout =
+            plan.machines().map(|machine| machine.raft.election_timeout.0).min().unwrap_or_default();
+        Self { timeout, shortest_timeout, start, healed: start + long, recovered, end, judged }
+    }
+
+    /// A schedule that is as hard as both, so that two clusters can meet the same faults. On their own
+    /// schedules, shorter timers would seem to gain only because they get shorter faults.
+    #[must_use]
+    pub fn covering(self, other: Self) -> Self {
+        let longer = |period: fn(Self) -> Duration| period(self).max(period(other));
+        let start = self.start.max(other.start);
+        let healed = start + longer(Self::long);
+        let recovered = healed + longer(|schedule| schedule.recovered.since(schedule.healed));
+        let judged = self.judged.max(other.judged);
+        Self {
+            timeout: self.timeout.max(other.timeout),
+            shortest_timeout: self.shortest_timeout.max(other.shortest_timeout),
+            start,
+            healed,
+            recovered,
+            end: (recovered + judged).max(start + longer(|schedule| schedule.end.since(schedule.start))),
+            judged,
+        }
     }
 
     /// The schedule with enough time for this many nodes to restart in turn.

@@ -8,12 +8,16 @@ use super::rows::Row;
 use super::schedule::Schedule;
 use serde::{Deserialize, Serialize};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Plan, Target};
+use squall_core::plan::{Implementation, Plan, Target};
 use squall_core::time::{Duration, Time};
 use squall_language::{adapters, scenario};
 
 /// The cluster under test.
+#[derive(Clone)]
 pub struct Subject {
+    /// The user's scenario, and its text.
+    pub scenario: Plan,
+    pub text: String,
     /// The user's settings, without faults and expectations.
     pub plan: Plan,
     /// Number of the scenario's own faults and storms.
@@ -23,11 +27,10 @@ pub struct Subject {
     pub layout: Layout,
     /// The cost of a message in runs with an overload, if the scenario states none.
     pub assumed_cost: Option<Duration>,
-    pub(super) recover_within: Option<Duration>,
+    pub recover_within: Option<Duration>,
     /// Seeds take these in turn. Once through them is a *round*.
     pub(super) tests: Vec<Test>,
     not_tested: Vec<NotTested>,
-    text: String,
 }
 
 /// What a seed tests. A row may have several tests, such as one for each site.
@@ -76,6 +79,7 @@ impl Subject {
 
         let mut subject = Self {
             plan,
+            scenario: original.clone(),
             own_faults: original.faults.len() + original.storms.len(),
             goal,
             schedule,
@@ -88,6 +92,12 @@ impl Subject {
         };
         subject.add_tests();
         subject
+    }
+
+    /// The subject of another text, with the options of this one; none if the text is not valid.
+    pub fn variant(&self, text: &str, implementation: Implementation) -> Option<Self> {
+        let (plan, _) = scenario::read_for(text, Some(implementation)).ok()?;
+        Some(Self::new(&Plan { events: self.plan.events, ..plan }, text, self.recover_within))
     }
 
     /// A drawn run as a scenario, with the user's sites.

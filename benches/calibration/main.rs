@@ -1,0 +1,58 @@
+//! Checks the conclusions of `squall fuzz SCENARIO` against further runs, for drawn scenarios.
+//!
+//! usage: cargo test --release --bench calibration -- table|plans|baselines [FIRST [COUNT]]
+
+mod baselines;
+mod plans;
+mod scenarios;
+mod table;
+
+use serde_json::Value;
+use squall::scenario;
+use squall_fuzzer::survival::Subject;
+use std::process::Command;
+
+/// No table and no search has the seeds of this round, or of the next ones.
+const FURTHER_ROUND: u64 = 1 << 30;
+
+const COMMITS: u64 = 10;
+
+fn main() {
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let mut numbers = arguments.iter().filter_map(|argument| argument.parse::<u64>().ok());
+    let (first, count) = (numbers.next(), numbers.next());
+
+    match arguments.first().map(String::as_str) {
+        Some("plans") => plans::measure(first.unwrap_or(5_000), count.unwrap_or(40)),
+        Some("baselines") => baselines::measure(first.unwrap_or(7_000), count.unwrap_or(20)),
+        _ => table::measure(first.unwrap_or(1_000), count.unwrap_or(40)),
+    }
+}
+
+fn subject(text: &str) -> Subject {
+    Subject::new(&scenario::read(text).expect("a valid scenario").0, text, None)
+}
+
+/// The answer of `squall fuzz` for a scenario, and the text of that scenario with its plan.
+fn fuzz(text: &str, flags: &[&str]) -> (Value, Option<String>) {
+    let folder = tempfile::tempdir().expect("a folder");
+    std::fs::write(folder.path().join("drawn.ron"), text).expect("written");
+
+    let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+    let output = command.args(["fuzz", "drawn.ron", "--json"]).args(flags).current_dir(&folder).output();
+    let answer: Value = serde_json::from_slice(&output.expect("it starts").stdout).expect("JSON");
+    assert!(answer["failure_modes"].is_array(), "{answer}\n{text}");
+
+    let read = |file| std::fs::read_to_string(folder.path().join(file)).expect("written");
+    let planned = answer["plan"]["file"].as_str().map(read);
+    (answer, planned)
+}
+
+/// For how many commits a scenario passes with these flags.
+fn passing_commits(text: &str, flags: &[&str]) -> u64 {
+    let passes = |commit: &u64| {
+        let hash = format!("{:016x}", xxhash_rust::xxh3::xxh3_64_with_seed(text.as_bytes(), *commit));
+        fuzz(text, &[&["--commit", &hash, "--trials", "0"], flags].concat()).0["verdict"] == "pass"
+    };
+    (0..COMMITS).filter(passes).count() as u64
+}

@@ -1,0 +1,67 @@
+//! Draws ordinary scenarios whose goals are near their limits.
+
+use squall::rng::{Stream, below};
+
+/// A scenario, and whether the loss of one node, and of one site, stops it.
+pub(crate) struct Drawn {
+    pub(crate) text: String,
+    pub(crate) is_critical: [bool; 2],
+}
+
+pub(crate) fn draw(number: u64) -> Drawn {
+    let mut stream = Stream::new(number, "calibration", 0, 0);
+    let mut one_of = |choices: &[u64]| choices[below(stream.word(), choices.len() as u64) as usize];
+
+    let (voters, learners, sites) =
+        (one_of(&[2, 3, 3, 3, 3, 4, 5, 5, 5, 7]), one_of(&[0, 0, 0, 1]), one_of(&[1, 1, 2, 3]));
+    let sites = sites.min(voters);
+    let (system, options) = [
+        ("", ""),
+        ("", "pre_vote: true"),
+        ("", "pre_vote: true, check_quorum: true"),
+        ("nodes: [(node: 2, witness: true)],", "pre_vote: true, check_quorum: true"),
+        ("like: Etcd,", ""),
+        ("like: Nomad,", ""),
+    ][one_of(&[0, 1, 2, 2, 3, 4, 5]) as usize];
+
+    // Times are in milliseconds.
+    let election = one_of(&[150, 300, 500, 1_000]);
+    let (heartbeat, longest) = (election / one_of(&[3, 5]), 2 * election);
+    let (clients, timeout) = (one_of(&[1, 2, 4]), one_of(&[500, 1_000, 2_000]));
+    let arrival = match one_of(&[0, 10, 20]) {
+        0 => format!(r#"ClosedLoop(think: "{}ms")"#, 100 * clients),
+        rate => format!("OpenLoop(rate: {rate})"),
+    };
+    let retries = ["", r#"retry_after: "300ms", sessions: true"#][one_of(&[0, 0, 1]) as usize];
+
+    // Each goal is near what a failover takes.
+    let limit = longest.max(timeout) * one_of(&[10, 13, 16, 20, 30]) / 10;
+    let goal = match one_of(&[0, 0, 0, 1, 2]) {
+        0 => format!(r#"Downtime(of: Writes, at_most: "{limit}ms")"#),
+        1 => format!("Availability(at_least: {:.3})", 1.0 - limit as f64 / 30_000.0),
+        _ => format!(r#"Latency(percentile: 90, at_most: "{}ms")"#, limit / 2),
+    };
+
+    let network = network(voters + learners, sites, one_of(&[2, 10, 20]));
+    let text = format!(
+        r#"(format: 1, name: "drawn-{number}", duration: "30s", network: ({network}),
+        cluster: ({system} voters: {voters}, learners: {learners},
+            raft: (heartbeat: "{heartbeat}ms", election_timeout: ("{election}ms", "{longest}ms"), {options})),
+        clients: (count: {clients}, arrival: {arrival}, timeout: "{timeout}ms", {retries}), expect: [{goal}])"#
+    );
+    let takes_quorum = |lost: u64| 2 * (voters - lost) <= voters;
+    Drawn { text, is_critical: [takes_quorum(1), sites > 1 && takes_quorum(voters.div_ceil(sites))] }
+}
+
+/// Nodes that are dealt out to sites in turn, with this many milliseconds between sites.
+fn network(nodes: u64, sites: u64, distance: u64) -> String {
+    let (mut list, mut between) = (String::new(), String::new());
+    for site in 1..=sites {
+        let members: Vec<u64> = (site..=nodes).step_by(sites as usize).collect();
+        list += &format!(r#"(name: "s{site}", nodes: {members:?}),"#);
+        for other in 1..site {
+            between += &format!(r#"(sites: ("s{other}", "s{site}"), latency: "{distance}ms"),"#);
+        }
+    }
+    format!("sites: [{list}], between: [{between}]")
+}

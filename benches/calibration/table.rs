@@ -1,0 +1,96 @@
+//! Measures how many weak rows the default table of failure modes finds, for drawn ordinary scenarios.
+//!
+//! A row is weak if it fails at least a tenth of 200 reference runs, whose seeds the table does not have. The
+//! benchmark also checks the layout by counting quorums, and some runs that ended early against whole ones.
+
+use crate::scenarios::{Drawn, draw};
+use squall::report::RunVerdict;
+use squall::{Fuzzer, Run, scenario};
+use squall_fuzzer::survival::{Outcome, Row, Subject};
+
+const REFERENCE_RUNS: usize = 200;
+
+/// A default table ends before this round of seeds.
+const FIRST_REFERENCE_ROUND: u64 = 1_000;
+
+/// A test gets no further reference runs if this many all pass. A weak row does so once in 550 times.
+const SCREENING_RUNS: usize = 60;
+
+/// One in this many runs that ended early is repeated to its end.
+const REPEATED_EVERY: usize = 7;
+
+#[derive(Debug, Default)]
+struct Totals {
+    weak_rows: usize,
+    weak_rows_found: usize,
+    wrong_layouts: usize,
+    early_ends_repeated: usize,
+    early_ends_wrong: usize,
+}
+
+pub(crate) fn measure(first: u64, count: u64) {
+    let mut totals = Totals::default();
+    for number in first..first + count {
+        calibrate(&draw(number), &mut totals);
+        println!("up to scenario {number}: {totals:?}");
+    }
+    assert_eq!(totals.wrong_layouts, 0);
+    assert!(totals.weak_rows_found * 100 >= totals.weak_rows * 95);
+}
+
+fn calibrate(Drawn { text, is_critical }: &Drawn, totals: &mut Totals) {
+    let table = Fuzzer::new(text).unwrap_or_else(|errors| panic!("{errors}\n{text}")).run();
+    let fails = |name: &str| table.failure_modes.iter().any(|mode| mode.name == name && mode.failed > 0);
+    if ["critical-node", "critical-site"].map(fails) != *is_critical {
+        totals.wrong_layouts += 1;
+        println!("wrong layout: {}\n{text}", table.layout);
+    }
+
+    let (plan, _) = scenario::read(text).expect("it was read before");
+    let subject = Subject::new(&plan, text, None);
+    let counts =
+        |test: &u64| !subject.rows(&[(*test, subject.run(*test).outcome)], &[]).iter().any(Row::only_informs);
+    let runs: Vec<_> = (0..subject.seeds_per_round())
+        .filter(counts)
+        .flat_map(|test| reference_runs(&subject, test, totals))
+        .collect();
+    for row in subject.rows(&runs, &[]).iter().filter(|row| row.failed * 10 >= row.runs) {
+        totals.weak_rows += 1;
+        if fails(&row.name) {
+            totals.weak_rows_found += 1;
+        } else {
+            println!("missed {}, which fails {}\n{text}", row.name, row.result());
+        }
+    }
+}
+
+/// The runs with the test of a seed, until it is clear whether a tenth of them fail.
+fn reference_runs(subject: &Subject, test: u64, totals: &mut Totals) -> Vec<(u64, Outcome)> {
+    let (mut runs, mut failed) = (Vec::new(), 0);
+    for seed in
+        (FIRST_REFERENCE_ROUND..).map(|round| round * subject.seeds_per_round() + test).take(REFERENCE_RUNS)
+    {
+        let run = subject.run(seed);
+        if run.report.cut && runs.len() % REPEATED_EVERY == 0 {
+            totals.early_ends_repeated += 1;
+            let whole = Run::new(&run.plan).judge().bare_report();
+            if whole.verdict >= RunVerdict::Expectation {
+                totals.early_ends_wrong += 1;
+                println!(
+                    "seed {seed} with {:?} ended early, but misses {:?}",
+                    run.outcome.modes,
+                    whole.reason()
+                );
+            }
+        }
+
+        // A pair may fail by one of its faults alone, which does not count for its row.
+        failed += usize::from(run.outcome.failed());
+        let is_weak = failed * 10 >= REFERENCE_RUNS && run.outcome.modes.len() < 2;
+        runs.push((seed, run.outcome));
+        if is_weak || (failed == 0 && runs.len() == SCREENING_RUNS) {
+            break;
+        }
+    }
+    runs
+}

@@ -1,0 +1,167 @@
+//! The options and the output that `fuzz` and `merge` share for a table of failure modes.
+
+use crate::cli::numbers::between;
+use crate::cli::options::Form;
+use crate::cli::{Failure, Output, Status, answer};
+use crate::experiment::{Budget, Runner};
+use crate::failure_modes::page::{RunLinks, WorstRuns};
+use crate::failure_modes::{Answer, Baseline, Saved};
+use crate::files::{self, write_file};
+use crate::render::json::versioned;
+use crate::render::markdown;
+use crate::render::page::Detail;
+use squall_fuzzer::survival::{Subject, names_of_rows};
+use squall_judges::report::format::wrap;
+use squall_judges::report::{option_of_other, shell_word};
+use std::path::{Path, PathBuf};
+
+/// The name of the table's files, and their forms.
+pub(in crate::cli) const TABLE: &str = "table";
+pub(in crate::cli) const FORMS: [&str; 2] = ["json", "html"];
+
+/// The options that only a scenario has.
+#[derive(Debug, clap::Args)]
+pub(in crate::cli) struct Gate {
+    /// With a scenario: the table.json of an earlier run. Only a new weakness, a row that got worse or is no
+    /// longer tested, or a safety violation then fails the command.
+    #[arg(long, value_name = "FILE")]
+    baseline: Option<PathBuf>,
+    /// With a scenario: the failure modes that are known to miss its goal, separated by commas. They don't
+    /// fail the command, unless they break a safety rule.
+    #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = mode)]
+    pub(in crate::cli) accept: Vec<String>,
+    /// With a scenario: the number of fresh seeds to test the plan with, after a search without a limit;
+    /// 0 skips the search.
+    #[arg(long, value_name = "N", value_parser = between(0, 10_000))]
+    pub(in crate::cli) trials: Option<u64>,
+}
+
+fn mode(text: &str) -> Result<String, String> {
+    let known = names_of_rows().find(|name| *name == text.trim());
+    known
+        .map(str::to_owned)
+        .ok_or_else(|| format!("write one of\n{}", wrap(&Vec::from_iter(names_of_rows()).join(", "), 80)))
+}
+
+impl Gate {
+    pub(in crate::cli) const fn has_baseline(&self) -> bool {
+        self.baseline.is_some()
+    }
+
+    /// Fails if any of these options is given for this profile.
+    pub(in crate::cli) fn refuse_for(&self, profile: &str) -> Result<(), Failure> {
+        let options = [
+            ("--baseline", self.has_baseline()),
+            ("--accept", !self.accept.is_empty()),
+            ("--trials", self.trials.is_some()),
+        ];
+        let Some((option, _)) = options.iter().find(|(_, is_given)| *is_given) else { return Ok(()) };
+        Err(Failure::bad_input(format!(
+            "{profile} is a profile, but {option} needs a scenario\nhelp: leave it out, or name your scenario"
+        )))
+    }
+
+    /// Reads the baseline for the subject in this file, if one is named.
+    pub(in crate::cli) fn baseline(
+        &self,
+        subject: &Subject,
+        file: &str,
+        output: &Output,
+    ) -> Result<Option<Baseline>, Failure> {
+        let Some(path) = &self.baseline else { return Ok(None) };
+        let name = path.display().to_string();
+
+        // The command must not replace a file that is something else.
+        let refusal = |message: String, target: &str| {
+            let implementation = subject.plan.cluster.implementation;
+            let bound =
+                subject.recover_within.map_or(String::new(), |time| format!(" --recover-within {time}"));
+            let command = format!(
+                "{} fuzz {}{}{bound}",
+                implementation.program(),
+                shell_word(file),
+                option_of_other(implementation)
+            );
+            let message = message.lines().next().unwrap_or_default();
+            Failure::bad_input(format!(
+                "{message}\nhelp: name this scenario's baseline, or make a new one and commit it:\n  {command} --trials 0 --json > {}",
+                shell_word(target)
+            ))
+        };
+        let unfit = |why: String, target| refusal(format!("{name} can't be the baseline: {why}"), target);
+        let unread = |error: String| refusal(error, if path.exists() { "NEW.json" } else { &name });
+
+        let text = output
+            .files
+            .text(path, files::LONGEST_REPORT, "baseline")
+            .map_err(|error| unread(error.to_string()))?;
+        let table = Saved::parse(&text).map_err(|why| unfit(why, &name))?;
+        let table = table.ok_or_else(|| unfit("it is no table of failure modes".into(), "NEW.json"))?;
+        let target = if table.scenario == subject.plan.name { &name } else { "NEW.json" };
+        Baseline::new(name.clone(), table, subject).map(Some).map_err(|why| unfit(why, target))
+    }
+}
+
+/// How a table is reported.
+pub(in crate::cli) struct Report<'a> {
+    pub(in crate::cli) folder: Option<&'a Path>,
+    pub(in crate::cli) form: Form,
+    pub(in crate::cli) detail: Detail,
+    pub(in crate::cli) trials: Option<u64>,
+    /// None if this version can't repeat the runs of the table.
+    pub(in crate::cli) runner: Option<&'a Runner>,
+}
+
+impl Report<'_> {
+    /// Writes and prints the table, and only then searches for a plan and adds it. Returns errors.
+    pub(in crate::cli) fn give(
+        &self,
+        answer: &mut Answer<'_>,
+        status: Status,
+        output: &Output,
+    ) -> Vec<anyhow::Error> {
+        let path = |extension| self.folder.map(|folder| folder.join(TABLE).with_extension(extension));
+        let write = |extension, text: &str| path(extension).and_then(|path| write_file(&path, text).err());
+        let json = |answer: &Answer<'_>| answer::with_verdict(versioned(answer), status) + "\n";
+
+        answer.saved_as = path("json").map(|path| path.display().to_string());
+        let mut troubles =
+            Vec::from_iter(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));
+        troubles
+            .extend(path("json").and_then(|table| answer.remove_outdated_plan(&table, &output.files).err()));
+        troubles.extend(write("json", &json(answer)));
+        if self.form == Form::Text {
+            troubles.extend(output.print(answer.opening(&output.form(), self.detail)).err());
+        }
+
+        if let Some(runner) = self.runner.filter(|_| self.trials != Some(0) && !files::was_interrupted()) {
+            answer.plan(self.trials, runner);
+            troubles.extend(self.folder.and_then(|folder| answer.write_plan(folder, &output.files).err()));
+            troubles.extend(write("json", &json(answer)));
+        }
+
+        let (title, blocks) = answer.blocks();
+        let content = answer.content(&title);
+
+        // The few runs for the pictures are made even if the table has taken all the time.
+        let runner = self.runner.filter(|_| self.folder.is_some() || self.form == Form::Html);
+        let runner = runner.map(|runner| runner.within(Budget::unlimited(1)).for_time(None));
+        let runs = runner
+            .map(|runner| WorstRuns::repeat(&content, &runner, self.folder.is_some()))
+            .unwrap_or_default();
+        if let Some(folder) = self.folder {
+            let mut links = RunLinks::default();
+            troubles.extend(links.write(&runs, folder, &output.files).err());
+            troubles.extend(write("html", &content.render(&runs, &links)));
+        }
+
+        let text = match self.form {
+            Form::Text => answer.closing(&output.form(), self.detail),
+            Form::Markdown => markdown::page_of(&title, &blocks),
+            Form::Html => content.render(&runs, &RunLinks::default()),
+            Form::Json => json(answer),
+        };
+        troubles.extend(output.print_as(self.form, text).err());
+        troubles
+    }
+}

@@ -1,0 +1,193 @@
+//! A table that a team has committed. Only what got worse since then fails.
+//!
+//! **No row is accused on the runs that raised the suspicion.** It gets more, until the change is clear or
+//! gone. A baseline that passed 40 runs can't rule out a rare failure, so its own scenario gets these runs
+//! too, if this program would repeat it exactly.
+
+use super::difference::mostly_have_few_runs;
+use super::{Difference, Saved, Table};
+use crate::experiment::Runner;
+use crate::remedy::search::rounds::rounds;
+use squall_core::plan::Implementation;
+use squall_fuzzer::survival::{Row, Subject};
+use squall_judges::report::RunVerdict;
+
+/// A suspected row gets this many further runs at first, and at most.
+const FIRST_RUNS: u64 = 20;
+const MOST_RUNS: u64 = 640;
+
+/// A table that the user's scenario can be compared with.
+pub(crate) struct Baseline {
+    pub(super) file: String,
+    table: Saved,
+    /// Its cluster, if more runs can be made for it.
+    subject: Option<Subject>,
+}
+
+impl Baseline {
+    /// Takes the table in a file as the baseline of a subject, or says why it can't be that.
+    pub(crate) fn new(file: String, table: Saved, subject: &Subject) -> Result<Self, String> {
+        let present = Saved::new(subject, &[]);
+        let Some((old, new)) =
+            table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| !table.is_older())
+        else {
+            return Err(
+                "it has no runs of Squall 0.1.12 or later, and earlier versions drew other faults".into()
+            );
+        };
+
+        if table.scenario != present.scenario {
+            return Err(format!(
+                "it is for the scenario {:?}, and not {:?}",
+                table.scenario, present.scenario
+            ));
+        }
+        if table.implementation != present.implementation {
+            return Err(format!(
+                "it is for the implementation {:?}, and not {:?}",
+                table.implementation, present.implementation
+            ));
+        }
+        if let Some(why) = &table.incomplete {
+            return Err(format!("it is incomplete: {why}"));
+        }
+        if let Some(why) = table.mismatch(&present) {
+            return Err(why.into());
+        }
+        if !table.has_goal_of(&present) {
+            return Err(format!(
+                "it expects [{}], and the scenario [{}]",
+                table.goal.join(", "),
+                present.goal.join(", ")
+            ));
+        }
+        if old.recover_within_ns != new.recover_within_ns {
+            return Err("it was made with another `--recover-within`".into());
+        }
+
+        // The user's own software may have changed, whatever its version says.
+        let implementation = subject.plan.cluster.implementation;
+        let is_repeatable = old.version == new.version && !matches!(implementation, Implementation::Guest(_));
+        let subject = is_repeatable.then(|| subject.variant(&old.text, implementation)).flatten();
+        let is_too_small = match &subject {
+            Some(old) => table.runs < old.seeds_per_round(),
+            None => mostly_have_few_runs(&table.rows),
+        };
+        if is_too_small {
+            return Err("it has too few runs".into());
+        }
+        Ok(Self { file, table, subject })
+    }
+
+    /// Compares a table with the baseline, and adds the runs that this takes. Also returns whether all of
+    /// them were made.
+    pub(super) fn compare(
+        &self,
+        subject: &Subject,
+        table: &mut Table,
+        accepted: &[String],
+        runner: &Runner,
+    ) -> (Difference, bool) {
+        let last_seed = table.runs.iter().map(|(seed, _)| *seed).max().unwrap_or(0);
+        let mut further = Table::default();
+        let mut difference = self.difference(&further, subject, table, accepted);
+
+        for round in rounds(0..MOST_RUNS, FIRST_RUNS) {
+            // One regression settles the verdict.
+            if round.start > 0 && difference.regressed {
+                break;
+            }
+
+            let suspects = difference.changes.iter().filter(|change| change.regressed || change.in_doubt);
+            let run = |subject: &Subject, table: &mut Table| {
+                let per_round = subject.seeds_per_round();
+                let first_round = (last_seed / per_round + 1) % (u64::MAX / per_round - MOST_RUNS);
+                let tests = suspects.clone().flat_map(|change| subject.tests_of(&change.new.name));
+                let seeds = tests.flat_map(|test| {
+                    round.clone().map(move |round| (first_round + round) * per_round + test)
+                });
+                table.run(subject, &Vec::from_iter(seeds), "checking rows that look worse", runner)
+            };
+
+            let is_made = run(subject, table).is_some()
+                && self.subject.as_ref().is_none_or(|old| run(old, &mut further).is_some());
+            let is_settled = suspects.count() == 0;
+            difference = self.difference(&further, subject, table, accepted);
+            if is_settled || !is_made {
+                return (difference, is_settled);
+            }
+        }
+        (difference, true)
+    }
+
+    /// The difference from the baseline with its `further` runs.
+    fn difference(
+        &self,
+        further: &Table,
+        subject: &Subject,
+        table: &Table,
+        accepted: &[String],
+    ) -> Difference {
+        let mut old = self.table.clone();
+        let weak: Vec<String> =
+            old.rows.iter().filter(|row| row.is_weak()).map(|row| row.name.clone()).collect();
+        for more in self.subject.iter().flat_map(|subject| subject.rows(&further.runs, &weak)) {
+            match old.rows.iter_mut().find(|row| row.name == more.name) {
+                Some(row) => add_runs(row, more),
+                None => old.rows.push(more),
+            }
+        }
+
+        // A pair is no news if one of its modes is known to fail alone, even if that is too rare for this
+        // table.
+        let is_weak = |mode: &String| old.row(mode).is_some_and(Row::is_weak);
+        let mut runs = table.runs.clone();
+        runs.retain(|(_, run)| {
+            !(run.modes.len() > 1 && run.verdict == RunVerdict::Expectation && run.modes.iter().any(is_weak))
+        });
+
+        // The user may accept a weakness that the baseline does not have, but not that a known one gets
+        // worse.
+        let mut difference = Difference::new(&old, &Saved::new(subject, &subject.rows(&runs, accepted)), 0.0);
+        for change in difference
+            .changes
+            .iter_mut()
+            .filter(|change| change.new.accepted && !weak.contains(&change.new.name))
+        {
+            (change.regressed, change.in_doubt) = (false, false);
+        }
+        difference.regressed = difference.regressions().count() > 0;
+        difference
+    }
+}
+
+impl Difference {
+    /// The rows that may miss the goal, since they do so no more than in the baseline.
+    pub(super) fn known_weaknesses(&self) -> impl Iterator<Item = String> {
+        let known = self.changes.iter().filter(|change| {
+            (change.new.is_weak() || change.new.is_of_pairs())
+                && !change.new.only_informs()
+                && !change.regressed
+        });
+        known.map(|change| change.new.name.clone())
+    }
+
+    /// The best verdict that a table with this difference can have.
+    pub(super) const fn verdict(&self) -> RunVerdict {
+        match (self.regressed, self.missing.is_empty()) {
+            (true, _) => RunVerdict::Expectation,
+            (false, false) => RunVerdict::Vacuous,
+            (false, true) => RunVerdict::Pass,
+        }
+    }
+}
+
+/// Adds what a comparison needs of `more` runs to a row.
+fn add_runs(row: &mut Row, more: Row) {
+    row.runs += more.runs;
+    row.failed += more.failed;
+    if let Some((impact, more)) = row.impact.as_mut().zip(more.impact) {
+        impact.outages_ns.extend(more.outages_ns);
+        impact.served_ppb.extend(more.served_ppb);
+    }
+}

@@ -1,0 +1,87 @@
+//! All that the page shows of one row. Only weaknesses and the worst row are unfolded from the start.
+
+use super::Content;
+use super::figures::{Standing, availability, how_often, sentence};
+use super::worst_runs::WorstRun;
+use crate::render::html::{code, outage_chart};
+use maud::{Markup, html};
+use squall_fuzzer::survival::{Course, Row};
+use squall_judges::report::{option_of_other, shell_word};
+
+pub(super) struct Card<'a> {
+    pub(super) content: &'a Content<'a>,
+    pub(super) row: &'a Row,
+    pub(super) run: Option<&'a WorstRun>,
+    /// The URL of the page of its worst run.
+    pub(super) link: Option<&'a str>,
+}
+
+impl Card<'_> {
+    pub(super) fn render(&self) -> Markup {
+        let Self { content, row, run, link } = *self;
+        let is_worst =
+            content.rows.iter().find(|row| !row.assumed).is_some_and(|worst| worst.name == row.name);
+        html! {
+            details.card open[is_worst || Standing::of_row(row).is_weakness()] {
+                summary {
+                    h3 { (row.name) }
+                    span.sentence { (sentence(row)) }
+                    span.result { (content.result(row)) }
+                }
+                // A browser unfolds a card when a link leads inside it.
+                div.inside id=(row.name) {
+                    div.facts { (self.figures()) @if let Some(run) = run { (run.sketches) } }
+                    @if let Some(run) = run { (self.chart(run)) }
+                    footer {
+                        @if let Some(link) = link { a href=(link) { "Step through the worst run" } }
+                        @if let Some(command) = self.command() { code { (command) } }
+                    }
+                }
+            }
+        }
+    }
+
+    fn figures(&self) -> Markup {
+        let Self { content, row, .. } = *self;
+        html! {
+            dl {
+                dt { "How long" } dd { (content.how_long(row)) }
+                dt { "How often" } dd { (how_often(row)) "." }
+                dt { "Availability" } dd { (availability(row)) }
+                @if let Some(why) = content.why(row) { dt { "Reason" } dd { (code(&why)) "." } }
+                @if row.only_informs() {
+                    dt { "Assumption" }
+                    dd { (code("The capacity of a node is assumed. Set `cluster.host.cost_per_frame` to make this row count.")) }
+                }
+                @if let Some(result) = content.with_plan(row) { dt { "With the plan" } dd { (result) } }
+            }
+        }
+    }
+
+    fn chart(&self, run: &WorstRun) -> Markup {
+        let Self { content, row, .. } = *self;
+        let mut sides = vec![("The worst run", &run.before)];
+        let has_longer_faults = content
+            .planned
+            .is_some_and(|(planned, _)| planned.schedule.long() > content.subject.schedule.long());
+        let with_plan = if has_longer_faults {
+            "With the plan, and a longer fault"
+        } else {
+            "The same run with the plan"
+        };
+        sides.extend(run.after.as_ref().map(|after| (with_plan, after)));
+
+        // A slow cluster may still serve all its load.
+        let with_latency = run.misses_latency || row.shown().course == Course::Degraded;
+        let title = format!("Service over time in the worst run of {}", row.name);
+        outage_chart((&row.name, &title, &content.how_long(row)), &sides, with_latency).picture()
+    }
+
+    /// The command that repeats the worst run, if that was written.
+    fn command(&self) -> Option<String> {
+        let implementation = self.content.subject.plan.cluster.implementation;
+        let verb = if self.row.is_weak() { "explain" } else { "run" };
+        let file = shell_word(self.row.file.as_ref()?);
+        Some(format!("{} {verb} {file}{}", implementation.program(), option_of_other(implementation)))
+    }
+}

@@ -1,0 +1,112 @@
+//! The top of the page: what fails, and for how long.
+
+use super::Content;
+use super::figures::{Standing, how_often, sentence};
+use maud::{Markup, html};
+use squall_fuzzer::survival::{Course, Row};
+use squall_judges::report::format::percent;
+
+/// Further rows are only named or counted, so that the plan stays near the top.
+const MOST_DESCRIBED: usize = 6;
+
+pub(super) fn what_fails(content: &Content<'_>) -> Markup {
+    let rows_that =
+        |standing| Vec::from_iter(content.rows.iter().filter(|row| Standing::of_row(row) == standing));
+    let weak = [Standing::Unsafe, Standing::Fails, Standing::Accepted].map(rows_that).concat();
+    let (described, further) = weak.split_at(weak.len().min(MOST_DESCRIBED));
+    let broken = broken_by_plan(content);
+
+    html! {
+        section #summary {
+            h2 { "What fails" }
+            p {
+                "Most of the simulated faults last " (content.subject.schedule.long()) ". "
+                "The goal is to stay safe and to recover"
+                @for (index, expectation) in content.subject.goal.kept.iter().enumerate() {
+                    (if index == 0 { ", and to meet " } else { ", " }) code { (expectation) }
+                }
+                "."
+            }
+            @if !described.is_empty() {
+                ul.weaknesses { @for row in described { (weakness(content, row)) } }
+            } @else if !content.rows.iter().any(Row::is_weak) {
+                p { strong { "No run missed the goal." } }
+            }
+            (named("Also failing", further))
+            (named("Failing with an assumed capacity", &rows_that(Standing::MayFail)))
+            (degraded(rows_that(Standing::Degraded)))
+            (named("Without a verdict", &rows_that(Standing::NoVerdict)))
+            @if !broken.is_empty() { p { strong { "Failing only with the plan: " } (broken.join(", ")) "." } }
+        }
+    }
+}
+
+/// How many of a family's rows meet the goal.
+pub(super) fn tally(rows: &[&Row]) -> String {
+    let passed =
+        rows.iter().filter(|row| matches!(Standing::of_row(row), Standing::Passes | Standing::Degraded));
+    format!("{} of {} passed", passed.count(), rows.len())
+}
+
+fn weakness(content: &Content<'_>, row: &Row) -> Markup {
+    html! {
+        li {
+            div { strong { (link(row)) } br; (sentence(row)) }
+            div {
+                small { @if content.planned.is_some() { "Now: " } (how_often(row)) }
+                br;
+                (content.result(row))
+                // A longer fault would mean a longer outage.
+                @if row.shown().course == Course::Down { br; small { "Down until the fault ends" } }
+            }
+            @if let Some(result) = content.with_plan(row) { div { small { "With the plan" } br; (result) } }
+        }
+    }
+}
+
+/// A sentence with the least available of these rows.
+fn degraded(mut rows: Vec<&Row>) -> Markup {
+    // The headline does not count rows with an assumed capacity either.
+    rows.retain(|row| !row.only_informs());
+    rows.sort_by(|one, other| one.shown().served.total_cmp(&other.shown().served));
+    html! {
+        @if !rows.is_empty() {
+            p {
+                strong { "Degraded, but within the goal: " }
+                @for (index, row) in rows.iter().take(MOST_DESCRIBED).enumerate() {
+                    @if index > 0 { ", " }
+                    (link(row)) " " small { "(" (percent(row.shown().served)) " available)" }
+                }
+                @if rows.len() > MOST_DESCRIBED { " and " (rows.len() - MOST_DESCRIBED) " more" }
+                "."
+            }
+        }
+    }
+}
+
+/// A sentence that links to these rows; nothing if there are none.
+fn named(label: &str, rows: &[&Row]) -> Markup {
+    html! {
+        @if !rows.is_empty() {
+            p {
+                strong { (label) ": " }
+                @for (index, row) in rows.iter().enumerate() {
+                    @if index > 0 { ", " }
+                    (link(row))
+                }
+                "."
+            }
+        }
+    }
+}
+
+fn link(row: &Row) -> Markup {
+    html! { a href={ "#" (row.name) } { (row.name) } }
+}
+
+/// The rows that fail with the plan, and that passed or were not tested without it.
+fn broken_by_plan<'a>(content: &Content<'a>) -> Vec<&'a str> {
+    let was_weak = |name: &str| content.rows.iter().any(|row| row.name == name && row.is_weak());
+    let planned = content.planned.into_iter().flat_map(|(_, rows)| rows);
+    planned.filter(|row| row.fails_the_table() && !was_weak(&row.name)).map(|row| &*row.name).collect()
+}

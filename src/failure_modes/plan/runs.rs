@@ -1,0 +1,144 @@
+//! Runs variants of a cluster against the failures of some rows, with seeds that nothing else has had.
+//!
+//! **No variant gets milder faults than the user's cluster**, although its own table may have shorter ones.
+
+use crate::experiment::{Runner, Trial, Trials, run_variant, trial_of_variant};
+use squall_fuzzer::runner::Progress;
+use squall_fuzzer::survival::{Row, Schedule, Subject};
+use squall_judges::report::{Judges, RunVerdict};
+use std::cell::Cell;
+use std::ops::Range;
+use std::rc::Rc;
+
+/// The first round of seeds that is far beyond those of any table, and the rounds that each sample may take.
+const FIRST_ROUND: u64 = 1 << 40;
+const ROUNDS_OF_SAMPLE: u64 = 1 << 16;
+
+/// Makes the runs of a search. Its methods return `None` once the runner has stopped, or spent its budget.
+pub(super) struct Runs<'a> {
+    pub(super) runner: &'a Runner,
+    /// The schedule of the user's own table.
+    schedule: Schedule,
+    next_round: Rc<Cell<u64>>,
+}
+
+/// An endless row of runs, numbered from 0, that take some tests of a table in turn.
+pub(super) struct Sample<'a> {
+    pub(super) subject: &'a Subject,
+    pub(super) tests: Vec<u64>,
+    first_round: u64,
+}
+
+impl Sample<'_> {
+    /// The number of runs that is at least `least`, and has each test equally often.
+    pub(super) const fn size(&self, least: u64) -> u64 {
+        least.next_multiple_of(self.tests.len() as u64)
+    }
+
+    pub(super) fn test(&self, number: u64) -> u64 {
+        self.tests[number as usize % self.tests.len()]
+    }
+
+    fn seed(&self, number: u64) -> u64 {
+        (self.first_round + number / self.tests.len() as u64) * self.subject.seeds_per_round()
+            + self.test(number)
+    }
+}
+
+impl<'a> Runs<'a> {
+    pub(super) fn new(subject: &Subject, runner: &'a Runner) -> Self {
+        Self { runner, schedule: subject.schedule, next_round: Rc::new(FIRST_ROUND.into()) }
+    }
+
+    /// Further runs by another runner.
+    pub(super) fn with<'b>(&self, runner: &'b Runner) -> Runs<'b> {
+        Runs { runner, schedule: self.schedule, next_round: self.next_round.clone() }
+    }
+
+    /// Fresh seeds for these rows.
+    pub(super) fn sample<'s>(&self, subject: &'s Subject, rows: &[&Row]) -> Sample<'s> {
+        self.sample_of_tests(subject, rows.iter().flat_map(|row| subject.tests_of(&row.name)).collect())
+    }
+
+    /// Fresh seeds for all of these rows that count for a verdict.
+    pub(super) fn sample_of_all<'s>(&self, subject: &'s Subject, rows: &[Row]) -> Sample<'s> {
+        self.sample(subject, &Vec::from_iter(rows.iter().filter(|row| !row.only_informs())))
+    }
+
+    pub(super) fn sample_of_tests<'s>(&self, subject: &'s Subject, tests: Vec<u64>) -> Sample<'s> {
+        assert!(!tests.is_empty(), "each row has a test");
+        Sample {
+            subject,
+            tests,
+            first_round: self.next_round.replace(self.next_round.get() + ROUNDS_OF_SAMPLE),
+        }
+    }
+
+    /// Adds the runs that `trials` lacks to have the first `count` of a sample. They may end early, so only
+    /// their verdicts and their losses can be compared.
+    pub(super) fn extend(
+        &self,
+        trials: &mut Trials,
+        sample: &Sample<'_>,
+        variant: &Subject,
+        count: u64,
+    ) -> Option<()> {
+        let seeds: Vec<u64> = (trials.seeds()..count).map(|number| sample.seed(number)).collect();
+        trials.0.extend(self.of_seeds(&seeds, sample.subject, variant)?.0);
+        Some(())
+    }
+
+    /// The first `count` runs of a sample, likewise.
+    pub(super) fn first(&self, count: u64, sample: &Sample<'_>, variant: &Subject) -> Option<Trials> {
+        let mut trials = Trials::default();
+        self.extend(&mut trials, sample, variant, count).map(|()| trials)
+    }
+
+    /// The runs of a `variant` with these seeds of a subject's table, likewise.
+    pub(super) fn of_seeds(&self, seeds: &[u64], subject: &Subject, variant: &Subject) -> Option<Trials> {
+        let schedule = self.schedule.covering(subject.schedule).covering(variant.schedule);
+        self.trials("searching for a plan", seeds.len() as u64, &|index| {
+            let seed = seeds[index as usize];
+            let drawn = subject.draw_for(variant, seed, schedule);
+            let (report, judges) = drawn.judged();
+            trial_of_variant(&subject.draw(seed).plan, &drawn.plan, &report, &judges)
+        })
+    }
+
+    /// Whole runs of a sample's own cluster and of a variant, with the same faults at the same times.
+    pub(super) fn whole_pairs(
+        &self,
+        sample: &Sample<'_>,
+        variant: &Subject,
+        numbers: Range<u64>,
+    ) -> Option<[Trials; 2]> {
+        let subject = sample.subject;
+        let schedule = subject.schedule.covering(variant.schedule);
+        let runs_of = |cluster: &Subject| {
+            self.trials("assessing the plan", numbers.end - numbers.start, &|index| {
+                let seed = sample.seed(numbers.start + index);
+                let [original, plan] =
+                    [subject, cluster].map(|one| subject.draw_for(one, seed, schedule).plan);
+                run_variant(Judges::new(&plan).without_causes(), &original, &plan).0
+            })
+        };
+        Some([runs_of(subject)?, runs_of(variant)?])
+    }
+
+    fn trials(&self, title: &str, count: u64, run: &(dyn Fn(u64) -> Trial + Sync)) -> Option<Trials> {
+        let mut trials = Trials::default();
+        self.runner.each(
+            count,
+            |runs| Progress::of_stage(title, runs),
+            run,
+            |_, trial| {
+                self.runner.budget.spend(trial.cost);
+
+                // As in the table, a run without a verdict does not fail, and a flood may lose its leader.
+                let failure = trial.failure.filter(|_| trial.verdict >= RunVerdict::Expectation);
+                trials.0.push(Trial { failure, dodged: 0, ..trial });
+            },
+        )?;
+        (self.runner.budget.left() > 0).then_some(trials)
+    }
+}

@@ -1,0 +1,97 @@
+//! `--baseline` and `diff` fail only if a table got worse.
+
+use super::super::{exits, squall, stderr, stdout};
+use super::{CHECK_QUORUM, Cluster, FEW_ROUNDS, GOAL, items, parsed};
+use serde_json::{Value, json};
+use std::fs;
+
+impl Cluster {
+    /// Makes its table, and returns the file that a team would commit.
+    fn baseline(&self, flags: &[&str]) -> String {
+        let file = self.path("baseline.json");
+        fs::write(&file, self.fuzz(&[flags, &["--json"]].concat()).stdout).expect("written");
+        file
+    }
+}
+
+/// The names of the rows with this ruling.
+fn ruled<'a>(difference: &'a Value, ruling: &str) -> Vec<&'a str> {
+    let changes = items(&difference["changes"]).iter().filter(|change| change["ruling"] == ruling);
+    changes.map(|change| change["new"]["name"].as_str().expect("a name")).collect()
+}
+
+#[test]
+fn a_known_weakness_passes_until_it_gets_worse_even_if_it_is_accepted() {
+    let [before, after] = ["accept-before", "accept-after"].map(Cluster::case);
+    let (baseline, junit) = (before.baseline(FEW_ROUNDS), before.path("junit.xml"));
+    let flags = ["--seeds", "0..116", "--commit", "2f22765", "--baseline", &baseline, "--junit", &junit];
+    assert_eq!(before.table(&flags, 0)["baseline"]["regressed"], false);
+
+    let table = after.table(&[&flags[..], &["--accept", "leader-deaf"]].concat(), 3);
+    assert_eq!(ruled(&table["baseline"], "worse"), ["leader-deaf"]);
+    assert!(table["runs"].as_u64() > Some(116), "it runs more seeds before it accuses");
+    assert_eq!(fs::read_to_string(&junit).unwrap().matches("<failure").count(), 1);
+}
+
+#[test]
+fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvement() {
+    let [before, after] =
+        ["served-before", "served-after"].map(|name| Cluster::case(name).edited("rate: 100", "rate: 20"));
+    let [old, new] = [&before, &after].map(|cluster| cluster.baseline(&[]));
+    let difference = parsed(&squall(["diff", &old, &new, "--json"]), 3);
+    assert!(ruled(&difference, "worse").contains(&"follower-pause"), "{:?}", ruled(&difference, "worse"));
+    assert!(!ruled(&difference, "worse").contains(&"no-fault"));
+
+    let improved = before.fuzz(&["--baseline", &new]);
+    exits(&improved, 0);
+    let text = stdout(&improved);
+    assert!(text.contains("better") && text.contains("to update the baseline: cp "), "{text}");
+}
+
+#[test]
+fn rare_failures_that_differ_between_commits_are_no_regression() {
+    let clusters = ["lucky-pass"; 2].map(Cluster::case);
+    let (old, new) =
+        (clusters[0].baseline(&["--commit", "2f22765d"]), clusters[1].baseline(&["--commit", "6b1f5330"]));
+    exits(&squall(["diff", &old, &new]), 0);
+    exits(&squall(["diff", &new, &old]), 0);
+}
+
+#[test]
+fn a_row_that_is_no_longer_tested_fails() {
+    let sites = r#"network: (sites: [(name: "a", nodes: [1, 2, 3])])"#;
+    let cluster = Cluster::new(CHECK_QUORUM, sites);
+    let flags = ["--seeds", "0..34", "--baseline", &cluster.baseline(&["--seeds", "0..34"])];
+    assert_eq!(cluster.edited(sites, "").table(&flags, 4)["baseline"]["missing"], json!(["critical-site"]));
+}
+
+#[test]
+fn no_baseline_excuses_a_safety_violation() {
+    let cluster = Cluster::new("voters: 3, bug: TruncateAlways", "");
+    exits(&cluster.fuzz(&["--seeds", "0..29", "--baseline", &cluster.baseline(&["--seeds", "0..29"])]), 1);
+}
+
+#[test]
+fn a_baseline_that_does_not_fit_is_refused_with_the_reason() {
+    let cluster = || Cluster::new("voters: 3", GOAL);
+    let first = cluster();
+    let baseline = first.baseline(&["--seeds", "0..3"]);
+    let damaged = first.path("damaged.json");
+    fs::write(&damaged, fs::read_to_string(&baseline).unwrap().replace(r#""failed": 0"#, r#""failed": 9"#))
+        .unwrap();
+
+    for (cluster, file, reason) in [
+        (cluster(), "missing.json", "--json > missing.json"),
+        (cluster(), "Cargo.toml", "it is no table"),
+        (cluster(), &baseline, "too few runs"),
+        (cluster(), &damaged, "is damaged"),
+        (cluster(), "tests/released/7645d1ca/tables/cluster/table.json", "earlier versions"),
+        (cluster().edited("<mine>", "other"), &baseline, "it is for the scenario"),
+        (cluster().edited(r#""2s""#, r#""9s""#), &baseline, "it expects"),
+        (cluster().edited("count: 4", r#"count: 4, deadline: "200ms""#), &baseline, "`deadline`"),
+    ] {
+        let output = cluster.fuzz(&["--baseline", file]);
+        exits(&output, 2);
+        assert!(stderr(&output).contains(reason), "{}", stderr(&output));
+    }
+}

@@ -1,0 +1,135 @@
+//! The plan that `fuzz` ends with.
+
+use super::super::{exits, printed_until, squall, stdout};
+use super::{Cluster, GOAL, items, named, parsed};
+use serde_json::{Value, json};
+use std::fs;
+
+const TWO_ROUNDS: &[&str] = &["--seeds", "0..58"];
+
+fn saved(plan: &Value) -> String {
+    let text = fs::read_to_string(plan["file"].as_str().expect("a file")).expect("written");
+    text.rsplit_once("// Once you edit").expect("a checksum").0.into()
+}
+
+#[test]
+fn plain_raft_gets_both_options_in_its_own_file_and_then_passes() {
+    let cluster = Cluster::case("plain").edited("rate: 100", "rate: 20");
+    let original = fs::read_to_string(&cluster.file).unwrap();
+    let table = cluster.planned(&["--seeds", "0..58", "--jobs", "3"]);
+    let plan = &table["plan"];
+    assert_eq!(plan["assessment"]["with"], "pre-vote + check-quorum");
+    assert_eq!(plan["assessment"]["gain"]["fresh"], true);
+    assert_eq!(plan["assessment"]["not_checked"], json!([]));
+
+    assert_eq!(fs::read_to_string(&cluster.file).unwrap(), original);
+    assert_eq!(saved(plan).replace(", check_quorum: true, pre_vote: true", ""), original);
+    assert_eq!(plan["diff"].as_str().unwrap().lines().count(), 3);
+
+    // With any number of jobs, the saved file has the very table that the plan reports.
+    let again =
+        ["fuzz", plan["file"].as_str().unwrap(), "--json", "--jobs=1", "--out", &cluster.path("again")];
+    for row in items(&parsed(&squall(again), 0)["failure_modes"]) {
+        assert_eq!(row["impact"], named(&plan["failure_modes"], row["name"].as_str().unwrap())["impact"]);
+    }
+}
+
+#[test]
+fn a_weak_layout_gets_another_site_or_voter() {
+    let sites = |second: &str| {
+        format!(
+            r#"network: (sites: [(name: "a", nodes: [1, 2]), (name: "b", nodes: {second})],
+            between: [(sites: ("a", "b"), latency: "2ms")])"#
+        )
+    };
+    for (voters, network, expected) in [
+        (2, String::new(), "3 voters instead of 2"),
+        (3, sites("[3]"), "n2 at a new site"),
+        (4, sites("[3, 4]"), "5 voters instead of 4, and n5 at a new site"),
+    ] {
+        let cluster = Cluster::of(&format!(
+            "cluster: (voters: {voters}, raft: (pre_vote: true, check_quorum: true)), {network}"
+        ));
+        let plan = &cluster.planned(&["--seeds", "0..32"])["plan"];
+        assert_eq!(json!([plan["assessment"]["with"], plan["verdict"]]), json!([expected, "pass"]));
+    }
+}
+
+#[test]
+fn a_witness_that_is_ahead_is_made_a_full_member() {
+    let cluster = Cluster::case("witness-ahead");
+    let best = &parsed(&squall(["explain", &cluster.file, "--json"]), 0)["help"]["helps"][0]["assessment"];
+    assert_eq!(json!([best["with"], best["meets_goal"]]), json!(["the witness n3 made a full member", true]));
+}
+
+#[test]
+fn patient_clients_get_a_shorter_timeout() {
+    let flags = ["--seeds", "0..29", "--accept", "leader-deaf,leader-slow-disk,two-faults"];
+    let plan = &Cluster::case("patient-clients").planned(&flags)["plan"];
+    assert!(plan["diff"].as_str().unwrap().contains(r#"timeout: "1s""#), "{}", plan["diff"]);
+    assert_eq!(named(&plan["failure_modes"], "follower-isolated")["failed"], 0);
+}
+
+#[test]
+#[ignore = "slow"]
+fn all_commands_give_the_same_costs_and_rollout_for_the_same_timers() {
+    let cluster = Cluster::case("consul-goal");
+    let answer = |command: &str| parsed(&squall([command, &cluster.file, "--json"]), 0);
+    let others = Cluster::accepting_all().replace("leader-deaf,", "");
+
+    let advised = &answer("advise")["deployment"]["assessment"];
+    let planned = &cluster.planned(&["--seeds", "0..116", &others])["plan"]["assessment"];
+    let explanation = answer("explain");
+    let explained = items(&explanation["help"]["helps"]).iter().find(|help| help["with"] == advised["with"]);
+
+    assert!(advised["rollout"]["objection"].as_str().unwrap().contains("stale"), "{advised}");
+    for other in [planned, &explained.expect("the same timers")["assessment"]] {
+        for key in ["with", "cost", "timers", "assumption", "rollout"] {
+            assert_eq!(other[key], advised[key]);
+        }
+    }
+}
+
+#[test]
+fn a_change_that_meets_the_goal_by_harming_clients_is_no_remedy() {
+    // Longer timeouts avoid the election, but clients then wait for the whole pause.
+    let cluster = Cluster::of(
+        r#"cluster: (voters: 3, raft: (heartbeat: "100ms", election_timeout: ("1s", "1200ms")), first_leader: 1),
+        clients: (count: 2, arrival: OpenLoop(rate: 20), retry_after: "100ms", sessions: true),
+        faults: [(at: "8s", for: "4s", do: Pause(Leader))], expect: [LeaderChanges(at_most: 0)]"#,
+    );
+    let help = &parsed(&squall(["explain", &cluster.file, "--json"]), 0)["help"];
+    assert!(items(&help["no_help"]).contains(&json!("election timeouts from 5s to 6s")), "{help:#}");
+}
+
+#[test]
+fn the_table_is_printed_and_saved_before_the_search() {
+    let cluster = Cluster::new("voters: 3", GOAL);
+    let arguments = ["fuzz", &cluster.file, "--seeds=0..29", "--trials=10000", "--out", &cluster.path("out")];
+    let text = printed_until("Weakness", &arguments);
+    assert!(text.contains("leader-deaf") && !text.contains("Plan"), "{text}");
+    assert!(fs::read_to_string(cluster.path("out/scenario/table.json")).unwrap().contains("leader-deaf"));
+}
+
+#[test]
+fn the_search_can_be_skipped_and_obeys_the_time_limit() {
+    let cluster = Cluster::new("voters: 2", GOAL);
+    assert_eq!(cluster.table(TWO_ROUNDS, 3)["search"], "skipped");
+
+    let stopped = cluster.fuzz_and_plan(&["--seeds", "1..2", "--for", "1ms", "--trials", "10000"]);
+    exits(&stopped, 3);
+    assert!(stdout(&stopped).contains("The search was stopped"), "{}", stdout(&stopped));
+}
+
+#[test]
+fn a_saved_plan_stays_until_its_scenario_changes() {
+    let cluster = Cluster::of("\r\ncluster: (voters: 2)").edited("2))", "2))\r\n");
+    let file = cluster.planned(&["--seeds", "0..3"])["plan"]["file"].as_str().unwrap().to_owned();
+
+    cluster.fuzz(&["--seeds", "0..3"]);
+    assert!(fs::read_to_string(&file).unwrap().split_inclusive('\n').all(|line| line.ends_with("\r\n")));
+
+    let changed = cluster.edited("voters: 2", "voters: 5");
+    changed.fuzz(&["--seeds", "0..3"]);
+    assert!(!fs::exists(file).unwrap());
+}
