@@ -23,11 +23,12 @@ use runs::{Runs, Sample};
 use search::{Draft, is_curable};
 use serde::Serialize;
 use squall_core::plan::Implementation;
+use squall_core::statistics::mean;
 use squall_fuzzer::survival::{Row, Subject};
 use squall_judges::report::RunVerdict;
 
 /// Choosing the changes may take this many events, about half a minute of one processor, but always between
-/// these numbers of usual runs.
+/// these numbers of runs.
 const EVENTS: u64 = 40_000_000;
 const FEWEST_RUNS: u64 = 400;
 const MOST_RUNS: u64 = 8_000;
@@ -117,12 +118,15 @@ impl Task<'_> {
 
     fn budget(self) -> Budget {
         let run = self.table.cost() / self.table.total.runs.max(1);
-        match self.trials {
-            Some(_) => Budget::unlimited(run),
-            None => {
-                Budget::new(EVENTS.clamp(run.saturating_mul(FEWEST_RUNS), run.saturating_mul(MOST_RUNS)), run)
-            }
+        if self.trials.is_some() {
+            return Budget::unlimited(run);
         }
+
+        // Most runs of a search fail, and in a retry storm those cost many times the usual.
+        let failed = self.table.runs.iter().filter(|(_, run)| run.failed() && !run.fails_by_assumption());
+        let failed_run = mean(&Vec::from_iter(failed.map(|(_, run)| run.cost))).unwrap_or(0.0) as u64;
+        let least = run.max(failed_run).saturating_mul(FEWEST_RUNS);
+        Budget::new(EVENTS.min(run.saturating_mul(MOST_RUNS)).max(least), run)
     }
 
     /// Assesses a draft and completes its table. `None` unless it proves to help.

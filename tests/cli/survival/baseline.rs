@@ -61,14 +61,14 @@ fn rare_failures_that_differ_between_commits_are_no_regression() {
 fn a_row_that_is_no_longer_tested_fails() {
     let sites = r#"network: (sites: [(name: "a", nodes: [1, 2, 3])])"#;
     let cluster = Cluster::new(CHECK_QUORUM, sites);
-    let flags = ["--seeds", "0..34", "--baseline", &cluster.baseline(&["--seeds", "0..34"])];
+    let flags = ["--seeds", "0..35", "--baseline", &cluster.baseline(&["--seeds", "0..35"])];
     assert_eq!(cluster.edited(sites, "").table(&flags, 4)["baseline"]["missing"], json!(["critical-site"]));
 }
 
 #[test]
 fn no_baseline_excuses_a_safety_violation() {
     let cluster = Cluster::new("voters: 3, bug: TruncateAlways", "");
-    exits(&cluster.fuzz(&["--seeds", "0..29", "--baseline", &cluster.baseline(&["--seeds", "0..29"])]), 1);
+    exits(&cluster.fuzz(&["--seeds", "0..30", "--baseline", &cluster.baseline(&["--seeds", "0..30"])]), 1);
 }
 
 #[test]
