@@ -81,3 +81,10 @@ fn a_time_that_ends_before_each_mode_was_tested_gives_no_pass() {
     let table = Cluster::new(CHECK_QUORUM, GOAL).table(&["--seeds", "1..99", "--for", "1us"], 4);
     assert_eq!(table["incomplete"], "the time did not last for each mode");
 }
+
+#[test]
+fn each_run_has_its_fault_even_if_clients_only_read() {
+    let table =
+        Cluster::case("served-before").edited("rate: 100", "rate: 10").table(&["--seeds", "0..120"], 0);
+    assert_eq!(named(&table["failure_modes"], "follower-crash")["runs"], 4);
+}

@@ -292,7 +292,10 @@ impl<'a> Dice<'a> {
 
     fn awkward_event(&mut self) -> Trigger {
         let plan = &self.subject.plan;
-        match (self.index(3), &plan.clients) {
+
+        // Without writes there may be no commit, so the fault would never begin.
+        let writers = plan.clients.as_ref().filter(|clients| clients.mix.put > 0 || clients.mix.cas > 0);
+        match (self.index(3), writers) {
             (_, None) => Trigger::Sent(Traffic::Heartbeats),
             (0, _) if plan.cluster.raft.snapshot_every.is_some() => Trigger::SnapshotTaken,
             _ => Trigger::EntryCommitted,
