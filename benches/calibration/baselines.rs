@@ -11,6 +11,9 @@ use squall_fuzzer::survival::{Row, Subject};
 
 const REFERENCE_ROUNDS: u64 = 24;
 
+/// Each scenario takes over twenty tables, so it is skipped if a run with a crash has more events than this.
+const MOST_EVENTS: u64 = 2_500;
+
 const CHANGES: [fn(&mut Plan); 5] = [
     |plan| plan.cluster.raft.check_quorum = false,
     |plan| plan.clients.iter_mut().for_each(|clients| clients.timeout = clients.timeout.saturating_mul(2)),
@@ -32,7 +35,7 @@ struct Totals {
 
 pub(crate) fn measure(first: u64, count: u64) {
     let mut totals = Totals::default();
-    for number in first..first + count {
+    for number in (first..).filter(|number| is_light(&subject(&draw(*number).text))).take(count as usize) {
         let text = draw(number).text;
         let baseline = tempfile::NamedTempFile::new().expect("a file");
         std::fs::write(&baseline, fuzz(&text, &["--trials", "0"]).0.to_string()).expect("written");
@@ -46,6 +49,11 @@ pub(crate) fn measure(first: u64, count: u64) {
         }
         println!("up to scenario {number}: {totals:?}");
     }
+}
+
+fn is_light(subject: &Subject) -> bool {
+    let crash = subject.tests_of("leader-crash");
+    crash.first().is_some_and(|seed| subject.run(*seed).outcome.cost <= MOST_EVENTS)
 }
 
 /// The text with the first harmful change, from the one whose `turn` it is.

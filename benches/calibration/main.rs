@@ -24,7 +24,7 @@ fn main() {
 
     match arguments.first().map(String::as_str) {
         Some("plans") => plans::measure(first.unwrap_or(5_000), count.unwrap_or(40)),
-        Some("baselines") => baselines::measure(first.unwrap_or(7_000), count.unwrap_or(20)),
+        Some("baselines") => baselines::measure(first.unwrap_or(8_000), count.unwrap_or(20)),
         _ => table::measure(first.unwrap_or(1_000), count.unwrap_or(40)),
     }
 }
