@@ -41,7 +41,7 @@ pub enum Hindered {
     Clock,
     /// The commands of clients are refused.
     Commands,
-    /// A node is told to give up or seek the leadership.
+    /// An operator makes a node give up or seek the leadership.
     Role,
     /// The members change.
     Membership,
