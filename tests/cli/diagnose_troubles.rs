@@ -276,7 +276,8 @@ fn after_a_restore_the_present_comes_first_and_is_the_only_verdict() {
     ] {
         let report = report(trouble, &[]);
         assert!(report.lines().nth(2).is_some_and(|line| line.starts_with(verdict)), "{report}");
-        assert_eq!(report.matches("t the end").count(), 1, "{report}");
+        let verdicts = report.matches("t the end").count() + report.matches("t the last line").count();
+        assert_eq!(verdicts, 1, "{report}");
     }
 }
 

@@ -4,7 +4,7 @@ use super::{MOST_MEMBERS, moment};
 use crate::render::page::{BAD, GOOD, Grid, ODD, Page};
 use anstyle::Style;
 use squall_judges::report::format::counted;
-use squall_logs::{Cluster, Member, Standing, State};
+use squall_logs::{Cluster, Member, State};
 
 pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
     if cluster.is_superseded {
@@ -13,7 +13,7 @@ pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
     }
 
     let standing = &cluster.standing;
-    let (style, verdict) = verdict(standing);
+    let (style, verdict) = verdict(cluster);
     page.alert(style, &verdict, "");
     page.paragraph(&standing.reason, Style::new());
 
@@ -38,19 +38,27 @@ pub(crate) fn fill_steps(page: &mut Page<'_>, cluster: &Cluster) {
 }
 
 /// Whether the cluster can write, and how many more failures it can take.
-fn verdict(standing: &Standing) -> (Style, String) {
+fn verdict(cluster: &Cluster) -> (Style, String) {
+    // A cluster that hangs may stop logging, so good news holds only up to the last line.
+    let last_line = if cluster.until.is_known() {
+        // With fractions of a second, the verdict would not fit into 80 columns.
+        let time = moment(cluster, cluster.until);
+        format!("the last line ({})", time.split('.').next().unwrap_or(&time))
+    } else {
+        "the last line".into()
+    };
+
+    let standing = &cluster.standing;
     let margin = match standing.spare_failures {
         None => String::new(),
-        Some(0) => ", but one more failure would stop it".into(),
+        Some(0) => ", but can't lose a member".into(),
         Some(spare) => format!(", and can lose {}", counted(spare as u64, "more member")),
     };
     let clusters = standing.separate_leaders.len();
     match standing.can_write {
         _ if clusters > 1 => (BAD, format!("At the end there are {clusters} separate clusters.")),
-        Some(true) if standing.is_healthy => {
-            (GOOD, format!("Healthy: at the end the cluster can write{margin}."))
-        }
-        Some(true) => (ODD, format!("At the end the cluster can write{margin}.")),
+        Some(true) if standing.is_healthy => (GOOD, format!("Healthy at {last_line}: it can write{margin}.")),
+        Some(true) => (ODD, format!("At {last_line} the cluster can write{margin}.")),
         Some(false) => (BAD, "At the end the cluster cannot write.".into()),
         None => (ODD, "These logs don't show whether the cluster can write at the end.".into()),
     }

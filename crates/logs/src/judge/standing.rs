@@ -12,7 +12,7 @@ use super::outages::misses_leader;
 use super::requests;
 use super::states::Source;
 use super::weighing::{Charge, Rank, Trouble};
-use crate::diagnosis::{FailedWrites, Finding, Outage};
+use crate::diagnosis::{FailedWrites, Finding, Outage, System};
 use crate::event::{Event, Fact, Id};
 use crate::known::Weight;
 use crate::state::{Standing, State};
@@ -369,11 +369,16 @@ impl Quorum<'_, '_> {
         let mut separate_leaders: Vec<String> =
             self.separate_leaders().iter().map(|spell| history.name(spell.member).to_owned()).collect();
         separate_leaders.sort_shared();
-        let answer = match separate_leaders.is_empty() {
+        let mut answer = match separate_leaders.is_empty() {
             true => self.corrected(answer, charges, failed),
             false => Answer::open("Each takes writes of its own, which the others never see.".into()),
         };
         let can_write = answer.can_write == Some(true);
+
+        // HashiCorp's heartbeats don't wait for the disk, so nobody misses such a leader.
+        if can_write && history.system != System::Etcd {
+            answer.reason += " A leader whose disk hangs may log nothing, so try a write.";
+        }
 
         // Health takes all logs, since only its own shows that a member is stuck.
         let is_complaining = charges.iter().any(|charge| charge.goes_on && charge.rank > Rank::Nothing);

@@ -177,3 +177,9 @@ fn closed_connections_are_an_outage_only_once_a_member_confirms_it() {
     let confirmed = format!("{closed}\n32 A $A stepped down to follower since quorum is not active");
     assert_eq!(standing(&confirmed, "ABC").0, Some(false));
 }
+
+#[test]
+fn a_quiet_log_comes_with_a_warning_where_a_hung_disk_causes_no_election() {
+    assert!(consul("", "ABC").standing.reason.contains("disk hangs"));
+    assert!(!etcd("", "ABC").standing.reason.contains("disk hangs"));
+}
