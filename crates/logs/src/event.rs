@@ -38,6 +38,8 @@ pub(crate) enum Fact {
     Unsealed,
     /// It began to shut down.
     Stopping,
+    /// It got a signal to stop. The line has no time, so the shutdown begins only with a later one.
+    Signalled,
     /// It hit an error that ends the process, or its supervisor saw the process end.
     Fatal,
     /// It panicked, at some time after this one: the line has no time of its own.

@@ -366,7 +366,23 @@ impl<'a> Quorum<'a, '_> {
         }
 
         let last_leader = self.office.last_reign(from).map(|reign| reign.leader);
-        Some(self.explain_by_states(&away, last_leader))
+        Some(self.only_voter_stopped(&away).unwrap_or_else(|| self.explain_by_states(&away, last_leader)))
+    }
+
+    /// The explanation if the cluster has one voter, and that was shut down.
+    fn only_voter_stopped(&self, away: &[Spell<'a>]) -> Option<Explanation> {
+        let [spell] = away else { return None };
+        let was_stopped = spell.state == State::Down && spell.line.fact == Fact::Stopping;
+        if !was_stopped || self.voters.count(spell.from) != 1 {
+            return None;
+        }
+
+        let summary = match lives::was_signalled(self.history, spell.member, spell.line) {
+            true => "The only voter was shut down by a signal",
+            false => "The only voter was shut down",
+        };
+        let verdict = Verdict::shown(Cause::MemberDown, summary.into());
+        Some(verdict.blaming(self.history, Some(spell.member), [Some(spell.line)]))
     }
 
     /// Explains the lack of a quorum by the states of the voters that are away.

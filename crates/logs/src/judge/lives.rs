@@ -195,6 +195,13 @@ pub(super) fn empty_restart(history: &History, member: Id) -> Option<&Event> {
     history.of(member, joined.time + SECOND).filter(|event| event.fact == Fact::Configured(0)).last()
 }
 
+/// Whether a signal began the shutdown that a member logs in the line `stop`.
+pub(super) fn was_signalled(history: &History, member: Id, stop: &Event) -> bool {
+    let earlier = history.of(member, Time::FIRST).take_while(|event| event.time <= stop.time);
+    let last_turn = earlier.filter(|event| matches!(event.fact, Fact::Started | Fact::Signalled)).last();
+    stop.text.contains("signal") || last_turn.is_some_and(|event| event.fact == Fact::Signalled)
+}
+
 /// When a member was retired, if it was: it worked until it was removed, and then ended for good.
 pub(super) fn retirement(history: &History, member: Id) -> Option<Time> {
     let life = find(history, member).pop()?;

@@ -27,6 +27,9 @@ use std::cmp::Reverse;
 /// Complaints within this time of a start, or of the first election after it, are growing pains.
 const SETTLING: Span = Span(10 * SECOND.0);
 
+/// The others notice a member's shutdown within this time, and a tool that stops all has reached the next.
+const SHUTDOWN_WAKE: Span = Span(30 * SECOND.0);
+
 /// If nothing shows that the cluster works, a complaint from this long before the end may still hold.
 const RECENT: Span = Span(600 * SECOND.0);
 
@@ -442,7 +445,11 @@ impl<'a> Scales<'a, '_> {
         // A member that is cut off or stuck still runs.
         let last_absence = self.states.absence(own, history.end());
         let is_gone = last_absence.is_some_and(|spell| !matches!(spell.state, State::CutOff | State::Stuck));
-        is_gone && !has_worked_since
+
+        // A process that goes on to shut down in order did not end with these lines.
+        let has_stopped_since =
+            last_absence.is_some_and(|spell| spell.line.fact == Fact::Stopping && spell.from > group.last);
+        is_gone && !has_worked_since && !has_stopped_since
     }
 
     /// Whether they say that a server is in no cluster, and no line speaks against that.
@@ -538,17 +545,41 @@ impl<'a> Scales<'a, '_> {
         })
     }
 
-    /// Whether a member logs these complaints only while it shuts down. Much fails then, such as a transfer
-    /// to peers that have stopped first, and none of that is why it shuts down.
+    /// Whether a member logs these complaints only while it or its peers shut down. Much fails then, such as
+    /// a transfer to peers that have stopped first, and none of that is why they shut down.
     fn follows_from_shutdown(&self, group: &Group<'_>) -> bool {
         let is_in_shutdown = |run: &&Run| {
-            let spell = group.own.and_then(|own| self.states.absence(own, run.first));
-            let stop = spell.filter(|spell| spell.line.fact == Fact::Stopping);
+            let stop = group.own.and_then(|own| self.shutdown(own, run.first));
             run.is_timed
                 && stop.is_some_and(|stop| stop.line.position < run.quote.position && run.last <= stop.until)
         };
         let is_grave = group.level == Level::Fatal || group.weight() >= Some(Weight::Harm);
-        !is_grave && group.runs.iter().all(is_in_shutdown)
+        !is_grave && (group.runs.iter().all(is_in_shutdown) || self.is_in_wake_of_shutdown(group))
+    }
+
+    /// Whether complaints began just after another member was shut down, and are accounted for by that: their
+    /// writer is stopped next, or a name is gone, as that of a stopped container is.
+    fn is_in_wake_of_shutdown(&self, group: &Group<'_>) -> bool {
+        let others = (0..self.states.steps.len()).filter(|member| Some(*member) != group.own);
+        let mut stops = others.filter_map(|member| self.shutdown(member, group.first));
+
+        // A failed lookup that names its peer is judged by the state of that peer.
+        let is_lost_name =
+            group.peer.is_none() && group.known.is_some_and(|known| known.row.cause == Cause::Resolution);
+        let is_stopped_next = |stop: &Spell<'_>| {
+            let soon = (stop.from + SHUTDOWN_WAKE).min(stop.until);
+            let own_stop = group.own.and_then(|own| self.shutdown(own, soon));
+            own_stop.is_some_and(|own_stop| own_stop.from >= group.first)
+        };
+        stops.any(|stop| {
+            let is_in_wake = group.first - stop.from < SHUTDOWN_WAKE && group.last <= stop.until;
+            is_in_wake && (is_lost_name || is_stopped_next(&stop))
+        })
+    }
+
+    /// The absence of a member at a time, if it began with an orderly shutdown.
+    fn shutdown(&self, member: Id, time: Time) -> Option<Spell<'a>> {
+        self.states.absence(member, time).filter(|spell| spell.line.fact == Fact::Stopping)
     }
 
     fn is_shutting_down(&self, member: Option<Id>, time: Time) -> bool {

@@ -50,6 +50,16 @@ const PACKAGES: [&str; 28] = [
 /// Packages whose name gives etcd away, even in a line without a level.
 const OWN_PACKAGES: [&str; 5] = ["etcdmain", "etcdserver", "rafthttp", "mvcc", "wal"];
 
+/// Those of etcd's packages whose names many programs use.
+const COMMON_PACKAGES: [&str; 8] = ["api", "auth", "backend", "pkg", "schema", "storage", "v3", "version"];
+
+/// Whether an entry is taken for etcd's only by the name of a package that other programs have too.
+pub(super) fn rests_on_common_package(entry: &Entry<'_>, meaning: &Meaning<'_>) -> bool {
+    meaning.system == Some(System::Etcd)
+        && meaning.is_empty()
+        && COMMON_PACKAGES.contains(&parts::package(&entry.module))
+}
+
 /// What an entry says, if it is of etcd or of its Raft in another program.
 pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
     let mut meaning = Meaning::new(Some(System::Etcd));

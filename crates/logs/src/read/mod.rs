@@ -3,6 +3,7 @@
 //! A line passes through `entry`, which takes it apart, and through `etcd`, `hashicorp` or `plain`, which say
 //! what it means. Its facts go to `events`. If it is a complaint, known or not, it also counts in `runs`.
 
+mod above;
 mod array;
 mod entry;
 mod etcd;
@@ -28,6 +29,7 @@ use crate::diagnosis::{Diagnosis, File, Level, System};
 use crate::event::{Event, Fact, Id};
 use crate::known::{self, Weight, Writer};
 use crate::text::printable;
+use above::Above;
 use entry::{Entry, Envelope, Style};
 use events::Events;
 use indented::{Object, Part};
@@ -69,6 +71,7 @@ pub struct Logs {
     untimed_lines: u64,
     /// Whether the last entry was a bystander's, and so are the lines that continue it.
     is_bystander: bool,
+    above: Above,
     /// The entry of several lines that is being read.
     object: Option<Object>,
 }
@@ -154,6 +157,7 @@ impl Logs {
         self.section = title.map(printable);
         self.sources.clear();
         self.is_bystander = false;
+        self.above = Above::Other;
         self.object = None;
         self.runs.begin_file();
     }
@@ -240,7 +244,9 @@ impl Logs {
         // Among lines with times, an election without one can't be placed.
         if moment.is_borrowed {
             let all = meaning.facts.len();
-            meaning.facts.retain(|(fact, _)| matches!(fact, Fact::Panicked | Fact::StartFailed));
+            meaning
+                .facts
+                .retain(|(fact, _)| matches!(fact, Fact::Panicked | Fact::StartFailed | Fact::Signalled));
             file.untimed += u64::from(meaning.facts.len() < all);
         }
         file.raft += u64::from(!meaning.facts.is_empty());
@@ -293,6 +299,7 @@ impl Logs {
             Style::HashiCorp => hashicorp::meaning(entry),
             _ => etcd::meaning(entry).or_else(|| hashicorp::meaning(entry)),
         };
+        let stated = stated.filter(|meaning| !self.only_resembles_etcd(&envelope.source, entry, meaning));
         let mut meaning = stated.unwrap_or_else(|| Meaning::new(None));
         meaning.level = meaning.level.max(entry.level);
         meaning.is_complaint = entry.level == Level::Info && plain::tells_of_trouble(entry);
@@ -300,6 +307,7 @@ impl Logs {
             plain::add_to(&mut meaning, entry, program);
         }
         meaning.is_complaint |= meaning.level > Level::Info;
+        self.above.pass(entry, &mut meaning);
 
         if !entry.is_continuation {
             self.is_bystander = parts::is_bystander(entry, &meaning);
@@ -333,6 +341,15 @@ impl Logs {
             || self.may_matter(&envelope.source, entry, &meaning)
             || is_known_message();
         matters.then_some(meaning)
+    }
+
+    /// Whether a line shares only a common package name with etcd, and its prefix or logger suggests another
+    /// program.
+    fn only_resembles_etcd(&self, source: &str, entry: &Entry<'_>, meaning: &Meaning<'_>) -> bool {
+        let has_foreign_prefix = || !source.is_empty() && Program::named_in(source).is_none();
+        etcd::rests_on_common_package(entry, meaning)
+            && !self.has_stream(source, Style::Etcd)
+            && (entry.style == Style::PingCap || has_foreign_prefix())
     }
 
     /// Whether a line that could be of any program may be of a member.

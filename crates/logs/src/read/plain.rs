@@ -168,6 +168,8 @@ fn banner<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
             meaning.banner = Some(Banner::Start);
         } else if notice.ends_with("shutdown triggered") {
             meaning.banner = Some(Banner::Shutdown);
+        } else if matches!(notice, "Caught signal: terminated" | "Caught signal: interrupt") {
+            meaning.add(Fact::Signalled, None);
         }
         return Some(());
     }

@@ -122,6 +122,10 @@ impl Stream {
     /// Whether a line of this system can belong to the stream. If so, the stream is of that system from now.
     pub(super) fn accepts(&mut self, system: Option<System>) -> bool {
         let Some((own, other)) = self.system.zip(system) else {
+            // Any settings up to here came from a banner, and etcd prints none.
+            if system == Some(System::Etcd) {
+                self.settings = Settings::default();
+            }
             self.system = self.system.or(system);
             return true;
         };
@@ -163,6 +167,10 @@ impl Stream {
 
     /// Keeps what a line says about the whole stream, and completes its meaning by the lines before it.
     pub(super) fn take_in(&mut self, meaning: &mut Meaning<'_>, moment: Moment, entry: &Entry<'_>) {
+        // etcd logs its version. One that is printed in a banner is of some other program.
+        if self.system == Some(System::Etcd) && meaning.system.is_none() {
+            meaning.settings.version = None;
+        }
         self.settings.update(std::mem::take(&mut meaning.settings));
         self.program = meaning.program.or(self.program);
         self.hint = self.hint.or(meaning.hint);

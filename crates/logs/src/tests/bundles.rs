@@ -47,3 +47,17 @@ fn the_log_of_a_client_is_no_member_whatever_its_name() {
     let log = "2026/01/05 10:00:00 [FATAL] dial tcp 192.0.2.1:2379: connect: connection refused\n";
     assert!(clusters(&[("etcd.log".into(), log)]).is_empty());
 }
+
+#[test]
+fn a_program_beside_etcd_gives_it_neither_a_name_nor_a_version() {
+    let etcd = r#"{"level":"info","ts":"2026-03-02T09:00:00.100Z","msg":"starting an etcd server","etcd-version":"3.5.17","name":"a"}"#;
+    for line in [
+        r#"[2026/03/02 09:00:02.000 +00:00] [INFO] [storage/files.go:10] ["ready"] [root=files]"#,
+        r#"{"level":"info","ts":"2026-03-02T09:00:02.000Z","caller":"api/files.go:10","msg":"ready"}"#,
+    ] {
+        let log = format!("app-1 | Version:   v9.1.0\netcd-1 | {etcd}\napp-1 | {line}\n");
+        let cluster = only(&[("compose.log".into(), log)]);
+        assert_eq!((cluster.program, cluster.version.as_deref()), (None, Some("3.5.17")), "{line}");
+        assert_eq!(cluster.until, cluster.from, "{line}");
+    }
+}

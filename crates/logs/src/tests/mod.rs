@@ -8,6 +8,7 @@ mod limits;
 mod members;
 mod metrics;
 mod requests;
+mod shutdowns;
 mod transformations;
 
 use crate::time::{SECOND, Stamp};
