@@ -4,10 +4,10 @@ use clap::Command;
 
 /// Each heading with its commands.
 const GROUPS: [(&str, &[&str]); 4] = [
-    ("Run a scenario", &["run", "explain", "list", "check"]),
+    ("Run a scenario", &["run", "explain", "fuzz", "list", "check"]),
     ("Learn Raft", &["play", "learn", "lab"]),
     ("Operate etcd, Consul, Nomad, Vault or TiKV", &["diagnose", "from", "advise", "study"]),
-    ("Test your own Raft", &["fuzz", "shrink", "resolve", "compare", "diff", "merge", "check-history"]),
+    ("Test your own Raft", &["shrink", "resolve", "compare", "diff", "merge", "check-history"]),
 ];
 
 /// The commands about Squall itself. Few users need them, so they are only named.
