@@ -55,11 +55,11 @@ are, and 2 if nothing could be run; `squall run --implementation`, as in the `re
 run. After an interrupt the report covers the seeds that every implementation has run, and the exit code is 6.";
 
 pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let implementations = chosen(&[&arguments.implementations[..], &arguments.implementation].concat())?;
     let seeds = arguments.chosen.range()?;
     // Squall's own Raft can express every scenario.
     let scenarios =
         Scenario::read_all(&arguments.files, Some(Implementation::Squall), false, output)?.scenarios;
+    let implementations = chosen(&[&arguments.implementations[..], &arguments.implementation].concat())?;
     if let Some(out) = &arguments.out {
         output.files.writes_forms("--out", &out.join("comparison"), Form::FILES.map(|(form, _)| form))?;
     }
