@@ -51,11 +51,8 @@ diff json > "$reports/diff-cold-start.json"
 has() { "$squall" run scenarios/cold-start.ron --implementation "$1" --quiet > /dev/null 2>&1; }
 if has RaftRs && has OmniPaxos; then
     "$squall" compare --implementations Squall,RaftRs,OmniPaxos --seeds 0..10 --quiet --out "$work/comparison" \
-        scenarios/cold-start.ron scenarios/leader-crash.ron scenarios/minority-partition.ron \
-        scenarios/rolling-restarts.ron scenarios/disk/stalled-leader.ron scenarios/network/lossy.ron \
-        scenarios/partial/quorum-loss-pre-vote.ron scenarios/partial/constrained-plain.ron \
-        scenarios/partial/chained-plain.ron scenarios/storms/leaders-only.ron \
-        scenarios/transfer/handed-over-first.ron scenarios/findings/raft-rs-lease-outlived.ron > /dev/null
+        scenarios/leader-crash.ron scenarios/partial/quorum-loss-pre-vote.ron \
+        scenarios/findings/raft-rs-lease-outlived.ron > /dev/null
     for form in md html; do
         cp "$work/comparison/comparison.$form" "$reports/implementations.$form"
     done

@@ -79,7 +79,7 @@ impl Page<'_> {
         }
 
         self.overview(of);
-        self.service(of);
+        self.leaders(of);
         for scenario in &of.scenarios {
             let verdicts = verdicts.iter().filter(|verdict| verdict.file == scenario.file);
             self.one_scenario(of, scenario, &Vec::from_iter(verdicts));
@@ -89,7 +89,7 @@ impl Page<'_> {
     }
 
     fn overview(&mut self, of: &Comparison) {
-        self.heading("Overview", "verdict, and the share of the time with a leader");
+        self.heading("Overview", "verdict, and the share of operations done if there are clients");
         let mut grid = of.head("scenario");
         for scenario in &of.scenarios {
             push_row(
@@ -101,19 +101,16 @@ impl Page<'_> {
         self.grid(grid);
     }
 
-    /// A leader is of no use if it serves nobody, so several scenarios with clients get a second overview.
-    fn service(&mut self, of: &Comparison) {
-        let figure = Figure::ClientAvailability;
-        let has_clients =
-            |scenario: &&OfScenario| scenario.cells.iter().any(|cell| cell.figure(figure).is_some());
-        let served: Vec<&OfScenario> = of.scenarios.iter().filter(has_clients).collect();
-        if served.len() < 2 {
+    /// The second overview, which also covers scenarios without clients. One scenario's own table is enough.
+    fn leaders(&mut self, of: &Comparison) {
+        if of.scenarios.len() < 2 {
             return;
         }
 
-        self.heading("Clients", "the share of operations done");
+        let figure = Figure::LeaderAvailability;
+        self.heading("Leaders", "the share of the time with a leader");
         let mut grid = of.head("scenario");
-        for scenario in served {
+        for scenario in &of.scenarios {
             let mut row = vec![scenario.scenario.clone()];
             for cell in &scenario.cells {
                 row.push(cell.figure(figure).map_or("-".into(), |share| figure.metric().text(share.mean)));
@@ -139,9 +136,9 @@ impl Page<'_> {
 
         let mut grid = all.head("");
         push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
-        for figure in FIGURES {
-            push_figure(&mut grid, all, of, figure);
-        }
+
+        // A leader is of no use if it serves nobody, so the clients come first.
+        push_figure(&mut grid, all, of, Figure::ClientAvailability);
         for metric in [DOWNTIME, LONGEST_OUTAGE, THROUGHPUT, MESSAGES] {
             let values = |name: &&str| {
                 let verdict = verdicts.iter().find(|verdict| verdict.implementation == *name)?;
@@ -151,6 +148,9 @@ impl Page<'_> {
             let others = all.implementations[1..].iter().map(values);
             let others = others.map(|values| values.map_or("-".into(), |values| metric.text(values.new)));
             grid.rows.push([metric.name.into(), metric.text(any.old)].into_iter().chain(others).collect());
+        }
+        for figure in FIGURES.into_iter().filter(|figure| *figure != Figure::ClientAvailability) {
+            push_figure(&mut grid, all, of, figure);
         }
         self.grid(grid);
 
@@ -277,7 +277,7 @@ fn interrupted(of: &Comparison, interruption: Interruption) -> String {
 /// A cell of the overview.
 fn in_short(cell: &Cell, seeds: u64) -> (String, Style) {
     let (text, style) = verdict(cell, seeds);
-    let Some(share) = cell.figure(Figure::LeaderAvailability) else { return (text, style) };
+    let Some(share) = cell.figure(Figure::ClientAvailability) else { return (text, style) };
 
     // The share goes on a line of its own unless the verdict is a single word.
     let gap = if text.contains(char::is_whitespace) { '\n' } else { ' ' };

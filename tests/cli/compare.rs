@@ -170,14 +170,19 @@ mod with_all {
     }
 
     #[test]
-    fn scenarios_with_clients_have_an_overview_of_operations_done() {
+    fn the_service_to_clients_comes_before_the_leaders() {
         let scenarios = ["cold-start", "two-node-cluster", "defragmented-leader"];
         let printed = compared(
             &[&scenarios[..], &["--implementations", "Squall,OmniPaxos", "--form", "markdown"]].concat(),
         );
-        let table = printed.split("## ").find(|part| part.starts_with("Clients")).expect("an overview");
-        assert!(table.contains("| two-node-cluster | ") && table.contains(" % | - |"), "{table}");
-        assert!(!table.contains("cold-start"), "{table}");
+        let part = |title| printed.split("## ").find(|part| part.starts_with(title)).expect(title);
+        assert!(part("Overview").contains("| cold-start | pass | "), "{printed}");
+        assert!(part("Leaders").contains("| cold-start | 9"), "{printed}");
+
+        let (_, rows) = part("two-node-cluster").split_once("| client availability | ").expect("a row");
+        let (served, later) = rows.split_once(" |").expect("a cell");
+        assert!(part("Overview").contains(&format!("| two-node-cluster | pass, {served} |")), "{printed}");
+        assert!(later.contains("| leader availability |"), "{printed}");
     }
 
     #[test]
