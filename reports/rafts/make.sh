@@ -47,7 +47,9 @@ fault pause-leader 'Pause(Leader)'
 compare() {
     "${SQUALL:-squall-guests}" compare "$1/*.ron" --seeds "$2" --out "compared-$1" \
         --implementations Squall,etcd.wasm,RaftRs,hashicorp.wasm,OpenRaft,OmniPaxos > /dev/null
-    sed 's/`squall /`squall-guests /' "compared-$1/comparison.md" > "$root/reports/rafts/$1.md"
+    # Only the two overviews are committed. The table of each scenario stays in the working folder.
+    awk '/^## / && ++sections > 2 { exit } { sub(/`squall /, "`squall-guests "); print }' "compared-$1/comparison.md" |
+        sed '$d' > "$root/reports/rafts/$1.md"
 }
 compare faults 0..10
 compare incidents 0..5
@@ -71,6 +73,6 @@ column RaftRs 'heartbeat: "200ms", election_timeout: ("2s", "4s")' > column-3
 column hashicorp.wasm 'heartbeat: "50ms", election_timeout: ("1s", "2s"), '"$protected" > column-4
 column OpenRaft 'heartbeat: "50ms", election_timeout: ("150ms", "300ms")' > column-5
 {
-    printf '# Each with its own settings\n\nThe share of operations done in 10 seeds. [README.md](README.md#own-settings) has the settings.\n\n'
+    printf '# Each with its own settings\n\nThe median share of operations done in 10 seeds. [README.md](README.md#own-settings) has the settings.\n\n'
     paste -d '|' column-? /dev/null
 } > "$root/reports/rafts/defaults.md"
