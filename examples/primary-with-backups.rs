@@ -162,3 +162,14 @@ fn a_single_partition_makes_it_forget() {
     assert_eq!(found.plan.faults.len(), 1, "{found}");
     assert!(found.text.contains("Partition"), "{found}");
 }
+
+#[test]
+fn its_worst_failure_mode_replays() -> Result<(), squall::scenario::Errors> {
+    let text = include_str!("primary-with-backups/primary-crash.ron");
+    assert!(!squall::Run::over(&PrimaryWithBackups, text)?.judge().report().failed());
+
+    let table = squall::Fuzzer::over(&PrimaryWithBackups, text)?.with_seeds(0..12).run();
+    let worst = &table.failure_modes[0];
+    assert!(squall::Run::new(&worst.worst_run).judge().report().failed());
+    Ok(())
+}

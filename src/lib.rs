@@ -73,6 +73,20 @@
 //! squall::testing::Storm::over(&MyRaft).fuzz("quick", 0..3);
 //! ```
 //!
+//! [`Run::over`] and [`Fuzzer::over`] give you one run and the table of failure modes. Both refuse a scenario
+//! that asks for a feature which your software [lacks](replica::Software::lacks).
+//!
+//! ```
+//! # use squall::raft::RaftSoftware as MyRaft;
+//! # let text = squall::scenario::shipped::find("leader-crash")[0].text;
+//! assert!(!squall::Run::over(&MyRaft, text)?.judge().report().failed());
+//!
+//! for mode in squall::Fuzzer::over(&MyRaft, text)?.with_seeds(0..30).run().failure_modes {
+//!     println!("{}: {} of {} runs failed", mode.name, mode.failed, mode.runs);
+//! }
+//! # Ok::<(), squall::scenario::Errors>(())
+//! ```
+//!
 //! [`Journal`](replica::Journal) keeps a log for you. [`cli::main_with`] gives your Raft all commands of the
 //! program.
 //!

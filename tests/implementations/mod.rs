@@ -3,6 +3,7 @@
 //! `own_program.rs` is a test program of its own.
 
 mod adapters;
+mod handed_in;
 mod own_rules;
 mod own_software;
 mod unshielded;

@@ -151,7 +151,7 @@ impl Storm {
     pub fn scenarios(&self, files: impl AsRef<Path>) {
         self.check_lacks();
         let files = files.as_ref();
-        let all = scenarios_in(files);
+        let all = scenarios_in(files, self.software);
         assert!(!all.is_empty(), "{} has no scenario", files.display());
         let (mut failed, mut unjudged) = (Vec::new(), Vec::new());
         for (number, (path, plan)) in (0..).zip(&all) {
@@ -432,7 +432,7 @@ fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// The scenarios at a path, sorted by name.
-fn scenarios_in(files: &Path) -> Vec<(PathBuf, Plan)> {
+fn scenarios_in(files: &Path, software: Option<SharedSoftware>) -> Vec<(PathBuf, Plan)> {
     let paths = if files.is_dir() {
         ron_files_in(files).unwrap_or_else(|error| panic!("{}: {error}", files.display()))
     } else {
@@ -440,7 +440,13 @@ fn scenarios_in(files: &Path) -> Vec<(PathBuf, Plan)> {
     };
     let read = |path: PathBuf| {
         let text = read_text(&path);
-        match scenario::read_either(&text) {
+
+        // A finding names the software that it was found with, which only its own program can load.
+        let meant = match (scenario::read_either(&text), software) {
+            (Err(_), Some(own)) => scenario::read_either_for(&text, Some(adapters::hand_in(own))),
+            (meant, _) => meant,
+        };
+        match meant {
             Ok((Meant::Scenario(plan), _)) => Some((path, *plan)),
             Ok((Meant::Profile(_), _)) => None,
             // Studies are ignored.

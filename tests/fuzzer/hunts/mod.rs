@@ -6,7 +6,7 @@ mod extremes;
 mod golden;
 mod learning;
 #[allow(dead_code, reason = "the tests of a whole program use the rest")]
-mod negligent;
+pub(crate) mod negligent;
 mod scripted;
 
 use crate::common::some_of;

@@ -19,7 +19,6 @@ pub(crate) enum Negligent {
     IgnoresStickiness,
     IgnoresCheckQuorum,
     /// It says that it has no check-quorum.
-    #[allow(dead_code, reason = "only the tests of a user's program have it")]
     LacksCheckQuorum,
     IgnoresFlowLimits,
     NeverCompacts,

@@ -8,6 +8,8 @@ use squall_core::time::Time;
 use squall_core::trace::Observer;
 use squall_core::world::End;
 use squall_judges::report::{Evidence, ExtendedReport, Judges, Outcome, Report};
+use squall_language::adapters::{self, SharedSoftware};
+use squall_language::scenario::{self, Errors};
 use std::borrow::Cow;
 
 /// Runs a plan and returns its report.
@@ -34,7 +36,23 @@ pub struct Run<'plan, 'run> {
 impl<'plan, 'run> Run<'plan, 'run> {
     /// The run of a plan with its own seed and the default options.
     pub fn new(plan: &'plan Plan) -> Self {
-        Self { plan: Cow::Borrowed(plan), options: None, observers: Vec::new(), has_digest: true }
+        Self::of_plan(Cow::Borrowed(plan))
+    }
+
+    /// The run of a scenario's text with your software, whatever implementation the scenario names.
+    ///
+    /// # Errors
+    /// If the text is not a valid scenario, or asks for a feature that the software lacks.
+    ///
+    /// # Panics
+    /// If [`Software::lacks`](squall_core::replica::Software::lacks) names an unknown feature.
+    pub fn over(software: SharedSoftware, text: &str) -> Result<Self, Errors> {
+        let (plan, _warnings) = scenario::read_for(text, Some(adapters::hand_in(software)))?;
+        Ok(Self::of_plan(Cow::Owned(plan)))
+    }
+
+    fn of_plan(plan: Cow<'plan, Plan>) -> Self {
+        Self { plan, options: None, observers: Vec::new(), has_digest: true }
     }
 
     /// Replaces the scenario's seed.

@@ -29,7 +29,8 @@ pub struct Options {
     pub disturbance: Option<Duration>,
     /// Ends the run at this time, if that is before the plan's end.
     pub until: Option<Time>,
-    /// The software of the nodes, instead of the one that the plan names.
+    /// The software of the nodes, instead of the one that the plan names. Unlike
+    /// [`Run::over`](crate::runner::Run::over), this accepts a plan that asks for what the software lacks.
     pub software: Option<SharedSoftware>,
 }
 

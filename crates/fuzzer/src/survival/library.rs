@@ -5,6 +5,7 @@ use crate::runner::in_order;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_judges::report::RunVerdict;
+use squall_language::adapters::{self, SharedSoftware};
 use squall_language::scenario::{self, Errors};
 use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, Range};
@@ -74,8 +75,25 @@ impl Fuzzer {
     /// If the text is not a valid scenario.
     pub fn new(text: &str) -> Result<Self, Errors> {
         let (plan, _warnings) = scenario::read(text)?;
-        let subject = Subject::new(&plan, text, None);
-        Ok(Self { seeds: None, subject, jobs: 0 })
+        Ok(Self::of_plan(&plan, text))
+    }
+
+    /// Like [`Fuzzer::new`] with your software, whatever implementation the scenario names. Failure modes
+    /// that need a feature which it lacks are [not tested](FuzzReport::not_tested). Each
+    /// [worst run](FailureMode::worst_run) replays with your software too.
+    ///
+    /// # Errors
+    /// If the text is not a valid scenario, or asks for a feature that the software lacks.
+    ///
+    /// # Panics
+    /// If [`Software::lacks`](squall_core::replica::Software::lacks) names an unknown feature.
+    pub fn over(software: SharedSoftware, text: &str) -> Result<Self, Errors> {
+        let (plan, _warnings) = scenario::read_for(text, Some(adapters::hand_in(software)))?;
+        Ok(Self::of_plan(&plan, text))
+    }
+
+    fn of_plan(plan: &Plan, text: &str) -> Self {
+        Self { seeds: None, subject: Subject::new(plan, text, None), jobs: 0 }
     }
 
     /// Sets the seeds. By default each failure mode gets as many as its verdict needs.

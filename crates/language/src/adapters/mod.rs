@@ -10,12 +10,15 @@
 //! name.
 
 mod expressible;
+mod handed_in;
 mod registry;
 
 pub(crate) use expressible::restrict_at;
 pub use expressible::{
     Place, Unexpressed, check_lacks, lacked, markdown, remove_lacked, restrict, unexpressed,
 };
+pub use handed_in::hand_in;
+pub(crate) use handed_in::handed_in;
 /// The earlier name.
 #[doc(hidden)]
 pub use registry::SharedSoftware as Own;
@@ -34,7 +37,10 @@ pub fn software(implementation: Implementation) -> Option<&'static dyn Software>
         Implementation::Squall => Some(&RaftSoftware),
         Implementation::RaftRs => raft_rs(),
         Implementation::OmniPaxos => omni_paxos(),
-        Implementation::Guest(guest) => registry::software(guest.name).ok().map(|own| own as &dyn Software),
+        Implementation::Guest(guest) => {
+            let own = handed_in(implementation).or_else(|| registry::software(guest.name).ok())?;
+            Some(own)
+        }
     }
 }
 
@@ -49,7 +55,9 @@ pub fn of(implementation: Implementation) -> &'static dyn Software {
 
 /// Why this program can't run an implementation, and what helps; none if it can.
 pub fn missing(implementation: Implementation) -> Option<(String, String)> {
-    if let Implementation::Guest(guest) = implementation {
+    if let Implementation::Guest(guest) = implementation
+        && handed_in(implementation).is_none()
+    {
         return registry::software(guest.name).err();
     }
     let feature = implementation.feature().filter(|_| software(implementation).is_none())?;

@@ -37,6 +37,7 @@ pub(super) fn check(plan: &Plan, is_named_by_caller: bool, notes: &mut Notes<'_>
     for found in adapters::unexpressed(plan) {
         let message = format!("`{name}` can't express `{}`: {}", found.switch, found.why);
         let help = match is_named_by_caller {
+            _ if adapters::handed_in(implementation).is_some() => "remove it from the scenario",
             true => "remove it, or run it with another implementation: `--implementation Squall`",
             false => "remove it, or write `implementation: Squall`",
         };
