@@ -1,6 +1,8 @@
 //! `Run` and `Fuzzer` take a user's software, and honour what it lacks.
 
 use crate::fuzzer::hunts::negligent::Negligent;
+use squall::plan::Implementation;
+use squall::scenario::read_for;
 use squall::testing::Storm;
 use squall::{Fuzzer, Run};
 
@@ -42,4 +44,21 @@ fn a_failure_mode_replays_with_its_software_and_passes_with_the_fix() {
     let folder = tempfile::tempdir().expect("a folder");
     std::fs::write(folder.path().join("row.ron"), &row.worst_scenario).expect("written");
     Storm::over(fixed).scenarios(folder.path());
+}
+
+#[test]
+fn a_row_saved_with_a_library_still_models_the_system_with_squalls_raft() {
+    let model = |text: &str| {
+        let (plan, _) = read_for(text, Some(Implementation::Squall)).expect("a scenario");
+        (plan.cluster.raft, plan.extras.raft)
+    };
+    for cluster in ["like: Nomad", "like: Etcd", "like: Nomad, raft: (pre_vote: false)"] {
+        let text = scenario(cluster);
+        let fuzzer = Fuzzer::over(&Negligent::LacksCheckQuorum, &text).expect("a scenario");
+        let row = fuzzer.with_seeds(0..1).run().failure_modes.remove(0);
+        assert_eq!(model(&row.worst_scenario), model(&text), "{cluster}");
+
+        let library = Some(row.worst_run.cluster.implementation);
+        assert_eq!(read_for(&row.worst_scenario, library).expect("a scenario").0, row.worst_run);
+    }
 }

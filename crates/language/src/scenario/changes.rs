@@ -16,7 +16,7 @@ type Field<'t> = (String, &'t str);
 /// Each setting that `new` changes, such as `cluster.voters: 5 (was 3)`.
 #[doc(hidden)]
 pub fn changes(old: &Plan, new: &Plan) -> Vec<String> {
-    let texts = [old, new].map(super::write);
+    let texts = [old, new].map(super::write::write_all);
     let [old, new] = texts.each_ref().map(|text| {
         let mut fields = Vec::new();
         add_fields(&Document::new(text).root, "", text, &mut fields);

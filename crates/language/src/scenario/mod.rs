@@ -29,6 +29,7 @@ mod edit;
 mod everyday_words;
 mod help;
 mod language;
+mod left_to_library;
 mod nearest;
 mod notes;
 mod parse;

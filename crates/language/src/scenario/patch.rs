@@ -4,7 +4,8 @@ use super::document::{Content, Document, Value};
 use super::edit::{IDENTIFYING, Key, identity, with_value, without_field};
 use super::schema::{Between, Scenario};
 use super::vocabulary::Language;
-use super::{meaning_of, read_for, write};
+use super::write::write_all;
+use super::{meaning_of, read_for};
 use squall_core::ids::NodeSet;
 use squall_core::plan::Plan;
 use std::collections::BTreeMap;
@@ -115,7 +116,7 @@ fn differing(old: &Settings, new: &Settings) -> Vec<Vec<Key>> {
 }
 
 fn settings(plan: &Plan) -> Settings {
-    let text = write(plan);
+    let text = write_all(plan);
     let document = Document::new(&text);
 
     let mut settings = Settings::new();

@@ -2,13 +2,13 @@
 //! one plan.
 
 use super::described::{Names, Shape};
-use super::meaning_of;
 use super::schema::{
     Arrival, Beginning, Clients, Clock, Cluster, DirectedLink, Disk, Ending, Fault, Integrity, Link, Network,
     Node, NodeOrSite, Premise, Raft, Rpc, Scenario, Storm, Strict, Targets, per_second,
 };
 use super::validate::{overlapping, refused};
 use super::vocabulary::Language;
+use super::{left_to_library, meaning_of};
 use squall_core::plan::{self, Cpu, Extras, Plan};
 use std::num::NonZeroU64;
 
@@ -18,6 +18,11 @@ use std::num::NonZeroU64;
 /// If the plan breaks its own rules: a link that ends at many nodes, a name or a fault that is not there, a
 /// fault that something refers to and that has no id.
 pub fn write(plan: &Plan) -> String {
+    left_to_library::file(scenario(plan).write(&Names { plan }), plan)
+}
+
+/// Like [`write()`], also with the settings that the implementation ignores, for comparing plans.
+pub(super) fn write_all(plan: &Plan) -> String {
     scenario(plan).write(&Names { plan }).file()
 }
 
@@ -41,7 +46,7 @@ pub fn write_with_sites(plan: &Plan, original: &Plan, text: &str) -> String {
             _ => scenario.network.sites.iter_mut().for_each(|site| site.clients = 0),
         }
     }
-    scenario.write(&Names { plan }).file()
+    left_to_library::file(scenario.write(&Names { plan }), plan)
 }
 
 fn scenario(plan: &Plan) -> Scenario {
