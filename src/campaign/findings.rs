@@ -16,7 +16,7 @@ use squall_fuzzer::demands::describe;
 use squall_fuzzer::fuzz::{Failure, Signature, Strategy};
 use squall_fuzzer::runner;
 use squall_judges::report::format::counted;
-use squall_judges::report::{ExtendedReport, Host, Report, option_of_other, shell_word};
+use squall_judges::report::{ExtendedReport, Host, Report, option_for, program_for, shell_word};
 use squall_language::{adapters, scenario};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -140,11 +140,12 @@ impl<'a> Findings<'a> {
                 text += &format!("watch it in a browser: {}\n", page.display());
             }
 
-            let program = campaign.implementation.program();
+            let program = program_for(campaign.implementation);
             let mut file = shell_word(first);
-            // A finding names its program, but can't start it.
-            if adapters::command_in(campaign.implementation.name()).is_some() {
-                file += &option_of_other(campaign.implementation);
+            // A finding names its program, but can't start it. A user's own program ignores that name.
+            let name = campaign.implementation.name();
+            if adapters::command_in(name).is_some() || adapters::usual().is_some_and(|usual| usual != name) {
+                file += &option_for(campaign.implementation);
             }
             text += &format!("see its cause: {program} explain {file}\n");
             text += &format!("shrink it: {program} shrink {file} --out small.ron\n");

@@ -4,16 +4,15 @@ use super::{Campaign, Covered, Header, Shard};
 use squall_core::plan::Profile;
 use squall_fuzzer::fuzz::{Drawn, Strategy};
 use squall_fuzzer::runner::Hunt;
-use squall_judges::report::{option_of_other, shell_word};
+use squall_judges::report::{option_for, program_for, shell_word};
 use squall_language::scenario;
 
 impl Campaign {
     /// The campaign that this header describes, without runs. `first` is its first seed.
     pub(crate) fn of_header(header: &Header, profile: &Profile, first: u64, shard: Shard) -> Self {
         let implementation = profile.implementation;
-        let program = implementation.program();
-        let command =
-            format!("{program} fuzz {}{}", shell_word(&header.named), option_of_other(implementation));
+        let program = program_for(implementation);
+        let command = format!("{program} fuzz {}{}", shell_word(&header.named), option_for(implementation));
 
         let mut campaign = Self::new(&header.profile, command + &header.options(), first, shard);
         campaign.recover_within = header.recover_within.or_else(|| scenario::recover_within(&header.text));

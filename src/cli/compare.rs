@@ -10,7 +10,7 @@ use crate::files::create_folder;
 use crate::render::json::{versioned, with_key};
 use crate::render::{html, markdown, text};
 use squall_core::plan::Implementation;
-use squall_judges::report::shell_word;
+use squall_judges::report::{program_for, shell_word};
 use squall_language::adapters;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -108,7 +108,7 @@ fn command(arguments: &Arguments, implementations: &[Implementation], seeds: Opt
     let seeds = seeds.map_or(String::new(), |seeds| format!(" --seeds {}..{}", seeds.start, seeds.end));
     let files = files.collect::<Vec<_>>().join(" ");
     // Guests come last in the order, and their program runs the others too.
-    let program = implementations.iter().max().copied().unwrap_or_default().program();
+    let program = program_for(implementations.iter().max().copied().unwrap_or_default());
 
     // The command of a process may contain a comma.
     let named = match names.iter().any(|name| name.contains(',')) {

@@ -25,6 +25,7 @@ mod gallery;
 mod hand_over;
 mod implementation;
 mod inputs;
+mod invocation;
 mod junit;
 #[doc(hidden)]
 pub mod lab;
@@ -304,7 +305,7 @@ pub fn main() -> ExitCode {
     keep_freed_memory();
     hand_over::prepare();
     squall_fuzzer::runner::on_impossible_effect(process::refuse_adapter);
-    let matches = overview::grouped(Arguments::command()).try_get_matches();
+    let matches = overview::grouped(Arguments::command()).try_get_matches().inspect(invocation::install);
     let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
         Ok(arguments) => arguments,
         Err(error) => return explain(error),

@@ -17,7 +17,7 @@ use squall_fuzzer::fuzz::{Shrink, Shrunk};
 use squall_fuzzer::runner;
 use squall_fuzzer::runner::shrunk;
 use squall_judges::report::format::{counted, short};
-use squall_judges::report::shell_word;
+use squall_judges::report::{program_for, shell_word};
 use squall_language::adapters::command_in;
 use squall_language::scenario::vocabulary::Language;
 use squall_logs::printable;
@@ -65,7 +65,7 @@ impl Given {
         let name = self.file.display().to_string();
         let is_drawn = language_of(&self.file, output) == Language::Profile;
         let command = if is_drawn { "fuzz" } else { "run" };
-        let program = self.whose.implementation.unwrap_or_default().program();
+        let program = program_for(self.whose.implementation.unwrap_or_default());
         format!("{program} {command} {}{} --seeds 0..1000", shell_word(&name), self.whose.option())
     }
 }

@@ -14,7 +14,7 @@ use crate::study_results::folder::{self, Held, NotTaken};
 use crate::study_results::{Results, Work, csv, html, json, markdown, render};
 use squall_core::plan::{Implementation, Study};
 use squall_judges::report::format::counted;
-use squall_judges::report::{Host, shell_word};
+use squall_judges::report::{Host, program_for, shell_word};
 use squall_language::scenario::{self, vocabulary::Language};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -49,7 +49,7 @@ pub(super) struct Arguments {
 impl Arguments {
     /// The command that resumes the study.
     fn again(&self) -> String {
-        let program = self.whose.implementation.unwrap_or_default().program();
+        let program = program_for(self.whose.implementation.unwrap_or_default());
         let mut command = format!("{program} study {}", shell_word(&self.file.display().to_string()));
         if let Ok(Some(Range { start, end })) = self.chosen.range() {
             command += &format!(" --seeds {start}..{end}");

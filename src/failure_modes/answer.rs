@@ -17,7 +17,7 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_fuzzer::survival::{ErrorBudget, Layout, NotTested, Row, Subject, names_of_rows};
-use squall_judges::report::{RunVerdict, option_of_other, shell_word};
+use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
 use std::fs;
 use std::path::Path;
 
@@ -243,7 +243,7 @@ impl<'a> Answer<'a> {
     pub(super) fn command(&self, verb: &str, row: &Row) -> Option<String> {
         let implementation = self.subject.plan.cluster.implementation;
         let file = shell_word(row.file.as_ref()?);
-        Some(format!("{} {verb} {file}{}", implementation.program(), option_of_other(implementation)))
+        Some(format!("{} {verb} {file}{}", program_for(implementation), option_for(implementation)))
     }
 }
 

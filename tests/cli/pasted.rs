@@ -88,6 +88,62 @@ fn printed_commands_work_when_pasted() {
     }
 }
 
+/// It fails with every seed. It runs only with `--implementation`, since no file may start a program.
+const NAMES_A_PROGRAM: &str = r#"(format: 1, name: "x", duration: "3s", clients: (count: 1, arrival: OpenLoop(rate: 20)),
+    cluster: (voters: 3, implementation: Guest("exec:false")),
+    faults: [(at: "1s", do: Crash(Leader))], expect: [Downtime(at_most: "50ms")])"#;
+
+#[test]
+fn printed_commands_give_the_same_run_whatever_the_options() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let folder = folder.path();
+    fs::write(folder.join("own.ron"), NAMES_A_PROGRAM).expect("written");
+    let limited = NAMES_A_PROGRAM.replace("format: 1,", "format: 1, events: 50,");
+    fs::write(folder.join("limited.ron"), limited).expect("written");
+
+    let cases = [
+        "own.ron",
+        "own.ron --until 1500ms",
+        "own.ron --events 70",
+        "limited.ron --events 1000000",
+        "quick",
+        "quick --recover-within 30s",
+        "quick --learn --series 3",
+    ];
+    let mut seed = 1_u64;
+    for case in cases {
+        let first =
+            stdout(&paste(folder, &format!("squall run {case} --seed {seed} --implementation Squall")));
+        let replays = commands(&first, "squall run ");
+        assert!(!replays.is_empty(), "{case}: {first}");
+        for command in replays {
+            assert_eq!(digest(&stdout(&paste(folder, &command))), digest(&first), "{command}");
+        }
+        for command in commands(&first, "squall explain ") {
+            exits(&paste(folder, &command), 0);
+        }
+
+        // The digest draws the next seed.
+        seed = u64::from_str_radix(&digest(&first)[..8], 16).expect("a number");
+    }
+}
+
+#[test]
+fn reports_of_many_runs_keep_the_implementation_in_their_commands() {
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::write(folder.path().join("own.ron"), NAMES_A_PROGRAM).expect("written");
+
+    for case in ["run own.ron", "run own.ron --form markdown", "fuzz own.ron --trials 0"] {
+        let text =
+            stdout(&paste(folder.path(), &format!("squall {case} --seeds 0..3 --implementation Squall")));
+        let commands = commands(&text, ".ron");
+        assert!(!commands.is_empty(), "{text}");
+        for command in commands {
+            exits(&paste(folder.path(), &command), if command.starts_with("squall explain") { 0 } else { 3 });
+        }
+    }
+}
+
 #[test]
 fn the_pattern_for_a_folder_works_when_pasted() {
     for name in NAMES {

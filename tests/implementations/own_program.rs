@@ -10,6 +10,7 @@ mod negligent;
 
 use negligent::Negligent;
 use squall::testing::Storm;
+use std::path::Path;
 use std::process::{Command, ExitCode, Output};
 use std::time::Duration;
 
@@ -20,6 +21,7 @@ const SCENARIO: &str = "examples/primary-with-backups/primary-crash.ron";
 fn main() -> ExitCode {
     if let Some(name) = std::env::var_os(NEGLIGENT) {
         let all = &[
+            Negligent::Never,
             Negligent::Hangs,
             Negligent::Dawdles,
             Negligent::DawdlesLater,
@@ -58,6 +60,8 @@ fn main() -> ExitCode {
         a_storm_that_judges_no_liveness_passes_with_a_warning();
         runs_what_it_was_handed();
         finds_and_replays();
+        printed_commands_lead_from_a_failure_to_its_fix();
+        printed_commands_keep_squalls_raft();
         compares_with_squall();
         the_workflow_tests_this_program_and_keeps_pages();
         a_hunt_names_what_it_has_not_tested();
@@ -117,6 +121,57 @@ fn finds_and_replays() {
     let text = kept.filter_map(|file| std::fs::read_to_string(file.path()).ok());
     let text = text.collect::<String>();
     assert!(text.contains(r#"implementation: Guest("primary-with-backups")"#), "{text}");
+}
+
+/// The first command with this verb that the program has printed, up to the end of its column.
+fn printed<'a>(text: &'a str, verb: &str) -> &'a str {
+    let start = text.find(&format!("{} {verb} ", this_program())).expect(text);
+    text[start..].lines().next().and_then(|line| line.split("  ").next()).expect("a command")
+}
+
+fn this_program() -> String {
+    squall::report::shell_word(&std::env::current_exe().expect("a program").to_string_lossy())
+}
+
+/// Runs a command in a shell, with this program built around `software`. It has to exit with `code`.
+fn paste(command: &str, software: &str, folder: &Path, code: i32) -> String {
+    let mut shell = Command::new("sh");
+    shell.args(["-c", &format!("{command} 2>&1")]).current_dir(folder);
+    let output = shell.env(NEGLIGENT, software).env_remove("GITHUB_ACTIONS").output().expect("a shell");
+    let text = String::from_utf8(output.stdout).expect("text");
+    assert_eq!(output.status.code(), Some(code), "{command}: {text}");
+    text
+}
+
+fn printed_commands_lead_from_a_failure_to_its_fix() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let broken = |command: &str, code| paste(command, "DropsEntries", folder.path(), code);
+
+    let found = broken(&format!("{} fuzz quick --seeds 5..50 --max-failures 1 --jobs 1", this_program()), 3);
+    let hunt = printed(&found, "fuzz");
+    assert_eq!(printed(&broken(hunt, 3), "fuzz"), hunt);
+    broken(&format!("{} --trials 0", printed(&found, "explain")), 0);
+    broken(&format!("{} --runs 5", printed(&found, "shrink")), 0);
+
+    let small = broken(&format!("{} run small.ron", this_program()), 3);
+    let replay = printed(&small, "run");
+    let digest = small.lines().find(|line| line.starts_with("digest: ")).expect("a digest");
+    assert!(broken(replay, 3).contains(digest));
+
+    // With the fix both pass, and the finding serves as a regression test.
+    paste(hunt, "Never", folder.path(), 0);
+    paste(replay, "Never", folder.path(), 0);
+    Storm::over(&Negligent::Never).scenarios(folder.path().join("small.ron"));
+}
+
+/// Only Squall's Raft has the planted bug of this profile.
+fn printed_commands_keep_squalls_raft() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let run = |command: &str, code| paste(command, "Never", folder.path(), code);
+
+    let found = run(&format!("{} fuzz canary --seed 0 --implementation Squall", this_program()), 1);
+    run(printed(&found, "fuzz"), 1);
+    run(&format!("{} --runs 1", printed(&found, "shrink")), 0);
 }
 
 fn compares_with_squall() {

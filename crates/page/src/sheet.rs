@@ -250,7 +250,7 @@ impl Sheet {
             about: &report.about,
             seed: report.seed.to_string(),
             implementation: with_other(report.implementation),
-            replay: report.replay(),
+            replay: report.command("run"),
             verdict: report.verdict.to_string(),
             reason: report.reason(),
             lost_writes: report.lost_writes.map(|lost| format!("{lost}.")),

@@ -12,7 +12,7 @@ use crate::render::markdown;
 use crate::render::page::Detail;
 use squall_fuzzer::survival::{Subject, names_of_rows};
 use squall_judges::report::format::wrap;
-use squall_judges::report::{option_of_other, shell_word};
+use squall_judges::report::{option_for, program_for, shell_word};
 use std::path::{Path, PathBuf};
 
 /// The name of the table's files, and their forms.
@@ -78,9 +78,9 @@ impl Gate {
                 subject.recover_within.map_or(String::new(), |time| format!(" --recover-within {time}"));
             let command = format!(
                 "{} fuzz {}{}{bound}",
-                implementation.program(),
+                program_for(implementation),
                 shell_word(file),
-                option_of_other(implementation)
+                option_for(implementation)
             );
             let message = message.lines().next().unwrap_or_default();
             Failure::bad_input(format!(

@@ -14,7 +14,7 @@ use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::counted;
-use squall_judges::report::{Host, option_of_other, shell_word};
+use squall_judges::report::{Host, option_for, program_for, shell_word};
 use std::ops::ControlFlow;
 
 pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
@@ -72,8 +72,8 @@ fn print_skipped(work: &Work, implementation: Implementation, output: &Output) {
     if let Some(first) = work.not_run.first() {
         let scenarios = counted(work.not_run.len() as u64, "scenario");
         let them = if work.not_run.len() == 1 { "it" } else { "them" };
-        let (name, program) = (implementation.name(), implementation.program());
-        let check = format!("{program} check {}{}", shell_word(&first.file), option_of_other(implementation));
+        let (name, program) = (implementation.name(), program_for(implementation));
+        let check = format!("{program} check {}{}", shell_word(&first.file), option_for(implementation));
         output.error(&format_args!(
             "error: {scenarios} not run: `{name}` can't express {them}\n\
              help: `{check}` shows why"

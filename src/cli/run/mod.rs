@@ -22,7 +22,7 @@ use crate::second_process::Again;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner;
-use squall_judges::report::{Judges, shell_word};
+use squall_judges::report::{Judges, program_for, shell_word};
 use squall_language::scenario;
 use squall_logs::printable;
 use std::collections::BTreeMap;
@@ -174,7 +174,7 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Inputs, Failure> {
         chosen.seeds.as_ref().filter(|seeds| seeds.end - seeds.start > 1 && !drawing.is_given())
     {
         let (name, program) =
-            (name.display().to_string(), whose.implementation.unwrap_or_default().program());
+            (name.display().to_string(), program_for(whose.implementation.unwrap_or_default()));
         let command = format!("{program} fuzz {}{} --seeds {seeds:?}", shell_word(&name), whose.option());
         return Err(Failure::bad_input(format!(
             "{name} is a profile\nhelp: make many of its runs with `{command}`"

@@ -6,7 +6,7 @@ use super::worst_runs::WorstRun;
 use crate::render::html::{code, outage_chart};
 use maud::{Markup, html};
 use squall_fuzzer::survival::{Course, Row};
-use squall_judges::report::{option_of_other, shell_word};
+use squall_judges::report::{option_for, program_for, shell_word};
 
 pub(super) struct Card<'a> {
     pub(super) content: &'a Content<'a>,
@@ -82,6 +82,6 @@ impl Card<'_> {
         let implementation = self.content.subject.plan.cluster.implementation;
         let verb = if self.row.is_weak() { "explain" } else { "run" };
         let file = shell_word(self.row.file.as_ref()?);
-        Some(format!("{} {verb} {file}{}", implementation.program(), option_of_other(implementation)))
+        Some(format!("{} {verb} {file}{}", program_for(implementation), option_for(implementation)))
     }
 }

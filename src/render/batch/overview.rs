@@ -11,7 +11,7 @@ use crate::render::page::{FAINT, Form, Grid, ODD, Page};
 use crate::render::text::effect_rows;
 use anstyle::Style;
 use squall_judges::report::format::{count, counted, percent};
-use squall_judges::report::{Cause, option_of_other, shell_word};
+use squall_judges::report::{Cause, option_for, program_for, shell_word};
 
 /// The metrics of the table, the most telling first.
 const SHOWN: [Metric; 10] = [
@@ -68,7 +68,7 @@ impl Batch {
         let worst =
             [DOWNTIME, WORST_GROUP, LEADERLESS].into_iter().filter_map(|metric| self.series(metric).worst);
         if let Some((_, seed)) = worst.into_iter().find(|(time, _)| *time > 0) {
-            let (program, option) = (self.implementation.program(), option_of_other(self.implementation));
+            let (program, option) = (program_for(self.implementation), option_for(self.implementation));
             page.copyable(
                 "worst run",
                 &format!("{program} run {} --seed {seed}{option}", shell_word(&self.file)),

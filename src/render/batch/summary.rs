@@ -11,7 +11,7 @@ use anstyle::Style;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
-use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_of_other, shell_word};
+use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_for, program_for, shell_word};
 use std::ops::Range;
 
 const COLD_STARTS: &str = "Cold starts";
@@ -249,9 +249,9 @@ impl Batch {
         let Range { start, end } = self.seeds;
         format!(
             "{} run {} --seeds {start}..{end}{}",
-            self.implementation.program(),
+            program_for(self.implementation),
             shell_word(&self.file),
-            option_of_other(self.implementation)
+            option_for(self.implementation)
         )
     }
 

@@ -22,7 +22,8 @@ use crate::measure::service::Served;
 use crate::measure::standstills::{Standstill, StandstillSums};
 use crate::measure::statistics::Summary;
 use crate::measure::timeline::Timelines;
-use crate::words::command_line::{option_of_other, shell_word};
+use crate::words::command_line::shell_word;
+use crate::words::invocation::{Invocation, option_for, program_for};
 use crate::words::{format, parameters};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
@@ -249,23 +250,24 @@ impl Report {
 
     /// The command that makes this run again; none if it came from no file.
     pub fn replay(&self) -> Option<String> {
-        self.command("run")
+        let until = Invocation::current().until.map_or(String::new(), |time| format!(" --until {time}"));
+        Some(self.command("run")? + &until)
     }
 
-    /// The same with another subcommand, such as `explain`.
+    /// The command for the whole run with this subcommand, such as `explain`.
     #[doc(hidden)]
     pub fn command(&self, subcommand: &str) -> Option<String> {
         let events = match self.livelock {
             Some(Livelock::Events(most)) => format!(" --events {most}"),
-            _ => String::new(),
+            _ => Invocation::current().events.map_or(String::new(), |most| format!(" --events {most}")),
         };
         let file = self.file.as_ref()?;
         Some(format!(
             "{} {subcommand} {} --seed {}{}{events}",
-            self.implementation.program(),
+            program_for(self.implementation),
             shell_word(file),
             self.seed,
-            option_of_other(self.implementation)
+            option_for(self.implementation)
         ))
     }
 

@@ -1,0 +1,49 @@
+//! The parts of the user's command line that each suggested command has to repeat to give the same run.
+
+use super::command_line::{option_of_other, shell_word};
+use squall_core::plan::Implementation;
+use squall_core::time::Duration;
+use std::num::NonZeroU64;
+use std::sync::OnceLock;
+
+static OF_PROCESS: OnceLock<Invocation> = OnceLock::new();
+
+/// How the user has called this process. It affects only the text of commands.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Invocation {
+    /// The path of a program that is built around the user's software.
+    pub own_program: Option<String>,
+    /// Whether the command line or the program overrides the implementation that a scenario names.
+    pub chooses_implementation: bool,
+    /// The value of `run --events`.
+    pub events: Option<NonZeroU64>,
+    /// The value of `run --until`.
+    pub until: Option<Duration>,
+}
+
+impl Invocation {
+    /// Makes it that of this process. The first call counts.
+    pub fn install(self) {
+        let _ = OF_PROCESS.set(self);
+    }
+
+    /// That of this process; the default for callers of the library.
+    pub(crate) fn current() -> Self {
+        OF_PROCESS.get().cloned().unwrap_or_default()
+    }
+}
+
+/// The first word of a command that runs this implementation.
+pub fn program_for(implementation: Implementation) -> String {
+    shell_word(Invocation::current().own_program.as_deref().unwrap_or(implementation.program()))
+}
+
+/// The `--implementation` option to append to a command; empty if Squall's Raft runs without being chosen.
+pub fn option_for(implementation: Implementation) -> String {
+    if Invocation::current().chooses_implementation {
+        format!(" --implementation {}", shell_word(implementation.name()))
+    } else {
+        option_of_other(implementation)
+    }
+}
