@@ -12,14 +12,31 @@ def test_a_correct_raft_passes() -> None:
     squall("fuzz lean --seeds 0..10 --jobs 2", code=0)
 
 
-def test_the_printed_commands_work_on_a_finding() -> None:
+def test_the_printed_commands_lead_from_a_failure_to_its_fix() -> None:
+    correct = Path("node.py").read_text()
     edit(" and is_up_to_date", "")
     found = squall("fuzz lean --max-failures 1 --jobs 1", code=1)
 
-    shrink = re.search(r"squall (shrink .* small.ron)", found)
-    assert shrink
-    squall(shrink[1] + " --runs 10", None, code=0)
-    squall("run small.ron", code=1)
+    hunt = printed(r"replay:? squall (fuzz .*? --seeds \S+)", found)
+    assert "leader completeness" in squall(hunt, None, code=1)
+    explain = printed(r"squall (explain .*?) shrink it", found)
+    assert "leader completeness" in squall(explain + " --trials 0", None, code=0)
+    squall(printed(r"squall (shrink .* small.ron)", found) + " --runs 10", None, code=0)
+
+    replay = printed(r"replay: squall (run .*?node.py')", squall("run small.ron", code=1))
+    digest = printed(r"// (digest: \w+)", Path("small.ron").read_text())
+    assert digest in squall(replay, None, code=1)
+
+    Path("node.py").write_text(correct)
+    squall(replay, None, code=0)
+    squall(hunt, None, code=0)
+
+
+def printed(pattern: str, output: str) -> str:
+    """The first group of a pattern that has to be in the output."""
+    found = re.search(pattern, output)
+    assert found, output
+    return found[1]
 
 
 def test_no_file_starts_a_program() -> None:
