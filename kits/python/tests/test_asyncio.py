@@ -2,6 +2,7 @@
 
 import asyncio
 import shutil
+import sys
 from collections.abc import Coroutine
 from pathlib import Path
 from typing import Any, TypeVar
@@ -59,26 +60,83 @@ def test_the_sets_of_wait_have_a_fixed_order() -> None:
     assert simulate(work()) == (list(range(20)), 1)
 
 
-def test_only_a_mistake_that_nobody_handles_is_raised() -> None:
-    async def work(unhandled: Exception) -> bool:
-        await asyncio.gather(fail(KeyError()), return_exceptions=True)
-        with pytest.raises(KeyError):
-            await asyncio.create_task(fail(KeyError()))
+@pytest.mark.parametrize("error", [IndexError, RuntimeError])
+def test_the_exception_of_a_dropped_task_is_raised_at_once(error: type[Exception]) -> None:
+    async def work() -> None:
+        garbage: list[object] = [asyncio.create_task(fail(error()))]
+        garbage.append(garbage)
 
+    with pytest.raises(error):
+        simulate(work())
+
+
+def test_a_task_that_is_kept_but_ignored_may_only_lose_a_message() -> None:
+    async def work(unhandled: Exception) -> bool:
         kept = asyncio.create_task(fail(unhandled))
-        await asyncio.sleep(1)
+        await asyncio.wait([kept])
+        await asyncio.sleep(2)
         return kept.done()
 
-    assert simulate(work(ConnectionError())) == (True, 1)
+    assert simulate(work(ConnectionError())) == (True, 2)
     with pytest.raises(IndexError):
         simulate(work(IndexError()))
 
 
-def test_a_mistake_may_wait_in_a_gather_for_the_other_tasks() -> None:
+def test_an_exception_may_be_handled_later() -> None:
     async def work() -> None:
-        await asyncio.gather(fail(KeyError()), asyncio.sleep(1), return_exceptions=True)
+        await asyncio.gather(fail(KeyError()), asyncio.sleep(5), return_exceptions=True)
 
-    assert simulate(work()) == (None, 1)
+        task = asyncio.create_task(fail(KeyError()))
+        await asyncio.wait([task, asyncio.create_task(asyncio.sleep(5))])
+        await asyncio.sleep(0.5)
+        with pytest.raises(KeyError):
+            await task
+        await asyncio.sleep(5)
+
+    simulate(work())
+
+
+def test_a_pause_does_not_use_up_the_patience() -> None:
+    now = 0.0
+    loop = Loop(lambda: now)
+    task = loop.create_task(fail(KeyError()))
+    loop.run_until_idle()
+
+    now = 60.0
+    loop.run_until_idle()
+    assert task.exception()
+    loop.discard()
+
+
+if sys.version_info >= (3, 11):
+
+    def test_a_group_hides_no_exception() -> None:
+        async def background(error: Exception) -> None:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(fail(TimeoutError()))
+                group.create_task(fail(error))
+
+        async def work(error: Exception) -> bool:
+            kept = asyncio.create_task(background(error))
+            await asyncio.sleep(2)
+            return kept.done()
+
+        assert simulate(work(ConnectionError())) == (True, 2)
+        with pytest.raises(KeyError):
+            simulate(work(KeyError()))
+
+
+def test_submit_may_raise_to_tell_its_client() -> None:
+    edit("self.raft.submit(command)", "self.raft.submit(command)\n        raise RuntimeError('deposed')")
+    squall("run test.ron", code=0)
+
+
+def test_start_may_wait_before_it_makes_the_library() -> None:
+    edit("self.raft = Raft(", "await __import__('asyncio').sleep(0.1)\n        self.raft = Raft(")
+    squall("run test.ron --check-determinism", code=0)
+
+    edit("raft.role", "raft.misspelt")
+    assert "misspelt" in squall("run test.ron", code=1)
 
 
 def test_a_socket_is_refused() -> None:

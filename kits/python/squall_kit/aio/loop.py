@@ -5,11 +5,14 @@ sleep. This one stops there instead, and so knows when its next timer is due.
 """
 
 import asyncio
+import gc
 import itertools
 import selectors
 import time
 from collections.abc import Callable, Generator
 from typing import Any, NoReturn
+
+from .failures import CHECKS, LOST_MESSAGE, PATIENCE, Attention, Failure, Types, leaves
 
 # A task that polls with `sleep(0)` never lets the loop sleep. After this many rounds, this much time passes.
 MOST_ROUNDS = 200
@@ -18,53 +21,38 @@ BUSY_SECONDS = 0.001
 # asyncio runs a timer this much before its time.
 RESOLUTION = time.get_clock_info("monotonic").resolution
 
-# The exceptions that show a mistake in the code. A library may well let a task end with another one, such as
-# a timeout, or look at it later.
-MISTAKES = (
-    ArithmeticError,
-    AssertionError,
-    AttributeError,
-    ImportError,
-    LookupError,
-    NameError,
-    NotImplementedError,
-    RecursionError,
-    TypeError,
-    ValueError,
-    asyncio.InvalidStateError,
-)
-
 # The tasks of closed loops that refused to be cancelled. Collecting them would run their code in the step of
 # another node.
 _survivors: list["_Task"] = []
 
 
 class Loop(asyncio.SelectorEventLoop):
-    """The event loop of one node. `clock` gives the simulated time."""
+    """The event loop of one node. `clock` gives the simulated time; `AsyncNode` explains the rest."""
 
-    def __init__(self, clock: Callable[[], float]) -> None:
+    def __init__(
+        self, clock: Callable[[], float], tolerated: Types = LOST_MESSAGE, patience: float = PATIENCE
+    ) -> None:
         self.next_timer: float | None = None
         self.__clock = clock
+        self.__tolerated = tolerated
+        self.__patience = patience
         self.__rounds = 0
         self.__numbers = itertools.count()
         self.__tasks: dict[_Task, None] = {}
-        self.__ended: list[_Task] = []
+        self.__new_failures: list[Failure] = []
         self.__errors: list[BaseException] = []
 
         super().__init__(_Selector(self.__before_round))
         self.set_task_factory(self.__new_task)
 
     def run_until_idle(self) -> None:
-        """Runs all that is due. Raises the exception of a callback, or a task's mistake that nobody saw."""
+        """Runs all that is due. Raises the exception of a callback, or an unhandled one of a task."""
         self.__rounds = 0
         self.run_forever()
 
-        ended, self.__ended = self.__ended, []
-        for task in ended:
-            if not task.is_heeded and not task.cancelled() and isinstance(task.exception(), MISTAKES):
-                task.result()
         if self.__errors:
             raise self.__errors[0]
+        self.__judge_new_failures()
 
     def discard(self) -> None:
         """Cancels all tasks, and closes the loop."""
@@ -121,7 +109,29 @@ class Loop(asyncio.SelectorEventLoop):
 
     def __note_end(self, task: "_Task") -> None:
         del self.__tasks[task]
-        self.__ended.append(task)
+        for error in task.peek_at_errors():
+            if not isinstance(error, self.__tolerated):
+                self.__new_failures.append(Failure(task, task.attention, error))
+                break
+
+    def __judge_new_failures(self) -> None:
+        """Raises the exception of a task that the program has dropped, and watches the other failed tasks."""
+        failures = [failure for failure in self.__new_failures if not failure.attention.has_asked]
+        self.__new_failures = []
+
+        # Garbage may refer to a task, and the verdict must not depend on when Python last collected it.
+        if any(failure.is_ignored() and failure.task() for failure in failures):
+            gc.collect()
+
+        for failure in failures:
+            if failure.is_ignored() and not failure.task():
+                raise failure.error
+            failure.watch(self, self.__patience)
+
+        # The loop has stopped, so it has not seen the timers of these watches.
+        if failures:
+            first_check = self.time() + self.__patience / CHECKS
+            self.next_timer = first_check if self.next_timer is None else min(self.next_timer, first_check)
 
 
 class _Selector(selectors.SelectSelector):
@@ -154,22 +164,33 @@ class _Future(_Numbered, asyncio.Future[Any]):
 class _Task(_Numbered, asyncio.Task[Any]):
     """Knows whether anybody waits for its outcome, or has asked for it."""
 
-    is_heeded = False
+    def __init__(self, *args: Any, **options: Any) -> None:
+        self.attention = Attention()
+        super().__init__(*args, **options)
+
+    def peek_at_errors(self) -> list[BaseException]:
+        """The exceptions with which it has ended. This does not count as asking for them."""
+        error = None if self.cancelled() else super().exception()
+        return [] if error is None else list(leaves(error))
 
     def __await__(self) -> Generator[Any, None, Any]:
-        self.is_heeded = True
+        self.attention.has_asked = True
         return super().__await__()
 
     def add_done_callback(self, callback: Callable[[Any], object], /, **options: Any) -> None:
-        # `gather` and `wait` look at a task only when the others have ended too. A library's own callback
-        # mostly just drops its reference.
-        self.is_heeded |= (getattr(callback, "__module__", None) or "").startswith("asyncio.")
+        # A library's own callback mostly just drops its reference.
+        if (getattr(callback, "__module__", None) or "").startswith("asyncio."):
+            self.attention.waiters.append(callback)
         super().add_done_callback(callback, **options)
 
+    def remove_done_callback(self, callback: Callable[[Any], object], /) -> int:
+        self.attention.waiters = [waiter for waiter in self.attention.waiters if waiter != callback]
+        return super().remove_done_callback(callback)
+
     def result(self) -> Any:
-        self.is_heeded = True
+        self.attention.has_asked = True
         return super().result()
 
     def exception(self) -> BaseException | None:
-        self.is_heeded = True
+        self.attention.has_asked = True
         return super().exception()

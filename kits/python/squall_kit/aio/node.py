@@ -1,6 +1,7 @@
 """The adapter of a library that uses asyncio."""
 
 import asyncio
+import contextlib
 import itertools
 import random
 from abc import abstractmethod
@@ -13,6 +14,7 @@ from ..host import Entry, Host
 from ..node import Node, State
 from . import patches
 from .envelope import Envelope, pickled
+from .failures import CHECKS, LOST_MESSAGE, MISTAKES, PATIENCE, Types, leaves
 from .loop import Loop
 from .mirror import Mirror, View
 
@@ -32,11 +34,15 @@ class AsyncNode(Node):
 
     # Whether `submit` is also called on a follower that knows its leader.
     forwards = False
+    # The exceptions that a task may leave unhandled.
+    tolerated: Types = LOST_MESSAGE
+    # The simulated seconds within which a failed task has to be awaited, and `start` has to make the library.
+    patience = PATIENCE
 
     def __init__(self, host: Host) -> None:
         patches.install()
         self.host = host
-        self.__loop = Loop(lambda: host.now)
+        self.__loop = Loop(lambda: host.now, self.tolerated, self.patience)
         self.__mirror = Mirror(host, self.entry)
         self.__answers: deque[_Answer] = deque()
         # The last term in which it was leader at the end of a step.
@@ -45,6 +51,9 @@ class AsyncNode(Node):
         # A late reply to an earlier life must not answer a call of this one.
         self.__numbers = itertools.count(host.random.getrandbits(48))
         self.__send_error: Exception | None = None
+        # `start` may await something before it makes the library. Until then the node takes no input.
+        self.__has_library = False
+        self.__is_library_demanded = False
         self.__spawn(self.start())
 
     @abstractmethod
@@ -91,6 +100,9 @@ class AsyncNode(Node):
         pass
 
     def receive(self, sender: int, body: str) -> None:
+        if self.__is_starting():
+            return
+
         envelope = Envelope.decode(body)
         if envelope.kind != "reply":
             self.__spawn(self.__answer(sender, envelope))
@@ -98,7 +110,10 @@ class AsyncNode(Node):
             reply.set_result(envelope.message)
 
     def propose(self, request: int, command: str) -> None:
-        self.__loop.create_task(self.__submit(request, command))
+        if self.__is_starting():
+            self.host.refuse(request)
+        else:
+            self.__spawn(self.__submit(request, command))
 
     def state(self) -> State:
         # All nodes of this process share the generator of `random`.
@@ -106,6 +121,8 @@ class AsyncNode(Node):
         self.__loop.run_until_idle()
         if self.__send_error:
             raise self.__send_error
+        if self.__is_starting():
+            return self.__state_while_starting()
         if (now := self.__look()).role == "leader":
             self.__led_in = now.term
 
@@ -116,6 +133,28 @@ class AsyncNode(Node):
 
     def _discard(self) -> None:
         self.__loop.discard()
+
+    def __is_starting(self) -> bool:
+        """Whether `view` still lacks the fields that `start` sets."""
+        if not self.__has_library:
+            with contextlib.suppress(AttributeError):
+                self.view()
+                self.__has_library = True
+        return not self.__has_library
+
+    def __state_while_starting(self) -> State:
+        wake = self.__loop.next_timer
+        if not self.__is_library_demanded:
+            self.__is_library_demanded = True
+            self.__spawn(self.__demand_library())
+            wake = self.host.now
+        return State("follower", self.host.term, None, 0, wake)
+
+    async def __demand_library(self) -> None:
+        """Raises the error of a `view` that never begins to work."""
+        for _ in range(CHECKS):
+            await asyncio.sleep(self.patience / CHECKS)
+        self.view()
 
     def __spawn(self, work: Coroutine[Any, Any, None]) -> None:
         """Starts a task whose exception ends the node, whatever its type."""
@@ -132,7 +171,12 @@ class AsyncNode(Node):
         view = self.__look()
         if view.role == "leader" or (self.forwards and view.leader is not None):
             self.__mirror.add_request(request, command)
-            await self.submit(command)
+            try:
+                await self.submit(command)
+            except Exception as error:
+                # Libraries raise to tell their client that a command has failed.
+                if any(isinstance(leaf, MISTAKES) for leaf in leaves(error)):
+                    raise
         else:
             self.host.refuse(request)
 
