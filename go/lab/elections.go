@@ -15,6 +15,8 @@ import (
 type elections struct {
 	// The last term in which it has asked for votes, and the last that it has led.
 	campaignedIn, ledIn int
+	// The term with which it has restarted; 0 in its first life.
+	restartedIn int
 	// When it first asked for votes in that term.
 	campaignedAt time.Duration
 	// Whether it leads for a second time, and its matchIndex has yet to be judged.

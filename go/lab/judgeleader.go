@@ -25,6 +25,13 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 	}
 	n.elections.ledIn = term
 
+	// Without a campaign in this life, the leadership can only come from the saved state.
+	if term == n.elections.restartedIn && n.elections.campaignedIn < term && n.servers > 1 {
+		n.story.add(event{kind: leaderEvent, term: term, text: "is still leader"})
+		n.depart(restartsAsLeader, nil, "restarts as leader of term %d", term)
+		return
+	}
+
 	voters := n.votersIn(term)
 	text := fmt.Sprintf("becomes leader of term %d", term)
 	if n.layout.showsLog() {

@@ -99,6 +99,8 @@ var (
 		"Figure 2, RequestVote: lastLogIndex and lastLogTerm are those of the candidate's last log entry."}
 	tooFewVotes = &departure{"vote/few-votes",
 		"Figure 2, candidates: become leader with the votes of a majority, given in the current term."}
+	restartsAsLeader = &departure{"vote/restarts-as-leader",
+		"Figure 4: a server starts up as a follower. Its role is not part of the persistent state."}
 	unsaved = &departure{"save/unsaved",
 		"Figure 2, persistent state: update it on stable storage before responding to RPCs."}
 	staleEntries = &departure{"log/stale-entries",

@@ -171,3 +171,21 @@ func TestNothingCountsAsAppliedBeforeAnEarlierSaveIsDurable(t *testing.T) {
 		}
 	}
 }
+
+func TestALeadershipFromBeforeACrashIsNoElection(t *testing.T) {
+	cases := []struct {
+		heard  elections
+		wanted *departure
+	}{
+		{elections{restartedIn: 3}, restartsAsLeader},
+		{elections{restartedIn: 2}, nil},
+		{elections{restartedIn: 3, campaignedIn: 3}, nil},
+	}
+	for _, each := range cases {
+		server := readableServer()
+		server.elections = each.heard
+
+		server.noticeLeadership(3, true, nil)
+		expectDeparture(t, server, each.wanted)
+	}
+}

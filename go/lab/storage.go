@@ -196,6 +196,7 @@ func (n *node) recover(isRestart bool, stored *saved) {
 		return
 	}
 	n.tellRestart(stored)
+	n.elections.restartedIn = max(n.memory.term, n.term)
 
 	// The leader of the last acknowledged entry's term may still count on that entry.
 	n.elections.confirmed = stored.Index
