@@ -486,3 +486,37 @@ fn random_runs_go_without_what_the_software_lacks() {
 fn a_scenario_that_needs_what_the_software_lacks_is_refused() {
     Storm::over(&Plain).scenarios("scenarios/findings/raft-rs-pre-vote-in-term-0.ron");
 }
+
+/// Panics at a message of a term that no election has reached.
+struct TrustsTerms;
+
+impl Pass for TrustsTerms {
+    fn pass(&mut self, _: Input<'_>, effects: &Effects, out: &mut Effects) {
+        if effects.status.term > Term(20) {
+            let message = out.bytes(b"term out of range");
+            return out.push(Effect::Panicked { message });
+        }
+        for effect in effects.list() {
+            let effect = copied(*effect, effects, out);
+            out.push(effect);
+        }
+    }
+}
+
+#[test]
+fn the_chain_to_a_panic_names_the_corruption_of_its_message() {
+    // On such slow links the corruption is not among the last records.
+    let text = r#"(format: 1, name: "garbled", duration: "20s",
+        clients: (count: 4, arrival: OpenLoop(rate: 500), mix: (get: 1)),
+        cluster: (voters: 3, first_leader: 1, integrity: Unchecked, raft: (read: Local)),
+        network: (default: (latency: "30ms")),
+        faults: [(at: "1s", do: Corrupt(links: All, rate: 0.2, kind: BitFlip(1, 1)))])"#;
+    let folder = tempfile::tempdir().expect("a folder");
+    std::fs::write(folder.path().join("garbled.ron"), text).expect("a file");
+
+    let test = || Storm::over(&Wrapped(|| Box::new(TrustsTerms))).scenarios(folder.path());
+    let story =
+        std::panic::catch_unwind(test).expect_err("a node panics").downcast::<String>().expect("a text");
+    let (_, chain) = story.split_once("Chain of causes:").expect("a chain");
+    assert!(chain.contains("corrupted") && chain.contains("term out of range"), "{story}");
+}
