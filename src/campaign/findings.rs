@@ -12,7 +12,6 @@ use anyhow::Context;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
-use squall_fuzzer::demands::describe;
 use squall_fuzzer::fuzz::{Failure, Signature, Strategy};
 use squall_fuzzer::runner;
 use squall_judges::report::format::counted;
@@ -308,7 +307,7 @@ fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
 pub(crate) fn name_after_profile(plan: &mut Plan, profile: &str, strategy: Strategy, seed: u64) {
     let made = if strategy == Strategy::Learning { "Learned" } else { "Drawn" };
     plan.name = profile.into();
-    describe(plan, &format!("{made} from the profile {profile} with seed {seed}."));
+    plan.about = format!("{made} from the profile {profile} with seed {seed}.");
 }
 
 /// Why the scenario of a finding has another seed than the hunt gave its run; none if both are the same.
@@ -326,7 +325,7 @@ fn scenario_text(
     group: &Group,
     report: Option<&Report>,
 ) -> String {
-    let mut lines = vec![plan.about.clone()];
+    let mut lines = vec![plan.description()];
     lines.extend(note_on_own_seed(plan, group.seed));
     lines.push(format!("It fails by: {signature}."));
     for check in report.iter().flat_map(|report| &report.checks) {

@@ -158,7 +158,7 @@ impl<'a> Work<'a> {
 
         Some(OfScenario {
             scenario: plan.name.clone(),
-            about: plan.about.clone(),
+            about: plan.description(),
             file: (*file).to_owned(),
             first_seed: self.first_seed(plan),
             seeds,

@@ -28,7 +28,7 @@ impl Page<'_> {
         self.run_title(answer);
         let inspection = &answer.evidence.inspection;
         if answer.is_finding {
-            self.paragraph(&answer.plan.about, FAINT);
+            self.paragraph(&answer.plan.description(), FAINT);
         } else {
             let is_group = |failed: &&Failed<'_>| matches!(failed.what, What::Group(_));
             answer.failed.iter().filter(is_group).for_each(|failed| self.behind(answer, failed));

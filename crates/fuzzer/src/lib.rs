@@ -3,8 +3,7 @@
 //! [`fuzz`] and [`runner`] only list what the private modules offer to other crates.
 
 mod claims;
-#[doc(hidden)]
-pub mod demands;
+mod demands;
 mod draw;
 mod duties;
 mod explain;

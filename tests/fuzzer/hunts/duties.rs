@@ -41,11 +41,11 @@ fn a_feature_that_does_nothing_is_a_finding_that_replays() {
     ] {
         let found = first_failure(profile, software, 200);
         let RandomRun { plan, report, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
-        assert!(plan.about.contains(demand), "{software:?}: {}: {:?}", plan.about, report.reason());
+        assert!(plan.description().contains(demand), "{software:?}: {}: {:?}", plan.about, report.reason());
 
         let signature = Failure::of(&report).expect("it has failed").signature;
         assert!(
-            runner::shrunk::named(plan.clone(), &signature).about.contains(demand),
+            runner::shrunk::named(plan.clone(), &signature).description().contains(demand),
             "shrinking keeps the demand"
         );
 

@@ -43,7 +43,8 @@ fn a_quorum_has_to_recover_even_if_some_of_its_nodes_have_not_learned_the_member
     // Every eighth seed may have its quorums probed. The search begins just before one that is known to fail.
     let mut hunter = hunt.hunter();
     let mut runs = (200..500).map(|turn| hunter.run(8 * turn));
-    let found = runs.find(|run| run.plan.about.contains("a quorum has to commit")).expect("a failed probe");
+    let found =
+        runs.find(|run| run.plan.description().contains("a quorum has to commit")).expect("a failed probe");
     assert!(Failure::of(&found.report).is_some());
     assert!(Failure::of(&squall::runner::report(&found.plan)).is_none(), "a correct Raft recovers");
 }

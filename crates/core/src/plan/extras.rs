@@ -65,6 +65,8 @@ pub struct Extras {
     /// What the expectations take for granted. If one of these does not hold, they are all waived.
     #[doc(hidden)]
     pub premises: Vec<Premise>,
+    /// What the expectations demand, in words such as "a leader has to be elected". It does not affect a run.
+    pub demand: Option<String>,
 }
 
 /// The assumption that some nodes are in a state throughout a period.
@@ -301,6 +303,14 @@ impl Machine {
 }
 
 impl Plan {
+    /// The text `about` the plan, followed by what its expectations demand.
+    pub fn description(&self) -> String {
+        match self.extras.demand.as_ref().filter(|_| !self.expectations.is_empty()) {
+            Some(demand) => format!("{} Expected: {demand}.", self.about).trim_start().to_owned(),
+            None => self.about.clone(),
+        }
+    }
+
     /// The settings of one node.
     // Most callers want one field, and only inlining spares them the others.
     #[inline(always)]

@@ -61,8 +61,7 @@ pub(super) fn wait_for(conditions: &Conditions) -> (Plan, Ending) {
 /// The script of a run that never came to rest, with the expectation that it does.
 pub(super) fn demanded(script: Plan, conditions: &Conditions) -> Plan {
     let watched = conditions.timeouts(FULL_PATIENCE / 4);
-    Plan {
-        about: with_demand(&script.about, "after its faults the cluster has to come to rest"),
+    let plan = Plan {
         settle: Some(Settle::at(Time::ZERO + script.duration)),
         duration: script.duration + watched,
         expectations: vec![
@@ -72,7 +71,8 @@ pub(super) fn demanded(script: Plan, conditions: &Conditions) -> Plan {
             Expectation::NoLaggards { within: watched },
         ],
         ..script
-    }
+    };
+    with_demand(plan, "after its faults the cluster has to come to rest")
 }
 
 /// Observes a run until it is at rest.

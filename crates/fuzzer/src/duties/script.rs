@@ -3,7 +3,6 @@
 use super::conditions::Conditions;
 use super::rest::Rest;
 use super::run_cheaply;
-use crate::demands::with_demand;
 use crate::liveness_bounds::event_limit::event_limit;
 use crate::liveness_bounds::possible_members;
 use squall_core::ids::{NodeId, NodeSet};
@@ -103,7 +102,7 @@ impl<'a> Script<'a> {
 
     /// The scenario, which ends now and says what it demands.
     pub(super) fn finish(mut self, demand: &str) -> Plan {
-        self.plan.about = with_demand(&self.plan.about, &format!("once the cluster is at rest, {demand}"));
+        self.plan.extras.demand = Some(format!("once the cluster is at rest, {demand}"));
         self.plan.duration = self.now.since(Time::ZERO);
         self.plan.events = self.most_events.or_else(|| event_limit(&self.plan));
         self.plan

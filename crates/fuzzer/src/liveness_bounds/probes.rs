@@ -167,17 +167,14 @@ fn with_quorum_alone(healed: &Plan, quorum: NodeSet, tested: Tested) -> Option<P
         action: Action::Crash(target_for(others)),
     });
 
-    Some(Plan {
-        about: with_demand(
-            &healed.about,
-            "a quorum has to commit new commands while all other nodes stay down",
-        ),
+    let probe = Plan {
         duration: (healed_at + within).since(Time::ZERO),
         faults,
         settle: Some(Settle { core: Core::Nodes(quorum), ..Settle::at(healed_at) }),
         expectations: vec![Expectation::Progress { during: Span::Settle }],
         ..healed.clone()
-    })
+    };
+    Some(with_demand(probe, "a quorum has to commit new commands while all other nodes stay down"))
 }
 
 /// The probe in which a write and a read are sent to each member after the healing. `None` unless the run

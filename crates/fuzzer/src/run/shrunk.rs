@@ -1,6 +1,5 @@
 //! Writes a shrunk scenario as a readable file, with a name, a description and the story of the failure.
 
-use crate::demands::describe;
 use crate::shrink::signature::Signature;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedMap;
@@ -41,7 +40,7 @@ pub fn named(mut plan: Plan, signature: &Signature) -> Plan {
     let faults = if faults.is_empty() { "no fault at all".to_owned() } else { faults.join(", ") };
     let load = if plan.clients.is_some() { "clients" } else { "no clients" };
     let bug = plan.cluster.raft.bug.map(|bug| format!(" The bug {bug:?} is planted.")).unwrap_or_default();
-    describe(&mut plan, &format!("{rule} It takes {nodes}, {faults} and {load}.{bug}"));
+    plan.about = format!("{rule} It takes {nodes}, {faults} and {load}.{bug}");
     Plan { name, ..plan }
 }
 

@@ -120,6 +120,7 @@ pub(super) fn without_each_expectation(plan: &Plan) -> Vec<Plan> {
 pub(crate) fn drop_recovery(plan: &mut Plan) {
     plan.settle = None;
     plan.extras.premises.clear();
+    plan.extras.demand = None;
     plan.expectations.retain(|expectation| matches!(expectation, Expectation::Violates(_)));
 }
 
@@ -505,6 +506,8 @@ fn plainer_nodes(plan: &Plan) -> Vec<Plan> {
             &|plan| plan.cluster.cpu.when_full = WhenFull::DropNewest,
             &|plan| plan.cluster.call_timeout = Duration::from_millis(150),
             &|plan| plan.cluster.breaker = None,
+            &|plan| plan.extras.send_queue = None,
+            &|plan| plan.extras.reconnect_backoff = None,
             &|plan| plan.cluster.logs = Logs::Same,
             &|plan| shorter_logs(&mut plan.cluster.logs),
             &|plan| plan.cluster.first_leader = None,

@@ -159,7 +159,7 @@ impl Report {
         Self {
             mistakes: metrics.mistakes.report(plan, &counters, end, omissions),
             scenario: plan.name.clone(),
-            about: plan.about.clone(),
+            about: plan.description(),
             file: outcome.file,
             seed: plan.seed,
             implementation: plan.cluster.implementation,

@@ -87,6 +87,7 @@ fn scenario(plan: &Plan) -> Scenario {
         settle: plan.settle,
         assume: plan.extras.premises.iter().map(premise).collect(),
         expect: plan.expectations.clone(),
+        demand: plan.extras.demand.clone(),
         strict: Strict {
             steps: plan.extras.strict.steps,
             options: plan.extras.strict.options,

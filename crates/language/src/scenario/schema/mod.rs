@@ -111,6 +111,9 @@ pub(super) struct Scenario {
     /// What the run has to show, besides safety.
     #[value(off = [], example = [LeaderWithin(bound: "2s", after: Start)])]
     pub expect: Vec<Expectation>,
+    /// What `expect` demands, in words for reports.
+    #[value(example = "a leader has to be elected", limit = "up to 4000 characters")]
+    pub demand: Option<String>,
     /// Rules that judge single steps of nodes, before these do any harm. Findings of random runs have them.
     #[value(default = (), example = (steps: true))]
     pub strict: Strict,
@@ -141,8 +144,7 @@ pub(super) struct Strict {
     /// Whether nodes have to keep the promises of their options: timeouts, pre-vote, stickiness, transfers,
     /// changes of members and limits of flow.
     pub options: bool,
-    /// Whether circuit breakers, backoff, inboxes, validation and access by role have to keep their
-    /// contracts.
+    /// Whether the defences have to keep their contracts.
     pub defences: bool,
 }
 

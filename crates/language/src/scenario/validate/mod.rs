@@ -62,6 +62,7 @@ pub(super) fn plan(
     notes: &mut Notes<'_>,
 ) -> Plan {
     about(&scenario.about, notes);
+    prose("demand", scenario.demand.as_deref().unwrap_or_default(), notes);
     sites::check(&mut scenario, notes);
     let mut extras = extras::extras(&scenario, notes);
     let single_nodes = scenario.cluster.nodes.clone();
@@ -88,6 +89,7 @@ pub(super) fn plan(
     faults::check(&mut faults, &setting, notes);
     overlaps::check(&faults, &may_overlap, &setting, notes);
     let storms = storms::storms(scenario.storm, &mut extras, &setting, notes);
+    extras.demand.clone_from(&scenario.demand);
     extras.premises = premises::premises(&scenario.assume, &setting, notes);
     let mut plan = Plan {
         name: scenario.name,
@@ -136,12 +138,17 @@ fn fault(it: super::schema::Fault) -> Fault {
 
 /// Notes a text about a file that is too long or can't be shown.
 pub(super) fn about(about: &str, notes: &mut Notes<'_>) {
-    let path = Path::Root.field("about");
-    if about.chars().count() > LONGEST_ABOUT {
-        let message = format!("`about` has at most {LONGEST_ABOUT} characters");
+    prose("about", about, notes);
+}
+
+/// The same for the text in any field of a file.
+fn prose(field: &'static str, text: &str, notes: &mut Notes<'_>) {
+    let path = Path::Root.field(field);
+    if text.chars().count() > LONGEST_ABOUT {
+        let message = format!("`{field}` has at most {LONGEST_ABOUT} characters");
         notes.error(&path, message, "put the rest into a comment, which may be of any length");
     }
-    if about.chars().any(|c| c.is_control() && !matches!(c, '\n' | '\r' | '\t')) {
+    if text.chars().any(|c| c.is_control() && !matches!(c, '\n' | '\r' | '\t')) {
         let help = "only line ends and tabs are allowed among them";
         notes.error(&path, "the text holds control characters", help);
     }
