@@ -16,10 +16,12 @@ DEFENCES: dict[str, tuple[str, ...]] = {
     "cpu/mod.rs": ("arrive", "begin"),
     "host/admission.rs": (),
     "host/breakers.rs": (),
+    "host/connections.rs": ("send_queue_drops",),
     "host/inbox.rs": ("enqueue", "refuse_request"),
     "rpc/access.rs": ("denies", "has"),
     "rpc/breaker.rs": (),
     "rpc/frame.rs": ("decode", "read"),
+    "world/reconnecting.rs": ("back_off", "waits_to_reconnect"),
 }
 
 # The beginning of the names of their mutants.

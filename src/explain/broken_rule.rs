@@ -5,6 +5,7 @@ use super::evidence::Evidence;
 use crate::render::page::{BAD, FAINT, ODD, Page, kind_name};
 use anstyle::Style;
 use serde_json::{Value, json};
+use squall_core::check::mistake::ModelState;
 use squall_core::ids::RecordId;
 use squall_core::replica::Content;
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, Record};
@@ -33,6 +34,12 @@ impl Page<'_> {
         if !broken.more.is_empty() {
             let rules = counted(broken.more.len() as u64, "rule");
             self.paragraph(&format!("{rules} more broke later: {}.", broken.more.join(", ")), FAINT);
+        }
+
+        // Later rules mostly break as a consequence, so the evidence of one mistake is enough.
+        let mut all = decisive.iter().map(|decisive| models(decisive.as_ref()));
+        for model in all.find(|models| !models.is_empty()).unwrap_or_default() {
+            self.model_state(model);
         }
     }
 
@@ -165,6 +172,11 @@ impl<'a> Listing<'a> {
     }
 }
 
+/// What the check knew at a decisive record that concerns its violation.
+fn models(decisive: Option<&Decisive>) -> &[ModelState] {
+    decisive.filter(|decisive| decisive.linked).map_or(&[], |decisive| &decisive.models)
+}
+
 /// What the arrows in the chains of these rules mean.
 fn arrows(broken: &BrokenRules) -> &'static str {
     if broken.told.iter().all(|rule| rule.built_upon.is_empty()) {
@@ -192,6 +204,7 @@ fn chain_title(broken: &BrokenRule) -> String {
 
 /// The broken rule for the JSON document.
 pub(super) fn value(broken: &BrokenRule, decisive: Option<&Decisive>) -> Value {
+    let evidence = models(decisive);
     let decisive =
         decisive.map(|step| json!({ "record": step.record, "what": step.what, "linked": step.linked }));
     json!({
@@ -202,6 +215,7 @@ pub(super) fn value(broken: &BrokenRule, decisive: Option<&Decisive>) -> Value {
         "fault": broken.fault,
         "linked": broken.linked,
         "decisive": decisive,
+        "evidence": evidence,
         "chain": Listing::of_rule(broken).values(),
     })
 }

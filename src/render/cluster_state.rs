@@ -2,6 +2,7 @@
 
 use super::page::{BAD, Form, GOOD, Grid, ODD, Page, TITLE};
 use anstyle::Style;
+use squall_core::check::mistake::ModelState;
 use squall_core::host::{NodeView, Power, Queues};
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::Plan;
@@ -11,8 +12,15 @@ use squall_fuzzer::runner::Look;
 use squall_judges::report::format::{count, counted, moment, wrap};
 use squall_judges::report::{FaultSpan, with_other};
 
-/// The nodes, links and active faults of a run at this time. `file` has the scenario.
-pub(crate) fn text(file: &str, plan: &Plan, time: Time, look: &Look, form: &Form<'_>) -> String {
+/// The nodes, links, active faults and defences of a run at this time. `file` has the scenario.
+pub(crate) fn text(
+    file: &str,
+    plan: &Plan,
+    time: Time,
+    look: &Look,
+    defences: &[ModelState],
+    form: &Form<'_>,
+) -> String {
     let mut page = Page::new(form);
     let with = with_other(plan.cluster.implementation);
     page.title(&plan.name, &format!("{file}, seed {}{with}, at {time}", plan.seed));
@@ -38,6 +46,7 @@ pub(crate) fn text(file: &str, plan: &Plan, time: Time, look: &Look, form: &Form
     ]);
     page.gap();
     page.grid(grid);
+    page.active_defences(defences);
 
     if look.violated {
         let text = "A safety rule was broken by then; the report of the whole run shows which.";

@@ -13,6 +13,7 @@ pub mod json;
 pub(crate) mod links;
 mod load;
 pub mod markdown;
+mod model_state;
 mod over_time;
 mod over_time_json;
 pub(crate) mod page;

@@ -13,6 +13,7 @@ mod diagnose_troubles;
 mod diff;
 mod explain;
 mod explain_answer;
+mod explain_evidence;
 mod explain_scene;
 mod files;
 mod from;

@@ -2,11 +2,15 @@
 //!
 //! A run with other settings than its judges know of stands in for a broken defence.
 
-use crate::common::plan;
+use crate::common::{plan, run};
 use squall::check::Verdict;
+use squall::ids::Address;
 use squall::plan::Plan;
 use squall::report::{Judges, RunVerdict};
 use squall::runner::{self, Options};
+use squall::time::Time;
+use squall_core::check::mistake::Value;
+use squall_core::trace::{Observer, Record, Stimulus};
 
 /// A cluster with all defences, and faults that keep each of them busy.
 const GUARDED: &str = r#"(
@@ -86,6 +90,68 @@ fn a_defence_that_deviates_from_any_of_its_settings_breaks_its_contract() {
         }
     }
     assert!(complaints.is_empty(), "{complaints:#?}");
+}
+
+#[test]
+fn a_connection_that_deviates_from_any_of_its_settings_breaks_its_contract() {
+    let with = |(queue, first, longest)| {
+        plan(&format!(
+            r#"(format: 1, name: "connections", duration: "6s", strict: (defences: true),
+            cluster: (voters: 3, first_leader: 1,
+                rpc: (timeout: "1s", send_queue: {queue}, reconnect_backoff: ("{first}ms", "{longest}ms"))),
+            faults: [(at: "1s", for: "3s", do: Crash(Node(3)))])"#
+        ))
+    };
+    let promised = with((18, 120, 300));
+    for (settings, expected) in [
+        ((19, 120, 300), "send queue: n1 did not withhold"),
+        ((17, 120, 300), "send queue: n1 had no reason to withhold"),
+        ((18, 60, 300), "reconnect backoff: n1 called n3 before"),
+        ((18, 120, 900), "reconnect backoff: n1 held back a call to n3"),
+    ] {
+        let actual = with(settings);
+        assert_eq!(objections(&actual, &actual), "", "{settings:?}");
+
+        let found = objections(&actual, &promised);
+        assert!(found.starts_with(expected), "{settings:?}: {found}");
+    }
+}
+
+/// Shows a run to judges that keep evidence.
+struct Witness(Judges);
+
+impl Observer for Witness {
+    fn stimulated(&mut self, time: Time, at: Address, stimulus: &Stimulus<'_>) {
+        self.0.stimulated(time, at, stimulus);
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.0.keep_evidence(record);
+        self.0.observe(record);
+    }
+
+    fn is_done(&self) -> bool {
+        self.0.violations() > 0
+    }
+}
+
+#[test]
+fn a_broken_contract_hands_over_the_state_of_its_model() {
+    for (setting, instead, rule, name, value) in [
+        ("probes: 2", "probes: 3", "circuit breaker", "state by contract", Value::from("closed")),
+        ("attempts: 5", "attempts: 4", "backoff", "retries", Value::Number(3)),
+        ("inbox: 20", "inbox: 19", "inbox", "messages of clients", Value::Number(20)),
+        ("bug: None", "bug: ChecksumIgnored", "validation", "integrity", Value::from("Crc32c")),
+        ("checks: false", "checks: true", "access by role", "role", Value::from("leader in term 1")),
+    ] {
+        let mut witness = Witness(Judges::new(&guarded_with("", "")));
+        run(&guarded_with(setting, instead), 1, &mut witness);
+
+        let model = witness.0.checkers_mut().mistake(rule).expect(rule).models.remove(0);
+        let field = model.settings.iter().chain(&model.state).find(|field| field.name == name);
+        assert_eq!(field.map(|field| &field.value), Some(&value), "{model:#?}");
+        assert!(!model.history.is_empty(), "{model:#?}");
+    }
 }
 
 #[test]

@@ -197,7 +197,7 @@ fn save_drawn(plan: &Plan, seed: u64, output: &Output) -> Result<PathBuf, Failur
     output.files.writes("this run", &path, Kind::Script)?;
     create_folder(folder)?;
 
-    let head = format!("// {}\n", printable(&plan.about));
+    let head = format!("// {}\n", printable(&plan.description()));
     output.print_or_write(&(head + &scenario::write(plan)), Some(&path))?;
     output.diagnose(&format_args!("note: the scenario of this run is in {}", path.display()));
     Ok(path)
@@ -225,10 +225,11 @@ impl Arguments {
 
 /// Prints the state of every node at this time.
 fn look(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, Failure> {
-    let mut judges = Judges::new(plan);
+    let mut judges = Judges::new(plan).following_defences(plan);
     match runner::look(plan, time, &mut judges) {
         Ok(look) => {
-            output.print(cluster_state::text(file, plan, time, &look, &output.form()))?;
+            let defences = judges.active_defences(time);
+            output.print(cluster_state::text(file, plan, time, &look, &defences, &output.form()))?;
             Ok(if look.violated { Status::Unsafe } else { Status::Held })
         }
         Err(panicked) => {

@@ -3,6 +3,7 @@
 //! Causes alone seldom lead to a fault: a node that lost its vote in a crash answers a request that no fault
 //! caused. So some records have another link, to an earlier record that they build upon.
 
+mod silences;
 #[cfg(test)]
 mod tests;
 
@@ -11,6 +12,7 @@ use crate::ids::{Address, Index, NodeId, OperationId, RecordId, Term};
 use crate::replica::{Members, Role};
 use crate::trace::{ActionKind, Body, Observer, Outcome, Record};
 use crate::view::{EntryId, HashedLogs, Process};
+use silences::Silences;
 use std::collections::{BTreeMap, VecDeque};
 use std::mem::{Discriminant, discriminant};
 
@@ -24,6 +26,8 @@ pub struct Trail {
     links: Vec<(RecordId, RecordId)>,
     /// Effects of faults on nodes, in order.
     hits: Vec<(Address, RecordId)>,
+    /// The reasons for failed calls, which count only if a check [rests on](Self::rest_on) them.
+    silences: Silences,
     /// The record that the target contradicts, if any.
     rival: Option<RecordId>,
     past: Past,
@@ -122,6 +126,7 @@ impl Trail {
             seen: Vec::new(),
             links: Vec::new(),
             hits: Vec::new(),
+            silences: Silences::default(),
             rival: None,
             past: Past::default(),
             processes: IdMap::default(),
@@ -133,6 +138,21 @@ impl Trail {
     /// first.
     pub fn links(&self) -> &[(RecordId, RecordId)] {
         &self.links
+    }
+
+    /// Lets the target build upon these records, which have produced the state of its check. The chain can
+    /// then lead to the fault that made one of those calls fail.
+    #[doc(hidden)]
+    pub fn rest_on(&mut self, evidence: &[RecordId]) {
+        let mut earlier = evidence.iter().filter(|record| **record < self.target);
+        if let Some((failure, reason)) =
+            earlier.find_map(|record| Some((*record, self.silences.reason_for(*record)?)))
+        {
+            for link in [(failure, reason), (self.target, failure)] {
+                let place = self.links.partition_point(|(later, _)| *later < link.0);
+                self.links.insert(place, link);
+            }
+        }
     }
 
     /// The chain; `None` if the run ended before the record.
@@ -449,6 +469,7 @@ impl Observer for Trail {
         };
         let is_delivery = matches!(record.body, Body::Delivered { .. });
         self.seen.push(Seen { cause: record.cause, node: record.node, mark, is_delivery });
+        self.silences.follow(record);
         self.note_fault(record);
         self.note_effect_of_fault(record);
         match record.body {

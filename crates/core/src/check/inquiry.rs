@@ -5,7 +5,7 @@
 //! one that concerns the entries or terms of the violation.
 
 use super::mistake::{Facts, Mistake, Rule, Weight, Wrong};
-use super::steps::Doubts;
+use super::steps::{Doubts, Histories};
 use super::{Checkers, Property};
 use crate::ids::{Index, RecordId};
 use crate::trace::Record;
@@ -13,7 +13,7 @@ use crate::view::{Origin, Origins, View};
 use std::cmp::Reverse;
 
 /// Number of records from an answer back to its request: sent, held for the disk, delivered, sent.
-const EXCHANGE: usize = 4;
+pub(super) const EXCHANGE: usize = 4;
 
 /// The mistakes of a run, in the order in which they showed.
 #[derive(Debug)]
@@ -21,6 +21,7 @@ pub struct Inquiry {
     mistakes: Vec<Mistake>,
     doubts: Doubts,
     origins: Origins,
+    histories: Histories,
 }
 
 /// How close a mistake is to a violation. Each field outweighs those below it.
@@ -36,14 +37,24 @@ impl Inquiry {
     pub fn new(checkers: &mut Checkers) -> Self {
         checkers.steps.follow_messages(checkers.view.nodes.len());
         checkers.findings.for_inquiry = Some(Vec::new());
-        Self { mistakes: Vec::new(), doubts: Doubts::default(), origins: Origins::default() }
+        Self {
+            mistakes: Vec::new(),
+            doubts: Doubts::default(),
+            origins: Origins::default(),
+            histories: Histories::default(),
+        }
     }
 
     /// Takes the record that the checkers have just seen.
     pub fn follow(&mut self, checkers: &mut Checkers, record: &Record) {
         self.doubts.judge(checkers, record);
+        self.histories.follow(&checkers.steps, &self.origins, record);
         for mut mistake in checkers.findings.for_inquiry.replace(Vec::new()).unwrap_or_default() {
             self.add_origins(&mut mistake, &checkers.view);
+            if mistake.what.weight() != Weight::Harm {
+                let model = checkers.steps.evidence(&mistake, &checkers.view, &self.doubts, &self.histories);
+                mistake.models.extend(model);
+            }
             self.mistakes.push(mistake);
         }
         self.origins.follow(record);

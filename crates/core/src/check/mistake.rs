@@ -3,9 +3,12 @@
 //! Whoever needs the nodes, terms or entries of a mistake asks for its [`Facts`], and never reads a sentence.
 
 mod facts;
+mod model_state;
 mod table;
 
+pub(super) use facts::in_words;
 pub use facts::{Entry, Facts, Hash};
+pub use model_state::{Event, Field, ModelState, Value};
 pub use table::{Wrong, is_unconditional};
 
 use crate::ids::RecordId;
@@ -26,11 +29,13 @@ pub struct Mistake {
     pub step: RecordId,
     /// The records that show why the step is wrong. Only an [`Inquiry`](super::Inquiry) collects them.
     pub evidence: Vec<RecordId>,
+    /// What its check knew when it showed. Empty outside an inquiry.
+    pub models: Vec<ModelState>,
 }
 
 impl Mistake {
     pub(super) const fn new((record, time): (RecordId, Time), what: Wrong) -> Self {
-        Self { what, record, time, step: record, evidence: Vec::new() }
+        Self { what, record, time, step: record, evidence: Vec::new(), models: Vec::new() }
     }
 
     /// Whether a safety property is violated, and not just put at risk.
@@ -59,6 +64,15 @@ pub(super) enum Weight {
     Strict,
     /// A step for which software may have a reason that no record shows. It only explains other mistakes.
     Doubt,
+}
+
+/// A part of what the model of Raft knows about a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Subject {
+    Votes,
+    Log,
+    Reads,
+    Members,
 }
 
 /// What a mistake is reported as.

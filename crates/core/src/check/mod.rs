@@ -81,7 +81,7 @@ use election_safety::ElectionSafety;
 use exactly_once::{ExactlyOnce, Fate};
 use finding::Findings;
 use linearizability::Linearizability;
-use mistake::{Hash, Mistake, Wrong};
+use mistake::{Hash, Mistake, ModelState, Wrong};
 use one_vote::OneVote;
 use own_rules::OwnRules;
 use steps::Steps;
@@ -182,10 +182,10 @@ impl Checkers {
         }
     }
 
-    /// Adds a mistake that another judge has found at this record.
+    /// Adds a mistake that another judge has found at this record, with the state of its models.
     #[doc(hidden)]
-    pub fn accuse(&mut self, record: &Record, what: Wrong) {
-        self.findings.accuse(record, what);
+    pub fn accuse(&mut self, record: &Record, what: Wrong, models: Vec<ModelState>) {
+        self.findings.add(Mistake { models, ..Mistake::new((record.id, record.time), what) });
     }
 
     /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may

@@ -5,7 +5,7 @@ use super::{Host, Setup};
 use crate::ids::{CallId, NodeId, RecordId};
 use crate::net::{Outgoing, Wire};
 use crate::replica::{Call, Class};
-use crate::trace::{Act, Body, Channel, Impact, Observer, Setting};
+use crate::trace::{Act, Body, Channel, Impact, Observer, Setting, Stimulus};
 
 impl Process {
     /// Drops a request if too many calls to its receiver are open. Returns whether it did.
@@ -23,7 +23,10 @@ impl Process {
             return false;
         };
         self.expire_calls(peer, setup, wire);
-        let is_full = self.send_queue.is_some_and(|most| self.calls[peer.slot()].len() >= most as usize);
+        let open_calls = self.calls[peer.slot()].len();
+        wire.stimulus(self.id, Stimulus::Queueing { to: frame.to, open_calls });
+
+        let is_full = self.send_queue.is_some_and(|most| open_calls >= most as usize);
         if is_full {
             wire.trace.because(self.id.into(), cause, Body::Shed { to: frame.to, kind: frame.kind });
             wire.hinder(

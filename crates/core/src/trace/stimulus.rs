@@ -18,6 +18,13 @@ pub enum Stimulus<'a> {
     Call { to: Address, call: CallId, is_bulk: bool },
     /// A call of a client, or of a leader, was answered in time or has failed.
     CallEnded { to: NodeId, call: CallId, is_answered: bool },
+    /// A node with send queues wants to send a request, while this many others to that peer are open.
+    Queueing { to: Address, open_calls: usize },
+
+    /// A call of a node that backs off has met its backoff, which has held it back or let it pass.
+    Dialled { to: NodeId, is_held_back: bool },
+    /// A call of such a node has reached its peer, or has found it down or cut off.
+    Connection { to: NodeId, is_made: bool },
 
     /// A client wants to send a request to `wanted`. It may ask only its `endpoints`, if it has any.
     Attempt { purpose: Purpose, call: CallId, wanted: NodeId, endpoints: Option<NodeSet> },

@@ -7,7 +7,7 @@ use crate::ids::{Epoch, NodeId};
 use crate::net::Slot;
 use crate::replica::Call;
 use crate::time::{Duration, Time};
-use crate::trace::Observer;
+use crate::trace::{Observer, Stimulus};
 
 /// A node's wait after it has failed to reach a peer.
 #[derive(Clone)]
@@ -32,28 +32,43 @@ impl<O: Observer> World<'_, O> {
     }
 
     /// Whether the sender of this message still waits to reconnect.
-    pub(super) fn is_backing_off(&self, slot: Slot) -> bool {
-        self.connection(slot)
-            .and_then(|ends| self.backoff(ends))
-            .is_some_and(|it| self.now < it.since + it.wait)
+    pub(super) fn is_backing_off(&mut self, slot: Slot) -> bool {
+        let Some(ends @ (caller, to)) = self.connection(slot) else { return false };
+        let is_held_back = self.waits_to_reconnect(ends);
+        self.wire().stimulus(caller, Stimulus::Dialled { to, is_held_back });
+        is_held_back
     }
 
     /// Notes that a message has found its receiver down, or its link cut.
     pub(super) fn note_unreachable(&mut self, slot: Slot) {
-        if let (Some(ends), Some((first, longest))) =
-            (self.connection(slot), self.plan.extras.reconnect_backoff)
-            && !self.is_backing_off(slot)
-        {
-            let wait = self.backoff(ends).map_or(first, |last| last.wait.saturating_mul(2).min(longest));
-            let epoch = self.hosts[ends.0.slot()].epoch();
-            self.backoffs.insert(ends, Backoff { epoch, since: self.now, wait });
+        if let Some(ends @ (caller, to)) = self.connection(slot) {
+            self.wire().stimulus(caller, Stimulus::Connection { to, is_made: false });
+            self.back_off(ends);
         }
     }
 
     /// Forgets earlier failures if this message finds its receiver up.
     pub(super) fn note_arrival(&mut self, slot: Slot) {
-        if let Some(ends) = self.connection(slot).filter(|(_, peer)| self.hosts[peer.slot()].is_up()) {
+        if let Some(ends @ (caller, to)) =
+            self.connection(slot).filter(|(_, peer)| self.hosts[peer.slot()].is_up())
+        {
+            self.wire().stimulus(caller, Stimulus::Connection { to, is_made: true });
             self.backoffs.remove(&ends);
+        }
+    }
+
+    fn waits_to_reconnect(&self, ends: (NodeId, NodeId)) -> bool {
+        self.backoff(ends).is_some_and(|it| self.now < it.since + it.wait)
+    }
+
+    /// Begins the next wait, unless the last one still lasts.
+    fn back_off(&mut self, ends: (NodeId, NodeId)) {
+        if let Some((first, longest)) = self.plan.extras.reconnect_backoff
+            && !self.waits_to_reconnect(ends)
+        {
+            let wait = self.backoff(ends).map_or(first, |last| last.wait.saturating_mul(2).min(longest));
+            let epoch = self.hosts[ends.0.slot()].epoch();
+            self.backoffs.insert(ends, Backoff { epoch, since: self.now, wait });
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The chain of records behind each safety rule that a run broke.
 
 use crate::run::one::{Options, watch};
-use squall_core::check::mistake::{Mistake, Wrong};
+use squall_core::check::mistake::{Mistake, ModelState, Wrong};
 use squall_core::check::{Inquiry, Verdict, Violation};
 use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Address, NodeId, RecordId};
@@ -50,6 +50,9 @@ pub struct Decisive {
     /// The nodes that it is about, first the one that erred.
     #[doc(hidden)]
     pub nodes: Vec<NodeId>,
+    /// What the check knew when the mistake showed.
+    #[doc(hidden)]
+    pub models: Vec<ModelState>,
 }
 
 /// The rules that a run broke.
@@ -96,11 +99,11 @@ fn chained(plan: &Plan, check: &'static str, violation: &Violation) -> Option<Br
 /// one more run.
 pub fn decisive_record(plan: &Plan, broken: &BrokenRule) -> Option<Decisive> {
     let (_, step) = examined(plan, broken.check, &broken.violation)?;
-    let (record, what, linked) = match (step, panicked_over(broken)) {
-        (None | Some((_, false)), Some((arrival, what))) => (arrival, what, true),
-        (step, _) => step.map(|(mistake, linked)| (mistake.step, mistake.what, linked))?,
+    let (record, what, models, linked) = match (step, panicked_over(broken)) {
+        (None | Some((_, false)), Some((arrival, what))) => (arrival, what, Vec::new(), true),
+        (step, _) => step.map(|(mistake, linked)| (mistake.step, mistake.what, mistake.models, linked))?,
     };
-    Some(Decisive { record, what: what.to_string(), linked, nodes: what.facts().nodes })
+    Some(Decisive { record, what: what.to_string(), linked, nodes: what.facts().nodes, models })
 }
 
 /// The arrival of the message that a node did not survive. The violation is the panic, or that arrival.
@@ -121,9 +124,19 @@ pub fn mistake_of(plan: &Plan, check: &str, violation: &Violation) -> Option<Mis
 
 /// Runs a plan again. Returns the shortest chain to a violation, and the [decisive step](Inquiry::decisive).
 fn examined(plan: &Plan, check: &str, violation: &Violation) -> Option<(Chain, Option<(Mistake, bool)>)> {
-    let Examiners { trail, mut judges, inquiry, .. } = Examiners::after_run(plan, violation);
+    let Examiners { mut trail, mut judges, inquiry, .. } = Examiners::after_run(plan, violation);
+    let mistake = judges.checkers_mut().mistake(check);
+
+    // Only a contract hands over its models with the violation itself.
+    let models = mistake.as_ref().map_or(&[][..], |mistake| &mistake.models);
+    let history = models.iter().flat_map(|model| &model.history);
+    trail.rest_on(&history.filter_map(|event| event.record).collect::<Vec<_>>());
+
     let chain = trail.chain()?;
-    let step = inquiry.decisive(judges.checkers_mut().mistake(check).as_ref(), &chain.records);
+    let mut step = inquiry.decisive(mistake.as_ref(), &chain.records);
+    if let Some((step, _)) = step.as_mut().filter(|_| !models.is_empty()) {
+        step.models = models.to_vec();
+    }
     Some((chain, step))
 }
 
@@ -187,6 +200,7 @@ impl Observer for Examiners {
 
     fn observe(&mut self, record: &Record) {
         self.trail.observe(record);
+        self.judges.keep_evidence(record);
         self.judges.observe(record);
         self.inquiry.follow(self.judges.checkers_mut(), record);
 

@@ -7,16 +7,16 @@
 //! - Unless it is closed, a leader withholds entries and snapshots, but never leaves a follower without any
 //!   request for more than two heartbeats.
 
-use super::reactions::{Contract, Reaction, Reactions};
+use super::defence::{Defence, Link};
+use super::journal::Rank;
+use super::reactions::{Reaction, Reactions};
+use squall_core::check::mistake::ModelState;
 use squall_core::collections::IdMap;
 use squall_core::ids::{Address, CallId, NodeId, NodeSet};
 use squall_core::plan::{Breaker, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{BreakerState, Setback};
 use std::collections::VecDeque;
-
-/// A caller, and the node that it calls.
-type Link = (Address, Address);
 
 /// A call, and the present time.
 type CallAt = (CallId, Time);
@@ -29,6 +29,8 @@ pub(super) struct Breakers {
     nodes: u32,
     longest_silence: Duration,
     models: IdMap<Link, Model>,
+    /// The state that each breaker has reported last.
+    reported: IdMap<Link, BreakerState>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -54,6 +56,7 @@ impl Breakers {
             nodes: plan.cluster.nodes(),
             longest_silence: plan.cluster.raft.heartbeat.saturating_mul(2),
             models: IdMap::default(),
+            reported: IdMap::default(),
         }
     }
 
@@ -66,7 +69,58 @@ impl Breakers {
     pub(super) fn forget(&mut self, node: Address) {
         for peer in (1..=self.nodes).map(NodeId) {
             self.models.remove(&(node, peer.into()));
+            self.reported.remove(&(node, peer.into()));
         }
+    }
+
+    pub(super) fn switches(&mut self, link: Link, state: BreakerState) {
+        self.reported.insert(link, state);
+    }
+
+    /// The breakers that are not closed, or that count a failure.
+    pub(super) fn active(&self) -> impl Iterator<Item = Defence> {
+        let is_active = |(link, model): &(Link, &Model)| {
+            let has_failures =
+                self.settings(*link).is_some_and(|settings| model.failures_in(settings.window) > 0);
+            has_failures
+                || model.state != BreakerState::Closed
+                || self.reported(*link) != BreakerState::Closed
+        };
+        self.models.sorted().filter(is_active).map(|(link, _)| Defence::Breaker(link))
+    }
+
+    pub(super) fn describe(&self, link: Link, out: &mut ModelState) {
+        let Some(settings) = self.settings(link) else { return };
+        out.setting("window", settings.window);
+        out.setting("open_at", format!("{:.2}", settings.open_at.as_f64()));
+        out.setting("cool_down", settings.cool_down);
+        out.setting("probes", settings.probes);
+
+        let model = self.models.get(&link).cloned().unwrap_or_default();
+        out.add("state", self.reported(link).to_string());
+        if model.state != self.reported(link) {
+            out.add("state by contract", model.state.to_string());
+        }
+        match model.state {
+            BreakerState::Closed => out.add("failures in window", model.failures_in(settings.window)),
+            BreakerState::Open => out.add("cool-down ends", model.since + settings.cool_down),
+            BreakerState::HalfOpen => {
+                out.add("probes began", model.since);
+                out.add("probes sent", model.probes);
+                out.add("probes succeeded", model.successes);
+            }
+        }
+        if let Some(since) = model.only_bulk_since {
+            out.add("entries may replace heartbeats", since + self.longest_silence);
+        }
+    }
+
+    fn settings(&self, (caller, _): Link) -> Option<Breaker> {
+        if caller.as_node().is_some() { self.of_nodes } else { self.of_clients }
+    }
+
+    fn reported(&self, link: Link) -> BreakerState {
+        self.reported.get(&link).copied().unwrap_or_default()
     }
 
     pub(super) fn node_calls(
@@ -82,19 +136,15 @@ impl Breakers {
         model.only_bulk_since = is_barred.then(|| model.only_bulk_since.unwrap_or(now));
 
         if model.only_bulk_since.is_some_and(|since| now.since(since) <= self.longest_silence) {
-            return reactions.demand(
-                Contract::Breaker,
-                link.0,
-                Reaction::Withhold,
-                "its breaker is not closed",
-            );
+            return reactions.demand(Defence::Breaker(link), Reaction::Withhold, "its breaker is not closed");
         }
         let because = match model.state {
             BreakerState::Closed => "its breaker is closed",
+            _ if is_bulk => "its breaker has withheld all requests for two heartbeats",
             _ => "a breaker has to let heartbeats and votes through",
         };
         model.admits(link, settings, (call, now), reactions);
-        reactions.demand(Contract::Breaker, link.0, Reaction::Send(link.1), because);
+        reactions.demand(Defence::Breaker(link), Reaction::Send(link.1), because);
     }
 
     pub(super) fn client_calls(
@@ -110,10 +160,14 @@ impl Breakers {
             let link = (client, node.into());
             if self.models.entry(link).or_default().admits(link, settings, call, reactions) {
                 let because = "that is the first node whose breaker allows it";
-                return reactions.demand(Contract::Breaker, client, Reaction::Send(link.1), because);
+                return reactions.demand(Defence::Breaker(link), Reaction::Send(link.1), because);
             }
         }
-        reactions.demand(Contract::Breaker, client, Reaction::Withhold, "none of its breakers allows a call");
+        reactions.demand(
+            Defence::Breaker((client, wanted.into())),
+            Reaction::Withhold,
+            "none of its breakers allows a call",
+        );
     }
 
     /// A hint at a node whose breaker cools down is as good as none.
@@ -136,18 +190,45 @@ impl Breakers {
         is_answered: bool,
         reactions: &mut Reactions,
     ) {
-        let settings = if link.0.as_node().is_some() { self.of_nodes } else { self.of_clients };
-        let Some(settings) = settings else { return };
+        let Some(settings) = self.settings(link) else { return };
         let model = self.models.entry(link).or_default();
 
-        if let Some((state, because)) = model.count(settings, call, is_answered) {
+        let switch = model.count(settings, call, is_answered);
+        if let Some(journal) = &mut reactions.journal {
+            let (rank, what) = model.result_in_words(settings, call, is_answered);
+            journal.add(Defence::Breaker(link), rank, what);
+        }
+
+        if let Some((state, because)) = switch {
             *model = Model { state, since: now, only_bulk_since: model.only_bulk_since, ..Model::default() };
-            reactions.demand(Contract::Breaker, link.0, Reaction::Switch(link.1, state), because);
+            reactions.demand(Defence::Breaker(link), Reaction::Switch(link.1, state), because);
         }
     }
 }
 
 impl Model {
+    fn failures_in(&self, window: u32) -> usize {
+        self.failures.iter().filter(|failure| self.ended - **failure < u64::from(window)).count()
+    }
+
+    /// The result of a call that was just counted, for the journal.
+    #[cold]
+    fn result_in_words(&self, settings: Breaker, call: CallId, is_answered: bool) -> (Rank, String) {
+        let (rank, meaning) = match self.state {
+            BreakerState::Closed => {
+                let (number, failures) = (self.ended, self.failures_in(settings.window));
+                let rank = if is_answered { Rank::Routine } else { Rank::Change };
+                (rank, format!("result {number} while closed, failures in window: {failures}"))
+            }
+            BreakerState::Open => (Rank::Routine, "it does not count while the breaker is open".into()),
+            BreakerState::HalfOpen if call < self.first_probe => {
+                (Rank::Routine, "it is older than the probes, and does not count".into())
+            }
+            BreakerState::HalfOpen => (Rank::Change, format!("a probe, successes: {}", self.successes)),
+        };
+        (rank, format!("a call {} ({meaning})", if is_answered { "succeeded" } else { "failed" }))
+    }
+
     /// Whether the breaker lets a call through, perhaps as a probe.
     fn admits(
         &mut self,
@@ -166,7 +247,7 @@ impl Model {
                 (self.state, self.first_probe) = (BreakerState::HalfOpen, call);
                 (self.since, self.probes) = (now, 1);
                 let switch = Reaction::Switch(link.1, self.state);
-                reactions.demand(Contract::Breaker, link.0, switch, "the cool-down is over");
+                reactions.demand(Defence::Breaker(link), switch, "the cool-down is over");
             }
         }
         true

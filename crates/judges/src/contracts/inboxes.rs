@@ -4,8 +4,11 @@
 //! - A request that it refuses gets an answer.
 //! - It serves messages in order of arrival. With two lanes, those of nodes go first.
 
-use super::reactions::{Contract, Reaction, Reactions, message};
-use squall_core::ids::{Address, RecordId};
+use super::defence::Defence;
+use super::journal::Rank;
+use super::reactions::{Reaction, Reactions, message};
+use squall_core::check::mistake::ModelState;
+use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::plan::{Cpu, Lanes, Plan, WhenFull};
 use squall_core::trace::{CLIENT_REQUEST, FIRST_CLIENT_KIND, Record};
 use squall_core::view::Node;
@@ -56,6 +59,12 @@ impl Inboxes {
         let Inbox { settings, first_lane, second_lane, .. } = &mut self.all[node.id.slot()];
         let yields = kind >= FIRST_CLIENT_KIND && settings.lanes == Lanes::Two;
         let lane = if yields { second_lane } else { first_lane };
+
+        let defence = Defence::Inbox(node.id.into());
+        reactions.note(defence, Rank::Change, || {
+            let sender = if kind >= FIRST_CLIENT_KIND { "a client" } else { "a node" };
+            format!("{} arrived from {sender}, behind {} in its lane", message(new), lane.len())
+        });
         if lane.len() < settings.inbox.get() as usize {
             return lane.push_back(new);
         }
@@ -70,15 +79,19 @@ impl Inboxes {
             WhenFull::Refuse if kind == CLIENT_REQUEST && node.process.runs() => Reaction::TurnAway(new),
             WhenFull::Refuse | WhenFull::DropNewest => Reaction::Drop(new),
         };
-        reactions.demand(Contract::Inbox, node.id.into(), reaction, "its inbox is full");
+        reactions.demand(defence, reaction, "its inbox is full");
         if reaction == Reaction::TurnAway(new) {
-            reactions.demand(Contract::Inbox, node.id.into(), Reaction::Answer, "it has refused a request");
+            reactions.demand(defence, Reaction::Answer, "it has refused a request");
         }
     }
 
-    pub(super) fn begins_service(&mut self, node: Address) {
+    pub(super) fn begins_service(&mut self, node: Address, reactions: &mut Reactions) {
         if let Some(inbox) = self.of(node) {
             inbox.in_service = inbox.first_lane.pop_front().or_else(|| inbox.second_lane.pop_front());
+            let next = inbox.in_service.flatten();
+            reactions.note(Defence::Inbox(node), Rank::Routine, || {
+                format!("{} was next to be served", message(next))
+            });
         }
     }
 
@@ -88,7 +101,31 @@ impl Inboxes {
             && due != record.cause
         {
             let deed = format!("served {}, although {} was next", message(record.cause), message(due));
-            reactions.object(Contract::Inbox, record.node, deed);
+            reactions.object(Defence::Inbox(record.node), deed);
+        }
+    }
+
+    /// The inboxes in which a message waits.
+    pub(super) fn active(&self) -> impl Iterator<Item = Defence> {
+        let all = (1..).map(NodeId).zip(&self.all);
+        all.filter(|(_, inbox)| inbox.first_lane.len() + inbox.second_lane.len() > 0)
+            .map(|(node, _)| Defence::Inbox(node.into()))
+    }
+
+    pub(super) fn describe(&self, node: &Node, out: &mut ModelState) {
+        let Inbox { settings, first_lane, second_lane, .. } = &self.all[node.id.slot()];
+        out.setting("inbox", settings.inbox.get());
+        out.setting("when_full", format!("{:?}", settings.when_full));
+        out.setting("lanes", format!("{:?}", settings.lanes));
+
+        if settings.lanes == Lanes::Two {
+            out.add("messages of nodes", first_lane.len());
+            out.add("messages of clients", second_lane.len());
+        } else {
+            out.add("messages", first_lane.len());
+        }
+        if !node.process.runs() {
+            out.add("process", "not running");
         }
     }
 

@@ -7,22 +7,30 @@
 //! | file | says |
 //! |---|---|
 //! | `breakers` | when a breaker opens, probes and closes, and which calls it lets through |
+//! | `connections` | which requests a send queue drops, and how long a node waits to reconnect |
 //! | `retries` | how long a client waits, and how often it retries |
 //! | `inboxes` | which message a full inbox gives up, and which one is served next |
 //! | `validation` | which corrupted, forged and misdirected messages are rejected |
 //! | `rights` | which messages each role ignores or redirects |
 //!
+//! In a run that is repeated for an explanation, the models keep a `journal` and hand over their `evidence`.
+//!
 //! The models read the plan, and share no code with the defences: `tests/source/layers.rs` checks that. The
 //! defences belong to Squall's hosts and clients, so their contracts hold for any Raft and under any fault.
 
 mod breakers;
+mod connections;
+mod defence;
+mod evidence;
 mod inboxes;
+mod journal;
 mod reactions;
 mod retries;
 mod rights;
 mod validation;
 
 use breakers::Breakers;
+use connections::Connections;
 use inboxes::Inboxes;
 use reactions::Reactions;
 use retries::Retries;
@@ -32,17 +40,20 @@ use squall_core::ids::Address;
 use squall_core::plan::Plan;
 use squall_core::replica::Software;
 use squall_core::time::Time;
-use squall_core::trace::{Body, Loss, Record, Stimulus};
+use squall_core::trace::{Body, Loss, Record, Stimulus, StopReason};
 use squall_core::view::View;
 use validation::Validation;
 
 /// The models of all defences in a run.
 #[derive(Clone, Debug)]
 pub(crate) struct Contracts {
-    /// False if the stimuli don't arrive, and after the first breach, when the models are out of step.
+    /// Whether the stimuli arrive.
+    has_stimuli: bool,
+    /// False if the plan does not ask for it, and after the first breach, when the models are out of step.
     is_judging: bool,
     reactions: Reactions,
     breakers: Breakers,
+    connections: Connections,
     retries: Option<Retries>,
     inboxes: Inboxes,
     validation: Validation,
@@ -50,17 +61,18 @@ pub(crate) struct Contracts {
 }
 
 impl Contracts {
-    /// `None` unless the plan asks for them.
-    pub(crate) fn new(plan: &Plan) -> Option<Self> {
-        plan.extras.strict.defences.then(|| Self {
-            is_judging: false,
+    pub(crate) fn new(plan: &Plan) -> Self {
+        Self {
+            has_stimuli: false,
+            is_judging: plan.extras.strict.defences,
             reactions: Reactions::default(),
             breakers: Breakers::new(plan),
+            connections: Connections::new(plan),
             retries: Retries::new(plan),
             inboxes: Inboxes::new(plan),
             validation: Validation::new(plan),
             rights: Rights::new(plan),
-        })
+        }
     }
 
     pub(crate) fn begins(&mut self, software: &dyn Software) {
@@ -105,7 +117,10 @@ impl Contracts {
             | Body::Denied { .. }
             | Body::Believed { .. }
             | Body::Stale { .. }
+            | Body::Booted { .. }
+            | Body::Stopped { reason: StopReason::Unrecoverable }
             | Body::Crashed => true,
+            Body::Lost { .. } => self.reactions.are_awaited(),
             _ => false,
         };
         if matters {
@@ -120,19 +135,31 @@ impl Contracts {
 
     #[inline(never)]
     fn take_stimulus(&mut self, view: &View, now: Time, at: Address, stimulus: Stimulus<'_>) {
-        let Self { reactions, breakers, .. } = self;
+        let Self { reactions, breakers, connections, .. } = self;
+        if let Some(journal) = &mut reactions.journal {
+            journal.advance(now);
+        }
+
         match (stimulus, &mut self.retries) {
             (Stimulus::Start { cluster }, _) => {
-                self.is_judging = true;
+                self.has_stimuli = true;
                 self.validation.cluster = cluster;
             }
-            _ if !self.is_judging => {}
+            _ if !self.has_stimuli => {}
             (Stimulus::Call { to, call, is_bulk }, _) => {
                 breakers.node_calls((at, to), (call, now), is_bulk, reactions);
             }
             (Stimulus::CallEnded { to, call, is_answered }, _) => {
                 breakers.call_ends((at, to.into()), (call, now), is_answered, reactions);
             }
+            (Stimulus::Queueing { to, open_calls }, _) => connections.queues((at, to), open_calls, reactions),
+            (Stimulus::Dialled { to, is_held_back }, _) => {
+                connections.dials((at, to.into()), now, is_held_back, reactions);
+            }
+            (Stimulus::Connection { to, is_made: true }, _) => {
+                connections.reaches((at, to.into()), reactions)
+            }
+            (Stimulus::Connection { to, .. }, _) => connections.fails((at, to.into()), now, reactions),
             (Stimulus::Attempt { purpose, call, wanted, endpoints }, Some(retries)) => {
                 retries.attempts((at, purpose), (wanted, now), reactions);
                 breakers.client_calls(at, (wanted, endpoints), (call, now), reactions);
@@ -148,7 +175,7 @@ impl Contracts {
                     self.inboxes.arrives(node, (sent, kind), is_intact, reactions);
                 }
             }
-            (Stimulus::Service, _) => self.inboxes.begins_service(at),
+            (Stimulus::Service, _) => self.inboxes.begins_service(at, reactions),
             (Stimulus::Altered { from, bytes, replica }, _) => {
                 self.validation.receives((from, at), bytes, replica, reactions);
             }
@@ -159,7 +186,7 @@ impl Contracts {
     #[inline(never)]
     fn take_record(&mut self, record: &Record, checkers: &mut Checkers) {
         let reactions = &mut self.reactions;
-        if !self.is_judging {
+        if !self.has_stimuli {
             return reactions.clear();
         }
 
@@ -170,6 +197,10 @@ impl Contracts {
                 self.validation.delivers(record, reactions);
             }
             (Body::Misdirected { to, .. }, _) => self.validation.misdirected(record.cause, to),
+            (Body::Breaker { to, is, .. }, _) => self.breakers.switches((record.node, to), is),
+            (Body::Booted { .. } | Body::Stopped { reason: StopReason::Unrecoverable }, _) => {
+                self.connections.forget(record.node)
+            }
             (Body::Crashed, _) => {
                 self.breakers.forget(record.node);
                 self.inboxes.forget(record.node);
@@ -178,9 +209,12 @@ impl Contracts {
             _ => {}
         }
 
-        if let Some(breach) = reactions.take_breach() {
-            checkers.accuse(record, breach);
-            self.is_judging = false;
+        if let Some((culprit, breach)) = reactions.take_breach() {
+            reactions.clear();
+            if std::mem::take(&mut self.is_judging) {
+                let evidence = self.evidence(culprit, checkers.view(), record.time);
+                checkers.accuse(record, breach, evidence);
+            }
         }
     }
 }

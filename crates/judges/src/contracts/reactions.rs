@@ -3,21 +3,13 @@
 //! A defence reacts within the event that calls for it. So demands are met in order, and one that is still
 //! open at the next event was ignored.
 
+use super::defence::Defence;
+use super::journal::{Journal, Rank};
 use squall_core::check::mistake::Wrong;
 use squall_core::ids::{Address, RecordId};
 use squall_core::trace::{Body, BreakerState, Denial, Loss, Record, Rejection};
 use std::collections::VecDeque;
 use std::fmt;
-
-/// A contract. Each is a rule of its own in reports.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Contract {
-    Breaker,
-    Backoff,
-    Inbox,
-    Validation,
-    Rights,
-}
 
 /// Something that a defence does. A message in an inbox is known by the record of its sending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,8 +33,7 @@ pub(super) enum Reaction {
 
 #[derive(Clone, Copy, Debug)]
 struct Demand {
-    contract: Contract,
-    of: Address,
+    of: Defence,
     reaction: Reaction,
     because: &'static str,
 }
@@ -51,19 +42,23 @@ struct Demand {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reactions {
     demands: VecDeque<Demand>,
-    breach: Option<Box<Wrong>>,
+    breach: Option<Box<(Defence, Wrong)>>,
+    /// `None` unless the run is repeated for an explanation.
+    pub(super) journal: Option<Box<Journal>>,
 }
 
 impl Reactions {
-    /// Demands a reaction `of` a node or a client, after those that are demanded already.
-    pub(super) fn demand(
-        &mut self,
-        contract: Contract,
-        of: Address,
-        reaction: Reaction,
-        because: &'static str,
-    ) {
-        self.demands.push_back(Demand { contract, of, reaction, because });
+    /// Demands a reaction of a defence, after those that are demanded already.
+    pub(super) fn demand(&mut self, of: Defence, reaction: Reaction, because: &'static str) {
+        self.demands.push_back(Demand { of, reaction, because });
+    }
+
+    /// Adds an event to the history of a defence, if a journal is kept.
+    #[inline(always)]
+    pub(super) fn note(&mut self, defence: Defence, rank: Rank, what: impl FnOnce() -> String) {
+        if let Some(journal) = &mut self.journal {
+            journal.add(defence, rank, what());
+        }
     }
 
     /// Takes the last demand back, if it is for this reaction.
@@ -71,16 +66,10 @@ impl Reactions {
         self.demands.pop_back_if(|last| last.reaction == reaction);
     }
 
-    /// Notes a breach that a contract has found by itself. `deed` continues a sentence about `who`.
+    /// Notes a breach. `deed` continues a sentence about the owner of the defence.
     #[cold]
-    pub(super) fn object(&mut self, contract: Contract, who: Address, deed: String) {
-        self.breach.get_or_insert(Box::new(match contract {
-            Contract::Breaker => Wrong::BreakerFailed { who, deed },
-            Contract::Backoff => Wrong::BackoffFailed { who, deed },
-            Contract::Inbox => Wrong::InboxFailed { who, deed },
-            Contract::Validation => Wrong::ValidationFailed { who, deed },
-            Contract::Rights => Wrong::RightsFailed { who, deed },
-        }));
+    pub(super) fn object(&mut self, defence: Defence, deed: String) {
+        self.breach.get_or_insert(Box::new((defence, defence.breach(deed))));
     }
 
     /// Whether the next records matter: a demand is open, or a breach needs a record to be reported at.
@@ -89,12 +78,13 @@ impl Reactions {
         !self.demands.is_empty() || self.breach.is_some()
     }
 
-    pub(super) fn take_breach(&mut self) -> Option<Wrong> {
+    pub(super) fn take_breach(&mut self) -> Option<(Defence, Wrong)> {
         self.breach.take().map(|breach| *breach)
     }
 
     pub(super) fn clear(&mut self) {
-        *self = Self::default();
+        self.demands.clear();
+        self.breach = None;
     }
 
     /// Compares a record with the first open demand.
@@ -107,26 +97,43 @@ impl Reactions {
         }
 
         match (self.demands.pop_front(), shown) {
-            (Some(demand), Some((who, shown))) if demand.of == who && shown.meets(demand.reaction) => {}
-            (Some(Demand { contract: Contract::Validation, of, because, .. }), Some((_, shown)))
-                if shown.meets(Reaction::Reject(None)) =>
+            (Some(Demand { of, reaction, because }), Some((who, shown)))
+                if of.owner() == who && shown.meets(reaction) =>
             {
-                self.object(
-                    Contract::Validation,
-                    of,
-                    format!("rejected a message for a later flaw, and missed that {because}"),
-                );
+                let rank = if let Reaction::Switch(..) = shown { Rank::Change } else { Rank::Routine };
+                self.note(of, rank, || format!("was right to {shown}: {because}"));
             }
-            (Some(Demand { contract, of, reaction, because }), _) => {
-                self.object(contract, of, format!("did not {reaction}, although {because}"));
-            }
+            (Some(demand), _) => self.object_to_unmet(demand, shown),
             (None, Some((who, shown))) => {
-                if let Some(contract) = shown.needs_demand_of() {
-                    self.object(contract, who, format!("had no reason to {shown}"));
+                if let Some(defence) = shown.needs_demand_of(who, record) {
+                    self.note(defence, Rank::Change, || format!("was wrong to {shown}"));
+                    self.object(defence, format!("had no reason to {shown}"));
                 }
             }
             (None, None) => {}
         }
+    }
+
+    #[cold]
+    fn object_to_unmet(
+        &mut self,
+        Demand { of, reaction, because }: Demand,
+        shown: Option<(Address, Reaction)>,
+    ) {
+        let instead = shown.filter(|(who, _)| *who == of.owner()).map(|(_, shown)| shown);
+        self.note(of, Rank::Change, || match instead {
+            Some(instead) => format!("had to {reaction}, but went on to {instead}"),
+            None => format!("had to {reaction} before this, but did not"),
+        });
+
+        let is_rejected = instead.is_some_and(|instead| instead.meets(Reaction::Reject(None)));
+        let deed = match of {
+            Defence::Validation(_) if is_rejected => {
+                format!("rejected a message for a later flaw, and missed that {because}")
+            }
+            _ => format!("did not {reaction}, although {because}"),
+        };
+        self.object(of, deed);
     }
 }
 
@@ -157,12 +164,14 @@ impl Reaction {
         }
     }
 
-    /// The only contract that can allow this reaction; `None` if there are other reasons for it.
-    const fn needs_demand_of(self) -> Option<Contract> {
-        match self {
-            Self::Switch(..) => Some(Contract::Breaker),
-            Self::Drop(_) | Self::TurnAway(_) => Some(Contract::Inbox),
-            Self::Ignore => Some(Contract::Rights),
+    /// The only defence that can allow `who` this reaction; `None` if there are other reasons for it.
+    fn needs_demand_of(self, who: Address, record: &Record) -> Option<Defence> {
+        match (self, record.body) {
+            (Self::Switch(to, _), _) => Some(Defence::Breaker((who, to))),
+            // A breaker that is asked always has a demand.
+            (_, Body::Shed { to, .. }) if who.as_node().is_some() => Some(Defence::SendQueue((who, to))),
+            (Self::Drop(_) | Self::TurnAway(_), _) => Some(Defence::Inbox(who)),
+            (Self::Ignore, _) => Some(Defence::Rights(who)),
             _ => None,
         }
     }

@@ -7,7 +7,10 @@
 //! - Each wait lies in the range that base, cap and jitter give it, and waits spread over that range.
 //! - An operation that it gives up ends as unknown if an attempt may have taken effect, and else as refused.
 
-use super::reactions::{Contract, Reactions};
+use super::defence::{Defence, Request};
+use super::journal::Rank;
+use super::reactions::Reactions;
+use squall_core::check::mistake::ModelState;
 use squall_core::collections::IdMap;
 use squall_core::ids::{Address, NodeId};
 use squall_core::plan::{Backoff, Jitter, Plan};
@@ -26,9 +29,6 @@ const NARROWEST_RANGE: Duration = Duration::from_micros(1);
 
 /// One token of a retry budget, in the unit of `Rate::parts`.
 const TOKEN: u128 = 1 << 64;
-
-/// A client, and what it asks for.
-type Request = (Address, Purpose);
 
 /// What the clients may still do.
 #[derive(Clone, Debug)]
@@ -79,12 +79,50 @@ impl Retries {
         !self.histories.is_empty() || !self.debts.is_empty()
     }
 
+    /// The requests that wait for a retry.
+    pub(super) fn active(&self, now: Time) -> impl Iterator<Item = Defence> {
+        let waiting = self.histories.sorted().filter(move |(_, history)| history.waits_until > now);
+        waiting.map(|(request, _)| Defence::Backoff(request))
+    }
+
+    pub(super) fn describe(&self, request: Request, out: &mut ModelState) {
+        let Backoff { base, cap, jitter, after_silence, attempts, budget } = self.settings;
+        out.setting("base", base);
+        out.setting("cap", cap);
+        out.setting("jitter", format!("{jitter:?}"));
+        out.setting("after_silence", after_silence);
+        if let Some(attempts) = attempts {
+            out.setting("attempts", attempts.get());
+        }
+
+        if let Some(history) = self.histories.get(&request) {
+            out.add("retries", history.retries);
+            if history.waits > 0 {
+                out.add("wait ends", history.waits_until);
+            }
+        }
+        if let Some(budget) = budget {
+            out.setting("ratio", format!("{:.2}", budget.ratio.as_f64()));
+            out.setting("burst", budget.burst);
+            let spent = self.debts.get(&request.0).map_or(0.0, |debt| *debt as f64 / TOKEN as f64);
+            out.add("tokens left", format!("{:.2}", f64::from(budget.burst) - spent));
+        }
+    }
+
     pub(super) fn fails(&mut self, request: Request, setback: Setback, reactions: &mut Reactions) {
         self.object_if_ignored(reactions);
         let history = self.histories.entry(request).or_default();
         history.has_met_silence |= setback == Setback::Silence;
 
         let is_second_hint = history.has_followed_hint && setback != Setback::Silence;
+        reactions.note(Defence::Backoff(request), Rank::Change, || match setback {
+            Setback::Silence => "got no answer".into(),
+            Setback::Refusal { hint: None } => "was refused, without a hint that it may follow".into(),
+            Setback::Refusal { hint: Some(hint) } if is_second_hint => {
+                format!("was refused, with a second hint in a row, at {hint}")
+            }
+            Setback::Refusal { hint: Some(hint) } => format!("was refused, with a hint at {hint}"),
+        });
         self.open = Some((request, if is_second_hint { Setback::Refusal { hint: None } } else { setback }));
     }
 
@@ -96,6 +134,7 @@ impl Retries {
     ) {
         let setback = self.take_setback(request);
         let Some(history) = self.histories.get_mut(&request) else { return };
+        reactions.note(Defence::Backoff(request), Rank::Change, || format!("tried again, at {wanted}"));
         match setback {
             None if now >= history.waits_until => {}
             // A corrupted hint may name a node that does not exist.
@@ -130,6 +169,14 @@ impl Retries {
         (history.waits, history.last_wait, history.waits_until) = (history.waits + 1, wait, due);
 
         let cap = self.settings.cap;
+        reactions.note(Defence::Backoff(request), Rank::Change, || {
+            format!(
+                "began wait {} of {wait}; its range is {} to {}",
+                history.waits,
+                least.min(cap),
+                most.min(cap)
+            )
+        });
         if !(least.min(cap)..=most.min(cap)).contains(&wait) {
             let range = format!("instead of {} to {}", least.min(cap), most.min(cap));
             object(request, &format!("waited {wait} to retry"), &range, reactions);
@@ -137,7 +184,7 @@ impl Retries {
 
         let middle = Duration::from_nanos(least.nanos().midpoint(most.nanos()));
         if most >= least.saturating_add(NARROWEST_RANGE) && middle < cap {
-            self.judge_spread(request.0, is_later, wait > middle, reactions);
+            self.judge_spread(request, is_later, wait > middle, reactions);
         }
     }
 
@@ -151,6 +198,7 @@ impl Retries {
             }
             Body::Forgone { operation, .. } => {
                 let request = (client, Purpose::Operation(operation));
+                reactions.note(Defence::Backoff(request), Rank::Change, || "gave up".into());
                 if self.take_setback(request).is_none() || self.obstacle(request).is_none() {
                     object(request, "gave up", "although it could still retry", reactions);
                 }
@@ -215,7 +263,7 @@ impl Retries {
         }
     }
 
-    fn judge_spread(&mut self, client: Address, is_later: bool, is_upper: bool, reactions: &mut Reactions) {
+    fn judge_spread(&mut self, request: Request, is_later: bool, is_upper: bool, reactions: &mut Reactions) {
         let [lower, upper] = &mut self.leans[usize::from(is_later)];
         let (half, lean, other) = if is_upper { ("upper", upper, lower) } else { ("lower", lower, upper) };
         *lean += 1;
@@ -223,7 +271,7 @@ impl Retries {
 
         if *lean >= MOST_LEAN {
             let deed = format!("drew a wait from the {half} half of its range, like far too many before it");
-            reactions.object(Contract::Backoff, client, deed);
+            reactions.object(Defence::Backoff(request), deed);
         }
     }
 }
@@ -246,5 +294,5 @@ fn object((client, purpose): Request, did: &str, how: &str, reactions: &mut Reac
         Purpose::Operation(operation) => format!("{did} operation {operation} {how}"),
         Purpose::Session(_) => format!("{did} its request for a session {how}"),
     };
-    reactions.object(Contract::Backoff, client, deed);
+    reactions.object(Defence::Backoff((client, purpose)), deed);
 }

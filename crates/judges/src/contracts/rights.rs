@@ -4,11 +4,14 @@
 //!   term.
 //! - A node that does not lead redirects clients, except for the reads that it may serve.
 
-use super::reactions::{Contract, Reaction, Reactions};
+use super::defence::Defence;
+use super::journal::Rank;
+use super::reactions::{Reaction, Reactions};
+use squall_core::check::mistake::ModelState;
 use squall_core::ids::Address;
 use squall_core::plan::Plan;
 use squall_core::replica::{Class, Function, ReadBy, Reads, Role, Software};
-use squall_core::view::View;
+use squall_core::view::{Node, View};
 
 #[derive(Clone, Debug)]
 pub(super) struct Rights {
@@ -31,6 +34,13 @@ impl Rights {
         self.apply &= software.has_access_by_role();
     }
 
+    pub(super) fn describe(&self, node: &Node, out: &mut ModelState) {
+        out.setting("skip_role_checks", !self.apply);
+        out.setting("read", format!("{:?}", self.reads.by));
+        out.setting("follower_reads", self.reads.at_followers);
+        out.add("role", format!("{} in term {}", node.role(), node.term()));
+    }
+
     #[inline(always)]
     pub(super) fn message(&self, view: &View, at: Address, class: Class, reactions: &mut Reactions) {
         use Function::*;
@@ -43,7 +53,15 @@ impl Rights {
             _ => return,
         };
         if node.role() != asker && class.term <= node.term() {
-            reactions.demand(Contract::Rights, at, Reaction::Ignore, "its role does not wait for it");
+            let (reply, term) = (class.function, class.term);
+            reactions.note(Defence::Rights(at), Rank::Routine, move || {
+                format!(
+                    "received {} of term {term} as {}",
+                    reply.map_or("a reply", Function::name),
+                    node.role()
+                )
+            });
+            reactions.demand(Defence::Rights(at), Reaction::Ignore, "its role does not wait for it");
         }
     }
 
@@ -58,7 +76,11 @@ impl Rights {
             _ => false,
         };
         if !may_serve {
-            reactions.demand(Contract::Rights, at, Reaction::Refuse, "it does not lead");
+            let request = if is_read { "read" } else { "write" };
+            reactions.note(Defence::Rights(at), Rank::Routine, move || {
+                format!("received a {request} as {}", node.role())
+            });
+            reactions.demand(Defence::Rights(at), Reaction::Refuse, "it does not lead");
         }
     }
 }

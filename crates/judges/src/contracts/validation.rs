@@ -2,7 +2,10 @@
 //!
 //! It reads the bytes of an altered message by itself, by the layout that `core/rpc/frame` documents.
 
-use super::reactions::{Contract, Reaction, Reactions};
+use super::defence::Defence;
+use super::journal::Rank;
+use super::reactions::{Reaction, Reactions};
+use squall_core::check::mistake::ModelState;
 use squall_core::collections::IdMap;
 use squall_core::ids::{Address, RecordId};
 use squall_core::plan::{Integrity, Plan};
@@ -43,6 +46,15 @@ impl Validation {
         !self.strays.is_empty()
     }
 
+    pub(super) fn describe(&self, out: &mut ModelState) {
+        let integrity = match self.integrity {
+            Integrity::Unchecked => "Unchecked",
+            Integrity::Crc32c => "Crc32c",
+            Integrity::Keyed { .. } => "Keyed",
+        };
+        out.setting("integrity", integrity);
+    }
+
     pub(super) fn misdirected(&mut self, sent: Option<RecordId>, receiver: Address) {
         self.strays.insert(sent, receiver);
     }
@@ -50,7 +62,7 @@ impl Validation {
     /// Only the first copy of a misdirected message is judged, so that it can be forgotten.
     pub(super) fn delivers(&mut self, record: &Record, reactions: &mut Reactions) {
         if self.has_strays() && self.strays.remove(&record.cause).is_some_and(|to| to != record.node) {
-            reactions.demand(Contract::Validation, record.node, FOR_ANY_REASON, "it is for another node");
+            reactions.demand(Defence::Validation(record.node), FOR_ANY_REASON, "it is for another node");
         }
     }
 
@@ -62,12 +74,16 @@ impl Validation {
         replica: Option<Replica<'_>>,
         reactions: &mut Reactions,
     ) {
+        reactions.note(Defence::Validation(to), Rank::Routine, || {
+            format!("received a corrupted or forged message of {} bytes from {from}", bytes.len())
+        });
+
         // Its bytes decide, also if it was misdirected: they may now name this receiver.
         reactions.withdraw(FOR_ANY_REASON);
         if let Err((reaction, because)) =
             self.unsealed(bytes).and_then(|bytes| self.examine((from, to), bytes, replica))
         {
-            reactions.demand(Contract::Validation, to, reaction, because);
+            reactions.demand(Defence::Validation(to), reaction, because);
         }
     }
 

@@ -5,7 +5,7 @@ use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, S
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
-use squall_core::check::mistake::Wrong;
+use squall_core::check::mistake::{ModelState, Wrong};
 use squall_core::check::{Check, Checkers, Property};
 use squall_core::ids::{Address, RecordId};
 use squall_core::plan::{Action, Expectation, Implementation, Plan};
@@ -20,7 +20,7 @@ pub struct Judges {
     checkers: Checkers,
     /// None unless the plan is strict about options.
     promised_options: Option<Box<PromisedOptions>>,
-    /// None unless the plan is strict about defences.
+    /// None unless the plan is strict about defences, or their state is asked for.
     contracts: Option<Box<Contracts>>,
     metrics: Metrics,
     /// None if nothing is expected: then they cost nothing.
@@ -61,7 +61,7 @@ impl Judges {
         Self {
             checkers,
             promised_options,
-            contracts: Contracts::new(plan).map(Box::new),
+            contracts: strict.defences.then(|| Box::new(Contracts::new(plan))),
             metrics: Metrics::new(plan),
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),
@@ -98,6 +98,26 @@ impl Judges {
     #[doc(hidden)]
     pub const fn checkers_mut(&mut self) -> &mut Checkers {
         &mut self.checkers
+    }
+
+    /// Lets the contracts keep the evidence for a breach. Call it with each record, before that is observed.
+    #[doc(hidden)]
+    pub fn keep_evidence(&mut self, record: &Record) {
+        if let Some(contracts) = &mut self.contracts {
+            contracts.keep_evidence(record);
+        }
+    }
+
+    /// Follows the [defences](Self::active_defences) of this plan, even if it does not have them judged.
+    #[doc(hidden)]
+    pub fn following_defences(self, plan: &Plan) -> Self {
+        Self { contracts: Some(Box::new(Contracts::new(plan))), ..self }
+    }
+
+    /// The defences that hold something back or count failures, if they are followed.
+    #[doc(hidden)]
+    pub fn active_defences(&self, now: Time) -> Vec<ModelState> {
+        self.contracts.as_ref().map_or(Vec::new(), |contracts| contracts.active(self.view(), now))
     }
 
     /// Whether single steps are still judged.

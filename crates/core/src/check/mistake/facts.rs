@@ -42,10 +42,15 @@ pub struct Hash(pub(crate) u64);
 pub(super) type Naming = fn(NodeId) -> String;
 
 /// A field of a mistake.
-pub(super) trait Fact {
+pub(in crate::check) trait Fact {
     fn in_words(&self, name: Naming) -> String;
 
     fn add_to(&self, _: &mut Facts) {}
+}
+
+/// A fact in words, with the usual names of nodes.
+pub(in crate::check) fn in_words(fact: impl Fact) -> String {
+    fact.in_words(|node| node.to_string())
 }
 
 /// Facts that read as they are displayed, and the list of [`Facts`] that they join, if any.

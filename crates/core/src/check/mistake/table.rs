@@ -3,7 +3,7 @@
 //! A sentence states only what the records show. It does not guess what the software thought.
 
 use super::facts::{Entry, Fact, Facts, Hash, Naming};
-use super::{Rule, Weight};
+use super::{Rule, Subject, Weight};
 use crate::ids::{Address, Index, NodeId, NodeSet, OperationId, Term};
 use crate::property::Property;
 use crate::replica::{HardState, Members};
@@ -15,14 +15,25 @@ type Words = &'static str;
 const FORCED_MEMBERS: Rule = Rule::Promise("forced members", "a forced entry has a new term");
 const BREAKER: Rule = Rule::Promise("circuit breaker", "breakers open, probe and close as set");
 const BACKOFF: Rule = Rule::Promise("backoff", "clients wait and retry as set");
+const RECONNECTION: Rule = Rule::Promise("reconnect backoff", "nodes wait to reconnect as set");
+const SEND_QUEUE: Rule = Rule::Promise("send queue", "only a full queue drops requests");
 const INBOX: Rule = Rule::Promise("inbox", "inboxes admit and serve as set");
 const VALIDATION: Rule = Rule::Promise("validation", "invalid messages are rejected");
 const RIGHTS: Rule = Rule::Promise("access by role", "a role gets only its own messages");
 
+const TIMEOUT: Rule = Rule::Promise("election timeout", "no node stands before its timeout");
+const PRE_VOTE: Rule = Rule::Promise("pre-vote", "a quorum agrees before a node stands");
+const STICKINESS: Rule = Rule::Promise("stickiness", "no vote while a leader is current");
+const TRANSFER: Rule = Rule::Promise("transfer", "a leader hands over as it was asked");
+const CHANGES: Rule = Rule::Promise("changes", "members change as the options say");
+const FLOW: Rule = Rule::Promise("flow limits", "a leader stays within its limits");
+
 /// Whether the rule of this name rests on no assumption of Raft, so that no fault can waive it.
 pub fn is_unconditional(rule: &str) -> bool {
     let access = Rule::Safety(Property::Access);
-    [access, FORCED_MEMBERS, BREAKER, BACKOFF, INBOX, VALIDATION, RIGHTS].map(Rule::name).contains(&rule)
+    [access, FORCED_MEMBERS, BREAKER, BACKOFF, RECONNECTION, SEND_QUEUE, INBOX, VALIDATION, RIGHTS]
+        .map(Rule::name)
+        .contains(&rule)
 }
 
 macro_rules! table {
@@ -64,6 +75,31 @@ macro_rules! table {
             }
         }
     };
+}
+
+impl Wrong {
+    /// The part of a node's state that shows this mistake; `None` if the model of Raft has no such part.
+    pub(in crate::check) fn subject(&self) -> Option<Subject> {
+        use Property::*;
+        Some(match (self, self.rule()) {
+            (Self::DisksLie { .. }, _) => return None,
+            (
+                Self::CommittedByCounting { .. }
+                | Self::AcknowledgedToDeposed { .. }
+                | Self::AcknowledgedInLaterTerm { .. },
+                _,
+            ) => Subject::Log,
+            (Self::LedBeforeTermDurable { .. } | Self::VoteDuringLease { .. }, _) => Subject::Votes,
+            (_, Rule::Safety(ElectionSafety | OneVote | TermAndVote | LeaderCompleteness)) => Subject::Votes,
+            (_, TIMEOUT | PRE_VOTE | STICKINESS) => Subject::Votes,
+            (_, Rule::Safety(Linearizability)) => Subject::Reads,
+            (_, Rule::Safety(Members) | TRANSFER | CHANGES | FORCED_MEMBERS) => Subject::Members,
+            (_, Rule::Safety(Access | SoundImplementation | ExactlyOnce)) => return None,
+            (_, Rule::Safety(_) | FLOW) => Subject::Log,
+            // The contract of a defence brings its own model.
+            (_, Rule::Promise(..)) => return None,
+        })
+    }
 }
 
 impl std::fmt::Display for Wrong {
@@ -343,41 +379,41 @@ table! {
             "{node} changed to {new} before it had committed an entry of its own term {term}"
     }
 
-    Rule::Promise("election timeout", "no node stands before its timeout") => {
+    TIMEOUT => {
         Risk StoodEarly { node: NodeId, since: Duration, did: Words, other: NodeId, timeout: Duration }
             "{node} stood for election only {since} after it had {did} {other}, with a timeout of at least \
              {timeout}"
     }
 
-    Rule::Promise("pre-vote", "a quorum agrees before a node stands") => {
+    PRE_VOTE => {
         Risk PreVoteForWorseLog { node: NodeId, candidate: NodeId }
             "{node} gave {candidate} a pre-vote, whose log was behind"
         Risk StoodWithoutPreVotes { node: NodeId, term: Term }
             "{node} stood for term {term}, although no quorum had just given it pre-votes"
     }
 
-    Rule::Promise("stickiness", "no vote while a leader is current") => {
+    STICKINESS => {
         Risk VoteAgainstLeader {
             node: NodeId, did: Words, candidate: NodeId, since: Duration, leader: NodeId
         }
             "{node} {did} {candidate} only {since} after it had heard from its leader {leader}"
     }
 
-    Rule::Promise("transfer", "a leader hands over as it was asked") => {
+    TRANSFER => {
         Risk TransferOfPastTerm { node: NodeId, term: Term }
             "{node} went on with a transfer of its earlier term {term}"
         Risk OtherSuccessor { node: NodeId, asked: NodeId, chosen: NodeSet }
             "{node} asked {asked} to campaign, but had chosen {chosen}"
     }
 
-    Rule::Promise("changes", "members change as the options say") => {
+    CHANGES => {
         Risk SecondChange { node: NodeId }
             "{node} began a change of members before its last had ended"
         Risk MembersBeforeCommit { node: NodeId, index: Index }
             "{node} used the configuration of entry {index} before that was committed"
     }
 
-    Rule::Promise("flow limits", "a leader stays within its limits") => {
+    FLOW => {
         Risk TooMuchUncommitted { node: NodeId, waiting: u64, most: u32 }
             "{node} accepted a command while {waiting} were uncommitted, with `max_uncommitted_bytes: \
              {most}`"
@@ -396,6 +432,8 @@ table! {
 
     BREAKER => { Breach BreakerFailed { who: Address, deed: String } "{who} {deed}" }
     BACKOFF => { Breach BackoffFailed { who: Address, deed: String } "{who} {deed}" }
+    RECONNECTION => { Breach ReconnectionFailed { who: Address, deed: String } "{who} {deed}" }
+    SEND_QUEUE => { Breach SendQueueFailed { who: Address, deed: String } "{who} {deed}" }
     INBOX => { Breach InboxFailed { who: Address, deed: String } "{who} {deed}" }
     VALIDATION => { Breach ValidationFailed { who: Address, deed: String } "{who} {deed}" }
     RIGHTS => { Breach RightsFailed { who: Address, deed: String } "{who} {deed}" }

@@ -5,7 +5,7 @@
 
 use super::elections::Elections;
 use super::{Step, Wrong};
-use crate::check::mistake::{Entry, Mistake};
+use crate::check::mistake::{Entry, Mistake, ModelState};
 use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{Content, Function};
 use crate::view::{Message, Node};
@@ -32,6 +32,11 @@ impl Acknowledgements {
     pub(super) fn new(nodes: usize) -> Self {
         let follower = Follower { offered: vec![Index::ZERO; nodes], promised: Default::default() };
         Self { followers: vec![follower; nodes], dropped: None }
+    }
+
+    pub(super) fn describe(&self, node: &Node, model: &mut ModelState) {
+        let (term, index) = self.followers[node.id.slot()].promised;
+        model.add(&format!("acknowledged in term {term}"), index);
     }
 
     /// The rule of recovery judges what a restart loses.

@@ -3,13 +3,13 @@
 
 use super::{Step, Wrong};
 use crate::check::Checkers;
-use crate::check::mistake::{Entry, Mistake};
+use crate::check::mistake::{Entry, Mistake, ModelState, in_words};
 use crate::collections::IdMap;
 use crate::ids::{Address, CallId, Index, NodeId, NodeSet, RecordId, Term};
 use crate::replica::{Content, Function, HardState, ReadRight, Role};
 use crate::time::Time;
 use crate::trace::{ActionKind, Body, CLIENT_REQUEST, FORWARDED_REQUEST, MembersPart, Record};
-use crate::view::{Message, Node};
+use crate::view::{Message, Node, View};
 
 /// What votes, commits and reads rest on.
 #[derive(Debug, Default)]
@@ -98,6 +98,18 @@ impl Doubts {
             (Body::Booted { .. }, _) => _ = self.stood.remove(&step.node.id),
             (Body::Served { .. }, _) => self.served = Some(*record),
             _ => {}
+        }
+    }
+
+    /// Describes what a leader's followers have acknowledged, and what they really have.
+    pub(super) fn describe_copies(&self, view: &View, leader: &Node, model: &mut ModelState) {
+        for follower in
+            leader.members().all().iter().filter(|id| *id != leader.id).filter_map(|id| view.node(id))
+        {
+            let matched = self.matched.get(&(leader.id, follower.id, leader.term())).copied();
+            let durable = Entry::from(follower.disk.stored.log.last_entry());
+            model.add(&format!("acknowledged by {} in this term", follower.id), matched.unwrap_or_default());
+            model.add(&format!("end of log on the disk of {}", follower.id), in_words(durable));
         }
     }
 

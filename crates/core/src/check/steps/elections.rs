@@ -1,6 +1,7 @@
 //! The rules for voting, leading and following (Raft paper, sections 5.2 and 5.4.1).
 
 use super::{Step, Wrong};
+use crate::check::mistake::{ModelState, in_words};
 use crate::collections::IdMap;
 use crate::ids::{Epoch, Index, NodeId, NodeSet, RecordId, Term};
 use crate::replica::{Function, HardState, Role};
@@ -129,6 +130,13 @@ impl Elections {
 impl Elections {
     pub(super) fn has_won(&self, node: NodeId, term: Term) -> bool {
         self.winners.get(&term) == Some(&node)
+    }
+
+    pub(super) fn describe(&self, node: &Node, model: &mut ModelState) {
+        if matches!(node.role(), Role::Candidate | Role::Leader) {
+            let voters = self.votes.get(&(node.id, node.term())).copied().unwrap_or_default();
+            model.add("votes of this term received from", in_words(voters));
+        }
     }
 
     /// A step begins that no message of a node has caused.

@@ -5,6 +5,7 @@
 //! counts, and allow for one message or entry more, which a limit lets pass whatever its size.
 
 use super::{Step, Wrong};
+use crate::check::mistake::ModelState;
 use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId};
 use crate::replica::{Content, Function, Options};
@@ -41,6 +42,12 @@ struct Append {
 impl Flow {
     pub(super) fn new(nodes: usize) -> Self {
         Self { leaders: vec![Leader::default(); nodes] }
+    }
+
+    pub(super) fn describe(&self, leader: &Node, model: &mut ModelState) {
+        for (follower, window) in self.leaders[leader.id.slot()].windows.iter() {
+            model.add(&format!("appends in flight to {follower}"), window.len());
+        }
     }
 
     /// A node begins to count anew, because it was elected or has other limits.

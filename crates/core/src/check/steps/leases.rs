@@ -1,6 +1,7 @@
 //! When a leader may read by its lease, and what its followers owe it (Raft thesis, section 6.4.1).
 
 use super::{Step, Wrong};
+use crate::check::mistake::ModelState;
 use crate::collections::SortedMap;
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::replica::{Role, TransferStep};
@@ -21,12 +22,15 @@ pub(super) struct Leases {
     led: Term,
     /// The lowest rate that each clock has had, in parts per million beyond the true rate.
     slowest: SortedMap<NodeId, i32>,
+    /// The present rate of each clock, in the same unit.
+    rates: SortedMap<NodeId, i32>,
 }
 
 impl Leases {
     pub(super) fn set_clock(&mut self, node: NodeId, ppm: i32) {
         let slowest = self.slowest.get_or_default(node);
         *slowest = ppm.min(*slowest);
+        self.rates.insert(node, ppm);
     }
 
     #[inline(never)]
@@ -44,6 +48,34 @@ impl Leases {
 
     pub(super) fn transfers(&mut self, leader: &Node, stage: TransferStep) {
         *self.transfers.get_or_default((leader.term(), leader.id)) |= stage == TransferStep::Asked;
+    }
+
+    /// Describes the promises that a leader's lease rests on, if there are any.
+    pub(super) fn describe(&self, leader: &Node, model: &mut ModelState) {
+        if self.granted.is_empty() {
+            return;
+        }
+        self.describe_clock(leader.id, model);
+        for follower in self.granted.keys().filter(|follower| **follower != leader.id) {
+            self.describe_clock(*follower, model);
+            self.describe_promise(*follower, model);
+        }
+    }
+
+    pub(super) fn describe_promise(&self, follower: NodeId, model: &mut ModelState) {
+        if let Some(&(term, at, lasts)) = self.granted.get(&follower) {
+            model.add(&format!("{follower} promised no vote for {lasts}, in term {term}"), at);
+        }
+    }
+
+    fn describe_clock(&self, node: NodeId, model: &mut ModelState) {
+        if let Some(&ppm) = self.rates.get(&node).filter(|ppm| **ppm != 0) {
+            let pace = if ppm < 0 { "slow" } else { "fast" };
+            model.add(
+                &format!("clock of {node}"),
+                format!("{} % {pace}", f64::from(ppm.unsigned_abs()) / 1e4),
+            );
+        }
     }
 
     /// A node relies on its lease. `answered` is the term of the latest entry acknowledged to a client.

@@ -18,7 +18,8 @@
 //! | `flow` | sends and accepts no more than its limits allow | 10.2.2 |
 //!
 //! Rules that need only rare records judge every run. Those that follow each message judge strict runs, and
-//! runs that are repeated for an inquiry. Only an inquiry calls `doubts`.
+//! runs that are repeated for an inquiry. Only an inquiry calls `doubts`, keeps `histories`, and asks the
+//! rules for their `evidence`.
 //!
 //! **No rule judges without its premise.** Each says what it assumes, and is silent where that does not hold.
 //! Those that follow messages share one: the records show all that a node knows. So they stop at a message
@@ -29,8 +30,10 @@ mod commits;
 mod doubts;
 mod durability;
 mod elections;
+mod evidence;
 mod flow;
 mod forced_members;
+mod histories;
 mod leases;
 mod members;
 mod reads;
@@ -40,6 +43,7 @@ mod stability;
 mod tests;
 
 pub(super) use doubts::Doubts;
+pub(super) use histories::Histories;
 
 use super::committed::CommittedChain;
 use super::finding::Findings;

@@ -2,6 +2,7 @@
 //! changes (4.1).
 
 use super::{Step, Wrong};
+use crate::check::mistake::{ModelState, in_words};
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::replica::{ChangeStep, Options, TransferStep};
 use crate::view::Node;
@@ -53,6 +54,15 @@ impl Requests {
 
         if stage == TransferStep::Asked && !begun.successors.contains(to) {
             step.object(Wrong::OtherSuccessor { node: leader.id, asked: to, chosen: begun.successors });
+        }
+    }
+
+    pub(super) fn describe(&self, node: &Node, model: &mut ModelState) {
+        if let Some(Transfer { term, successors }) = self.transfers[node.id.slot()] {
+            model.add(&format!("successors chosen in term {term}"), in_words(successors));
+        }
+        if let Some(term) = self.changes[node.id.slot()] {
+            model.add("unfinished change", format!("begun in term {term}"));
         }
     }
 

@@ -4,6 +4,7 @@
 //! Software may count time in ticks, and clocks drift. So a node is held to half of its minimum timeout.
 
 use super::{Step, Wrong};
+use crate::check::mistake::{ModelState, in_words};
 use crate::collections::{SortedMap, SortedSet};
 use crate::ids::{NodeId, NodeSet, Term};
 use crate::replica::{Content, Function, Options, Role};
@@ -81,6 +82,25 @@ impl Contact {
 impl Stability {
     pub(super) fn new(nodes: usize) -> Self {
         Self { nodes: vec![Follower::default(); nodes], successors: Successors::default() }
+    }
+
+    pub(super) fn describe(&self, node: &Node, options: Option<&Options>, model: &mut ModelState) {
+        if let Some(options) = options {
+            let (least, most) = options.election_timeout;
+            model.setting("election_timeout", format!("{least} to {most}"));
+            model.setting("pre_vote", options.pre_vote);
+            model.setting("sticky", options.sticky);
+        }
+
+        let follower = &self.nodes[node.id.slot()];
+        for (contact, did) in [(follower.heard, "last heard leader"), (follower.voted, "last voted for")] {
+            if let Some(Contact { from, term, at }) = contact {
+                model.add(&format!("{did} {from}, in term {term}"), at);
+            }
+        }
+        if let Some(pre_votes) = follower.pre_votes {
+            model.add("pre-votes received from", in_words(pre_votes));
+        }
     }
 
     /// An operator ends the node's timer, or gives it other settings.
