@@ -1,6 +1,7 @@
 //! Random runs: drawn plans are valid and a function of profile and seed, and they find what was planted.
 
 mod caught;
+mod defences;
 mod duties;
 mod extremes;
 mod golden;

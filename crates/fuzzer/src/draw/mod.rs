@@ -15,13 +15,15 @@
 //! forged messages that are accepted. A profile with all of that at once would find each of them less often.
 //!
 //! - `plan` puts the parts together, and adds what the run owes. Start there.
-//! - `cluster`, `network`, `clients`, `retries`, `faults` and `membership_changes` each draw one part.
+//! - `cluster`, `network`, `clients`, `retries`, `connections`, `faults` and `membership_changes` each draw
+//!   one part.
 //! - `streams` has the named streams, `labels` the names for faults, and `numbers` maps words into ranges.
 //! - `timers` stretches a profile for software that has longer election timeouts than those drawn.
 //! - `features` lists what was drawn for a run, for reports.
 
 mod clients;
 mod cluster;
+mod connections;
 pub(crate) mod faults;
 pub(crate) mod features;
 mod labels;

@@ -9,7 +9,7 @@
 
 use super::numbers::one_in;
 use super::streams::Streams;
-use super::{clients, cluster, faults, membership_changes, network};
+use super::{clients, cluster, connections, faults, membership_changes, network};
 use crate::liveness_bounds::{owed_after_settling, owed_by_a_core};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Core, Implementation, Plan, Profile, Settle};
@@ -231,6 +231,7 @@ pub(crate) fn draw_unmixed(
     faults::add_storms(streams, profile, &mut plan);
     draw_risky_settings(streams, &mut plan);
     draw_method_of_changes(streams, &mut plan);
+    connections::draw(streams, profile, &mut plan);
 
     // In half of its runs Squall's Raft gets every message in every role, as other implementations do.
     plan.extras.skip_role_checks =

@@ -11,7 +11,7 @@ const BUNCHING: f64 = 4.0;
 const SHORTEST_GAP: f64 = 1e-3;
 
 /// How long delayed messages may still be in flight. Until then nodes may hear from an old candidate or
-/// leader.
+/// leader. A wait to reconnect counts too, since it keeps messages away for as long.
 pub(super) fn late_messages(plan: &Plan) -> f64 {
     // At worst one message is delayed by all faults, one after the other.
     let mut total = 0.0;
@@ -21,7 +21,7 @@ pub(super) fn late_messages(plan: &Plan) -> f64 {
     for storm in &plan.storms {
         total += longest_delay(&storm.action) * most_overlapping_faults(storm);
     }
-    total
+    total + plan.extras.reconnect_backoff.map_or(0.0, |(_, longest)| seconds(longest))
 }
 
 /// The longest time by which an action delays a message; 0 if it delays none.

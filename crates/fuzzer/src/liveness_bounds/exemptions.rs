@@ -16,6 +16,7 @@ pub(crate) enum Exemption {
     Elections,
     Heartbeats,
     Breakers,
+    SendQueues,
     Backlog,
     NoCommands,
 }
@@ -47,6 +48,7 @@ impl Exemption {
             Self::Breakers => {
                 ("circuit breakers may stay open", "draw shorter latencies, or lower `breakers`")
             }
+            Self::SendQueues => ("full send queues may drop heartbeats and votes", "lower `breakers`"),
             Self::Backlog => {
                 ("followers may need too long to catch up", "lower the load, or raise `max_batch_bytes`")
             }
@@ -68,7 +70,7 @@ pub(crate) fn may_accept_forgeries(plan: &Plan) -> bool {
 
 /// Whether the cluster may never have a stable leader again.
 pub(super) fn may_stay_leaderless(plan: &Plan) -> bool {
-    may_lose_quorum(plan) || may_be_disturbed(plan)
+    may_lose_quorum(plan) || may_be_disturbed(plan) || plan.extras.send_queue.is_some()
 }
 
 /// Whether no quorum of intact disks may be left.

@@ -98,6 +98,9 @@ fn exemption_by_faults(plan: &Plan, tested: Tested) -> Option<Exemption> {
     if may_accept_forgeries(plan) {
         return Some(Exemption::Forgeries);
     }
+    if plan.extras.send_queue.is_some() {
+        return Some(Exemption::SendQueues);
+    }
 
     // The campaigns of a removed server may restart the timers of all others before these end.
     if may_be_disturbed(plan) && may_restart_timers(plan, tested) {

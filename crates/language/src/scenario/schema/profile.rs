@@ -313,7 +313,8 @@ struct Load {
     /// 1 to 20 times.
     #[value(example = (1, 3), range = 1..=1_000_000)]
     attempts: Option<Between<u32>>,
-    /// The share of runs in which clients have circuit breakers.
+    /// The share of runs in which clients have circuit breakers. If both `breakers` exceed 0.5, some runs get
+    /// `send_queue` or `reconnect_backoff`.
     #[value(default = 0, example = 0.1, limit = "0 to 1")]
     breakers: Rate,
     /// Sessions, and what only then may happen to messages of clients.
