@@ -23,7 +23,9 @@ const (
 	otherPorts  = 20
 )
 
-func address(ports, member int) string { return fmt.Sprintf("127.0.0.1:%d", *firstPort+ports+member) }
+func address(ports, member int) string {
+	return fmt.Sprintf("%s:%d", host(member), *firstPort+ports+member)
+}
 
 // What differs between the systems.
 type system interface {
@@ -61,7 +63,7 @@ type cluster struct {
 
 func startCluster(ctx context.Context, system system) (*cluster, error) {
 	// A port in use would lead to somebody else's server.
-	for port := range 30 {
+	for port := 0; port < 30 && !hasNamespaces; port++ {
 		listener, err := net.Listen("tcp", address(port, 0))
 		if err != nil {
 			return nil, fmt.Errorf("%w; choose other ports with -port", err)
@@ -104,7 +106,7 @@ func (cluster *cluster) start(member int) error {
 		}
 	}
 
-	words := cluster.system.command(member, folder)
+	words := onHost(member, cluster.system.command(member, folder)...)
 	process := exec.Command(words[0], words[1:]...)
 	// Variables would change its settings.
 	process.Env = []string{}

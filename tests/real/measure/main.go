@@ -1,5 +1,5 @@
 // Command measure makes faults in real clusters of etcd, Consul, Nomad and Vault on 127.0.0.1, and writes
-// down what they cost.
+// down what they cost. Faults of packets are made in network namespaces instead.
 //
 //	go run . [flags] TRIAL..
 //
@@ -39,8 +39,8 @@ type figures map[string]float64
 func main() {
 	flag.Parse()
 	names := flag.Args()
-	if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return trials[name].run == nil }) {
-		fmt.Fprintln(os.Stderr, "name some of these trials:", strings.Join(slices.Sorted(maps.Keys(trials)), " "))
+	if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return findTrial(name).run == nil }) {
+		fmt.Fprintln(os.Stderr, "name some of these trials:", strings.Join(slices.Sorted(maps.Keys(trials)), " "), packetTrialsUsage)
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -53,28 +53,53 @@ func main() {
 	}
 }
 
-// Repeats a trial in one cluster, and saves its samples.
-func measure(ctx context.Context, name string) error {
-	trial := trials[name]
+// Repeats a trial in one cluster, and adds its figures to the samples. Returns the system's version.
+func repeat(ctx context.Context, name string, times int, samples map[string][]float64) (string, error) {
+	if packetTrialName.MatchString(name) {
+		defer removeNamespaces()
+		if err := makeNamespaces(); err != nil {
+			return "", err
+		}
+	}
+	trial := findTrial(name)
 	cluster, err := startCluster(ctx, trial.system)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer cluster.close()
-	samples := map[string][]float64{}
-	for range *repeats {
+
+	for range times {
 		found, err := trial.once(cluster)
 		if err != nil {
-			return err
+			return "", err
 		}
 		fmt.Println(time.Now().Format(time.TimeOnly), name, found)
 		for figure, value := range found {
 			samples[figure] = append(samples[figure], value)
 		}
 	}
+	return cluster.version, nil
+}
+
+// Repeats a trial, and saves its samples.
+func measure(ctx context.Context, name string) (err error) {
+	// Connections remember lost packets for a long time, so each such fault gets a new cluster.
+	clusters, times := 1, *repeats
+	if packetTrialName.MatchString(name) {
+		clusters, times = *repeats, 1
+	}
+
+	var version string
+	samples := map[string][]float64{}
+	for range clusters {
+		if version, err = repeat(ctx, name, times, samples); err != nil {
+			return err
+		}
+	}
+
 	for figure, values := range samples {
 		slices.Sort(values)
-		text := fmt.Sprintf("# %s\n", cluster.version)
+		text := fmt.Sprintf("# %s\n", version)
 		for _, value := range values {
 			text += fmt.Sprintf("%.3f\n", value)
 		}

@@ -101,6 +101,10 @@ func (etcd) leader(cluster *cluster) (int, error) {
 	return agreed(leaders, ids)
 }
 
+func (etcd) put(ctx context.Context, member int) error {
+	return send(ctx, "", member, "POST", "/v3/kv/put", `{"key": "a2V5", "value": "dmFsdWU="}`, nil)
+}
+
 // The member that all name as their leader.
 func agreed(leaders, names []string) (int, error) {
 	leader := slices.Index(names, leaders[0])
@@ -190,18 +194,19 @@ func (nomad) settings(member int, folder string) string {
 	return fmt.Sprintf(`
 		name = "s%d"
 		data_dir = %q
-		bind_addr = "127.0.0.1"
+		bind_addr = %q
 		disable_update_check = true
-		advertise { http = "127.0.0.1", rpc = "127.0.0.1", serf = "127.0.0.1" }
+		advertise { http = %[3]q, rpc = %[3]q, serf = %[3]q }
 		ports { http = %d, rpc = %d, serf = %d }
 		client { enabled = false }
+		limits { http_max_conns_per_client = 0 }
 		consul { auto_advertise = false, server_auto_join = false, client_auto_join = false }
 		autopilot { cleanup_dead_servers = false }
 		server {
 			enabled = true
 			bootstrap_expect = 3
 			server_join { retry_join = [%s], retry_interval = "1s" }
-		}`, member, folder, port+clientPorts, port+peerPorts, port+otherPorts, strings.Join(others, ", "))
+		}`, member, folder, host(member), port+clientPorts, port+peerPorts, port+otherPorts, strings.Join(others, ", "))
 }
 
 func (nomad) put(ctx context.Context, member int) error {

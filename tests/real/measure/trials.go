@@ -33,6 +33,14 @@ var trials = map[string]trial{
 	"vault-stop":           {&vault{}, stop(20 * time.Second)},
 }
 
+// The trial of this name. It has no `run` if there is no such trial.
+func findTrial(name string) trial {
+	if trial, ok := trials[name]; ok {
+		return trial
+	}
+	return packetTrial(name)
+}
+
 const cutLength = 8 * time.Second
 
 // Makes the fault once, at a random time after the cluster has settled.
@@ -41,7 +49,7 @@ func (trial trial) once(cluster *cluster) (figures, error) {
 		return nil, err
 	}
 	var writers *writers
-	if _, isConsul := trial.system.(consul); !isConsul {
+	if _, isConsul := trial.system.(consul); !isConsul && !hasNamespaces {
 		var err error
 		if writers, err = startWriters(cluster); err != nil {
 			return nil, err

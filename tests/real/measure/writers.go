@@ -35,7 +35,8 @@ type writable interface {
 // Returns a function that writes once, and one that disconnects. etcd's own client gets all endpoints. Other
 // systems get the writes at one member after the other, as from a load balancer.
 func connect(system system) (write func(context.Context) error, disconnect func(), err error) {
-	if system, ok := system.(writable); ok {
+	_, isEtcd := system.(etcd)
+	if system, ok := system.(writable); ok && !isEtcd {
 		var turn atomic.Int64
 		return func(ctx context.Context) error { return system.put(ctx, int(turn.Add(1)%members)) }, func() {}, nil
 	}
