@@ -15,6 +15,7 @@ impl Campaign {
         let command = format!("{program} fuzz {}{}", shell_word(&header.named), option_for(implementation));
 
         let mut campaign = Self::new(&header.profile, command + &header.options(), first, shard);
+        campaign.transport = scenario::transport(&header.text);
         campaign.recover_within = header.recover_within.or_else(|| scenario::recover_within(&header.text));
         campaign.implementation = implementation;
         campaign.strategy = header.strategy();
@@ -29,6 +30,7 @@ impl Campaign {
     pub(crate) const fn hunt<'a>(&self, profile: &'a Profile) -> Hunt<'a> {
         let mut hunt = Hunt::new(profile, self.strategy);
         hunt.events = self.events;
+        hunt.transport = self.transport;
         hunt.recover_within = self.recover_within;
         if let Some(series) = self.series {
             hunt.series = series;

@@ -16,9 +16,10 @@ use crate::render::json::versioned;
 use crate::render::text;
 use crate::stopwatch::{Stopwatch, timed};
 use serde::Serialize;
+use squall_core::plan::Implementation;
 use squall_core::plan::System;
 use squall_judges::report::format::{count, counted};
-use squall_judges::report::{Host, shell_word, with_other};
+use squall_judges::report::{Host, option_for, program_for, shell_word, with_other};
 use std::ops::Range;
 use std::path::PathBuf;
 
@@ -133,7 +134,9 @@ fn advise_for_plain_raft(scenario: &Scenario, arguments: &Arguments, output: &Ou
         output.diagnose(&estimate(&search, &arguments.seeds()?)?);
     }
     let first_answer = |timers| print_first_answer(timers, scenario, arguments, output);
-    let advice = search.run(first_answer).map_err(|reason| runner.failure(failure(reason, &file)))?;
+    let advice = search
+        .run(first_answer)
+        .map_err(|reason| runner.failure(failure(reason, &file, scenario.plan.cluster.implementation)))?;
     let host = Host { wall_ns: watch.nanos() };
 
     let subject = subject(scenario);
@@ -268,14 +271,16 @@ fn estimate(search: &Search<'_>, seeds: &Range<u64>) -> Result<String, Failure> 
 }
 
 /// The error to print if the search for the scenario in this file has no result.
-fn failure(reason: NoAdvice, file: &str) -> Failure {
+fn failure(reason: NoAdvice, file: &str, implementation: Implementation) -> Failure {
     match reason {
         NoAdvice::Interrupted => INTERRUPTED,
         NoAdvice::NeverALeader { settings } => Failure::bad_input(format!(
             "{file}: no leader was elected after a crash with any of {settings} settings\n\
-             help: fix the cluster's links, disks or options first; `squall explain {}` shows why there \
+             help: fix the cluster's links, disks or options first; `{} explain {}{}` shows why there \
              is no leader",
-            shell_word(file)
+            program_for(implementation),
+            shell_word(file),
+            option_for(implementation)
         )),
     }
 }

@@ -199,8 +199,10 @@ pub(super) fn one_run(
 /// The blind hunt in a profile that was read from this file, or has this name.
 pub(super) fn hunt<'a>(profile: &'a Profile, name: &Path, output: &Output) -> Hunt<'a> {
     let mut hunt = Hunt::new(profile, Strategy::Blind);
-    hunt.recover_within =
-        text_of(name, &[Language::Profile], output).ok().and_then(|it| scenario::recover_within(&it));
+    if let Ok(text) = text_of(name, &[Language::Profile], output) {
+        hunt.recover_within = scenario::recover_within(&text);
+        hunt.transport = scenario::transport(&text);
+    }
     hunt
 }
 

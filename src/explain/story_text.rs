@@ -85,6 +85,14 @@ impl Page<'_> {
                 format!("The longest, {}, took {time}: {why}.", words::periods(episode))
             }
         };
+
+        // The reason for the main period may not tell why the trouble outlasted its fault.
+        let late = episode.iter().filter(|period| period.blame.has_backoff_after_fault(period.from));
+        if let Some(late) = late.max_by_key(|period| period.length()).filter(|late| late.from > main.from)
+            && let Some(late_why) = late.why.filter(|late_why| *late_why != why)
+        {
+            text += &format!(" It went on for {}: {late_why}.", lasting(late.length(), late.from));
+        }
         if !slow.is_empty() {
             let failed = format!("{} under a working leader.", failed_operations(slow));
             text =

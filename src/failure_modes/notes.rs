@@ -135,8 +135,8 @@ impl Answer<'_> {
         Some(format!("The worst pair in {}: {}.", row.name, row.pair.join(", then ")))
     }
 
-    /// What a reader may not expect of the goal.
-    pub(super) fn remarks_on_goal(&self) -> Vec<String> {
+    /// What a reader may not expect of the goal and the model.
+    pub(super) fn remarks(&self) -> Vec<String> {
         let goal = &self.subject.goal;
         let mut remarks = Vec::new();
         if !goal.limits_outages() {
@@ -144,6 +144,13 @@ impl Answer<'_> {
         }
         if let Some(deadline) = self.subject.plan.extras.deadline {
             remarks.push(format!("Only operations within your `deadline` of {deadline} count as served."));
+        }
+        let extras = &self.subject.plan.extras;
+        if let Some(system) = extras.system.filter(|_| !extras.transport.is_tcp()) {
+            remarks.push(format!(
+                "{} uses TCP. To model loss and corruption, write `network: (transport: Tcp)`.",
+                system.name()
+            ));
         }
         if !goal.left_out.is_empty() {
             remarks.push(format!("Left out, as written for other faults: {}.", goal.left_out.join(", ")));

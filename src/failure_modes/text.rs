@@ -204,7 +204,7 @@ impl Answer<'_> {
             self.assumption().iter().for_each(|assumption| page.paragraph(assumption, ODD));
         }
         self.limits(page, detail);
-        self.remarks_on_goal().iter().for_each(|remark| page.paragraph(remark, FAINT));
+        self.remarks().iter().for_each(|remark| page.paragraph(remark, FAINT));
         if detail == Detail::Full {
             page.legend(&self.method());
         }

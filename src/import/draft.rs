@@ -155,6 +155,7 @@ pub(super) fn write(
     duration: "{duration}",
     cluster: (
 {}    ),
+    network: (transport: Tcp),
     clients: (count: 4, arrival: OpenLoop(rate: {rate}), timeout: "{shortest}"),
     faults: [{faults}],
     // The others take over before the leader is back.

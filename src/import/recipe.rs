@@ -60,7 +60,16 @@ impl Recipe {
         text =
             with_values(&text, "rate", |rate| Some((rate.parse::<f64>().ok()? / factor).ceil().to_string()));
 
-        text = with_values(&text, "cluster", |_| Some(format!("(\n{cluster}    )")));
+        // The transport comes first in the recipe's own `network`, or else in a new one.
+        let has_network = split_at_value(&text, "network").is_some();
+        text = with_values(&text, "network", |own| {
+            let first =
+                if own.starts_with("(\n") { "(\n        transport: Tcp," } else { "(transport: Tcp, " };
+            Some(own.replacen('(', first, 1))
+        });
+        let network = if has_network { "" } else { ",\n    network: (transport: Tcp)" };
+
+        text = with_values(&text, "cluster", |_| Some(format!("(\n{cluster}    ){network}")));
         with_values(&text, "faults", |own| Some(own.replacen('[', &format!("[{faults}"), 1)))
     }
 

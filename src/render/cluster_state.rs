@@ -2,7 +2,6 @@
 
 use super::page::{BAD, Form, GOOD, Grid, ODD, Page, TITLE};
 use anstyle::Style;
-use squall_core::check::mistake::ModelState;
 use squall_core::host::{NodeView, Power, Queues};
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::Plan;
@@ -10,7 +9,7 @@ use squall_core::replica::{Members, Membership, Role};
 use squall_core::time::Time;
 use squall_fuzzer::runner::Look;
 use squall_judges::report::format::{count, counted, moment, wrap};
-use squall_judges::report::{FaultSpan, with_other};
+use squall_judges::report::{FaultSpan, Judges, with_other};
 
 /// The nodes, links, active faults and defences of a run at this time. `file` has the scenario.
 pub(crate) fn text(
@@ -18,7 +17,7 @@ pub(crate) fn text(
     plan: &Plan,
     time: Time,
     look: &Look,
-    defences: &[ModelState],
+    judges: &Judges,
     form: &Form<'_>,
 ) -> String {
     let mut page = Page::new(form);
@@ -35,7 +34,11 @@ pub(crate) fn text(
     let mut grid = Grid::default();
     let leader = look.view.leader.map_or_else(none, |leader| leader.to_string());
     grid.faint_first(vec!["effective leader".into(), leader]);
-    for (name, all) in [("links cut", &look.view.cut), ("links clogged", &look.view.clogged)] {
+    let backing_off = judges.links_backing_off(time);
+    let tcp = plan.extras.transport.is_tcp().then_some(("TCP backing off", &backing_off));
+    for (name, all) in
+        [("links cut", &look.view.cut), ("links clogged", &look.view.clogged)].into_iter().chain(tcp)
+    {
         let room = page.room() - 18;
         grid.faint_first(vec![name.into(), wrap(&links(all), room)]);
     }
@@ -46,7 +49,7 @@ pub(crate) fn text(
     ]);
     page.gap();
     page.grid(grid);
-    page.active_defences(defences);
+    page.active_defences(&judges.active_defences(time));
 
     if look.violated {
         let text = "A safety rule was broken by then; the report of the whole run shows which.";

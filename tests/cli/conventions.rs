@@ -204,7 +204,7 @@ fn a_seed_names_the_same_guided_run_in_all_commands() {
     // This run branches off an earlier one, and so keeps the seed of that.
     let branch = "flurries --learn --seed 301";
     let script = stdout(&desk.squall(&format!("resolve {branch}")));
-    assert!(script.starts_with("// guided run 301 of flurries with seed 143,"), "{script}");
+    assert!(script.starts_with("// guided run 301 of flurries with seed 178,"), "{script}");
     let report = stdout(&desk.squall(&format!("run {branch}")));
     assert!(script.contains(&format!("// digest: {}\n", digest(&report))), "{report}");
 

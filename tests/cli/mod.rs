@@ -43,6 +43,7 @@ mod shards;
 mod shrink;
 mod study;
 mod survival;
+mod tcp;
 mod usage;
 mod worst;
 

@@ -4,6 +4,7 @@
 //! `UPDATE=1` renews the table in the README and the picture in `reports/real`.
 
 mod picture;
+mod tcp;
 
 use crate::common::{path, plan, run};
 use squall::plan::Plan;
@@ -12,6 +13,7 @@ use squall::time::Time;
 use squall::trace::{Body, Observer, Outcome, Record};
 use std::fs;
 use std::process::Command;
+use std::sync::Mutex;
 
 const SEEDS: u64 = 200;
 
@@ -127,15 +129,15 @@ impl Trial {
         };
         sorted((0..SEEDS).map(measure).collect())
     }
+}
 
-    /// The version of the real system, and its samples.
-    fn real(&self) -> (String, Vec<f64>) {
-        let text = fs::read_to_string(path(&format!("tests/real/{}.txt", self.file))).expect("samples");
-        let (version, samples) = text.split_once('\n').expect("a first line");
-        let mut words = version.split(' ').map(|word| word.trim_matches(['v', ',']));
-        let version = words.find(|word| word.contains('.')).expect("a version").to_owned();
-        (version, sorted(samples.lines().map(|line| line.parse().expect("a number")).collect()))
-    }
+/// The version of the real system, and its samples.
+fn real_samples(file: &str) -> (String, Vec<f64>) {
+    let text = fs::read_to_string(path(&format!("tests/real/{file}.txt"))).expect("samples");
+    let (version, samples) = text.split_once('\n').expect("a first line");
+    let mut words = version.split(' ').map(|word| word.trim_matches(['v', ',']));
+    let version = words.find(|word| word.contains('.')).expect("a version").to_owned();
+    (version, sorted(samples.lines().map(|line| line.parse().expect("a number")).collect()))
 }
 
 /// Keeps the records that a figure is made of, and ends the run as soon as they are complete.
@@ -238,6 +240,18 @@ fn holds(file: &str, made: &str) {
     );
 }
 
+/// Compares or writes the table of the report that begins with this text.
+fn holds_table(beginning: &str, table: &str) {
+    // Several tests rewrite the file.
+    static REPORT: Mutex<()> = Mutex::new(());
+    let _turn = REPORT.lock();
+
+    let report = fs::read_to_string(path("reports/real/README.md")).expect("the report");
+    let start = report.find(beginning).expect("the table");
+    let end = start + report[start..].find("\n\n").expect("its end") + 1;
+    holds("reports/real/README.md", &format!("{}{table}{}", &report[..start], &report[end..]));
+}
+
 #[test]
 #[ignore = "slow"]
 fn each_median_is_near_the_real_one() {
@@ -246,7 +260,7 @@ fn each_median_is_near_the_real_one() {
     );
     let (mut panels, mut misses) = (Vec::new(), Vec::new());
     for trial in &TRIALS {
-        let ((version, real), simulated) = (trial.real(), trial.simulated());
+        let ((version, real), simulated) = (real_samples(trial.file), trial.simulated());
         let [wanted, found] = [&real, &simulated].map(|samples| percentile(samples, 50));
         // A graceful stop costs hardly more than the wait for the next operation.
         let is_brief = trial.file == "etcd-stop-gap";
@@ -271,10 +285,7 @@ fn each_median_is_near_the_real_one() {
         let unit = if trial.figure == Figure::Failed { "" } else { " s" };
         panels.push(picture::Panel { title: trial.title, unit, real, simulated });
     }
-    let guide = fs::read_to_string(path("reports/real/README.md")).expect("the guide");
-    let start = guide.find("| Trial |").expect("the table");
-    let end = start + guide[start..].find("\n\n").expect("its end") + 1;
-    holds("reports/real/README.md", &format!("{}{table}{}", &guide[..start], &guide[end..]));
+    holds_table("| Trial |", &table);
     holds("reports/real/distributions.svg", &picture::picture(&panels));
     assert_eq!(misses, [""; 0]);
 }

@@ -6,6 +6,7 @@ mod corruption;
 mod faults;
 mod overload;
 mod situations;
+mod tcp;
 mod traces;
 mod triggers;
 mod world;

@@ -228,8 +228,7 @@ fn look(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, 
     let mut judges = Judges::new(plan).following_defences(plan);
     match runner::look(plan, time, &mut judges) {
         Ok(look) => {
-            let defences = judges.active_defences(time);
-            output.print(cluster_state::text(file, plan, time, &look, &defences, &output.form()))?;
+            output.print(cluster_state::text(file, plan, time, &look, &judges, &output.form()))?;
             Ok(if look.violated { Status::Unsafe } else { Status::Held })
         }
         Err(panicked) => {

@@ -12,6 +12,7 @@
 mod backoff;
 mod request;
 mod retries;
+mod server_timeout;
 mod session;
 
 pub use request::Errand;
@@ -79,6 +80,7 @@ pub struct Client<'p> {
     poll: Duration,
     /// The time after which an operation is given up, by this client or by the server.
     timeout: Duration,
+    overdue: Vec<server_timeout::Overdue>,
     group: Option<&'p ClientGroup>,
     /// The current members, if it discovers them.
     pub(crate) members: Option<NodeSet>,
@@ -128,6 +130,7 @@ impl<'p> Client<'p> {
             spread: None,
             poll: model.backoff.base,
             timeout: model.timeout,
+            overdue: Vec::new(),
             group: None,
             members: None,
             deletes: Rate::ZERO,

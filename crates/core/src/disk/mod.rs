@@ -513,6 +513,11 @@ impl Disk {
         self.faults.stalls == 0 && std::mem::take(&mut self.faults.kept_back)
     }
 
+    /// Whether a fault stalls it.
+    pub(crate) const fn is_stalled(&self) -> bool {
+        self.faults.stalls > 0
+    }
+
     /// Whether a stall holds back the flush that would end now.
     pub fn keeps_back(&mut self) -> bool {
         self.faults.kept_back |= self.faults.stalls > 0;

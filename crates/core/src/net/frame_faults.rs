@@ -7,7 +7,7 @@
 use super::{LinkId, Slot, link_stream};
 use crate::collections::IdMap;
 use crate::ids::Address;
-use crate::plan::{Corruption, FrameFault};
+use crate::plan::{Corruption, FrameFault, Transport};
 use crate::rng::{Distribution, Expansion, Stream, below};
 use crate::time::Duration;
 use std::collections::VecDeque;
@@ -77,6 +77,10 @@ impl FrameFaults {
         }
     }
 
+    pub(super) fn on_link(&self, id: LinkId) -> &[FrameFault] {
+        self.links.get(&id).map_or(&[], |link| &link.faults)
+    }
+
     pub(super) fn add(&mut self, id: LinkId, fault: FrameFault) {
         self.links.entry(id).or_default().faults.push(fault);
     }
@@ -108,6 +112,7 @@ impl FrameFaults {
         id: LinkId,
         ends: (Address, Address),
         (number, latency): (u64, &Distribution),
+        transport: Transport,
         mut effects: FaultEffects,
     ) -> FaultEffects {
         self.hits.clear();
@@ -121,6 +126,8 @@ impl FrameFaults {
             let mut words = Expansion::new(words.word());
             let [hit, choice, long] = std::array::from_fn(|_| words.word());
             match *fault {
+                // It has had its effect on the packets.
+                _ if transport.packet_loss(*fault).is_some() => {}
                 FrameFault::Lose(rate) if rate.hits(hit) => {
                     effects.lost = true;
                     self.hits.push((*fault, Duration::ZERO));

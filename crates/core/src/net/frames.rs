@@ -11,6 +11,13 @@ use crate::trace::Body;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Slot(u32);
 
+impl Slot {
+    #[inline]
+    pub(super) const fn place(self) -> usize {
+        self.0 as usize
+    }
+}
+
 /// A message in flight.
 #[derive(Clone, Debug)]
 pub struct Frame {

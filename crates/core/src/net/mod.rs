@@ -9,10 +9,13 @@
 //!
 //! Faults that affect single messages (`frame_faults`) draw from a second stream of the link. So they don't
 //! change what the first one decides, and cost nothing while there are none.
+//!
+//! With `tcp`, links lose packets instead of messages.
 
 mod alter;
 mod frame_faults;
 mod frames;
+pub(crate) mod tcp;
 mod wire;
 
 pub use alter::alter;
@@ -24,7 +27,7 @@ pub use frames::{Frame, Frames, Slot};
 pub use wire::{Outgoing, Payload, Wire};
 
 use crate::ids::{Address, ClientId, NodeId, NodeSet};
-use crate::plan::{self, FrameFault};
+use crate::plan::{self, FrameFault, Transport};
 use crate::rng::{Distribution, Rate, Stream};
 use crate::time::{Duration, Time};
 use std::num::NonZeroU64;
@@ -65,6 +68,7 @@ pub struct Network {
     /// Number of active cuts and clogs.
     interruptions: u32,
     frame_faults: FrameFaults,
+    transport: Transport,
     /// When the last message of each link between nodes arrives, and the last urgent one. Empty unless these
     /// links are connections.
     last_arrivals: Vec<[Time; 2]>,
@@ -98,6 +102,7 @@ impl Network {
             links: Vec::new(),
             interruptions: 0,
             frame_faults,
+            transport: plan.extras.transport,
             last_arrivals: Vec::new(),
         };
         network.links.resize_with(nodes * nodes + 2 * nodes * clients, Link::default);
@@ -183,7 +188,7 @@ impl Network {
 
     /// Whether a link is a connection.
     pub(crate) fn is_connection(&self, id: LinkId) -> bool {
-        (id.0 as usize) < self.last_arrivals.len()
+        (id.0 as usize) < self.last_arrivals.len() || self.transport.is_tcp()
     }
 
     /// When a message arrives that is `due` at this time. On a connection it waits for those before it.
@@ -280,7 +285,7 @@ impl Network {
                 link.free_at.since(now)
             }
         };
-        if model.loss.hits(loss) {
+        if model.loss.hits(loss) && !self.transport.is_tcp() {
             return Fate::Lost;
         }
         let second = model.duplicate.hits(duplicate).then(|| model.latency.sample(second));
@@ -307,7 +312,8 @@ impl Network {
             Fate::Arrives(delay, second) => {
                 let effects =
                     FaultEffects { delay, again: second.into_iter().collect(), ..FaultEffects::default() };
-                Fate::Afflicted(Box::new(self.frame_faults.apply(id, ends, (number, &latency), effects)))
+                let effects = self.frame_faults.apply(id, ends, (number, &latency), self.transport, effects);
+                Fate::Afflicted(Box::new(effects))
             }
             fate => fate,
         }
@@ -326,10 +332,7 @@ impl Network {
 
     /// The median latency of a link, without faults and queues.
     pub(crate) fn median_latency(&self, id: LinkId) -> Duration {
-        match self.models[self.links[id.0 as usize].model as usize].latency {
-            Distribution::Normal { mean, .. } => mean,
-            latency => latency.sample(u64::MAX / 2),
-        }
+        median(&self.models[self.links[id.0 as usize].model as usize].latency)
     }
 
     /// Begins a fault that affects the messages on this link.
@@ -461,6 +464,13 @@ fn link_stream(seed: u64, label: &str, (from, to): (Address, Address)) -> Stream
     Stream::new(seed, label, u64::from(from.to_wire()) << 32 | u64::from(to.to_wire()), 0)
 }
 
+fn median(delay: &Distribution) -> Duration {
+    match *delay {
+        Distribution::Normal { mean, .. } => mean,
+        _ => delay.sample(u64::MAX / 2),
+    }
+}
+
 /// Whether a link treats all messages alike.
 #[inline]
 fn is_deterministic(model: &plan::Link) -> bool {
@@ -495,6 +505,7 @@ mod tests {
             links,
             interruptions: 0,
             frame_faults,
+            transport: Transport::Datagrams,
             last_arrivals: Vec::new(),
         };
         network.links.resize_with(4, Link::default);

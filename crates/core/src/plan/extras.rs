@@ -1,6 +1,6 @@
 //! Settings that most scenarios leave out, and the settings of each single node.
 
-use super::{Cpu, Mix, NodeState, Plan, StormTrigger};
+use super::{Cpu, Mix, NodeState, Plan, StormTrigger, Transport};
 use crate::ids::{Address, ClientId, NodeId, NodeSet};
 use crate::replica::{Members, Options, Quirks, System};
 use crate::rng::{Distribution, Histogram, Rate};
@@ -42,6 +42,8 @@ pub struct Extras {
     pub refuse_when_down: bool,
     /// The first and the longest wait before a node calls a peer again that it could not reach.
     pub reconnect_backoff: Option<(Duration, Duration)>,
+    /// How messages travel over the links.
+    pub transport: Transport,
     /// Whether clients ask the current members, unless their group names nodes.
     pub discover_members: bool,
     /// Whether a write that fails on a full disk is left torn.

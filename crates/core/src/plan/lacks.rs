@@ -46,6 +46,10 @@ impl Lack {
             Action::OperatorAt(_) if !plan.actions().any(is_request_of_operator) => {
                 ("the operator asks for nothing", "add a `Transfer` or a membership change during this fault")
             }
+            Action::Duplicate { .. } | Action::Replay { .. } if plan.extras.transport.is_tcp() => (
+                "TCP discards copies, so no node sees them",
+                "remove this fault, or write `transport: Datagrams`",
+            ),
             _ if hits_no_message(action) => ("at a rate of 0 no message is hit", "raise `rate`"),
             _ => return None,
         };
@@ -71,8 +75,6 @@ impl Lack {
 
 /// Whether more load can make anything wait, overflow or fall behind.
 fn has_limited_capacity(plan: &Plan) -> bool {
-    let network = &plan.network;
-    let mut links = network.links.iter().map(|(.., link)| link).chain([&network.default, &network.clients]);
     let sets_limit = |action: &Action| {
         matches!(
             action,
@@ -81,7 +83,7 @@ fn has_limited_capacity(plan: &Plan) -> bool {
     };
 
     plan.machines().any(|machine| machine.has_inbox())
-        || links.any(|link| link.bandwidth.is_some())
+        || plan.link_models().any(|link| link.bandwidth.is_some())
         || plan.cluster.raft.flow != Flow::default()
         || plan.extras.serial_calls
         || plan.extras.send_queue.is_some()

@@ -13,6 +13,7 @@ pub mod plain;
 mod profile;
 mod study;
 mod targets;
+mod transport;
 mod triggers;
 mod tuning;
 
@@ -36,6 +37,7 @@ pub use profile::{
 };
 pub use study::{Cell, Measure, Study};
 pub use targets::{Edge, Shape, Target};
+pub use transport::Transport;
 pub use triggers::{StormTrigger, Trigger};
 pub use tuning::Tuning;
 

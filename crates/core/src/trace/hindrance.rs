@@ -100,6 +100,8 @@ pub enum Impact {
     Changed,
     /// The fault leaves something behind that outlasts it: a lost disk, an order, another membership.
     Marked,
+    /// A delay of this channel has ended sooner than was reported.
+    Ended,
 }
 
 /// A fault or a setting.
@@ -153,6 +155,8 @@ pub enum Setting {
     TimeoutRange,
     /// The leader has compacted entries that a member needs.
     Compaction,
+    /// A TCP connection has lost packets, and waits before it sends or dials again.
+    TcpBackoff,
 }
 
 impl Hindrance {

@@ -186,6 +186,7 @@ impl<O: Observer> World<'_, O> {
                 if ends_flush {
                     self.with_host(node.slot(), Host::end_flush);
                 }
+                self.finish_hung_stops(node);
             }
             Action::NewClusterId(target) => self.restore_cluster_id(node, *target),
             Action::Diverge(_) => host.drop_writes(false),
@@ -194,10 +195,7 @@ impl<O: Observer> World<'_, O> {
             Action::DiskFull(_) => self.make_room_on_disk(node),
             Action::LoseFlush(_) => host.disk_mut().lie(false),
             Action::Drift { ppm, .. } => self.drift(node, -i64::from(*ppm)),
-            Action::Stop { .. } => {
-                self.finish_stopping(node);
-                self.restart(node);
-            }
+            Action::Stop { .. } => self.end_stop(node),
             Action::WriteErrors(_) | Action::QuotaAlarm(_) => host.fail_writes(false),
             Action::SlowStateMachine { costs, .. } => {
                 self.with_host(node.slot(), |host, setup, wire| host.speed_state_up(*costs, setup, wire));
@@ -240,6 +238,7 @@ impl<O: Observer> World<'_, O> {
         for slot in piled_up {
             self.wire().lose(slot, Loss::ReceiverDown);
         }
+        self.finish_hung_stops(node);
     }
 
     /// Ends one crash of a node. It boots unless another crash still holds it down.

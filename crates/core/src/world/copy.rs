@@ -16,6 +16,8 @@ impl<'p, O> World<'p, O> {
             queue: self.queue.clone(),
             trace: self.trace.copy(observer),
             network: self.network.clone(),
+            tcp: self.tcp.clone(),
+            has_tcp: self.has_tcp,
             frames: self.frames.clone(),
             out: self.out.clone(),
             clients: self.clients.clone(),

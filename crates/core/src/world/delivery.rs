@@ -9,7 +9,7 @@ use crate::rpc::frame;
 use crate::time::{Duration, Time};
 use crate::trace::{Act, Body, Impact, Loss, Observer, Origin, Setting};
 
-/// How often a connection sends a lost message again before it breaks.
+/// How often software that relies on connections gets a lost message sent again, in a plan without TCP.
 const RETRANSMISSIONS: u64 = 3;
 
 impl<O: Observer> World<'_, O> {
@@ -24,6 +24,10 @@ impl<O: Observer> World<'_, O> {
                 continue;
             }
             frame.link = self.network.link_id(frame.from, frame.to);
+            if self.has_tcp {
+                self.send_over_tcp(slot);
+                continue;
+            }
             match self.network.send_surely(frame.link) {
                 Some(delay) if delay < self.trace.notable && !self.adds_delays => {
                     self.push(self.now + delay, Event::Arrival(slot))
@@ -39,7 +43,7 @@ impl<O: Observer> World<'_, O> {
     }
 
     #[inline(always)]
-    fn draw_fate(&mut self, slot: Slot) -> Fate {
+    pub(super) fn draw_fate(&mut self, slot: Slot) -> Fate {
         let Frame { link, from, to, .. } = *self.frames.get(slot);
         if self.adds_delays && self.is_urgent(slot) {
             return self.network.send_first(link, (from, to), self.length(slot), self.now);
@@ -66,7 +70,7 @@ impl<O: Observer> World<'_, O> {
     }
 
     #[inline(never)]
-    fn send_frame(&mut self, slot: Slot, fate: Fate) {
+    pub(super) fn send_frame(&mut self, slot: Slot, fate: Fate) {
         match fate {
             Fate::Cut => {
                 self.note_unreachable(slot);
@@ -119,8 +123,11 @@ impl<O: Observer> World<'_, O> {
     }
 
     /// Lets a copy of a message arrive after `delay`, and records that as [`record_fate`](Self::record_fate)
-    /// does. A connection discards the copy.
+    /// does. A connection discards the copy, and TCP leaves no record of it either.
     pub(super) fn send_copy(&mut self, slot: Slot, delay: Duration, body: fn(Address, u8) -> Body) {
+        if self.has_tcp {
+            return;
+        }
         self.record_fate(slot, body);
         if self.network.is_connection(self.frames.get(slot).link) {
             return;
@@ -132,11 +139,16 @@ impl<O: Observer> World<'_, O> {
     /// When a message arrives that its link and the faults delay by this much.
     #[inline]
     pub(super) fn arrival_time(&mut self, slot: Slot, delay: Duration) -> Time {
-        if !self.adds_delays {
+        if !self.adds_delays && !self.has_tcp {
             return self.now + delay;
         }
-        let added = self.delay_by_software(slot).saturating_add(self.take_disturbance());
-        let due = self.now + delay.saturating_add(added);
+        let mut due = self.now + delay;
+        if self.adds_delays {
+            due += self.delay_by_software(slot).saturating_add(self.take_disturbance());
+        }
+        if self.has_tcp {
+            return self.tcp.in_order(slot, due);
+        }
         self.network.in_order(self.frames.get(slot).link, self.is_urgent(slot), due)
     }
 
@@ -168,10 +180,32 @@ impl<O: Observer> World<'_, O> {
     /// A message reaches the end of its link.
     #[inline(always)]
     pub(super) fn arrive(&mut self, slot: Slot) {
+        if self.has_tcp && !self.leaves_connection(slot) {
+            return;
+        }
         if self.network.is_whole() && self.withheld.is_empty() {
             self.deliver(slot);
         } else {
             self.arrive_with_faults(slot);
+        }
+    }
+
+    /// A message arrives that was held back.
+    pub(super) fn arrive_late(&mut self, slot: Slot) {
+        // If a pause ends at the same instant, the messages that it held up are the older ones.
+        if let Some(node) = self.frames.get(slot).to.as_node()
+            && self.has_tcp
+            && !self.hosts[node.slot()].is_blocked()
+        {
+            self.deliver_backlog(node);
+        }
+        self.arrive(slot);
+    }
+
+    /// Hands a process the messages that arrived while it was paused or blocked.
+    pub(super) fn deliver_backlog(&mut self, node: NodeId) {
+        for slot in self.hosts[node.slot()].take_backlog() {
+            self.deliver(slot);
         }
     }
 

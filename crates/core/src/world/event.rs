@@ -7,6 +7,7 @@ use crate::client::Timer;
 use crate::host::Host;
 use crate::ids::{ClientId, NodeId};
 use crate::net::Slot;
+use crate::net::tcp::FlowId;
 
 const _: () = assert!(size_of::<Event>() == 8);
 
@@ -19,7 +20,7 @@ pub(super) enum Event {
     /// The flush under way ends.
     Flush(Life),
     Arrival(Slot),
-    /// A message arrives that a clogged link held back.
+    /// A message arrives that a clogged link or a connection held back.
     LateArrival(Slot),
     /// A process that was paused or blocked turns to the messages that arrived meanwhile.
     Backlog(NodeId),
@@ -36,6 +37,8 @@ pub(super) enum Event {
     Turn(NodeId),
     /// A slow state machine has finished some work.
     Work(NodeId),
+    /// A TCP connection gets an acknowledgement, or one of its timers expires.
+    Connection(FlowId),
 }
 
 impl Event {
@@ -45,7 +48,7 @@ impl Event {
             Self::Faults => 0,
             Self::Flush(_) => 1,
             Self::LateArrival(_) | Self::Backlog(_) | Self::Served(_) | Self::Work(_) => 2,
-            Self::Arrival(_) => 3,
+            Self::Arrival(_) | Self::Connection(_) => 3,
             Self::Wake(_) | Self::Turn(_) => 4,
             Self::Client(_) | Self::Request(_) | Self::Flood(_) => 5,
         }

@@ -37,6 +37,8 @@ pub(super) struct Faults<'p> {
     pub(super) stopping: Vec<(NodeId, Time)>,
     /// The nodes whose software is shutting down, and when each process ends.
     pub(super) closing: Vec<(NodeId, Time)>,
+    /// The stops that wait for a stalled disk.
+    pub(super) hung_stops: Vec<super::maintenance::HungStop>,
     /// Each node with another cluster id: the target of its fault, and the nodes that share the id.
     pub(super) cluster_ids: Vec<(NodeId, Target, NodeSet)>,
     /// The nodes that the plan's names stand for.

@@ -97,14 +97,20 @@ impl<O: Observer> World<'_, O> {
                 FrameFault::Delay(_) => Impact::Delayed(self.now, self.now + delay),
                 _ => Impact::Dropped,
             };
-            let alike = self.faults.active.iter();
-            let mut alike = alike.filter(|(_, it)| it.action.on_frames().is_some_and(|it| it.1 == hit));
-            // A fault may have thousands of links, so they are searched only to tell faults apart.
-            let is_alone = alike.clone().nth(1).is_none();
-            if let Some(&(fault, _)) = alike.find(|(_, it)| is_alone || it.hits_link(from, to)) {
-                self.report_message(slot, impact, Origin::Fault(fault));
+            if let Some(origin) = self.origin_of(hit, from, to) {
+                self.report_message(slot, impact, origin);
             }
         }
+    }
+
+    /// The active fault that has this effect on a link.
+    pub(super) fn origin_of(&self, hit: FrameFault, from: Address, to: Address) -> Option<Origin> {
+        let active = self.faults.active.iter();
+        let mut alike = active.filter(|(_, it)| it.action.on_frames().is_some_and(|it| it.1 == hit));
+
+        // A fault may have thousands of links, so they are searched only to tell faults apart.
+        let is_alone = alike.clone().nth(1).is_none();
+        alike.find(|(_, it)| is_alone || it.hits_link(from, to)).map(|(fault, _)| Origin::Fault(*fault))
     }
 
     /// Reports that a message is withheld from its receiver.

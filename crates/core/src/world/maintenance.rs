@@ -18,6 +18,14 @@ const POLL: Duration = Duration::from_millis(1);
 /// The time that software gets to shut down. Messages and requests keep coming meanwhile.
 const SHUTDOWN: Duration = Duration::from_millis(10);
 
+/// A graceful stop that waits for a stalled disk. The process runs on meanwhile.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct HungStop {
+    node: NodeId,
+    /// Whether its fault is over, so that the node starts again as soon as it has stopped.
+    restarts: bool,
+}
+
 impl<O: Observer> World<'_, O> {
     /// The node that is asked for membership changes and transfers: that of the latest `OperatorAt`, or the
     /// leader. A node that forwards passes them on to its leader. `None` while they have to wait.
@@ -75,7 +83,10 @@ impl<O: Observer> World<'_, O> {
     /// Stops nodes. With `hand_over` a leader first transfers its leadership to a node that stays.
     pub(super) fn stop(&mut self, nodes: NodeSet, hand_over: bool) {
         for node in nodes.iter() {
-            let Some(successor) = self.successor(node, nodes).filter(|_| hand_over) else {
+            // A leader that waits for its disk does not get as far as a transfer.
+            let waits_for_disk = self.plan.machine(node).blocking || self.plan.extras.raft.wait_for_own_disk;
+            let is_stuck = waits_for_disk && self.has_hung_disk(node);
+            let Some(successor) = self.successor(node, nodes).filter(|_| hand_over && !is_stuck) else {
                 self.close(node);
                 continue;
             };
@@ -102,7 +113,7 @@ impl<O: Observer> World<'_, O> {
         if let Some(at) = self.faults.closing.iter().position(|it| *it == (node, self.now)) {
             self.faults.closing.remove(at);
             self.trace.outside(self.now);
-            self.shut_down(node);
+            self.exit(node);
         }
         let status = self.hosts[node.slot()].status();
         let is_relieved = status.is_none_or(|status| status.leader.is_some_and(|leader| leader != node));
@@ -118,23 +129,57 @@ impl<O: Observer> World<'_, O> {
 
     /// Shuts a node down, after some time if its software has a shutdown of its own.
     fn close(&mut self, node: NodeId) {
-        if !self.setup.software.shuts_down() || !self.hosts[node.slot()].is_running() {
-            return self.shut_down(node);
+        if !self.setup.software.shuts_down()
+            || !self.hosts[node.slot()].is_running()
+            || self.has_hung_disk(node)
+        {
+            return self.exit(node);
         }
         self.with_host(node.slot(), |host, setup, wire| host.order(Order::ShutDown, setup, wire));
         self.faults.closing.push((node, self.now + SHUTDOWN));
         self.schedule_step(self.now + SHUTDOWN, Step::Stop(node));
     }
 
-    /// Shuts a node down at once if it still waits for a successor, or for its software.
-    pub(super) fn finish_stopping(&mut self, node: NodeId) {
+    /// Restarts a node at the end of its stop. It waits no longer for a successor, or for its software.
+    pub(super) fn end_stop(&mut self, node: NodeId) {
         let waiting = [&mut self.faults.stopping, &mut self.faults.closing];
         if waiting
             .into_iter()
             .any(|all| all.iter().position(|(it, _)| *it == node).map(|at| all.remove(at)).is_some())
         {
+            self.exit(node);
+        }
+
+        match self.faults.hung_stops.iter_mut().find(|stop| stop.node == node && !stop.restarts) {
+            Some(stop) => stop.restarts = true,
+            None => self.restart(node),
+        }
+    }
+
+    /// Ends a stopping process once it can flush its disk.
+    fn exit(&mut self, node: NodeId) {
+        if self.has_hung_disk(node) {
+            self.faults.hung_stops.push(HungStop { node, restarts: false });
+        } else {
             self.shut_down(node);
         }
+    }
+
+    /// Completes the stops of a node if its disk is back, or its process has ended.
+    pub(super) fn finish_hung_stops(&mut self, node: NodeId) {
+        if self.has_hung_disk(node) {
+            return;
+        }
+
+        let stops: Vec<HungStop> = self.faults.hung_stops.extract_if(.., |stop| stop.node == node).collect();
+        stops.iter().for_each(|_| self.shut_down(node));
+        stops.iter().filter(|stop| stop.restarts).for_each(|_| self.restart(node));
+    }
+
+    /// Whether a node is up, and its disk stalled.
+    fn has_hung_disk(&mut self, node: NodeId) -> bool {
+        let host = &mut self.hosts[node.slot()];
+        host.is_up() && host.disk_mut().is_stalled()
     }
 
     pub(super) fn shut_down(&mut self, node: NodeId) {

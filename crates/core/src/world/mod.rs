@@ -43,6 +43,7 @@ mod start;
 mod states;
 mod storms;
 mod targets;
+mod tcp;
 mod view;
 mod withholding;
 
@@ -57,6 +58,7 @@ use crate::client::{Client, Timer};
 use crate::collections::IdMap;
 use crate::host::{Host, Setup};
 use crate::ids::{Address, ClientId, NodeId, OperationId};
+use crate::net::tcp::Tcp;
 use crate::net::{Frames, Network, Slot, Wire};
 use crate::plan::Plan;
 use crate::queue::Queue;
@@ -82,6 +84,9 @@ pub struct World<'p, O> {
     queue: Queue<Event>,
     trace: Trace<O>,
     network: Network,
+    tcp: Tcp,
+    /// Whether messages travel over `tcp`.
+    has_tcp: bool,
     frames: Frames,
     out: Vec<Slot>,
     hosts: Vec<Host>,
@@ -204,12 +209,9 @@ impl<'p, O: Observer> World<'p, O> {
                     self.with_host(slot, Host::end_flush);
                 }
             }
-            Event::LateArrival(slot) => self.arrive(slot),
-            Event::Backlog(node) => {
-                for slot in self.hosts[node.slot()].take_backlog() {
-                    self.deliver(slot);
-                }
-            }
+            Event::LateArrival(slot) => self.arrive_late(slot),
+            Event::Backlog(node) => self.deliver_backlog(node),
+            Event::Connection(id) => self.wake_connection(id),
             Event::Request(_) | Event::Flood(_) if self.has_no_load => {}
             Event::Request(_) if self.now < self.quiet_until => self.push(self.quiet_until, event),
             Event::Request(place) => self.begin_request(place),
@@ -279,6 +281,14 @@ impl<'p, O: Observer> World<'p, O> {
         if timer == Timer::Arrival {
             self.operations = self.operations.next();
         }
+        if let Timer::Deadline(errand) = timer
+            && self.clients[client.slot()]
+                .outwaits_pause(errand, self.now, |node| self.hosts[node.slot()].is_paused())
+        {
+            // This schedules the later deadline.
+            return self.with_client(client.slot(), |_, _| ());
+        }
+
         let operation = self.operations;
         self.with_client(client.slot(), |client, wire| match timer {
             Timer::Arrival => client.arrive(operation, wire),

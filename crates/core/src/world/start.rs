@@ -10,6 +10,7 @@ use crate::cpu::Cpu;
 use crate::disk::Disk;
 use crate::host::{Host, Settings, Setup};
 use crate::ids::{Address, ClientId, NodeId, OperationId};
+use crate::net::tcp::{Lanes, Tcp};
 use crate::net::{Frames, Network};
 use crate::plan::{self, Clients, Plan};
 use crate::queue::Queue;
@@ -59,6 +60,8 @@ impl<'p, O: Observer> World<'p, O> {
             queue: Queue::default(),
             trace: Trace::new(observer),
             network: Network::new(plan, seed),
+            tcp: Tcp::new(Lanes::new(plan, software.uses_connections())),
+            has_tcp: plan.extras.transport.is_tcp(),
             frames: Frames::new(integrity(&plan.cluster.integrity)),
             out: Vec::new(),
             hosts: (1..=plan.cluster.nodes()).map(|id| host(NodeId(id))).collect(),

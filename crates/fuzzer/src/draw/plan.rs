@@ -12,7 +12,7 @@ use super::streams::Streams;
 use super::{clients, cluster, connections, faults, membership_changes, network};
 use crate::liveness_bounds::{owed_after_settling, owed_by_a_core};
 use squall_core::collections::SharedSort;
-use squall_core::plan::{Action, Core, Implementation, Plan, Profile, Settle};
+use squall_core::plan::{Action, Core, Implementation, Plan, Profile, Settle, Transport};
 use squall_core::replica::{Changes, Options};
 use squall_core::rng::Rate;
 use squall_core::time::Duration;
@@ -108,6 +108,15 @@ pub(crate) fn fit(mut plan: Plan, software: Option<SharedSoftware>) -> Plan {
     adapters::remove_lacked(&mut plan, software);
     remove_actions(&mut plan, is_unknown_order);
     complete(plan)
+}
+
+/// Gives a drawn plan this transport, and decides again what the run owes.
+pub(crate) fn with_transport(mut plan: Plan, transport: Transport) -> Plan {
+    if plan.extras.transport == transport {
+        return plan;
+    }
+    plan.extras.transport = transport;
+    with_expectations(&plan, plan.duration)
 }
 
 /// The name under which software offers an operator's order; `None` if the action is no such order.

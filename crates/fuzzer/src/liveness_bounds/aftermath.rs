@@ -1,6 +1,6 @@
 //! How long faults still have an effect after the last of them has ended. Times are in seconds.
 
-use super::estimates::seconds;
+use super::estimates::{duration, seconds, seconds_before_settling};
 use crate::draw::faults::LONGEST_GAP_IN_MEANS;
 use squall_core::plan::{Action, Plan, Storm};
 
@@ -21,6 +21,9 @@ pub(super) fn late_messages(plan: &Plan) -> f64 {
     for storm in &plan.storms {
         total += longest_delay(&storm.action) * most_overlapping_faults(storm);
     }
+
+    // A connection may have been backing off since the run began.
+    total += seconds(plan.longest_tcp_backoff(duration(seconds_before_settling(plan) + total)));
     total + plan.extras.reconnect_backoff.map_or(0.0, |(_, longest)| seconds(longest))
 }
 

@@ -10,7 +10,7 @@ use super::pool::{in_order, in_turns};
 use super::scout::{Scout, is_service};
 use super::unjudged::Unjudged;
 use super::{cut_short, quiet_probe, repeat, timeout_probe};
-use crate::draw::plan::{SAMPLE, draw, fit, left_out};
+use crate::draw::plan::{SAMPLE, draw, fit, left_out, with_transport};
 use crate::draw::timers::{Timers, usual_timeout};
 use crate::learn::learner::{Choice, Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
@@ -21,7 +21,7 @@ use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_B
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
 use crate::{claims, demands, duties};
-use squall_core::plan::{Expectation, Implementation, Plan, Profile};
+use squall_core::plan::{Expectation, Implementation, Plan, Profile, Transport};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 use squall_judges::report::format::short;
@@ -67,6 +67,8 @@ pub struct Hunt<'a> {
     /// Number of consecutive seeds whose runs learn from each other; [`SERIES`] by default. Longer series
     /// reach rarer situations, but each takes one thread.
     pub series: NonZeroU64,
+    /// How messages travel in all runs. `scenario::transport` reads that of a profile.
+    pub transport: Transport,
 }
 
 /// Makes the runs of a hunt on one thread.
@@ -109,6 +111,7 @@ impl<'a> Hunt<'a> {
             has_blame: true,
             recover_within: None,
             series,
+            transport: Transport::Datagrams,
         }
     }
 
@@ -218,7 +221,12 @@ impl<'a> Hunt<'a> {
 
     /// The plan that a seed draws for this software.
     fn draw(&self, seed: u64) -> Plan {
-        fit(draw(&self.tested().timers.stretched(self.profile), seed), self.software)
+        self.fitted(draw(&self.tested().timers.stretched(self.profile), seed))
+    }
+
+    /// A drawn plan with the transport of the hunt, and without what its software lacks.
+    fn fitted(&self, plan: Plan) -> Plan {
+        fit(with_transport(plan, self.transport), self.software)
     }
 
     /// Makes a run again and again with a later end, until it has recovered or failed.
@@ -341,6 +349,12 @@ impl<'a> Hunt<'a> {
         if !Self::has_duty(seed) || Failure::of(&run.report).is_some() {
             return run;
         }
+
+        // The times of a duty leave no room for a connection that backs off.
+        if self.transport.is_tcp() {
+            run.unjudged.push(Unjudged::Duty);
+            return run;
+        }
         match duties::demand(&run.plan, seed, self.tested(), self.software, self.has_coverage) {
             Some(duties::Outcome::Missed(missed)) => (run.plan, run.report) = *missed,
             Some(duties::Outcome::Met(reached)) => run.effects.extend(reached),
@@ -369,7 +383,7 @@ impl<'a> Hunt<'a> {
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
         let (choice, plan, left_out) = learner.choose(seed);
         let turn = (seed % SERVICE_EVERY == SERVICE_EVERY - 1).then_some(seed / SERVICE_EVERY);
-        self.run_briefly(fit(plan, self.software), left_out, turn, Some((learner, choice)))
+        self.run_briefly(self.fitted(plan), left_out, turn, Some((learner, choice)))
     }
 
     /// Runs a plan until it has recovered or broken a rule. Only a run with a `turn` owes service for every

@@ -11,7 +11,7 @@ use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
     Action, Arrival, Clients, Core, Cpu, Edge, End, Expectation, Fault, Hits, Integrity, Lanes, Link, Logs,
-    Mix, Plan, Settle, Shape, Start, Target, WhenFull,
+    Mix, Plan, Settle, Shape, Start, Target, Transport, WhenFull,
 };
 use squall_core::replica::{Changes, Flow, Options, ReadBy};
 use squall_core::rng::{Distribution, Rate};
@@ -433,7 +433,11 @@ fn plainer_reads(by: ReadBy) -> ReadBy {
 pub(crate) fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut smaller = with(
         plan,
-        &[&|plan| plan.extras.skip_role_checks = false, &|plan| plan.extras.measured_flushes = None],
+        &[
+            &|plan| plan.extras.skip_role_checks = false,
+            &|plan| plan.extras.measured_flushes = None,
+            &|plan| plan.extras.transport = Transport::Datagrams,
+        ],
     );
     smaller.extend(plainer_links(plan));
     smaller.extend(plainer_raft(plan));

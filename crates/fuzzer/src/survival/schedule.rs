@@ -51,6 +51,7 @@ impl Schedule {
         let long =
             period(LONG_FAULT).max(limit.max(clients.wait_for_node).saturating_mul(2)).max(clients.sample);
         let recovery = period(RECOVERY).max(limit).saturating_add(clients.longest_absence);
+        let recovery = recovery.saturating_add(plan.longest_tcp_backoff(long));
 
         let start = (plan.extras.clients_start + period(WARM_UP)).max(goal.first_judged());
         let recovered = start + long + recover_within.unwrap_or(recovery);

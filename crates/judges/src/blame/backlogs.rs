@@ -6,10 +6,11 @@
 
 use super::history::History;
 use super::period::{Period, before};
+use crate::measure::acts::acts_of;
 use crate::measure::ledger::{Grip, Stretch};
 use squall_core::ids::{Address, NodeId};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, Channel, Origin, Setting};
+use squall_core::trace::{Act, ActionKind, Channel, Origin, Setting};
 
 /// How directly a fault explains a backlog, from the weakest on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,7 +59,8 @@ impl<'a> History<'a> {
             | Setting::Bandwidth
             | Setting::Breaker
             | Setting::SendQueue
-            | Setting::SerialCalls => Some(timeout),
+            | Setting::SerialCalls
+            | Setting::TcpBackoff => Some(timeout),
             Setting::ReconnectBackoff => Some(timeout.saturating_add(self.longest_reconnect_backoff())),
             _ => None,
         }
@@ -80,6 +82,7 @@ impl<'a> History<'a> {
 
             // A flood fills links, queues and breakers, but it breaks no connection.
             (Setting::ReconnectBackoff, Channel::Link(..)) if self.is_flood(fault) => None,
+            (Setting::TcpBackoff, _) if !self.loses_packets(fault) => None,
             (_, Channel::Link(..)) if self.is_flood(fault) => Some(Closeness::AddsLoad),
             (_, Channel::Link(from, to)) if came_first && hinders_calls(fault, from, to) => {
                 Some(Closeness::SamePlace)
@@ -114,6 +117,14 @@ impl<'a> History<'a> {
         // When a closed channel of the node opens, all that waited for it arrives at once.
         let closed_a_channel = fault.grip == Grip::Blocks && fault.channel.nodes().any(|end| end == node);
         (came_first && closed_a_channel).then_some(Closeness::Remote)
+    }
+
+    /// Whether the fault of a stretch can make TCP send again. A paused process or a slow disk can't.
+    fn loses_packets(&self, stretch: &Stretch) -> bool {
+        let Some(action) = self.ledger.action(stretch.by) else { return false };
+        acts_of(action)
+            .iter()
+            .any(|act| matches!(act, Act::Cut | Act::Lost | Act::Missed | Act::Corrupted | Act::Misdirected))
     }
 
     /// Whether a stretch adds to the load of the whole cluster.

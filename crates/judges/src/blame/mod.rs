@@ -66,7 +66,7 @@ pub(crate) use run::{Blamed, Run};
 use evidence::Evidence;
 use period::Period;
 use squall_core::ids::{NodeId, RecordId};
-use squall_core::time::Duration;
+use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Origin, Setting};
 use std::collections::BTreeSet;
 use suspect::Suspect;
@@ -144,6 +144,15 @@ impl Blame {
     #[doc(hidden)]
     pub fn has_lasting_overload(&self) -> bool {
         self.shares.iter().any(Share::has_lasting_overload)
+    }
+
+    /// Whether TCP was still backing off because of a fault that had ended by this time.
+    #[doc(hidden)]
+    pub fn has_backoff_after_fault(&self, ended_by: Time) -> bool {
+        let mut evidence = self.shares.iter().flat_map(|share| &share.evidence);
+        evidence.any(|piece| {
+            piece.stretch.backing_off().is_some() && piece.root.to <= ended_by && ended_by < piece.stretch.to
+        })
     }
 
     /// Whether this setting has a share.

@@ -68,6 +68,14 @@ impl Stretch {
             && matches!(self.channel, Channel::Link(from, _) if from.as_client().is_some())
     }
 
+    /// Sender and receiver, if it is a TCP connection that is backing off.
+    pub(crate) const fn backing_off(&self) -> Option<(Address, Address)> {
+        match (self.by, self.channel) {
+            (Origin::Setting(Setting::TcpBackoff), Channel::Link(from, to)) => Some((from, to)),
+            _ => None,
+        }
+    }
+
     /// Its channel, origin and grip as two numbers, which are quick to hash.
     fn kind(&self) -> (u64, u64) {
         let (channel, ends) = match self.channel {
@@ -82,6 +90,8 @@ impl Stretch {
             role => (7, role.node().map_or(0, |node| node.0.into())),
         };
         let by = match self.by {
+            // A link may have several connections, for different functions.
+            Origin::Setting(Setting::TcpBackoff) => 3 << 32 | u64::from(self.functions),
             Origin::Setting(setting) => 1 << 32 | setting as u64,
             Origin::Fault(fault) => fault.into(),
             _ => 2 << 32,
@@ -247,12 +257,19 @@ impl Ledger {
                 (Grip::Drops, now, now + if is_whole_link { self.memory } else { self.moment })
             }
             (Impact::Delayed(from, to), _) => (Grip::Delays, from, to),
+            (Impact::Ended, _) => (Grip::Delays, now, now),
             (Impact::Changed, _) => (Grip::Changes, now, OPEN),
             _ => (Grip::Blocks, now, OPEN),
         };
         let functions = function.map_or(ALL, |function| functions(&[function]));
         let longest = if grip == Grip::Delays { to.since(from) } else { Duration::ZERO };
         let stretch = Stretch { channel, by, grip, functions, from, to, longest, record };
+        if impact == Impact::Ended {
+            if let Some(&place) = self.latest.get(&stretch.kind()) {
+                self.stretches[place].to = self.stretches[place].to.min(now);
+            }
+            return;
+        }
         if impact == Impact::Marked && !matches!(channel, Channel::Process(_)) {
             if self.marks.last().is_none_or(|last| (last.channel, last.by) != (channel, by)) {
                 self.marks.push(stretch);

@@ -7,7 +7,8 @@ use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
 use squall_core::check::mistake::{ModelState, Wrong};
 use squall_core::check::{Check, Checkers, Property};
-use squall_core::ids::{Address, RecordId};
+use squall_core::collections::SortedSet;
+use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::plan::{Action, Expectation, Implementation, Plan};
 use squall_core::replica::{Hidden, Software, Topic};
 use squall_core::time::{Duration, Time};
@@ -112,6 +113,15 @@ impl Judges {
     #[doc(hidden)]
     pub fn following_defences(self, plan: &Plan) -> Self {
         Self { contracts: Some(Box::new(Contracts::new(plan))), ..self }
+    }
+
+    /// The links between nodes on which a TCP connection is backing off, sorted.
+    #[doc(hidden)]
+    pub fn links_backing_off(&self, now: Time) -> Vec<(NodeId, NodeId)> {
+        let current = self.metrics.ledger.stretches.iter().filter(|stretch| now < stretch.to);
+        let ends = current.filter_map(|stretch| stretch.backing_off());
+        let links: SortedSet<_> = ends.filter_map(|(from, to)| from.as_node().zip(to.as_node())).collect();
+        links.iter().copied().collect()
     }
 
     /// The defences that hold something back or count failures, if they are followed.

@@ -6,7 +6,7 @@
 use squall_core::ids::Term;
 use squall_core::plan::{
     Arrival, Breaker, Budget, ClientGroup, Clients, Cluster, Core, Cpu, Jitter, Lanes, Link, Logs, Overrides,
-    Plan, WhenFull,
+    Plan, Transport, WhenFull,
 };
 use squall_core::replica::{Changes, Flow, ReadBy};
 use squall_core::rng::{Distribution, Rate};
@@ -77,6 +77,8 @@ fn switches(plan: &Plan) -> String {
         (raft.announce_commits, "announced commits"),
         (plan.extras.raft.wait_for_own_disk, "leaders wait for their disks"),
         (plan.extras.raft.resend_lost_entries, "lost entries are resent"),
+        (plan.extras.transport == Transport::Tcp, "TCP"),
+        (plan.extras.transport == Transport::ProxiedTcp, "TCP through proxies"),
         (plan.extras.serial_calls, "serial calls"),
         (plan.extras.raft.unchecked_changes, "unchecked changes"),
         (plan.extras.raft.leader_not_sticky, "leaders are not sticky"),

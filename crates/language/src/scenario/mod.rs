@@ -100,6 +100,12 @@ pub fn read_profile(text: &str) -> Result<(Profile, Vec<Warning>), Errors> {
     foreseen(text, |text| meaning_of(text, Language::Profile, validate::profile))
 }
 
+/// The `transport` of a profile, for a hunt; the default if the text is no profile.
+pub fn transport(text: &str) -> squall_core::plan::Transport {
+    let read = meaning_of(text, Language::Profile, |profile: schema::Profile, _| profile.network.transport);
+    read.map(|(transport, _)| transport).unwrap_or_default()
+}
+
 /// The `recover_within` of a profile, for a hunt; `None` if it has none, or if the text is no profile.
 pub fn recover_within(text: &str) -> Option<squall_core::time::Duration> {
     meaning_of(text, Language::Profile, |profile: schema::Profile, _| profile.recover_within).ok()?.0

@@ -79,7 +79,7 @@ fn scenario(plan: &Plan) -> Scenario {
         duration: plan.duration,
         events: plan.events,
         cluster: cluster(&plan.cluster, &plan.extras),
-        network: network(&plan.network),
+        network: network(&plan.network, plan.extras.transport),
         clients: plan.clients.as_ref().map(|it| clients(it, &plan.extras)),
         names: Targets(plan.names.iter().map(|it| (it.name.clone(), it.target)).collect()),
         faults: plan.faults.iter().enumerate().map(fault).collect(),
@@ -146,7 +146,7 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
     }
 }
 
-fn network(network: &plan::Network) -> Network {
+fn network(network: &plan::Network, transport: plan::Transport) -> Network {
     let link = |link: &plan::Link| Link {
         latency: Some(link.latency),
         loss: Some(link.loss),
@@ -162,6 +162,7 @@ fn network(network: &plan::Network) -> Network {
     let links = network.links.iter().map(directed).collect();
     // Sites are in the links, the groups of clients and the names.
     Network {
+        transport,
         default: link(&network.default),
         sites: Vec::new(),
         between: Vec::new(),

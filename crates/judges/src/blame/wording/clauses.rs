@@ -5,6 +5,7 @@
 
 use super::faults::{befell_links, describe_on_links};
 use super::nodes_of;
+use super::settings::describe_backoff;
 use crate::blame::Share;
 use crate::blame::evidence::Evidence;
 use crate::blame::history::History;
@@ -104,11 +105,13 @@ impl History<'_> {
         let is_all_indirect = described.evidence.iter().all(Evidence::is_indirect);
 
         // Always say if the leader calls one follower at a time. Otherwise the reader can't see why one
-        // follower held up all others.
+        // follower held up all others. Likewise, only TCP's backoff explains why a little loss stopped a
+        // link.
         let is_worth_naming = |piece: &&Evidence| {
             is_all_indirect
                 || outlasts_fault(piece)
                 || piece.stretch.by == Origin::Setting(Setting::SerialCalls)
+                || piece.stretch.by == Origin::Setting(Setting::TcpBackoff) && piece.root.grip == Grip::Drops
         };
         let Some(aftermath) = described.evidence.iter().find(is_worth_naming) else { return clause };
         let Evidence { stretch, root } = aftermath;
@@ -124,6 +127,9 @@ impl History<'_> {
                 }
             }
             Origin::Setting(Setting::Inbox) => format!("{clause}, and messages piled up"),
+            Origin::Setting(Setting::TcpBackoff) => {
+                format!("{clause}, so {}", describe_backoff(&described.evidence))
+            }
             Origin::Setting(_) => {
                 format!("{clause}, so {}", self.describe_setting(&[*aftermath], described.within))
             }

@@ -10,8 +10,10 @@ use crate::blame::period::Period;
 use crate::measure::ledger::Stretch;
 use crate::words::format::{count, short};
 use crate::words::parameters::share as rate;
+use squall_core::collections::SortedSet;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::Link;
+use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Origin, Setting};
 
@@ -31,7 +33,14 @@ impl History<'_> {
 
         match setting {
             // Settings of the network.
+            Setting::Loss if self.plan.extras.transport.is_tcp() => {
+                format!("{} of the packets get lost", rate(link.loss))
+            }
             Setting::Loss => format!("{} of the messages get lost", rate(link.loss)),
+            Setting::TcpBackoff if link.loss == Rate::ZERO => describe_backoff(evidence),
+            Setting::TcpBackoff => {
+                format!("{} of the packets get lost, so {}", rate(link.loss), describe_backoff(evidence))
+            }
             Setting::Latency => format!("messages take up to {}", link.latency.max()),
             Setting::Distance => self.describe_distance(node, first.channel.nodes().last().unwrap_or(node)),
             Setting::Bandwidth => {
@@ -152,6 +161,19 @@ impl History<'_> {
             (Some(from), Some(to)) => self.link(from, to),
             _ => &network.clients,
         }
+    }
+}
+
+/// Names the TCP connections that were backing off in this evidence.
+pub(super) fn describe_backoff(evidence: &[Evidence]) -> String {
+    const MOST_NAMED: usize = 4;
+
+    let links: SortedSet<_> = evidence.iter().filter_map(|piece| piece.stretch.backing_off()).collect();
+    let names: Vec<String> = links.iter().map(|(from, to)| format!("{from}>{to}")).collect();
+    match names.len() {
+        1 => format!("the TCP connection {} was backing off", names[0]),
+        2..=MOST_NAMED => format!("the TCP connections {} were backing off", names.join(" ")),
+        many => format!("TCP connections were backing off on {many} links"),
     }
 }
 

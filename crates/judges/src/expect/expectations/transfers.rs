@@ -25,6 +25,8 @@ pub(super) struct Transfers {
     /// Number of other faults that are active, and of lost disks.
     troubles: u32,
     calm_since: Time,
+    /// For how long after a fault TCP may hold a message up. That has a record only afterwards.
+    aftermath: Duration,
     /// The target and the beginning of the transfer that has to succeed. It stays once it is overdue.
     owed: Option<(NodeId, Time)>,
     succeeded: u64,
@@ -33,7 +35,11 @@ pub(super) struct Transfers {
 impl Transfers {
     pub(super) fn new(within: Duration, plan: &Plan) -> Self {
         let brief = fault_sources::matching(plan, Action::is_done_at_once);
-        Self { within, brief, troubles: 0, calm_since: Time::ZERO, owed: None, succeeded: 0 }
+        let aftermath = plan.longest_tcp_backoff(plan.duration);
+
+        // On a lossy link TCP may do that at any time.
+        let troubles = u32::from(plan.extras.transport.is_tcp() && plan.has_lossy_link());
+        Self { within, brief, troubles, aftermath, calm_since: Time::ZERO, owed: None, succeeded: 0 }
     }
 
     /// Whether records of this kind matter.
@@ -71,7 +77,7 @@ impl Transfers {
             }
             (Body::FaultEnded { .. }, _) => {
                 self.troubles = self.troubles.saturating_sub(1);
-                self.disturb(now);
+                self.disturb(now + self.aftermath);
             }
             (Body::Lost { to, .. } | Body::Shed { to, .. }, Some(_)) if to.as_node().is_some() => {
                 self.disturb(now)

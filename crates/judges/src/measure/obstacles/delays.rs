@@ -49,14 +49,14 @@ impl Delays {
                 self.ends.get_mut(node.slot()).map(|it| &mut it.disk)
             }
             // Plain latency does not count: timers are chosen with it in mind.
-            (Channel::Link(from, to), Origin::Fault(_) | Origin::Setting(Setting::Bandwidth))
-                if length >= self.timeout =>
-            {
-                from.as_node()
-                    .and(to.as_node())
-                    .and_then(|to| self.ends.get_mut(to.slot()))
-                    .map(|it| &mut it.link)
-            }
+            (
+                Channel::Link(from, to),
+                Origin::Fault(_) | Origin::Setting(Setting::Bandwidth | Setting::TcpBackoff),
+            ) if length >= self.timeout => from
+                .as_node()
+                .and(to.as_node())
+                .and_then(|to| self.ends.get_mut(to.slot()))
+                .map(|it| &mut it.link),
             _ => None,
         };
         if let Some(last) = last {

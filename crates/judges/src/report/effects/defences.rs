@@ -3,7 +3,7 @@
 use super::{Effect, in_words};
 use crate::measure::acts::Acts;
 use squall_core::plan::{
-    Action, Backoff, Clients, Cpu, Implementation, Integrity, Jitter, Lack, Lanes, Plan,
+    Action, Backoff, Clients, Cpu, Implementation, Integrity, Jitter, Lack, Lanes, Plan, Transport,
 };
 use squall_core::time::Duration;
 use squall_core::trace::Act;
@@ -63,7 +63,10 @@ impl Defence {
 const VALIDATION: Defence = Defence {
     name: "validation",
     is_on: |_| true,
-    is_chosen: |plan| matches!(plan.cluster.integrity, Integrity::Keyed { .. }) || damages_messages(plan),
+    is_chosen: |plan| {
+        let is_needed = damages_messages(plan) && plan.extras.transport != Transport::Tcp;
+        is_needed || matches!(plan.cluster.integrity, Integrity::Keyed { .. })
+    },
     acts: &[Act::Rejected],
     also: &[Act::Believed],
     why_idle: |plan, acts| {
@@ -71,6 +74,9 @@ const VALIDATION: Defence = Defence {
         let help = match plan.cluster.integrity {
             _ if !damages_messages(plan) => {
                 return "no fault damages messages; add `Corrupt` or `Forge`".into();
+            }
+            _ if believed == 0 && plan.extras.transport == Transport::Tcp => {
+                return "TCP discards damaged packets first; write `transport: ProxiedTcp`".into();
             }
             _ if believed == 0 => return "it found no message to reject".into(),
             Integrity::Unchecked => "set `integrity: Crc32c`",

@@ -1,6 +1,6 @@
 //! Whether each fault and each storm of a plan took effect.
 
-use super::{Effect, in_words, skipped};
+use super::{Effect, in_words_over, skipped};
 use crate::measure::fault_sources;
 use crate::measure::faults::FaultSpan;
 use crate::measure::metrics::Metrics;
@@ -163,7 +163,7 @@ impl PlannedFault<'_> {
 
     /// What it did, in words.
     fn deeds(&self, end: Time) -> String {
-        let (kind, acts) = (self.action.kind(), in_words(&self.counts));
+        let (kind, acts) = (self.action.kind(), in_words_over(self.plan.extras.transport, &self.counts));
         let Occurrences { begun, refusals, .. } = &self.occurrences;
         match (manner(kind), &begun[..]) {
             // Such a flood may reach another limit, but hardly the one that its author had in mind.

@@ -15,7 +15,7 @@ use super::run_report::Report;
 use crate::measure::metrics::Metrics;
 use crate::words::format::{count, counted};
 use serde::{Serialize, Serializer};
-use squall_core::plan::Plan;
+use squall_core::plan::{Plan, Transport};
 use squall_core::trace::{Act, ActionKind};
 
 /// What a fault, a storm or a defence did.
@@ -109,11 +109,21 @@ fn by_key<S: Serializer>(counts: &[(Act, u64)], serializer: S) -> Result<S::Ok, 
 
 /// Numbers of acts in words: `12 messages rejected, none believed`.
 fn in_words(counts: &[(Act, u64)]) -> String {
+    in_words_over(Transport::Datagrams, counts)
+}
+
+/// The same for the acts of faults, which may hit the packets of this transport instead of messages.
+fn in_words_over(transport: Transport, counts: &[(Act, u64)]) -> String {
     let mut parts = Vec::new();
     let mut last_noun = "";
     for &(act, number) in counts {
         // A second number of the same things needs no noun, and is worth saying even if it is 0.
         let (noun, fate) = act.words();
+        let noun = match act {
+            Act::Cut | Act::Lost if transport.is_tcp() => "packet",
+            Act::Corrupted | Act::Misdirected if transport == Transport::Tcp => "packet",
+            _ => noun,
+        };
         let amount = match (number, noun == last_noun) {
             (0, false) => continue,
             (0, true) => "none".to_owned(),

@@ -1,6 +1,7 @@
 //! The links between the nodes, and those to clients.
 
 use super::{Between, NodeOrSite, Site};
+use squall_core::plan::Transport;
 use squall_core::rng::{self, Rate};
 use squall_core::time::Duration;
 use squall_describe::describe;
@@ -13,6 +14,9 @@ use crate::scenario::help::Help;
 /// The links.
 #[describe("network")]
 pub(in crate::scenario) struct Network {
+    /// How messages travel.
+    #[value(off = Datagrams, example = Tcp)]
+    pub transport: Transport,
     /// Every link between nodes, unless `links` says otherwise.
     #[value(default = (), example = (loss: 0.001))]
     pub default: Link,
@@ -28,6 +32,17 @@ pub(in crate::scenario) struct Network {
     /// The links between clients and nodes, in both directions.
     #[value(default = (), example = (latency: Constant("1ms")))]
     pub clients: Link,
+}
+
+/// How messages travel: see `docs/faults.md`.
+#[describe("Transport", of = Transport, non_exhaustive)]
+enum Protocol {
+    /// Each by itself. It may be lost, corrupted, duplicated or overtaken.
+    Datagrams,
+    /// Once and in order. Loss, `Corrupt` and `Misdirect` hit packets, which are sent again.
+    Tcp,
+    /// Like `Tcp`, but `Corrupt` and `Misdirect` hit whole messages, as in a faulty proxy.
+    ProxiedTcp,
 }
 
 /// How a directed link treats messages.

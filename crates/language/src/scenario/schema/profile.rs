@@ -5,7 +5,7 @@ use crate::scenario::described::{Names, Reader, Shape, Text, Value};
 use squall_core::collections::SortedSet;
 use squall_core::plan::{
     self, Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges, FlowRanges,
-    HostRanges, LimitRange, NetworkRanges, ReadRanges, SessionRanges, SnapshotRanges,
+    HostRanges, LimitRange, ReadRanges, SessionRanges, SnapshotRanges,
 };
 use squall_core::replica::Bug;
 use squall_core::rng::Rate;
@@ -46,7 +46,7 @@ pub(in crate::scenario) struct Profile {
     pub cluster: ClusterRanges,
     /// The links.
     #[value(default = (), example = (latency: ("100us", "20ms")))]
-    pub network: NetworkRanges,
+    pub network: DrawnNetwork,
     /// The load. Without it clusters are idle.
     #[value(example = (count: (1, 8), rate: (10, 400)))]
     pub clients: Option<ClientRanges>,
@@ -251,17 +251,20 @@ struct Changes {
 }
 
 /// What links are drawn from. All links of a run are alike.
-#[describe("network", of = NetworkRanges)]
-struct Links {
+#[describe("network")]
+pub(in crate::scenario) struct DrawnNetwork {
+    /// How messages travel in all runs, also those of the `mixture`.
+    #[value(default = Datagrams, example = Tcp)]
+    pub transport: plan::Transport,
     /// Messages take any time between two draws from this range.
     #[value(default = ("1ms", "5ms"), example = ("100us", "20ms"), range = > "0s"..)]
-    latency: Between<Duration>,
+    pub latency: Between<Duration>,
     /// The probability that messages are lost.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
-    loss: Chance,
+    pub loss: Chance,
     /// The probability that messages arrive twice.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
-    duplicate: Chance,
+    pub duplicate: Chance,
 }
 
 /// Something that happens in some runs only, and there at some rate.

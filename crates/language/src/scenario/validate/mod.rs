@@ -117,6 +117,7 @@ pub(super) fn plan(
         doubtful_changes::warn(&plan, &refused, notes);
         names::unused(&plan, notes);
         lacks::warn(&plan, notes);
+        network::missing_tcp(&plan, notes);
     }
     duplicate_faults::warn(&plan, &may_overlap, notes);
     drifts::check(&plan, &may_overlap, notes);

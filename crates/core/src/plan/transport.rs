@@ -1,0 +1,48 @@
+//! How messages travel over the links.
+
+use super::{FrameFault, Plan};
+use crate::rng::Rate;
+
+/// How messages travel over the links.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Transport {
+    /// Each message by itself. It may be lost, corrupted, duplicated or overtaken.
+    #[default]
+    Datagrams,
+    /// Over TCP connections. Lost, corrupted and misdirected packets are sent again.
+    Tcp,
+    /// Like `Tcp`, but a proxy corrupts and misdirects whole messages, so TCP does not notice.
+    ProxiedTcp,
+}
+
+impl Transport {
+    /// Whether messages travel over TCP, with or without a proxy.
+    #[inline(always)]
+    pub const fn is_tcp(self) -> bool {
+        !matches!(self, Self::Datagrams)
+    }
+
+    /// The share of packets that this fault makes TCP send again; `None` if it acts on messages instead.
+    pub(crate) const fn packet_loss(self, fault: FrameFault) -> Option<Rate> {
+        match (self, fault) {
+            (Self::Tcp | Self::ProxiedTcp, FrameFault::Lose(rate))
+            | (Self::Tcp, FrameFault::Corrupt(rate, _) | FrameFault::Misdirect(rate)) => Some(rate),
+            _ => None,
+        }
+    }
+}
+
+impl Plan {
+    /// Whether any link loses messages or packets without a fault.
+    #[doc(hidden)]
+    pub fn has_lossy_link(&self) -> bool {
+        self.link_models().any(|link| link.loss != Rate::ZERO)
+    }
+
+    /// The settings of all kinds of links.
+    pub(crate) fn link_models(&self) -> impl Iterator<Item = &super::Link> {
+        let network = &self.network;
+        network.links.iter().map(|(.., link)| link).chain([&network.default, &network.clients])
+    }
+}

@@ -1,0 +1,64 @@
+//! TCP in the commands: imported scenarios, explanations, and random runs with their findings.
+
+use super::{squall, stdout, written};
+use crate::common::plan;
+use squall::plan::Transport;
+
+/// A shipped profile whose runs use TCP.
+fn over_tcp(profile: &str) -> String {
+    let text = squall::scenario::shipped::profile(profile).expect("a profile");
+    match text.contains("network: (") {
+        true => text.replacen("network: (", "network: (transport: Tcp, ", 1),
+        false => text.replacen("cluster: (", "network: (transport: Tcp), cluster: (", 1),
+    }
+}
+
+#[test]
+fn an_imported_scenario_uses_tcp() {
+    for recipe in [
+        &[][..],
+        &["--recipe", "three-sites"],
+        &["--recipe", "replace-dead-member"],
+        &["--recipe", "rolling-upgrade"],
+    ] {
+        let text = stdout(&squall(["from", "--system", "etcd"].iter().chain(recipe)));
+        assert_eq!(plan(&text).extras.transport, Transport::Tcp, "{text}");
+    }
+}
+
+#[test]
+fn an_outage_that_outlasts_its_cut_names_the_connection() {
+    let (_folder, file) = written(
+        r#"(format: 1, name: "cut", duration: "12s", cluster: (voters: 2, first_leader: 1),
+            network: (transport: Tcp), clients: (count: 2),
+            faults: [(at: "1s", for: "4s", do: Partition(cut: ["1-2"]))])"#,
+    );
+    let in_a_line =
+        |arguments: [&str; 4]| Vec::from_iter(stdout(&squall(arguments)).split_whitespace()).join(" ");
+
+    let text = in_a_line(["explain", &file, "--trials", "0"]);
+    assert!(text.contains("cut, so the TCP connection"), "{text}");
+    assert!(in_a_line(["run", &file, "--at", "6s"]).contains("TCP backing off n1-n2"));
+    assert!(in_a_line(["run", &file, "--at", "9s"]).contains("TCP backing off none"));
+}
+
+#[test]
+fn random_runs_over_tcp_accuse_no_correct_raft() {
+    let (folder, file) = written(over_tcp("default"));
+    let out = folder.path().to_str().expect("text");
+    let output = squall(["fuzz", &file, "--learn", "--seeds", "0..100", "--out", out]);
+    assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
+}
+
+#[test]
+fn a_finding_keeps_the_transport_of_its_profile() {
+    let (folder, file) = written(over_tcp("canary"));
+    let out = folder.path().join("findings");
+    squall(["fuzz", &file, "--seeds", "0..4", "--out", out.to_str().expect("text")]);
+
+    let mut saved = std::fs::read_dir(out).expect("a folder").map(|entry| entry.expect("a file").path());
+    let finding = saved.find(|path| path.extension().is_some_and(|it| it == "ron")).expect("a finding");
+    let text = std::fs::read_to_string(&finding).expect("text");
+    assert_eq!(plan(&text).extras.transport, Transport::Tcp);
+    assert_eq!(squall(["run", finding.to_str().expect("text")]).status.code(), Some(1));
+}
