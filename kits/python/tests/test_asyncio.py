@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 import pytest
 from program import EXAMPLES, ask_each_node, edit, scenario, squall
 
+from squall_kit.aio import patches
 from squall_kit.aio.loop import Loop
 
 Result = TypeVar("Result")
@@ -94,6 +95,27 @@ def test_an_exception_may_be_handled_later() -> None:
         await asyncio.sleep(5)
 
     simulate(work())
+
+
+def test_a_gather_hides_no_exception_and_can_be_cancelled() -> None:
+    patches.install()
+
+    async def careful() -> bool:
+        with pytest.raises(KeyError):
+            await asyncio.gather(fail(KeyError()), fail(KeyError()))
+
+        sleeper = asyncio.create_task(asyncio.sleep(9))
+        asyncio.gather(sleeper).cancel()
+        await asyncio.sleep(2)
+        return sleeper.cancelled()
+
+    async def careless() -> None:
+        asyncio.gather(fail(KeyError()), asyncio.sleep(9))
+        await asyncio.sleep(2)
+
+    assert simulate(careful()) == (True, 2)
+    with pytest.raises(KeyError):
+        simulate(careless())
 
 
 def test_a_pause_does_not_use_up_the_patience() -> None:

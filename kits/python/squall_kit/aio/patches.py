@@ -1,4 +1,4 @@
-"""Replaces the functions of the standard library whose results would differ from run to run."""
+"""Replaces the functions of the standard library whose results would vary, or would hide an error."""
 
 import asyncio
 import functools
@@ -13,6 +13,7 @@ from .loop import Loop
 AT_BOOT = 1_000_000
 
 _as_completed = asyncio.as_completed
+_gather = asyncio.gather
 
 
 @functools.cache
@@ -20,6 +21,7 @@ def install() -> None:
     """Replaces them in all modules, so also where a library has written `from time import monotonic`."""
     replacements: dict[int, object] = {id(_as_completed): _as_completed_in_order}
     replacements[id(time.sleep)] = functools.partial(_sleep, time.sleep)
+    replacements[id(_gather)] = _gather_in_task
     for clock in (time.time, time.monotonic, time.perf_counter):
         replacements[id(clock)] = functools.partial(_read, clock, float)
     for clock in (time.time_ns, time.monotonic_ns, time.perf_counter_ns):
@@ -55,3 +57,18 @@ def _sleep(real_sleep: Callable[[float], None], seconds: float) -> None:
 def _as_completed_in_order(awaitables: Iterable[Awaitable[Any]], **options: Any) -> Any:
     """The original starts coroutines in the order of their addresses."""
     return _as_completed([asyncio.ensure_future(it) for it in awaitables], **options)
+
+
+def _gather_in_task(*awaitables: Awaitable[Any], return_exceptions: bool = False) -> asyncio.Future[Any]:
+    """The original moves the exception of a task into a future, where the loop would not see it ignored."""
+    gathered = _gather(*awaitables, return_exceptions=return_exceptions)
+    if return_exceptions or gathered.done() or _simulated_time() is None:
+        return gathered
+
+    async def outcome() -> Any:
+        return await gathered
+
+    # A task that is cancelled before its first step has not begun to wait, and so cancels nothing.
+    task = asyncio.create_task(outcome())
+    task.add_done_callback(lambda _: gathered.cancel())
+    return task
