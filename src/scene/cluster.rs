@@ -6,7 +6,9 @@ use squall_core::ids::{Address, CallId, Index, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Content, Function, Role, Software};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, CLIENT_REQUEST, FIRST_CLIENT_KIND, Observer, Operation, Record, digest};
+use squall_core::trace::{
+    ActionKind, Body, CLIENT_REQUEST, FIRST_CLIENT_KIND, Observer, Operation, Record, digest,
+};
 use squall_core::view::View;
 use squall_fuzzer::runner::{self, Options};
 
@@ -37,6 +39,10 @@ pub(super) struct Cluster<'p> {
     pub(super) nodes: Vec<Node>,
     /// The nodes that have no more faults, if others do.
     core: Option<NodeSet>,
+    /// The nodes that an operator last made the only voters, and when.
+    pub(super) forced_voters: Option<(NodeSet, Time)>,
+    /// When a fault last changed the settings of a node. From then on, those of the plan may not hold.
+    pub(super) configured_at: Option<Time>,
     /// The first step against each leader, in order.
     pub(super) challenges: Vec<Challenge>,
     /// The recent requests of clients that have no answer.
@@ -95,6 +101,8 @@ impl<'p> Cluster<'p> {
             nodes: view.nodes.iter().map(Node::new).collect(),
             view,
             core: None,
+            forced_voters: None,
+            configured_at: None,
             challenges: Vec::new(),
             unanswered: SortedMap::new(),
             refused_read: None,
@@ -145,6 +153,11 @@ impl<'p> Cluster<'p> {
     /// Whether the software reveals what its messages say. If not, no kind can be called missing.
     pub(super) fn shows_contents(&self) -> bool {
         !self.contents.is_empty()
+    }
+
+    /// Whether no node has ever sent a message to another.
+    pub(super) fn is_silent(&self) -> bool {
+        self.nodes.iter().all(|node| node.sent.is_empty())
     }
 
     /// The longest election timeout.
@@ -280,8 +293,13 @@ impl Observer for Cluster<'_> {
         } else if let Body::Committed { index, .. } = record.body {
             self.committed_earlier = self.committed_earlier.max(index);
         }
-        if let Body::SettledFor { nodes } = record.body {
-            self.core = Some(nodes);
+        match record.body {
+            Body::SettledFor { nodes } => self.core = Some(nodes),
+            Body::FaultStarted { action: ActionKind::ForceVoters, nodes, .. } => {
+                self.forced_voters = Some((nodes, self.now))
+            }
+            Body::FaultStarted { action: ActionKind::Configure, .. } => self.configured_at = Some(self.now),
+            _ => {}
         }
 
         let Some(id) = record.node.as_node().filter(|id| id.slot() < self.nodes.len()) else {

@@ -183,6 +183,42 @@ fn open_change(cluster: &Cluster<'_>, leader: &Node, change: Change, since: Time
     text
 }
 
+/// A leader that stays in a joint configuration, although it has committed it.
+pub(super) fn lasting_joint(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    let leader = cluster.leader().filter(|leader| leader.members().is_joint())?;
+    let entry = leader.state.process.members_index;
+    let ((last_written, _), _) = cluster.view.members.held_by(&leader.state).next()?;
+    if entry > leader.state.commit || last_written > entry {
+        return None;
+    }
+
+    let text = format!(
+        "{} has led since {} and has committed the joint configuration of entry {entry}, but appends no \
+         entry that leaves it.",
+        leader.id,
+        moment(leader.role_since)
+    );
+    Some(Suspicion::new(text, [leader.id], leader.role_since, &[Topic::Replication]))
+}
+
+/// The member that is furthest behind its leader.
+pub(super) fn furthest_behind(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    let leader = cluster.leader().filter(|_| !cluster.hides_logs)?;
+    let members = cluster.healthy().filter(|node| leader.members().contains(node.id));
+    let behind = members.filter(|node| node.log().last() < leader.state.commit);
+    let follower = behind.min_by_key(|node| node.log().last())?;
+
+    let text = format!(
+        "{} has committed entry {}, but the log of {} ends at entry {}. {}",
+        leader.id,
+        leader.state.commit,
+        follower.id,
+        follower.log().last(),
+        last_answer(cluster, leader, follower)
+    );
+    Some(Suspicion::new(text, [leader.id, follower.id], cluster.recent, &[Topic::Replication]))
+}
+
 /// A transfer after which the successor did not lead (thesis, section 3.10). `cluster` is at its deadline.
 pub(super) fn transfer(cluster: &Cluster<'_>, order: &Order, to: NodeId) -> Option<Suspicion> {
     let leader = cluster.node(order.leader)?;
@@ -228,7 +264,7 @@ pub(super) fn transfer(cluster: &Cluster<'_>, order: &Order, to: NodeId) -> Opti
 
 /// The first recent request that got no answer, or else the first read that was refused.
 pub(super) fn unserved_request(cluster: &Cluster<'_>) -> Option<Suspicion> {
-    unanswered_request(cluster).or_else(|| {
+    unanswered_request(cluster, cluster.now, cluster.timeout()).or_else(|| {
         let Request { record, time, node, .. } = cluster.refused_read?;
         let text = format!(
             "{node} refused a read at {}, although it serves reads and knew the leader.",
@@ -238,10 +274,11 @@ pub(super) fn unserved_request(cluster: &Cluster<'_>) -> Option<Suspicion> {
     })
 }
 
-/// The first recent request that a healthy node has left without an answer.
-fn unanswered_request(cluster: &Cluster<'_>) -> Option<Suspicion> {
+/// The first recent request that a healthy node has left without an answer for more than `patience`, `by`
+/// some time.
+pub(super) fn unanswered_request(cluster: &Cluster<'_>, by: Time, patience: Duration) -> Option<Suspicion> {
     let is_healthy = |id| cluster.healthy().any(|node| node.id == id);
-    let open = cluster.unanswered.values().filter(|request| cluster.is_long_ago(request.time));
+    let open = cluster.unanswered.values().filter(|request| by.since(request.time) > patience);
     let request = open.filter(|request| is_healthy(request.node)).min_by_key(|request| request.record)?;
 
     let what = match request.operation {
@@ -255,15 +292,21 @@ fn unanswered_request(cluster: &Cluster<'_>) -> Option<Suspicion> {
         node.id,
         portrait::role(node),
         moment(request.time),
-        moment(cluster.now)
+        moment(by)
     );
 
     // A read needs the leader, and the leader needs the answer of a follower.
     let leader = cluster.leader().map(|leader| leader.id);
-    let follower =
-        cluster.healthy().map(|node| node.id).find(|id| Some(*id) != leader && leader == Some(node.id));
+    let is_other_voter = |id: &NodeId| Some(*id) != leader && *id != node.id && node.members().votes(*id);
+    let follower = cluster.healthy().map(|node| node.id).find(is_other_voter);
     let nodes = [node.id].into_iter().chain(leader).chain(follower);
-    let mut suspicion = Suspicion::new(text, nodes, request.time, &[Topic::Requests, Topic::Exchanges]);
+
+    // The replication of other clients' writes would crowd out the steps of a read.
+    let topics: &[Topic] = match request.operation {
+        Some(Operation::Get { .. }) => &[Topic::Requests, Topic::Exchanges],
+        _ => &[Topic::Requests, Topic::Exchanges, Topic::Replication],
+    };
+    let mut suspicion = Suspicion::new(text, nodes, request.time, topics);
     suspicion.pinned = Some(request.record);
     Some(suspicion)
 }

@@ -15,8 +15,11 @@ const TOPICS: &[Topic] = &[Topic::Elections, Topic::Exchanges];
 /// The step of an election that does not come.
 pub(super) fn no_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
     if !cluster.shows_contents() || cluster.hides_logs {
-        let text =
-            "Nobody leads. The software hides its logs or its messages, so only the steps can show why.";
+        let text = if cluster.is_silent() {
+            "Nobody leads, and no node has sent a message to another."
+        } else {
+            "Nobody leads. The software hides its logs or its messages, so only the steps can show why."
+        };
         let voters = cluster.healthy().filter(|node| node.members().votes(node.id)).map(|node| node.id);
         return Some(Suspicion::new(text.into(), voters, cluster.recent, TOPICS));
     }
@@ -74,6 +77,11 @@ fn best_candidate(cluster: &Cluster<'_>) -> Option<Suspicion> {
         let text = format!(
             "{subject}. Its configuration is {members}. The healthy nodes, {healthy}, are not a quorum of it."
         );
+        if let Some((voters, time)) = cluster.forced_voters.filter(|(voters, _)| *voters == healthy) {
+            let text = format!("{text} But {voters} were made the only voters at {}.", moment(time));
+            return Some(Suspicion::new(text, [id], time, TOPICS));
+        }
+
         let is_lost = !cluster.view.members.last_committed().is_quorum(healthy);
         return Some(suspect(text, NodeSet::EMPTY)?.excused_if(is_lost, "No Raft elects a leader then."));
     }
@@ -168,11 +176,14 @@ pub(super) fn deposition(cluster: &Cluster<'_>, challenge: Challenge) -> Option<
     if let Some(silence) = silence(node) {
         text += &format!(" It had last heard the leader {} before", short(silence));
         let least = options.election_timeout.0;
-        text += &if silence < least {
+        text += &if silence < least && cluster.configured_at.is_none() {
             format!(", and its election timeout is at least {least}.")
         } else {
             ".".into()
         };
+    }
+    if let Some(time) = cluster.configured_at {
+        text += &format!(" Settings were changed at {}.", moment(time));
     }
 
     // A successor needs no timeout and no pre-votes.
@@ -184,7 +195,6 @@ pub(super) fn deposition(cluster: &Cluster<'_>, challenge: Challenge) -> Option<
     }
 
     // The pre-votes of this round are those that came after its requests.
-
     let mut grants = NodeSet::from_iter([node.id]);
     for voter in cluster.nodes.iter().filter(|voter| voter.id != node.id) {
         let asked = node.last_sent(voter.id, is_candidacy).map_or(Time::ZERO, |sent| sent.last.time);

@@ -119,6 +119,9 @@ impl Inspection {
         let is_about_end = end.is_some();
         let earlier = || {
             let (from, to) = failure.filter(|_| plan.found.is_some())?.period;
+
+            // A failure may show in a single instant, in which a message under way would look like a stall.
+            let from = from.min(before(to, plan.cluster.raft.election_timeout.1));
             Some(stuck::cluster_after(plan, from, before(to, Duration::from_nanos(1))))
         };
 
@@ -158,6 +161,14 @@ pub(crate) fn order_behind(
     match expectation {
         Expectation::Members { .. } => {
             report.orders.iter().rfind(|order| matches!(order.task, Task::Change(_)))
+        }
+        Expectation::Count {
+            event: Event::ChangeDone | Event::ChangeAborted | Event::ChangeRefused,
+            at_least: Some(_),
+            ..
+        } => {
+            let mut changes = report.orders.iter().filter(|order| !is_transfer(order));
+            changes.find(|order| (period.0..=period.1).contains(&order.from))
         }
         Expectation::NoFailedTransfer { .. } => {
             transfers.find(|order| order.from == period.0 && !order.is_refused())
@@ -238,6 +249,10 @@ impl Scene {
             return Self::of_order(plan, report, order, failure.period.1);
         }
 
+        if let Some(scene) = Self::of_slow_request(plan, failure) {
+            return Some(scene);
+        }
+
         let (from, to) = failure.period;
         let (cluster, suspect): (_, fn(&Cluster<'_>) -> Option<Suspicion>) = match failure.expectation {
             Expectation::LeaderChanges { at_most: Some(_), .. } => return Self::of_deposition(plan, from),
@@ -248,6 +263,14 @@ impl Scene {
             Expectation::Count { event: Event::SnapshotTaken, .. }
             | Expectation::InState { state: NodeState::LogLength(_), .. } => {
                 (stuck::cluster_after(plan, from, to), duties::long_log)
+            }
+            Expectation::InState { state: NodeState::Joint, .. } => {
+                (stuck::cluster_after(plan, Time::ZERO, to), duties::lasting_joint)
+            }
+            Expectation::InState { state: NodeState::Behind(_), .. } => {
+                (stuck::cluster_after(plan, Time::ZERO, to), |cluster| {
+                    stalls::suspicion(cluster).or_else(|| duties::furthest_behind(cluster))
+                })
             }
             Expectation::Availability { .. }
             | Expectation::Latency { .. }
@@ -261,6 +284,22 @@ impl Scene {
             _ => return None,
         };
         Some(Self::new(&cluster, suspect(&cluster)?, Until::Time(cluster.now)))
+    }
+
+    /// The scene of a request that had to be answered before any election timeout could run out. The other
+    /// scenes take only longer silences for a stall, and by then a later request may have ended this one.
+    fn of_slow_request(plan: &Plan, failure: Failure) -> Option<Self> {
+        let Expectation::Latency { at_most: Some(at_most), .. } = failure.expectation else { return None };
+        if at_most > plan.cluster.raft.election_timeout.1 {
+            return None;
+        }
+
+        // Part of the limit passes before a request reaches its node.
+        let patience = Duration::from_nanos(at_most.nanos() / 2);
+        let (from, to) = failure.period;
+        let cluster = Cluster::at(plan, Until::Time(to), from);
+        let suspicion = duties::unanswered_request(&cluster, to, patience)?;
+        Some(Self::new(&cluster, suspicion, Until::Time(to)))
     }
 
     /// The scene of a change or a transfer that had to succeed by a `deadline`.

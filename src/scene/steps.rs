@@ -28,6 +28,9 @@ const MILESTONES_TOLD: usize = 5;
 /// Maximum number of steps that are read after a moment. A livelock has millions.
 const MOST_READ: u64 = 5_000;
 
+/// Maximum number of effects to show for one step. A node may apply and answer hundreds of commands in one.
+const MOST_EFFECTS: usize = 12;
+
 /// What a record is about.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Topic {
@@ -369,6 +372,12 @@ impl Observer for Reader<'_> {
 /// "received TimeoutNow from n2: no effect".
 fn sentence(items: &[Item], broke_off: bool) -> String {
     let mut phrases = phrases(items);
+    if phrases.len() > MOST_EFFECTS + 1 {
+        let middle = MOST_EFFECTS / 2..phrases.len() - MOST_EFFECTS / 2;
+        let left_out = format!("({} more effects)", middle.len());
+        phrases.splice(middle, [left_out]);
+    }
+
     phrases.extend(broke_off.then(|| "the run broke off here".into()));
     match (items[0].record.body, &phrases[..]) {
         (Body::Delivered { .. } | Body::Woke | Body::Flushed { .. }, [event]) => {

@@ -2,7 +2,7 @@
 
 use super::cluster::{Cluster, Until};
 use super::node::{Message, is_request};
-use super::{elections, stalls};
+use super::{duties, elections, stalls};
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::Content;
@@ -63,4 +63,25 @@ fn a_candidate_that_ignores_the_later_term_of_a_refusal_is_named() {
     let sentence = "n1 has received that answer of term 7, but stays in term 0.";
     assert!(said(false).contains(sentence), "{}", said(false));
     assert!(!said(true).contains("stays in term"), "{}", said(true));
+}
+
+#[test]
+fn a_lost_quorum_is_no_excuse_once_the_survivors_were_made_the_only_voters() {
+    let plan =
+        plan(r#"cluster: (voters: 5, first_leader: 3), faults: [(at: "1s", do: Crash(Nodes([3, 4, 5])))]"#);
+    let mut cluster = at_end(&plan);
+    assert!(elections::no_leader(&cluster).expect("nobody leads").is_lawful);
+
+    cluster.forced_voters = Some(([N1, N2].into_iter().collect(), cluster.recent));
+    assert!(!elections::no_leader(&cluster).expect("nobody leads").is_lawful);
+}
+
+#[test]
+fn a_leader_that_stays_in_a_committed_joint_configuration_is_named() {
+    let plan = plan(r#"cluster: (voters: 3, first_leader: 1), faults: [(at: "1s", do: Remove(Node(3)))]"#);
+    let mut cluster = at_end(&plan);
+    assert!(duties::lasting_joint(&cluster).is_none());
+
+    cluster.nodes[N1.slot()].state.process.members.outgoing.insert(NodeId(3));
+    assert_eq!(duties::lasting_joint(&cluster).expect("a suspicion").nodes, [N1]);
 }

@@ -189,6 +189,31 @@ fn a_failed_transfer_is_not_confused_with_an_earlier_one() {
 }
 
 #[test]
+fn a_request_that_is_owed_sooner_than_an_election_timeout_is_followed_to_its_last_step() {
+    let text = said(&format!(
+        r#"duration: "3s", {FOUND},
+        cluster: (voters: 3, first_leader: 1, raft: (heartbeat: "20s", election_timeout: ("60s", "120s"))),
+        clients: (count: 1, arrival: Scripted, timeout: "500ms", requests: [(at: "1s", node: 1, do: Put)]),
+        faults: [(at: "900ms", do: DiskStall(Nodes([2, 3])))],
+        expect: [Latency(percentile: 100, at_most: "500ms")]"#
+    ));
+    assert_in_order(
+        &text,
+        &["n1 leads, and received a", "had not answered", "AppendEntriesReply to n1 waits"],
+    );
+}
+
+#[test]
+fn a_change_that_had_to_be_counted_shows_what_became_of_it() {
+    let text = said(&format!(
+        r#"duration: "8s", cluster: (voters: 3, spares: 1, first_leader: 1), {CLIENTS}, {FOUND},
+        faults: [(at: "500ms", do: Crash(Node(4))), (at: "1s", do: Replace(old: Node(3), new: 4))],
+        expect: [Count(event: ChangeDone, at_least: 1)]"#
+    ));
+    assert_in_order(&text, &["n1 gave up the change to replace n3 by n4", "Their steps"]);
+}
+
+#[test]
 fn a_run_in_which_nothing_failed_has_no_scene() {
     assert_eq!(scene("leader-crash"), Value::Null);
 }

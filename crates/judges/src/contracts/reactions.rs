@@ -121,12 +121,15 @@ impl Reactions {
         shown: Option<(Address, Reaction)>,
     ) {
         let instead = shown.filter(|(who, _)| *who == of.owner()).map(|(_, shown)| shown);
+        let is_rejected = instead.is_some_and(|instead| instead.meets(Reaction::Reject(None)));
         self.note(of, Rank::Change, || match instead {
+            Some(_) if is_rejected && reaction.meets(Reaction::Reject(None)) => {
+                format!("had to {reaction} because {because}, but gave another reason")
+            }
             Some(instead) => format!("had to {reaction}, but went on to {instead}"),
             None => format!("had to {reaction} before this, but did not"),
         });
 
-        let is_rejected = instead.is_some_and(|instead| instead.meets(Reaction::Reject(None)));
         let deed = match of {
             Defence::Validation(_) if is_rejected => {
                 format!("rejected a message for a later flaw, and missed that {because}")
