@@ -62,3 +62,28 @@ fn a_finding_keeps_the_transport_of_its_profile() {
     assert_eq!(plan(&text).extras.transport, Transport::Tcp);
     assert_eq!(squall(["run", finding.to_str().expect("text")]).status.code(), Some(1));
 }
+
+/// What `squall run` says about three servers of Nomad with these further fields, on one line.
+fn report_of_nomad(fields: &str) -> String {
+    let (_folder, file) = written(format!(
+        r#"(format: 1, name: "nomad", duration: "25s", cluster: (like: Nomad, voters: 3, first_leader: 1),
+            clients: (count: 3, arrival: OpenLoop(rate: 30), timeout: "2s"), {fields})"#
+    ));
+    Vec::from_iter(stdout(&squall(["run", &file])).split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_stuck_connection_does_not_hide_that_a_new_leader_waits_for_its_members() {
+    let text = report_of_nomad(
+        r#"network: (transport: Tcp),
+        faults: [(at: "10s", for: "7s", do: Partition(isolate: Node(2))), (at: "17.5s", do: Crash(3))]"#,
+    );
+    assert!(text.contains("with a leader: n1 waited for all members to answer"), "{text}");
+}
+
+#[test]
+fn a_reason_names_the_loss_of_the_network_once() {
+    let text = report_of_nomad("network: (transport: Tcp, default: (loss: 0.5))");
+    assert!(text.contains("50 % of the packets get lost, so"), "{text}");
+    assert!(!text.contains(", and 50 % of the packets"), "{text}");
+}

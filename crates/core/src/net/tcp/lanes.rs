@@ -24,7 +24,7 @@ pub(crate) struct Lane {
     pub(crate) holds_up: &'static [Option<Function>],
 }
 
-/// Who dials a connection, and when.
+/// Which end opens a connection, and when.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// The sender dials when it has a message, which waits for that.

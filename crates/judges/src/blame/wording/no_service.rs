@@ -133,6 +133,9 @@ impl Reason<'_> {
         if !stall.is_stuck && !awaited.is_empty() {
             return format!("{hindrances}; clients still waited for {awaited}");
         }
+        if !stall.is_stuck && self.is_roll_call() {
+            return format!("{}, and {hindrances}", self.roll_call());
+        }
         hindrances
     }
 
@@ -148,9 +151,13 @@ impl Reason<'_> {
             Some(time) if self.blame.is_overdue && self.is_most_of_outage(time) => {
                 format!("no client asked {leader} for {}", short(time))
             }
-            _ if self.is_roll_call() => format!("{leader} waited for all members to answer before it served"),
+            _ if self.is_roll_call() => self.roll_call(),
             _ => format!("clients took time to find {leader}"),
         }
+    }
+
+    fn roll_call(&self) -> String {
+        format!("{} waited for all members to answer before it served", self.leader)
     }
 
     fn committed_in_vain(&self) -> String {
