@@ -356,8 +356,7 @@ fn deployment(settings: &str, fault: Option<&str>, more: &[&str]) -> Value {
     let scenario = stdout(&squall(["from", &file]));
     let own = scenario.lines().find(|line| line.contains("faults: ")).expect("a fault");
     let (_folder, file) = written(scenario.replace(own, fault.unwrap_or(own)));
-    let seeds: &[&str] = if more.contains(&"--seeds") { &[] } else { &["--seeds", "0..10"] };
-    let output = squall([&["advise", &file, "--json", "--quiet"], seeds, more].concat());
+    let output = squall([&["advise", &file, "--seeds", "0..10", "--json", "--quiet"], more].concat());
     exits(&output, 0);
     let mut json: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
     // Scripts that read the keys of any scenario's advice get the same timers.
@@ -424,9 +423,7 @@ fn each_system_reads_its_advice_back() {
         ("[raftstore]", "tikv", ""),
         ("election-interval = \"10s\"", "pd", ""),
     ] {
-        // Nomad's own timers are so near the limit of needless elections that ten seeds can't tell.
-        let seeds = if system == "nomad" { "0..40" } else { "0..10" };
-        let advice = deployment(settings, None, &["--calm", "--seeds", seeds]);
+        let advice = deployment(settings, None, &["--calm"]);
         let advised = choice(&advice, "is_advised");
         assert_eq!(advised["is_present"], false, "{system}");
         let (_folder, file) = written(format!("{before}{}", lines(&advice)));

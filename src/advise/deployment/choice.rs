@@ -18,6 +18,12 @@ use std::ops::Range;
 /// Timers are changed for speed alone only if failover then takes at most this share of the time.
 const WORTH_A_CHANGE: f64 = 0.75;
 
+/// With ten seeds, an estimate of needless elections can be wrong by nearly this factor.
+const UNCERTAINTY: f64 = 4.0;
+
+/// Timers whose estimate is within that factor of the limit get at least this many seeds.
+pub(super) const SEEDS_NEAR_LIMIT: u64 = 100;
+
 /// A choice of timers with its results.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Choice {
@@ -63,7 +69,7 @@ impl Choice {
         runner: &Runner,
     ) -> Option<Self> {
         let TimerCosts { failover, always_elects, fragility, needless_per_day } =
-            TimerCosts::measure(variant, stalls, seeds, runner)?;
+            decisive_costs(variant, stalls, seeds, runner)?;
         let needless_interval = match stalls {
             Stalls::Measured(flushes) => Some(fragility.interval(flushes)),
             Stalls::Assumed(_) | Stalls::Logged { .. } => None,
@@ -106,6 +112,23 @@ impl Choice {
     pub(super) fn clearly_fails(&self) -> bool {
         self.failures.as_ref().is_some_and(|failures| failures.failed >= FEW_SEEDS)
     }
+}
+
+/// The costs of some timers, from enough seeds that luck does not decide whether they suit.
+fn decisive_costs(
+    variant: &Plan,
+    stalls: Stalls<'_>,
+    seeds: &Range<u64>,
+    runner: &Runner,
+) -> Option<TimerCosts> {
+    let costs = TimerCosts::measure(variant, stalls, seeds, runner)?;
+    let is_near_limit = (TOLERATED / UNCERTAINTY..TOLERATED * UNCERTAINTY).contains(&costs.needless_per_day);
+
+    let more_seeds = seeds.start..seeds.start.saturating_add(SEEDS_NEAR_LIMIT);
+    if is_near_limit && more_seeds.end > seeds.end {
+        return TimerCosts::measure(variant, stalls, &more_seeds, runner);
+    }
+    Some(costs)
 }
 
 /// Why the settings of `variant` should not be deployed in place of the `present` ones, whatever trials show:

@@ -4,7 +4,7 @@
 //! were tried. Each row of the table is a [`Choice`].
 
 use super::Deployment;
-use super::choice::Choice;
+use super::choice::{Choice, SEEDS_NEAR_LIMIT};
 use crate::advise::cost::HURRIED;
 use crate::advise::timers::text::timeout;
 use crate::remedy::rollout::deployable;
@@ -236,7 +236,7 @@ impl Deployment {
 
     /// Adds the section with the table of all choices, and the notes that explain it.
     fn add_choices(&self, page: &mut Page<'_>) {
-        let trials = counted(TRIALS_PER_SEED * self.seeds, "trial");
+        let trials = counted(TRIALS_PER_SEED * self.seeds.max(SEEDS_NEAR_LIMIT), "trial");
         page.heading("The trade", &format!("from up to {trials} for each row"));
 
         let mut grid = Grid::with_head(COLUMNS).numbers(NUMBER_COLUMNS);
