@@ -6,7 +6,7 @@
 //! else give it `#[ignore = "slow"]`. `.ci/run` takes all seeds and runs the slow tests, too:
 //!
 //! ```console
-//! ALL_SEEDS=1 cargo test --release --all-features -- --include-ignored
+//! ALL_SEEDS=1 cargo test --release -- --include-ignored
 //! ```
 
 mod common;

@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  # The workflow for a release calls this one.
+  workflow_call:
 permissions:
   contents: read
 defaults:
@@ -39,7 +41,7 @@ jobs:
             /usr/local/cargo/registry
             ~/.cache/squall
           key: checks-1.95.0-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml') }}
-      - run: .ci/run
+      - run: .ci/run ${{ github.ref_type == 'tag' && 'all' || '' }}
   # A scenario and a seed must give the same run on every system.
   digests:
     strategy:

@@ -1,4 +1,4 @@
-# For a tag such as v0.1.1: makes the archives for each system, and attaches them to a draft of the release.
+# For a tag such as v0.1.1: runs all checks, makes the archives for each system, and attaches them to a draft of the release.
 name: release
 on:
   push:
@@ -13,7 +13,10 @@ defaults:
   run:
     shell: bash
 jobs:
+  checks:
+    uses: ./.github/workflows/checks.yml
   draft:
+    needs: checks
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2

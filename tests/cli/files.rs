@@ -70,9 +70,6 @@ fn no_output_replaces_an_input() {
         &["compare", "out/comparison.md", "--implementations", "Squall,RaftRs", "--out", "out"],
     ];
     for arguments in cases {
-        if arguments[0] == "compare" && cfg!(not(feature = "raft-rs")) {
-            continue;
-        }
         let output = inside(arguments);
         exits(&output, 2);
         let told = stderr(&output);

@@ -28,7 +28,6 @@ mod learning;
 mod list;
 mod many;
 mod meaning;
-#[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
 mod others;
 mod outputs;
 #[cfg(unix)]
@@ -384,13 +383,7 @@ fn the_committed_sample_reports_are_what_the_program_prints() {
     let names = |folder: &Path| {
         let entries = fs::read_dir(folder).expect("a folder");
         let mut names: Vec<_> = entries.map(|entry| entry.expect("an entry").file_name()).collect();
-        // The other implementations are there only in a build that has them.
-        let has_all = cfg!(all(feature = "raft-rs", feature = "omnipaxos"));
-        names.retain(|name| {
-            name != "make.sh"
-                && name != "README.md"
-                && (has_all || !name.to_string_lossy().starts_with("implementations."))
-        });
+        names.retain(|name| name != "make.sh" && name != "README.md");
         names.sort();
         names
     };

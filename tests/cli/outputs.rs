@@ -138,7 +138,7 @@ fn foreign_texts(file: &Path) -> Vec<&'static str> {
 
 #[test]
 fn each_output_replaces_its_own_kind_and_nothing_else() {
-    for command in REFUSING.iter().filter(|line| cfg!(feature = "raft-rs") || !line.contains("RaftRs")) {
+    for command in REFUSING {
         let (desk, line) = (Desk::new(), format!("{command} out"));
         let first = desk.squall(&line);
         let outputs = desk.outputs();

@@ -111,7 +111,6 @@ fn a_scenario_from_the_page_names_no_module() {
     assert!(response.contains("can't name a module"), "{response}");
 }
 
-#[cfg(feature = "raft-rs")]
 #[test]
 fn another_implementation_gets_the_digest_of_its_run() {
     let response = Server::start(&["cold-start", "--implementation", "RaftRs"]).ask(QUESTION, "{}");

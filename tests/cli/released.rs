@@ -444,11 +444,6 @@ fn has_key(all: &BTreeSet<String>, key: &str) -> bool {
     all.contains(key) || key.match_indices(['.', '[', ' ']).any(is_null)
 }
 
-/// Whether a command needs an implementation that was left out of the program.
-fn is_beyond_this_build(command: &str) -> bool {
-    command.contains("RaftRs") && cfg!(not(feature = "raft-rs"))
-}
-
 #[test]
 #[ignore = "slow"]
 fn every_json_key_is_still_written_with_its_type() {
@@ -458,8 +453,6 @@ fn every_json_key_is_still_written_with_its_type() {
         assert!(listed.lines().count() > 500);
         for line in listed.lines() {
             match line.strip_prefix("  ") {
-                Some(_) if is_beyond_this_build(command) => {}
-                None if is_beyond_this_build(line) => command = line,
                 Some(key) if has_key(&today, key) => {}
                 Some(key) => lost.push(format!("{}: squall {command}: {key}", release.commit)),
                 None => {

@@ -114,7 +114,6 @@ fn a_study_goes_on_where_it_was() {
     );
 }
 
-#[cfg(feature = "raft-rs")]
 #[test]
 fn a_folder_of_another_implementation_is_refused() {
     let (folder, file) = written(SMALL);

@@ -90,6 +90,6 @@ pub fn generated(file: &str, text: &str) {
     let is_current = std::fs::read_to_string(path(file)).is_ok_and(|found| found == text);
     assert!(
         is_current,
-        "{file} is out of date: run `UPDATE=1 cargo test --release --all-features -- --include-ignored`, and review what it changes"
+        "{file} is out of date: run `UPDATE=1 cargo test --release -- --include-ignored`, and review what it changes"
     );
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
-const UPDATE_ALL: &str = "UPDATE=1 cargo test --release --all-features -- --include-ignored";
+const UPDATE_ALL: &str = "UPDATE=1 cargo test --release -- --include-ignored";
 const SEALED: &str = "tests/determinism/sealed.txt";
 
 /// Files with a digest and a name on a line.

@@ -125,16 +125,8 @@ fn commands_and_their_flags_exist() {
     assert!(helps.len() > 10, "only these commands were found: {:?}", helps.keys());
 }
 
-/// Parts of commands that need Go, a kit, `squall-guests`, a browser, or a feature that this build lacks.
-const NOT_RUN: &[&str] = &[
-    ".wasm",
-    "exec:",
-    "OpenRaft",
-    "squall lab",
-    "squall play",
-    #[cfg(not(all(feature = "raft-rs", feature = "omnipaxos")))]
-    "--implementation",
-];
+/// Parts of commands that need Go, a kit, `squall-guests` or a browser.
+const NOT_RUN: &[&str] = &[".wasm", "exec:", "OpenRaft", "squall lab", "squall play"];
 
 /// A folder with the files that a page expects its reader to have.
 fn home(page: &str) -> tempfile::TempDir {

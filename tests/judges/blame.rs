@@ -119,7 +119,6 @@ fn a_setting_is_blamed_if_no_fault_is() {
     );
 }
 
-#[cfg(feature = "raft-rs")]
 #[test]
 fn software_that_deadlocks_is_said_to_wait() {
     let mut plan = shipped("findings/raft-rs-priority-deadlock");

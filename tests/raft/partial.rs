@@ -165,7 +165,6 @@ fn the_table_of_outcomes() {
 }
 
 /// TiKV's Raft, made after etcd's, has the same table, except for the column that it can't express.
-#[cfg(feature = "raft-rs")]
 #[test]
 fn the_table_of_outcomes_of_raft_rs() {
     let wrong = differing(Implementation::RaftRs, TABLE, 0..5);
@@ -173,7 +172,6 @@ fn the_table_of_outcomes_of_raft_rs() {
 }
 
 /// Omni-Paxos recovers from all of them, whatever switches of Raft's are asked for.
-#[cfg(feature = "omnipaxos")]
 #[test]
 fn the_table_of_outcomes_of_omni_paxos() {
     let table = [

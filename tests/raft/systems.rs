@@ -179,7 +179,6 @@ fn every_system_is_safe_in_a_storm_and_recovers() {
     }
 }
 
-#[cfg(feature = "raft-rs")]
 #[test]
 fn a_library_runs_without_the_settings_that_it_lacks() {
     let text = r#"(format: 1, name: "test", duration: "60s", cluster: (like: Tikv, voters: 3, implementation: RaftRs, raft: (max_learners: 2)))"#;

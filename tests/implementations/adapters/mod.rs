@@ -1,8 +1,6 @@
 //! Other people's implementations: which a build has, and what they can express.
 
-#[cfg(feature = "omnipaxos")]
 mod omni_paxos;
-#[cfg(feature = "raft-rs")]
 mod raft_rs;
 
 use squall::adapters;
