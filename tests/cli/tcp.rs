@@ -87,3 +87,16 @@ fn a_reason_names_the_loss_of_the_network_once() {
     assert!(text.contains("50 % of the packets get lost, so"), "{text}");
     assert!(!text.contains(", and 50 % of the packets"), "{text}");
 }
+
+#[test]
+fn the_wait_of_a_patient_client_is_blamed_on_the_pause_of_its_server() {
+    for end in [r#"for: "14s","#, ""] {
+        let (_folder, file) = written(format!(
+            r#"(format: 1, name: "patient", duration: "25s", cluster: (like: Etcd, voters: 3, first_leader: 1),
+                clients: (count: 1, arrival: ClosedLoop(think: "200ms"), mix: (put: 1), timeout: "60s"),
+                faults: [(at: "6s", {end} do: Pause(Node(2)))])"#
+        ));
+        let text = stdout(&squall(["run", &file]));
+        assert!(text.contains("n2 was paused; clients still waited for n2"), "{text}");
+    }
+}

@@ -10,6 +10,7 @@
 //! a refused operation ends as unknown too.
 
 mod backoff;
+mod long_waits;
 mod request;
 mod retries;
 mod server_timeout;
@@ -345,8 +346,9 @@ impl<'p> Client<'p> {
                 if !intact {
                     wire.trace.effect(self.address(), Body::Believed { from, kind });
                 }
-                let is_current = self.state(errand).is_some_and(|it| it.call.is_some_and(|it| it.0 == call));
-                if is_current {
+                let current = self.state(errand).filter(|it| it.call.is_some_and(|it| it.0 == call));
+                if let Some(sent_at) = current.map(|state| state.sent_at) {
+                    self.note_long_wait(node, sent_at, wire);
                     wire.stimulus(self.id, Stimulus::CallEnded { to: node, call, is_answered: true });
                     self.note_call_result(node, call, true, wire);
                 }

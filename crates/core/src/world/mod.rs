@@ -404,6 +404,10 @@ impl<'p, O: Observer> World<'p, O> {
     pub fn finish(mut self) -> End {
         self.end_last_faults();
         self.give_up_waiting();
+        for slot in 0..self.clients.len() {
+            self.with_client(slot, |client, wire| client.note_open_waits(wire));
+        }
+
         for host in &self.hosts {
             self.trace.event(self.now, host.address(), None, host.final_record());
         }

@@ -6,10 +6,10 @@
 use super::faults::{befell_links, describe_on_links};
 use super::nodes_of;
 use super::settings::describe_backoff;
+use crate::blame::Share;
 use crate::blame::evidence::Evidence;
 use crate::blame::history::History;
 use crate::blame::period::Period;
-use crate::blame::{Share, Source};
 use crate::measure::ledger::{Grip, OPEN};
 use crate::words::format::moment;
 use squall_core::collections::SharedSort;
@@ -183,11 +183,6 @@ pub(super) fn list_with(shares: &[&Share], clause_of: impl Fn(&Share) -> String)
     let mut shares = shares.to_vec();
     shares.sort_shared_by_key(|share| share.fault().map_or(OPEN, |fault| fault.from));
 
-    // The clause of TCP's backoff names the loss that has caused it.
-    if shares.iter().any(|share| share.source == Source::Setting(Setting::TcpBackoff)) {
-        shares.retain(|share| share.source != Source::Setting(Setting::Loss));
-    }
-
     let mut clauses: Vec<String> = Vec::new();
     for share in shares {
         let clause = clause_of(share);
@@ -196,6 +191,10 @@ pub(super) fn list_with(shares: &[&Share], clause_of: impl Fn(&Share) -> String)
         }
     }
 
+    // "A" adds nothing beside "A, so B".
+    let all = clauses.clone();
+    clauses.retain(|clause| !all.iter().any(|other| other.starts_with(&format!("{clause}, so "))));
+
     let last = clauses.pop()?;
     Some(if clauses.is_empty() { last } else { format!("{}, and {last}", clauses.join(", ")) })
 }
@@ -203,6 +202,7 @@ pub(super) fn list_with(shares: &[&Share], clause_of: impl Fn(&Share) -> String)
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::blame::Source;
     use crate::blame::fixtures::{link, ms, period, stretch};
     use crate::blame::suspect::Suspect;
     use squall_core::time::Duration;
