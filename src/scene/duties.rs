@@ -72,14 +72,17 @@ pub(super) fn change(cluster: &Cluster<'_>, order: &Order, change: Change) -> Op
 
     let is_down = |node: &NodeId| cluster.node(*node).is_some_and(|node| !node.runs());
     let adds_voter = !matches!(change, Change::Remove(_) | Change::Demote(_) | Change::AddLearner(_));
-    let may_give_up =
-        matches!(order.state, OrderState::GivenUp(_)) && adds_voter && nodes.iter().any(is_down);
+    let has_waited = order.since.since(order.from) >= cluster.plan.cluster.raft.election_timeout.0;
+    let may_give_up = matches!(order.state, OrderState::GivenUp(_))
+        && adds_voter
+        && has_waited
+        && nodes.iter().any(is_down);
     let suspicion = Suspicion::new(text, nodes, from, &[Topic::Replication]);
     Some(suspicion.excused_if(may_give_up, "A leader may give up on a new voter that is down."))
 }
 
 /// The nodes that a change adds, promotes or removes.
-fn subjects(change: Change, leader: &Node) -> NodeSet {
+pub(super) fn subjects(change: Change, leader: &Node) -> NodeSet {
     match change {
         Change::AddLearner(node)
         | Change::AddVoter(node)

@@ -167,8 +167,10 @@ pub(crate) fn order_behind(
             at_least: Some(_),
             ..
         } => {
-            let mut changes = report.orders.iter().filter(|order| !is_transfer(order));
-            changes.find(|order| (period.0..=period.1).contains(&order.from))
+            // A change that is to end in the period may have begun before it.
+            let mut changes =
+                report.orders.iter().filter(|order| !is_transfer(order) && order.from <= period.1);
+            changes.clone().find(|order| order.from >= period.0).or_else(|| changes.next_back())
         }
         Expectation::NoFailedTransfer { .. } => {
             transfers.find(|order| order.from == period.0 && !order.is_refused())
@@ -179,6 +181,16 @@ pub(crate) fn order_behind(
         }
         _ => None,
     }
+}
+
+/// The last change that concerns a node whose vote is not as expected. Later changes may have gone well.
+fn change_of_wrong_voter<'r>(plan: &Plan, report: &'r ExtendedReport, failure: Failure) -> Option<&'r Order> {
+    let Expectation::Members { voters, .. } = failure.expectation else { return None };
+    let cluster = stuck::cluster_after(plan, Time::ZERO, Time::ZERO + report.simulated);
+    let leader = cluster.leader()?;
+
+    let is_wrong = |node| voters.contains(node) != leader.members().votes(node);
+    report.orders.iter().rfind(|order| matches!(order.task, Task::Change(change) if duties::subjects(change, leader).iter().any(is_wrong)))
 }
 
 impl Scene {
@@ -245,7 +257,10 @@ impl Scene {
         if plan.found.is_none() && !matches!(failure.expectation, Expectation::NoFailedTransfer { .. }) {
             return None;
         }
-        if let Some(order) = order_behind(report, failure.expectation, failure.period) {
+
+        let order = change_of_wrong_voter(plan, report, failure)
+            .or_else(|| order_behind(report, failure.expectation, failure.period));
+        if let Some(order) = order {
             return Self::of_order(plan, report, order, failure.period.1);
         }
 

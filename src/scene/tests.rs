@@ -82,6 +82,7 @@ fn a_leader_that_stays_in_a_committed_joint_configuration_is_named() {
     let mut cluster = at_end(&plan);
     assert!(duties::lasting_joint(&cluster).is_none());
 
-    cluster.nodes[N1.slot()].state.process.members.outgoing.insert(NodeId(3));
-    assert_eq!(duties::lasting_joint(&cluster).expect("a suspicion").nodes, [N1]);
+    let leader = cluster.leader().expect("a leader").id;
+    cluster.nodes[leader.slot()].state.process.members.outgoing.insert(NodeId(3));
+    assert_eq!(duties::lasting_joint(&cluster).expect("a suspicion").nodes, [leader]);
 }

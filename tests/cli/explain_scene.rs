@@ -214,6 +214,17 @@ fn a_change_that_had_to_be_counted_shows_what_became_of_it() {
 }
 
 #[test]
+fn a_missing_voter_is_not_laid_to_a_later_change_of_another_node() {
+    let text = said(&format!(
+        r#"duration: "12s", cluster: (voters: 4, spares: 1, first_leader: 1), {CLIENTS}, {FOUND},
+        faults: [(at: "500ms", do: Crash(Node(5))), (at: "1s", do: Replace(old: Node(3), new: 5)),
+            (at: "10s", do: Remove(Node(4)))],
+        expect: [Members(voters: [1, 2, 5])]"#
+    ));
+    assert!(text.contains("n1 gave up the change to replace n3 by n5"), "{text}");
+}
+
+#[test]
 fn a_run_in_which_nothing_failed_has_no_scene() {
     assert_eq!(scene("leader-crash"), Value::Null);
 }
