@@ -78,7 +78,7 @@ fn a_stuck_connection_does_not_hide_that_a_new_leader_waits_for_its_members() {
         r#"network: (transport: Tcp),
         faults: [(at: "10s", for: "7s", do: Partition(isolate: Node(2))), (at: "17.5s", do: Crash(3))]"#,
     );
-    assert!(text.contains("with a leader: n1 waited for all members to answer"), "{text}");
+    assert!(text.contains("1.00s n1 waited for all members to answer"), "{text}");
 }
 
 #[test]

@@ -36,7 +36,9 @@ impl History<'_> {
     /// Removes from `shares` those whose clause would repeat that of a share which is `named` already.
     pub(super) fn drop_repeats(&self, shares: &mut Vec<&Share>, named: &[&Share], old_before: Time) {
         let is_repeat = |share: &Share| {
-            named.iter().any(|other| self.clause(other, old_before) == self.clause(share, old_before))
+            let clause = self.clause(share, old_before);
+            let mut others = named.iter().map(|other| self.clause(other, old_before));
+            others.any(|other| other == clause || adds_effect_to(&other, &clause))
         };
         shares.retain(|share| !is_repeat(share));
     }
@@ -191,12 +193,16 @@ pub(super) fn list_with(shares: &[&Share], clause_of: impl Fn(&Share) -> String)
         }
     }
 
-    // "A" adds nothing beside "A, so B".
     let all = clauses.clone();
-    clauses.retain(|clause| !all.iter().any(|other| other.starts_with(&format!("{clause}, so "))));
+    clauses.retain(|clause| !all.iter().any(|other| adds_effect_to(other, clause)));
 
     let last = clauses.pop()?;
     Some(if clauses.is_empty() { last } else { format!("{}, and {last}", clauses.join(", ")) })
+}
+
+/// Whether `longer` is "A, so B" for the clause "A", which then adds nothing beside it.
+fn adds_effect_to(longer: &str, clause: &str) -> bool {
+    longer.strip_prefix(clause).is_some_and(|rest| rest.starts_with(", so "))
 }
 
 #[cfg(test)]
