@@ -5,7 +5,7 @@
 //! Timers with which the scenario passes go first, then timers that clearly shorten its outages. Present
 //! timers that suit are not changed for a small gain.
 
-use crate::experiment::{Comparison, Failures, Runner};
+use crate::experiment::{Budget, Comparison, Failures, Runner};
 use crate::remedy::propose::validity::objection;
 use crate::remedy::rollout::deployable::{Stage, timers_differ};
 use crate::remedy::timers::stalls::TOLERATED;
@@ -126,7 +126,10 @@ fn decisive_costs(
 
     let more_seeds = seeds.start..seeds.start.saturating_add(SEEDS_NEAR_LIMIT);
     if is_near_limit && more_seeds.end > seeds.end {
-        return TimerCosts::measure(variant, stalls, &more_seeds, runner);
+        // Nobody has asked for these trials, so those whose outcome is clear are always left out.
+        let mut runner = runner.within(Budget::unlimited(1));
+        runner.stops_early = true;
+        return TimerCosts::measure(variant, stalls, &more_seeds, &runner);
     }
     Some(costs)
 }
