@@ -83,7 +83,14 @@ impl<'a> Quorum<'a, '_> {
         let last = series.last()?;
         let is_recovery =
             |line: &Event| matches!(line.fact, Fact::Written | Fact::Started | Fact::SlowSync(_));
+
+        // A request that could not be forwarded says nothing about a later leader.
+        let has_new_leader = self
+            .office
+            .last_reign(history.end())
+            .is_some_and(|reign| reign.election_seen && reign.from > last.time);
         let is_over = history.end() - last.time > LONGEST_PAUSE
+            || (last.fact == Fact::ForwardFailed && has_new_leader)
             || history.by(member, last.time, history.end()).any(is_recovery);
         let spell = Spell::new(history, member, State::Stuck, first).until(is_over.then_some(last.time));
         Some(Spell { source: Source::Requests, ..spell })

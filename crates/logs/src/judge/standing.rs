@@ -346,6 +346,20 @@ impl Quorum<'_, '_> {
         is_content(member) && (may_still_lead || !self.has_all_logs())
     }
 
+    /// The leader, if connections to it are refused at the end, well after its last line. Behind a firewall it
+    /// would be complaining of its peer too.
+    fn silent_leader_that_refuses(&self) -> Option<Id> {
+        let (history, end) = (self.history, self.history.end());
+        let leader = self.office.leader(end)?;
+        let (_, last_line) = history.members[leader].period?;
+
+        let is_refusal = |line: &Event| {
+            line.fact == Fact::Closed && line.is_about(leader) && line.text.contains("refused")
+        };
+        let since = (last_line + requests::LONGEST_PAUSE).max(end - requests::LONGEST_PAUSE);
+        history.between(since, end).iter().any(is_refusal).then_some(leader)
+    }
+
     /// A member that seems to have recovered only because its log ends before that of another stuck member.
     fn stuck_until_its_log_ends(&self) -> Option<Id> {
         self.voters_in(|state| state == State::Stuck).first()?;
@@ -416,6 +430,12 @@ impl Quorum<'_, '_> {
 
         if answer.can_write != Some(true) {
             return answer;
+        }
+        if let Some(leader) = self.silent_leader_that_refuses() {
+            let name = self.history.name(leader);
+            return Answer::open(format!(
+                "The last leader, {name}, may be down: its log has ended, and it refuses connections."
+            ));
         }
         if let Some(member) = self.stuck_until_its_log_ends() {
             let name = self.history.name(member);

@@ -196,6 +196,8 @@ impl<'a> Troubles<'a> {
             return;
         }
 
+        // What is first logged just before the next leader, such as a forced restart, has not held it up.
+        let until = if is_open { until } else { until - election };
         let lasting = stated.iter().find(|charge| {
             let do_both_go_on = is_open && charge.goes_on;
             do_both_go_on || charge.group.overlaps(outage.from + election, until)

@@ -183,3 +183,32 @@ fn a_quiet_log_comes_with_a_warning_where_a_hung_disk_causes_no_election() {
     assert!(consul("", "ABC").standing.reason.contains("disk hangs"));
     assert!(!etcd("", "ABC").standing.reason.contains("disk hangs"));
 }
+
+#[test]
+fn a_silent_leader_that_refuses_connections_is_not_said_to_write() {
+    let mut story = String::new();
+    for second in (28..70).step_by(7) {
+        story += &format!(
+            "\n{second} C .raft: entering candidate state | node=Node at $C [Candidate],term={second}
+            {second} C .raft: failed to make requestVote RPC | target={{Voter a $A}},error=connection refused"
+        );
+    }
+    assert_ne!(consul(&story, "ABC").standing.can_write, Some(true));
+
+    // A leader that complains in turn is only behind a firewall.
+    story += "\n62 A .raft: failed to contact | server-id=$C,time=35s";
+    assert_eq!(consul(&story, "ABC").standing.can_write, Some(true));
+}
+
+#[test]
+fn failures_to_forward_to_an_earlier_leader_end_with_an_election() {
+    let mut story = String::new();
+    for (second, member) in (30..60).zip("BC".chars().cycle()) {
+        story += &format!("\n{second} {member} .http: Request error | error=rpc error making call: EOF");
+    }
+    story += "\n60 B .raft: entering candidate state | node=Node at $B [Candidate],term=9
+        60.1 B .raft: election won | term=9,tally=2
+        60.1 B .raft: entering leader state | leader=Node at $B [Leader]
+        61 C : New leader elected | payload=b";
+    assert_ne!(consul(&story, "ABC").standing.can_write, Some(false));
+}
