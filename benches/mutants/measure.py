@@ -3,6 +3,7 @@
 
 import argparse
 import os
+import random
 import signal
 import subprocess
 import sys
@@ -47,6 +48,7 @@ def main() -> None:
     parser.add_argument("--jobs", type=int, default=1, help="the number of hunts at once")
     parser.add_argument("--only", default="", metavar="TEXT", help="take those with this in their names")
     parser.add_argument("--harmless", action="store_true", help="hunt for the harmless ones too")
+    parser.add_argument("--draw", type=int, nargs=2, metavar=("N", "SEED"), help="take N at random")
     parser.add_argument("--check", action="store_true", help="fail unless all of sample.txt are caught")
     arguments = parser.parse_args()
 
@@ -77,6 +79,12 @@ def main() -> None:
     chosen = [name for name in (sample if arguments.check else names) if arguments.only in name]
     if not chosen:
         sys.exit(f"no mutant has {arguments.only!r} in its name")
+
+    if arguments.draw:
+        size, seed = arguments.draw
+        chosen = [name for name in chosen if arguments.harmless or name not in harmless]
+        random.Random(seed).shuffle(chosen)
+        chosen = chosen[:size]
 
     tally = Counter[str]()
     with ThreadPoolExecutor(arguments.jobs) as pool:
