@@ -210,6 +210,7 @@ impl Page<'_> {
             What::Expectation(Expected { expectation: Expectation::Settled { .. }, .. }) => {
                 "Caused by".into()
             }
+            What::Group(_) => "Longest wait of the worst served".into(),
             _ if concern == Concern::Any => "At that time".into(),
             _ => "Caused by".into(),
         };

@@ -100,3 +100,14 @@ fn the_wait_of_a_patient_client_is_blamed_on_the_pause_of_its_server() {
         assert!(text.contains("n2 was paused; clients still waited for n2"), "{text}");
     }
 }
+
+#[test]
+fn a_stall_of_one_retransmission_is_blamed_on_the_loss() {
+    let (_folder, file) = written(
+        r#"(format: 1, name: "calm", duration: "30s", cluster: (like: Etcd, voters: 3, first_leader: 1),
+            network: (transport: Tcp, default: (loss: 0.02)),
+            clients: (count: 1, arrival: ClosedLoop(think: "20ms"), timeout: "30s"))"#,
+    );
+    let text = Vec::from_iter(stdout(&squall(["run", &file])).split_whitespace()).join(" ");
+    assert!(text.contains("2 % of the packets get lost") && !text.contains("time to find"), "{text}");
+}

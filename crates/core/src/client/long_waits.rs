@@ -8,7 +8,7 @@ use crate::net::Wire;
 use crate::time::Time;
 use crate::trace::{Channel, Observer, Setting};
 
-/// A wait is long from this many notable delays on, which makes the shortest timeout of a node or a client.
+/// A wait is long from this many notable delays on, which makes the shortest timeout in the run.
 /// Shorter ones are usual under load.
 const NOTABLE_DELAYS: u64 = 4;
 

@@ -4,6 +4,7 @@ use super::World;
 use super::faults::{Active, Bound};
 use crate::ids::{Address, NodeId};
 use crate::net::Slot;
+use crate::net::tcp;
 use crate::plan::{Action, FrameFault, Plan};
 use crate::replica::{Bug, Flow, Function};
 use crate::time::{Duration, Time};
@@ -12,10 +13,11 @@ use crate::trace::{Channel, Hindrance, Impact, Observer, Origin, Setting};
 /// The settings of Raft that set timers.
 const TIMERS: [&str; 3] = ["heartbeat", "election_timeout", "quorum_timeout"];
 
-/// The shortest delay that is reported: a quarter of the shortest timeout of a node or a client.
+/// The shortest delay that is reported: a quarter of the shortest timeout of a node, a client or TCP.
 pub(super) fn notable_delay(plan: &Plan) -> Duration {
     let nodes = plan.extras.nodes.keys().map(|node| plan.machine(*node).raft.election_timeout.0);
-    let timeouts = nodes.chain(plan.clients.iter().map(|clients| clients.timeout));
+    let of_tcp = plan.extras.transport.is_tcp().then_some(tcp::SHORTEST_TIMEOUT);
+    let timeouts = nodes.chain(plan.clients.iter().map(|clients| clients.timeout)).chain(of_tcp);
     let shortest = timeouts.fold(plan.cluster.raft.election_timeout.0, Duration::min);
     Duration::from_nanos((shortest.nanos() / 4).max(1))
 }

@@ -346,8 +346,8 @@ impl Quorum<'_, '_> {
         is_content(member) && (may_still_lead || !self.has_all_logs())
     }
 
-    /// The leader, if connections to it are refused at the end, well after its last line. Behind a firewall it
-    /// would be complaining of its peer too.
+    /// The leader, if connections to it are refused at the end, well after its last line. Behind a firewall
+    /// it would be complaining of its peer too.
     fn silent_leader_that_refuses(&self) -> Option<Id> {
         let (history, end) = (self.history, self.history.end());
         let leader = self.office.leader(end)?;

@@ -356,3 +356,19 @@ fn a_member_that_outlives_the_others_did_not_go_down_with_them() {
     assert_eq!(all_down(11).as_deref(), Some("All members were down at the same time"));
     assert_eq!(all_down(25), None);
 }
+
+#[test]
+fn a_forced_restart_has_not_prolonged_the_outage_that_it_ends() {
+    let story = "
+        10 B lost TCP streaming connection with remote peer | remote-peer-id=$A,error=unexpected EOF
+        10 B lost TCP streaming connection with remote peer | remote-peer-id=$C,error=unexpected EOF
+        11.3 B $B is starting a new election at term 2
+        11.3 B raft.node: $B lost leader $A at term 2
+        30 B starting an etcd server | name=b
+        30.1 B forcing restart member
+        31 B $B became leader at term 3";
+    let cluster = etcd(story, "ABC");
+    let outage = cluster.outages.last().expect("an outage");
+    assert!(outage.length > SECOND * 19, "{outage:?}");
+    assert_ne!(outage.kept_going_by.as_ref().map(|why| why.cause), Some(Cause::Bootstrap));
+}

@@ -18,7 +18,7 @@ mod sender;
 
 pub(crate) use lanes::{Kind, Lane, Lanes};
 pub(crate) use packets::{Packet, PacketLoss};
-pub(crate) use sender::Sender;
+pub(crate) use sender::{SHORTEST_TIMEOUT, Sender};
 
 use super::{LinkId, Network, Slot};
 use crate::ids::{Address, CallId, Epoch, Term};

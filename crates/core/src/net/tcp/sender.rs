@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 const SEGMENT_BYTES: u64 = 1448;
 
 /// Linux's `TCP_RTO_MIN`, which it adds to the round trip.
-const SHORTEST_TIMEOUT: Duration = Duration::from_millis(200);
+pub(crate) const SHORTEST_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Linux's `TCP_RTO_MAX`.
 pub(super) const LONGEST_TIMEOUT: Duration = Duration::from_secs(120);
