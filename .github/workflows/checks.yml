@@ -39,8 +39,14 @@ jobs:
         with:
           path: |
             /usr/local/cargo/registry
-            ~/.cache/squall
+            ~/.cache/squall/builds-*.tar
           key: checks-1.95.0-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml') }}
+      # .ci/periphery notes its passes there. A cache is never updated, so each run saves a new one.
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: ~/.cache/squall/passed
+          key: passed-${{ github.run_id }}
+          restore-keys: passed-
       - run: .ci/run ${{ github.ref_type == 'tag' && 'all' || '' }}
   # A scenario and a seed must give the same run on every system.
   digests:
