@@ -68,8 +68,12 @@ impl Choice {
         seeds: &Range<u64>,
         runner: &Runner,
     ) -> Option<Self> {
+        // Timers without a margin are never advised, so further trials would decide nothing.
+        let lack_of_margin = lack_of_margin(variant, present, system, stalls);
+        let measure = if lack_of_margin.is_some() { TimerCosts::measure } else { decisive_costs };
         let TimerCosts { failover, always_elects, fragility, needless_per_day } =
-            decisive_costs(variant, stalls, seeds, runner)?;
+            measure(variant, stalls, seeds, runner)?;
+
         let needless_interval = match stalls {
             Stalls::Measured(flushes) => Some(fragility.interval(flushes)),
             Stalls::Assumed(_) | Stalls::Logged { .. } => None,
@@ -98,7 +102,7 @@ impl Choice {
         };
 
         if choice.suits() {
-            choice.ruled_out = lack_of_margin(variant, present, system, stalls);
+            choice.ruled_out = lack_of_margin;
         }
         Some(choice)
     }
