@@ -307,6 +307,23 @@ fn tables_of_failure_modes_are_compared_and_their_shards_are_merged() {
 }
 
 #[test]
+fn a_baseline_passes_its_own_cluster_and_its_plan_and_fails_a_slower_cluster() {
+    let with_baselines: Vec<_> =
+        releases().into_iter().filter(|release| release.path("baseline.json").exists()).collect();
+    assert!(!with_baselines.is_empty());
+
+    for release in with_baselines {
+        for (file, code) in [("cluster.ron", 0), ("tables/cluster/planned.ron", 0), ("slower-cluster.ron", 3)]
+        {
+            exits(
+                &release.squall(&format!("fuzz {file} --baseline baseline.json --trials 0 --out gate")),
+                code,
+            );
+        }
+    }
+}
+
+#[test]
 fn merged_results_name_the_version_that_made_them() {
     for release in earlier() {
         let (output, version) = (release.squall("merge passed --out merged --json"), release.version());

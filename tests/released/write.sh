@@ -102,11 +102,16 @@ if has fuzz --accept; then
 )
 RON
     squall fuzz cluster.ron --out tables >/dev/null
-    find tables -name '*.ron' ! -name 'leader-deaf*' ! -name two-faults.ron -delete
+    find tables -name '*.ron' ! -name 'leader-deaf*' ! -name two-faults.ron ! -name planned.ron -delete
     for shard in 1 2; do
         squall fuzz cluster.ron --seeds 0..132 --shard "$shard/2" --jobs 1 --out table-shards >/dev/null
     done
     squall merge table-shards --json >table-shards.json
+fi
+if has fuzz --baseline; then
+    squall fuzz cluster.ron --trials 0 --out gate --json >baseline.json
+    rm -r gate
+    sed 's/pre_vote: true/&, election_timeout: ("900ms", "1800ms")/' cluster.ron >slower-cluster.ron
 fi
 # Squall reads none of these again.
 find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete
@@ -211,5 +216,9 @@ keys_of_refusal() {
         keys diff tables/cluster/table.json table-shards.json --json
         keys run scenario.ron met.ron --seeds 0..10 --json
         keys run cures/partition cures/partition-cured --seeds 0..10 --json
+    fi
+    if has fuzz --baseline; then
+        keys fuzz cluster.ron --out new-plan --json
+        keys fuzz slower-cluster.ron --baseline baseline.json --trials 0 --out new-gate --json
     fi
 } >keys.txt

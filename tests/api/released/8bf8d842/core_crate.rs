@@ -1,0 +1,26 @@
+// @generated from commit 8bf8d842. Don't edit it: see tests/api/README.md.
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{ClientGroup, Extras, MeasuredFlushes, Overrides, Plan, Request, StormTrigger, Strict, System, Transport};
+use squall_core::replica::{Quirks};
+use squall_core::rng::{Rate};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Impact, Setting};
+use std::clone::{Clone};
+use std::cmp::{Eq, PartialEq};
+use std::collections::btree_map::{BTreeMap};
+use std::default::{Default};
+use std::fmt::{Debug};
+use std::marker::{Copy, Send, Sync, Unpin};
+use std::option::{Option};
+use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::string::{String};
+use std::vec::{Vec};
+const_function!(fn <Transport>::is_tcp, (Transport) -> bool);
+fields!(struct Extras {nodes: BTreeMap<NodeId, Overrides>, storm_triggers: BTreeMap<u32, StormTrigger>, deletes: Rate, leave_busy: bool, raft: Quirks, serial_calls: bool, clients_start: Time, deadline: Option<Duration>, groups: Vec<ClientGroup>, own_links: NodeSet, forwards: bool, joiners: NodeSet, send_queue: Option<u32>, refuse_when_down: bool, reconnect_backoff: Option<(Duration, Duration)>, transport: Transport, discover_members: bool, torn_when_full: bool, refuse_torn_tail: bool, skip_role_checks: bool, system: Option<System>, requests: Vec<Request>, only_requests: bool, measured_flushes: Option<MeasuredFlushes>, written_as: Vec<String>, strict: Strict, demand: Option<String>} ..);
+function!(fn <Plan>::description, (&Plan) -> String);
+implements!(for Transport: [Clone + Eq + PartialEq + Default + Debug + Copy + Send + Sync + Unpin + RefUnwindSafe + UnwindSafe]);
+numbers!(Setting: Loss 0, Latency 1, Bandwidth 2, Flush 3, Inbox 4, Breaker 5, SendQueue 6, SerialCalls 7, ReconnectBackoff 8, ClientWait 9, Endpoints 10, Software 11, Distance 12, Witness 13, Priority 14, ElectionTimeout 15, TimeoutRange 16, Compaction 17, TcpBackoff 18);
+numbers!(Transport: Datagrams 0, Tcp 1, ProxiedTcp 2);
+variants!(enum Impact {Blocked, Dropped, Delayed(Time, Time), Changed, Marked, Ended; _});
+variants!(enum Setting {Loss, Latency, Bandwidth, Flush, Inbox, Breaker, SendQueue, SerialCalls, ReconnectBackoff, ClientWait, Endpoints, Software, Distance, Witness, Priority, ElectionTimeout, TimeoutRange, Compaction, TcpBackoff; _});
+variants!(enum Transport {Datagrams, Tcp, ProxiedTcp; _});
