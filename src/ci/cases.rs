@@ -97,10 +97,28 @@ impl Cases {
 
         let reason = run.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
         let message = format!("seed {}: {}{reason}", run.seed, run.verdict);
-        let broken = case.failure.get_or_insert(Broken::new(run.verdict, message));
+        let broken = case.failure.get_or_insert(Broken::new(run.verdict, message.clone()));
+
+        // A missed expectation may be allowed, so it must not hide a graver failure.
+        let is_graver =
+            run.verdict > RunVerdict::Expectation && broken.kind == RunVerdict::Expectation.to_string();
+        if is_graver {
+            (broken.kind, broken.message) = (run.verdict.to_string(), message);
+        }
         broken.runs += 1;
-        if broken.replays.len() < SEEDS {
-            broken.replays.extend(run.replay.clone());
+        if let Some(replay) = &run.replay {
+            broken.replays.insert(if is_graver { 0 } else { broken.replays.len() }, replay.clone());
+            broken.replays.truncate(SEEDS);
+        }
+    }
+
+    /// Lets the last case pass if its failures `are_allowed`. Otherwise adds the sentence on its `allowance`.
+    pub(crate) fn apply_allowance(&mut self, are_allowed: bool, allowance: &str) {
+        let Some(case) = self.0.last_mut() else { return };
+        if are_allowed {
+            case.failure = None;
+        } else if let Some(broken) = &mut case.failure {
+            broken.message += &format!(". {allowance}");
         }
     }
 

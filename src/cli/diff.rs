@@ -1,14 +1,17 @@
 //! `squall diff`: what changed between two reports.
 
+use super::numbers::percentage;
 use super::options::{Form, Printed};
 use super::{Failure, Output, Status, answer};
 use crate::diff::{Difference, Document, Metrics};
+use crate::experiment::Yardstick;
 use crate::failure_modes::{self, Saved};
 use crate::files;
 use crate::render::json::versioned;
 use crate::render::page::{NO_KINDS, Page, blocks};
 use crate::render::{html, markdown};
 use serde::Serialize;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `squall diff`.
@@ -24,7 +27,7 @@ pub(super) struct Arguments {
     new: PathBuf,
     /// How much worse a figure may get before it counts as a regression: in percentage points of
     /// availability, or, for throughput, the mean wait and times in a study, relative to the old value.
-    #[arg(long, value_name = "P%", value_parser = tolerated, default_value = "0%")]
+    #[arg(long, value_name = "P%", value_parser = percentage, default_value = "0%")]
     tolerate: f64,
     #[command(flatten)]
     printed: Printed<Form>,
@@ -50,15 +53,6 @@ nothing can be compared.
 
 Two reports of a study (`squall study FILE --out DIR` writes DIR/results.json) are compared cell by \
 cell: those metrics, the total time, and the number of unfinished runs. The more cells there are, the clearer a change has to be.";
-
-/// Reads a percentage as a share.
-fn tolerated(text: &str) -> Result<f64, String> {
-    let number = text.strip_suffix('%').and_then(|number| number.trim().parse::<f64>().ok());
-    match number {
-        Some(percent) if (0.0..=100.0).contains(&percent) => Ok(percent / 100.0),
-        _ => Err("write percentage points, from 0% to 100%, such as 0.1%".into()),
-    }
-}
 
 pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (old, new) = match (read(&arguments.old, output)?, read(&arguments.new, output)?) {
@@ -160,7 +154,9 @@ fn document(difference: &Difference, metrics: &Metrics, [old, new]: [&str; 2]) -
         #[serde(flatten)]
         difference: &'a Difference,
         metrics: &'a Metrics,
+        yardsticks: BTreeMap<&'a String, Option<Yardstick>>,
     }
     let (regressed, same) = (difference.regressed(), difference.is_nothing());
-    versioned(&Document { old, new, regressed, same, difference, metrics })
+    let yardsticks = metrics.iter().map(|(scenario, measured)| (scenario, measured.yardstick)).collect();
+    versioned(&Document { old, new, regressed, same, difference, metrics, yardsticks })
 }

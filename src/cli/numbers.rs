@@ -51,6 +51,15 @@ pub(super) fn between(least: u64, most: u64) -> impl Fn(&str) -> Result<u64, Str
     }
 }
 
+/// Reads a percentage as a share from 0 to 1.
+pub(super) fn percentage(text: &str) -> Result<f64, String> {
+    let number = text.strip_suffix('%').and_then(|number| number.trim().parse::<f64>().ok());
+    match number {
+        Some(percent) if (0.0..=100.0).contains(&percent) => Ok(percent / 100.0),
+        _ => Err("write a percentage from 0% to 100%, such as 0.1%".into()),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

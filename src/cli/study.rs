@@ -92,9 +92,9 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     output.files.writes("--out", &out.join(folder::FILE), Kind::StudyLabel)?;
     refuse_unwritable("--out", &out.join("cells"))?;
 
-    files::report_when_interrupted();
     let watch = Stopwatch::start();
-    let mut work = Work::new(&study, out.join("cells"));
+    let mut work = Work::new(&study, out.join("cells"), arguments.jobs.threads());
+    files::report_when_interrupted();
     if !arguments.fresh {
         work.take_kept();
     }

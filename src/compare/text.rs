@@ -2,7 +2,9 @@
 
 use super::comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfScenario, Verdict};
 use crate::diff::{FEWEST, Figure, Ruling};
-use crate::experiment::metric::{DOWNTIME, LONGEST_OUTAGE, MESSAGES, THROUGHPUT};
+use crate::experiment::metric::{
+    COLD_START, DOWNTIME, FAILOVER, LONGEST_OUTAGE, MESSAGES, THROUGHPUT, UNFINISHED_FAILOVERS,
+};
 use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use crate::render::{html, markdown};
@@ -133,13 +135,16 @@ impl Page<'_> {
         for verdict in verdicts.iter().filter(|_| of.seeds >= FEWEST as u64) {
             self.verdict_on(verdict.implementation, all.implementations[0], &verdict.comparison);
         }
+        self.yardstick(verdicts.first().and_then(|verdict| verdict.comparison.yardstick));
 
         let mut grid = all.head("");
         push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
 
         // A leader is of no use if it serves nobody, so the clients come first.
         push_figure(&mut grid, all, of, Figure::ClientAvailability);
-        for metric in [DOWNTIME, LONGEST_OUTAGE, THROUGHPUT, MESSAGES] {
+        for metric in
+            [DOWNTIME, LONGEST_OUTAGE, THROUGHPUT, MESSAGES, COLD_START, FAILOVER, UNFINISHED_FAILOVERS]
+        {
             let values = |name: &&str| {
                 let verdict = verdicts.iter().find(|verdict| verdict.implementation == *name)?;
                 Some(verdict.comparison.metrics.iter().find(|change| change.metric == metric)?.values)

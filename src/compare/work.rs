@@ -1,7 +1,7 @@
 //! Makes the runs of a comparison.
 
 use super::{Cell, Comparison, FIGURES, OfRuns, OfScenario, Ran, Verdict};
-use crate::experiment::{self, Runner, Trial, Trials};
+use crate::experiment::{self, Runner, Trial, Trials, Yardstick};
 use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
 use squall_fuzzer::runner::{self, Progress};
@@ -82,9 +82,7 @@ impl<'a> Work<'a> {
             lacking.is_empty().then(|| {
                 let report = runner::extended_report(&Plan { seed, ..plan.clone() });
                 let trial = Trial::of(&report);
-                let ran = Ran::of(&Report { file: Some((*file).to_owned()), ..report.report });
-                let figures = FIGURES.map(|figure| (figure.metric().value)(&trial));
-                (trial, Ran { figures, ..ran })
+                (trial, Ran::of(&Report { file: Some((*file).to_owned()), ..report.report }))
             })
         };
 
@@ -96,6 +94,14 @@ impl<'a> Work<'a> {
             trials[place(piece)].0.extend(trial);
             ran[place(piece)].extend(run);
         });
+
+        for sides in trials.chunks_mut(each as usize) {
+            let yardstick = Yardstick::for_sides(&*sides);
+            sides.iter_mut().for_each(|side| *side = side.measured_by(yardstick));
+        }
+        for (run, trial) in ran.iter_mut().flatten().zip(trials.iter().flat_map(|side| &side.0)) {
+            run.figures = FIGURES.map(|figure| (figure.metric().value)(trial));
+        }
 
         let mut verdicts = Vec::new();
         for (place, Pairing { file, plan, .. }) in self.pairings.iter().enumerate() {

@@ -1,10 +1,10 @@
 //! Compares two reports, seed by seed.
 
 use super::figure::Figure;
-use super::read::{Document, IMPLEMENTATION, OF_ALL_OPERATIONS, OfRun, Runs};
+use super::read::{BY_YARDSTICK, Document, IMPLEMENTATION, OF_ALL_OPERATIONS, OfRun, Runs};
 use super::study::OfStudy;
 use crate::experiment::metric::{LONGEST_OUTAGE, MEAN_WAIT, Unit, WHOLE};
-use crate::experiment::{self, Metric, Pairs, Ruling, Values, Wish};
+use crate::experiment::{self, Metric, Pairs, Ruling, Values, Wish, Yardstick};
 use serde::Serialize;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::statistics::{Interval, mean};
@@ -16,7 +16,17 @@ use std::collections::BTreeMap;
 const NAMED: usize = 10;
 
 /// The changes of all metrics, by scenario. A [`Difference`] has room only for those that are a [`Figure`].
-pub(crate) type Metrics = BTreeMap<String, Vec<experiment::Change>>;
+pub(crate) type Metrics = BTreeMap<String, Measured>;
+
+/// The changes of all metrics in a scenario.
+#[derive(Serialize)]
+#[serde(transparent)]
+pub(crate) struct Measured {
+    pub(super) changes: Vec<experiment::Change>,
+    /// How both sides were measured; none if a report is too old for one yardstick.
+    #[serde(skip)]
+    pub(crate) yardstick: Option<Yardstick>,
+}
 
 /// What changed between two reports.
 #[derive(Clone, Debug, Serialize)]
@@ -178,10 +188,11 @@ impl Difference {
             match (old.scenarios.get(name), new.scenarios.get(name)) {
                 (Some(before), Some(after)) => {
                     match OfScenario::new(name, before, after, tolerated, together) {
-                        Some((compared, changes)) => {
-                            regressions.extend(compared.regressions(&changes, &paired(before, after)));
+                        Some((compared, measured)) => {
+                            regressions
+                                .extend(compared.regressions(&measured.changes, &paired(before, after)));
                             scenarios.push(compared);
-                            metrics.insert(name.clone(), changes);
+                            metrics.insert(name.clone(), measured);
                         }
                         None => unpaired.push(format!(
                             "no seed of {name} is in both: {} in the old report, {} in the new one",
@@ -244,21 +255,18 @@ fn paired<'a>(old: &'a Runs, new: &'a Runs) -> Vec<Pair<'a>> {
 impl OfScenario {
     /// Compares the runs of a scenario, of `together` that are compared at once; none if they have no common
     /// seed.
-    fn new(
-        name: &str,
-        old: &Runs,
-        new: &Runs,
-        tolerated: f64,
-        together: usize,
-    ) -> Option<(Self, Vec<experiment::Change>)> {
+    fn new(name: &str, old: &Runs, new: &Runs, tolerated: f64, together: usize) -> Option<(Self, Measured)> {
         let pairs = paired(old, new);
         let (_, first_old, first_new) = *pairs.first()?;
         let whole = |run: &OfRun| vec![(None, run.verdict.to_string())];
         let judged = |run: &OfRun| -> Vec<Verdict> {
             run.judged.iter().map(|(name, verdict)| (Some(name.clone()), verdict.clone())).collect()
         };
-        let changes: Vec<_> =
-            Metric::all().filter_map(|metric| change(metric, &pairs, tolerated, together)).collect();
+        let yardstick =
+            Yardstick::strictest(pairs.iter().flat_map(|(_, old, new)| [old.yardstick(), new.yardstick()]));
+        let changes: Vec<_> = Metric::all()
+            .filter_map(|metric| change(metric, &pairs, yardstick, tolerated, together))
+            .collect();
         let figures = Figure::ALL.into_iter().filter_map(|figure| {
             Some(Change {
                 figure,
@@ -278,7 +286,7 @@ impl OfScenario {
             figures: figures.collect(),
             counters: counters(&pairs, together),
         };
-        Some((compared, changes))
+        Some((compared, Measured { changes, yardstick }))
     }
 
     /// Whether every run has the same records and verdicts as before.
@@ -381,13 +389,15 @@ fn fail_clearly_more(pairs: &[Pair<'_>]) -> bool {
 fn change(
     metric: Metric,
     pairs: &[Pair<'_>],
+    yardstick: Option<Yardstick>,
     tolerated: f64,
     scenarios: usize,
 ) -> Option<experiment::Change> {
     let pairs_of = |metric: Metric| {
-        Pairs::known(
-            pairs.iter().map(|(_, old, new)| (old.value_like(new, metric), new.value_like(old, metric))),
-        )
+        Pairs::known(pairs.iter().map(|(_, old, new)| match yardstick {
+            Some(yardstick) => (old.value_by(yardstick, metric), new.value_by(yardstick, metric)),
+            None => (old.value_like(new, metric), new.value_like(old, metric)),
+        }))
     };
 
     // The tolerance is a share of this whole. Times can't be judged between runs of different lengths.
@@ -409,8 +419,10 @@ fn change(
 fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
     let names: SortedSet<&String> = pairs.iter().flat_map(|(_, old, _)| old.counters.keys()).collect();
     let is_counter = |name: &&String| Metric::named(name).is_none_or(|metric| Figure::of(metric).is_some());
-    let names: Vec<&String> =
-        names.into_iter().filter(|name| is_counter(name) && *name != OF_ALL_OPERATIONS).collect();
+    let names: Vec<&String> = names
+        .into_iter()
+        .filter(|name| is_counter(name) && *name != OF_ALL_OPERATIONS && !name.starts_with(BY_YARDSTICK))
+        .collect();
     let together = scenarios * names.len();
     let each = names.into_iter().filter_map(|name| {
         let of = |run: &OfRun| run.counters.get(name).copied();

@@ -5,7 +5,9 @@ use super::study::Study;
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, CONTEXT, DOWNTIME, FAILED_CALLS, NOT_RECOVERED, RECOVERY, REPEATED_REQUESTS, WHOLE,
 };
-use crate::experiment::{Metric, Recovery, ServiceTimes, Traffic, Trial};
+use crate::experiment::{
+    Comparable, ElectionFigures, Metric, Recovery, ServiceTimes, Traffic, Trial, Yardstick,
+};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use squall_core::plan::Implementation;
@@ -25,6 +27,17 @@ pub(super) const COUNTED_METRICS: [(&str, Metric, u64); 4] = [
 
 /// The name under which a run has its client availability as older reports measure it.
 pub(super) const OF_ALL_OPERATIONS: &str = "share of all operations";
+
+/// Begins the names under which a run has its metrics by each yardstick. The released [`OfRun`] has no other
+/// room for them than its counters.
+pub(super) const BY_YARDSTICK: &str = "by yardstick ";
+
+/// The name under which a run has its own threshold for late operations, which is 0 without operations.
+const OWN_THRESHOLD: &str = "by yardstick of its own";
+
+fn name_by(yardstick: Yardstick, metric: Metric) -> String {
+    format!("{BY_YARDSTICK}{}: {}", yardstick.late_after_ns.unwrap_or(0), metric.name)
+}
 
 /// The remedy if a file is no report.
 const HELP: &str = "name the output of `squall run FILE --seeds A..B --json`, the .json file of `--out DIR`, or the results.json of \
@@ -88,6 +101,14 @@ impl OfRun {
         for (name, metric, divisor) in further.map(|metric| (metric.name, metric, 1)).chain(COUNTED_METRICS) {
             counters.extend((metric.value)(&trial).map(|value| (name.into(), value / divisor)));
         }
+        for yardstick in trial.comparable.iter().flat_map(Comparable::yardsticks) {
+            let measured = yardstick.measure(&trial);
+            for metric in Metric::all().chain(CONTEXT) {
+                counters.extend((metric.value)(&measured).map(|value| (name_by(yardstick, metric), value)));
+            }
+            counters.insert(OWN_THRESHOLD.into(), yardstick.late_after_ns.unwrap_or(0));
+        }
+
         let value = |figure: Figure| Some((figure, (figure.metric().value)(&trial)?));
         Self {
             implementation: squall(),
@@ -104,6 +125,19 @@ impl OfRun {
 
     fn value(&self, metric: Metric) -> Option<u64> {
         Figure::of(metric).map_or(self.counters.get(metric.name), |figure| self.figures.get(&figure)).copied()
+    }
+
+    /// Its own yardstick; none if its report is too old to have one.
+    pub(super) fn yardstick(&self) -> Option<Yardstick> {
+        let threshold = *self.counters.get(OWN_THRESHOLD)?;
+        Some(Yardstick { late_after_ns: (threshold > 0).then_some(threshold) })
+    }
+
+    /// The value of a metric by a yardstick that is no more lenient than its own.
+    pub(super) fn value_by(&self, yardstick: Yardstick, metric: Metric) -> Option<u64> {
+        // A run without operations has the same figures by any threshold.
+        let yardstick = self.yardstick().filter(|own| own.late_after_ns.is_none()).unwrap_or(yardstick);
+        self.counters.get(&name_by(yardstick, metric)).copied()
     }
 
     /// The value of a metric in the sense that it has for another run too.
@@ -224,6 +258,8 @@ struct OfSeed {
     counters: BTreeMap<String, u64>,
     recovery: Option<Recovery>,
     service: Option<ServiceTimes>,
+    election_figures: Option<ElectionFigures>,
+    comparable: Option<Comparable>,
 }
 
 /// Whole reports.
@@ -249,6 +285,8 @@ struct Run {
     events: u64,
     recovery: Option<Recovery>,
     service: Option<ServiceTimes>,
+    election_figures: Option<ElectionFigures>,
+    comparable: Option<Comparable>,
 }
 
 #[derive(Deserialize)]
@@ -314,6 +352,8 @@ impl From<OfSeed> for OfRun {
             done: run.done,
             service: run.service,
             recovery: run.recovery,
+            election_figures: run.election_figures,
+            comparable: run.comparable,
             mean_latency: run.latency_mean_ns,
             tail_latency: run.latency_p99_ns,
             leaderless: run.leaderless_ns,
@@ -340,6 +380,8 @@ impl From<Run> for OfRun {
             done: operations.done,
             service: run.service,
             recovery: run.recovery,
+            election_figures: run.election_figures,
+            comparable: run.comparable,
             mean_latency: latency_ns.as_ref().map(|latency| latency.mean),
             tail_latency: latency_ns.map(|latency| latency.p99),
             leaderless: leaderless_ns,

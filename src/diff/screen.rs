@@ -1,6 +1,6 @@
 //! The changes on one screen: the outcome, and only the figures that clearly changed.
 
-use super::compare::{Difference, Metrics, OfScenario, Parameter};
+use super::compare::{Difference, Measured, Metrics, OfScenario, Parameter};
 use crate::experiment::{Change, Ruling};
 use crate::render::page::{BAD, FAINT, Form, Grid, ODD, Page};
 use anstyle::Style;
@@ -14,7 +14,7 @@ impl Difference {
 
         let has_regressed = |one: &OfScenario| {
             one.verdicts.iter().any(|turn| turn.regressed)
-                || metrics[&one.scenario].iter().any(|change| change.values.regressed)
+                || metrics[&one.scenario].changes.iter().any(|change| change.values.regressed)
         };
         let mut scenarios: Vec<&OfScenario> = self.scenarios.iter().collect();
         scenarios.sort_by_key(|one| (!has_regressed(one), one.is_nothing()));
@@ -45,7 +45,7 @@ impl Difference {
 }
 
 impl OfScenario {
-    fn fill(&self, changes: &[Change], page: &mut Page<'_>, most: usize) {
+    fn fill(&self, Measured { changes, yardstick }: &Measured, page: &mut Page<'_>, most: usize) {
         page.scenario_heading(self);
         if self.is_nothing() {
             return;
@@ -82,6 +82,7 @@ impl OfScenario {
         let is_judged = telling.iter().any(|change| change.values.ruling != Ruling::TooFew);
         page.grid(if is_judged { grid } else { grid.without(&[3]) });
         page.more(telling.len(), most, "figure");
+        page.yardstick(*yardstick);
     }
 }
 

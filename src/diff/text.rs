@@ -1,6 +1,6 @@
 //! The changes as text, Markdown and HTML.
 
-use super::compare::{Difference, Metrics, OfScenario, Parameter, Turn};
+use super::compare::{Difference, Measured, Metrics, OfScenario, Parameter, Turn};
 use super::read::COUNTED_METRICS;
 use super::values::LEGEND;
 use crate::experiment::{Change, FEWEST, Ruling};
@@ -50,7 +50,12 @@ impl Difference {
             |change: &super::Change| Change { metric: change.figure.metric(), values: change.values };
         self.scenarios
             .iter()
-            .map(|one| (one.scenario.clone(), one.figures.iter().map(change).collect()))
+            .map(|one| {
+                (
+                    one.scenario.clone(),
+                    Measured { changes: one.figures.iter().map(change).collect(), yardstick: None },
+                )
+            })
             .collect()
     }
 
@@ -121,7 +126,7 @@ impl Page<'_> {
         }
     }
 
-    fn scenario(&mut self, of: &OfScenario, changes: &[Change]) {
+    fn scenario(&mut self, of: &OfScenario, Measured { changes, yardstick }: &Measured) {
         self.scenario_heading(of);
         if of.is_nothing() {
             return;
@@ -132,6 +137,7 @@ impl Page<'_> {
             return;
         }
         self.figures(changes);
+        self.yardstick(*yardstick);
         self.counters(of, changes);
     }
 

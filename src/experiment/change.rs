@@ -7,11 +7,13 @@
 //! no outage and send no messages.
 //!
 //! **Serving slowly improves nothing.** A stall that is an outage for a fast cluster is within the usual
-//! latency of a slow one.
+//! latency of a slow one. Even by one `Yardstick`, a slower closed loop may ask later and so meet less of it.
+//!
+//! **Asking for more improves nothing.** Throughput also follows the offered load.
 
 use super::metric::{
-    CLIENT_AVAILABILITY, CLUSTER, DEADLINE, DOWNTIME, LATENCY, LONGEST_OUTAGE, MEAN_WAIT, MEDIAN_LATENCY,
-    NOT_RECOVERED, OF_OUTAGES, RECOVERY, THROUGHPUT, TIME_WITH_SERVICE, Unit, WASTE, WHOLE,
+    CLIENT_AVAILABILITY, COLD_START, DEADLINE, DOWNTIME, LATE_AFTER, LATENCY, LEADERLESS, LONGEST_OUTAGE,
+    MEAN_LATENCY, MEAN_WAIT, MEDIAN_LATENCY, OF_OUTAGES, THROUGHPUT, TIME_WITH_SERVICE, Unit, WASTE, WHOLE,
 };
 use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trials, Values, Wish};
 use serde::Serialize;
@@ -61,6 +63,8 @@ impl Change {
         let mut values = Values::new(&pairs, metric.wish, together * tests, tolerated)?;
 
         let is_only_apparent = match values.ruling {
+            Ruling::Better if metric == THROUGHPUT && follows_load(pairs_of) => true,
+            Ruling::Worse if metric == THROUGHPUT => follows_load(&|metric| pairs_of(metric).reversed()),
             Ruling::Better => is_apparent_gain(metric, pairs_of),
             Ruling::Worse => is_apparent_loss(metric, pairs_of),
             _ => false,
@@ -69,12 +73,21 @@ impl Change {
             (values.ruling, values.regressed) = (Ruling::Changed, false);
         }
 
-        // A leader is only a means to serve.
-        values.regressed &= !(CLUSTER.contains(&metric) && pairs_of(DOWNTIME).fell(0.0, SIDE_EFFECT_ERROR));
+        // A leader is only a means to serve, and the cold start happens only once.
+        let has_fallen = |other| pairs_of(other).fell(0.0, SIDE_EFFECT_ERROR);
+        if values.regressed && metric.is_internal() {
+            let is_paid_for_by = |gain| {
+                has_fallen(gain) && !cold_start_outweighs(values.difference, -pairs_of(gain).difference())
+            };
+            values.regressed = match metric == COLD_START {
+                true => !is_paid_for_by(DOWNTIME) && !is_paid_for_by(LEADERLESS),
+                false => !has_fallen(DOWNTIME),
+            };
+        }
 
-        // A run that ended before it had recovered can't show that its time is the shorter one.
-        if metric == RECOVERY && matches!(values.ruling, Ruling::Better | Ruling::Worse) {
-            let [old, new] = pairs_of(NOT_RECOVERED).means();
+        // A run that ended first can't show that its time is the shorter one.
+        if let (Some(unfinished), Ruling::Better | Ruling::Worse) = (metric.cut_off_by(), values.ruling) {
+            let [old, new] = pairs_of(unfinished).means();
             if (if values.difference < 0.0 { new } else { old }) > 0.0 {
                 values.ruling = Ruling::NoneShown;
             }
@@ -110,6 +123,12 @@ impl Change {
     }
 }
 
+/// Whether a cold start that is longer by `loss` is more than a cost of this `gain`, both in nanoseconds. A
+/// cluster that starts much later has less of the run in which to fail.
+pub(super) fn cold_start_outweighs(loss: f64, gain: f64) -> bool {
+    loss > gain.max(0.0) + PATIENCE.nanos() as f64
+}
+
 /// Whether the `new` runs serve so much less that none of their gains counts.
 pub(crate) fn serves_much_less(old: &Trials, new: &Trials) -> bool {
     serves_less(&|metric| new.pairs(old, metric), MUCH_LESS)
@@ -123,8 +142,8 @@ pub(crate) fn waits_longer(old: &Trials, new: &Trials) -> bool {
 /// Whether a metric improved only because the new runs serve less, or more slowly.
 fn is_apparent_gain(metric: Metric, pairs_of: PairsOf<'_>) -> bool {
     let margin = if LATENCY.contains(&metric) || WASTE.contains(&metric) { SLIGHTLY_LESS } else { MUCH_LESS };
-    (!CLUSTER.contains(&metric) && serves_less(pairs_of, margin))
-        || (OF_OUTAGES.contains(&metric) && hides_outages(pairs_of))
+    (!metric.is_internal() && serves_less(pairs_of, margin))
+        || (OF_OUTAGES.contains(&metric) && is_slower(pairs_of) && may_hide_outages(pairs_of))
 }
 
 /// Whether a metric got worse only because the new runs serve more, or faster.
@@ -140,18 +159,39 @@ fn is_apparent_loss(metric: Metric, pairs_of: PairsOf<'_>) -> bool {
             && !rose_notably(&pairs_of(MEAN_WAIT))
             && !rose_notably(&pairs_of(MEDIAN_LATENCY))
     } else {
-        OF_OUTAGES.contains(&metric) && hides_outages(&|metric| pairs_of(metric).reversed())
+        OF_OUTAGES.contains(&metric)
+            && pairs_of(MEAN_WAIT).difference() < 0.0
+            && may_hide_outages(&|metric| pairs_of(metric).reversed())
     }
 }
 
-/// Whether the new runs may have fewer outages only because they are slow: their clients wait longer, and
-/// nothing was gained in the outages that are too long for a latency to hide.
-fn hides_outages(pairs_of: PairsOf<'_>) -> bool {
+/// Whether the throughput rose mainly because clients asked for more: neither the share of successes nor
+/// the speed of the answers improved by half as much.
+fn follows_load(pairs_of: PairsOf<'_>) -> bool {
+    let [old, new] = pairs_of(THROUGHPUT).means();
+    let half_of_gain = (new - old) / new / 2.0;
+    let explains = |pairs: Pairs| pairs.rose(pairs.means()[1] * half_of_gain, SIDE_EFFECT_ERROR);
+
+    let speeds = [MEAN_WAIT, MEAN_LATENCY].map(|time| pairs_of(time).reversed());
+    !explains(pairs_of(CLIENT_AVAILABILITY)) && !speeds.into_iter().any(explains)
+}
+
+/// Whether the clients of the new runs wait longer. Without one threshold for both sides, a higher usual
+/// latency is enough.
+fn is_slower(pairs_of: PairsOf<'_>) -> bool {
+    let thresholds = pairs_of(LATE_AFTER);
+    let has_one_threshold = thresholds.count() > 0 && thresholds.old == thresholds.new;
+    pairs_of(MEAN_WAIT).difference() > 0.0 || (!has_one_threshold && rose_notably(&pairs_of(MEDIAN_LATENCY)))
+}
+
+/// Whether a higher latency could explain that the new runs have fewer outages: nothing was gained in those
+/// that are too long for a latency to hide.
+fn may_hide_outages(pairs_of: PairsOf<'_>) -> bool {
     let mut long_outages = pairs_of(LONGEST_OUTAGE);
     for length in long_outages.old.iter_mut().chain(&mut long_outages.new) {
         *length = PATIENCE.nanos().max(*length);
     }
-    pairs_of(MEAN_WAIT).difference() > 0.0 && !rose_notably(&long_outages.reversed())
+    !rose_notably(&long_outages.reversed())
 }
 
 /// Whether the number or the share of successes clearly fell by more than this share of its old value.

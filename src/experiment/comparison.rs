@@ -3,15 +3,24 @@
 //! **A winner needs evidence.** A seed that turns from passing to failing proves nothing, since any change
 //! gives it another run.
 
-use super::metric::{LEADER_AVAILABILITY, LEADERLESS, NOT_RECOVERED, SERVICE, TOPICS};
-use super::{Change, Metric, Ruling, Trial, Trials};
+use super::change::cold_start_outweighs;
+use super::metric::{
+    COLD_START, DOWNTIME, LEADER_AVAILABILITY, LEADERLESS, NEEDLESS_FAILOVERS, NOT_RECOVERED, SERVICE,
+    TOPICS, UNFINISHED_FAILOVERS,
+};
+use super::{Change, Metric, Ruling, Trial, Trials, Yardstick};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
 use squall_judges::report::format::counted;
 
+/// The beginnings of the expectations whose verdicts depend on which waits are outages.
+const BY_OUTAGES: [&str; 3] = ["Availability", "Returns", "Settled"];
+
 /// How the runs of a new variant differ from those of an old one.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub(crate) struct Comparison {
+    /// How both sides were measured; none if each run has its own figures.
+    pub(crate) yardstick: Option<Yardstick>,
     /// Each metric that both have, in the order of the table.
     pub(crate) metrics: Vec<Change>,
     pub(crate) new_failures: Vec<NewFailure>,
@@ -39,15 +48,21 @@ pub(crate) struct NewFailure {
 
 impl Comparison {
     pub(crate) fn new(old: &Trials, new: &Trials) -> Self {
+        let yardstick = Yardstick::for_sides([old, new]);
+        let (old, new) = (&old.measured_by(yardstick), &new.measured_by(yardstick));
         let change = |metric| Change::new(metric, &|metric| new.pairs(old, metric), 1, Some(0.0));
 
         // To drop or loosen an expectation improves nothing.
-        let fails =
-            |trial: &Trial| trial.missed.iter().any(|reason| applies_to_both(reason, old, new)).into();
+        let reasons: SortedSet<&String> =
+            old.0.iter().chain(&new.0).flat_map(|trial| &trial.missed).collect();
+        let shared: Vec<&String> =
+            reasons.into_iter().filter(|reason| applies_to_both(reason, old, new)).collect();
+        let fails = |trial: &Trial| trial.missed.iter().any(|reason| shared.contains(&reason)).into();
         let fails_less = old.change_from(new, fails).fail_more();
 
         let is_unsafe = |trial: &Trial| u64::from(!trial.broken_rules.is_empty());
         Self {
+            yardstick,
             metrics: Metric::all().filter_map(change).collect(),
             new_failures: NewFailure::all(old, new),
             fails_less,
@@ -69,18 +84,31 @@ impl Comparison {
         let has_clients = self.metrics.iter().any(|change| SERVICE.contains(&change.metric));
         let deciding = if has_clients { SERVICE } else { &[LEADER_AVAILABILITY] };
         let decides = |change: &Change| {
-            change.is_notable() && (deciding.contains(&change.metric) || change.metric == NOT_RECOVERED)
+            change.is_notable()
+                && (deciding.contains(&change.metric)
+                    || [NOT_RECOVERED, UNFINISHED_FAILOVERS].contains(&change.metric))
         };
-        let has = |ruling| self.notable(ruling).any(decides);
-        let by_leader = |ruling| self.notable(ruling).any(|change| change.is_noticeable(LEADERLESS));
+        let judged_by = |counts: &dyn Fn(&Change) -> bool| {
+            (self.notable(Ruling::Better).any(counts), self.notable(Ruling::Worse).any(counts))
+        };
+        let (serves_better, serves_worse) = judged_by(&decides);
         let fails_more = self.new_failures.iter().any(|failure| failure.is_clear);
 
-        let (gains, loses) = match (has(Ruling::Better) || self.fails_less, has(Ruling::Worse) || fails_more)
-        {
+        // Each criterion only breaks a tie of those before it.
+        let criteria = [
+            (serves_better || self.fails_less, serves_worse || fails_more),
             // Clients that are stuck on both sides can't tell for how long the cluster was down.
-            (false, false) => (by_leader(Ruling::Better), by_leader(Ruling::Worse)),
-            by_clients => by_clients,
-        };
+            judged_by(&|change| change.is_noticeable(LEADERLESS) || change.metric == NEEDLESS_FAILOVERS),
+            judged_by(&|change| {
+                change.is_noticeable(COLD_START) || (!has_clients && change.metric == COLD_START)
+            }),
+        ];
+        let (gains, loses) = criteria.into_iter().find(|(gains, loses)| *gains || *loses).unwrap_or_default();
+
+        let [cold_start, downtime, leaderless] =
+            [COLD_START, DOWNTIME, LEADERLESS].map(|metric| self.clear_rise(metric));
+        let loses = loses || cold_start_outweighs(cold_start, -downtime.min(leaderless));
+        let gains = gains || cold_start_outweighs(-cold_start, downtime.max(leaderless));
 
         // A slightly longer wait or a rare violation names no winner, but keeps its side from winning.
         let new_cannot_win =
@@ -98,6 +126,12 @@ impl Comparison {
         }
     }
 
+    /// By how much a metric rose; 0 unless it clearly got better or worse.
+    fn clear_rise(&self, metric: Metric) -> f64 {
+        let mut clear = self.notable(Ruling::Better).chain(self.notable(Ruling::Worse));
+        clear.find(|change| change.metric == metric).map_or(0.0, |change| change.values.difference)
+    }
+
     /// A sentence with the first metric of each topic that got worse; none if nothing did.
     pub(crate) fn side_effects(&self) -> Option<String> {
         let first =
@@ -107,8 +141,22 @@ impl Comparison {
     }
 }
 
-/// Whether the runs of both sides could fail for this reason.
+/// Whether the runs of both sides could fail for this reason alike.
 fn applies_to_both(reason: &str, old: &Trials, new: &Trials) -> bool {
+    // A single run is late by its own latency, so a slow side may pass with outages that fail a fast one.
+    let is_flattered = |side: &Trials, other: &Trials| {
+        side.exceed(other, |trial| trial.overlooked_downtime)
+            && !other.exceed(side, Trial::unserved)
+            && other
+                .change_from(side, |trial| trial.missed.iter().any(|own| own == reason).into())
+                .difference()
+                > 0.0
+    };
+    let counts_outages = BY_OUTAGES.iter().any(|name| reason.starts_with(name));
+    if counts_outages && (is_flattered(old, new) || is_flattered(new, old)) {
+        return false;
+    }
+
     let [old, new] = [old, new].map(|trials| trials.0.first().is_some_and(|trial| trial.expects(reason)));
     old == new
 }

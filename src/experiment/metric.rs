@@ -59,11 +59,31 @@ pub(crate) const LEADER_AVAILABILITY: Metric = metric("leader availability", Sha
 pub(crate) const LEADERLESS: Metric = metric("time without leader", Time, Less, |run| Some(run.leaderless));
 pub(crate) const LONGEST_LEADERLESS: Metric =
     metric("longest without a leader", Time, Less, |run| Some(run.longest_leaderless));
-pub(crate) const COLD_START: Metric = metric("cold start", Time, Less, |run| run.cold_start);
-pub(crate) const FAILOVER: Metric = metric("longest failover", Time, Less, |run| run.failover);
+pub(crate) const COLD_START: Metric =
+    metric("cold start", Time, Less, |run| run.election_figures?.cold_start_ns);
 pub(crate) const ELECTIONS: Metric = metric("elections", Count, Neither, |run| Some(run.elections));
 pub(crate) const LEADER_CHANGES: Metric =
     metric("leader changes", Count, Neither, |run| Some(run.leader_changes));
+
+pub(crate) const FAILOVER: Metric =
+    metric("longest failover", Time, Less, |run| Some(run.election_figures?.longest_failover?.length_ns));
+pub(crate) const TIME_TO_DETECT: Metric =
+    metric("time to detect", Time, Less, |run| Some(run.election_figures?.longest_failover?.detect_ns));
+pub(crate) const TIME_TO_ELECT: Metric = metric("time to elect", Time, Less, |run| {
+    let failover = run.election_figures?.longest_failover?;
+    failover.length_ns.checked_sub(failover.detect_ns)
+});
+pub(crate) const ROUNDS: Metric =
+    metric("rounds to elect", Count, Less, |run| Some(run.election_figures?.longest_failover?.rounds));
+pub(crate) const UNFINISHED_FAILOVERS: Metric = metric("unfinished failovers", Count, Less, |run| {
+    Some(run.election_figures?.counts.unfinished_failovers)
+});
+pub(crate) const NEEDLESS_FAILOVERS: Metric =
+    metric("needless failovers", Count, Less, |run| Some(run.election_figures?.counts.needless_failovers));
+pub(crate) const SPLIT_ELECTIONS: Metric = metric("split elections", Share, Less, |run| {
+    let counts = run.election_figures?.counts;
+    share(counts.split_elections, counts.elections)
+});
 
 pub(crate) const FAILED_CALLS: Metric =
     metric("failed calls", Count, Less, |run| Some(run.traffic?.calls_failed));
@@ -77,26 +97,38 @@ pub(crate) const MESSAGES: Metric = metric("messages", Count, Less, |run| {
 /// Whether clients were served. This decides which of two variants is better.
 pub(crate) const SERVICE: &[Metric] =
     &[DOWNTIME, MEAN_WAIT, LONGEST_OUTAGE, CLIENT_AVAILABILITY, TIME_WITH_SERVICE, THROUGHPUT];
-/// These follow from outages, which each run judges against its own latency.
+/// These follow from outages, and so from the threshold for late operations.
 pub(super) const OF_OUTAGES: &[Metric] =
     &[DOWNTIME, LONGEST_OUTAGE, TIME_WITH_SERVICE, WORST_GROUP, RECOVERY, NOT_RECOVERED];
 /// How long the operations took that succeeded.
 pub(crate) const LATENCY: &[Metric] = &[TAIL_LATENCY, MEAN_LATENCY];
-/// The cluster as seen from inside.
-pub(crate) const CLUSTER: &[Metric] =
-    &[LEADERLESS, LEADER_AVAILABILITY, LONGEST_LEADERLESS, COLD_START, FAILOVER, ELECTIONS, LEADER_CHANGES];
+/// How a lost leader was replaced.
+const FAILOVERS: &[Metric] =
+    &[UNFINISHED_FAILOVERS, FAILOVER, TIME_TO_DETECT, TIME_TO_ELECT, ROUNDS, SPLIT_ELECTIONS];
+/// How steadily the cluster was led.
+const LEADERSHIP: &[Metric] =
+    &[LEADERLESS, NEEDLESS_FAILOVERS, LEADER_AVAILABILITY, LONGEST_LEADERLESS, ELECTIONS, LEADER_CHANGES];
 pub(crate) const WASTE: &[Metric] = &[MESSAGES, REPEATED_REQUESTS, FAILED_CALLS];
 
 /// All metrics. Those of one topic tend to change together, and the most telling one comes first.
-pub(crate) const TOPICS: [&[Metric]; 6] =
-    [SERVICE, &[WORST_GROUP], &[NOT_RECOVERED, RECOVERY], LATENCY, CLUSTER, WASTE];
+pub(crate) const TOPICS: [&[Metric]; 8] = [
+    SERVICE,
+    &[WORST_GROUP],
+    &[NOT_RECOVERED, RECOVERY],
+    LATENCY,
+    FAILOVERS,
+    LEADERSHIP,
+    &[COLD_START],
+    WASTE,
+];
 
 pub(super) const MEDIAN_LATENCY: Metric =
     metric("p50 latency", Time, Less, |run| run.service?.latency_p50_ns);
 pub(super) const DEADLINE: Metric = metric("deadline", Time, Neither, |run| Some(run.service?.deadline_ns));
+pub(crate) const LATE_AFTER: Metric = metric("late after", Time, Neither, |run| run.yardstick?.late_after_ns);
 
 /// These are not shown. They only help to judge the others.
-pub(crate) const CONTEXT: [Metric; 2] = [MEDIAN_LATENCY, DEADLINE];
+pub(crate) const CONTEXT: [Metric; 3] = [MEDIAN_LATENCY, DEADLINE, LATE_AFTER];
 
 const fn metric(name: &'static str, unit: Unit, wish: Wish, value: fn(&Trial) -> Option<u64>) -> Metric {
     Metric { name, unit, wish, value }
@@ -129,7 +161,20 @@ impl Metric {
 
     /// Whether it is a regression if this metric gets worse.
     pub(crate) fn can_regress(self) -> bool {
-        SERVICE.contains(&self) || [LEADERLESS, LEADER_AVAILABILITY].contains(&self)
+        SERVICE.contains(&self) || [LEADERLESS, LEADER_AVAILABILITY, COLD_START].contains(&self)
+    }
+
+    /// Whether it shows the cluster from inside, and not what clients got.
+    pub(super) fn is_internal(self) -> bool {
+        FAILOVERS.contains(&self) || LEADERSHIP.contains(&self) || self == COLD_START
+    }
+
+    /// The metric that says whether a run ended too early for this one, which is then only a lower bound.
+    pub(crate) fn cut_off_by(self) -> Option<Self> {
+        if [FAILOVER, TIME_TO_DETECT, TIME_TO_ELECT, ROUNDS].contains(&self) {
+            return Some(UNFINISHED_FAILOVERS);
+        }
+        (self == RECOVERY).then_some(NOT_RECOVERED)
     }
 
     /// A value or an average as text. Only a small count keeps its fraction.

@@ -1,7 +1,8 @@
 //! Runs variants of a scenario with the same seeds, and decides which is better.
 //!
 //! ```text
-//! Runner, within a Budget -> a Trial for each run -> Trials, by seed -> Pairs of a Metric -> Comparison
+//! Runner, within a Budget -> a Trial for each run -> Trials, by seed -> one Yardstick for all sides
+//!     -> Pairs of a Metric -> Comparison
 //! ```
 //!
 //! Every command that compares runs does it here, so all give the same answer. This module imports no command
@@ -10,6 +11,7 @@
 mod budget;
 mod change;
 mod comparison;
+mod elections;
 pub(crate) mod metric;
 mod pairs;
 mod recovery;
@@ -18,10 +20,12 @@ mod samples;
 mod trial;
 mod trials;
 mod values;
+mod yardstick;
 
 pub(crate) use budget::{Budget, cost};
 pub(crate) use change::{Change, serves_much_less, waits_longer};
 pub(crate) use comparison::{Comparison, NewFailure};
+pub(crate) use elections::{ElectionCounts, ElectionFigures};
 pub(crate) use metric::Metric;
 pub(crate) use pairs::{EARLY_ERROR, ERROR, Pairs, SIDE_EFFECT_ERROR};
 pub(crate) use recovery::Recovery;
@@ -32,3 +36,4 @@ pub(crate) use trial::{
 };
 pub(crate) use trials::{Failures, Figure, Trials};
 pub use values::{FEWEST, Ruling, Values, Wish};
+pub(crate) use yardstick::{Comparable, Yardstick};

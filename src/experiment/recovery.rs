@@ -1,7 +1,7 @@
 //! The time that a cluster takes to serve well again after its faults.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{ExtendedReport, NOTICEABLE_WAIT};
+use squall_judges::report::{ClientOutage, ExtendedReport, NOTICEABLE_WAIT};
 
 /// The time from the last beginning or end of a fault to the end of the last outage or slow period. In a
 /// run without operations, periods without a leader take their place.
@@ -16,14 +16,23 @@ pub(crate) struct Recovery {
 impl Recovery {
     /// The recovery in a run; none if no fault began.
     pub(crate) fn of(report: &ExtendedReport) -> Option<Self> {
+        Self::after(report.client_outages.last().copied(), report)
+    }
+
+    /// The same if this was its last outage.
+    pub(super) fn after(last_outage: Option<ClientOutage>, report: &ExtendedReport) -> Option<Self> {
         let end = report.simulated.nanos();
         let begun = report.faults.iter().filter(|fault| fault.from_ns.is_some());
         let changes = begun.flat_map(|fault| [fault.from_ns, fault.to_ns]).flatten();
         let last_change = changes.filter(|time| *time < end).max()?;
 
-        let last_outage = report.client_outages.last();
+        let record = &report.election_record;
         let last_trouble = match report.service.invoked {
-            0 => report.elections.last().map(|election| election.from + election.vacant),
+            0 => record
+                .successions
+                .last()
+                .map(|last| last.to)
+                .max(record.interruptions.last().map(|last| last.to)),
             _ => last_outage.map(|outage| outage.to).max(report.slow_periods.last().map(|period| period.to)),
         };
         let well_from = last_trouble.unwrap_or_default();

@@ -6,7 +6,6 @@ use super::{Budget, Trial, Trials, cost};
 use crate::files::{go_on_unless, in_order_until_interrupted, was_interrupted};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
-use squall_core::time::Time;
 use squall_fuzzer::runner::{self, Progress, Run};
 use squall_fuzzer::study;
 use squall_judges::report::{Judges, Report};
@@ -150,8 +149,7 @@ pub(crate) fn run_variant(judges: Judges, original: &Plan, variant: &Plan) -> (T
 
 /// The trial of a variant whose run is over.
 pub(crate) fn trial_of_variant(original: &Plan, variant: &Plan, report: &Report, judges: &Judges) -> Trial {
-    let account = judges.metrics().account(Time::ZERO + report.simulated);
-    Trial { cost: cost(variant, report), ..Trial::of_variant(original, variant, report, &account) }
+    Trial { cost: cost(variant, report), ..Trial::of_variant(original, variant, report, judges.metrics()) }
 }
 
 /// Runs one trial on this thread. A panic becomes an error that names the seed.

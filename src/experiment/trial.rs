@@ -4,7 +4,7 @@
 //! leader does count from the first scheduled fault on, and where it takes unusually long. Otherwise a
 //! cluster that starts late would seem to be spared its faults.
 
-use super::Recovery;
+use super::{Comparable, ElectionFigures, Recovery, Yardstick};
 use serde::{Deserialize, Serialize};
 use squall_core::check::Verdict;
 use squall_core::plan::{Fault, Milestone, Plan, Start, Trigger};
@@ -12,7 +12,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
 use squall_fuzzer::survival::first_scheduled_fault;
 use squall_judges::report::{
-    Account, Counters, ExtendedReport, FaultSpan, Judgement, Report, RunVerdict, ServiceFigures,
+    Counters, ExtendedReport, FaultSpan, Judgement, Metrics, Report, RunVerdict, ServiceFigures,
 };
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -44,9 +44,7 @@ pub(crate) struct Trial {
     pub(crate) tail_latency: Option<u64>,
     pub(crate) leaderless: u64,
     pub(crate) longest_leaderless: u64,
-    pub(crate) cold_start: Option<u64>,
-    /// The longest time to replace a leader.
-    pub(crate) failover: Option<u64>,
+    pub(crate) election_figures: Option<ElectionFigures>,
     pub(crate) elections: u64,
     pub(crate) leader_changes: u64,
     /// Total time for which members lagged.
@@ -56,10 +54,15 @@ pub(crate) struct Trial {
     pub(crate) dodged: u64,
     /// The events that it took to get these facts, where a budget counts them.
     pub(crate) cost: u64,
+    /// The figures that a comparison puts in place of the run's own, and the yardstick once it has done so.
+    pub(crate) comparable: Option<Comparable>,
+    pub(crate) yardstick: Option<Yardstick>,
+    /// The downtime by that yardstick which the run's own report lacks.
+    pub(crate) overlooked_downtime: u64,
 }
 
 /// Figures of the account of service, under their keys in reports.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ServiceTimes {
     pub(crate) operations: u64,
     pub(super) observed_ns: u64,
@@ -67,10 +70,26 @@ pub(crate) struct ServiceTimes {
     pub(super) downtime_ns: u64,
     pub(super) longest_outage_ns: u64,
     pub(super) mean_wait_ns: Option<u64>,
+    #[serde(skip_serializing)]
     pub(super) latency_p50_ns: Option<u64>,
     /// 0 in reports up to version 0.1.11, whose time with service had no deadline.
     #[serde(default)]
     pub(super) deadline_ns: u64,
+}
+
+impl ServiceTimes {
+    pub(super) fn new(service: &ServiceFigures) -> Self {
+        Self {
+            operations: service.operations,
+            observed_ns: service.observed.nanos(),
+            uptime_ns: service.uptime.nanos(),
+            downtime_ns: service.downtime.nanos(),
+            longest_outage_ns: service.longest_outage.nanos(),
+            mean_wait_ns: service.mean_wait.map(Duration::nanos),
+            latency_p50_ns: service.latency_p50.map(Duration::nanos),
+            deadline_ns: service.deadline.nanos(),
+        }
+    }
 }
 
 /// The [`Counters`] that show waste, under their keys in reports.
@@ -87,7 +106,13 @@ impl Trial {
     pub(crate) fn of(report: &ExtendedReport) -> Self {
         let worst_group = report.groups.iter().map(|group| group.figures.downtime.nanos()).max();
         let worst_group = worst_group.filter(|_| report.groups.iter().any(|group| group.name.is_some()));
-        Self { worst_group, recovery: Recovery::of(report), ..Self::new(report, &report.clients) }
+        Self {
+            worst_group,
+            recovery: Recovery::of(report),
+            election_figures: Some(ElectionFigures::new(&report.election_record)),
+            comparable: Comparable::of(report),
+            ..Self::new(report, &report.clients)
+        }
     }
 
     /// A whole run of which only the plain report is left.
@@ -98,7 +123,10 @@ impl Trial {
     }
 
     /// A run of a `plan` that is a variant of the `original`, from its first leader on.
-    pub(super) fn of_variant(original: &Plan, plan: &Plan, report: &Report, account: &Account<'_>) -> Self {
+    pub(super) fn of_variant(original: &Plan, plan: &Plan, report: &Report, metrics: &Metrics) -> Self {
+        let end = Time::ZERO + report.simulated;
+        let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
+
         // With a higher threshold, halved timeouts would seem to end the outages that they only shorten.
         let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
         let start = start_of_counting(original, plan, report);
@@ -106,14 +134,16 @@ impl Trial {
         service.latency_p50 = account.latency_since(start, 50);
 
         let whole = Self::new(report, &service);
-        let late_start = whole.cold_start.map(|time| time.saturating_sub(start.nanos()));
+        let leaderless =
+            report.elections.iter().map(|period| (period.from + period.vacant).since(period.from.max(start)));
         let has_groups = !plan.extras.groups.is_empty();
         Self {
             waiting: account.waiting_since(start, threshold).nanos(),
             worst_group: has_groups.then(|| account.worst_group_downtime(plan, start).nanos()),
             leaderless: whole.leaderless.saturating_sub(start.nanos()),
-            longest_leaderless: whole.failover.max(late_start).unwrap_or(0),
-            cold_start: None,
+            longest_leaderless: leaderless.max().map_or(0, Duration::nanos),
+            election_figures: Some(ElectionFigures { cold_start_ns: None, ..ElectionFigures::new(&record) }),
+            comparable: Some(Comparable::new(&account.comparable_since(plan, start), &record)),
             dodged: report.faults.iter().filter(|fault| is_dodged(fault, plan, report)).count() as u64,
             ..whole
         }
@@ -128,10 +158,6 @@ impl Trial {
 
         let end_of_run = Time::ZERO + report.simulated;
         let lags = report.lags.iter().map(|lag| lag.to.unwrap_or(end_of_run).since(lag.from).nanos());
-        let [cold_start, failover] = [false, true].map(|is_failover| {
-            let elections = report.elections.iter().filter(|election| election.is_failover() == is_failover);
-            elections.map(|election| election.vacant.nanos()).max()
-        });
         let Counters { calls_failed, requests_sent, frames_sent, client_frames_sent, .. } = report.counters;
 
         Self {
@@ -149,22 +175,16 @@ impl Trial {
             invoked: report.service.invoked,
             begun: service.operations,
             done: service.done,
-            service: (report.service.invoked > 0).then_some(ServiceTimes {
-                operations: service.operations,
-                observed_ns: service.observed.nanos(),
-                uptime_ns: service.uptime.nanos(),
-                downtime_ns: service.downtime.nanos(),
-                longest_outage_ns: service.longest_outage.nanos(),
-                mean_wait_ns: service.mean_wait.map(Duration::nanos),
-                latency_p50_ns: service.latency_p50.map(Duration::nanos),
-                deadline_ns: service.deadline.nanos(),
-            }),
+            service: (report.service.invoked > 0).then_some(ServiceTimes::new(service)),
             mean_latency: report.service.latency.map(|latency| latency.mean),
             tail_latency: report.service.latency.map(|latency| latency.p99),
             leaderless: report.leaderless().nanos(),
-            longest_leaderless: cold_start.max(failover).unwrap_or(0),
-            cold_start,
-            failover,
+            longest_leaderless: report
+                .elections
+                .iter()
+                .map(|period| period.vacant.nanos())
+                .max()
+                .unwrap_or(0),
             elections: report.counters.elections,
             leader_changes: report.counters.leader_changes,
             lagging: lags.fold(0, u64::saturating_add),

@@ -16,6 +16,9 @@ use squall_judges::report::RunVerdict;
 const FIRST_RUNS: u64 = 20;
 const MOST_RUNS: u64 = 640;
 
+/// An earlier version and a later one that make the same runs for a table.
+const SAME_RUNS: [&str; 2] = ["0.1.12", "0.1.13"];
+
 /// A table that the user's scenario can be compared with.
 pub(crate) struct Baseline {
     pub(super) file: String,
@@ -67,7 +70,8 @@ impl Baseline {
 
         // The user's own software may have changed, whatever its version says.
         let implementation = subject.plan.cluster.implementation;
-        let is_repeatable = old.version == new.version && !matches!(implementation, Implementation::Guest(_));
+        let has_same_runs = old.version == new.version || [&old.version, &new.version] == SAME_RUNS;
+        let is_repeatable = has_same_runs && !matches!(implementation, Implementation::Guest(_));
         let subject = is_repeatable.then(|| subject.variant(&old.text, implementation)).flatten();
         let is_too_small = match &subject {
             Some(old) => table.runs < old.seeds_per_round(),

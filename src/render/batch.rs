@@ -3,9 +3,11 @@
 //! Only figures of each run are kept, so that a million seeds fit into memory, and the report of the first
 //! one that failed.
 
+mod allowance;
 mod clients;
 mod document;
 mod each;
+mod elections;
 mod failures;
 mod idle;
 mod intervals;
@@ -17,32 +19,35 @@ mod shares;
 mod side_by_side;
 mod summary;
 
+pub(crate) use allowance::Allowance;
+pub(crate) use document::ShortSummary;
 pub use each::OfSeed;
 pub(crate) use not_run::lacking;
 pub use not_run::{Lacking, NotRun, not_run};
 pub(crate) use side_by_side::{Answer, MOST_COMPARED, SideBySide};
 
-use super::figures::failovers;
 use super::load::{Course, MOST_RUNS};
 use super::page::{Form, Grid, Page, WIDE};
 use super::text::{idle, verdict_style};
-use super::times::short_ns;
 use super::without_further_facts;
-use crate::experiment::{Metric, Recovery, Traffic, Trial};
+use crate::experiment::{Metric, Trial};
 use clients::{Groups, Lost};
+use each::Further;
+use elections::Elections;
 use failures::Failures;
 use idle::AlwaysIdle;
 use periods::Periods;
 use serde::Serialize;
 use series::{SUMMARISED, Series};
 use shares::{MetDespiteOutage, Share, Shares, Standstills, Waived, greatest};
+use squall_core::check::Verdict;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::format::count;
 use squall_judges::report::{
-    Cause, Effect, ExtendedReport, GroupService, Interruption, LostWrites, PATIENCE, Report, RunVerdict,
-    ServiceFigures, StandstillSums, with_other,
+    Cause, Effect, ElectionRecord, ExtendedReport, GroupService, Interruption, LostWrites, PATIENCE, Report,
+    RunVerdict, ServiceFigures, StandstillSums, with_other,
 };
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -68,16 +73,17 @@ pub struct Figures {
     /// The digest of all records.
     pub digest: Digest,
     trial: Trial,
-    /// The lengths of the later periods without a leader, in nanoseconds.
-    failovers: Vec<u64>,
+    election_record: ElectionRecord,
+    /// Whether a safety rule could be neither confirmed nor refuted.
+    is_undecided: bool,
     service: ServiceFigures,
     /// Each `Downtime` that hides the wait of writes or of a group, with its evidence.
     met_despite_outage: Vec<String>,
     terms: u64,
     /// Time without a leader, by cause.
     causes: Vec<(Cause, Duration)>,
-    /// The main cause of each period without a leader.
-    spans: Vec<Cause>,
+    /// The main cause and the length of each period without a leader.
+    spans: Vec<(Cause, Duration)>,
     standstills: StandstillSums,
     /// Broken safety rules that were waived.
     waived: Vec<&'static str>,
@@ -89,7 +95,6 @@ pub struct Figures {
     pub(crate) idle: Vec<Effect>,
     /// Those that had one.
     effects: Vec<Effect>,
-    split_votes: u64,
     course: Course,
 }
 
@@ -110,7 +115,10 @@ impl Figures {
             replay: report.replay().filter(|_| report.failed()),
             digest: report.digest,
             trial: Trial::of(report),
-            failovers: failovers(report),
+            election_record: report.election_record.clone(),
+            is_undecided: report.checks.iter().any(|check| {
+                matches!(check.verdict, Verdict::Undecided(_)) && report.waiver(check).is_none()
+            }),
             service: report.clients,
             met_despite_outage: report
                 .met_in_part()
@@ -118,7 +126,7 @@ impl Figures {
                 .collect(),
             terms: report.counters.terms,
             causes: report.causes(),
-            spans: report.elections.iter().map(|election| election.why.cause).collect(),
+            spans: report.elections.iter().map(|span| (span.why.cause, span.vacant)).collect(),
             standstills: report.standstill_sums(),
             waived: report.waived().map(|check| check.name).collect(),
             unjudged: report.liveness_not_judged(),
@@ -126,11 +134,6 @@ impl Figures {
             groups: report.groups.clone(),
             idle: idle(report),
             effects: report.effects.iter().filter(|effect| effect.took_effect).cloned().collect(),
-            split_votes: report
-                .elections
-                .iter()
-                .map(|election| election.split_votes)
-                .fold(0, u64::saturating_add),
             course: Course::of(report),
         }
     }
@@ -138,11 +141,6 @@ impl Figures {
     /// Whether the run did not pass.
     pub fn failed(&self) -> bool {
         self.verdict != RunVerdict::Pass
-    }
-
-    /// The lengths of all periods without a leader, in nanoseconds.
-    fn vacant(&self) -> impl Iterator<Item = u64> {
-        self.trial.cold_start.into_iter().chain(self.failovers.iter().copied())
     }
 }
 
@@ -176,6 +174,17 @@ impl Total {
         self.digest.fold(&[(digest >> 64) as u64, digest as u64]);
     }
 
+    /// Adds a run. If its failure `is_allowed`, it counts as failed but leaves the verdict as it is.
+    pub(crate) fn add_run(&mut self, run: &Figures, is_allowed: bool) {
+        self.add(if is_allowed { RunVerdict::Pass } else { run.verdict }, run.digest.value());
+        self.failed += u64::from(is_allowed);
+    }
+
+    /// Whether no run failed, or only those that were allowed to.
+    pub(crate) fn passes(&self) -> bool {
+        self.verdict == RunVerdict::Pass
+    }
+
     /// The last lines of the output.
     pub fn render(&self, form: &Form<'_>) -> String {
         self.render_as(None, form)
@@ -185,7 +194,8 @@ impl Total {
     pub(crate) fn render_as(&self, verdict: Option<&str>, form: &Form<'_>) -> String {
         let mut page = Page::new(form);
         let not_run = if self.not_run == 0 { String::new() } else { format!(", not run: {}", self.not_run) };
-        page.text += &format!("runs: {}, failed: {}{not_run}\n", self.runs, self.failed);
+        let allowed = if self.failed > 0 && self.passes() { " (allowed)" } else { "" };
+        page.text += &format!("runs: {}, failed: {}{allowed}{not_run}\n", self.runs, self.failed);
         match verdict {
             None => page.verdict(self.verdict, self.digest),
             Some(words) => page.text += &format!("verdict: {words}\ndigest: {}\n", self.digest),
@@ -206,14 +216,18 @@ pub struct Batch {
     /// Why else the command has not done all that was asked for.
     pub(crate) other_undone: Option<&'static str>,
     total: Total,
+    pub(crate) allowance: Option<Allowance>,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     /// The time within which an operation has to succeed to count as service.
     deadline: Duration,
     /// In the order of [`SUMMARISED`].
     series: [Series; SUMMARISED.len()],
-    cold_starts: Periods,
-    failovers: Periods,
-    /// Both kinds together, for JSON.
+    pub(super) elections: Elections,
+    /// Number of runs that broke a safety rule, with or without an excuse.
+    unsafe_runs: u64,
+    /// Number of runs in which a safety rule was undecided.
+    undecided_runs: u64,
+    /// All periods without an effective leader, for JSON.
     vacant: Periods,
     met_despite_outage: Option<MetDespiteOutage>,
     pub(crate) idle: AlwaysIdle,
@@ -227,7 +241,6 @@ pub struct Batch {
     groups: Groups,
     /// What the faults and defences did in all runs together.
     effects: Vec<Effect>,
-    split_votes: u64,
     /// The service over time in the first runs.
     courses: Vec<Course>,
     failures: Failures,
@@ -236,7 +249,7 @@ pub struct Batch {
     causes: BTreeMap<Cause, CauseSum>,
     each: Vec<OfSeed>,
     /// What JSON has of each run beside the released fields of [`OfSeed`].
-    further: Vec<(Option<Traffic>, Option<Recovery>, ServiceFigures)>,
+    further: Vec<Further>,
 }
 
 /// Time without a leader due to a cause, over all runs.
@@ -255,7 +268,15 @@ impl Batch {
     pub fn new(plan: &Plan, file: String, seeds: Range<u64>) -> Self {
         let implementation = plan.cluster.implementation;
         let deadline = plan.extras.deadline.unwrap_or(PATIENCE);
-        Self { scenario: plan.name.clone(), file, implementation, seeds, deadline, ..Self::default() }
+        Self {
+            scenario: plan.name.clone(),
+            file,
+            implementation,
+            seeds,
+            deadline,
+            elections: Elections::new(plan.duration),
+            ..Self::default()
+        }
     }
 
     /// Adds a run. Keeps the report of the first one that failed.
@@ -263,17 +284,21 @@ impl Batch {
         self.add_extended(run, report.map(Into::into));
     }
 
-    /// [`add`](Self::add) for a report with lost writes and groups of clients.
-    pub(crate) fn add_extended(&mut self, run: &Figures, report: Option<ExtendedReport>) {
+    /// [`add`](Self::add) for a report with lost writes and groups of clients. Returns whether the run
+    /// failed within the allowance.
+    pub(crate) fn add_extended(&mut self, run: &Figures, report: Option<ExtendedReport>) -> bool {
         let seed = run.seed;
-        self.total.add(run.verdict, run.digest.value());
+        let has_passed = self.total.passes();
+        let is_allowed = self.allowance.as_mut().is_some_and(|allowance| allowance.excuses(run));
+        self.total.add_run(run, is_allowed);
         *self.verdicts.entry(run.verdict).or_default() += 1;
         for (series, (metric, _)) in self.series.iter_mut().zip(SUMMARISED) {
             series.add(metric, &run.trial, seed);
         }
-        self.cold_starts.add(run.trial.cold_start, seed);
-        self.failovers.add(run.failovers.iter().copied(), seed);
-        self.vacant.add(run.vacant(), seed);
+        self.elections.add(&run.election_record, seed);
+        self.vacant.add(run.spans.iter().map(|(_, length)| Some(length.nanos())), seed);
+        self.unsafe_runs += u64::from(!run.trial.broken_rules.is_empty());
+        self.undecided_runs += u64::from(run.is_undecided);
         if !run.met_despite_outage.is_empty() {
             let first = || MetDespiteOutage { runs: 0, seed, why: run.met_despite_outage.clone() };
             self.met_despite_outage.get_or_insert_with(first).runs += 1;
@@ -291,7 +316,6 @@ impl Batch {
             self.courses.push(run.course.clone());
         }
 
-        self.split_votes = self.split_votes.saturating_add(run.split_votes);
         greatest(&mut self.terms, run.terms, seed);
         self.standstills.add(&run.standstills, seed);
         self.waived.add(&run.waived);
@@ -304,20 +328,23 @@ impl Batch {
             sum.time_ns = sum.time_ns.saturating_add(time.nanos());
             sum.runs += 1;
         }
-        for cause in &run.spans {
+        for (cause, _) in &run.spans {
             self.causes.entry(*cause).or_default().spans += 1;
         }
         self.each.push(OfSeed::new(run));
-        self.further.push((run.trial.traffic, run.trial.recovery, run.service));
+        self.further.push(Further::new(run));
         if run.failed() {
             self.failures.add(run, report.as_ref());
-            if self.failing.len() < LISTED {
-                self.failing.push(run.clone());
-            }
-            if self.first.is_none() {
+
+            // The run that fails the scenario is listed first, ahead of those that were allowed to fail.
+            let is_decisive = has_passed && !is_allowed;
+            self.failing.insert(if is_decisive { 0 } else { self.failing.len() }, run.clone());
+            self.failing.truncate(LISTED);
+            if self.first.is_none() && !is_allowed {
                 self.first = report.map(Box::new);
             }
         }
+        is_allowed
     }
 
     /// The values of one of the [`SUMMARISED`] metrics.
@@ -387,7 +414,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
             run.seed.to_string(),
             run.verdict.to_string(),
             count(run.trial.elections),
-            run.failovers.iter().max().map_or("-".into(), |longest| short_ns(*longest)),
+            run.election_record.longest_failover().map_or("-".into(), super::elections::length),
             Share::of(OfSeed::new(run).with_leader()).text(),
             Share::availability(&run.service).text(),
             if wide { digest } else { digest[..8].to_owned() },

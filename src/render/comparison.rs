@@ -1,7 +1,7 @@
 //! The answer to "is this variant better?" in words.
 
-use super::page::{BAD, Page, TITLE};
-use crate::experiment::{Change, Comparison, Ruling};
+use super::page::{BAD, FAINT, Page, TITLE};
+use crate::experiment::{Change, Comparison, Ruling, Yardstick};
 use anstyle::Style;
 
 impl Page<'_> {
@@ -20,6 +20,13 @@ impl Page<'_> {
             if !changes.is_empty() {
                 self.paragraph(&format!("{label} (means): {}.", changes.join("; ")), Style::new());
             }
+        }
+    }
+
+    /// States how all sides were measured.
+    pub(crate) fn yardstick(&mut self, yardstick: Option<Yardstick>) {
+        if let Some(yardstick) = yardstick {
+            self.paragraph(&yardstick.words(), FAINT);
         }
     }
 }

@@ -7,9 +7,7 @@ use squall_core::collections::SortedSet;
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, percent, short, wrap};
-use squall_judges::report::{
-    Breakers, Counters, Election, ExtendedReport, Flooded, FrameFaults, Inbox, Lag, Report, Summary,
-};
+use squall_judges::report::{Breakers, Counters, ExtendedReport, Flooded, FrameFaults, Inbox, Lag, Report};
 use std::cmp::Reverse;
 use std::fmt::Display;
 
@@ -38,21 +36,6 @@ pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
     table.snapshots(counters);
     report.inboxes.iter().for_each(|inbox| table.inboxes(inbox));
     table.grid
-}
-
-/// Statistics of the chosen periods without a leader: their length, then the time to detect, elect, announce
-/// and recover.
-pub(super) fn phases(report: &Report, is_chosen: fn(&Election) -> bool) -> [Option<Summary>; 5] {
-    let times = |of: &Election| [Some(of.vacant), of.detect, of.elect, of.announce, of.recover];
-    std::array::from_fn(|phase| {
-        report.summary(|election| times(election)[phase].filter(|_| is_chosen(election)))
-    })
-}
-
-/// The lengths of a run's failovers in nanoseconds, in order of time.
-pub(super) fn failovers(report: &Report) -> Vec<u64> {
-    let failovers = report.elections.iter().filter(|election| election.is_failover());
-    failovers.map(|election| election.vacant.nanos()).collect()
 }
 
 /// For how long and how far each member lagged, the longest first.
@@ -134,15 +117,14 @@ impl Table {
         let available = report.leader_availability().map_or("-".into(), percent);
         self.add("leader availability", available, "share of the run with a leader that can reach a quorum");
         self.add("without a leader", short(report.leaderless()), "in total");
-        let (failovers, cold_start): (Vec<_>, Vec<_>) =
-            report.elections.iter().partition(|election| election.is_failover());
-        for (name, periods, meaning) in [
-            ("cold start", cold_start, "until the first leader"),
-            ("longest failover", failovers, "from the loss of a leader until the next"),
+        let record = &report.election_record;
+        for (name, election, meaning) in [
+            ("cold start", record.cold_start(), "until the first leader"),
+            ("longest failover", record.longest_failover(), "from the loss of a leader until a new one"),
         ] {
-            let Some(longest) = periods.iter().max_by_key(|election| election.vacant) else { continue };
-            let unfinished = if longest.leader.is_none() { "; the run ended first" } else { "" };
-            self.add(name, short(longest.vacant), &format!("{meaning}{unfinished}"));
+            if let Some(election) = election {
+                self.add(name, super::elections::length(election), meaning);
+            }
         }
         self.count("terms", counters.terms, "highest term of any node");
         self.count("candidacies", counters.candidacies, "how often a node started an election");

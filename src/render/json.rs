@@ -5,10 +5,11 @@
 
 use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};
+use super::elections;
 use super::over_time_json::OverTime;
 use super::service_json::Service;
 use super::without_further_facts;
-use crate::experiment::Recovery;
+use crate::experiment::{Comparable, Recovery};
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 use squall_core::check::{Check, Verdict};
@@ -191,8 +192,10 @@ struct Run<'a> {
     /// The second leaders of split brains; left out if there were none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rivals: Vec<Rival>,
+    #[serde(flatten)]
+    election_record: elections::Document,
+    /// Statistics of `elections`, which are the periods without an effective leader.
     election_summary: Phases,
-    /// The same without the cold start.
     failover_summary: Phases,
     /// None if no fault began.
     recovery: Option<Recovery>,
@@ -200,6 +203,7 @@ struct Run<'a> {
     vacant_longer: Vec<Longer>,
     liveness: Liveness,
     service: Service,
+    comparable: Option<Comparable>,
     /// Left out if the scenario names no group and no client was cut off.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     client_groups: Vec<ClientGroup>,
@@ -406,12 +410,14 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         laggards: &report.laggards,
         lags: blame_json::lags(report),
         rivals: report.rivals.iter().map(rival).collect(),
-        election_summary: phases(report, |_| true),
-        failover_summary: phases(report, Election::is_failover),
+        election_record: elections::Document::new(&report.election_record),
+        election_summary: phases(summaries_of_spans(report)),
+        failover_summary: phases(elections::summaries(report)),
         recovery: Recovery::of(report),
         vacant_longer: longer(report),
         liveness: liveness(report),
         service: Service::with_outages(report),
+        comparable: Comparable::of(report),
         client_groups: client_groups(report),
         inboxes: report.inboxes.as_ref().map(inboxes),
         breakers: &report.breakers,
@@ -487,8 +493,12 @@ fn expected(expected: &Expected) -> Wanted<'_> {
     Wanted { expect: &expected.text, held, verdict: expected.verdict, why: &expected.why }
 }
 
-fn phases(report: &Report, is_chosen: fn(&Election) -> bool) -> Phases {
-    let [vacant_ns, detect_ns, elect_ns, announce_ns, recover_ns] = super::figures::phases(report, is_chosen);
+fn summaries_of_spans(report: &Report) -> [Option<Summary>; 5] {
+    let times = |span: &Election| [Some(span.vacant), span.detect, span.elect, span.announce, span.recover];
+    std::array::from_fn(|phase| report.summary(|span| times(span)[phase]))
+}
+
+const fn phases([vacant_ns, detect_ns, elect_ns, announce_ns, recover_ns]: [Option<Summary>; 5]) -> Phases {
     Phases { vacant_ns, detect_ns, elect_ns, announce_ns, recover_ns }
 }
 

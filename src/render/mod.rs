@@ -7,6 +7,7 @@ pub(crate) mod cluster_state;
 pub(crate) mod code_spans;
 mod comparison;
 pub(crate) mod diagnosis;
+mod elections;
 pub(crate) mod figures;
 pub mod html;
 pub mod json;

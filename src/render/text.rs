@@ -14,9 +14,9 @@ mod process;
 
 use super::figures;
 pub use super::page::Form;
-use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, WIDE, blocks};
+use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, blocks};
 use super::without_further_facts;
-use crate::render::times::{longest, short_ns};
+use crate::render::times::short_ns;
 use anstyle::Style;
 pub use brief::brief;
 pub use brief::render_brief;
@@ -30,10 +30,10 @@ pub(crate) use outages::{blamed_faults, failed_operations};
 use squall_core::check::{Check, Verdict, Violation};
 use squall_core::collections::SortedSet;
 use squall_core::property::Property;
-use squall_core::time::{Duration, Time};
+use squall_core::time::Time;
 use squall_core::trace::{Digest, FaultSource, Record};
 use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
-use squall_judges::report::{Election, Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
+use squall_judges::report::{Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
 
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;
@@ -181,42 +181,6 @@ impl Page<'_> {
         }
         grid.faint_first(vec![time_name.into(), wrap(&time, room)]);
         self.grid(grid);
-    }
-
-    fn elections(&mut self, report: &Report) {
-        let spans = report.elections.len();
-        let failovers = report.elections.iter().filter(|election| election.is_failover()).count();
-        let cold_start = if failovers < spans { "the cold start and " } else { "" };
-        self.heading("Elections", &format!("{cold_start}{}", counted(failovers as u64, "failover")));
-        if spans == 0 {
-            return;
-        }
-        let shown = longest(&report.elections, SPANS, |it| it.vacant, |it| it.from);
-        let times = ["from", "length", "detect", "elect", "announce", "recover"];
-        let names = times.into_iter().chain(["terms", "split", "leader", "term", "cause"]);
-        let mut grid = Grid::with_head(names).numbers(0..10);
-        grid.rows.extend(shown.iter().copied().map(election_row));
-        if failovers > 1 {
-            grid.rules.push(grid.rows.len());
-            summaries(report, &mut grid);
-        }
-        self.grid(if self.form.width < WIDE { grid.without(&[10]) } else { grid });
-        if shown.len() < spans {
-            self.paragraph(&format!("The {SPANS} longest are shown, in order of time."), Style::new());
-        }
-        let shares = report.causes().into_iter().map(|(cause, time)| format!("{cause} {}", short(time)));
-        let shares = shares.collect::<Vec<_>>().join(", ");
-        self.paragraph(&format!("Time without a leader, by its cause: {shares}."), Style::new());
-        self.legend(&[
-            "from: when the leader was lost. The row `start` is the run's first election.",
-            "length: the time without a leader that can reach a quorum.",
-            "detect: from the loss of the leader until a node began an election.",
-            "elect: from the beginning of that election until a node won.",
-            "announce: from the win until all reachable members had heard from the winner.",
-            "recover: from the win until a new command of a client was committed.",
-            "terms: how many terms had an election. split: how many of them had no winner.",
-            "leader, term: the winner and its term; `none` if the run ended first.",
-        ]);
     }
 
     fn checks(&mut self, report: &ExtendedReport) {
@@ -417,41 +381,6 @@ fn short_line(record: &Record, kind: &dyn Fn(u8) -> String) -> String {
     let cause = record.cause.map_or(String::new(), |cause| format!("<- {cause}"));
     let (id, time, node) = (record.id.to_string(), record.time.to_string(), record.node.to_string());
     format!("{id:>6} {cause:<9} {time:>12} {node:<3} {}", record.body.gist(kind))
-}
-
-fn election_row(election: &Election) -> Vec<String> {
-    let phase = |duration: Option<Duration>| duration.map_or("-".into(), short);
-    let (leader, term) = election
-        .leader
-        .map_or(("none".into(), "-".into()), |(leader, term)| (leader.to_string(), term.to_string()));
-    vec![
-        if election.is_failover() { moment(election.from) } else { "start".into() },
-        short(election.vacant),
-        phase(election.detect),
-        phase(election.elect),
-        phase(election.announce),
-        phase(election.recover),
-        count(election.terms),
-        count(election.split_votes),
-        leader,
-        term,
-        election.why.cause.to_string(),
-    ]
-}
-
-/// Adds statistics over the failovers.
-fn summaries(report: &Report, grid: &mut Grid) {
-    let phases = figures::phases(report, Election::is_failover);
-    let mut row = |name: &str, figure: &dyn Fn(&squall_judges::report::Summary) -> String| {
-        let figures = phases.iter().map(|phase| phase.as_ref().map_or("-".into(), figure));
-        grid.faint_first(std::iter::once(name.to_string()).chain(figures).collect());
-    };
-    row("count", &|phase| count(phase.count));
-    row("mean", &|phase| short_ns(phase.mean));
-    row("p50", &|phase| short_ns(phase.p50));
-    row("p90", &|phase| short_ns(phase.p90));
-    row("p99", &|phase| short_ns(phase.p99));
-    row("max", &|phase| short_ns(phase.max));
 }
 
 pub(super) fn verdict_style(verdict: RunVerdict) -> Style {

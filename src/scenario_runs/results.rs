@@ -5,7 +5,7 @@ use super::work::{Scenario, Work};
 use crate::ci::{Annotations, Cases};
 use crate::files;
 use crate::files::reports::{write_batch, write_not_run, write_run_report};
-use crate::render::batch::{Batch, Figures, SideBySide, Total};
+use crate::render::batch::{Allowance, Batch, Figures, SideBySide, Total};
 use crate::render::{json, run_page};
 use crate::second_process::Again;
 use crate::stopwatch::Stopwatch;
@@ -24,6 +24,8 @@ pub(crate) struct Wanted<'a> {
     pub(crate) implementation: Implementation,
     /// Whether a run stops at its first broken rule, and no run follows one that failed.
     pub(crate) fail_fast: bool,
+    /// The share of each scenario's seeds that may miss expectations.
+    pub(crate) allowed_failures: Option<f64>,
     /// Whether each run is repeated in a second process.
     pub(crate) check_determinism: bool,
     /// Whether the runs are made nondeterministic, to test the check.
@@ -123,10 +125,22 @@ impl<'a> Results<'a> {
     }
 
     /// Adds the next run and writes its files. Returns the batch that the run completes, if any.
-    pub(crate) fn add(&mut self, number: u64, ran: Ran<'a>) -> Option<Batch> {
-        let Ran { scenario, mut figures, report, page, trouble, wall, .. } = ran;
-        self.total.add(figures.verdict, figures.digest.value());
+    /// `on_failure` gets the run if it failed, and was not allowed to.
+    pub(crate) fn add(
+        &mut self,
+        number: u64,
+        ran: Ran<'a>,
+        on_failure: impl FnOnce(&Figures),
+    ) -> Option<Batch> {
+        let Ran { scenario, mut figures, mut report, page, trouble, wall, .. } = ran;
+        let is_allowed =
+            self.batch_of(scenario).is_some_and(|batch| batch.add_extended(&figures, report.take()));
+        self.total.add_run(&figures, is_allowed);
+
         self.cases.add(&scenario.name(), &figures, wall);
+        if figures.failed() && !is_allowed {
+            on_failure(&figures);
+        }
         self.troubles.extend(trouble.map(|trouble| trouble.context(format!("seed {}", figures.seed))));
 
         let label = &self.labels[self.work.place_of_scenario(number)];
@@ -134,7 +148,7 @@ impl<'a> Results<'a> {
             self.unjudged.extend(figures.unjudged.map(|why| (label.clone(), why)));
         }
 
-        let Some(seeds) = &self.work.seeds else {
+        let Some((_, batch)) = &self.batch else {
             figures.scenario.clone_from(label);
             if !figures.idle.is_empty() {
                 self.idle.push((label.clone(), figures.idle.clone()));
@@ -149,9 +163,6 @@ impl<'a> Results<'a> {
         if self.work.scenarios.len() > 1 {
             self.side_by_side.add(label, &figures);
         }
-        let fresh = || (scenario, Batch::new(&scenario.plan, scenario.name(), seeds.clone()));
-        let (_, batch) = self.batch.get_or_insert_with(fresh);
-        batch.add_extended(&figures, report);
 
         let is_last_seed = (number + 1).is_multiple_of(self.work.seeds());
         if is_last_seed && !batch.idle.all().is_empty() {
@@ -160,9 +171,24 @@ impl<'a> Results<'a> {
         if is_last_seed { self.end_batch() } else { None }
     }
 
+    /// The batch under way, or a new one for this scenario; none without a range of seeds.
+    fn batch_of(&mut self, scenario: &'a Scenario) -> Option<&mut Batch> {
+        let seeds = self.work.seeds.clone()?;
+        let (_, batch) = self.batch.get_or_insert_with(|| {
+            let mut batch = Batch::new(&scenario.plan, scenario.name(), seeds);
+            batch.allowance =
+                self.wanted.allowed_failures.map(|share| Allowance::new(share, self.work.seeds()));
+            (scenario, batch)
+        });
+        Some(batch)
+    }
+
     /// Ends the batch under way, if there is one, and writes its summary.
     pub(crate) fn end_batch(&mut self) -> Option<Batch> {
         let (scenario, mut batch) = self.batch.take()?;
+        if let Some(words) = batch.allowance.and_then(Allowance::words) {
+            self.cases.apply_allowance(batch.total().passes(), &words);
+        }
         if self.interruption().is_some() {
             batch.interrupt();
         }
@@ -181,7 +207,7 @@ impl<'a> Results<'a> {
         let asked = self.work.count();
 
         // With --fail-fast the first failure ends the runs.
-        let is_over = made == asked || self.total.failed > 0 && self.wanted.fail_fast;
+        let is_over = made == asked || !self.total.passes() && self.wanted.fail_fast;
         let is_cut = !is_over && files::was_interrupted();
         is_cut.then_some(Interruption { runs: made, planned: Some(asked) })
     }
@@ -191,6 +217,9 @@ impl<'a> Results<'a> {
         let Work { not_run, invalid, .. } = self.work;
         let mut statement = format!("{} of {} failed", self.total.failed, counted(self.total.runs, "run"));
 
+        if self.total.failed > 0 && self.total.passes() {
+            statement += ", which is allowed";
+        }
         if let Some(interruption) = self.interruption() {
             statement += &format!("; {interruption}");
             self.add_not_made(&interruption);

@@ -116,7 +116,7 @@ impl<'a> Group<'a> {
     fn curves(&self, place: usize) -> Vec<Curve<'a>> {
         let cells = self.cells.iter().filter_map(|cell| {
             let steps = &cell.figures.get(place)?.steps;
-            Some(Curve { name: name(cell), steps, of: cell.trials })
+            Some(Curve { name: name(cell), steps, of: cell.trials - cell.without_election() })
         });
         cells.collect()
     }
@@ -212,7 +212,7 @@ mod tests {
                 "some trials did not finish: {sizes:?}"
             );
             assert_eq!(page.contains("more pictures are left out"), sizes == [30, 2]);
-            assert_eq!(page.matches("<table>").count(), 6, "a table for each quantity");
+            assert_eq!(page.matches("<table>").count(), 7, "a table for each quantity");
         }
     }
 
@@ -220,8 +220,8 @@ mod tests {
     fn the_page_of_a_large_grid_says_what_it_leaves_out() {
         let page = html(&results(&[40, 40], 100, "x"));
         is_well_formed(&page);
-        assert!(page.len() < 3_000_000, "{} bytes", page.len());
-        assert_eq!(page.matches("1,100 more cells are left out").count(), 6);
+        assert!(page.len() < 7 * 500_000, "{} bytes", page.len());
+        assert_eq!(page.matches("1,100 more cells are left out").count(), 7);
         assert!(html(&results(&[2, 2], 0, "x")).contains("<table>"), "also without trials");
     }
 

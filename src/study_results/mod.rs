@@ -17,6 +17,7 @@ mod work;
 pub use document::{csv, json, markdown};
 pub(crate) use document::{markdown_linked, shown};
 pub use html::{html, picture};
+pub(crate) use quantity::FAILOVER;
 pub use quantity::{Kind, Quantity, quantities};
 pub use results::{CellResult, Figures, PERCENTILES, Results};
 pub use samples::{Samples, key, key_with};

@@ -59,9 +59,15 @@ pub(super) const TOTAL: &str = "total";
 const TERMS: Quantity =
     quantity("terms", Kind::Count, "number of terms with an election, including the new leader's term");
 const SPLIT_VOTES: Quantity =
-    quantity("split votes", Kind::Count, "number of terms whose election had no winner");
+    quantity("split votes", Kind::Count, "number of terms with several candidates and no winner");
 const FIRST_SPLIT: Quantity =
-    quantity("first term split", Kind::YesNo, "whether the election of the first term had no winner");
+    quantity("first term split", Kind::YesNo, "whether the first term had several candidates and no winner");
+const LONE_LOSERS: Quantity =
+    quantity("lone losers", Kind::Count, "number of terms whose only candidate lost");
+
+/// The name of the quantity that says whether a trial had an election. The quantities before it describe
+/// that election, so a trial without one has no values for them, and yet is not unfinished.
+pub(crate) const FAILOVER: &str = "failover";
 
 /// Quantities of the first leader's election.
 const FIRST_LEADER: &[Quantity] = &[
@@ -71,6 +77,7 @@ const FIRST_LEADER: &[Quantity] = &[
     TERMS,
     SPLIT_VOTES,
     FIRST_SPLIT,
+    LONE_LOSERS,
 ];
 
 /// Quantities of the election of the first leader that stays.
@@ -90,6 +97,7 @@ const STABLE_LEADER: &[Quantity] = &[
     SPLIT_VOTES,
     FIRST_SPLIT,
     quantity("deposed", Kind::Count, "number of earlier leaders that did not stay in office"),
+    LONE_LOSERS,
 ];
 
 /// Quantities of an election after a fault.
@@ -97,9 +105,9 @@ const ELECTION: &[Quantity] = &[
     quantity(
         TOTAL,
         Kind::Time,
-        "from the fault until every node that the new leader can reach has received a message from it",
+        "from the loss of the leader until every reachable node had heard from a new one",
     ),
-    quantity("detect", Kind::Time, "from the fault until a node asked for votes"),
+    quantity("detect", Kind::Time, "from the loss of the leader until a node asked for votes"),
     quantity("elect", Kind::Time, "from the first request for votes until a node became leader"),
     quantity(
         "announce",
@@ -109,6 +117,14 @@ const ELECTION: &[Quantity] = &[
     TERMS,
     SPLIT_VOTES,
     FIRST_SPLIT,
+    LONE_LOSERS,
+    quantity(
+        "established",
+        Kind::Time,
+        "from the loss of the leader until the election of one that lasted until it was announced",
+    ),
+    quantity(FAILOVER, Kind::YesNo, "whether the cluster needed a new leader after the fault"),
+    quantity("interruptions", Kind::Count, "how often the old leader was missing and then resumed its term"),
 ];
 
 /// Quantities of availability.
@@ -125,6 +141,8 @@ const AVAILABILITY: &[Quantity] = &[
     of_metric(metric::REPEATED_REQUESTS, "requests of clients after the first one of each operation"),
     of_metric(metric::MESSAGES, "all that nodes and clients sent"),
     of_metric(metric::MEAN_WAIT, "how long a client had to wait for a success, averaged over time"),
+    of_metric(metric::COLD_START, "time until the first leader"),
+    of_metric(metric::LATE_AFTER, "the threshold for late operations, which all cells share"),
 ];
 
 /// The quantities of a measure. A trial without the first one is unfinished.

@@ -8,7 +8,7 @@
 //! keep files small there are at most 300,000 values, or 20 seeds for each cell; the folder of cells has all
 //! samples.
 
-use super::quantity::{Kind, Quantity, TOTAL, quantities};
+use super::quantity::{FAILOVER, Kind, Quantity, TOTAL, quantities};
 use super::samples::Samples;
 use serde::{Serialize, Serializer};
 use squall_core::plan::{Cell, Implementation, Study};
@@ -166,18 +166,38 @@ impl Results {
 
 impl CellResult {
     fn new(cell: &Cell, samples: &Samples, told: usize) -> Self {
-        let columns = quantities(cell.measure).iter().zip(&samples.columns);
-        let figures: Vec<Figures> =
-            columns.map(|(quantity, column)| Figures::new(*quantity, column)).collect();
-        let finished = figures.first().map_or(0, |figures| figures.count);
+        let quantities = quantities(cell.measure);
+        let mut columns = samples.columns.clone();
+
+        // A trial in which the leader stayed has no election, neither a quick nor an unfinished one.
+        if let Some(place) = quantities.iter().position(|quantity| quantity.name == FAILOVER)
+            && let Some(failovers) = samples.columns.get(place)
+        {
+            for column in &mut columns[..place] {
+                let mut failovers = failovers.iter();
+                column.retain(|_| failovers.next() != Some(&Some(0)));
+            }
+        }
+
+        let figures = quantities
+            .iter()
+            .zip(&columns)
+            .map(|(quantity, column)| Figures::new(*quantity, column))
+            .collect();
+        let unfinished = columns.first().into_iter().flatten().filter(|value| value.is_none());
         Self {
             values: cell.values.clone(),
             trials: samples.trials,
-            unfinished: samples.trials - finished,
+            unfinished: unfinished.count() as u64,
             panicked: samples.panicked,
             figures,
             each: samples.columns.iter().map(|column| column[..told.min(column.len())].to_vec()).collect(),
         }
+    }
+
+    /// Number of trials in which the leader outlasted the fault.
+    pub(super) fn without_election(&self) -> u64 {
+        self.figures(FAILOVER).map_or(0, |failovers| failovers.count - failovers.hits())
     }
 
     /// The figures of the quantity with this name.

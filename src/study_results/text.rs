@@ -70,6 +70,13 @@ pub(super) fn notes(results: &Results) -> Vec<String> {
     let unfinished: u64 = results.cells.iter().map(|cell| cell.unfinished).sum();
     let panicked: u64 = results.cells.iter().map(|cell| cell.panicked).sum();
     let mut notes = vec!["n: the number of trials in which the quantity could be measured.".to_owned()];
+    let spared: u64 = results.cells.iter().map(|cell| cell.without_election()).sum();
+    if spared > 0 {
+        notes.push(format!(
+            "In {} the leader stayed, so there was no election to measure.",
+            counted(spared, "trial")
+        ));
+    }
     if panicked > 0 {
         notes.push(format!(
             "In {} the software under test panicked before everything was measured. The run went on without that node.",

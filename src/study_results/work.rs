@@ -4,9 +4,11 @@ use super::{Samples, key, key_with};
 use crate::files;
 use crate::files::{create_folder, write_file};
 use anyhow::anyhow;
-use squall_core::plan::{Cell, Study};
-use squall_fuzzer::runner::{Progress, trial};
+use squall_core::plan::{Cell, Measure, Study};
+use squall_core::time::Duration;
+use squall_fuzzer::runner::{Progress, watched_trial};
 use squall_fuzzer::study::Trial;
+use squall_judges::report::NOTICEABLE_WAIT;
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 use std::collections::BTreeMap;
@@ -23,6 +25,8 @@ pub(crate) struct Work<'a> {
     cells: Vec<Pending<'a>>,
     /// The folder for finished cells.
     folder: PathBuf,
+    /// The threshold for late operations in all cells, if the study measures availability.
+    late_after: Option<Duration>,
 }
 
 /// A cell in progress.
@@ -67,12 +71,13 @@ impl Pieces<'_> {
 
 impl<'a> Work<'a> {
     /// A study without any trials yet.
-    pub(crate) fn new(study: &'a Study, folder: PathBuf) -> Self {
+    pub(crate) fn new(study: &'a Study, folder: PathBuf, threads: usize) -> Self {
+        let late_after = shared_threshold(study, threads);
         let pending = |cell: &'a Cell| {
-            let key = key(study, cell, &scenario::write(&cell.plan));
+            let key = key(study, cell, &settings(cell, late_after));
             Pending { cell, samples: Samples::new(key, cell), from: None }
         };
-        Self { study, cells: study.cells.iter().map(pending).collect(), folder }
+        Self { study, cells: study.cells.iter().map(pending).collect(), folder, late_after }
     }
 
     /// The folder for finished cells.
@@ -128,7 +133,7 @@ impl<'a> Work<'a> {
     fn places(&self, trials: u64) -> BTreeMap<String, usize> {
         let unfinished =
             self.cells.iter().enumerate().filter(|(_, pending)| !pending.is_finished(self.study));
-        let key = |cell: &Cell| key_with(trials, self.study, cell, &scenario::write(&cell.plan));
+        let key = |cell: &Cell| key_with(trials, self.study, cell, &settings(cell, self.late_after));
         unfinished.map(|(place, pending)| (key(pending.cell), place)).collect()
     }
 
@@ -171,12 +176,12 @@ impl<'a> Work<'a> {
     /// Makes the missing trials, cell by cell, and keeps each finished cell.
     pub(crate) fn carry_out(&mut self, threads: usize, quiet: bool) -> anyhow::Result<()> {
         create_folder(&self.folder)?;
-        let study = self.study;
+        let (study, late_after) = (self.study, self.late_after);
         let pieces = self.pieces();
         let progress = (!quiet).then(|| Progress::of_trials(self.missing()));
         let work = |piece: u64| {
             let (place, trials) = pieces.at(piece);
-            some_trials(study, &study.cells[place], trials)
+            some_trials(study, &study.cells[place], trials, late_after)
         };
 
         let mut failure = None;
@@ -213,16 +218,48 @@ impl<'a> Work<'a> {
     }
 }
 
+/// The threshold for late operations that suits the fastest cell, by the first trial of each. With a
+/// threshold of its own, a slower cell would have less downtime.
+fn shared_threshold(study: &Study, threads: usize) -> Option<Duration> {
+    let has_service = |cell: &&Cell| cell.measure == Measure::Availability && cell.plan.clients.is_some();
+    let cells: Vec<&Cell> = study.cells.iter().filter(has_service).collect();
+
+    // A panic is reported when the trial is made again.
+    let own_threshold = |place: u64| {
+        let (watch, end) = watched_trial(cells[place as usize], study.first_seed).ok()?;
+        watch.own_threshold(end)
+    };
+    let mut lowest = None;
+    files::in_order_until_interrupted(threads, cells.len() as u64, own_threshold, |_, own| {
+        lowest = lowest.into_iter().chain(own).min();
+        files::go_on_unless(lowest == Some(NOTICEABLE_WAIT))
+    });
+    lowest
+}
+
+/// The settings on which the samples of a cell depend, as text.
+fn settings(cell: &Cell, late_after: Option<Duration>) -> String {
+    let threshold = late_after.map(|threshold| format!("late after {threshold}"));
+    scenario::write(&cell.plan) + &threshold.unwrap_or_default()
+}
+
 /// The file of the cell with this key.
 fn file(folder: &Path, key: &str) -> PathBuf {
     folder.join(key).with_extension("json")
 }
 
 /// Makes trials of a cell. Stops at the first panic.
-fn some_trials(study: &Study, cell: &Cell, trials: Range<u64>) -> anyhow::Result<Vec<Trial>> {
+fn some_trials(
+    study: &Study,
+    cell: &Cell,
+    trials: Range<u64>,
+    late_after: Option<Duration>,
+) -> anyhow::Result<Vec<Trial>> {
     let values = cell.values.join(", ");
     let of_cell = if values.is_empty() { String::new() } else { format!(" of the cell {values}") };
-    let run =
-        |seed| trial(cell, seed).map_err(|why| anyhow!("the run with seed {seed}{of_cell} panicked: {why}"));
+    let run = |seed| match watched_trial(cell, seed) {
+        Ok((watch, end)) => Ok(watch.late_after(late_after).trial(end)),
+        Err(why) => Err(anyhow!("the run with seed {seed}{of_cell} panicked: {why}")),
+    };
     trials.map(|number| run(study.first_seed + number)).collect()
 }

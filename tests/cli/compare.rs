@@ -78,7 +78,9 @@ fn each_is_held_against_the_first_seed_by_seed() {
     let figures = one["scenarios"][0]["cells"][0]["runs"]["figures"].clone();
     let without = figures.as_array().expect("figures").iter().find(|it| it["figure"] == "without_leader");
     let told = alone["runs"][0]["liveness"]["leaderless_ns"].as_f64().expect("a number");
-    assert_eq!(without.expect("every run has it")["mean"].as_f64(), Some(told));
+    let metrics = &one["against_first"][0]["metrics"];
+    let cold_start = super::comparisons::named(metrics, "cold start")["old"].as_f64().expect("a mean");
+    assert_eq!(without.expect("every run has it")["mean"].as_f64(), Some(told - cold_start));
 }
 
 #[test]
@@ -154,7 +156,8 @@ fn the_service_to_clients_comes_before_the_leaders() {
     );
     let part = |title| printed.split("## ").find(|part| part.starts_with(title)).expect(title);
     assert!(part("Overview").contains("| cold-start | pass | "), "{printed}");
-    assert!(part("Leaders").contains("| cold-start | 9"), "{printed}");
+    assert!(part("Leaders").contains("| cold-start | 100 %"), "{printed}");
+    assert!(part("cold-start").contains("| cold start | 1"), "{printed}");
 
     let (_, rows) = part("two-node-cluster").split_once("| client availability | ").expect("a row");
     let (served, later) = rows.split_once(" |").expect("a cell");

@@ -147,7 +147,8 @@ fn several_files_with_many_seeds_begin_with_their_comparison() {
     assert!(text.starts_with("fast is better than slow. Better (means): downtime 5"), "{text}");
     assert!(text.contains("same is not clearly more or less available than slow. Side by side"), "{text}");
     assert!(text.contains("medians of 20 seeds, with 95 % intervals"), "{text}");
-    assert!(text.contains("failed runs 20 of 20 0 of 20 20 of 20 downtime 1."), "{text}");
+    assert!(text.contains("failed runs 20 of 20 0 of 20 20 of 20 safety held"), "{text}");
+    assert!(text.contains("held in every run downtime 1."), "{text}");
 
     let worse = run(&[&fast, &slow], "0..10");
     assert!(

@@ -188,7 +188,7 @@ fn single_trials_are_told_by_their_seeds() {
     exits(&study(&file, &out, &["--quiet", "--seeds", "0..60000"]), 0);
     assert_eq!(
         (&parsed(&out)["each"]["seeds"], &parsed(&out)["study"]["trials"]),
-        (&50_000.into(), &60_000.into())
+        (&(300_000 / 7).into(), &60_000.into())
     );
 }
 

@@ -47,5 +47,8 @@ fn the_gate_between_two_commits_opens_and_shuts() {
     assert_eq!(run(&commands[1]).0, Some(0), "the scenario's expectations still hold");
     let (code, told) = run(&commands[2]);
     assert_eq!(code, Some(3), "{told}");
-    assert!(told.contains("mean wait got worse:") && told.ends_with("outcome: regression\n"), "{told}");
+    assert!(
+        told.contains("time without leader got worse:") && told.ends_with("outcome: regression\n"),
+        "{told}"
+    );
 }

@@ -22,6 +22,8 @@ pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
 pub use crate::run::impossible_effects::on_impossible_effect;
 pub use crate::run::judged::{JudgedRun, Run, extended_report, report};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
+#[doc(hidden)]
+pub use crate::run::one::watched_trial;
 pub use crate::run::one::{Look, Options, evidence, excerpt, extend, judge, look, simulate, trial, watch};
 pub use crate::run::panics::Panicked;
 pub use crate::run::pool::in_order;

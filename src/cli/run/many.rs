@@ -6,7 +6,7 @@ use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::files;
 use crate::files::reports::write_comparison;
-use crate::render::batch::Batch;
+use crate::render::batch::{Batch, ShortSummary};
 use crate::render::page::{Block, ODD, Page, kind_name};
 use crate::render::{batch, html, json, markdown, text, verdict_words};
 use crate::scenario_runs::{Ran, Results, Wanted, Work};
@@ -24,6 +24,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
     let wanted = Wanted {
         implementation: arguments.whose.implementation.unwrap_or_default(),
         fail_fast: arguments.fail_fast,
+        allowed_failures: arguments.allow_failures,
         check_determinism: arguments.check_determinism,
         disturb: arguments.inject_nondeterminism,
         json: arguments.is_json(),
@@ -40,6 +41,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
         has_printed: false,
         last_batch: None,
         summaries: Vec::new(),
+        json_summaries: Vec::new(),
     };
 
     let watch = Stopwatch::start();
@@ -98,6 +100,7 @@ struct Printer<'a> {
     last_batch: Option<Batch>,
     /// The summaries of scenarios that are compared. They wait for the comparison, which is the answer.
     summaries: Vec<String>,
+    json_summaries: Vec<ShortSummary>,
 }
 
 impl<'a> Printer<'a> {
@@ -114,12 +117,13 @@ impl<'a> Printer<'a> {
             self.write(|| answer::print_runs(&(before + element)));
         }
         let has_failed = ran.figures.failed();
-        let annotations = &self.output.annotations;
-        if has_failed && annotations.wanted {
-            self.without_bar(|| annotations.failed_run(&ran.scenario.name(), &ran.figures));
-        }
+        let (annotations, scenario) = (&self.output.annotations, ran.scenario);
+        let completed = self.results.add(number, ran, |run| {
+            if annotations.wanted {
+                without_bar(self.progress.as_ref(), || annotations.failed_run(&scenario.name(), run));
+            }
+        });
 
-        let completed = self.results.add(number, ran);
         if let Some(progress) = &self.progress {
             if has_failed {
                 progress.failed(self.results.total.failed);
@@ -130,7 +134,7 @@ impl<'a> Printer<'a> {
             self.take_batch(batch);
         }
 
-        let ends = has_failed && self.arguments.fail_fast;
+        let ends = self.arguments.fail_fast && !self.results.total.passes();
         if ends || is_cut { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 
@@ -140,6 +144,7 @@ impl<'a> Printer<'a> {
             self.take_batch(unfinished);
         }
         self.progress = None;
+        self.results.side_by_side.finish();
 
         // The verdict says whether all files were written.
         self.output.annotations.end();
@@ -155,6 +160,9 @@ impl<'a> Printer<'a> {
             let before = if self.results.total.runs == 0 { json::opening() } else { String::new() };
             let closing = json::closing_with(not_run, invalid, self.results.interruption(), host);
             let mut document = before + &closing;
+            if !self.json_summaries.is_empty() {
+                document = json::with_key(&document, "summaries", &self.json_summaries);
+            }
             if let Some(comparison) = self.results.side_by_side.answer() {
                 document = json::with_key(&document, "comparison", comparison);
             }
@@ -200,8 +208,7 @@ impl<'a> Printer<'a> {
                 }
             }
             Form::Text | Form::Markdown | Form::Html => self.last_batch = Some(batch),
-            // The document has each run instead.
-            Form::Json => {}
+            Form::Json => self.json_summaries.push(batch.short_summary()),
         }
     }
 
@@ -241,7 +248,7 @@ impl<'a> Printer<'a> {
             self.output.diagnose(&std::mem::take(&mut lines).trim_end());
         }
 
-        if total.failed == 0
+        if total.passes()
             && let [(first, why), others @ ..] = self.results.unjudged.as_slice()
         {
             let which = match others.len() {
@@ -257,7 +264,7 @@ impl<'a> Printer<'a> {
             }
         }
 
-        let undone = self.undone().filter(|_| total.failed == 0);
+        let undone = self.undone().filter(|_| total.passes());
         let verdict = undone.map(|why| form.styled(ODD, &verdict_words(total.verdict, Some(why))));
         lines + &total.render_as(verdict.as_deref(), &form)
     }
@@ -304,18 +311,18 @@ impl<'a> Printer<'a> {
     /// Prints to standard output, unless that has failed before.
     fn write(&mut self, print: impl FnOnce() -> anyhow::Result<()>) {
         if !self.is_mute
-            && let Err(error) = self.without_bar(print)
+            && let Err(error) = without_bar(self.progress.as_ref(), print)
         {
             self.is_mute = true;
             self.results.troubles.push(error);
         }
     }
+}
 
-    /// Hides the progress bar while `print` runs.
-    fn without_bar<T>(&self, print: impl FnOnce() -> T) -> T {
-        match &self.progress {
-            Some(progress) => progress.suspend(print),
-            None => print(),
-        }
+/// Hides the progress bar while `print` runs.
+fn without_bar<T>(progress: Option<&Progress>, print: impl FnOnce() -> T) -> T {
+    match progress {
+        Some(progress) => progress.suspend(print),
+        None => print(),
     }
 }

@@ -7,7 +7,7 @@ mod one;
 use super::fuzz::FINDINGS;
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, is_profile, one_run};
-use super::numbers::positive;
+use super::numbers::{percentage, positive};
 use super::options::{Chosen, Drawing, Form, Jobs, Printed, noting};
 use super::{Failure, Output, Status, junit};
 use crate::campaign::Group;
@@ -56,6 +56,10 @@ pub(super) struct Arguments {
     /// Stop a run at its first broken rule, and stop after the first failed run.
     #[arg(long)]
     fail_fast: bool,
+    /// Pass even if this share of each scenario's seeds misses expectations, such as 1%. Safety violations
+    /// and panics always fail.
+    #[arg(long, value_name = "PERCENT", value_parser = percentage)]
+    allow_failures: Option<f64>,
     /// Also write the report to this folder as .txt, .json, .md, .html and .svg, named after the scenario's
     /// file. A single run also gets the page of --page, and many seeds get one summary. Two to five scenarios
     /// with --seeds also get their comparison.
@@ -132,6 +136,11 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
     let Chosen { seed, seeds } =
         if arguments.drawing.is_given() { of_scenario } else { arguments.chosen.clone() };
     let work = Work { scenarios, not_run, invalid, seed, seeds };
+    if arguments.allow_failures.is_some() && work.seeds() < 2 {
+        return Err(Failure::bad_input(
+            "--allow-failures needs several seeds\nhelp: add a range, such as `--seeds 0..1000`",
+        ));
+    }
     let is_comparison = work.seeds.is_some() && work.skipped() == 0 && work.scenarios.len() <= MOST_COMPARED;
     if arguments.is_page() && work.asked() > work.seeds() && !is_comparison {
         return Err(Failure::bad_input(

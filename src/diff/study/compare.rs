@@ -4,6 +4,7 @@ use super::read::{Columns, Measured, Study};
 use crate::diff::compare::{Parameter, parameters};
 use crate::experiment::metric::{MEAN_WAIT, TIME_WITH_SERVICE, WHOLE};
 use crate::experiment::{Change, Metric, Pairs, Ruling, Values, Wish};
+use crate::study_results::FAILOVER;
 use crate::study_results::Kind;
 use serde::Serialize;
 use squall_judges::report::format::counted;
@@ -14,7 +15,7 @@ use std::ops::Range;
 pub(super) const NAMED: usize = 5;
 
 /// The quantities of an election that can regress. Those of a whole run are metrics.
-const JUDGED: [&str; 2] = ["total", "unfinished"];
+const JUDGED: [&str; 3] = ["total", "unfinished", FAILOVER];
 
 /// The changes in a study.
 #[derive(Clone, Debug, Serialize)]
@@ -106,7 +107,10 @@ impl OfStudy {
         // Reports of older versions lack the scenario's text.
         let has_both_scenarios = !old.scenario.is_empty() && !new.scenario.is_empty();
         let shared_quantities = old.quantities.len().min(new.quantities.len());
-        let mut quantities = compare_quantities(&new.quantities[..shared_quantities], &common, tolerated);
+        let failover =
+            [old, new].iter().find_map(|study| study.quantities.iter().position(|one| one.name == FAILOVER));
+        let mut quantities =
+            compare_quantities(&new.quantities[..shared_quantities], failover, &common, tolerated);
 
         // Reports without a mean wait measured the time with service without a deadline.
         let has_deadline =
@@ -164,17 +168,26 @@ fn common_cells<'a>(old: &'a Study, new: &'a Study, seeds: &Range<u64>) -> Vec<C
     common
 }
 
+/// Reads a value from the columns of a cell, for the trial at some place.
+type ValueOfTrial<'a> = dyn Fn(&[&[Option<u64>]], usize) -> Option<u64> + 'a;
+
 /// The changes in whether runs finish, and then those of each measured quantity.
-fn compare_quantities(measured: &[Measured], common: &[CommonCell<'_>], tolerated: f64) -> Vec<OfQuantity> {
-    let compare = |quantity: &Measured, column: usize, value: fn(Option<u64>) -> Option<u64>| {
+/// `failover` is the column that says whether a trial had an election, in the reports that have it.
+fn compare_quantities(
+    measured: &[Measured],
+    failover: Option<usize>,
+    common: &[CommonCell<'_>],
+    tolerated: f64,
+) -> Vec<OfQuantity> {
+    let compare = |quantity: &Measured, value: &ValueOfTrial<'_>| {
         let mut cells = Vec::new();
         for cell in common {
-            let pairs_in = |column: Option<usize>| {
-                let by_seed =
-                    column.into_iter().flat_map(|column| cell.old[column].iter().zip(cell.new[column]));
-                Pairs::known(by_seed.map(|(old, new)| (value(*old), value(*new))))
+            let pairs_by = |value: &ValueOfTrial<'_>| {
+                let trials = 0..cell.old[0].len();
+                Pairs::known(trials.map(|trial| (value(&cell.old, trial), value(&cell.new, trial))))
             };
-            let pairs = pairs_in(Some(column));
+            let pairs_in = |column: Option<usize>| pairs_by(&|columns, trial| columns[column?][trial]);
+            let pairs = pairs_by(value);
 
             // The tolerance is given as a fraction, and is needed in the unit of the quantity.
             let tolerated = Some(match quantity.kind {
@@ -203,10 +216,13 @@ fn compare_quantities(measured: &[Measured], common: &[CommonCell<'_>], tolerate
         kind: Kind::YesNo,
         meaning: "whether the run ended before what is measured had happened".into(),
     };
-    let mut quantities = vec![compare(&unfinished, 0, |value| Some(u64::from(value.is_none())))];
+    let mut quantities = vec![compare(&unfinished, &|columns, trial| {
+        let needed_no_election = failover.and_then(|column| columns.get(column)?[trial]) == Some(0);
+        Some(u64::from(columns[0][trial].is_none() && !needed_no_election))
+    })];
 
     for (column, quantity) in measured.iter().enumerate() {
-        quantities.push(compare(quantity, column, |value| value));
+        quantities.push(compare(quantity, &|columns, trial| columns[column][trial]));
     }
     quantities
 }
@@ -237,11 +253,11 @@ fn comparable(old: &Study, new: &Study) -> Result<(), String> {
     let old = names(old);
     let new = names(new);
 
-    // Earlier versions measured availability by its first four quantities alone.
-    let is_availability = |names: &[String]| names.first().is_some_and(|name| name == "leader availability");
-    let is_extended =
-        is_availability(&old) && is_availability(&new) && old.iter().zip(&new).all(|(old, new)| old == new);
-    if old != new && !is_extended {
+    // Later versions add quantities at the end. Only `deposed` tells a stable leader from a first one.
+    let is_of_stable_leader = |names: &[String]| names.iter().any(|name| name == "deposed");
+    let is_extended = is_of_stable_leader(&old) == is_of_stable_leader(&new)
+        && old.iter().zip(&new).all(|(old, new)| old == new);
+    if !is_extended {
         let differs = |all: &[String], others: &[String]| {
             all.iter().find(|name| !others.contains(name)).cloned().unwrap_or_else(|| "less".into())
         };

@@ -22,11 +22,9 @@ const LONGEST_WAIT: Duration = Duration::from_secs(600);
 /// their number.
 const LONGEST_QUIET: Duration = Duration::from_secs(10);
 
-/// Among the values of a [`Measure::Election`]: the time from the fault to the first candidacy.
-const TIME_TO_DETECT: usize = 1;
-
-/// Among the values of a [`Measure::Election`]: the time from the first candidacy to the new leader.
-const TIME_TO_ELECT: usize = 2;
+/// Among the values of a [`Measure::Election`]: the time until a leader was elected that all nodes then heard
+/// from. Timers that are too short elect quickly, but depose their leaders as quickly.
+const ESTABLISHED: usize = 8;
 
 /// Among the values of a [`Measure::Election`]: the number of terms that had candidates.
 const TERMS: usize = 4;
@@ -95,7 +93,7 @@ pub(crate) fn quiet_time(plan: &Plan) -> Duration {
 
 /// The nanoseconds from the crash to the next leader in a [`crash`] trial; `None` if no leader came.
 pub(crate) fn failover_time(trial: &Trial) -> Option<u64> {
-    Some(value(trial, TIME_TO_DETECT)? + value(trial, TIME_TO_ELECT)?)
+    value(trial, ESTABLISHED)
 }
 
 /// Whether an election followed the fault of a trial that was made by [`crash`].

@@ -1,11 +1,13 @@
 //! The summary of many runs as JSON.
 
 use super::clients::{Element, Lost};
+use super::each::Further;
 use super::intervals::Estimate;
 use super::periods::Statistics;
-use super::{Batch, CauseSum, MetDespiteOutage, OfSeed, SUMMARISED, Share, Shares, Standstills, Waived};
+use super::{
+    Allowance, Batch, CauseSum, MetDespiteOutage, OfSeed, SUMMARISED, Share, Shares, Standstills, Waived,
+};
 use crate::experiment::metric::{DOWNTIME, ELECTIONS, LEADERLESS, LONGEST_OUTAGE};
-use crate::experiment::{Recovery, Traffic};
 use crate::render::json::versioned;
 use crate::render::service_json::Service;
 use serde::Serialize;
@@ -26,12 +28,13 @@ impl Batch {
             replay: run.replay.as_deref(),
         });
         let each = self.each.iter().zip(&self.further);
-        let each = each.map(|(figures, &(counters, recovery, service))| Run {
-            figures,
-            counters,
-            recovery,
-            service: Service::new(&service),
-        });
+        let each =
+            each.map(|(figures, further)| Run { figures, further, service: Service::new(&further.service) });
+
+        // Programs read this key, which earlier versions wrote for most scenarios.
+        let mut causes = self.causes.clone();
+        causes.entry(Cause::SplitVote).or_default();
+
         versioned(&Document {
             scenario: &self.scenario,
             file: &self.file,
@@ -43,6 +46,7 @@ impl Batch {
             failed: self.total.failed,
             statement: self.statement(),
             verdict: self.total.verdict,
+            allowed_failures: self.allowance,
             liveness_not_judged: self.unjudged,
             lost_writes: Some(&self.lost_writes).filter(|lost| !lost.is_empty()),
             digest: self.total.digest,
@@ -60,8 +64,7 @@ impl Batch {
             },
             client_groups: self.groups.elements(),
             vacant: self.vacant.statistics(),
-            cold_starts: self.cold_starts.statistics(),
-            failovers: self.failovers.statistics(),
+            of_elections: self.of_elections(),
             met_despite_outage: self.met_despite_outage.as_ref(),
             idle: self.idle.all(),
             leaderless_ns_per_run: mean(LEADERLESS),
@@ -71,7 +74,7 @@ impl Batch {
                 interval: Some(self.failed_share()),
                 ..Mean::default()
             },
-            causes: self.causes.clone(),
+            causes,
             no_progress: &self.standstills,
             elections: self.series(ELECTIONS).values.iter().sum(),
             highest_term: self.terms.map_or(0, |(terms, _)| terms),
@@ -81,9 +84,29 @@ impl Batch {
         })
     }
 
+    pub(crate) fn short_summary(&self) -> ShortSummary {
+        ShortSummary {
+            scenario: self.scenario.clone(),
+            file: self.file.clone(),
+            verdict: self.total.verdict,
+            allowed_failures: self.allowance,
+            of_elections: self.of_elections(),
+        }
+    }
+
+    fn of_elections(&self) -> OfElections {
+        OfElections {
+            cold_starts: self.elections.cold_starts.statistics(),
+            failovers: self.elections.failovers.statistics(),
+            interruptions: self.elections.interruptions.statistics(),
+            election_figures: self.elections.document(),
+            unsafe_runs: self.unsafe_runs,
+        }
+    }
+
     /// A share over all runs together. `share` gives the part and the whole in one run.
     fn availability(&self, share: fn(&OfSeed, &ServiceFigures) -> (u64, u64)) -> Availability {
-        let each = self.each.iter().zip(&self.further).map(|(run, (.., service))| share(run, service));
+        let each = self.each.iter().zip(&self.further).map(|(run, further)| share(run, &further.service));
         let mut shares = Shares::default();
         each.clone().zip(&self.each).for_each(|(share, run)| shares.add(Share::of(share), run.seed));
         Availability {
@@ -109,6 +132,8 @@ struct Document<'a> {
     failed: u64,
     statement: String,
     verdict: RunVerdict,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    allowed_failures: Option<Allowance>,
     /// Why runs that passed could not have failed by liveness; left out if they could.
     #[serde(skip_serializing_if = "Option::is_none")]
     liveness_not_judged: Option<&'static str>,
@@ -124,11 +149,11 @@ struct Document<'a> {
     /// Left out if the scenario names no group and no client was cut off.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     client_groups: Vec<Element>,
-    /// Cold starts and failovers together.
+    /// All periods without an effective leader.
     #[serde(flatten)]
     vacant: Statistics,
-    cold_starts: Statistics,
-    failovers: Statistics,
+    #[serde(flatten)]
+    of_elections: OfElections,
     #[serde(skip_serializing_if = "Option::is_none")]
     met_despite_outage: Option<&'a MetDespiteOutage>,
     /// The faults and defences that had no effect in any run; left out if there are none.
@@ -148,11 +173,32 @@ struct Document<'a> {
 }
 
 #[derive(Serialize)]
+struct OfElections {
+    cold_starts: Statistics,
+    failovers: Statistics,
+    interruptions: Statistics,
+    election_figures: super::elections::Document,
+    unsafe_runs: u64,
+}
+
+/// The part of a summary that follows the runs in `run --seeds --json`.
+#[derive(Serialize)]
+pub(crate) struct ShortSummary {
+    scenario: String,
+    file: String,
+    verdict: RunVerdict,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    allowed_failures: Option<Allowance>,
+    #[serde(flatten)]
+    of_elections: OfElections,
+}
+
+#[derive(Serialize)]
 struct Run<'a> {
     #[serde(flatten)]
     figures: &'a OfSeed,
-    counters: Option<Traffic>,
-    recovery: Option<Recovery>,
+    #[serde(flatten)]
+    further: &'a Further,
     service: Service,
 }
 

@@ -1,9 +1,10 @@
 //! The figures of each run in a summary, by which two summaries are compared.
 
 use super::Figures;
+use crate::experiment::{Comparable, ElectionFigures, Recovery, Traffic};
 use serde::Serialize;
 use squall_core::trace::Digest;
-use squall_judges::report::RunVerdict;
+use squall_judges::report::{RunVerdict, ServiceFigures};
 
 /// The figures of a run in the JSON summary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -49,7 +50,7 @@ impl OfSeed {
             reason: run.reason.as_deref().map(Box::from),
             simulated_ns: run.trial.length,
             leaderless_ns: run.trial.leaderless,
-            spans: u32::try_from(run.vacant().count()).unwrap_or(u32::MAX),
+            spans: u32::try_from(run.spans.len()).unwrap_or(u32::MAX),
             longest_ns: run.trial.longest_leaderless,
             elections: run.trial.elections,
             leader_changes: run.trial.leader_changes,
@@ -63,5 +64,28 @@ impl OfSeed {
     /// The time with an effective leader, and all time, in nanoseconds.
     pub fn with_leader(&self) -> (u64, u64) {
         (self.simulated_ns - self.leaderless_ns.min(self.simulated_ns), self.simulated_ns)
+    }
+}
+
+/// The figures of a run for which the released [`OfSeed`] has no fields.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Further {
+    counters: Option<Traffic>,
+    recovery: Option<Recovery>,
+    #[serde(skip)]
+    pub(super) service: ServiceFigures,
+    election_figures: Option<ElectionFigures>,
+    comparable: Option<Comparable>,
+}
+
+impl Further {
+    pub(super) fn new(run: &Figures) -> Self {
+        Self {
+            counters: run.trial.traffic,
+            recovery: run.trial.recovery,
+            service: run.service,
+            election_figures: run.trial.election_figures,
+            comparable: run.trial.comparable.clone(),
+        }
     }
 }

@@ -10,7 +10,7 @@ use crate::render::load::Load;
 use crate::render::page::{FAINT, Form, Grid, ODD, Page};
 use crate::render::text::effect_rows;
 use anstyle::Style;
-use squall_judges::report::format::{count, counted, percent};
+use squall_judges::report::format::{counted, percent};
 use squall_judges::report::{Cause, option_for, program_for, shell_word};
 
 /// The metrics of the table, the most telling first.
@@ -33,7 +33,11 @@ impl Batch {
         Page::screen(form, last_lines, |page, most| {
             let statement = self.statement();
             let (answer, confidence) = statement.split_once(": ").unwrap_or((&statement, ""));
-            let but = if self.excused.runs > 0 && !self.failed() { ", but unsafe" } else { "" };
+            let but = match self.total.passes() {
+                true if self.excused.runs > 0 => ", but unsafe",
+                true if self.failed() => ", which is allowed",
+                _ => "",
+            };
             page.title(&self.scenario, &format!("{answer}{but}  ({}{})", self.seeds_text(), self.with()));
             if self.total.runs < self.seeds.end - self.seeds.start {
                 page.paragraph(&self.ended(), ODD);
@@ -51,6 +55,7 @@ impl Batch {
         if self.excused.runs > 0 {
             page.paragraph(&self.excused.explanation(), ODD);
         }
+        self.show_allowance(page);
         self.failures.show("", most.div_ceil(3), page);
         self.headline().iter().for_each(|headline| page.paragraph(headline, Style::new()));
         if let Some(met) = &self.met_despite_outage {
@@ -61,7 +66,7 @@ impl Batch {
         }
 
         page.gap();
-        page.grid(self.service(most.saturating_add(2)));
+        page.grid(self.service(if most > 1 { most.saturating_add(2) } else { 1 }));
         page.gap();
         page.grid(self.events(most));
 
@@ -121,18 +126,24 @@ impl Batch {
 
     /// The elections, the faults and the defences.
     fn events(&self, most: usize) -> Grid {
-        let mut rows = Vec::new();
-        rows.extend(self.cold_starts.line().map(|line| ("cold starts", line)));
-        rows.extend(self.failovers.line().map(|line| ("failovers", line)));
-        rows.extend(self.failovers.histogram().map(|line| ("", line)));
-        rows.extend(self.main_causes().map(|line| ("no leader", line)));
-        rows.extend((self.split_votes > 0).then(|| ("split votes", count(self.split_votes))));
+        let mut rows = self.elections.rows(most > 1);
+        rows.extend(self.main_causes().filter(|_| most > 1).map(|line| ("no leader", line)));
         rows.extend(effect_rows(&self.effects, most, most));
+        rows.push(("safety", self.safety()));
 
         let mut grid =
             Grid::with_head([format!("in {}", counted(self.total.runs, "run")), "together".into()]);
         rows.into_iter().for_each(|(label, text)| grid.faint_first(vec![label.into(), text]));
         grid
+    }
+
+    /// Whether the safety rules held.
+    pub(super) fn safety(&self) -> String {
+        match (self.unsafe_runs, self.undecided_runs) {
+            (0, 0) => "held in every run".into(),
+            (0, undecided) => format!("undecided in {}", counted(undecided, "run")),
+            (broken, _) => format!("violated in {}", counted(broken, "run")),
+        }
     }
 
     /// The causes of the time without a leader; none if there was only the cold start.

@@ -2,11 +2,13 @@
 
 use super::intervals::{range, range_or_why};
 use super::shares::greatest;
+use crate::render::elections::UNFINISHED;
 use crate::render::page::{Grid, Page};
 use crate::render::strip::bar;
 use crate::render::times::{short_mean, short_ns};
 use serde::Serialize;
 use squall_core::statistics::{Interval, Missing, has_percentile, percentile};
+use squall_core::time::Duration;
 use squall_judges::report::Summary;
 use squall_judges::report::format::count;
 use std::collections::BTreeMap;
@@ -21,8 +23,10 @@ const MOST_BINS: usize = 30;
 /// The periods of all runs. Times are in nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub(in crate::render) struct Periods {
-    /// In the order of the runs.
-    pub(in crate::render) lengths: Vec<u64>,
+    /// In the order of the runs. An unfinished one has the `run_length`, so that it ranks longest.
+    lengths: Vec<u64>,
+    run_length: u64,
+    unfinished: u64,
     /// How many each run had. Intervals need that, because the periods of one run are not independent.
     counts: Vec<u32>,
     /// The longest, and its seed.
@@ -38,15 +42,36 @@ pub(super) struct Statistics {
 }
 
 impl Periods {
-    /// Adds those of the next run.
-    pub(super) fn add(&mut self, lengths: impl IntoIterator<Item = u64>, seed: u64) {
+    /// No periods yet, for runs of this length.
+    pub(super) fn new(run_length: Duration) -> Self {
+        Self { run_length: run_length.nanos(), ..Self::default() }
+    }
+
+    /// Adds those of the next run. An unfinished one has no length.
+    pub(super) fn add(&mut self, lengths: impl IntoIterator<Item = Option<u64>>, seed: u64) {
         let mut periods = 0;
         for length in lengths {
+            self.unfinished += u64::from(length.is_none());
+            let length = length.unwrap_or(self.run_length);
             self.lengths.push(length);
             greatest(&mut self.longest, length, seed);
             periods += 1;
         }
         self.counts.push(periods);
+    }
+
+    /// The lengths as they were added.
+    pub(in crate::render) fn lengths(&self) -> Vec<Option<u64>> {
+        self.lengths.iter().map(|length| self.finished(*length)).collect()
+    }
+
+    /// A length, unless it stands for an unfinished period.
+    fn finished(&self, length: u64) -> Option<u64> {
+        (self.unfinished == 0 || length < self.run_length).then_some(length)
+    }
+
+    fn text(&self, length: u64) -> String {
+        self.finished(length).map_or(UNFINISHED.into(), short_ns)
     }
 
     /// A heading and a table, if there are any periods.
@@ -57,23 +82,26 @@ impl Periods {
 
         let mut grid = Grid::with_head(["figure", "length", "95 % interval"]).numbers([1]);
         let mean = self.lengths.iter().map(|length| u128::from(*length)).sum::<u128>() / u128::from(periods);
-        grid.rows.push(vec![
-            "mean".into(),
-            short_ns(mean as u64),
-            range_or_why(self.mean_interval(), &short_mean),
-        ]);
+        if self.unfinished == 0 {
+            grid.rows.push(vec![
+                "mean".into(),
+                short_ns(mean as u64),
+                range_or_why(self.mean_interval(), &short_mean),
+            ]);
+        }
 
         let mut sorted = self.lengths.clone();
         sorted.sort_unstable();
         for ((name, tenths), interval) in self.percentile_intervals() {
             if let Some(length) = percentile(&sorted, tenths).filter(|_| has_percentile(periods, tenths)) {
-                let interval =
-                    interval.map_or(Missing::TooFew.text().into(), |known| range(known, &short_mean));
-                grid.rows.push(vec![name.into(), short_ns(length), interval]);
+                let interval = interval.map_or(Missing::TooFew.text().into(), |known| {
+                    range(known, &|end| self.text(end.round() as u64))
+                });
+                grid.rows.push(vec![name.into(), self.text(length), interval]);
             }
         }
 
-        grid.rows.push(vec![format!("max, with seed {seed}"), short_ns(longest), String::new()]);
+        grid.rows.push(vec![format!("max, with seed {seed}"), self.text(longest), String::new()]);
         let has_interval = grid.rows[1..].iter().any(|row| !["", Missing::TooFew.text()].contains(&&*row[2]));
         page.grid(if has_interval { grid } else { grid.without(&[2]) });
     }
@@ -85,18 +113,26 @@ impl Periods {
         sorted.sort_unstable();
 
         let periods = sorted.len() as u64;
+        if self.unfinished == periods {
+            return Some(format!("{} {UNFINISHED} (seed {seed})", count(periods)));
+        }
+
         let mut line = format!("{}: ", count(periods));
         for (name, tenths) in PERCENTILES[..3].iter().filter(|(_, tenths)| has_percentile(periods, *tenths)) {
-            line += &format!("{name} {}, ", short_ns(percentile(&sorted, *tenths)?));
+            let length = self.finished(percentile(&sorted, *tenths)?);
+            line.extend(length.map(|length| format!("{name} {}, ", short_ns(length))));
         }
-        Some(line + &format!("max {} (seed {seed})", short_ns(longest)))
+        Some(match self.unfinished {
+            0 => format!("{line}max {} (seed {seed})", short_ns(longest)),
+            unfinished => format!("{line}{} {UNFINISHED} (seed {seed})", count(unfinished)),
+        })
     }
 
     /// The distribution as bars between the shortest and the longest; none if it would show only chance.
     pub(super) fn histogram(&self) -> Option<String> {
         let (&shortest, (longest, _)) = self.lengths.iter().min().zip(self.longest)?;
         let mut bins = vec![0; (self.lengths.len() / 2).min(MOST_BINS)];
-        if bins.len() < FEWEST_BINS || shortest == longest {
+        if bins.len() < FEWEST_BINS || shortest == longest || self.unfinished > 0 {
             return None;
         }
 
@@ -120,12 +156,16 @@ impl Periods {
     pub(in crate::render) fn marks(&self) -> Vec<(f64, (u64, u64))> {
         let marks = self.percentile_intervals().filter_map(|((_, tenths), interval)| {
             let Interval { low, high } = interval?;
+            self.finished(high as u64)?;
             Some((1.0 - tenths as f64 / 1_000.0, (low.max(0.0) as u64, high.max(0.0) as u64)))
         });
         marks.collect()
     }
 
     fn mean_interval(&self) -> Result<Interval, Missing> {
+        if self.unfinished > 0 {
+            return Err(Missing::Unfinished);
+        }
         let mut lengths = self.lengths.iter();
         let mut sums = Vec::new();
         for &periods in self.counts.iter().filter(|periods| **periods > 0) {

@@ -1,21 +1,18 @@
 //! The summary of many runs as text, and as blocks for the other forms.
 
 use super::intervals::{Average, range_or_why};
-use super::{Batch, CauseSum, Figures, LISTED, Periods, SUMMARISED};
+use super::{Allowance, Batch, CauseSum, Figures, LISTED, SUMMARISED};
 use crate::experiment::metric::WASTE;
 use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
-use crate::render::text;
 use crate::render::times::short_ns;
+use crate::render::{elections, text};
 use anstyle::Style;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
 use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_for, program_for, shell_word};
 use std::ops::Range;
-
-const COLD_STARTS: &str = "Cold starts";
-const FAILOVERS: &str = "Failovers";
 
 /// The parts of the summary.
 pub(in crate::render) struct Parts {
@@ -50,11 +47,13 @@ impl Batch {
         report: fn(&ExtendedReport, &Form<'_>) -> String,
     ) -> String {
         let mut page = Page::new(form);
-        if !brief || self.failed() || !self.lost_writes.is_empty() {
-            page.title(&self.scenario, &format!("{}, {}{}", self.file, self.seeds_text(), self.with()));
-            self.lost_writes.show(self.total.runs, &mut page);
-            page.package(self.implementation);
+        if brief && self.total.passes() && self.lost_writes.is_empty() {
+            return page.text;
         }
+
+        page.title(&self.scenario, &format!("{}, {}{}", self.file, self.seeds_text(), self.with()));
+        self.lost_writes.show(self.total.runs, &mut page);
+        page.package(self.implementation);
         if !brief {
             page.gap();
             self.summary(&mut page);
@@ -62,6 +61,7 @@ impl Batch {
             self.causes(&mut page);
         }
         self.failures(&mut page);
+        self.show_allowance(&mut page);
         if let Some(first) = &self.first {
             page.gap();
             page.text += &report(first, form);
@@ -182,13 +182,16 @@ impl Batch {
     }
 
     fn spans(&self, page: &mut Page<'_>) {
-        self.cold_starts.show(COLD_STARTS, "until the first leader", page);
-        self.failovers.show(FAILOVERS, "from the loss of a leader until the next", page);
-        if self.vacant.lengths.is_empty() {
-            return;
+        page.heading("Elections", "in all runs together");
+        let mut grid = Grid { names: &["figure", "value"], ..Grid::default() };
+        for (label, text) in self.elections.rows(false).into_iter().chain([("safety", self.safety())]) {
+            grid.faint_first(vec![label.into(), text]);
         }
+        page.grid(grid);
+        page.legend(&elections::LEGEND);
+
+        self.elections.show_periods(page);
         page.legend(&[
-            "If a run ended without a leader, its last period counts only until then.".into(),
             format!(
                 "too few: there is too little data for an interval. A mean needs {FEWEST} runs. A percentile needs \
                  20 runs with such a period, and ten longer periods. A median needs 10 runs if none has several."
@@ -235,12 +238,9 @@ impl Batch {
         }
     }
 
-    /// The periods for a chart, and their name: the failovers, or the cold starts if no leader was lost.
-    pub(in crate::render) fn charted_periods(&self) -> (&'static str, &Periods) {
-        if self.failovers.lengths.is_empty() {
-            (COLD_STARTS, &self.cold_starts)
-        } else {
-            (FAILOVERS, &self.failovers)
+    pub(super) fn show_allowance(&self, page: &mut Page<'_>) {
+        if let Some(words) = self.allowance.and_then(Allowance::words) {
+            page.paragraph(&words, Style::new());
         }
     }
 
@@ -248,10 +248,11 @@ impl Batch {
     pub(in crate::render) fn replay(&self) -> String {
         let Range { start, end } = self.seeds;
         format!(
-            "{} run {} --seeds {start}..{end}{}",
+            "{} run {} --seeds {start}..{end}{}{}",
             program_for(self.implementation),
             shell_word(&self.file),
-            option_for(self.implementation)
+            option_for(self.implementation),
+            self.allowance.map_or(String::new(), Allowance::option)
         )
     }
 

@@ -11,7 +11,7 @@ use squall_judges::report::format::count;
 /// The summary as a self-contained page. `kind` names kinds of message.
 pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
     let parts = batch.parts(kind);
-    let (name, periods) = batch.charted_periods();
+    let (name, periods) = batch.elections.charted();
     let body = html! {
         h1 { (batch.scenario) }
         (blocks(&parts.lost_writes))
@@ -22,7 +22,7 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
         (outcomes(batch))
         (blocks(&parts.failed))
         (blocks(&parts.spans))
-        @if let Some(chart) = charts::vacancies(name, periods.lengths.clone(), periods.marks()) { (chart.captioned()) }
+        @if let Some(chart) = charts::vacancies(name, periods.lengths(), periods.marks()) { (chart.captioned()) }
         (blocks(&parts.causes))
         (causes(batch))
     };
@@ -31,9 +31,9 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
 
 /// The distribution of failovers, or else of cold starts, as an SVG file; none if there are too few.
 pub fn picture(batch: &Batch) -> Option<String> {
-    let (name, periods) = batch.charted_periods();
+    let (name, periods) = batch.elections.charted();
     let title = format!("{name}: {}", title(batch));
-    charts::vacancies(&title, periods.lengths.clone(), periods.marks()).map(|chart| chart.file())
+    charts::vacancies(&title, periods.lengths(), periods.marks()).map(|chart| chart.file())
 }
 
 fn title(batch: &Batch) -> String {

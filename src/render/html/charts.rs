@@ -73,25 +73,33 @@ impl<'a> Chart<'a> {
 /// the share of longer periods, and two lengths.
 pub(super) fn vacancies(
     title: &str,
-    mut lengths: Vec<u64>,
+    lengths: Vec<Option<u64>>,
     marks: Vec<(f64, (u64, u64))>,
 ) -> Option<Chart<'static>> {
+    // An unfinished period has no length, and is longer than any time in the chart.
+    let all = lengths.len();
+    let mut lengths: Vec<u64> = lengths.into_iter().flatten().collect();
     if lengths.len() < LEAST {
         return None;
     }
     lengths.sort_unstable();
-    let about = format!(
-        "The share of {} periods that lasted longer than a given time. Half lasted at most {}, the longest {}.",
-        count(lengths.len() as u64),
-        short_ns(median(&lengths).unwrap_or(0)),
-        short_ns(lengths[lengths.len() - 1])
-    );
-    Some(Chart::new(("vacancies", title, &about), move |frame| distribution(frame, &lengths, &marks)))
+    let range = match all - lengths.len() {
+        0 => format!(
+            "Half lasted at most {}, the longest {}",
+            short_ns(median(&lengths).unwrap_or(0)),
+            short_ns(lengths[all - 1])
+        ),
+        unfinished => format!("Unfinished: {}", count(unfinished as u64)),
+    };
+    let about =
+        format!("The share of {} periods that lasted longer than a given time. {range}.", count(all as u64));
+    Some(Chart::new(("vacancies", title, &about), move |frame| {
+        distribution(frame, &lengths, all as f64, &marks)
+    }))
 }
 
-/// The chart of sorted lengths.
-fn distribution(frame: Frame, lengths: &[u64], marks: &[(f64, (u64, u64))]) -> Drawing {
-    let all = lengths.len() as f64;
+/// The chart of `all` periods, given the sorted lengths of the finished ones.
+fn distribution(frame: Frame, lengths: &[u64], all: f64, marks: &[(f64, (u64, u64))]) -> Drawing {
     let mut least = 0.1;
     while least > 1.0 / all {
         least /= 10.0;
@@ -108,6 +116,9 @@ fn distribution(frame: Frame, lengths: &[u64], marks: &[(f64, (u64, u64))]) -> D
             path += &format!("H{}V{}", n(x), n(y));
             drawn = x;
         }
+    }
+    if all > lengths.len() as f64 {
+        path += &format!("H{}", n(frame.right()));
     }
     let levels = std::iter::successors(Some(1.0), |share| (*share > least * 1.5).then(|| share / 10.0));
     let whiskers: String = marks

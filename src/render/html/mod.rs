@@ -46,7 +46,8 @@ pub(crate) fn render_linked(
     undone: Option<&str>,
 ) -> String {
     let parts = text::parts(report, kind);
-    let lengths = super::figures::failovers(report);
+    let failovers = report.election_record.failovers().iter();
+    let lengths = failovers.map(|failover| failover.leader.map(|_| failover.length().nanos())).collect();
     let body = html! {
         h1 { (report.scenario) }
         (blocks(&parts.harm))

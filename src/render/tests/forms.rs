@@ -213,7 +213,11 @@ fn of_many_spans_the_longest_are_shown() {
     assert_eq!(report.elections.len(), 51);
     let text = shown(&report, 80, false);
     assert!(text.contains("Shown are the 20 longest, in order of time."));
-    assert_eq!(text.lines().filter(|line| line.ends_with("n1     1")).count(), 20);
+    assert_eq!(text.lines().filter(|line| line.contains("ms  none ")).count(), 20, "{text}");
+    assert!(
+        text.contains("0 failovers") && text.contains("Interruptions: 50, the longest 14.0ms."),
+        "{text}"
+    );
 }
 
 #[test]

@@ -67,7 +67,7 @@ fn a_span_that_goes_on_at_the_end_counts_to_the_end() {
     let elections = measured(&s, 3).elections(at(2000));
     assert_eq!((elections[1].from, elections[1].vacant), (at(500), ms(1500)));
     assert_eq!((elections[1].detect, elections[1].elect), (Some(ms(200)), None));
-    assert_eq!((elections[1].terms, elections[1].split_votes, elections[1].leader), (1, 1, None));
+    assert_eq!((elections[1].terms, elections[1].split_votes, elections[1].leader), (1, 0, None));
 }
 
 #[test]

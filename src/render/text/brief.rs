@@ -3,6 +3,7 @@
 
 use super::clients::{availability_line, group_line, latency_line, unserved_group, wait_line};
 use super::outages::{blamed_faults, failed_operations, lists_leaderless};
+use crate::render::elections::failover_line;
 use crate::render::figures::lagging;
 use crate::render::load::{Load, period_of};
 use crate::render::page::{FAINT, Form, Grid, Page};
@@ -125,6 +126,7 @@ impl Page<'_> {
         latency_line(&report.clients).into_iter().for_each(|line| row("latency", line));
         wait_line(&report.clients).into_iter().for_each(|line| row("wait", line));
         leaderless_line(report).into_iter().for_each(|line| row("leader", line));
+        failover_line(&report.election_record).into_iter().for_each(|line| row("failover", line));
         slow_line(report).into_iter().for_each(|line| row("slow", line));
         if let Some(worst) = report.worst_group() {
             let mut name = "worst";
@@ -254,10 +256,10 @@ impl Page<'_> {
 fn leaderless_line(report: &ExtendedReport) -> Option<String> {
     let first = report.elections.first().filter(|_| !lists_leaderless(report))?;
     let total = short(report.leaderless());
-    Some(match (first.is_failover(), report.elections.len()) {
-        (true, _) => format!("none for {total}"),
-        (false, 1) => format!("none for the first {total}"),
-        (false, _) => format!("none for {total}, {} of it at the cold start", short(first.vacant)),
+    Some(match (first.is_cold_start(), report.elections.len()) {
+        (false, _) => format!("none for {total}"),
+        (true, 1) => format!("none for the first {total}"),
+        (true, _) => format!("none for {total}, {} of it at the cold start", short(first.vacant)),
     })
 }
 

@@ -18,18 +18,26 @@ fn text_of(name: &str) -> String {
     fs::read_to_string(crate::common::path(&case(name))).expect("a case")
 }
 
-fn printed(arguments: &[&str]) -> String {
+pub(super) fn printed(arguments: &[&str]) -> String {
     stdout(&squall(arguments)).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-fn json(arguments: &[&str]) -> Value {
+pub(super) fn json(arguments: &[&str]) -> Value {
     let output = squall(arguments.iter().chain(&["--json"]));
     serde_json::from_str(&stdout(&output)).unwrap_or_else(|_| panic!("{}", stderr(&output)))
 }
 
-fn report(scenario: &str, seeds: &str) -> Value {
+pub(super) fn report(scenario: &str, seeds: &str) -> Value {
     let (_folder, file) = written(scenario);
     json(&["run", &file, "--seeds", seeds])
+}
+
+/// A report whose runs have only their own figures, as those of earlier versions do.
+pub(super) fn without_yardstick(mut report: Value) -> Value {
+    for run in report["runs"].as_array_mut().expect("a list") {
+        run["comparable"].take();
+    }
+    report
 }
 
 fn study(scenario: &str) -> Value {
@@ -39,12 +47,12 @@ fn study(scenario: &str) -> Value {
     json(&["study", &file, "--out", folder.path().join("out").to_str().expect("a path")])
 }
 
-fn diff(reports: [Value; 2]) -> Value {
+pub(super) fn diff(reports: [Value; 2]) -> Value {
     let [(_old, old), (_new, new)] = reports.map(|report| written(report.to_string()));
     json(&["diff", &old, &new])
 }
 
-fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
+pub(super) fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
     list.as_array().expect("a list").iter().find(|item| item["name"] == name).expect(name)
 }
 
@@ -120,7 +128,11 @@ fn stuck_clients_are_a_regression_with_the_same_figures_in_runs_and_studies() {
     assert_eq!(named(of_runs, "messages")["ruling"], "changed", "fewer only because less is served");
     assert_ne!(named(of_runs, "p99 latency")["ruling"], "better");
 
-    for quantity in &of_study["study"]["quantities"].as_array().expect("a list")[1..] {
+    // A study covers whole runs, with their cold starts.
+    let of_runs =
+        &diff(scenarios.each_ref().map(|text| without_yardstick(report(text, "0..10"))))["metrics"]["crash"];
+    let quantities = &of_study["study"]["quantities"].as_array().expect("a list")[1..];
+    for quantity in quantities.iter().filter(|quantity| quantity["name"] != "late after") {
         let name = quantity["name"].as_str().expect("a name");
         let (cell, metric) = (&quantity["cells"][0], named(of_runs, name));
         let divisor = if name == "throughput" { 1_000.0 } else { 1.0 };

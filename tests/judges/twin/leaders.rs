@@ -31,6 +31,9 @@ pub struct Moment {
     pub leader: Option<(NodeId, Term)>,
     /// The members that its messages reach.
     pub reached: BTreeSet<NodeId>,
+    /// The node with the role of leader in the highest term, effective or not, and its members.
+    pub highest: Option<NodeId>,
+    pub members: Members,
 }
 
 /// A node took another role, or the same in another term.
@@ -230,7 +233,8 @@ impl<'a> Cluster<'a> {
     }
 
     fn moment(&self, at: Time) -> Moment {
-        let nobody = Moment { at, leader: None, reached: BTreeSet::new() };
+        let nobody =
+            Moment { at, leader: None, reached: BTreeSet::new(), highest: None, members: Members::default() };
         let leaders = self.nodes.iter().rev().filter(|(_, node)| node.up && node.role == Role::Leader);
         let Some((leader, node)) = leaders.max_by_key(|(_, node)| node.term) else { return nobody };
         let is_reached = |id: &NodeId| {
@@ -251,7 +255,8 @@ impl<'a> Cluster<'a> {
             && !node.blank
             && is_majority(voters.iter().collect())
             && (outgoing.is_empty() || is_majority(outgoing.iter().collect()));
-        if is_effective { Moment { at, leader: Some((*leader, node.term)), reached } } else { nobody }
+        let nobody = Moment { highest: Some(*leader), members: node.members, ..nobody };
+        if is_effective { Moment { leader: Some((*leader, node.term)), reached, ..nobody } } else { nobody }
     }
 }
 
@@ -266,7 +271,8 @@ pub fn spans(records: &[Record], moments: &[Moment], turns: &[Turn], end: Time) 
                     let is_new = last != Some(leader);
                     let mut span = span(turns, since, moment.at, Some(leader), is_new);
                     let reign = Reign::new(records, &moments[place..], turns, leader);
-                    (span.announce, span.recover) = (reign.announce(), reign.recover());
+                    (span.announce, span.recover) =
+                        (reign.announce(last.map(|(node, _)| node)), reign.recover());
                     spans.push(span);
                 }
                 (from, last) = (None, Some(leader));
@@ -297,7 +303,6 @@ fn span(turns: &[Turn], from: Time, to: Time, leader: Option<(NodeId, Term)>, is
         candidates.insert(node);
         first = Some(from);
     }
-    let had_leader = |term: &&Term| turns.iter().any(|turn| turn.now == (Role::Leader, **term));
     Span {
         from,
         vacant: to.since(from),
@@ -306,10 +311,33 @@ fn span(turns: &[Turn], from: Time, to: Time, leader: Option<(NodeId, Term)>, is
         announce: None,
         recover: None,
         terms: terms.len() as u64,
-        split_votes: terms.iter().filter(|term| !had_leader(term)).count() as u64,
+        split_votes: lost_rounds(turns, &terms)[0],
         candidates,
         leader,
     }
+}
+
+/// How many of these terms were split votes, and how many had a lone loser.
+pub fn lost_rounds(turns: &[Turn], terms: &BTreeSet<Term>) -> [u64; 2] {
+    let mut counts = [0; 2];
+    for term in terms {
+        let (mut candidates, mut last_won) = (BTreeSet::new(), Term::ZERO);
+        for turn in turns {
+            if turn.now.0 == Role::Leader {
+                last_won = turn.now.1;
+            } else if turn.now == (Role::Candidate, *term) && (candidates.is_empty() || last_won < *term) {
+                candidates.insert(turn.node);
+            }
+        }
+        let is_over = turns
+            .iter()
+            .any(|turn| matches!(turn.now.0, Role::Candidate | Role::Leader) && turn.now.1 > *term);
+        if is_over && turns.iter().all(|turn| turn.now != (Role::Leader, *term)) {
+            counts[0] += u64::from(candidates.len() > 1);
+            counts[1] += u64::from(candidates.len() == 1);
+        }
+    }
+    counts
 }
 
 /// The time of an effective leader.
@@ -346,8 +374,8 @@ impl<'a> Reign<'a> {
         }
     }
 
-    /// How long it took until every member that it could reach had a message from it.
-    fn announce(&self) -> Option<Duration> {
+    /// The time until every member that it could reach, but the `replaced` leader, had a message from it.
+    fn announce(&self, replaced: Option<NodeId>) -> Option<Duration> {
         let from = self.moments[0].at;
         let elected =
             self.turns.iter().find(|turn| turn.node == self.leader && turn.now == (Role::Leader, self.term));
@@ -366,7 +394,8 @@ impl<'a> Reign<'a> {
             self.moments.iter().find(|moment| !moment.reached.contains(&node)).map(|moment| moment.at)
         };
         let over = |node: &NodeId| [heard(*node), lost(*node)].into_iter().flatten().min();
-        let all: Option<Vec<Time>> = self.moments[0].reached.iter().map(over).collect();
+        let all: Option<Vec<Time>> =
+            self.moments[0].reached.iter().filter(|node| Some(**node) != replaced).map(over).collect();
         Some(all?.into_iter().max().unwrap_or(from).since(from))
     }
 

@@ -68,7 +68,8 @@ acts! {
     Ordered = "orders_received", "order", "received";
 
     // ---- of defences ----
-    PreCandidacy = "pre_candidacies", "campaign", "begun without raising the term";
+    PreCandidacy = "pre_candidacies", "campaign", "begun";
+    PreVoteLost = "pre_votes_lost", "round", "raised no term";
     /// A leader stepped down within its term, although it was a voter and nobody had asked it to.
     Resigned = "leaders_stepped_down", "leader", "stepped down";
     VoteIgnored = "votes_ignored", "request", "for a vote ignored";

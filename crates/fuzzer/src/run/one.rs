@@ -322,7 +322,17 @@ pub fn excerpt(plan: &Plan, stretch: Stretch, focus: Focus, most: usize, options
 /// # Errors
 /// If the run panicked.
 pub fn trial(cell: &Cell, seed: u64) -> Result<Trial, Panicked> {
+    let (watch, end) = watched_trial(cell, seed)?;
+    Ok(watch.trial(end))
+}
+
+/// Runs a trial, and returns its observer and the time at which it ended.
+///
+/// # Errors
+/// If the run panicked.
+#[doc(hidden)]
+pub fn watched_trial(cell: &Cell, seed: u64) -> Result<(Watch, Time), Panicked> {
     let mut observer = Watch::new(&cell.plan, cell.measure);
     let end = run(&cell.plan, (seed, false), &mut observer as &mut dyn Observer, &Options::default())?;
-    Ok(observer.trial(end.time))
+    Ok((observer, end.time))
 }

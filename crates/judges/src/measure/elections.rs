@@ -1,11 +1,15 @@
 //! Spans without an effective leader, and how each came to its end.
+//!
+//! Expectations and the causes of outages go by these spans. A span is not a failover: see `election_record`.
 
 use super::leadership::{Leadership, Places};
 use super::obstacles::{Causes, Explanation};
+use super::rounds::{RoundResult, Rounds};
 use super::split_brain::Rivals;
 use squall_core::collections::SortedSet;
 use squall_core::ids::{Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
+use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 
 /// One span without an effective leader.
@@ -20,13 +24,14 @@ pub struct Election {
     /// From there to the effective leader.
     pub elect: Option<Duration>,
     /// Time from the leader becoming effective until every reachable, unpaused member had a message from it.
+    /// The leader before it does not count, since it may have been replaced for its bad links.
     pub announce: Option<Duration>,
     /// Time from the leader becoming effective until it committed a client's command that it accepted then or
     /// later.
     pub recover: Option<Duration>,
     /// In how many terms nodes asked for votes.
     pub terms: u64,
-    /// In how many of these there was no leader, not even later.
+    /// How many of these had several candidates and no winner.
     pub split_votes: u64,
     /// The nodes that asked for votes or pre-votes, in the order of their first requests.
     pub candidates: Vec<NodeId>,
@@ -37,10 +42,10 @@ pub struct Election {
 }
 
 impl Election {
-    /// Whether a leader was lost at its beginning. If not, it is the cold start of the run.
+    /// Whether no node had led before it.
     #[doc(hidden)]
-    pub const fn is_failover(&self) -> bool {
-        self.why.before.is_some()
+    pub const fn is_cold_start(&self) -> bool {
+        self.why.before.is_none()
     }
 
     /// Its beginning and its end.
@@ -60,6 +65,17 @@ pub(crate) struct Reign {
     pub(crate) from: Time,
     /// The leader and its term; none if there is no leader.
     pub(crate) leader: Option<(NodeId, Term)>,
+    /// As [`Election::announce`].
+    pub(crate) announce: Option<Duration>,
+    /// As [`Election::recover`].
+    pub(crate) recover: Option<Duration>,
+}
+
+impl Reign {
+    /// The one among a run's reigns that began at this instant.
+    pub(crate) fn beginning_at(from: Time, reigns: &[Self]) -> Option<&Self> {
+        reigns.get(reigns.binary_search_by_key(&from, |reign| reign.from).ok()?)
+    }
 }
 
 /// The periods with a leader in a run that ended at `end`.
@@ -99,8 +115,9 @@ pub(crate) struct Elections {
     watch: Option<Watch>,
     /// The last election of which everybody has heard.
     pub(crate) announced: Option<Announced>,
-    /// The terms that had a leader, effective or not.
-    led: SortedSet<Term>,
+    pub(crate) rounds: Rounds,
+    /// Whether this instant may end with a new effective leader: nobody leads, or a node has just won.
+    awaits_leader: bool,
     /// Why nobody leads.
     pub(crate) causes: Causes,
     pub(crate) rivals: Rivals,
@@ -113,7 +130,7 @@ struct Instant {
     at: Time,
     /// The candidates and their terms; a pre-vote has no term.
     candidacies: Vec<(NodeId, Option<Term>)>,
-    /// While nobody leads: the entries that nodes made of clients' commands.
+    /// While a leader is awaited: the entries that nodes made of clients' commands.
     accepted: Vec<(NodeId, Index)>,
     /// Likewise how far nodes know entries to be committed.
     committed: Vec<(NodeId, Index)>,
@@ -211,7 +228,8 @@ impl Elections {
             changes: 0,
             watch: None,
             announced: None,
-            led: SortedSet::new(),
+            rounds: Rounds::default(),
+            awaits_leader: true,
             causes: Causes::new(plan),
             rivals: Rivals::default(),
             instant: Instant::default(),
@@ -220,6 +238,8 @@ impl Elections {
 
     /// A node asks for votes in a term, or for pre-votes, which are of no term.
     pub(crate) fn candidacy(&mut self, time: Time, node: NodeId, term: Option<Term>) {
+        let role = if term.is_some() { Role::Candidate } else { Role::PreCandidate };
+        self.rounds.role_changed(time, node, role, term.unwrap_or(Term::ZERO));
         match &mut self.open {
             Some(span) => span.candidacy(time, node, term),
             None => self.instant.at(time).candidacies.push((node, term)),
@@ -227,14 +247,16 @@ impl Elections {
     }
 
     /// A term has a leader, effective or not.
-    pub(crate) fn elected(&mut self, term: Term) {
-        self.led.insert(term);
+    pub(crate) fn elected(&mut self, time: Time, node: NodeId, term: Term) {
+        self.rounds.role_changed(time, node, Role::Leader, term);
+        self.awaits_leader = true;
     }
 
     /// Determines the effective leader at the end of an instant.
     pub(crate) fn settle(&mut self, at: Time, places: &Places) {
         self.rivals.settle(at, places);
         let now = places.effective_leader();
+        self.awaits_leader = now.is_none();
         if now.is_none() {
             self.causes.vacant(at, self.latest, places);
         }
@@ -242,9 +264,9 @@ impl Elections {
             self.forget_unreachable(at, places);
             return;
         }
-        let why = if now.is_some() { self.causes.filled(at, places) } else { None };
+        let why = if now.is_some() { self.causes.filled(at, places, &self.rounds) } else { None };
         self.leader = now;
-        self.reigns.push(Reign { from: at, leader: now });
+        self.reigns.push(Reign { from: at, leader: now, announce: None, recover: None });
         self.watch = None;
         let Some((leader, term)) = now else {
             let mut span = Span { from: at, ..Span::default() };
@@ -256,7 +278,7 @@ impl Elections {
         };
         let is_new = self.latest != now;
         self.changes += u64::from(is_new && self.latest.is_some());
-        self.latest = now;
+        let replaced = std::mem::replace(&mut self.latest, now).map(|(node, _)| node);
         if let (Some(mut span), Some(why)) = (self.open.take(), why)
             && span.from < at
         {
@@ -266,13 +288,17 @@ impl Elections {
             }
             let election = span.close(at, now, why);
             self.closed.push((election, span.terms));
-            self.watch(leader, at, places);
         }
+        self.watch(leader, replaced, at, places);
     }
 
     /// Begins to time announcement and recovery, from the instant at which the election ended.
-    fn watch(&mut self, leader: NodeId, at: Time, places: &Places) {
-        let waiting: Vec<bool> = places.hearing(leader).collect();
+    fn watch(&mut self, leader: NodeId, replaced: Option<NodeId>, at: Time, places: &Places) {
+        let mut waiting: Vec<bool> = places.hearing(leader).collect();
+        if let Some(replaced) = replaced {
+            waiting[replaced.slot()] = false;
+        }
+
         let Instant { accepted, committed, delivered, .. } = std::mem::take(self.instant.at(at));
         self.watch = Some(Watch {
             leader,
@@ -306,20 +332,20 @@ impl Elections {
     /// Whether acceptances and commits are of interest.
     #[inline]
     pub(crate) fn watches(&self) -> bool {
-        self.watch.is_some() || self.open.is_some()
+        self.watch.is_some() || self.awaits_leader
     }
 
     /// Whether a message that arrives may be the first from a new leader.
     #[inline]
     pub(crate) fn watches_arrivals(&self) -> bool {
-        self.watch.as_ref().is_some_and(|watch| watch.left > 0) || self.open.is_some()
+        self.watch.as_ref().is_some_and(|watch| watch.left > 0) || self.awaits_leader
     }
 
     /// A message arrives.
     #[cold]
     pub(crate) fn delivered(&mut self, time: Time, arrival: Arrival) {
-        if self.open.is_some() {
-            return self.instant.at(time).delivered.push(arrival);
+        if self.awaits_leader {
+            self.instant.at(time).delivered.push(arrival);
         }
         self.hear(arrival);
         self.note_announcement(time);
@@ -340,12 +366,12 @@ impl Elections {
     }
 
     fn note_announcement(&mut self, time: Time) {
-        if let (Some(watch), Some((election, _))) = (&self.watch, self.closed.last_mut())
+        if let (Some(watch), Some(reign)) = (&self.watch, self.reigns.last_mut())
             && watch.left == 0
-            && election.announce.is_none()
+            && reign.announce.is_none()
         {
-            election.announce = Some(time.since(watch.since));
-            let term = election.leader.map_or(Term::ZERO, |(_, term)| term);
+            reign.announce = Some(time.since(watch.since));
+            let term = reign.leader.map_or(Term::ZERO, |(_, term)| term);
             self.announced = Some(Announced { led: watch.since, term, at: time });
         }
     }
@@ -353,8 +379,8 @@ impl Elections {
     /// A node made a client's command an entry.
     #[cold]
     pub(crate) fn accepted(&mut self, time: Time, node: NodeId, index: Index) {
-        if self.open.is_some() {
-            return self.instant.at(time).accepted.push((node, index));
+        if self.awaits_leader {
+            self.instant.at(time).accepted.push((node, index));
         }
         if let Some(watch) = &mut self.watch
             && watch.leader == node
@@ -366,14 +392,14 @@ impl Elections {
     /// A node knows an entry to be committed.
     #[cold]
     pub(crate) fn committed(&mut self, time: Time, node: NodeId, index: Index) {
-        if self.open.is_some() {
-            return self.instant.at(time).committed.push((node, index));
+        if self.awaits_leader {
+            self.instant.at(time).committed.push((node, index));
         }
-        if let (Some(watch), Some((election, _))) = (&self.watch, self.closed.last_mut())
+        if let (Some(watch), Some(reign)) = (&self.watch, self.reigns.last_mut())
             && watch.leader == node
             && watch.accepted.is_some_and(|accepted| accepted <= index)
         {
-            election.recover.get_or_insert(time.since(watch.since));
+            reign.recover.get_or_insert(time.since(watch.since));
             if watch.left == 0 {
                 self.watch = None;
             }
@@ -394,12 +420,19 @@ impl Elections {
     pub(crate) fn all(&self, end: Time, places: &Places) -> Vec<Election> {
         let open = self.open.as_ref().filter(|span| span.from < end);
         let last = open
-            .zip(self.causes.explain(end, places))
+            .zip(self.causes.explain(end, places, &self.rounds))
             .map(|(span, why)| (span.close(end, None, why), &span.terms));
         let closed = self.closed.iter().map(|(election, terms)| (election.clone(), terms));
-        let split =
-            |terms: &SortedSet<Term>| terms.iter().filter(|term| !self.led.contains(term)).count() as u64;
-        let counted = |(election, terms)| Election { split_votes: split(terms), ..election };
-        closed.chain(last).map(counted).collect()
+        let is_split = |term: &&Term| self.rounds.result(**term) == RoundResult::Split;
+        let completed = |(election, terms): (Election, &SortedSet<Term>)| {
+            let reign = Reign::beginning_at(election.end(), &self.reigns);
+            Election {
+                split_votes: terms.iter().filter(is_split).count() as u64,
+                announce: reign.and_then(|reign| reign.announce),
+                recover: reign.and_then(|reign| reign.recover),
+                ..election
+            }
+        };
+        closed.chain(last).map(completed).collect()
     }
 }

@@ -92,8 +92,8 @@ pub(crate) enum Change {
     PreCandidacy(NodeId),
     /// This node began to ask for votes in a term.
     Candidacy(NodeId, Term),
-    /// The node became leader of this term.
-    Elected(Term),
+    /// This node became leader of this term.
+    Elected(NodeId, Term),
 }
 
 impl Places {
@@ -174,6 +174,13 @@ impl Places {
     /// Whether this node is up and in the role of leader.
     pub(crate) fn leads(&self, node: NodeId) -> bool {
         self.nodes.get(node.slot()).is_some_and(|place| place.process.is_leader())
+    }
+
+    /// Whether this node is a follower in this term.
+    #[inline(always)]
+    pub(crate) fn follows_in(&self, node: NodeId, term: Term) -> bool {
+        let process = self.nodes.get(node.slot()).map(|place| &place.process);
+        process.is_some_and(|process| process.role == Role::Follower && process.term == term)
     }
 
     /// The term that this node has shown last.
@@ -362,7 +369,7 @@ impl Place {
             Role::Candidate if news => Change::Candidacy(node, term),
             Role::Leader if news => {
                 self.elected = Some(record.cause.unwrap_or(record.id));
-                Change::Elected(term)
+                Change::Elected(node, term)
             }
             _ => Change::Something,
         }

@@ -5,7 +5,9 @@ use super::adapter_hints::Mistakes;
 use super::breakers::{EachBreaker, OneBreaker};
 use super::clocks::Clocks;
 use super::counters::Counters;
+use super::election_record::{ElectionRecord, Succession};
 use super::elections::{Announced, Arrival, Election, Elections};
+use super::failovers::Observed;
 use super::faults::{FaultSpan, Faults};
 use super::floods_and_forgeries::{Floods, Forgeries};
 use super::headway::Headway;
@@ -15,8 +17,10 @@ use super::lags::{Lag, Lags};
 use super::leadership::{Change, Places};
 use super::ledger::Ledger;
 use super::phases::{Course, LedPhase};
+use super::pre_votes::PreVotes;
 use super::service::{Account, Failing, Log, NOTICEABLE_WAIT, Served};
 use super::standstills::{Standstill, Standstills};
+use super::tenures::Tenures;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
@@ -48,6 +52,8 @@ pub struct Metrics {
     pub(crate) mistakes: Mistakes,
     places: Places,
     elections: Elections,
+    tenures: Tenures,
+    pre_votes: PreVotes,
     pub(crate) faults: Faults,
     pub(crate) acts: Acts,
     operations: Log,
@@ -88,6 +94,8 @@ impl Metrics {
             counters: Counters::default(),
             places: Places::new(plan),
             elections: Elections::new(plan),
+            tenures: Tenures::new(plan),
+            pre_votes: PreVotes::default(),
             faults: Faults::new(plan),
             acts: Acts::new(),
             operations: Log::new(plan),
@@ -132,6 +140,29 @@ impl Metrics {
     /// The spans without an effective leader in a run that ended at `end`.
     pub fn elections(&self, end: Time) -> Vec<Election> {
         self.settled().all(end, &self.places)
+    }
+
+    /// The elections of a run of this plan that ended at `end`.
+    #[doc(hidden)]
+    pub fn election_record(&self, plan: &Plan, end: Time) -> ElectionRecord {
+        self.read_elections(plan, end, |observed| observed.record())
+    }
+
+    /// The election that followed a fault at this time; none if the leader of that moment was never lost.
+    #[doc(hidden)]
+    pub fn succession_after(&self, fault: Time, plan: &Plan, end: Time) -> Option<Succession> {
+        self.read_elections(plan, end, |observed| observed.succession_after(fault))
+    }
+
+    fn read_elections<T>(&self, plan: &Plan, end: Time, read: impl FnOnce(Observed<'_>) -> T) -> T {
+        let mut tenures = self.tenures.clone();
+        if let Some(at) = self.unsettled {
+            tenures.settle(at, self.effective_leader().map(|(leader, _)| leader), &self.places);
+        }
+        let faults = self.faults();
+        let faults: Vec<&FaultSpan> = faults.iter().filter(|fault| fault.from_ns.is_some()).collect();
+        let Elections { reigns, rounds, .. } = &self.elections;
+        read(Observed { plan, tenures: &tenures.finish(end), reigns, rounds, faults: &faults, end })
     }
 
     /// The effective leader and its term after the last record; `docs/expectations.md` has the definition.
@@ -269,6 +300,7 @@ impl Metrics {
     fn settle(&mut self) {
         if let Some(at) = self.unsettled.take() {
             self.elections.settle(at, &self.places);
+            self.tenures.settle(at, self.elections.leader(), &self.places);
             self.standstills.led(at, self.elections.leader());
             if let Some(members) = self.places.highest_leader().map(|leader| self.places.members(leader))
                 && self.memberships.last().is_some_and(|(_, last)| last != members)
@@ -280,11 +312,21 @@ impl Metrics {
     }
 
     #[inline(always)]
+    fn woke(&mut self, record: &Record) {
+        self.mistakes.woke(record.node);
+        self.watch_pre_votes(record);
+        if self.elections.causes.watches() {
+            self.elections.causes.woken(&record.apart());
+        }
+    }
+
+    #[inline(always)]
     fn sent(&mut self, record: &Record, to: Address) {
         self.ledger.sent(record.time, record.node, to);
         match (record.node.as_node(), to.as_node()) {
             (Some(_), Some(_)) => {
                 self.counters.frames_sent += 1;
+                self.watch_pre_votes(record);
                 if self.elections.causes.watches() {
                     self.elections.causes.frame(&record.apart(), &self.places);
                 }
@@ -303,6 +345,7 @@ impl Metrics {
         match (record.node.as_node(), from.as_node()) {
             (Some(node), Some(from)) => {
                 self.counters.frames_delivered += u64::from(!is_forged);
+                self.tenures.delivered(record, from, node, &self.places);
                 if self.elections.watches_arrivals()
                     && let Some(sent) = record.cause
                 {
@@ -371,7 +414,23 @@ impl Metrics {
         self.faults.take(record);
         self.acts.take(record, &self.places);
         self.ledger.take(record);
+        self.tenures.take(record);
+        self.count_pre_votes(record);
         self.weigh(record);
+    }
+
+    #[inline(always)]
+    fn watch_pre_votes(&mut self, record: &Record) {
+        if self.pre_votes.are_under_way() {
+            self.count_pre_votes(&record.apart());
+        }
+    }
+
+    #[inline(never)]
+    fn count_pre_votes(&mut self, record: &Record) {
+        if self.pre_votes.ends_in_vain(record) {
+            self.acts.count(Act::PreVoteLost, record.node, record.node);
+        }
     }
 
     fn count_rare(&mut self, record: &Record) {
@@ -527,9 +586,9 @@ impl Metrics {
                 self.counters.candidacies += 1;
                 self.elections.candidacy(record.time, node, Some(term));
             }
-            Change::Elected(term) => {
+            Change::Elected(node, term) => {
                 self.counters.elections += 1;
-                self.elections.elected(term);
+                self.elections.elected(record.time, node, term);
             }
         }
     }
@@ -561,12 +620,7 @@ impl Observer for Metrics {
         self.counters.records = record.id.0.get();
         let counters = &mut self.counters;
         match record.body {
-            Body::Woke => {
-                self.mistakes.woke(record.node);
-                if self.elections.causes.watches() {
-                    self.elections.causes.woken(&record.apart());
-                }
-            }
+            Body::Woke => self.woke(record),
             Body::Flushed { .. } | Body::Truncated { .. } | Body::Executed { .. } => {}
             Body::Appended { index, .. } => self.headway.appended(record.time, record.node, index),
             Body::HardStateWritten { .. } => {
@@ -593,6 +647,7 @@ impl Observer for Metrics {
             Body::Lost { to, why, .. } => self.lost(&record.apart(), to, why),
             Body::Held { .. } => {
                 counters.frames_held += 1;
+                self.watch_pre_votes(record);
                 if self.elections.causes.watches() {
                     self.elections.causes.frame(&record.apart(), &self.places);
                 }

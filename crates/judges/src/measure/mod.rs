@@ -1,6 +1,7 @@
 //! Measures a run from its records: leaders, elections and their obstacles, service, lags and counts.
 //!
-//! `metrics` is the observer that feeds all the others. `leadership` says what counts as a leader.
+//! `metrics` is the observer that feeds all the others. `leadership` says what counts as a leader, and
+//! `election_record` what counts as a failover.
 
 pub(crate) mod acts;
 pub(crate) mod adapter_hints;
@@ -8,8 +9,11 @@ pub(crate) mod adapter_omissions;
 pub(crate) mod blocked_traffic;
 pub(crate) mod breakers;
 pub(crate) mod clocks;
+mod contacts;
 pub(crate) mod counters;
+pub(crate) mod election_record;
 pub(crate) mod elections;
+mod failovers;
 pub(crate) mod fault_sources;
 pub(crate) mod faults;
 pub(crate) mod floods_and_forgeries;
@@ -24,9 +28,12 @@ pub(crate) mod obstacles;
 pub(crate) mod options_in_force;
 pub(crate) mod orders;
 pub(crate) mod phases;
+mod pre_votes;
 pub(crate) mod refusal_counts;
+pub(crate) mod rounds;
 pub(crate) mod service;
 pub(crate) mod split_brain;
 pub(crate) mod standstills;
 pub(crate) mod statistics;
+mod tenures;
 pub(crate) mod timeline;

@@ -8,9 +8,12 @@ use crate::blame::outage::Outage;
 use crate::blame::slow_period::SlowPeriod;
 use crate::blame::{Blame, Blamed};
 use crate::expect::expectations::{Expected, Measured, Shortfall};
+use crate::measure::election_record::ElectionRecord;
 use crate::measure::lags::Lag;
 use crate::measure::orders::Order;
-use crate::measure::service::{ClientOutage, GroupService, ServiceFigures, ServiceOverTime};
+use crate::measure::service::{
+    Account, ClientOutage, ComparableService, GroupService, ServiceFigures, ServiceOverTime,
+};
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
 use squall_core::replica::{Hidden, Members};
@@ -49,6 +52,12 @@ pub struct ExtendedReport {
     /// What each fault and each defence did. A plain [`Report`] knows only of the skipped faults.
     #[doc(hidden)]
     pub effects: Vec<Effect>,
+    /// The cold start, the failovers and the interruptions.
+    #[doc(hidden)]
+    pub election_record: ElectionRecord,
+    /// The service as comparisons count it; none for a plain [`Report`].
+    #[doc(hidden)]
+    pub comparable: Option<ComparableService>,
     /// The load and the latency in each part of the run.
     #[doc(hidden)]
     pub over_time: ServiceOverTime,
@@ -82,6 +91,8 @@ impl ExtendedReport {
             clients: account.figures(),
             client_outages: account.outages(),
             over_time: account.over_time(),
+            election_record: metrics.election_record(plan, end),
+            comparable: Some(account.comparable_since(plan, start_of_comparison(&report, &account))),
             groups: account.group_services(plan),
             blames,
             lag_blames,
@@ -178,6 +189,14 @@ impl ExtendedReport {
     }
 }
 
+/// The time from which comparisons count a run: the end of its cold start, or its first fault if that came
+/// sooner. Otherwise a cluster that starts late would seem to be spared its faults.
+fn start_of_comparison(report: &Report, account: &Account<'_>) -> Time {
+    let Some(first_leader) = report.leaderships.first() else { return Time::ZERO };
+    let faults = report.faults.iter().filter_map(|fault| fault.from_ns).map(Time::from_nanos);
+    faults.fold(account.end_of_cold_start(first_leader.from), Time::min)
+}
+
 /// An outage or a lag beside its blame.
 #[doc(hidden)]
 #[derive(Debug)]
@@ -232,6 +251,8 @@ impl From<Report> for ExtendedReport {
             clients,
             client_outages,
             effects: effects::of_skipped_faults(&report),
+            election_record: ElectionRecord::estimate(&report.elections),
+            comparable: None,
             report,
             lost_writes: None,
             hidden: Hidden::default(),

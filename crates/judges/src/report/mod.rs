@@ -25,6 +25,8 @@ pub use crate::expect::expectations::{Excuse, Expected, Judgement};
 pub use crate::expect::waivers::{Waived, Waiver};
 pub use crate::measure::breakers::OneBreaker;
 pub use crate::measure::counters::{Breakers, Counters, Denials, FrameFaults, Losses, Rejections};
+#[doc(hidden)]
+pub use crate::measure::election_record::{ElectionReason, ElectionRecord, Succession};
 pub use crate::measure::elections::{Announced, Election};
 pub use crate::measure::faults::FaultSpan;
 pub use crate::measure::floods_and_forgeries::Flooded;
@@ -39,7 +41,11 @@ pub use crate::measure::options_in_force::options_at;
 pub use crate::measure::orders::{Order, OrderState, Task};
 pub use crate::measure::refusal_counts::{Aborts, NoChanges, NoTransfers};
 #[doc(hidden)]
-pub use crate::measure::service::{Account, NOTICEABLE_WAIT, PATIENCE};
+pub use crate::measure::rounds::{RoundCounts, RoundResult, Rounds};
+#[doc(hidden)]
+pub use crate::measure::service::{
+    Account, ComparableService, NOTICEABLE_WAIT, PATIENCE, ServiceByThreshold,
+};
 pub use crate::measure::service::{
     ClientOutage, GroupService, Served, ServiceFigures, ServiceOverTime, ServiceStep, Window,
 };

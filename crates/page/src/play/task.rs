@@ -10,7 +10,7 @@ use squall_core::trace::{
     ActionKind, Backlog, Body, BreakerState, Loss, Observer, Outcome, Record, Rejection,
 };
 use squall_core::view::View;
-use squall_judges::report::Report;
+use squall_judges::report::{Report, RoundResult, Rounds};
 use std::collections::BTreeSet;
 
 /// What has to happen.
@@ -71,8 +71,7 @@ pub(super) struct Examiner {
     majority: usize,
     /// Whether a flood has begun, and nobody has campaigned since.
     withstands_flood: bool,
-    /// The highest term with candidates, and their number.
-    candidates: (Term, u32),
+    rounds: Rounds,
     /// The entries that a majority has had at the same time.
     spread: BTreeSet<(Index, Term)>,
 }
@@ -162,11 +161,8 @@ impl Examiner {
             Role::Follower => goal == Goal::QuietReturn && leader.is_some() && asks_in.take() == Some(term),
             Role::Candidate => {
                 self.withstands_flood = false;
-                let (last, count) = self.candidates;
-                self.candidates =
-                    if term > last { (term, 1) } else { (last, count + u32::from(term == last)) };
-                let was_won = self.view.latest_leader.is_some_and(|(led, _)| led == last);
-                goal == Goal::SplitVote && term > last && count > 1 && !was_won
+                goal == Goal::SplitVote
+                    && self.rounds.results().any(|(_, result)| result == RoundResult::Split)
             }
             Role::Leader => {
                 let before = self.view.latest_leader;
@@ -197,6 +193,10 @@ impl Observer for Examiner {
 
     fn observe(&mut self, record: &Record) {
         let Some(goal) = self.goal.filter(|_| self.solved.is_none()) else { return };
+        if let (Some(node), Body::RoleChanged { role, term, .. }) = (record.node.as_node(), record.body) {
+            self.rounds.role_changed(record.time, node, role, term);
+        }
+
         let is_reached = match (record.node.as_node(), record.body, goal) {
             (_, Body::FaultStarted { action: ActionKind::Flood, .. }, _) => {
                 self.withstands_flood = true;

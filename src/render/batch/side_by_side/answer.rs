@@ -1,7 +1,10 @@
 //! The answer of a comparison: on one screen, as a page, and as JSON.
 
 use super::{Average, NOT_RANKED, Row, SideBySide};
-use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, SERVICE, TOPICS};
+use crate::experiment::metric::{
+    CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILOVER, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, ROUNDS,
+    SERVICE, SPLIT_ELECTIONS, TIME_TO_DETECT, TIME_TO_ELECT, TOPICS, UNFINISHED_FAILOVERS,
+};
 use crate::experiment::{Comparison, Metric, Ruling};
 use crate::render::html;
 use crate::render::load::Side;
@@ -10,6 +13,18 @@ use anstyle::Style;
 use serde::Serialize;
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_judges::report::format::counted;
+
+/// These are shown even if they did not change, unless no run has them.
+const OF_ELECTIONS: [Metric; 8] = [
+    UNFINISHED_FAILOVERS,
+    FAILOVER,
+    TIME_TO_DETECT,
+    TIME_TO_ELECT,
+    ROUNDS,
+    SPLIT_ELECTIONS,
+    NEEDLESS_FAILOVERS,
+    COLD_START,
+];
 
 /// How the other scenarios differ from the first.
 #[derive(Serialize)]
@@ -70,8 +85,7 @@ impl SideBySide {
 
     /// The scenarios that failed, and then the others.
     fn suite(&self, page: &mut Page<'_>, most: usize) {
-        let (failed, passed): (Vec<&Row>, Vec<&Row>) =
-            self.rows.iter().partition(|row| row.trials.failed() > 0);
+        let (failed, passed): (Vec<&Row>, Vec<&Row>) = self.rows.iter().partition(|row| row.has_failed);
         let shown = failed.into_iter().chain(passed).take(most);
         page.grid(Self::by_scenario(shown, |row, metric| row.mean(metric)));
         page.more(self.rows.len(), most, "scenario");
@@ -83,15 +97,18 @@ impl SideBySide {
     }
 
     fn failed_scenarios(&self) -> String {
-        let failed = self.rows.iter().filter(|row| row.trials.failed() > 0).count();
+        let failed = self.rows.iter().filter(|row| row.has_failed).count();
         format!("{failed} of {} failed", counted(self.rows.len() as u64, "scenario"))
     }
 
     /// The lost writes and the failures of at most `most` scenarios.
     fn harm(&self, page: &mut Page<'_>, most: usize) {
         self.unsafe_runs(page, most);
-        for row in self.rows.iter().filter(|row| row.trials.failed() > 0).take(most) {
+        for row in self.rows.iter().filter(|row| row.has_failed).take(most) {
             row.failures.show(&format!(" of {}", row.name), 1, page);
+            if let Some(words) = row.allowance.and_then(|allowance| allowance.words()) {
+                page.paragraph(&words, Style::new());
+            }
         }
     }
 
@@ -146,6 +163,7 @@ impl Answer<'_> {
         page.loads(&self.all.sides());
         page.gap();
         page.grid(self.means(most));
+        page.yardstick(self.all.yardstick);
 
         for Variant { row, .. } in &self.variants {
             let old = &self.all.rows[0].effects;
@@ -169,14 +187,17 @@ impl Answer<'_> {
         let has_clients = rows.iter().any(|row| SERVICE.iter().any(|metric| row.has(*metric)));
         let main: &[Metric] =
             if has_clients { &[DOWNTIME, MEAN_WAIT, CLIENT_AVAILABILITY] } else { &[LEADERLESS] };
+        let is_telling = |metric: &Metric| {
+            main.contains(metric) || self.variants.iter().any(|variant| variant.word_on(*metric).is_some())
+        };
         let is_shown = |metric: &&Metric| {
-            main.contains(metric) || self.variants.iter().any(|variant| variant.word_on(**metric).is_some())
+            is_telling(metric) || (OF_ELECTIONS.contains(metric) && rows.iter().any(|row| row.has(**metric)))
         };
 
-        // If there is too little room, each topic keeps its first metric.
+        // If there is too little room, each topic keeps its first metric, and then those that changed.
         let mut ranked: Vec<_> =
             TOPICS.iter().flat_map(|topic| topic.iter().filter(is_shown).enumerate()).collect();
-        ranked.sort_by_key(|(rank, _)| *rank);
+        ranked.sort_by_key(|(rank, metric)| (*rank > 0, !is_telling(metric), *rank));
         ranked.truncate(most);
 
         let corner = format!("{} of {}", Average::Mean.name(), counted(rows[0].trials.seeds(), "seed"));
@@ -193,6 +214,7 @@ impl Answer<'_> {
             }
             grid.push_styled(cells, styles);
         }
+        grid.rows.push(self.all.safety());
         grid
     }
 }

@@ -7,11 +7,12 @@ pub(crate) use answer::Answer;
 use super::failures::Failures;
 use super::intervals::Average;
 use super::series::Series;
-use super::{Batch, Figures};
+use super::{Allowance, Batch, Figures};
 use crate::experiment::metric::{
-    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, NOT_RECOVERED, RECOVERY,
+    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, NOT_RECOVERED, SPLIT_ELECTIONS,
+    UNFINISHED_FAILOVERS,
 };
-use crate::experiment::{Comparison, Metric, Trials};
+use crate::experiment::{Comparison, Metric, Trials, Yardstick};
 use crate::render::load::Load;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
 use squall_core::plan::{Action, Plan};
@@ -26,7 +27,8 @@ pub(crate) const MOST_COMPARED: usize = 5;
 
 const NOT_RANKED: &str = "These scenarios are not ranked, since their faults or lengths differ. To rank them, give them the same `name`.";
 
-const LEGEND: [&str; 3] = [
+const LEGEND: [&str; 4] = [
+    "time to detect, time to elect, rounds to elect: of each run's longest failover.",
     "time to recover: after the last fault began or ended; ≥ if some runs ended first.",
     "latency: of the operations that succeeded.",
     "failed calls: requests between nodes that got no answer in time.",
@@ -36,6 +38,8 @@ const LEGEND: [&str; 3] = [
 #[derive(Default)]
 pub(crate) struct SideBySide {
     rows: Vec<Row>,
+    /// How all rows are measured; none unless they are ranked.
+    yardstick: Option<Yardstick>,
 }
 
 /// The runs of one scenario.
@@ -51,6 +55,10 @@ struct Row {
     load: Load,
     effects: Vec<Effect>,
     failures: Failures,
+    /// Whether more of its runs failed than were allowed to.
+    has_failed: bool,
+    allowance: Option<Allowance>,
+    safety: String,
 }
 
 impl Row {
@@ -62,7 +70,7 @@ impl Row {
         let value = metric.text(value);
 
         // Lower bounds give an interval no upper end.
-        if metric == RECOVERY && self.has(NOT_RECOVERED) {
+        if self.has_lower_bounds(metric) {
             return format!("≥{value}");
         }
         match interval.map(|interval| [interval.low, interval.high].map(|end| metric.text(end))) {
@@ -75,11 +83,16 @@ impl Row {
     fn mean(&self, metric: Metric) -> String {
         let values: Vec<f64> =
             self.trials.0.iter().filter_map(metric.value).map(|value| value as f64).collect();
-        let bound = if metric == RECOVERY && self.has(NOT_RECOVERED) { "≥" } else { "" };
+        let bound = if self.has_lower_bounds(metric) { "≥" } else { "" };
         match values.len() {
             0 => "-".into(),
             runs => format!("{bound}{}", metric.text(values.iter().sum::<f64>() / runs as f64)),
         }
+    }
+
+    /// Whether any run ended too early to show the whole of a metric.
+    fn has_lower_bounds(&self, metric: Metric) -> bool {
+        metric.cut_off_by().is_some_and(|unfinished| self.has(unfinished))
     }
 
     /// Whether a metric is above 0 in any run.
@@ -106,7 +119,8 @@ impl Row {
     }
 
     fn failed(&self) -> String {
-        format!("{} of {}", count(self.trials.failed()), count(self.trials.seeds()))
+        let allowed = if self.trials.failed() > 0 && !self.has_failed { ", allowed" } else { "" };
+        format!("{} of {}{allowed}", count(self.trials.failed()), count(self.trials.seeds()))
     }
 }
 
@@ -126,7 +140,20 @@ impl SideBySide {
         if let Some(row) = self.rows.last_mut() {
             (row.changes, row.load) = (changes(first, plan), batch.load());
             row.is_unrelated = !are_variants(first, plan);
+            row.safety = batch.safety();
+            row.has_failed = !batch.total.passes();
+            row.allowance = batch.allowance;
             (row.effects, row.failures) = (batch.effects.clone(), batch.failures.clone());
+        }
+    }
+
+    /// Measures scenarios that are ranked by one yardstick. Call it after the last run.
+    pub(crate) fn finish(&mut self) {
+        if self.is_comparison() {
+            self.yardstick = Yardstick::for_sides(self.rows.iter().map(|row| &row.trials));
+            for row in &mut self.rows {
+                row.trials = row.trials.measured_by(self.yardstick);
+            }
         }
     }
 
@@ -181,6 +208,7 @@ impl SideBySide {
         page.heading("Side by side", &format!("{}s of {seeds}{intervals}", average.name()));
         if self.is_comparison() {
             page.grid(self.by_metric(average));
+            page.yardstick(self.yardstick);
             page.legend(&LEGEND);
         } else {
             page.grid(Self::by_scenario(self.rows.iter(), |row, metric| row.cell(metric, average, '\n')));
@@ -192,13 +220,21 @@ impl SideBySide {
         let separator = if self.rows.len() == 2 { ' ' } else { '\n' };
         let mut grid = Grid::with_head(["metric"].into_iter().chain(self.rows.iter().map(|row| &*row.name)));
         grid.rows.push(["failed runs".into()].into_iter().chain(self.rows.iter().map(Row::failed)).collect());
+        grid.rows.push(self.safety());
         for metric in Metric::all().filter(|metric| self.rows.iter().any(|row| row.has(*metric))) {
-            // The median of a yes or no says little.
-            let average = if metric == NOT_RECOVERED { Average::Mean } else { average };
+            // The median of a rare event says little.
+            let is_rare =
+                [NOT_RECOVERED, UNFINISHED_FAILOVERS, NEEDLESS_FAILOVERS, SPLIT_ELECTIONS].contains(&metric);
+            let average = if is_rare { Average::Mean } else { average };
             let cells = self.rows.iter().map(|row| row.cell(metric, average, separator));
             grid.rows.push([metric.name.into()].into_iter().chain(cells).collect());
         }
         grid
+    }
+
+    /// The row of a table that says for each scenario whether the safety rules held.
+    fn safety(&self) -> Vec<String> {
+        ["safety".into()].into_iter().chain(self.rows.iter().map(|row| row.safety.clone())).collect()
     }
 
     /// A row for each scenario, with its service.
@@ -209,7 +245,7 @@ impl SideBySide {
         for row in rows {
             let mut cells = vec![row.name.clone(), row.failed()];
             cells.extend(metrics.map(|metric| cell(row, metric)));
-            grid.push_styled(cells, (row.trials.failed() > 0).then_some((1, BAD)));
+            grid.push_styled(cells, row.has_failed.then_some((1, BAD)));
         }
         grid
     }

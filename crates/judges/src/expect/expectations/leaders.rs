@@ -62,7 +62,7 @@ impl LeaderWithin {
         let after = run.moments.came(self.after, end)?;
         let begun = run.reigns.partition_point(|reign| reign.from <= after);
         let (before, later) = run.reigns.split_at(begun);
-        if let Some(&Reign { from, leader: Some((node, term)) }) = before.last() {
+        if let Some(&Reign { from, leader: Some((node, term)), .. }) = before.last() {
             return Ok(format!("{node} led term {term} at {after}, since {from}"));
         }
         let next = later.iter().find_map(|reign| reign.leader.map(|leader| (reign.from, leader)));

@@ -291,10 +291,12 @@ impl Campaign {
         }
     }
 
-    /// The cause that hindered this candidacy; none if it only had to leave the election to others.
+    /// The cause that hindered this candidacy; none if it only had to leave the election to others. Votes
+    /// that went to others count only if its term `is_split`.
     pub(super) fn hindrance(
         &self,
         ending: Ending,
+        is_split: bool,
         now: Time,
         places: &Places,
         delays: &Delays,
@@ -317,7 +319,8 @@ impl Campaign {
                 {
                     Some(Cause::SlowLink)
                 }
-                Answer::Refused(why) => Some(refusal(why)),
+                Answer::Refused(_) if is_split => Some(Cause::SplitVote),
+                Answer::Refused(why) => why.and_then(refusal),
                 Answer::Lost(Loss::InboxFull) => Some(Cause::Overload),
                 Answer::Lost(Loss::ReceiverDown) | Answer::Panicked => {
                     self.found_too_few_up(places).then_some(Cause::NoQuorumUp)
@@ -382,10 +385,11 @@ impl Campaign {
     }
 }
 
-fn refusal(why: Option<VoteRefusal>) -> Cause {
+/// The cause behind a refusal; none if the voter had only moved on to another candidate.
+const fn refusal(why: VoteRefusal) -> Option<Cause> {
     match why {
-        Some(VoteRefusal::LogBehind) => Cause::LogsBehind,
-        Some(VoteRefusal::Outranked | VoteRefusal::LeaderCurrent | VoteRefusal::Lease) => Cause::VotesRefused,
-        Some(VoteRefusal::Voted | VoteRefusal::TermPast) | None => Cause::SplitVote,
+        VoteRefusal::LogBehind => Some(Cause::LogsBehind),
+        VoteRefusal::Outranked | VoteRefusal::LeaderCurrent | VoteRefusal::Lease => Some(Cause::VotesRefused),
+        VoteRefusal::Voted | VoteRefusal::TermPast => None,
     }
 }

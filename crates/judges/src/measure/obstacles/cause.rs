@@ -21,7 +21,7 @@ pub enum Cause {
     FrameBelieved,
     /// The leader gave up by itself: it had heard from no quorum, or was removed.
     LeaderGaveUp,
-    /// Candidates split the votes of a term, or drove one another out of it.
+    /// A term had several candidates and no winner.
     SplitVote,
     /// Voters refused since a leader was current, a lease bound them, or a better one was to lead.
     VotesRefused,

@@ -16,6 +16,7 @@ pub use campaign::{Answer, Reply};
 pub use cause::Cause;
 
 use super::leadership::Places;
+use super::rounds::{RoundResult, Rounds};
 use campaign::{Campaign, Ending};
 use delays::Delays;
 use serde::Serialize;
@@ -124,8 +125,21 @@ struct Span {
     /// The current obstacle, and since when.
     obstacle: (Obstacle, Time),
     shares: SortedMap<Cause, Duration>,
+    /// The first candidacies that have ended, in the order of `attempts`.
     candidacies: Vec<Candidacy>,
-    more: u64,
+    /// All that have ended. Their time is attributed last, when it is known which votes were split.
+    attempts: Vec<Attempt>,
+}
+
+/// The time that a candidacy took of a span, and its possible causes.
+#[derive(Clone, Copy, Debug)]
+struct Attempt {
+    term: Option<Term>,
+    time: Duration,
+    /// The part of that time in which it had been refused, and a voter that could win had yet to time out.
+    after_refusal: Duration,
+    hindrance: Option<Cause>,
+    hindrance_if_split: Option<Cause>,
 }
 
 impl Span {
@@ -138,7 +152,7 @@ impl Span {
             obstacle: (Obstacle::Known(loss), at),
             shares: SortedMap::new(),
             candidacies: Vec::new(),
-            more: 0,
+            attempts: Vec::new(),
         }
     }
 
@@ -159,18 +173,23 @@ impl Span {
         }
     }
 
-    fn add_candidacy(&mut self, campaign: &Campaign, hindrance: Option<Cause>) {
-        if self.candidacies.len() == KEPT {
-            self.more += 1;
-            return;
+    /// Attributes the time of the candidacies to whatever hindered them.
+    fn attribute_attempts(&mut self, rounds: &Rounds) {
+        for (place, attempt) in std::mem::take(&mut self.attempts).into_iter().enumerate() {
+            let is_split = attempt.term.is_some_and(|term| rounds.result(term) == RoundResult::Split);
+            let hindrance = if is_split { attempt.hindrance_if_split } else { attempt.hindrance };
+            if let Some(candidacy) = self.candidacies.get_mut(place) {
+                candidacy.hindrance = hindrance;
+            }
+
+            let waited = match hindrance {
+                Some(Cause::LogsBehind | Cause::VotesRefused) => attempt.after_refusal,
+                _ => Duration::ZERO,
+            };
+            let hindered = Duration::from_nanos(attempt.time.nanos() - waited.nanos());
+            self.attribute(hindrance.unwrap_or(self.waiting()), hindered);
+            self.attribute(self.waiting(), waited);
         }
-        self.candidacies.push(Candidacy {
-            node: campaign.node,
-            term: campaign.term,
-            at: campaign.from,
-            replies: campaign.replies(),
-            hindrance,
-        });
     }
 }
 
@@ -363,19 +382,18 @@ impl Causes {
     /// A candidacy is over.
     fn close(&mut self, campaign: &Campaign, ending: Ending, now: Time, places: &Places) {
         let Some(span) = &mut self.span else { return };
-        let hindrance = campaign.hindrance(ending, now, places, &self.delays);
-        // Messages lost before the span began prevent no election in it.
-        let hindrance = hindrance.filter(|why| *why != Cause::FramesLost || campaign.from >= span.from);
-        let waited = match hindrance {
-            Some(Cause::LogsBehind | Cause::VotesRefused) => campaign.time_after_refusal(places),
-            _ => Duration::ZERO,
-        };
-        span.attribute(
-            hindrance.unwrap_or(span.waiting()),
-            Duration::from_nanos(campaign.time.nanos() - waited.nanos()),
-        );
-        span.attribute(span.waiting(), waited);
-        span.add_candidacy(campaign, hindrance);
+        let &Campaign { node, term, from, time, .. } = campaign;
+        let [hindrance, hindrance_if_split] = [false, true].map(|is_split| {
+            let hindrance = campaign.hindrance(ending, is_split, now, places, &self.delays);
+            // Messages lost before the span began prevent no election in it.
+            hindrance.filter(|why| *why != Cause::FramesLost || from >= span.from)
+        });
+
+        let after_refusal = campaign.time_after_refusal(places);
+        span.attempts.push(Attempt { term, time, after_refusal, hindrance, hindrance_if_split });
+        if span.candidacies.len() < KEPT {
+            span.candidacies.push(Candidacy { node, term, at: from, replies: campaign.replies(), hindrance });
+        }
     }
 
     /// Ends this node's candidacy, if it has one.
@@ -514,10 +532,10 @@ impl Causes {
     }
 
     /// Ends the span, because there is an effective leader, and returns its explanation.
-    pub(crate) fn filled(&mut self, now: Time, places: &Places) -> Option<Explanation> {
+    pub(crate) fn filled(&mut self, now: Time, places: &Places, rounds: &Rounds) -> Option<Explanation> {
         self.pass(now);
         self.is_handing_over = false;
-        let explanation = self.explain(now, places);
+        let explanation = self.explain(now, places, rounds);
         self.span = None;
         // Open candidacies count from zero in the next span.
         self.campaigns.values_mut().for_each(|campaign| campaign.time = Duration::ZERO);
@@ -525,19 +543,22 @@ impl Causes {
     }
 
     /// The explanation of the current span, as if it ended now.
-    pub(crate) fn explain(&self, now: Time, places: &Places) -> Option<Explanation> {
+    pub(crate) fn explain(&self, now: Time, places: &Places, rounds: &Rounds) -> Option<Explanation> {
         let mut end = self.clone();
         end.pass(now);
         for (_, campaign) in std::mem::take(&mut end.campaigns) {
             end.close(&campaign, Ending::Overtaken, now, places);
         }
-        let span = end.span?;
+        let mut span = end.span?;
+        let more = (span.attempts.len() - span.candidacies.len()) as u64;
+        span.attribute_attempts(rounds);
+
         let mut shares: Vec<(Cause, Duration)> = span.shares.into_iter().rev().collect();
         shares.sort_shared_by_key(|(_, time)| std::cmp::Reverse(time.nanos()));
         let cause = shares.first().map_or(Cause::Unexplained, |(cause, _)| *cause);
         let mut candidacies = span.candidacies;
         candidacies.sort_shared_by_key(|candidacy| candidacy.at.nanos());
-        let Span { before, loss: lost, deposed_by, more, .. } = span;
+        let Span { before, loss: lost, deposed_by, .. } = span;
         Some(Explanation { cause, lost, deposed_by, shares, before, candidacies, more })
     }
 }

@@ -151,16 +151,21 @@ impl Selection<'_> {
 
     /// Their figures in a period, without the latencies.
     pub(crate) fn availability(&self, period: Window) -> ServiceFigures {
+        self.availability_with(&self.outages(), period)
+    }
+
+    /// The same, given their outages.
+    pub(super) fn availability_with(&self, outages: &[ClientOutage], period: Window) -> ServiceFigures {
         let Some(first) = self.first() else { return ServiceFigures::default() };
         let observed = Window { from: period.from.max(first.began), to: period.to.min(self.account.end) };
-        let (outages, clients, tally) = (self.outages(), self.by_client(), self.tally(period));
+        let (clients, tally) = (self.by_client(), self.tally(period));
         ServiceFigures {
             operations: tally.counted(),
             done: tally.done,
-            uptime: uptime(&clients, &outages, observed),
+            uptime: uptime(&clients, outages, observed),
             deadline: self.account.log.deadline,
             mean_wait: mean_wait(&clients, observed),
-            ..ServiceFigures::of_outages(&outages, observed)
+            ..ServiceFigures::of_outages(outages, observed)
         }
     }
 

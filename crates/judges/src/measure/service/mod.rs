@@ -14,8 +14,10 @@
 //! | `mean_wait` | How long did they wait for a success, on average? |
 //! | `latencies` | How long did their operations take? |
 //! | `failures` | When did operations keep failing outside all outages? |
+//! | `comparable` | What do comparisons count, by a threshold that all sides share? |
 //! | `figures`, `groups`, `over_time` | What does a report say of all that? |
 
+mod comparable;
 mod failures;
 mod figures;
 mod groups;
@@ -27,6 +29,7 @@ mod selection;
 mod uptime;
 mod waits;
 
+pub use comparable::{ComparableService, ServiceByThreshold};
 pub(crate) use failures::Failing;
 pub use figures::{Served, ServiceFigures};
 pub use groups::GroupService;
@@ -70,11 +73,13 @@ pub struct Account<'a> {
     /// For each client, the median latency of its successful reads and that of its successful writes.
     medians: OnceCell<Vec<[Duration; 2]>>,
     patience: OnceCell<Duration>,
+    /// A fixed threshold for late operations, in place of what clients are used to.
+    late_after: Option<Duration>,
 }
 
 impl<'a> Account<'a> {
     pub(crate) const fn new(log: &'a Log, end: Time) -> Self {
-        Self { log, end, medians: OnceCell::new(), patience: OnceCell::new() }
+        Self { log, end, medians: OnceCell::new(), patience: OnceCell::new(), late_after: None }
     }
 
     /// The length of a period, without the time in which the scenario keeps clients from asking.
@@ -110,6 +115,12 @@ impl<'a> Account<'a> {
 
     /// Whether an operation is late once it has taken this noticeable time.
     fn is_late(&self, operation: &Operation, took: Duration) -> bool {
+        if let Some(threshold) = self.late_after {
+            // A quick cold start is no outage by any threshold.
+            let is_cold = self.log.successes().next().is_none_or(|first| operation.began < first.ended);
+            return took > if is_cold { PATIENCE } else { threshold };
+        }
+
         // The previous latency follows a cluster that has become slow. The median spares one that varies.
         let is_sudden = took > operation.previous_latency.saturating_mul(TIMES_USUAL);
         (is_sudden && self.is_unusual(operation, took)) || self.exceeds_patience(took)

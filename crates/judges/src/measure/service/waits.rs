@@ -3,7 +3,7 @@
 //! A *wait* is a period in which clients want service and no operation succeeds. So each lies in a *gap*
 //! between two successes. A wait is an *outage* if it is noticeable, and its operations failed or were late.
 
-use super::{Account, Operation, Selection};
+use super::{Account, Operation, PATIENCE, Selection};
 use squall_core::collections::SharedSort;
 use squall_core::time::{Duration, Time};
 
@@ -112,8 +112,8 @@ impl Selection<'_> {
 
     /// The waits that are outages.
     fn unserved_waits(&self) -> Vec<Wait> {
-        let Account { log, end, .. } = *self.account;
-        if self.begun.len() == log.operations.len() {
+        let Account { log, end, late_after, .. } = *self.account;
+        if late_after.is_none() && self.begun.len() == log.operations.len() {
             let (known_end, waits) = log.known_outages.get_or_init(|| (end, self.find_unserved_waits()));
             if *known_end == end {
                 return waits.clone();
@@ -254,7 +254,11 @@ impl Selection<'_> {
     pub(super) fn is_outage(&self, wait: &Wait) -> bool {
         let (log, length) = (self.account.log, wait.window.length());
         let holds_up_loop = log.think.is_some_and(|think| length > think);
-        let one_is_enough = wait.has_failure || holds_up_loop || self.account.exceeds_patience(length);
+        let is_long = match self.account.late_after {
+            Some(_) => length > PATIENCE,
+            None => self.account.exceeds_patience(length),
+        };
+        let one_is_enough = wait.has_failure || holds_up_loop || is_long;
         wait.unserved >= if one_is_enough { 1 } else { 2 }
             || log.longest_tolerated.is_some_and(|limit| length > limit)
     }

@@ -229,7 +229,7 @@ pub(super) const PRE_VOTE: Defence = Defence {
     is_on: |plan| plan.cluster.raft.pre_vote,
     is_chosen: imitates_no_system,
     acts: &[Act::PreCandidacy],
-    also: &[],
+    also: &[Act::PreVoteLost],
     why_idle: |_, _| "no node became a pre-candidate after the first election".into(),
 };
 

@@ -178,7 +178,7 @@ impl Observer for WriteAudit {
         self.answers.take(record);
         let Some(node) = record.node.as_node().filter(|node| node.slot() < self.led.len()) else { return };
         match (record.body, change) {
-            (_, Some(Change::Elected(term))) => self.led[node.slot()] = Some(term),
+            (_, Some(Change::Elected(_, term))) => self.led[node.slot()] = Some(term),
             (Body::Booted { .. }, _) => self.led[node.slot()] = None,
             (Body::Committed { term, .. } | Body::Applied { term, .. }, _) => self.committed(node, term),
             _ => {}

@@ -1,0 +1,135 @@
+//! The record of elections, from which all reports, studies and comparisons take their figures.
+//!
+//! `docs/reference/elections.md` defines its terms, and `failovers` makes it.
+
+use super::elections::Election;
+use super::rounds::RoundCounts;
+use super::service::Window;
+use serde::Serialize;
+use squall_core::ids::{NodeId, Term};
+use squall_core::time::{Duration, Time};
+
+/// The elections of a run.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ElectionRecord {
+    /// The cold start, unless it took no time, and then the failovers.
+    pub successions: Vec<Succession>,
+    /// The periods after which a leader resumed its term.
+    pub interruptions: Vec<Window>,
+    /// Number of terms with several candidates and no winner.
+    pub split_votes: u64,
+    /// Number of terms whose only candidate lost.
+    pub lone_losers: u64,
+}
+
+/// The wait for a newly elected leader: the cold start, or a failover.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Succession {
+    /// Why a leader was elected.
+    pub reason: ElectionReason,
+    /// When it began.
+    pub from: Time,
+    /// When the new leader became effective, or the run ended.
+    pub to: Time,
+    /// The new leader and its term; none if the run ended first.
+    pub leader: Option<(NodeId, Term)>,
+    /// The time until a node asked for votes or pre-votes.
+    pub detect: Option<Duration>,
+    /// As [`Election::announce`].
+    pub announce: Option<Duration>,
+    /// As [`Election::recover`].
+    pub recover: Option<Duration>,
+    /// Its rounds, including the winner's.
+    pub rounds: RoundCounts,
+}
+
+/// Why a leader was elected.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ElectionReason {
+    /// There had been none yet.
+    ColdStart,
+    /// The old one went down, or a lasting fault kept it from its quorum.
+    Failure,
+    /// The old one gave way at an operator's request.
+    Planned,
+    /// The old one was healthy, or its trouble was brief.
+    Needless,
+}
+
+impl Succession {
+    /// How long it took; a lower bound if it is unfinished.
+    pub const fn length(&self) -> Duration {
+        self.to.since(self.from)
+    }
+
+    /// The time from the first request for votes to the new leader.
+    pub fn elect(&self) -> Option<Duration> {
+        self.leader.and(self.detect).map(|detect| self.to.since(self.from + detect))
+    }
+
+    /// Whether the run ended before there was a new leader.
+    pub const fn is_unfinished(&self) -> bool {
+        self.leader.is_none()
+    }
+
+    /// Whether a leader was lost at its beginning.
+    pub fn is_failover(&self) -> bool {
+        self.reason != ElectionReason::ColdStart
+    }
+}
+
+impl ElectionRecord {
+    /// The wait for the first leader; none if that took no time.
+    pub fn cold_start(&self) -> Option<&Succession> {
+        self.successions.first().filter(|first| !first.is_failover())
+    }
+
+    /// The failovers, in order. Only the last one can be unfinished.
+    pub fn failovers(&self) -> &[Succession] {
+        &self.successions[usize::from(self.cold_start().is_some())..]
+    }
+
+    /// The unfinished failover, or else the longest.
+    pub fn longest_failover(&self) -> Option<&Succession> {
+        self.failovers().iter().max_by_key(|failover| (failover.is_unfinished(), failover.length()))
+    }
+
+    /// The record as far as the periods without an effective leader show it. A plain report has no more than
+    /// these, so it lacks the replacement of a slow leader, the reasons and the order of the rounds.
+    pub fn estimate(periods: &[Election]) -> Self {
+        let mut record = Self::default();
+        for period in periods {
+            let &Election { from, leader, detect, announce, recover, .. } = period;
+            let lone_losers = period.terms.saturating_sub(period.split_votes).saturating_sub(1);
+            record.split_votes = record.split_votes.saturating_add(period.split_votes);
+            record.lone_losers = record.lone_losers.saturating_add(lone_losers);
+
+            let to = Time::ZERO + from.since(Time::ZERO).saturating_add(period.vacant);
+            if leader.is_some() && leader == period.why.before {
+                record.interruptions.push(Window { from, to });
+                continue;
+            }
+            let reason =
+                if period.is_cold_start() { ElectionReason::ColdStart } else { ElectionReason::Failure };
+            let rounds =
+                RoundCounts { all: period.terms, split_votes: period.split_votes, lone_losers, first: None };
+            record.successions.push(Succession {
+                reason,
+                from,
+                to,
+                leader,
+                detect,
+                announce,
+                recover,
+                rounds,
+            });
+        }
+        record
+    }
+}

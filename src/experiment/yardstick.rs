@@ -1,0 +1,144 @@
+//! One yardstick for all sides of a comparison.
+//!
+//! The figures of a single run depend on its cluster in three ways, each of which can make a worse cluster
+//! look better. So compared runs are measured anew:
+//!
+//! - Operations are late after one threshold, and not by each run's own latency.
+//! - The cold start is a metric of its own, and no part of the others.
+//! - A leader is missing throughout a failover, even if it has not noticed that nobody follows it.
+
+use super::{Recovery, ServiceTimes, Trial, Trials};
+use serde::{Deserialize, Serialize};
+use squall_core::time::Duration;
+use squall_judges::report::{ComparableService, ElectionRecord, ExtendedReport, ServiceByThreshold, Window};
+
+/// The way in which all runs of a comparison are measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub(crate) struct Yardstick {
+    /// Operations are late after this time; none if no run has any.
+    pub(crate) late_after_ns: Option<u64>,
+}
+
+/// The figures of a run by each yardstick that a comparison may choose, under their keys in reports.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Comparable {
+    from_ns: u64,
+    leaderless_ns: u64,
+    longest_leaderless_ns: u64,
+    latency_mean_ns: Option<u64>,
+    latency_p99_ns: Option<u64>,
+    /// The lowest threshold comes first, and the run's own last.
+    by_threshold: Vec<ByThreshold>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct ByThreshold {
+    late_after_ns: u64,
+    done: u64,
+    #[serde(flatten)]
+    service: ServiceTimes,
+    worst_group_downtime_ns: Option<u64>,
+    recovery: Option<Recovery>,
+}
+
+impl Comparable {
+    /// The figures of a whole run; none if only its plain report is left.
+    pub(crate) fn of(report: &ExtendedReport) -> Option<Self> {
+        let service = report.comparable.as_ref()?;
+        let mut comparable = Self::new(service, &report.election_record);
+        for (figures, measured) in comparable.by_threshold.iter_mut().zip(&service.by_threshold) {
+            figures.recovery = Recovery::after(measured.last_outage, report);
+        }
+        Some(comparable)
+    }
+
+    /// The figures without the recovery.
+    pub(super) fn new(service: &ComparableService, record: &ElectionRecord) -> Self {
+        let elections =
+            record.successions.iter().map(|election| Window { from: election.from, to: election.to });
+        let periods = elections.chain(record.interruptions.iter().copied());
+        let leaderless = periods.map(|period| period.to.since(period.from.max(service.from)).nanos());
+
+        let by_threshold = |measured: &ServiceByThreshold| ByThreshold {
+            late_after_ns: measured.late_after.nanos(),
+            done: measured.figures.done,
+            service: ServiceTimes::new(&measured.figures),
+            worst_group_downtime_ns: measured.worst_group.map(Duration::nanos),
+            recovery: None,
+        };
+        Self {
+            from_ns: service.from.nanos(),
+            leaderless_ns: leaderless.clone().sum(),
+            longest_leaderless_ns: leaderless.max().unwrap_or(0),
+            latency_mean_ns: service.mean_latency.map(Duration::nanos),
+            latency_p99_ns: service.tail_latency.map(Duration::nanos),
+            by_threshold: service.by_threshold.iter().map(by_threshold).collect(),
+        }
+    }
+
+    /// The yardsticks by which the run was measured. The last one is its own.
+    pub(crate) fn yardsticks(&self) -> Vec<Yardstick> {
+        let thresholds = self.by_threshold.iter().map(|figures| Some(figures.late_after_ns));
+        let without_operations = self.by_threshold.is_empty().then_some(None);
+        thresholds.chain(without_operations).map(|late_after_ns| Yardstick { late_after_ns }).collect()
+    }
+}
+
+impl Yardstick {
+    /// The yardstick for these sides; none if a run lacks the figures for one.
+    pub(crate) fn for_sides<'a>(sides: impl IntoIterator<Item = &'a Trials>) -> Option<Self> {
+        let runs = sides.into_iter().flat_map(|trials| &trials.0);
+        Self::strictest(
+            runs.map(|trial| trial.yardstick.or_else(|| trial.comparable.as_ref()?.yardsticks().pop())),
+        )
+    }
+
+    /// The one with the lowest threshold, given the yardstick of each run; none if a run has none.
+    pub(crate) fn strictest(of_runs: impl Iterator<Item = Option<Self>>) -> Option<Self> {
+        let all: Vec<Self> = of_runs.collect::<Option<_>>()?;
+        Some(Self { late_after_ns: all.iter().filter_map(|own| own.late_after_ns).min() })
+    }
+
+    /// The run by this yardstick.
+    pub(crate) fn measure(self, trial: &Trial) -> Trial {
+        let mut trial = trial.clone();
+        let Some(comparable) = trial.comparable.take() else { return trial };
+        trial.yardstick = Some(self);
+        trial.leaderless = comparable.leaderless_ns;
+        trial.longest_leaderless = comparable.longest_leaderless_ns;
+        trial.mean_latency = comparable.latency_mean_ns;
+        trial.tail_latency = comparable.latency_p99_ns;
+
+        let is_chosen = |figures: &&ByThreshold| Some(figures.late_after_ns) == self.late_after_ns;
+        if let Some(figures) = comparable.by_threshold.iter().find(is_chosen) {
+            trial.overlooked_downtime = figures.service.downtime_ns.saturating_sub(trial.unserved());
+            let latency_p50_ns = trial.service.and_then(|service| service.latency_p50_ns);
+            trial.service = Some(ServiceTimes { latency_p50_ns, ..figures.service });
+            trial.begun = figures.service.operations;
+            trial.done = figures.done;
+            trial.worst_group = figures.worst_group_downtime_ns;
+            trial.recovery = figures.recovery;
+        }
+        trial
+    }
+
+    /// The sentence that states it.
+    pub(crate) fn words(self) -> String {
+        match self.late_after_ns.map(Duration::from_nanos) {
+            Some(threshold) => {
+                format!("On all sides, operations are late after {threshold}. The cold start counts apart.")
+            }
+            None => "On all sides, the cold start counts apart.".into(),
+        }
+    }
+}
+
+impl Trials {
+    /// These runs by a yardstick, if there is one.
+    pub(crate) fn measured_by(&self, yardstick: Option<Yardstick>) -> Self {
+        match yardstick {
+            Some(yardstick) => Self(self.0.iter().map(|trial| yardstick.measure(trial)).collect()),
+            None => self.clone(),
+        }
+    }
+}

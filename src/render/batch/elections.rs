@@ -1,0 +1,137 @@
+//! The elections of many runs: how long they took, and how many split or were needless.
+
+use super::periods::Periods;
+use crate::experiment::ElectionCounts;
+use crate::render::elections::{reasons_line, split_votes_line};
+use crate::render::page::Page;
+use crate::render::times::short_ns;
+use serde::Serialize;
+use squall_core::statistics::mean;
+use squall_core::time::Duration;
+use squall_judges::report::format::count;
+use squall_judges::report::{ElectionRecord, Succession, Summary};
+
+const COLD_STARTS: &str = "Cold starts";
+const FAILOVERS: &str = "Failovers";
+
+/// The records of all runs together.
+#[derive(Clone, Debug, Default)]
+pub(in crate::render) struct Elections {
+    pub(super) cold_starts: Periods,
+    pub(super) failovers: Periods,
+    pub(super) interruptions: Periods,
+    counts: ElectionCounts,
+    /// These three have a value for each finished failover.
+    detect_ns: Vec<u64>,
+    elect_ns: Vec<u64>,
+    rounds: Vec<u64>,
+    /// The first seed with a split vote in a failover, and the first with any.
+    split_seeds: [Option<u64>; 2],
+}
+
+/// The figures in JSON.
+#[derive(Serialize)]
+pub(super) struct Document {
+    #[serde(flatten)]
+    counts: ElectionCounts,
+    split_share: Option<f64>,
+    split_seed: Option<String>,
+    detect_ns: Option<Summary>,
+    elect_ns: Option<Summary>,
+    rounds: Option<Summary>,
+    /// The mean in a `Summary` is a whole number.
+    mean_rounds: Option<f64>,
+}
+
+impl Elections {
+    /// No elections yet, for runs of this length.
+    pub(super) fn new(run_length: Duration) -> Self {
+        Self { cold_starts: Periods::new(run_length), failovers: Periods::new(run_length), ..Self::default() }
+    }
+
+    pub(super) fn add(&mut self, record: &ElectionRecord, seed: u64) {
+        let length = |election: &Succession| election.leader.map(|_| election.length().nanos());
+        self.cold_starts.add(record.cold_start().map(length), seed);
+        self.failovers.add(record.failovers().iter().map(length), seed);
+        self.interruptions.add(record.interruptions.iter().map(|period| Some(period.length().nanos())), seed);
+        self.counts.add(record);
+
+        let [split_in_failover, split_anywhere] = &mut self.split_seeds;
+        for failover in record.failovers() {
+            if let Some((detect, elect)) = failover.detect.zip(failover.elect()) {
+                self.detect_ns.push(detect.nanos());
+                self.elect_ns.push(elect.nanos());
+                self.rounds.push(failover.rounds.all);
+            }
+            if failover.rounds.split_votes > 0 {
+                split_in_failover.get_or_insert(seed);
+            }
+        }
+        if record.split_votes > 0 {
+            split_anywhere.get_or_insert(seed);
+        }
+    }
+
+    /// The labels and texts for a table. The histogram is left out unless there `is_room`.
+    pub(super) fn rows(&self, is_room: bool) -> Vec<(&'static str, String)> {
+        let lines = [
+            ("cold starts", self.cold_starts.line()),
+            ("failovers", self.failovers.line().or(Some("0".into()))),
+            ("", self.failovers.histogram().filter(|_| is_room)),
+            ("", self.parts_line()),
+            ("", reasons_line(&self.counts)),
+            ("interruptions", self.interruptions.line()),
+            ("split votes", Some(split_votes_line(&self.counts, self.split_seed()))),
+        ];
+        lines.into_iter().filter_map(|(label, line)| Some((label, line?))).collect()
+    }
+
+    /// The mean parts of a finished failover. Unlike medians, means add up.
+    fn parts_line(&self) -> Option<String> {
+        let [detect, elect, rounds] = self.summaries();
+        Some(format!(
+            "mean: detect {}, elect {}, {:.2} rounds (max {})",
+            short_ns(detect?.mean),
+            short_ns(elect?.mean),
+            mean(&self.rounds)?,
+            count(rounds?.max)
+        ))
+    }
+
+    fn summaries(&self) -> [Option<Summary>; 3] {
+        [&self.detect_ns, &self.elect_ns, &self.rounds].map(|values| Summary::of(values.clone()))
+    }
+
+    fn split_seed(&self) -> Option<u64> {
+        self.split_seeds.into_iter().flatten().next()
+    }
+
+    /// A table with intervals for each kind of period. The charted kind comes last, above its chart.
+    pub(super) fn show_periods(&self, page: &mut Page<'_>) {
+        self.interruptions.show("Interruptions", "the leader then resumed its term", page);
+        self.cold_starts.show(COLD_STARTS, "until the first leader", page);
+        self.failovers.show(FAILOVERS, "from the loss of a leader until a new one", page);
+    }
+
+    /// The periods for a chart, and their name: the failovers, or the cold starts if no leader was lost.
+    pub(in crate::render) fn charted(&self) -> (&'static str, &Periods) {
+        match self.counts.failovers {
+            0 => (COLD_STARTS, &self.cold_starts),
+            _ => (FAILOVERS, &self.failovers),
+        }
+    }
+
+    pub(super) fn document(&self) -> Document {
+        let [detect_ns, elect_ns, rounds] = self.summaries();
+        let ElectionCounts { elections, split_elections, .. } = self.counts;
+        Document {
+            counts: self.counts,
+            split_share: (elections > 0).then(|| split_elections as f64 / elections as f64),
+            split_seed: self.split_seed().map(|seed| seed.to_string()),
+            detect_ns,
+            elect_ns,
+            rounds,
+            mean_rounds: mean(&self.rounds),
+        }
+    }
+}

@@ -1,0 +1,251 @@
+//! The record of a run's elections in lines, in a table and in JSON.
+
+use super::page::{Grid, Page, WIDE};
+use super::times::short_ns;
+use crate::experiment::{ElectionCounts, ElectionFigures};
+use anstyle::Style;
+use serde::Serialize;
+use squall_core::time::{Duration, Time};
+use squall_judges::report::format::{count, counted, moment, percent, short};
+use squall_judges::report::{ElectionReason, ElectionRecord, ExtendedReport, Succession, Summary, Window};
+
+/// Maximum number of elections in a table.
+const LISTED: usize = 20;
+
+/// Stands in place of the length of an election that the run cut off.
+pub(super) const UNFINISHED: &str = "unfinished";
+
+/// The terms that the reports of one run and of many share.
+pub(super) const LEGEND: [&str; 7] = [
+    "failover: from when a leader failed, or last had contact with a quorum, until a new one led. If the \
+     run ended first, it is unfinished and ranks longest.",
+    "detect: until a node asked for votes. elect: from then until a node won.",
+    "rounds: the terms with a candidate.",
+    "split vote: a term with several candidates and no winner.",
+    "lone loser: the only candidate of a term without a winner.",
+    "needless: the old leader was healthy, or its trouble was over within 1s.",
+    "interruption: a time without a leader, which then resumed its term.",
+];
+
+/// How many failovers were needless, and how many planned; none without failovers.
+pub(super) fn reasons_line(counts: &ElectionCounts) -> Option<String> {
+    let planned = match counts.planned_failovers {
+        0 => String::new(),
+        planned => format!(", {} planned", count(planned)),
+    };
+    (counts.failovers > 0).then(|| format!("{} needless{planned}", count(counts.needless_failovers)))
+}
+
+/// The split votes with their share of the elections and a `seed` that has one, and the lone losers.
+pub(super) fn split_votes_line(counts: &ElectionCounts, seed: Option<u64>) -> String {
+    let mut line = count(counts.split_votes);
+    line.extend(seed.map(|seed| format!(" (seed {seed})")));
+    if counts.split_votes > 0 {
+        let share = percent(counts.split_elections as f64 / counts.elections.max(1) as f64);
+        line += &format!("; {share} of {} split", counted(counts.elections, "election"));
+    }
+    if counts.lone_losers > 0 {
+        line += &format!("; {}", counted(counts.lone_losers, "lone loser"));
+    }
+    line
+}
+
+/// The longest failover of a run in a line; none if no leader was lost.
+pub(super) fn failover_line(record: &ElectionRecord) -> Option<String> {
+    let longest = record.longest_failover()?;
+    let counts = ElectionCounts::new(record);
+
+    let mut line = match longest.detect.zip(longest.elect()) {
+        Some((detect, elect)) => {
+            format!("{}: detect {}, elect {}", length(longest), short(detect), short(elect))
+        }
+        None => format!("{UNFINISHED} after {}", short(longest.length())),
+    };
+    line += &format!(", {}", counted(longest.rounds.all, "round"));
+    if longest.rounds.split_votes > 0 {
+        line += &format!(", {} split", count(longest.rounds.split_votes));
+    }
+
+    if counts.failovers > 1 {
+        line += &format!("; longest of {} ({})", count(counts.failovers), reasons_line(&counts)?);
+    } else if longest.reason != ElectionReason::Failure {
+        line += &format!("; {}", reason(longest));
+    }
+    Some(line)
+}
+
+/// How long an election took, if it ended.
+pub(super) fn length(election: &Succession) -> String {
+    if election.is_unfinished() { UNFINISHED.into() } else { short(election.length()) }
+}
+
+const fn reason(election: &Succession) -> &'static str {
+    match election.reason {
+        ElectionReason::ColdStart => "cold start",
+        ElectionReason::Failure => "failure",
+        ElectionReason::Planned => "planned",
+        ElectionReason::Needless => "needless",
+    }
+}
+
+/// The length by which an election is ranked. An unfinished one has that of the run, which no other reaches.
+fn ranked_length(election: &Succession, report: &ExtendedReport) -> Duration {
+    if election.is_unfinished() { report.simulated } else { election.length() }
+}
+
+/// The times to detect, elect, announce and recover.
+fn phases(election: &Succession) -> [Option<Duration>; 4] {
+    [election.detect, election.elect(), election.announce, election.recover]
+}
+
+/// Statistics of a run's failovers: of their lengths, and then of their [`phases`].
+pub(super) fn summaries(report: &ExtendedReport) -> [Option<Summary>; 5] {
+    std::array::from_fn(|column| {
+        let time = |failover| match column {
+            0 => Some(ranked_length(failover, report)),
+            _ => phases(failover)[column - 1],
+        };
+        Summary::of(report.election_record.failovers().iter().filter_map(time).map(Duration::nanos).collect())
+    })
+}
+
+impl Page<'_> {
+    /// The section on the elections of a run.
+    pub(super) fn elections(&mut self, report: &ExtendedReport) {
+        let record = &report.election_record;
+        let counts = ElectionCounts::new(record);
+        let cold_start = if record.cold_start().is_some() { "the cold start and " } else { "" };
+        let reasons = reasons_line(&counts).map_or(String::new(), |reasons| format!(" ({reasons})"));
+        self.heading("Elections", &format!("{cold_start}{}{reasons}", counted(counts.failovers, "failover")));
+        if record.successions.is_empty() && record.interruptions.is_empty() {
+            return;
+        }
+
+        self.table_of_elections(report);
+        self.paragraph(&format!("Split votes: {}.", split_votes_line(&counts, None)), Style::new());
+        if let Some(longest) = record.interruptions.iter().map(Window::length).max() {
+            let text =
+                format!("Interruptions: {}, the longest {}.", count(counts.interruptions), short(longest));
+            self.paragraph(&text, Style::new());
+        }
+
+        let shares = report.causes().into_iter().map(|(cause, time)| format!("{cause} {}", short(time)));
+        let shares = shares.collect::<Vec<_>>().join(", ");
+        self.paragraph(&format!("Time without a leader, by its cause: {shares}."), Style::new());
+        self.legend(&LEGEND);
+        self.legend(&[
+            "announce: from the win until all reachable members had heard from the winner.",
+            "recover: from the win until a new command of a client was committed.",
+        ]);
+    }
+
+    fn table_of_elections(&mut self, report: &ExtendedReport) {
+        let all = &report.election_record.successions;
+        let shown = super::times::longest(all, LISTED, |one| ranked_length(one, report), |one| one.from);
+
+        let times = ["from", "length", "detect", "elect", "announce", "recover"];
+        let names = times.into_iter().chain(["rounds", "split", "leader", "term", "reason"]);
+        let mut grid = Grid::with_head(names).numbers(0..10);
+        grid.rows.extend(shown.iter().copied().map(row));
+        if report.election_record.failovers().len() > 1 {
+            grid.rules.push(grid.rows.len());
+            add_summaries(report, &mut grid);
+        }
+
+        self.grid(if self.form.width < WIDE { grid.without(&[9, 10]) } else { grid });
+        if shown.len() < all.len() {
+            self.paragraph(&format!("The {LISTED} longest are shown, in order of time."), Style::new());
+        }
+    }
+}
+
+fn row(election: &Succession) -> Vec<String> {
+    let from = if election.is_failover() { moment(election.from) } else { "start".into() };
+    let winner = election.leader.map(|(leader, term)| [leader.to_string(), term.to_string()]);
+
+    let mut row = vec![from, length(election)];
+    row.extend(phases(election).map(|time| time.map_or("-".into(), short)));
+    row.extend([election.rounds.all, election.rounds.split_votes].map(count));
+    row.extend(winner.unwrap_or(["none".into(), "-".into()]));
+    row.push(reason(election).into());
+    row
+}
+
+/// Adds statistics over the failovers.
+fn add_summaries(report: &ExtendedReport, grid: &mut Grid) {
+    let is_unfinished = |nanos: u64| nanos >= report.simulated.nanos();
+    let time = |nanos: u64| if is_unfinished(nanos) { UNFINISHED.into() } else { short_ns(nanos) };
+
+    let columns = summaries(report);
+    let mut row = |name: &str, figure: &dyn Fn(&Summary) -> String| {
+        let figures = columns.iter().map(|column| column.as_ref().map_or("-".into(), figure));
+        grid.faint_first(std::iter::once(name.to_string()).chain(figures).collect());
+    };
+    row("count", &|column| count(column.count));
+    row("mean", &|column| if is_unfinished(column.max) { "-".into() } else { short_ns(column.mean) });
+    row("p50", &|column| time(column.p50));
+    row("p90", &|column| time(column.p90));
+    row("p99", &|column| time(column.p99));
+    row("max", &|column| time(column.max));
+}
+
+/// The keys of the record in the JSON of a run.
+#[derive(Serialize)]
+pub(super) struct Document {
+    cold_start: Option<Election>,
+    failovers: Vec<Election>,
+    interruptions: Vec<Interruption>,
+    election_figures: ElectionFigures,
+}
+
+#[derive(Serialize)]
+struct Election {
+    reason: ElectionReason,
+    from_ns: Time,
+    length_ns: u64,
+    unfinished: bool,
+    detect_ns: Option<u64>,
+    elect_ns: Option<u64>,
+    rounds: u64,
+    split_votes: u64,
+    lone_losers: u64,
+    leader: Option<u32>,
+    term: Option<u64>,
+}
+
+#[derive(Serialize)]
+struct Interruption {
+    from_ns: Time,
+    length_ns: u64,
+}
+
+impl Document {
+    pub(super) fn new(record: &ElectionRecord) -> Self {
+        let interruption =
+            |period: &Window| Interruption { from_ns: period.from, length_ns: period.length().nanos() };
+        Self {
+            cold_start: record.cold_start().map(Election::new),
+            failovers: record.failovers().iter().map(Election::new).collect(),
+            interruptions: record.interruptions.iter().map(interruption).collect(),
+            election_figures: ElectionFigures::new(record),
+        }
+    }
+}
+
+impl Election {
+    fn new(election: &Succession) -> Self {
+        Self {
+            reason: election.reason,
+            from_ns: election.from,
+            length_ns: election.length().nanos(),
+            unfinished: election.is_unfinished(),
+            detect_ns: election.detect.map(Duration::nanos),
+            elect_ns: election.elect().map(Duration::nanos),
+            rounds: election.rounds.all,
+            split_votes: election.rounds.split_votes,
+            lone_losers: election.rounds.lone_losers,
+            leader: election.leader.map(|(node, _)| node.0),
+            term: election.leader.map(|(_, term)| term.0),
+        }
+    }
+}
