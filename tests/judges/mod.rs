@@ -19,6 +19,6 @@ mod service;
 mod single_steps;
 pub(crate) mod slow_service;
 mod statistics;
-mod twin;
+pub(crate) mod twin;
 mod view;
 mod waits;

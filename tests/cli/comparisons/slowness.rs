@@ -33,6 +33,32 @@ fn slower_links_disks_or_processors_are_hardly_ever_called_better() {
 }
 
 #[test]
+fn a_cluster_that_is_only_slower_hardly_ever_has_less_downtime() {
+    let seeds = asked_seeds().unwrap_or_else(|| some_of(0..20));
+    let has_less = |seed: &u64| {
+        // At these latencies, five times the usual one is about as long as the shorter faults.
+        let mut fast = Drawn::new(*seed);
+        fast.link *= [1, 5][(seed % 2) as usize];
+        let mut slow = fast.clone();
+        let part = if seed % 4 < 2 { &mut slow.link } else { &mut slow.flush };
+        *part += [15_000, 30_000, 50_000][(seed % 3) as usize];
+
+        // Closed loops ask in step. With a fault at a fixed time, one side's clients may always sleep
+        // through it.
+        let at_any_time = |drawn: Drawn| drawn.text("").replace("(at: ", r#"(spread: "1s", at: "#);
+        let [(_fast, fast), (_slow, slow)] = [fast, slow].map(|drawn| written(at_any_time(drawn)));
+        let report = json(&["run", &fast, &slow, "--seeds", "0..20"]);
+        let downtime = named(&report["comparison"]["variants"][0]["metrics"], "downtime");
+
+        // The figures count, whatever the ruling makes of them.
+        downtime["interval"]["high"].as_f64().is_some_and(|high| high < 0.0)
+    };
+    let inverted: Vec<u64> = seeds.clone().filter(has_less).collect();
+    println!("less downtime: {inverted:?}");
+    assert!(inverted.len() * 50 <= seeds.count());
+}
+
+#[test]
 fn a_latency_that_hides_a_pause_is_no_gain() {
     let text = printed(&["run", &case("pause-near"), &case("pause-far"), "--seeds", "0..20"]);
     assert!(text.contains(" is worse than "), "{text}");

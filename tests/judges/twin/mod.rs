@@ -5,6 +5,7 @@
 
 mod any_scenario;
 mod clients;
+pub mod elections;
 mod events;
 mod leaders;
 mod measures;
