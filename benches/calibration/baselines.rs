@@ -4,10 +4,10 @@
 //! points from its share served. The scenarios take the kinds of change in turn.
 
 use crate::scenarios::draw;
-use crate::{COMMITS, FURTHER_ROUND, fuzz, passing_commits, subject};
+use crate::{COMMITS, FURTHER_ROUND, fuzz, passing_commits, row, subject};
 use squall::scenario;
 use squall_core::plan::Plan;
-use squall_fuzzer::survival::{Row, Subject};
+use squall_fuzzer::survival::{Excuses, Row, Subject};
 
 const REFERENCE_ROUNDS: u64 = 24;
 
@@ -52,16 +52,16 @@ pub(crate) fn measure(first: u64, count: u64) {
 }
 
 fn is_light(subject: &Subject) -> bool {
-    let crash = subject.tests_of("leader-crash");
-    crash.first().is_some_and(|seed| subject.run(*seed).outcome.cost <= MOST_EVENTS)
+    let crash = subject.tests_of(row("leader-crash"));
+    crash.first().is_some_and(|seed| subject.run(*seed).observation.cost <= MOST_EVENTS)
 }
 
 /// The text with the first harmful change, from the one whose `turn` it is.
 fn harmed(original: &Subject, turn: usize) -> Option<String> {
     let before = reference_rows(original);
     let is_harmed = |new: &Row| {
-        let Some(old) = before.iter().find(|old| old.name == new.name) else { return false };
-        let (old, new) = (old.shown(), new.shown());
+        let Some(old) = before.iter().find(|old| old.id == new.id) else { return false };
+        let (old, new) = (&old.impact, &new.impact);
         (1..=new.typical_outage_ns / 2).contains(&old.typical_outage_ns) || old.served - new.served >= 0.1
     };
 
@@ -77,8 +77,12 @@ fn harmed(original: &Subject, turn: usize) -> Option<String> {
 fn reference_rows(subject: &Subject) -> Vec<Row> {
     let [first, end] = [0, REFERENCE_ROUNDS].map(|round| (FURTHER_ROUND + round) * subject.seeds_per_round());
     let runs: Vec<_> = (first..end)
-        .filter(|seed| !subject.tests_of("leader-flood").contains(&(seed % subject.seeds_per_round())))
-        .map(|seed| (seed, subject.run(seed).outcome))
+        .filter(|seed| !subject.tests_of(row("leader-flood")).contains(&(seed % subject.seeds_per_round())))
+        .map(|seed| (seed, subject.run(seed).observation))
         .collect();
-    subject.rows(&runs, &[]).into_iter().filter(|row| !row.only_informs() && !row.is_of_pairs()).collect()
+    subject
+        .rows(&runs, &Excuses::default())
+        .into_iter()
+        .filter(|row| !row.only_informs() && !row.is_of_pairs())
+        .collect()
 }

@@ -9,7 +9,7 @@ mod table;
 
 use serde_json::Value;
 use squall::scenario;
-use squall_fuzzer::survival::Subject;
+use squall_fuzzer::survival::{RowId, Subject};
 use std::process::Command;
 
 /// No table and no search has the seeds of this round, or of the next ones.
@@ -27,6 +27,10 @@ fn main() {
         Some("baselines") => baselines::measure(first.unwrap_or(8_000), count.unwrap_or(20)),
         _ => table::measure(first.unwrap_or(1_000), count.unwrap_or(40)),
     }
+}
+
+fn row(name: &str) -> RowId {
+    RowId::named(name).expect("a row")
 }
 
 fn subject(text: &str) -> Subject {

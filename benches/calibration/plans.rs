@@ -52,7 +52,8 @@ pub(crate) fn measure(first: u64, count: u64) {
 fn check(original: &Subject, answer: &Value, planned: Option<&str>, totals: &mut Totals) {
     let findings = answer["findings"].as_array().expect("a list");
     let rows = findings.iter().flat_map(|finding| finding["modes"].as_array().expect("a list"));
-    let tests: Vec<u64> = rows.flat_map(|row| original.tests_of(row.as_str().expect("a name"))).collect();
+    let tests: Vec<u64> =
+        rows.flat_map(|name| original.tests_of(crate::row(name.as_str().expect("a name")))).collect();
     let per_round = tests.len() as u64;
     let seed = |number: u64| {
         (FURTHER_ROUND + number / per_round) * original.seeds_per_round()
@@ -142,8 +143,8 @@ fn single_cure(original: &Subject, seeds: &[u64]) -> Option<String> {
 /// Whether these `likely` failures pass, and then the default table from the seed `first` on.
 fn passes(subject: &Subject, first: u64, likely: &[u64]) -> bool {
     let passing_run = |&seed: &u64| {
-        let outcome = subject.run(seed).outcome;
-        (!outcome.failed() || outcome.fails_by_assumption()).then_some((seed, outcome))
+        let run = subject.run(seed).observation;
+        (!run.shows_weakness()).then_some((seed, run))
     };
     if !likely.iter().take(subject.seeds_per_round() as usize).all(|seed| passing_run(seed).is_some()) {
         return false;

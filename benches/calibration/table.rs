@@ -6,7 +6,7 @@
 use crate::scenarios::{Drawn, draw};
 use squall::report::RunVerdict;
 use squall::{Fuzzer, Run, scenario};
-use squall_fuzzer::survival::{Outcome, Row, Subject};
+use squall_fuzzer::survival::{Excuses, Observation, Row, Subject};
 
 const REFERENCE_RUNS: usize = 200;
 
@@ -48,24 +48,28 @@ fn calibrate(Drawn { text, is_critical }: &Drawn, totals: &mut Totals) {
 
     let (plan, _) = scenario::read(text).expect("it was read before");
     let subject = Subject::new(&plan, text, None);
-    let counts =
-        |test: &u64| !subject.rows(&[(*test, subject.run(*test).outcome)], &[]).iter().any(Row::only_informs);
+    let counts = |test: &u64| {
+        !subject
+            .rows(&[(*test, subject.run(*test).observation)], &Excuses::default())
+            .iter()
+            .any(Row::only_informs)
+    };
     let runs: Vec<_> = (0..subject.seeds_per_round())
         .filter(counts)
         .flat_map(|test| reference_runs(&subject, test, totals))
         .collect();
-    for row in subject.rows(&runs, &[]).iter().filter(|row| row.failed * 10 >= row.runs) {
+    for row in subject.rows(&runs, &Excuses::default()).iter().filter(|row| row.failed * 10 >= row.runs) {
         totals.weak_rows += 1;
-        if fails(&row.name) {
+        if fails(row.id.name()) {
             totals.weak_rows_found += 1;
         } else {
-            println!("missed {}, which fails {}\n{text}", row.name, row.result());
+            println!("missed {}, which fails {}\n{text}", row.id, row.result());
         }
     }
 }
 
 /// The runs with the test of a seed, until it is clear whether a tenth of them fail.
-fn reference_runs(subject: &Subject, test: u64, totals: &mut Totals) -> Vec<(u64, Outcome)> {
+fn reference_runs(subject: &Subject, test: u64, totals: &mut Totals) -> Vec<(u64, Observation)> {
     let (mut runs, mut failed) = (Vec::new(), 0);
     for seed in
         (FIRST_REFERENCE_ROUND..).map(|round| round * subject.seeds_per_round() + test).take(REFERENCE_RUNS)
@@ -78,16 +82,16 @@ fn reference_runs(subject: &Subject, test: u64, totals: &mut Totals) -> Vec<(u64
                 totals.early_ends_wrong += 1;
                 println!(
                     "seed {seed} with {:?} ended early, but misses {:?}",
-                    run.outcome.modes,
+                    run.observation.modes,
                     whole.reason()
                 );
             }
         }
 
         // A pair may fail by one of its faults alone, which does not count for its row.
-        failed += usize::from(run.outcome.failed());
-        let is_weak = failed * 10 >= REFERENCE_RUNS && run.outcome.modes.len() < 2;
-        runs.push((seed, run.outcome));
+        failed += usize::from(run.observation.failed());
+        let is_weak = failed * 10 >= REFERENCE_RUNS && run.observation.modes.len() < 2;
+        runs.push((seed, run.observation));
         if is_weak || (failed == 0 && runs.len() == SCREENING_RUNS) {
             break;
         }

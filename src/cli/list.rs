@@ -6,7 +6,7 @@ use crate::catalogue::incidents::{self, Incident};
 use crate::catalogue::names::{self, ANY};
 use crate::catalogue::{self, topics};
 use serde::Serialize;
-use squall_fuzzer::survival::{Description, describe_row};
+use squall_fuzzer::survival::{Description, RowId};
 use squall_judges::report::format::wrap;
 use squall_language::scenario::{shipped, vocabulary};
 use std::io::{self, IsTerminal};
@@ -75,7 +75,7 @@ fn print_vocabulary(word: Option<&str>, output: &Output) -> Result<(), Failure> 
 /// What a word means in the scenario language, and as a failure mode. `corruption` is both.
 fn explain_word(word: &str, width: usize) -> Result<String, Failure> {
     let name = word.to_ascii_lowercase();
-    let mode = describe_row(&name).map(|Description { family, sentence }| {
+    let mode = RowId::named(&name).map(RowId::description).map(|Description { family, sentence }| {
         let sentence = wrap(sentence, width.saturating_sub(2)).replace('\n', "\n  ");
         format!("{name}: a row of `squall fuzz SCENARIO` ({})\n  {sentence}\n", family.title().to_lowercase())
     });

@@ -16,7 +16,9 @@ use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
-use squall_fuzzer::survival::{ErrorBudget, Layout, NotTested, Row, Subject, names_of_rows};
+use squall_fuzzer::survival::{
+    Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Row, RowId, Standing, Subject,
+};
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
 use std::fs;
 use std::path::Path;
@@ -55,7 +57,7 @@ pub(crate) struct Answer<'a> {
     #[serde(skip)]
     pub(super) total: Total,
     #[serde(skip)]
-    accepted: Vec<String>,
+    excuses: Excuses,
     #[serde(skip)]
     table: Table,
     /// Where the JSON of the table is written, if it is.
@@ -76,16 +78,15 @@ impl<'a> Answer<'a> {
     pub(crate) fn new(
         subject: &'a Subject,
         mut table: Table,
-        accepted: &[String],
+        accepted: &[RowId],
         baseline: Option<&Baseline>,
         runner: &Runner,
     ) -> Self {
-        let mut accepted = accepted.to_vec();
+        let mut excuses = Excuses::accepting(accepted);
         let (mut compared, mut incomplete, mut best_verdict) = (None, None, RunVerdict::Pass);
         if let Some(baseline) = baseline {
-            let (difference, is_complete) = baseline.compare(subject, &mut table, &accepted, runner);
-            accepted.retain(|name| difference.regressions().all(|change| change.new.name != *name));
-            accepted.extend(difference.known_weaknesses());
+            let (difference, is_complete) = baseline.compare(subject, &mut table, accepted, runner);
+            excuses = difference.excuses(accepted);
 
             best_verdict = difference.verdict();
             if !is_complete {
@@ -95,11 +96,11 @@ impl<'a> Answer<'a> {
             compared = Some(Compared { file: baseline.file.clone(), difference });
         }
 
-        let rows = subject.rows(&table.runs, &accepted);
+        let rows = subject.rows(&table.runs, &excuses);
         Self {
             scenario: &subject.plan.name,
             implementation: subject.plan.cluster.implementation.name(),
-            verdict: subject.verdict(&rows, &accepted).max(best_verdict),
+            verdict: subject.verdict(&rows, &excuses).max(best_verdict),
             runs: table.total.runs,
             digest: table.total.digest,
             incomplete,
@@ -118,7 +119,7 @@ impl<'a> Answer<'a> {
             rows,
             subject,
             total: table.total,
-            accepted,
+            excuses,
             table,
             saved_as: None,
         }
@@ -131,8 +132,8 @@ impl<'a> Answer<'a> {
 
     /// Searches for a plan. `trials` is the number of fresh seeds for its assessment, if the user names one.
     pub(crate) fn plan(&mut self, trials: Option<u64>, runner: &Runner) {
-        let Self { subject, table, rows, accepted, .. } = &*self;
-        self.planning = Task { subject, table, rows, accepted, trials }.plan(runner);
+        let Self { subject, table, rows, excuses, .. } = &*self;
+        self.planning = Task { subject, table, rows, excuses, trials }.plan(runner);
         self.findings = findings(&self.rows, &self.planning);
     }
 
@@ -155,9 +156,8 @@ impl<'a> Answer<'a> {
     pub(crate) fn write_rows(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
         create_folder(folder)?;
         for row in &mut self.rows {
-            let text =
-                worst_run(row, self.subject, self.subject, format!("The worst run with {}.", row.name));
-            row.file = Some(write_scenario(&folder.join(&row.name), Kind::Script, &text, files)?);
+            let text = worst_run(row, self.subject, self.subject, format!("The worst run with {}.", row.id));
+            row.file = Some(write_scenario(&folder.join(row.id.name()), Kind::Script, &text, files)?);
         }
         Ok(())
     }
@@ -170,12 +170,12 @@ impl<'a> Answer<'a> {
 
         for finding in &mut self.findings {
             if let Some(remedy) = &mut finding.remedy
-                && let Some(row) = self.rows.iter().find(|row| row.name == finding.modes[0])
+                && let Some(row) = self.rows.iter().find(|row| row.id == finding.modes[0])
             {
                 let text =
                     worst_run(row, self.subject, &plan.subject, format!("With {}.", plan.assessment.with));
                 remedy.file = Some(write_scenario(
-                    &folder.join(format!("{}-cured", row.name)),
+                    &folder.join(format!("{}-cured", row.id)),
                     Kind::Script,
                     &text,
                     files,
@@ -188,24 +188,32 @@ impl<'a> Answer<'a> {
     /// A test case for each row, in an order that does not depend on the results.
     pub(crate) fn cases(&self, file: &str) -> Cases {
         let mut cases = Cases::default();
-        for row in names_of_rows().filter_map(|name| self.row(name)) {
+        for row in RowId::all().filter_map(|id| self.row(id)) {
             let mut regressions = self.baseline.iter().flat_map(|baseline| baseline.difference.regressions());
-            if let Some(change) = regressions.find(|change| change.new.name == row.name) {
+            if let Some(change) = regressions.find(|change| change.new.id == row.id) {
                 let why = format!("Worse than the baseline: {}", change.reasons.join(", "));
-                cases.add_mode(&row.name, file, row.runs, Some((why, self.command("run", row))));
-            } else if row.accepted {
-                cases.add_skipped(&row.name, file, format!("A known weakness. {}", row.failure()));
-            } else if row.is_weak() && row.only_informs() {
-                cases.add_skipped(&row.name, file, format!("{}, with an assumed capacity", row.failure()));
-            } else if matches!(row.verdict, RunVerdict::Vacuous | RunVerdict::Undecided) {
-                cases.add_skipped(&row.name, file, row.failure());
-            } else {
-                let failure = row.fails_the_table().then(|| (self.failure(row), self.command("run", row)));
-                cases.add_mode(&row.name, file, row.runs, failure);
+                cases.add_mode(row.id.name(), file, row.runs, Some((why, self.command("run", row))));
+                continue;
             }
+
+            let skipped = match row.standing {
+                Standing::Excused(Excuse::Accepted) => format!("A known weakness. {}", row.failure()),
+                Standing::Excused(Excuse::AssumedCapacity) => {
+                    format!("{}, with an assumed capacity", row.failure())
+                }
+                Standing::Excused(Excuse::FailsWithoutFault) | Standing::Untested => row.failure(),
+                Standing::Passes | Standing::Fails => {
+                    let failure =
+                        row.fails_the_table().then(|| (self.failure(row), self.command("run", row)));
+                    cases.add_mode(row.id.name(), file, row.runs, failure);
+                    continue;
+                }
+            };
+            cases.add_skipped(row.id.name(), file, skipped);
         }
         for NotTested { name, needs } in &self.not_tested {
-            match self.weakness_of_layout(name).filter(|_| !self.accepted.contains(name)) {
+            let row = RowId::named(name).filter(|row| !self.excuses.cover(*row, &Demand::Quorum));
+            match row.and_then(|row| self.weakness_of_layout(row)) {
                 Some(why) => cases.add_mode(name, file, 0, Some((why, None))),
                 None => cases.add_skipped(name, file, format!("not tested: needs {needs}")),
             }
@@ -226,17 +234,17 @@ impl<'a> Answer<'a> {
 
     /// Why a row fails.
     pub(super) fn failure(&self, row: &Row) -> String {
-        let of_layout = self.weakness_of_layout(&row.name).filter(|_| row.verdict == RunVerdict::Expectation);
+        let of_layout = self.weakness_of_layout(row.id).filter(|_| row.verdict() == RunVerdict::Expectation);
         of_layout.unwrap_or_else(|| row.failure())
     }
 
-    fn weakness_of_layout(&self, row: &str) -> Option<String> {
+    fn weakness_of_layout(&self, row: RowId) -> Option<String> {
         let (_, why) = self.subject.weaknesses_of_layout().find(|(name, _)| *name == row)?;
         Some(format!("{why}. If you accept that, add `--accept {row}`"))
     }
 
-    pub(super) fn row(&self, name: &str) -> Option<&Row> {
-        self.rows.iter().find(|row| row.name == name)
+    pub(super) fn row(&self, id: RowId) -> Option<&Row> {
+        self.rows.iter().find(|row| row.id == id)
     }
 
     /// A command for the worst run of a row, if that was written.
@@ -250,7 +258,7 @@ impl<'a> Answer<'a> {
 /// The text of a row's worst run, for the subject of its table or for a variant of that.
 fn worst_run(row: &Row, subject: &Subject, variant: &Subject, about: String) -> String {
     let run = variant.write(&Plan { about, ..row.worst_run(subject, variant) });
-    format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.name)
+    format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.id)
 }
 
 /// Writes a scenario, and returns its path. A file that the user has edited stays, and the new one gets a

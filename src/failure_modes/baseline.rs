@@ -9,12 +9,12 @@ use super::{Difference, Saved, Table};
 use crate::experiment::Runner;
 use crate::remedy::search::rounds::rounds;
 use squall_core::plan::Implementation;
-use squall_fuzzer::survival::{Row, Subject};
+use squall_fuzzer::survival::{Excuses, Row, RowId, Subject};
 use squall_judges::report::RunVerdict;
 
 /// A suspected row gets this many further runs at first, and at most.
-const FIRST_RUNS: u64 = 20;
-const MOST_RUNS: u64 = 640;
+const FIRST_FURTHER_RUNS: u64 = 20;
+const MOST_FURTHER_RUNS: u64 = 640;
 
 /// An earlier version and a later one that make the same runs for a table.
 const SAME_RUNS: [&str; 2] = ["0.1.12", "0.1.13"];
@@ -89,14 +89,14 @@ impl Baseline {
         &self,
         subject: &Subject,
         table: &mut Table,
-        accepted: &[String],
+        accepted: &[RowId],
         runner: &Runner,
     ) -> (Difference, bool) {
         let last_seed = table.runs.iter().map(|(seed, _)| *seed).max().unwrap_or(0);
         let mut further = Table::default();
         let mut difference = self.difference(&further, subject, table, accepted);
 
-        for round in rounds(0..MOST_RUNS, FIRST_RUNS) {
+        for round in rounds(0..MOST_FURTHER_RUNS, FIRST_FURTHER_RUNS) {
             // One regression settles the verdict.
             if round.start > 0 && difference.regressed {
                 break;
@@ -105,8 +105,8 @@ impl Baseline {
             let suspects = difference.changes.iter().filter(|change| change.regressed || change.in_doubt);
             let run = |subject: &Subject, table: &mut Table| {
                 let per_round = subject.seeds_per_round();
-                let first_round = (last_seed / per_round + 1) % (u64::MAX / per_round - MOST_RUNS);
-                let tests = suspects.clone().flat_map(|change| subject.tests_of(&change.new.name));
+                let first_round = (last_seed / per_round + 1) % (u64::MAX / per_round - MOST_FURTHER_RUNS);
+                let tests = suspects.clone().flat_map(|change| subject.tests_of(change.new.id));
                 let seeds = tests.flat_map(|test| {
                     round.clone().map(move |round| (first_round + round) * per_round + test)
                 });
@@ -130,34 +130,28 @@ impl Baseline {
         further: &Table,
         subject: &Subject,
         table: &Table,
-        accepted: &[String],
+        accepted: &[RowId],
     ) -> Difference {
         let mut old = self.table.clone();
-        let weak: Vec<String> =
-            old.rows.iter().filter(|row| row.is_weak()).map(|row| row.name.clone()).collect();
-        for more in self.subject.iter().flat_map(|subject| subject.rows(&further.runs, &weak)) {
-            match old.rows.iter_mut().find(|row| row.name == more.name) {
-                Some(row) => add_runs(row, more),
+        let of_baseline = Excuses::default().and_weaknesses_of(&old.rows);
+        for more in self.subject.iter().flat_map(|subject| subject.rows(&further.runs, &of_baseline)) {
+            match old.rows.iter_mut().find(|row| row.id == more.id) {
+                Some(row) => row.add(more),
                 None => old.rows.push(more),
             }
         }
 
-        // A pair is no news if one of its modes is known to fail alone, even if that is too rare for this
-        // table.
-        let is_weak = |mode: &String| old.row(mode).is_some_and(Row::is_weak);
-        let mut runs = table.runs.clone();
-        runs.retain(|(_, run)| {
-            !(run.modes.len() > 1 && run.verdict == RunVerdict::Expectation && run.modes.iter().any(is_weak))
-        });
+        let rows = subject.rows(&table.runs, &Excuses::accepting(accepted).and_weaknesses_of(&old.rows));
+        let mut difference = Difference::new(&old, &Saved::new(subject, &rows), 0.0);
 
         // The user may accept a weakness that the baseline does not have, but not that a known one gets
         // worse.
-        let mut difference = Difference::new(&old, &Saved::new(subject, &subject.rows(&runs, accepted)), 0.0);
-        for change in difference
-            .changes
-            .iter_mut()
-            .filter(|change| change.new.accepted && !weak.contains(&change.new.name))
-        {
+        let is_newly_accepted = |row: &Row| {
+            row.is_accepted()
+                && accepted.contains(&row.id)
+                && !self.table.row(row.id).is_some_and(Row::is_weak)
+        };
+        for change in difference.changes.iter_mut().filter(|change| is_newly_accepted(&change.new)) {
             (change.regressed, change.in_doubt) = (false, false);
         }
         difference.regressed = difference.regressions().count() > 0;
@@ -166,14 +160,14 @@ impl Baseline {
 }
 
 impl Difference {
-    /// The rows that may miss the goal, since they do so no more than in the baseline.
-    pub(super) fn known_weaknesses(&self) -> impl Iterator<Item = String> {
-        let known = self.changes.iter().filter(|change| {
-            (change.new.is_weak() || change.new.is_of_pairs())
-                && !change.new.only_informs()
-                && !change.regressed
-        });
-        known.map(|change| change.new.name.clone())
+    /// The weaknesses of both tables, and the `accepted` rows, except in the rows that got worse.
+    pub(super) fn excuses(&self, accepted: &[RowId]) -> Excuses {
+        let steady = self.changes.iter().filter(|change| !change.regressed);
+        let rows = steady.flat_map(|change| change.old.iter().chain([&change.new]));
+
+        let mut excuses = Excuses::accepting(accepted).and_weaknesses_of(rows);
+        excuses.accepted.retain(|row| self.regressions().all(|change| change.new.id != *row));
+        excuses
     }
 
     /// The best verdict that a table with this difference can have.
@@ -183,15 +177,5 @@ impl Difference {
             (false, false) => RunVerdict::Vacuous,
             (false, true) => RunVerdict::Pass,
         }
-    }
-}
-
-/// Adds what a comparison needs of `more` runs to a row.
-fn add_runs(row: &mut Row, more: Row) {
-    row.runs += more.runs;
-    row.failed += more.failed;
-    if let Some((impact, more)) = row.impact.as_mut().zip(more.impact) {
-        impact.outages_ns.extend(more.outages_ns);
-        impact.served_ppb.extend(more.served_ppb);
     }
 }

@@ -7,7 +7,7 @@ use super::Saved;
 use super::text::time;
 use crate::experiment::{FEWEST, Ruling, Samples};
 use serde::Serialize;
-use squall_fuzzer::survival::{Course, Row, is_about_layout};
+use squall_fuzzer::survival::{Course, Row, RowId, Standing};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, percent};
 
@@ -29,9 +29,9 @@ const ERROR_OF_FAILURES: f64 = 0.002;
 pub(crate) struct Difference {
     pub(crate) regressed: bool,
     /// The rows of the old table that the new one does not test.
-    pub(crate) missing: Vec<String>,
+    pub(crate) missing: Vec<RowId>,
     /// The weaknesses of the old layout that the new one does not have.
-    pub(super) resolved: Vec<String>,
+    pub(super) resolved: Vec<RowId>,
     /// If the goals differ, it is no change that a row now meets or misses its goal.
     pub(super) goal_changed: bool,
     pub(super) changes: Vec<Change>,
@@ -75,11 +75,13 @@ impl Difference {
         });
 
         // The row of a critical site also goes if somebody only deletes the sites.
-        let is_resolved = |name: &String| {
-            is_about_layout(name) && (name != "critical-site" || new.row("site-isolated").is_some())
-        };
-        let untested = old.rows.iter().filter(|row| counts(row) && !new.row(&row.name).is_some_and(counts));
-        let (resolved, missing) = untested.map(|row| row.name.clone()).partition(is_resolved);
+        let tests_sites = new.rows.iter().any(|row| row.id.takes_site());
+        let is_resolved = |row: &RowId| row.is_about_layout() && (!row.takes_site() || tests_sites);
+
+        // No pair may be left whose modes both pass alone.
+        let owed = old.rows.iter().filter(|row| counts(row) && !row.is_of_pairs());
+        let untested = owed.filter(|row| !new.row(row.id).is_some_and(counts));
+        let (resolved, missing) = untested.map(|row| row.id).partition(is_resolved);
 
         Self {
             regressed: changes.iter().any(|change| change.regressed),
@@ -97,20 +99,20 @@ impl Difference {
 
 /// Whether a row has a verdict that counts.
 fn counts(row: &Row) -> bool {
-    !row.only_informs() && (row.is_weak() || row.verdict == RunVerdict::Pass)
+    !row.only_informs() && row.standing != Standing::Untested
 }
 
 impl Terms<'_> {
     fn change(&self, new: &Row) -> Change {
-        let old = self.old.row(&new.name);
+        let old = self.old.row(new.id);
         let shifts: Vec<Shift> = match old.filter(|old| counts(old) || !counts(new)) {
             // Which pairs a table has depends on the modes that fail alone, so their figures can't be
             // compared.
-            Some(old) if new.is_of_pairs() => self.of_failures(old, new).into_iter().collect(),
-            Some(old) => [self.of_failures(old, new), self.of_outages(old, new), self.of_service(old, new)]
-                .into_iter()
-                .flatten()
-                .collect(),
+            Some(old) if new.is_of_pairs() => self.of_failures(old, new),
+            Some(old) => {
+                let of_figures = self.of_outages(old, new).into_iter().chain(self.of_service(old, new));
+                self.of_failures(old, new).into_iter().chain(of_figures).collect()
+            }
             None => self.of_new_row(new).into_iter().collect(),
         };
         let words = |is_worse: bool, is_clear: bool| -> Vec<String> {
@@ -127,7 +129,11 @@ impl Terms<'_> {
                 worse.into_iter().chain(doubts.iter().map(|doubt| format!("perhaps {doubt}"))).collect(),
             ),
             _ if !better.is_empty() => (Ruling::Better, better),
-            Some(old) if old.outages_ns == new.outages_ns && shifts.is_empty() => (Ruling::Same, doubts),
+            Some(old)
+                if old.of_all_clients.outages_ns == new.of_all_clients.outages_ns && shifts.is_empty() =>
+            {
+                (Ruling::Same, doubts)
+            }
             Some(old) if has_few_runs(old) || has_few_runs(new) => (Ruling::TooFew, doubts),
             _ => (Ruling::NoneShown, doubts),
         };
@@ -138,44 +144,66 @@ impl Terms<'_> {
     fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
         let may_be_old = self.old.is_older() && !self.new.is_older();
-        let is_by_goal = !self.old.has_goal_of(self.new) && !is_about_layout(&new.name);
-        let is_excused = new.verdict == RunVerdict::Expectation && (may_be_old || is_by_goal);
+        let is_by_goal = !self.old.has_goal_of(self.new) && !new.id.is_about_layout();
+        let is_excused = new.verdict() == RunVerdict::Expectation && (may_be_old || is_by_goal);
         let words = format!("a new row that fails {}", failures(new));
         (new.is_weak() && !is_excused).then_some(Shift { is_worse: true, is_clear: true, words })
     }
 
-    fn of_failures(&self, old: &Row, new: &Row) -> Option<Shift> {
+    fn of_failures(&self, old: &Row, new: &Row) -> Vec<Shift> {
         // One run is enough to show that a rule can break.
-        if new.verdict > old.verdict.max(RunVerdict::Expectation) {
-            return Some(Shift { is_worse: true, is_clear: true, words: new.failure() });
+        if new.verdict() > old.verdict().max(RunVerdict::Expectation) {
+            return vec![Shift { is_worse: true, is_clear: true, words: new.failure() }];
         }
 
-        let share = |row: &Row| row.failed as f64 / row.runs as f64;
+        let mut shifts = Vec::from_iter(self.of_count("fails", (old, old.failed), (new, new.failed)));
+        if shifts.iter().any(|shift| shift.is_worse && shift.is_clear) {
+            return shifts;
+        }
+
+        // A row that always misses one demand can't fail more often, but it can begin to miss another.
+        for missed in &new.failures.missed {
+            let known = old.failures.missed.iter().find(|known| known.demand.includes(&missed.demand));
+            let before = known.map_or(0, |known| known.runs);
+            if (before, missed.runs) != (old.failed, new.failed) {
+                let verb = format!("{} in", missed.demand.failure());
+                shifts
+                    .extend(self.of_count(&verb, (old, before), (new, missed.runs)).filter(|it| it.is_worse));
+            }
+        }
+        shifts
+    }
+
+    /// The change in how many of a row's runs do what the `verb` says.
+    fn of_count(&self, verb: &str, old: (&Row, u64), new: (&Row, u64)) -> Option<Shift> {
+        let share = |(row, failed): (&Row, u64)| failed as f64 / row.runs as f64;
         let is_worse = share(new) > share(old);
         let (good, bad) = if is_worse { (old, new) } else { (new, old) };
         let is_material = share(bad) > (2.0 * share(good)).min(share(good) + MATERIAL_FAILURES);
-        let is_by_goal = !self.old.has_goal_of(self.new) && bad.verdict == RunVerdict::Expectation;
+        let is_by_goal = !self.old.has_goal_of(self.new) && bad.0.verdict() == RunVerdict::Expectation;
 
         // A few runs prove nothing, but a row that turns from passing to mostly failing must not slip
         // through.
-        let has_turned = (has_few_runs(old) || has_few_runs(new)) && good.failed == 0 && share(bad) > 0.5;
+        let has_turned = (has_few_runs(old.0) || has_few_runs(new.0)) && good.1 == 0 && share(bad) > 0.5;
+        let [good, bad] = [good, bad].map(|(row, failed)| (failed, row.runs));
+        let [old, new] = [old, new].map(|(row, failed)| format!("{} of {}", count(failed), count(row.runs)));
         (is_material && !is_by_goal).then(|| Shift {
             is_worse,
-            is_clear: has_turned
-                || Samples::share_rose((good.failed, good.runs), (bad.failed, bad.runs), ERROR_OF_FAILURES),
-            words: format!("fails {} instead of {}", failures(new), failures(old)),
+            is_clear: has_turned || Samples::share_rose(good, bad, ERROR_OF_FAILURES),
+            words: format!("{verb} {new} instead of {old}"),
         })
     }
 
     fn of_outages(&self, old: &Row, new: &Row) -> Option<Shift> {
         // An outage that ends only with its fault is as long as that fault was drawn.
-        if !self.has_equal_faults() && old.shown().course.min(new.shown().course) >= Course::Down {
+        if !self.has_equal_faults() && old.impact.course.min(new.impact.course) >= Course::Down {
             return None;
         }
 
-        let samples = match (&old.impact, &new.impact) {
-            (Some(old), Some(new)) => Samples { old: &old.outages_ns, new: &new.outages_ns },
-            _ => Samples { old: &old.outages_ns, new: &new.outages_ns },
+        let samples = if old.impact.is_estimated || new.impact.is_estimated {
+            Samples { old: &old.of_all_clients.outages_ns, new: &new.of_all_clients.outages_ns }
+        } else {
+            Samples { old: &old.impact.outages_ns, new: &new.impact.outages_ns }
         };
         let [before, after] = samples.means()?;
         let least = MATERIAL_OUTAGE_NS.max(before.min(after) * MATERIAL_GROWTH.max(self.tolerated));
@@ -187,7 +215,7 @@ impl Terms<'_> {
     }
 
     fn of_service(&self, old: &Row, new: &Row) -> Option<Shift> {
-        let (old, new) = old.impact.as_ref().zip(new.impact.as_ref())?;
+        let (old, new) = (&old.impact, &new.impact);
         let samples = Samples { old: &old.served_ppb, new: &new.served_ppb };
         let [before, after] = samples.means()?.map(|parts| parts / 1e9);
 

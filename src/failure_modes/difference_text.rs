@@ -1,6 +1,7 @@
 //! A [`Difference`] in words.
 
 use super::difference::{Change, Difference};
+use super::notes::names;
 use crate::experiment::Ruling;
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use anstyle::Style;
@@ -32,7 +33,7 @@ impl Difference {
         let mut grid = Grid::with_head(["failure", "change", "figures"]);
         for (change, (word, style)) in notable.iter().take(most) {
             grid.push_styled(
-                vec![change.new.name.clone(), (*word).into(), change.reasons.join(",\n")],
+                vec![change.new.id.to_string(), (*word).into(), change.reasons.join(",\n")],
                 [(1, *style)],
             );
         }
@@ -42,10 +43,10 @@ impl Difference {
         page.more(notable.len(), most, "row");
 
         if !self.missing.is_empty() {
-            page.paragraph(&format!("No longer tested: {}.", self.missing.join(", ")), BAD);
+            page.paragraph(&format!("No longer tested: {}.", names(&self.missing).join(", ")), BAD);
         }
         if !self.resolved.is_empty() {
-            page.paragraph(&format!("Fixed by the new layout: {}.", self.resolved.join(", ")), GOOD);
+            page.paragraph(&format!("Fixed by the new layout: {}.", names(&self.resolved).join(", ")), GOOD);
         }
         page.paragraph(
             &format!("Rows with no clear and material change: {}.", self.changes.len() - notable.len()),

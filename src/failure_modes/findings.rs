@@ -2,14 +2,14 @@
 
 use super::plan::{Extent, Planning, RemedyPlan};
 use serde::Serialize;
-use squall_fuzzer::survival::{Row, is_about_layout};
+use squall_fuzzer::survival::{Row, RowId};
 use squall_judges::report::RunVerdict;
 
 /// One weakness.
 #[derive(Serialize)]
 pub(super) struct Finding {
     /// The rows that show it, the worst first.
-    pub(super) modes: Vec<String>,
+    pub(super) modes: Vec<RowId>,
     /// The plan, if these rows pass with it.
     pub(super) remedy: Option<ReleasedRemedy>,
     /// Whether the search for a plan went to its end.
@@ -25,7 +25,7 @@ pub(super) struct ReleasedRemedy {
     on_top_of: [String; 0],
     alternatives: [String; 0],
     /// The rows that passed, and fail with it.
-    breaks: Vec<String>,
+    breaks: Vec<RowId>,
     /// The worst run of the first row with it, if that was written.
     pub(super) file: Option<String>,
 }
@@ -33,21 +33,21 @@ pub(super) struct ReleasedRemedy {
 /// The findings in these rows, the worst first.
 pub(super) fn findings(rows: &[Row], planning: &Planning) -> Vec<Finding> {
     let plan_for = |row: &Row| {
-        planning.plan.as_ref().filter(|plan| plan.verdict.is_some() && !plan.remaining.contains(&row.name))
+        planning.plan.as_ref().filter(|plan| plan.verdict.is_some() && !plan.remaining.contains(&row.id))
     };
 
     // The rows that the plan fixes are one weakness.
     let way = |row: &Row| {
-        let reason = row.reason.clone().filter(|_| row.verdict == RunVerdict::Expectation);
-        let stands_alone = row.is_calm() || is_about_layout(&row.name);
-        plan_for(row).is_none().then(|| (row.verdict, reason, stands_alone.then(|| row.name.clone())))
+        let reason = row.reason.clone().filter(|_| row.verdict() == RunVerdict::Expectation);
+        let stands_alone = row.is_calm() || row.id.is_about_layout();
+        plan_for(row).is_none().then(|| (row.verdict(), reason, stands_alone.then_some(row.id)))
     };
 
     let mut open: Vec<&Row> = rows.iter().filter(|row| row.fails_the_table()).collect();
     let mut findings = Vec::new();
     while let Some(&first) = open.first() {
         findings.push(Finding {
-            modes: open.extract_if(.., |row| way(row) == way(first)).map(|row| row.name.clone()).collect(),
+            modes: open.extract_if(.., |row| way(row) == way(first)).map(|row| row.id).collect(),
             remedy: plan_for(first).map(|plan| ReleasedRemedy::new(plan, rows)),
             searched: planning.search == Extent::Complete,
         });
@@ -57,13 +57,13 @@ pub(super) fn findings(rows: &[Row], planning: &Planning) -> Vec<Finding> {
 
 impl ReleasedRemedy {
     fn new(plan: &RemedyPlan, rows: &[Row]) -> Self {
-        let broken = rows.iter().filter(|row| !row.is_weak() && plan.remaining.contains(&row.name));
+        let broken = rows.iter().filter(|row| !row.is_weak() && plan.remaining.contains(&row.id));
         Self {
             with: plan.assessment.with.clone(),
             cost: plan.assessment.cost.words(),
             on_top_of: [],
             alternatives: [],
-            breaks: broken.map(|row| row.name.clone()).collect(),
+            breaks: broken.map(|row| row.id).collect(),
             file: None,
         }
     }

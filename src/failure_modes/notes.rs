@@ -3,7 +3,7 @@
 use super::Answer;
 use super::text::time;
 use crate::render::page::listed;
-use squall_fuzzer::survival::{Course, Row};
+use squall_fuzzer::survival::{Course, Row, RowId};
 use squall_judges::report::format::{at_most, count, counted};
 
 /// A sequential caller that keeps more than this share of its rate is not worth a mention.
@@ -13,11 +13,11 @@ impl Answer<'_> {
     /// The group that is worst off while others are served.
     pub(super) fn worst_group(&self) -> Option<String> {
         let hidden = self.rows.iter().filter_map(|row| {
-            let impact = row.impact.as_ref().filter(|impact| impact.course >= Course::Degraded)?;
-            (impact.worst_outage_ns / 2 > row.worst_outage_ns).then_some((
+            let impact = Some(&row.impact).filter(|impact| impact.course >= Course::Degraded)?;
+            (impact.worst_outage_ns / 2 > row.of_all_clients.worst_outage_ns).then_some((
                 impact.worst_outage_ns,
                 impact.worst_group.as_ref()?,
-                &row.name,
+                row.id.name(),
             ))
         });
         let (outage, group, row) = hidden.max()?;
@@ -28,7 +28,7 @@ impl Answer<'_> {
     }
 
     pub(super) fn repeated_elections(&self, most: usize) -> Option<String> {
-        let rows = self.rows.iter().filter(|row| row.shown().repeats_elections);
+        let rows = self.rows.iter().filter(|row| row.impact.repeats_elections);
         let names: Vec<String> = rows.map(label).collect();
         (!names.is_empty()).then(|| format!("Repeated elections: {}.", listed(&names, most)))
     }
@@ -36,7 +36,7 @@ impl Answer<'_> {
     /// The rows that slow a sequential caller down, the worst first.
     pub(super) fn sequential_caller(&self, most: usize) -> Option<String> {
         let mut shares: Vec<(f64, &Row)> =
-            self.rows.iter().filter_map(|row| Some((row.shown().sequential_share?, row))).collect();
+            self.rows.iter().filter_map(|row| Some((row.impact.sequential_share?, row))).collect();
         shares.retain(|(share, _)| *share <= HARDLY_SLOWED);
         shares.sort_by(|(one, _), (other, _)| one.total_cmp(other));
 
@@ -58,7 +58,8 @@ impl Answer<'_> {
     }
 
     pub(super) fn assumption(&self) -> Option<String> {
-        let cost = self.subject.assumed_cost.filter(|_| self.rows.iter().any(|row| row.assumed))?;
+        let cost =
+            self.subject.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
         Some(format!(
             "* Assumes that a node handles {} messages a second, so it does not decide the verdict. Set `cluster.host.cost_per_frame` to make it count.",
             count(1_000_000_000 / cost.nanos())
@@ -68,7 +69,8 @@ impl Answer<'_> {
     /// How rare a failure the passing rows could have missed.
     pub(super) fn confidence(&self) -> Option<String> {
         let bound = |harmless: bool| {
-            let rows = self.rows.iter().filter(|row| row.is_harmless() == harmless && !row.assumed);
+            let rows =
+                self.rows.iter().filter(|row| row.is_harmless() == harmless && !row.failures.is_assumed);
             rows.filter_map(|row| row.may_still_fail).reduce(f64::max)
         };
         let shares = match (bound(false), bound(true)) {
@@ -132,7 +134,8 @@ impl Answer<'_> {
 
     pub(super) fn worst_pair(&self) -> Option<String> {
         let row = self.rows.iter().find(|row| row.is_of_pairs() && (row.is_weak() || row.is_degraded()))?;
-        Some(format!("The worst pair in {}: {}.", row.name, row.pair.join(", then ")))
+        let [first, second] = row.pair[..] else { return None };
+        Some(format!("The worst pair in {}: {first}, then {second}.", row.id))
     }
 
     /// What a reader may not expect of the goal and the model.
@@ -161,7 +164,11 @@ impl Answer<'_> {
 
 /// The name of a row, with a mark if it rests on an assumption.
 pub(super) fn label(row: &Row) -> String {
-    format!("{}{}", row.name, if row.assumed { "*" } else { "" })
+    format!("{}{}", row.id, if row.failures.is_assumed { "*" } else { "" })
+}
+
+pub(super) fn names(rows: &[RowId]) -> Vec<String> {
+    rows.iter().map(RowId::to_string).collect()
 }
 
 fn long_time(nanos: u64) -> String {

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 use squall_core::time::Duration;
-use squall_fuzzer::survival::{Row, Subject};
+use squall_fuzzer::survival::{Row, RowId, Subject};
 
 /// No table has more runs in a row. A greater number would overflow the sums of a comparison.
-const MOST_RUNS: u64 = u32::MAX as u64;
+const LARGEST_ROW: u64 = u32::MAX as u64;
 
 /// A table that `fuzz` wrote, or would write.
 #[derive(Clone, Deserialize)]
@@ -75,8 +75,10 @@ impl Saved {
 
         let damaged = |why: String| format!("this table is damaged: {why}\nhelp: repeat `squall fuzz`");
         let table: Self = serde_json::from_str(text).map_err(|error| damaged(error.to_string()))?;
-        match table.rows.iter().find(|row| !(row.failed.max(1)..=MOST_RUNS).contains(&row.runs)) {
-            Some(row) => Err(damaged(format!("{} fails {} of {} runs", row.name, row.failed, row.runs))),
+        let failed =
+            |row: &Row| row.failures.missed.iter().map(|missed| missed.runs).fold(row.failed, u64::max);
+        match table.rows.iter().find(|row| !(failed(row).max(1)..=LARGEST_ROW).contains(&row.runs)) {
+            Some(row) => Err(damaged(format!("{} fails {} of {} runs", row.id, failed(row), row.runs))),
             None => Ok(Some(table)),
         }
     }
@@ -99,10 +101,10 @@ impl Saved {
 
     /// Whether version 0.1.11 made its runs.
     pub(super) fn is_older(&self) -> bool {
-        self.rows.iter().all(|row| row.impact.is_none())
+        self.rows.iter().all(|row| row.impact.is_estimated)
     }
 
-    pub(super) fn row(&self, name: &str) -> Option<&Row> {
-        self.rows.iter().find(|row| row.name == name)
+    pub(super) fn row(&self, id: RowId) -> Option<&Row> {
+        self.rows.iter().find(|row| row.id == id)
     }
 }

@@ -1,16 +1,16 @@
-//! The outcomes of all seeds.
+//! The observations of all seeds.
 
 use crate::campaign::Sample;
 use crate::experiment::{Runner, cost};
 use crate::render::batch::Total;
 use squall_fuzzer::runner::Progress;
-use squall_fuzzer::survival::{Outcome, SeedRun, Subject};
+use squall_fuzzer::survival::{Observation, SeedRun, Subject};
 use squall_judges::report::RunVerdict;
 
 /// The runs that were made, in that order.
 #[derive(Default)]
 pub(crate) struct Table {
-    pub(crate) runs: Vec<(u64, Outcome)>,
+    pub(crate) runs: Vec<(u64, Observation)>,
     pub(crate) total: Total,
 }
 
@@ -25,7 +25,7 @@ impl Table {
     ) -> Option<()> {
         let run = |index: u64| condensed(subject.run(seeds[index as usize]));
         let bar = |runs| Progress::of_stage(title, runs);
-        runner.each(seeds.len() as u64, bar, run, |_, (sample, outcome)| self.add(&sample, outcome))
+        runner.each(seeds.len() as u64, bar, run, |_, (sample, observation)| self.add(&sample, observation))
     }
 
     /// The events of all its runs.
@@ -33,16 +33,17 @@ impl Table {
         self.runs.iter().map(|(_, run)| run.cost).fold(0, u64::saturating_add)
     }
 
-    pub(crate) fn add(&mut self, sample: &Sample, outcome: Outcome) {
-        let counts = outcome.failed() && !outcome.fails_by_assumption();
-        self.total.add(if counts { outcome.verdict } else { RunVerdict::Pass }, sample.digest);
-        self.runs.push((sample.seed, outcome));
+    pub(crate) fn add(&mut self, sample: &Sample, observation: Observation) {
+        let verdict =
+            if observation.shows_weakness() { observation.result.verdict } else { RunVerdict::Pass };
+        self.total.add(verdict, sample.digest);
+        self.runs.push((sample.seed, observation));
     }
 }
 
 /// What a table and a results file keep of a run. Its events are weighted as a budget counts them.
-pub(crate) fn condensed(SeedRun { seed, plan, report, mut outcome }: SeedRun) -> (Sample, Outcome) {
+pub(crate) fn condensed(SeedRun { seed, plan, report, mut observation }: SeedRun) -> (Sample, Observation) {
     let sample = Sample { seed, drawn: Vec::new(), ..Sample::of(&plan, &report) };
-    outcome.cost = cost(&plan, &report);
-    (sample, outcome)
+    observation.cost = cost(&plan, &report);
+    (sample, observation)
 }

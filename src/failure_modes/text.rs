@@ -4,7 +4,7 @@ use super::Answer;
 use super::answer::Compared;
 use super::difference::{failures, mostly_have_few_runs};
 use super::findings::findings;
-use super::notes::label;
+use super::notes::{label, names};
 use super::page::Content;
 use super::plan::Planning;
 use crate::experiment::metric::LONGEST_OUTAGE;
@@ -124,7 +124,7 @@ impl Answer<'_> {
             return "fails without any fault".into();
         }
         let modes = || self.rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
-        let survived = modes().filter(|row| row.verdict == RunVerdict::Pass).count();
+        let survived = modes().filter(|row| row.verdict() == RunVerdict::Pass).count();
         let mut text = format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"));
 
         let regressions =
@@ -138,12 +138,12 @@ impl Answer<'_> {
         if degraded > 0 {
             text += &format!(", {degraded} of them degraded");
         }
-        let accepted = self.rows.iter().filter(|row| row.accepted).count();
+        let accepted = self.rows.iter().filter(|row| row.is_accepted()).count();
         if accepted > 0 {
             let excuse = if self.baseline.is_some() { "tolerated" } else { "accepted" };
             text += &format!("; {} {excuse}", counted(accepted as u64, "failing row"));
         }
-        if self.rows.iter().any(|row| row.cold_start) {
+        if self.rows.iter().any(|row| row.fails_by_cold_start()) {
             text += "; its cold start misses the goal";
         }
         if let Some(why) = self.incomplete {
@@ -200,7 +200,7 @@ impl Answer<'_> {
         ];
         notes.iter().flatten().for_each(|note| page.paragraph(note, Style::new()));
 
-        if detail == Detail::Full || shown.iter().any(|row| row.assumed) {
+        if detail == Detail::Full || shown.iter().any(|row| row.failures.is_assumed) {
             self.assumption().iter().for_each(|assumption| page.paragraph(assumption, ODD));
         }
         self.limits(page, detail);
@@ -225,7 +225,7 @@ impl Answer<'_> {
             Grid::with_head([&["failure"][..], &figures, &["recovers", "failed"]].concat()).numbers(1..5);
 
         for row in rows {
-            let impact = row.shown();
+            let impact = &row.impact;
             let mut cells =
                 vec![label(row), time(impact.worst_outage_ns), percent(impact.served), time(impact.cost_ns)];
             match self.error_budget {
@@ -255,8 +255,11 @@ impl Answer<'_> {
     fn weaknesses(&self, page: &mut Page<'_>, most: usize) {
         let findings = findings(&self.rows, &Planning::default());
         for finding in findings.iter().take(most) {
-            let row = self.row(&finding.modes[0]).expect("findings come from rows");
-            page.heading("Weakness", &listed(&finding.modes, most.max(ROWS_IN_LIST)).replace(';', ","));
+            let row = self.row(finding.modes[0]).expect("findings come from rows");
+            page.heading(
+                "Weakness",
+                &listed(&names(&finding.modes), most.max(ROWS_IN_LIST)).replace(';', ","),
+            );
             page.paragraph(&format!("{}.", self.failure(row)), BAD);
             if let Some(command) = self.command("explain", row) {
                 page.copyable("why", &command);

@@ -118,7 +118,7 @@ fn several_files_have_a_row_each() {
         assert!(row.contains(verdict), "{row}");
     }
     assert!(text.contains("Violation of durable commit"), "failing ones in full: {text}");
-    assert!(!text.contains("The plainest"), "the others not");
+    assert!(text.matches("replay: ").count() == 1, "the others not: {text}");
     assert!(text.contains("runs: 3, failed: 1\nverdict: safety violated\ndigest: "));
     let seven =
         stdout(&squall(["run", "scenarios/cold-start.ron", "scenarios/steady-load.ron", "--seed", "7"]));

@@ -10,7 +10,7 @@ use crate::files::{self, write_file};
 use crate::render::json::versioned;
 use crate::render::markdown;
 use crate::render::page::Detail;
-use squall_fuzzer::survival::{Subject, names_of_rows};
+use squall_fuzzer::survival::{RowId, Subject};
 use squall_judges::report::format::wrap;
 use squall_judges::report::{option_for, program_for, shell_word};
 use std::path::{Path, PathBuf};
@@ -29,18 +29,16 @@ pub(in crate::cli) struct Gate {
     /// With a scenario: the failure modes that are known to miss its goal, separated by commas. They don't
     /// fail the command, unless they break a safety rule.
     #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = mode)]
-    pub(in crate::cli) accept: Vec<String>,
+    pub(in crate::cli) accept: Vec<RowId>,
     /// With a scenario: the number of fresh seeds to test the plan with, after a search without a limit;
     /// 0 skips the search.
     #[arg(long, value_name = "N", value_parser = between(0, 10_000))]
     pub(in crate::cli) trials: Option<u64>,
 }
 
-fn mode(text: &str) -> Result<String, String> {
-    let known = names_of_rows().find(|name| *name == text.trim());
-    known
-        .map(str::to_owned)
-        .ok_or_else(|| format!("write one of\n{}", wrap(&Vec::from_iter(names_of_rows()).join(", "), 80)))
+fn mode(text: &str) -> Result<RowId, String> {
+    let names = Vec::from_iter(RowId::all().map(RowId::name));
+    RowId::named(text.trim()).ok_or_else(|| format!("write one of\n{}", wrap(&names.join(", "), 80)))
 }
 
 impl Gate {

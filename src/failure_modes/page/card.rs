@@ -1,7 +1,7 @@
 //! All that the page shows of one row. Only weaknesses and the worst row are unfolded from the start.
 
 use super::Content;
-use super::figures::{Standing, availability, how_often, sentence};
+use super::figures::{Badge, availability, how_often, sentence};
 use super::worst_runs::WorstRun;
 use crate::render::html::{code, outage_chart};
 use maud::{Markup, html};
@@ -20,16 +20,16 @@ impl Card<'_> {
     pub(super) fn render(&self) -> Markup {
         let Self { content, row, run, link } = *self;
         let is_worst =
-            content.rows.iter().find(|row| !row.assumed).is_some_and(|worst| worst.name == row.name);
+            content.rows.iter().find(|row| !row.failures.is_assumed).is_some_and(|worst| worst.id == row.id);
         html! {
-            details.card open[is_worst || Standing::of_row(row).is_weakness()] {
+            details.card open[is_worst || Badge::of_row(row).is_weakness()] {
                 summary {
-                    h3 { (row.name) }
+                    h3 { (row.id) }
                     span.sentence { (sentence(row)) }
                     span.result { (content.result(row)) }
                 }
                 // A browser unfolds a card when a link leads inside it.
-                div.inside id=(row.name) {
+                div.inside id=(row.id) {
                     div.facts { (self.figures()) @if let Some(run) = run { (run.sketches) } }
                     @if let Some(run) = run { (self.chart(run)) }
                     footer {
@@ -72,9 +72,9 @@ impl Card<'_> {
         sides.extend(run.after.as_ref().map(|after| (with_plan, after)));
 
         // A slow cluster may still serve all its load.
-        let with_latency = run.misses_latency || row.shown().course == Course::Degraded;
-        let title = format!("Service over time in the worst run of {}", row.name);
-        outage_chart((&row.name, &title, &content.how_long(row)), &sides, with_latency).picture()
+        let with_latency = run.misses_latency || row.impact.course == Course::Degraded;
+        let title = format!("Service over time in the worst run of {}", row.id);
+        outage_chart((row.id.name(), &title, &content.how_long(row)), &sides, with_latency).picture()
     }
 
     /// The command that repeats the worst run, if that was written.

@@ -3,33 +3,36 @@
 use super::Content;
 use crate::failure_modes::text::time;
 use maud::{Markup, html};
-use squall_fuzzer::survival::{Course, Row, describe_row, is_about_layout};
+use squall_fuzzer::survival::{Course, Excuse, Row, Standing};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted, percent};
 
 /// The result of a row, from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Standing {
+pub(super) enum Badge {
     Unsafe,
     Fails,
     Accepted,
     /// It fails with an assumed capacity.
     MayFail,
+    /// The same seeds fail without its fault.
+    FailsAnyway,
     Degraded,
     NoVerdict,
     Passes,
 }
 
-impl Standing {
+impl Badge {
     pub(super) fn of_row(row: &Row) -> Self {
-        match row.verdict {
-            RunVerdict::Safety => Self::Unsafe,
-            _ if row.fails_the_table() => Self::Fails,
-            _ if row.is_weak() && row.only_informs() => Self::MayFail,
-            _ if row.is_weak() => Self::Accepted,
-            _ if row.is_degraded() => Self::Degraded,
-            RunVerdict::Pass => Self::Passes,
-            _ => Self::NoVerdict,
+        match row.standing {
+            Standing::Fails if row.verdict() == RunVerdict::Safety => Self::Unsafe,
+            Standing::Fails => Self::Fails,
+            Standing::Excused(Excuse::Accepted) => Self::Accepted,
+            Standing::Excused(Excuse::AssumedCapacity) => Self::MayFail,
+            Standing::Excused(Excuse::FailsWithoutFault) => Self::FailsAnyway,
+            Standing::Untested => Self::NoVerdict,
+            Standing::Passes if row.is_degraded() => Self::Degraded,
+            Standing::Passes => Self::Passes,
         }
     }
 
@@ -38,12 +41,13 @@ impl Standing {
         self <= Self::Accepted
     }
 
-    pub(super) fn badge(self) -> Markup {
+    pub(super) fn render(self) -> Markup {
         let (words, tone) = match self {
             Self::Unsafe => ("unsafe", "alarm"),
             Self::Fails => ("fails", "alarm"),
             Self::Accepted => ("accepted", "caution"),
             Self::MayFail => ("may fail", "caution"),
+            Self::FailsAnyway => ("fails anyway", "caution"),
             Self::Degraded => ("degraded", "caution"),
             Self::NoVerdict => ("no verdict", "caution"),
             Self::Passes => ("passes", "fine"),
@@ -55,11 +59,11 @@ impl Standing {
 impl Content<'_> {
     /// A row's longest outage in a few words.
     fn outage(&self, row: &Row) -> String {
-        let impact = row.shown();
-        let hits_only_some = impact.worst_outage_ns / 2 > row.worst_outage_ns;
+        let impact = &row.impact;
+        let hits_only_some = impact.worst_outage_ns / 2 > row.of_all_clients.worst_outage_ns;
         match (impact.course, impact.worst_outage_ns) {
             // Such a run ends at the violation, so its outage means nothing.
-            _ if row.verdict == RunVerdict::Safety => "breaks a safety rule".into(),
+            _ if row.verdict() == RunVerdict::Safety => "breaks a safety rule".into(),
             (Course::Never, _) => "does not recover".into(),
             (Course::Degraded | Course::Down, 0) => "poor service, but no outage".into(),
             (_, 0) => "no outage".into(),
@@ -72,21 +76,22 @@ impl Content<'_> {
     pub(super) fn with_plan(&self, row: &Row) -> Option<Markup> {
         let (subject, rows) = self.planned?;
         let is_gone =
-            is_about_layout(&row.name) && subject.weaknesses_of_layout().all(|(name, _)| name != row.name);
-        Some(match rows.iter().find(|planned| planned.name == row.name) {
+            row.id.is_about_layout() && subject.weaknesses_of_layout().all(|(name, _)| name != row.id);
+        Some(match rows.iter().find(|planned| planned.id == row.id) {
             Some(planned) => self.result(planned),
-            None if is_gone => html! { (Standing::Passes.badge()) " no longer a single point of failure" },
+            None if is_gone => html! { (Badge::Passes.render()) " no longer a single point of failure" },
             None => html! { "not tested" },
         })
     }
 
     pub(super) fn result(&self, row: &Row) -> Markup {
-        html! { (Standing::of_row(row).badge()) " " (self.outage(row)) }
+        html! { (Badge::of_row(row).render()) " " (self.outage(row)) }
     }
 
     pub(super) fn how_long(&self, row: &Row) -> String {
-        let (impact, lost) = (row.shown(), self.what_is_lost());
-        let group = impact.worst_group.map_or(String::new(), |group| format!(" (client group {group})"));
+        let (impact, lost) = (&row.impact, self.what_is_lost());
+        let group =
+            impact.worst_group.as_ref().map_or(String::new(), |group| format!(" (client group {group})"));
         let outage = match (impact.typical_outage_ns, impact.worst_outage_ns) {
             (_, 0) => "No run has an outage after its warm-up.".into(),
             (typical, worst) if time(typical) == time(worst) => {
@@ -99,7 +104,7 @@ impl Content<'_> {
         };
 
         let course = match impact.course {
-            _ if row.is_calm() || row.verdict > RunVerdict::Expectation => return outage,
+            _ if row.is_calm() || row.verdict() > RunVerdict::Expectation => return outage,
             Course::Unaffected => return outage,
             Course::ByItself => "The cluster recovers by itself.",
             Course::Degraded => "Service can stay poor until the fault ends.",
@@ -111,8 +116,8 @@ impl Content<'_> {
 
     /// Why a row fails, or has no verdict; none if it passes.
     pub(super) fn why(&self, row: &Row) -> Option<String> {
-        let of_layout = self.subject.weaknesses_of_layout().find(|(name, _)| *name == row.name);
-        match (row.verdict, of_layout) {
+        let of_layout = self.subject.weaknesses_of_layout().find(|(name, _)| *name == row.id);
+        match (row.verdict(), of_layout) {
             (RunVerdict::Pass, _) => None,
             (RunVerdict::Expectation, Some((_, why))) => Some(why),
             _ => Some(row.failure()),
@@ -126,7 +131,7 @@ impl Content<'_> {
 
 /// What the failure of a row is.
 pub(super) fn sentence(row: &Row) -> &'static str {
-    describe_row(&row.name).map_or("", |description| description.sentence)
+    row.id.description().sentence
 }
 
 pub(super) fn how_often(row: &Row) -> String {
@@ -134,7 +139,7 @@ pub(super) fn how_often(row: &Row) -> String {
 }
 
 pub(super) fn availability(row: &Row) -> String {
-    let impact = row.shown();
+    let impact = &row.impact;
     let mut text = percent(impact.served);
     text += if row.is_calm() { "." } else { " on average during a long fault." };
 

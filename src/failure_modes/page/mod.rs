@@ -17,9 +17,9 @@ pub(crate) use worst_runs::WorstRuns;
 use crate::render::html::{blocks, styled_page};
 use crate::render::page::Block;
 use card::Card;
-use figures::Standing;
+use figures::Badge;
 use maud::{Markup, html};
-use squall_fuzzer::survival::{Family, Row, Subject, describe_row};
+use squall_fuzzer::survival::{Family, Row, Subject};
 
 const STYLE: &str = include_str!("page.css");
 
@@ -64,13 +64,13 @@ impl Content<'_> {
 
     /// The rows of each family. Failing rows come first, and so do their families.
     fn families(&self) -> Vec<(Family, Vec<&Row>)> {
-        let family = |row: &Row| describe_row(&row.name).expect("a table has only known rows").family;
+        let family = |row: &Row| row.id.description().family;
         let mut rows: Vec<&Row> = self.rows.iter().collect();
-        rows.sort_by_key(|row| (family(row), Standing::of_row(row)));
+        rows.sort_by_key(|row| (family(row), Badge::of_row(row)));
 
         let groups = rows.chunk_by(|one, next| family(one) == family(next));
         let mut families: Vec<_> = groups.map(|rows| (family(rows[0]), rows.to_vec())).collect();
-        families.sort_by_key(|(_, rows)| Standing::of_row(rows[0]).min(Standing::MayFail));
+        families.sort_by_key(|(_, rows)| Badge::of_row(rows[0]).min(Badge::MayFail));
         families
     }
 }

@@ -11,7 +11,7 @@ use std::path::Path;
 
 /// Relative URLs by row. The default has none, for a page that is not in their folder.
 #[derive(Default)]
-pub(crate) struct RunLinks(BTreeMap<String, String>);
+pub(crate) struct RunLinks(BTreeMap<&'static str, String>);
 
 impl RunLinks {
     /// Writes the pages of these runs to a folder that exists. After an error, the earlier links remain.
@@ -28,12 +28,12 @@ impl RunLinks {
             write_file(&folder.join(&name), page)?;
 
             let moment = run.opens_at_ns.map(|nanos| format!("#t={}s", nanos as f64 / 1e9));
-            self.0.insert(run.row.clone(), name + &moment.unwrap_or_default());
+            self.0.insert(run.row.name(), name + &moment.unwrap_or_default());
         }
         Ok(())
     }
 
     pub(super) fn of_row(&self, row: &Row) -> Option<&str> {
-        self.0.get(&row.name).map(String::as_str)
+        self.0.get(row.id.name()).map(String::as_str)
     }
 }

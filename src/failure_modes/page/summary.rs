@@ -1,7 +1,7 @@
 //! The top of the page: what fails, and for how long.
 
 use super::Content;
-use super::figures::{Standing, how_often, sentence};
+use super::figures::{Badge, how_often, sentence};
 use maud::{Markup, html};
 use squall_fuzzer::survival::{Course, Row};
 use squall_judges::report::format::percent;
@@ -10,9 +10,8 @@ use squall_judges::report::format::percent;
 const MOST_DESCRIBED: usize = 6;
 
 pub(super) fn what_fails(content: &Content<'_>) -> Markup {
-    let rows_that =
-        |standing| Vec::from_iter(content.rows.iter().filter(|row| Standing::of_row(row) == standing));
-    let weak = [Standing::Unsafe, Standing::Fails, Standing::Accepted].map(rows_that).concat();
+    let rows_that = |badge| Vec::from_iter(content.rows.iter().filter(|row| Badge::of_row(row) == badge));
+    let weak = [Badge::Unsafe, Badge::Fails, Badge::Accepted].map(rows_that).concat();
     let (described, further) = weak.split_at(weak.len().min(MOST_DESCRIBED));
     let broken = broken_by_plan(content);
 
@@ -33,9 +32,10 @@ pub(super) fn what_fails(content: &Content<'_>) -> Markup {
                 p { strong { "No run missed the goal." } }
             }
             (named("Also failing", further))
-            (named("Failing with an assumed capacity", &rows_that(Standing::MayFail)))
-            (degraded(rows_that(Standing::Degraded)))
-            (named("Without a verdict", &rows_that(Standing::NoVerdict)))
+            (named("Failing with an assumed capacity", &rows_that(Badge::MayFail)))
+            (named("Failing with and without their faults", &rows_that(Badge::FailsAnyway)))
+            (degraded(rows_that(Badge::Degraded)))
+            (named("Without a verdict", &rows_that(Badge::NoVerdict)))
             @if !broken.is_empty() { p { strong { "Failing only with the plan: " } (broken.join(", ")) "." } }
         }
     }
@@ -43,8 +43,7 @@ pub(super) fn what_fails(content: &Content<'_>) -> Markup {
 
 /// How many of a family's rows meet the goal.
 pub(super) fn tally(rows: &[&Row]) -> String {
-    let passed =
-        rows.iter().filter(|row| matches!(Standing::of_row(row), Standing::Passes | Standing::Degraded));
+    let passed = rows.iter().filter(|row| matches!(Badge::of_row(row), Badge::Passes | Badge::Degraded));
     format!("{} of {} passed", passed.count(), rows.len())
 }
 
@@ -57,7 +56,7 @@ fn weakness(content: &Content<'_>, row: &Row) -> Markup {
                 br;
                 (content.result(row))
                 // A longer fault would mean a longer outage.
-                @if row.shown().course == Course::Down { br; small { "Down until the fault ends" } }
+                @if row.impact.course == Course::Down { br; small { "Down until the fault ends" } }
             }
             @if let Some(result) = content.with_plan(row) { div { small { "With the plan" } br; (result) } }
         }
@@ -68,14 +67,14 @@ fn weakness(content: &Content<'_>, row: &Row) -> Markup {
 fn degraded(mut rows: Vec<&Row>) -> Markup {
     // The headline does not count rows with an assumed capacity either.
     rows.retain(|row| !row.only_informs());
-    rows.sort_by(|one, other| one.shown().served.total_cmp(&other.shown().served));
+    rows.sort_by(|one, other| one.impact.served.total_cmp(&other.impact.served));
     html! {
         @if !rows.is_empty() {
             p {
                 strong { "Degraded, but within the goal: " }
                 @for (index, row) in rows.iter().take(MOST_DESCRIBED).enumerate() {
                     @if index > 0 { ", " }
-                    (link(row)) " " small { "(" (percent(row.shown().served)) " available)" }
+                    (link(row)) " " small { "(" (percent(row.impact.served)) " available)" }
                 }
                 @if rows.len() > MOST_DESCRIBED { " and " (rows.len() - MOST_DESCRIBED) " more" }
                 "."
@@ -101,12 +100,12 @@ fn named(label: &str, rows: &[&Row]) -> Markup {
 }
 
 fn link(row: &Row) -> Markup {
-    html! { a href={ "#" (row.name) } { (row.name) } }
+    html! { a href={ "#" (row.id) } { (row.id) } }
 }
 
 /// The rows that fail with the plan, and that passed or were not tested without it.
 fn broken_by_plan<'a>(content: &Content<'a>) -> Vec<&'a str> {
-    let was_weak = |name: &str| content.rows.iter().any(|row| row.name == name && row.is_weak());
+    let was_weak = |id| content.rows.iter().any(|row| row.id == id && row.is_weak());
     let planned = content.planned.into_iter().flat_map(|(_, rows)| rows);
-    planned.filter(|row| row.fails_the_table() && !was_weak(&row.name)).map(|row| &*row.name).collect()
+    planned.filter(|row| row.fails_the_table() && !was_weak(row.id)).map(|row| row.id.name()).collect()
 }

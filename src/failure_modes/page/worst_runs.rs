@@ -9,7 +9,7 @@ use crate::render::run_page;
 use maud::Markup;
 use squall_core::plan::{Expectation, Plan};
 use squall_fuzzer::runner::{Progress, Run};
-use squall_fuzzer::survival::Row;
+use squall_fuzzer::survival::{Row, RowId};
 use squall_judges::report::{ExtendedReport, Judgement, RunVerdict};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -21,7 +21,7 @@ const MOST_BYTES: usize = 20_000_000;
 pub(crate) struct WorstRuns(pub(super) Vec<WorstRun>);
 
 pub(super) struct WorstRun {
-    pub(super) row: String,
+    pub(super) row: RowId,
     pub(super) sketches: Markup,
     pub(super) before: Service,
     pub(super) after: Option<Service>,
@@ -57,14 +57,14 @@ impl WorstRuns {
     }
 
     pub(super) fn of_row(&self, row: &Row) -> Option<&WorstRun> {
-        self.0.iter().find(|run| run.row == row.name)
+        self.0.iter().find(|run| run.row == row.id)
     }
 }
 
 impl WorstRun {
     fn repeat(content: &Content<'_>, row: &Row, with_page: bool) -> Self {
         let subject = content.subject;
-        let about = format!("The worst run with {}.", row.name);
+        let about = format!("The worst run with {}.", row.id);
         let before = Plan { about, ..row.worst_run(subject, subject) };
         let after = content.planned.map(|(planned, _)| row.worst_run(subject, planned));
 
@@ -78,11 +78,11 @@ impl WorstRun {
 
         // The page of a run finds a broken rule by itself.
         let first_fault = report.faults.iter().find_map(|fault| fault.from_ns);
-        let opens_at_ns = first_fault.filter(|_| row.verdict == RunVerdict::Expectation);
+        let opens_at_ns = first_fault.filter(|_| row.verdict() == RunVerdict::Expectation);
 
         let mut missed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
         Self {
-            row: row.name.clone(),
+            row: row.id,
             sketches: sketches(subject, &report),
             before: Service::of_run(&report),
             after: after.map(|plan| Service::of_run(&report_for_pictures(&plan))),

@@ -6,7 +6,7 @@ use crate::remedy::propose::placement::without_witnesses;
 use crate::remedy::{Measure, Remedy};
 use squall_core::ids::NodeSet;
 use squall_core::plan::Plan;
-use squall_fuzzer::survival::Subject;
+use squall_fuzzer::survival::{Excuses, Subject};
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 
@@ -16,11 +16,9 @@ pub(super) struct Rebuilt {
     pub(super) remedies: Vec<Remedy>,
 }
 
-/// `None` if the layout has no weakness but the `accepted` ones, or if nothing removes it.
-pub(super) fn rebuilt(subject: &Subject, accepted: &[String]) -> Option<Rebuilt> {
-    let is_sound = |subject: &Subject| {
-        subject.weaknesses_of_layout().all(|(row, _)| accepted.iter().any(|known| known == row))
-    };
+/// `None` if the layout has no weakness but the known ones, or if nothing removes it.
+pub(super) fn rebuilt(subject: &Subject, excuses: &Excuses) -> Option<Rebuilt> {
+    let is_sound = |subject: &Subject| !subject.fails_by_layout(excuses);
     if is_sound(subject) {
         return None;
     }

@@ -24,14 +24,14 @@ use search::{Draft, is_curable};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::statistics::mean;
-use squall_fuzzer::survival::{Row, Subject};
+use squall_fuzzer::survival::{Excuses, Row, RowId, Subject};
 use squall_judges::report::RunVerdict;
 
 /// Choosing the changes may take this many events, about half a minute of one processor, but always between
 /// these numbers of runs.
 const EVENTS: u64 = 40_000_000;
-const FEWEST_RUNS: u64 = 400;
-const MOST_RUNS: u64 = 8_000;
+const FEWEST_RUNS_OF_SEARCH: u64 = 400;
+const MOST_RUNS_OF_SEARCH: u64 = 8_000;
 
 /// The scenario's own faults are not run if it is this many times as long as a drawn run.
 const LONGEST_OWN_RUN: u64 = 20;
@@ -69,8 +69,8 @@ pub(super) struct RemedyPlan {
     /// The verdict of its table; none if that is not complete.
     pub(super) verdict: Option<RunVerdict>,
     /// The rows that fail with it, and those that are clearly worse than without it.
-    pub(super) remaining: Vec<String>,
-    pub(super) worse: Vec<String>,
+    pub(super) remaining: Vec<RowId>,
+    pub(super) worse: Vec<RowId>,
     #[serde(rename = "failure_modes")]
     pub(super) rows: Vec<Row>,
     #[serde(skip)]
@@ -85,7 +85,7 @@ pub(super) struct Task<'a> {
     pub(super) subject: &'a Subject,
     pub(super) table: &'a Table,
     pub(super) rows: &'a [Row],
-    pub(super) accepted: &'a [String],
+    pub(super) excuses: &'a Excuses,
     /// The number of fresh seeds that the user has asked for. That also lifts the budget.
     pub(super) trials: Option<u64>,
 }
@@ -123,10 +123,10 @@ impl Task<'_> {
         }
 
         // Most runs of a search fail, and in a retry storm those cost many times the usual.
-        let failed = self.table.runs.iter().filter(|(_, run)| run.failed() && !run.fails_by_assumption());
+        let failed = self.table.runs.iter().filter(|(_, run)| run.shows_weakness());
         let failed_run = mean(&Vec::from_iter(failed.map(|(_, run)| run.cost))).unwrap_or(0.0) as u64;
-        let least = run.max(failed_run).saturating_mul(FEWEST_RUNS);
-        Budget::new(EVENTS.min(run.saturating_mul(MOST_RUNS)).max(least), run)
+        let least = run.max(failed_run).saturating_mul(FEWEST_RUNS_OF_SEARCH);
+        Budget::new(EVENTS.min(run.saturating_mul(MOST_RUNS_OF_SEARCH)).max(least), run)
     }
 
     /// Assesses a draft and completes its table. `None` unless it proves to help.
@@ -141,14 +141,15 @@ impl Task<'_> {
         assessment.not_checked.extend((!is_complete).then_some(Check::WholeTable));
 
         let Draft { subject, table, .. } = draft;
-        let rows = subject.rows(&table.runs, self.accepted);
-        let verdict = is_complete.then(|| subject.verdict(&rows, self.accepted));
-        let remaining: Vec<String> =
-            rows.iter().filter(|row| row.fails_the_table()).map(|row| row.name.clone()).collect();
+        let rows = subject.rows(&table.runs, self.excuses);
+        let gravest = subject.verdict(&rows, self.excuses);
+        let verdict = is_complete.then_some(gravest);
+        let remaining: Vec<RowId> =
+            rows.iter().filter(|row| row.fails_the_table()).map(|row| row.id).collect();
         assessment.meets_goal = assessment.meets_goal.map(|meets| meets && remaining.is_empty());
 
         // No gain makes up for a safety rule that held before.
-        if verdict > Some(self.subject.verdict(self.rows, self.accepted).max(RunVerdict::Expectation)) {
+        if gravest > self.subject.verdict(self.rows, self.excuses).max(RunVerdict::Expectation) {
             return None;
         }
 
@@ -169,9 +170,9 @@ impl Task<'_> {
             assessment,
             verdict,
             remaining,
-            worse: worse().map(|change| change.new.name.clone()).collect(),
+            worse: worse().map(|change| change.new.id).collect(),
             worse_in_words: worse()
-                .map(|change| format!("{} ({})", change.new.name, change.reasons.join(", ")))
+                .map(|change| format!("{} ({})", change.new.id, change.reasons.join(", ")))
                 .collect(),
             rows,
             subject,
@@ -187,7 +188,7 @@ impl Task<'_> {
         runs: &Runs<'_>,
     ) -> Option<Assessment> {
         let first = self.trials.unwrap_or(weak.size(2 * FRESH_SEEDS));
-        let evidence = Evidence::of_one(Goal::PASS, first.max(step::MOST_RUNS), first, |numbers| {
+        let evidence = Evidence::of_one(Goal::PASS, first.max(step::RUNS_OF_PROOF), first, |numbers| {
             runs.whole_pairs(weak, variant, numbers)
         });
         let evidence = evidence.filter(Evidence::shows_help)?;

@@ -57,7 +57,7 @@ impl<'a> Runs<'a> {
 
     /// Fresh seeds for these rows.
     pub(super) fn sample<'s>(&self, subject: &'s Subject, rows: &[&Row]) -> Sample<'s> {
-        self.sample_of_tests(subject, rows.iter().flat_map(|row| subject.tests_of(&row.name)).collect())
+        self.sample_of_tests(subject, rows.iter().flat_map(|row| subject.tests_of(row.id)).collect())
     }
 
     /// Fresh seeds for all of these rows that count for a verdict.

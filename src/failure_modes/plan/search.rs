@@ -14,7 +14,7 @@ use crate::remedy::propose::options_and_timers::single_changes;
 use crate::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::survival::{Row, Subject, is_about_layout};
+use squall_fuzzer::survival::{Row, RowId, Subject};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 6;
@@ -51,19 +51,19 @@ struct Proved {
 impl Draft {
     /// `None` if no change helps.
     pub(super) fn search(task: Task<'_>, runs: &Runs<'_>) -> Option<Self> {
-        let layout = rebuilt(task.subject, task.accepted)
+        let layout = rebuilt(task.subject, task.excuses)
             .unwrap_or(Rebuilt { subject: task.subject.clone(), remedies: Vec::new() });
         let mut draft =
             Self { subject: layout.subject.clone(), layout, changes: Vec::new(), table: Table::default() };
         let for_tables = runs.runner.within(Budget::unlimited(1));
 
-        let mut hopeless: Vec<String> = Vec::new();
+        let mut hopeless: Vec<RowId> = Vec::new();
         let mut steps = 0;
         while steps < MOST_STEPS && runs.runner.budget.left() > 0 && !runs.runner.is_stopped() {
             let table = if draft.is_empty() { task.table } else { &draft.table };
-            let rows = draft.subject.rows(&table.runs, task.accepted);
+            let rows = draft.subject.rows(&table.runs, task.excuses);
             let is_open = |row: &&Row| {
-                is_curable(row, task.subject) && !is_about_layout(&row.name) && !hopeless.contains(&row.name)
+                is_curable(row, task.subject) && !row.id.is_about_layout() && !hopeless.contains(&row.id)
             };
             let weak: Vec<&Row> = rows.iter().filter(is_open).take(ROWS_OF_STEP).collect();
 
@@ -78,7 +78,7 @@ impl Draft {
                 // A row may need two changes, of which the second does nothing alone.
                 hopeless.clear();
             } else {
-                hopeless.extend(weak.iter().map(|row| row.name.clone()));
+                hopeless.extend(weak.iter().map(|row| row.id));
             }
         }
         (draft.subject.scenario != task.subject.scenario || !draft.layout.remedies.is_empty())
@@ -206,6 +206,6 @@ pub(super) fn is_curable(row: &Row, subject: &Subject) -> bool {
     let cluster = &subject.plan.cluster;
     let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
     let is_by_settings =
-        row.verdict == RunVerdict::Expectation || row.verdict == RunVerdict::Safety && is_own;
-    row.fails_the_table() && is_by_settings && !row.cold_start
+        row.verdict() == RunVerdict::Expectation || row.verdict() == RunVerdict::Safety && is_own;
+    row.fails_the_table() && is_by_settings && !row.fails_by_cold_start()
 }

@@ -12,7 +12,7 @@ use crate::remedy::{FRESH_SEEDS, Goal};
 use squall_fuzzer::survival::{Course, Row, Subject};
 
 /// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.
-pub(super) const MOST_RUNS: u64 = 480;
+pub(super) const RUNS_OF_PROOF: u64 = 480;
 
 /// Each candidate first repeats at least this many failed runs, if the rows have them.
 const WORST_RUNS: usize = 4;
@@ -75,7 +75,7 @@ pub(super) fn best(
     let (present, finalists) = race(candidates, &sample, runs)?;
 
     let gradual: Vec<u64> =
-        weak.iter().filter(|row| !is_cliff(row)).flat_map(|row| subject.tests_of(&row.name)).collect();
+        weak.iter().filter(|row| !is_cliff(row)).flat_map(|row| subject.tests_of(row.id)).collect();
     let everywhere = runs.sample_of_all(subject, all);
     let (mut usual, count) = (Trials::default(), everywhere.size(FRESH_SEEDS));
     for (candidate, trials) in finalists {
@@ -109,7 +109,7 @@ fn race(
     let mut present = Trials::default();
     let mut field: Vec<_> = candidates.into_iter().map(|candidate| (candidate, Trials::default())).collect();
 
-    for round in rounds(0..MOST_RUNS / 2, sample.size(FRESH_SEEDS)) {
+    for round in rounds(0..RUNS_OF_PROOF / 2, sample.size(FRESH_SEEDS)) {
         if field.is_empty() || round.start > 2 * FRESH_SEEDS && present.failed() >= TELLING_FAILURES {
             break;
         }
@@ -158,7 +158,7 @@ fn runs_to_prove(
     runs: &Runs<'_>,
 ) -> Option<u64> {
     let (mut before, mut after) = (Trials::default(), Trials::default());
-    for round in rounds(0..MOST_RUNS, sample.size(2 * FRESH_SEEDS)) {
+    for round in rounds(0..RUNS_OF_PROOF, sample.size(2 * FRESH_SEEDS)) {
         runs.extend(&mut before, sample, sample.subject, round.end)?;
         runs.extend(&mut after, sample, &candidate.subject, round.end)?;
 
@@ -181,7 +181,7 @@ fn runs_to_prove(
 /// Whether a row fails by staying down in a few runs, while the others are harmless. To improve those others
 /// does nothing against that.
 fn is_cliff(row: &Row) -> bool {
-    let impact = row.shown();
+    let impact = &row.impact;
     impact.course >= Course::Down && impact.worst_outage_ns / HEIGHT_OF_CLIFF > impact.typical_outage_ns
 }
 

@@ -68,13 +68,17 @@ impl RemedyPlan {
         let failing = self.rows.iter().filter(|row| row.fails_the_table());
         list(
             "Failing with the plan",
-            &Vec::from_iter(failing.map(|row| format!("{} ({})", row.name, row.result()))),
+            &Vec::from_iter(failing.map(|row| format!("{} ({})", row.id, row.result()))),
             BAD,
         );
         list("Rows that get worse", &self.worse_in_words, ODD);
         if self.remaining.is_empty() {
             let near = self.rows.iter().filter(|row| is_near_limit(row));
-            list("Over half of what the goal allows", &Vec::from_iter(near.map(|row| row.name.clone())), ODD);
+            list(
+                "Over half of what the goal allows",
+                &Vec::from_iter(near.map(|row| row.id.to_string())),
+                ODD,
+            );
         }
 
         if let Some(file) = &self.file {

@@ -95,3 +95,11 @@ fn a_baseline_that_does_not_fit_is_refused_with_the_reason() {
         assert!(stderr(&output).contains(reason), "{}", stderr(&output));
     }
 }
+
+#[test]
+fn a_known_slow_cold_start_excuses_no_failure_after_the_warm_up() {
+    let lossy = Cluster::case("background-loss").edited(r#", start: "4s""#, "");
+    let sound = Cluster::case("background-loss").edited(r#", start: "4s""#, "").edited("0.002", "0.0");
+    let flags = ["--seeds", "0..700", "--baseline", &sound.baseline(FEW_ROUNDS)];
+    assert!(ruled(&lossy.table(&flags, 3)["baseline"], "worse").contains(&"no-fault"));
+}

@@ -51,8 +51,10 @@ fn what_is_not_tested_shows_in_quiet_output_and_junit() {
 fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
     for (host, code) in [("", 0), (r#"host: (cost_per_frame: "555us")"#, 3)] {
         let cluster = Cluster::new(&format!("{CHECK_QUORUM}, {host}"), "");
-        let others: Vec<&str> =
-            squall_fuzzer::survival::names_of_rows().filter(|name| *name != "leader-slow-cpu").collect();
+        let others: Vec<&str> = squall_fuzzer::survival::RowId::all()
+            .map(|row| row.name())
+            .filter(|name| *name != "leader-slow-cpu")
+            .collect();
 
         // Clients that keep repeating their requests sustain the overload.
         let retries = r#"rate: 20), timeout: "5s", retry_after: "20ms", sessions: true,
@@ -87,4 +89,13 @@ fn each_run_has_its_fault_even_if_clients_only_read() {
     let table =
         Cluster::case("served-before").edited("rate: 100", "rate: 10").table(&["--seeds", "0..120"], 0);
     assert_eq!(named(&table["failure_modes"], "follower-crash")["runs"], 4);
+}
+
+#[test]
+fn runs_that_fail_without_their_fault_stay_in_their_own_rows() {
+    let table = Cluster::case("background-loss").table(&[], 3);
+    let calm = named(&table["failure_modes"], "no-fault");
+    assert_eq!(calm["runs"], 20);
+    assert!((2..=12).contains(&calm["failed"].as_u64().unwrap()), "`run` fails a third of its seeds: {calm}");
+    assert_eq!(named(&table["failure_modes"], "follower-isolated")["standing"], "fails_without_fault");
 }

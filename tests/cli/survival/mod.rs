@@ -43,7 +43,10 @@ impl Cluster {
 
     /// The flag that accepts every row.
     fn accepting_all() -> String {
-        format!("--accept={}", Vec::from_iter(squall_fuzzer::survival::names_of_rows()).join(","))
+        format!(
+            "--accept={}",
+            Vec::from_iter(squall_fuzzer::survival::RowId::all().map(|row| row.name())).join(",")
+        )
     }
 
     /// What it prints, on one line.

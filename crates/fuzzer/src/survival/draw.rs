@@ -3,6 +3,7 @@
 //! Seeds go through all tests in rounds, and each round has one of the [`STAGES`]. Each run is simulated with
 //! its own seed, so that no two rows share their luck.
 
+use super::goal::Demand;
 use super::modes::{Aim, Extent, LEADER_CRASH, Mode, Pattern};
 use super::schedule::Schedule;
 use super::subject::{Subject, Test};
@@ -37,6 +38,8 @@ const REPETITIONS: u64 = 6;
 /// The run of a seed.
 pub struct Drawn {
     pub plan: Plan,
+    /// What each expectation of the plan stands for.
+    pub(super) demands: Vec<Demand>,
     /// The mode of its first fault, and of the second in a pair. Further faults belong to the first mode.
     pub(super) modes: Vec<&'static Mode>,
     pub(super) test: Test,
@@ -66,8 +69,8 @@ impl Subject {
     }
 
     /// The run of the same seed without a fault.
-    pub(super) fn draw_calm(&self, seed: u64, schedule: Schedule) -> Drawn {
-        self.draw_test(Test::NoFault, seed, schedule)
+    pub(super) fn draw_calm(&self, seed: u64) -> Drawn {
+        self.draw_test(Test::NoFault, seed, self.schedule)
     }
 
     /// Seeds that are this far apart have the same test.
@@ -78,8 +81,15 @@ impl Subject {
     fn draw_test(&self, test: Test, seed: u64, schedule: Schedule) -> Drawn {
         let round = seed / self.seeds_per_round();
         let plan = Plan { seed, ..self.plan.clone() };
-        let mut drawn =
-            Drawn { plan, modes: Vec::new(), test, stage: Stage::Long, schedule, is_assumed: false };
+        let mut drawn = Drawn {
+            plan,
+            demands: Vec::new(),
+            modes: Vec::new(),
+            test,
+            stage: Stage::Long,
+            schedule,
+            is_assumed: false,
+        };
         if let Test::Single(mode, nodes) = test {
             self.prepare(&mut drawn, mode, nodes, round);
         }
@@ -88,12 +98,13 @@ impl Subject {
         let mut dice = Dice { subject: self, plan: &drawn.plan, schedule: drawn.schedule, stream };
         (drawn.modes, drawn.plan.faults) = dice.faults(test, drawn.stage, round);
         drawn.plan.duration = drawn.schedule.end.since(Time::ZERO);
-        drawn.plan.expectations = self.goal.of_run(&drawn);
+        (drawn.demands, drawn.plan.expectations) = self.goal.of_run(&drawn).into_iter().unzip();
 
         // Corruption that nobody checks waives the rules of safety, unless a run expects them.
         let corrupts = drawn.plan.actions().any(|action| matches!(action, Action::Corrupt { .. }));
         if corrupts && self.plan.cluster.integrity == Integrity::Unchecked && self.plan.clients.is_some() {
             drawn.plan.expectations.insert(0, Expectation::Linearizable);
+            drawn.demands.insert(0, Demand::Goal("Linearizable".into()));
         }
         drawn
     }

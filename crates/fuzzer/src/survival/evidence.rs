@@ -5,9 +5,11 @@
 
 use super::draw::STAGES;
 use super::impact::Margin;
-use super::modes::{NO_FAULT, TWO_FAULTS};
-use super::outcome::Outcome;
-use super::subject::{Subject, Test};
+use super::observation::Observation;
+use super::row::FailuresByRow;
+use super::row_id::RowId;
+use super::standing::{Excuses, Failures};
+use super::subject::Subject;
 
 /// A test gets one run of each stage at a time.
 const BATCH: usize = STAGES.len();
@@ -30,13 +32,8 @@ const MOST_ROUNDS: u64 = 1_000;
 
 impl Subject {
     /// The first seed of each test that gives runs for a row. Each further round has the same tests.
-    pub fn tests_of(&self, row: &str) -> Vec<u64> {
-        let name = |test: &Test| match test {
-            Test::NoFault => NO_FAULT,
-            Test::Single(mode, _) => mode.name,
-            Test::AfterElection | Test::Pair => TWO_FAULTS,
-        };
-        (0..).zip(&self.tests).filter(|(_, test)| name(test) == row).map(|(seed, _)| seed).collect()
+    pub fn tests_of(&self, row: RowId) -> Vec<u64> {
+        (0..).zip(&self.tests).filter(|(_, test)| test.row() == row).map(|(seed, _)| seed).collect()
     }
 
     /// Any this many consecutive seeds test each mode in each way.
@@ -45,10 +42,9 @@ impl Subject {
     }
 
     /// The seeds from `first` on that a table with these runs needs next; none once it is complete.
-    pub fn next_seeds(&self, first: u64, runs: &[(u64, Outcome)]) -> Vec<u64> {
+    pub fn next_seeds(&self, first: u64, runs: &[(u64, Observation)]) -> Vec<u64> {
         let round = self.seeds_per_round();
-        let failing_alone = runs.iter().filter(|(_, run)| run.failed() && run.modes.len() == 1);
-        let weak_modes: Vec<&str> = failing_alone.map(|(_, run)| &*run.modes[0]).collect();
+        let (failures, excuses) = (FailuresByRow::new(runs), Excuses::default());
 
         let mut seeds = Vec::new();
         for first_of_test in first..first + round {
@@ -56,14 +52,17 @@ impl Subject {
             let own = runs.iter().filter(|(seed, _)| seed % round == first_of_test % round);
             let next = own.clone().map(|(seed, _)| seed + round).max().unwrap_or(first_of_test);
 
-            // A pair shows nothing new if one of its modes fails alone.
-            let is_pair = matches!(test, Test::AfterElection | Test::Pair);
-            let is_known = |mode: &str| is_pair && weak_modes.contains(&mode);
-            let telling: Vec<&Outcome> =
-                own.map(|(_, run)| run).filter(|run| !run.modes.iter().any(|mode| is_known(mode))).collect();
-            let is_telling = |seed: &u64| !self.draw(*seed).modes.iter().any(|mode| is_known(mode.name));
+            let telling: Vec<&Observation> =
+                own.map(|(_, run)| run).filter(|run| failures.admit(run, &excuses)).collect();
 
-            if is_in_doubt(test, &telling) {
+            // A pair is not worth a run if its pass would not count.
+            let is_telling = |seed: &u64| {
+                let modes = || Vec::from_iter(self.draw(*seed).modes.into_iter().map(RowId::Single));
+                test.row() != RowId::TwoFaults
+                    || failures.admit_pair(&modes(), &Failures::default(), &excuses)
+            };
+
+            if is_in_doubt(&telling) {
                 let candidates = (next..first + round * MOST_ROUNDS).step_by(round as usize);
                 seeds.extend(candidates.filter(is_telling).take(BATCH));
             }
@@ -73,7 +72,7 @@ impl Subject {
     }
 }
 
-fn is_in_doubt(test: Test, runs: &[&Outcome]) -> bool {
+fn is_in_doubt(runs: &[&Observation]) -> bool {
     let Some(margin) = runs.iter().filter_map(|run| Some(run.impact.as_ref()?.margin)).max() else {
         return true;
     };
@@ -84,9 +83,7 @@ fn is_in_doubt(test: Test, runs: &[&Outcome]) -> bool {
     }
 
     // A run that fails without its fault says nothing about the mode, and if all do, no more runs will.
-    let has_failed =
-        runs.iter().any(|run| run.failed() && (!run.modes.is_empty() || matches!(test, Test::NoFault)));
-    if has_failed {
+    if runs.iter().any(|run| run.failed() && !run.fails_without_fault()) {
         return runs.len() < RUNS_OF_WEAK_TEST;
     }
     !runs.iter().all(|run| run.failed()) && runs.len() < runs_needed(margin)

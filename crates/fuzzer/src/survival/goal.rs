@@ -9,9 +9,8 @@
 //! Every run also has to recover.
 
 use super::draw::{Drawn, Stage};
-use super::modes::is_about_layout;
 use super::schedule::Schedule;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use squall_core::plan::{Expectation, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
@@ -43,6 +42,49 @@ pub struct Goal {
     has_load: bool,
     /// The time that the scenario measures its shares over; zero if it limits no share.
     pub(super) length_for_shares: Duration,
+}
+
+/// What an expectation of a drawn run stands for. Unlike that expectation, it is the same in all runs.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", tag = "demand", content = "expectation")]
+pub enum Demand {
+    /// The scenario's expectation with this text, after the warm-up.
+    Goal(String),
+    /// The same from the start of the run.
+    ColdStart(String),
+    /// There is a leader while a node or a site is lost.
+    Quorum,
+    /// Service returns after the faults.
+    Recovery,
+    /// Files of version 0.1.12 tell only these two apart.
+    Unnamed,
+    UnnamedColdStart,
+}
+
+impl Demand {
+    pub const fn is_of_cold_start(&self) -> bool {
+        matches!(self, Self::ColdStart(_) | Self::UnnamedColdStart)
+    }
+
+    /// Whether it is the `other` one, or may stand for it.
+    pub fn includes(&self, other: &Self) -> bool {
+        match self {
+            Self::Unnamed => true,
+            Self::UnnamedColdStart => other.is_of_cold_start(),
+            _ => self == other,
+        }
+    }
+
+    /// What a run does that misses it, as in "it ...".
+    pub fn failure(&self) -> String {
+        match self {
+            Self::Goal(text) => format!("misses {text}"),
+            Self::ColdStart(text) => format!("misses {text} with its cold start"),
+            Self::Quorum => "loses its quorum".into(),
+            Self::Recovery => "does not recover".into(),
+            Self::Unnamed | Self::UnnamedColdStart => "misses its goal".into(),
+        }
+    }
 }
 
 impl ErrorBudget {
@@ -128,28 +170,31 @@ impl Goal {
         self.expectations.iter().copied().any(limits_elections)
     }
 
-    /// The expectations of a run that has its faults. That of the recovery comes last.
-    pub(super) fn of_run(&self, run: &Drawn) -> Vec<Expectation> {
+    /// The expectations of a run that has its faults, each with what it stands for.
+    pub(super) fn of_run(&self, run: &Drawn) -> Vec<(Demand, Expectation)> {
         let Schedule { healed, recovered, end, .. } = run.schedule;
-        let mut all: Vec<Expectation> =
-            self.expectations.iter().filter_map(|expectation| adapted(*expectation, run)).collect();
+        let own = || self.kept.iter().cloned().zip(self.expectations.iter().copied());
+        let mut all: Vec<_> =
+            own().filter_map(|(text, one)| Some((Demand::Goal(text), adapted(one, run)?))).collect();
 
         // However little the goal asks, a cluster without a quorum misses this.
-        if run.modes.iter().any(|mode| is_about_layout(mode.name)) {
+        if run.test.row().is_about_layout() {
             let bound = Duration::from_nanos(run.schedule.long().nanos() / 2);
-            all.push(Expectation::LeaderWithin { bound, after: Moment::Fault(0) });
+            all.push((Demand::Quorum, Expectation::LeaderWithin { bound, after: Moment::Fault(0) }));
         }
         if run.modes.is_empty() {
-            all.extend(self.expectations.iter().filter(|expectation| covers_cold_start(**expectation)));
+            let from_start = own().filter(|(_, one)| covers_cold_start(*one));
+            all.extend(from_start.map(|(text, one)| (Demand::ColdStart(text), one)));
         }
 
         // Clients that are tied to a damaged node can't recover, and no cluster could help them.
-        all.push(if self.has_load && !run.leaves_damage() {
+        let recovery = if self.has_load && !run.leaves_damage() {
             let during = Span::Between(recovered, end);
             Expectation::Availability { at_least: Rate::new(RECOVERED), at_most: None, during }
         } else {
             Expectation::LeaderWithin { bound: recovered.since(healed), after: Moment::At(healed) }
-        });
+        };
+        all.push((Demand::Recovery, recovery));
         all
     }
 }
@@ -205,7 +250,7 @@ fn is_defeated_by_test(expectation: Expectation, run: &Drawn) -> bool {
 }
 
 /// Whether an expectation judges the time before the first leader.
-pub(super) fn covers_cold_start(mut expectation: Expectation) -> bool {
+fn covers_cold_start(mut expectation: Expectation) -> bool {
     matches!(expectation, Expectation::LeaderWithin { after: Moment::Start, .. })
         || expectation.span_mut() == Some(&mut Span::Run)
 }

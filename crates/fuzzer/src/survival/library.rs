@@ -1,6 +1,6 @@
 //! `squall fuzz SCENARIO` for programs.
 
-use super::{Outcome, Row, Subject};
+use super::{Excuses, Observation, Row, Subject};
 use crate::runner::in_order;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -108,46 +108,51 @@ impl Fuzzer {
 
     /// Runs all seeds.
     pub fn run(&self) -> FuzzReport {
-        let mut outcomes = Vec::new();
+        let mut observations = Vec::new();
         match &self.seeds {
             Some(seeds) => self.run_seeds(
                 seeds.end.saturating_sub(seeds.start),
                 &|number| seeds.start + number,
-                &mut outcomes,
+                &mut observations,
             ),
             None => {
-                while let seeds @ [_, ..] = &self.subject.next_seeds(0, &outcomes)[..] {
-                    self.run_seeds(seeds.len() as u64, &|number| seeds[number as usize], &mut outcomes);
+                while let seeds @ [_, ..] = &self.subject.next_seeds(0, &observations)[..] {
+                    self.run_seeds(seeds.len() as u64, &|number| seeds[number as usize], &mut observations);
                 }
             }
         }
 
-        let rows = self.subject.rows(&outcomes, &[]);
+        let rows = self.subject.rows(&observations, &Excuses::default());
         let not_tested = self.subject.not_tested_in(&rows);
         FuzzReport {
-            verdict: self.subject.verdict(&rows, &[]),
+            verdict: self.subject.verdict(&rows, &Excuses::default()),
             layout: self.subject.layout.words(),
             failure_modes: rows.into_iter().map(|row| self.failure_mode(row)).collect(),
             not_tested: not_tested.into_iter().map(|failure| (failure.name, failure.needs)).collect(),
         }
     }
 
-    /// Adds the outcomes of `count` seeds, which `nth` gives.
-    fn run_seeds(&self, count: u64, nth: &(dyn Fn(u64) -> u64 + Sync), outcomes: &mut Vec<(u64, Outcome)>) {
+    /// Adds the observations of `count` seeds, which `nth` gives.
+    fn run_seeds(
+        &self,
+        count: u64,
+        nth: &(dyn Fn(u64) -> u64 + Sync),
+        observations: &mut Vec<(u64, Observation)>,
+    ) {
         let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
         in_order(
             if self.jobs == 0 { cores } else { self.jobs },
             count,
-            |number| self.subject.run(nth(number)).outcome,
-            |number, outcome| {
-                outcomes.push((nth(number), outcome));
+            |number| self.subject.run(nth(number)).observation,
+            |number, observation| {
+                observations.push((nth(number), observation));
                 ControlFlow::Continue(())
             },
         );
     }
 
     fn failure_mode(&self, row: Row) -> FailureMode {
-        let (worst_run, impact) = (row.worst_run(&self.subject, &self.subject), row.shown());
+        let (worst_run, impact) = (row.worst_run(&self.subject, &self.subject), &row.impact);
         FailureMode {
             worst_scenario: self.subject.write(&worst_run),
             worst_run,
@@ -157,8 +162,8 @@ impl Fuzzer {
             is_degraded: row.is_degraded(),
             only_informs: row.only_informs(),
             may_still_fail: row.may_still_fail,
-            worst_outage: Duration::from_nanos(row.worst_outage_ns),
-            name: row.name,
+            worst_outage: Duration::from_nanos(row.of_all_clients.worst_outage_ns),
+            name: row.id.to_string(),
             runs: row.runs,
             failed: row.failed,
             reason: row.reason,

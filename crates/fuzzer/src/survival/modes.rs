@@ -11,24 +11,14 @@ use squall_core::replica::System;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 
-/// The row of the runs without a fault.
-pub(super) const NO_FAULT: &str = "no-fault";
-
-/// The row of the runs with two faults, each of which the cluster survives alone.
-pub(super) const TWO_FAULTS: &str = "two-faults";
-
-/// The rows of a layout in which one node, or one site, takes the quorum with it.
-pub(super) const CRITICAL_NODE: &str = "critical-node";
-pub(super) const CRITICAL_SITE: &str = "critical-site";
-
 /// A flood has this many times the requests that a node can take.
 const FLOOD_FACTOR: u64 = 5;
 
 /// One way in which a part of a cluster fails.
-pub(super) struct Mode {
+pub struct Mode {
     /// It begins with the part that fails.
     pub(super) name: &'static str,
-    description: Description,
+    pub(super) description: Description,
     pub(super) extent: Extent,
     pub(super) pattern: Pattern,
     pub(super) action: fn(&Aim<'_>) -> Action,
@@ -91,24 +81,28 @@ pub(super) struct Aim<'a> {
     pub(super) timeout: Duration,
 }
 
+pub(super) const CRITICAL_NODE: Mode = mode(
+    "critical-node",
+    Family::Layout,
+    "A node crashes that the cluster can't do without.",
+    Extent::CriticalNode,
+    |aim| Crash(Target::Nodes(aim.nodes)),
+);
+
+pub(super) const CRITICAL_SITE: Mode = mode(
+    "critical-site",
+    Family::Layout,
+    "A whole site goes down that the cluster can't do without.",
+    Extent::CriticalSite,
+    |aim| Crash(Target::Nodes(aim.nodes)),
+);
+
 pub(super) const LEADER_CRASH: Mode =
     node("leader-crash", Unresponsive, "The leader crashes, and restarts later.", |_| Crash(Leader));
 
 pub(super) static MODES: [Mode; 34] = [
-    mode(
-        CRITICAL_NODE,
-        Family::Layout,
-        "A node crashes that the cluster can't do without.",
-        Extent::CriticalNode,
-        |aim| Crash(Target::Nodes(aim.nodes)),
-    ),
-    mode(
-        CRITICAL_SITE,
-        Family::Layout,
-        "A whole site goes down that the cluster can't do without.",
-        Extent::CriticalSite,
-        |aim| Crash(Target::Nodes(aim.nodes)),
-    ),
+    CRITICAL_NODE,
+    CRITICAL_SITE,
     node("leader-isolated", Partitions, "The leader is cut off from all other nodes.", |_| {
         Partition(Isolate(Leader))
     }),
@@ -332,31 +326,6 @@ const fn node(
     action: fn(&Aim<'_>) -> Action,
 ) -> Mode {
     mode(name, family, sentence, Extent::Node, action)
-}
-
-/// The names of all rows that a table can have.
-pub fn names_of_rows() -> impl Iterator<Item = &'static str> {
-    MODES.iter().map(|mode| mode.name).chain([TWO_FAULTS, NO_FAULT])
-}
-
-/// What the row with this name tests; none if there is no such row.
-pub fn describe_row(name: &str) -> Option<Description> {
-    match name {
-        TWO_FAULTS => Some(Description {
-            family: Family::Combinations,
-            sentence: "Two faults that the cluster survives alone come together, or one after the other.",
-        }),
-        NO_FAULT => Some(Description {
-            family: Family::NoFault,
-            sentence: "Nothing fails. The other rows are compared with this one.",
-        }),
-        _ => MODES.iter().find(|mode| mode.name == name).map(|mode| mode.description),
-    }
-}
-
-/// Whether a table has this row only if the layout is weak.
-pub fn is_about_layout(row: &str) -> bool {
-    [CRITICAL_NODE, CRITICAL_SITE].contains(&row)
 }
 
 impl Mode {

@@ -1,12 +1,16 @@
 //! What one failure mode does to the worst group of clients, compared with runs without a fault.
 
+use super::format::Recovery;
 use super::goal::ErrorBudget;
 use super::impact::{Impact, WHOLE};
-use super::outcome::{Outcome, Recovery};
-use super::rows::KEPT_OUTAGES;
+use super::observation::Observation;
+use super::row_id::RowId;
 use serde::{Deserialize, Serialize};
 use squall_core::statistics::{mean, median, percentile};
 use squall_judges::report::NOTICEABLE_WAIT;
+
+/// A row keeps the outages of this many runs, by which tables are compared.
+pub(super) const KEPT_OUTAGES: usize = 200;
 
 /// Service is not normal if its availability is this much below that of any run without a fault.
 const NOTABLE_LOSS_PPB: u64 = WHOLE / 20;
@@ -16,13 +20,14 @@ const DOWN: f64 = 0.25;
 
 /// A row has the course that its runs don't exceed up to this percentile, in tenths of a percent. The very
 /// worst of many runs would differ from one table to the next.
-const MOST_RUNS: u64 = 900;
+const USUAL_PERCENTILE: u64 = 900;
 
 /// How the worst group of clients got through a fault, from best to worst.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Course {
     /// There was no outage.
+    #[default]
     Unaffected,
     /// Normal service returned while the fault lasted.
     ByItself,
@@ -35,7 +40,7 @@ pub enum Course {
 }
 
 /// The figures of a row. Means and medians are those of its runs with a long fault.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct RowImpact {
     /// The median and the maximum of each run's longest outage.
     pub typical_outage_ns: u64,
@@ -58,6 +63,9 @@ pub struct RowImpact {
     pub outages_ns: Vec<u64>,
     #[serde(default)]
     pub served_ppb: Vec<u64>,
+    /// Whether version 0.1.11 made the runs, so that these are only the nearest figures that it had.
+    #[serde(skip)]
+    pub is_estimated: bool,
 }
 
 /// The service in runs without a fault.
@@ -82,27 +90,17 @@ impl Course {
     }
 }
 
-impl From<Recovery> for Course {
-    fn from(recovery: Recovery) -> Self {
-        match recovery {
-            Recovery::Unaffected => Self::Unaffected,
-            Recovery::ByItself => Self::ByItself,
-            Recovery::WhenFaultEnded => Self::Down,
-            Recovery::Never => Self::Never,
-        }
-    }
-}
-
 impl Normal {
     /// Without any run that has no fault, normal service is flawless.
-    pub(super) fn new(runs: &[(u64, Outcome)]) -> Self {
+    pub(super) fn new(runs: &[(u64, Observation)]) -> Self {
         let calm = || {
             runs.iter()
                 .map(|(_, run)| run)
-                .filter(|run| run.modes.is_empty() && (!run.failed() || run.fails_by_cold_start))
+                .filter(|run| run.row == RowId::NoFault && run.of_all_clients.recovery != Recovery::Never)
         };
         let impacts: Vec<&Impact> = calm().filter_map(|run| run.impact.as_ref()).collect();
-        let served: Vec<u64> = calm().filter(|run| !run.failed()).map(|run| run.served_ppb).collect();
+        let served: Vec<u64> =
+            calm().filter(|run| !run.failed()).map(|run| run.of_all_clients.served_ppb).collect();
         Self {
             lowest_served_ppb: impacts.iter().map(|run| run.at_last.served_ppb).fold(WHOLE, u64::min),
             longest_mean_wait_ns: impacts.iter().map(|run| run.at_last.mean_wait_ns).fold(0, u64::max),
@@ -111,14 +109,14 @@ impl Normal {
         }
     }
 
-    fn course_of(&self, run: &Outcome) -> Option<Course> {
+    fn course_of(&self, run: &Observation) -> Option<Course> {
         let Impact { at_last, repeats_elections, outage_ns, is_lasting, .. } = *run.impact.as_ref()?;
         let is_degraded = repeats_elections
             || at_last.served_ppb + NOTABLE_LOSS_PPB < self.lowest_served_ppb
             || at_last.mean_wait_ns > self.longest_mean_wait_ns.saturating_mul(2) + NOTICEABLE_WAIT.nanos();
 
         // No cluster has to get over a short fault while that lasts.
-        Some(if run.recovery == Recovery::Never {
+        Some(if run.of_all_clients.recovery == Recovery::Never {
             Course::Never
         } else if !run.is_short && (at_last.served_ppb as f64) < self.lowest_served_ppb as f64 * DOWN {
             if is_lasting { Course::Never } else { Course::Down }
@@ -135,8 +133,8 @@ impl Normal {
 impl RowImpact {
     /// Sums up `all` runs of a row, and the `long` ones among them; none if they have no such figures.
     pub(super) fn new(
-        all: &[&Outcome],
-        long: &[&Outcome],
+        all: &[&Observation],
+        long: &[&Observation],
         normal: &Normal,
         budget: Option<ErrorBudget>,
     ) -> Option<Self> {
@@ -145,8 +143,8 @@ impl RowImpact {
 
         // A failed run counts however rare it is, and "no outage" has to hold for all.
         let usual_course =
-            percentile(&sorted(long.iter().filter_map(|run| normal.course_of(run))), MOST_RUNS)?;
-        let counted_course = |run: &&Outcome| {
+            percentile(&sorted(long.iter().filter_map(|run| normal.course_of(run))), USUAL_PERCENTILE)?;
+        let counted_course = |run: &&Observation| {
             normal
                 .course_of(run)
                 .map(|course| if run.failed() { course } else { course.min(Course::ByItself) })
@@ -167,7 +165,7 @@ impl RowImpact {
             course,
             repeats_elections: percentile(
                 &sorted(impacts.iter().map(|run| run.repeats_elections)),
-                MOST_RUNS,
+                USUAL_PERCENTILE,
             )?,
             cost_ns,
             allowed_in_30_days: match course {
@@ -178,6 +176,7 @@ impl RowImpact {
             outages_ns: impacts.iter().take(KEPT_OUTAGES).map(|run| run.outage_ns).collect(),
             served_ppb: impacts.iter().take(KEPT_OUTAGES).map(|run| run.during.served_ppb).collect(),
             sequential_share: sequential_rates.map(|(rate, usual)| (rate / usual).min(1.0)),
+            is_estimated: false,
         })
     }
 }

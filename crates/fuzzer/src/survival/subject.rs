@@ -3,8 +3,9 @@
 use super::capacity::assumed_cost;
 use super::goal::Goal;
 use super::layout::Layout;
-use super::modes::{Aim, CRITICAL_NODE, CRITICAL_SITE, Extent, MODES, Mode, TWO_FAULTS};
-use super::rows::Row;
+use super::modes::{Aim, CRITICAL_NODE, CRITICAL_SITE, Extent, MODES, Mode};
+use super::row::Row;
+use super::row_id::RowId;
 use super::schedule::Schedule;
 use serde::{Deserialize, Serialize};
 use squall_core::ids::{NodeId, NodeSet};
@@ -51,6 +52,16 @@ pub struct NotTested {
     pub name: String,
     /// What it would take.
     pub needs: String,
+}
+
+impl Test {
+    pub(super) const fn row(self) -> RowId {
+        match self {
+            Self::NoFault => RowId::NoFault,
+            Self::Single(mode, _) => RowId::Single(mode),
+            Self::AfterElection | Self::Pair => RowId::TwoFaults,
+        }
+    }
 }
 
 impl Subject {
@@ -106,33 +117,25 @@ impl Subject {
     }
 
     /// The rows that fail by the layout alone, each with the reason.
-    pub fn weaknesses_of_layout(&self) -> impl Iterator<Item = (&'static str, String)> {
+    pub fn weaknesses_of_layout(&self) -> impl Iterator<Item = (RowId, String)> {
         let rows = [
-            (CRITICAL_NODE, self.layout.critical_node_words()),
-            (CRITICAL_SITE, self.layout.critical_site_words()),
+            (RowId::Single(&CRITICAL_NODE), self.layout.critical_node_words()),
+            (RowId::Single(&CRITICAL_SITE), self.layout.critical_site_words()),
         ];
         rows.into_iter().filter_map(|(row, why)| Some((row, why?)))
     }
 
     /// The failures that these rows say nothing about.
     pub fn not_tested_in(&self, rows: &[Row]) -> Vec<NotTested> {
-        let needs =
-            if rows.iter().any(Row::fails_without_fault) { "a pass without faults" } else { "more seeds" };
-
         let mut not_tested = self.not_tested.clone();
-        for test in &self.tests {
-            let name = match *test {
-                Test::Single(mode, _) => mode.name,
-                Test::Pair => TWO_FAULTS,
-                Test::NoFault | Test::AfterElection => continue,
-            };
-            let lacking = match (rows.iter().find(|row| row.name == name), self.site_of(*test)) {
-                (None, _) => name.into(),
+        for test in self.tests.iter().filter(|test| test.row() != RowId::NoFault) {
+            let lacking = match (rows.iter().find(|row| row.id == test.row()), self.site_of(*test)) {
+                (None, _) => test.row().to_string(),
                 (Some(row), Some(site)) if row.lacks_site(site) => format!("the loss of site {site}"),
                 _ => continue,
             };
             if not_tested.iter().all(|known| known.name != lacking) {
-                not_tested.push(NotTested { name: lacking, needs: needs.into() });
+                not_tested.push(NotTested { name: lacking, needs: "more seeds".into() });
             }
         }
         not_tested
@@ -170,7 +173,9 @@ impl Subject {
             }
         }
         match Extent::Node.lacks(&self.plan, &self.layout) {
-            Some(needs) => self.not_tested.push(NotTested { name: TWO_FAULTS.into(), needs: needs.into() }),
+            Some(needs) => {
+                self.not_tested.push(NotTested { name: RowId::TwoFaults.to_string(), needs: needs.into() })
+            }
             None => self.tests.extend([Test::AfterElection, Test::Pair]),
         }
 
