@@ -7,7 +7,7 @@ use crate::scenarios::draw;
 use crate::{COMMITS, FURTHER_ROUND, fuzz, passing_commits, row, subject};
 use squall::scenario;
 use squall_core::plan::Plan;
-use squall_fuzzer::survival::{Excuses, Row, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Row, Subject};
 
 const REFERENCE_ROUNDS: u64 = 24;
 

@@ -9,7 +9,7 @@ mod table;
 
 use serde_json::Value;
 use squall::scenario;
-use squall_fuzzer::survival::{RowId, Subject};
+use squall_fuzzer::failure_modes::{RowId, Subject};
 use std::process::Command;
 
 /// No table and no search has the seeds of this round, or of the next ones.

@@ -10,8 +10,8 @@ use serde_json::Value;
 use squall::report::RunVerdict;
 use squall::{Run, scenario};
 use squall_core::statistics::is_above;
+use squall_fuzzer::failure_modes::Subject;
 use squall_fuzzer::runner::extended_report;
-use squall_fuzzer::survival::Subject;
 use std::collections::BTreeSet;
 
 const FURTHER_RUNS: u64 = 200;

@@ -6,7 +6,7 @@
 use crate::scenarios::{Drawn, draw};
 use squall::report::RunVerdict;
 use squall::{Fuzzer, Run, scenario};
-use squall_fuzzer::survival::{Excuses, Observation, Row, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Observation, Row, Subject};
 
 const REFERENCE_RUNS: usize = 200;
 

@@ -6,7 +6,7 @@ use crate::catalogue::incidents::{self, Incident};
 use crate::catalogue::names::{self, ANY};
 use crate::catalogue::{self, topics};
 use serde::Serialize;
-use squall_fuzzer::survival::{Description, RowId};
+use squall_fuzzer::failure_modes::{Description, RowId};
 use squall_judges::report::format::wrap;
 use squall_language::scenario::{shipped, vocabulary};
 use std::io::{self, IsTerminal};

@@ -10,7 +10,7 @@ use squall_core::check::Verdict;
 use squall_core::plan::{Fault, Milestone, Plan, Start, Trigger};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
-use squall_fuzzer::survival::first_scheduled_fault;
+use squall_fuzzer::failure_modes::first_scheduled_fault;
 use squall_judges::report::{
     Counters, ExtendedReport, FaultSpan, Judgement, Metrics, Report, RunVerdict, ServiceFigures,
 };

@@ -16,7 +16,7 @@ use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
-use squall_fuzzer::survival::{
+use squall_fuzzer::failure_modes::{
     Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Row, RowId, Standing, Subject,
 };
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};

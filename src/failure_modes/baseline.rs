@@ -9,7 +9,7 @@ use super::{Difference, Saved, Table};
 use crate::experiment::Runner;
 use crate::remedy::search::rounds::rounds;
 use squall_core::plan::Implementation;
-use squall_fuzzer::survival::{Excuses, Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Row, RowId, Subject};
 use squall_judges::report::RunVerdict;
 
 /// A suspected row gets this many further runs at first, and at most.

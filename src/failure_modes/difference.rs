@@ -7,7 +7,7 @@ use super::Saved;
 use super::text::time;
 use crate::experiment::{FEWEST, Ruling, Samples};
 use serde::Serialize;
-use squall_fuzzer::survival::{Course, Row, RowId, Standing};
+use squall_fuzzer::failure_modes::{Course, Row, RowId, Standing};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, percent};
 

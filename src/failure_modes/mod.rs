@@ -1,4 +1,4 @@
-//! The report of `squall fuzz SCENARIO`, whose runs `squall_fuzzer::survival` draws and judges.
+//! The report of `squall fuzz SCENARIO`, whose runs `squall_fuzzer::failure_modes` draws and judges.
 //!
 //! The [`Table`] collects the runs, and the [`Answer`] sums them up. Its `findings` join the rows that fail
 //! alike, and its `plan` changes the user's file so that they pass. A [`Saved`] table can be a [`Baseline`],

@@ -3,7 +3,7 @@
 use super::Answer;
 use super::text::time;
 use crate::render::page::listed;
-use squall_fuzzer::survival::{Course, Row, RowId};
+use squall_fuzzer::failure_modes::{Course, Row, RowId};
 use squall_judges::report::format::{at_most, count, counted};
 
 /// A sequential caller that keeps more than this share of its rate is not worth a mention.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use squall_core::time::Duration;
-use squall_fuzzer::survival::{Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Row, RowId, Subject};
 
 /// No table has more runs in a row. A greater number would overflow the sums of a comparison.
 const LARGEST_ROW: u64 = u32::MAX as u64;

@@ -3,8 +3,8 @@
 use crate::campaign::Sample;
 use crate::experiment::{Runner, cost};
 use crate::render::batch::Total;
+use squall_fuzzer::failure_modes::{Observation, SeedRun, Subject};
 use squall_fuzzer::runner::Progress;
-use squall_fuzzer::survival::{Observation, SeedRun, Subject};
 use squall_judges::report::RunVerdict;
 
 /// The runs that were made, in that order.

@@ -13,7 +13,7 @@ use crate::render::page::listed;
 use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::verdict_words;
 use anstyle::Style;
-use squall_fuzzer::survival::Row;
+use squall_fuzzer::failure_modes::Row;
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
 

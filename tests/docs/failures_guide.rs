@@ -82,7 +82,7 @@ fn the_workflow_fails_only_for_a_regression_and_opens_its_summary_with_it() {
     let write = |case: &str| {
         fs::write(
             folder.path().join("scenarios/cluster.ron"),
-            read(&format!("tests/cli/survival/{case}.ron")),
+            read(&format!("tests/cli/failure_modes/{case}.ron")),
         )
         .unwrap();
     };

@@ -7,6 +7,8 @@ mod demands;
 mod draw;
 mod duties;
 mod explain;
+#[doc(hidden)]
+pub mod failure_modes;
 pub mod fuzz;
 mod learn;
 mod liveness_bounds;
@@ -17,9 +19,7 @@ pub mod runner;
 mod seeds;
 mod shrink;
 pub mod study;
-#[doc(hidden)]
-pub mod survival;
 pub mod testing;
 
 #[doc(inline)]
-pub use survival::{FailureMode, FuzzReport, Fuzzer};
+pub use failure_modes::{FailureMode, FuzzReport, Fuzzer};

@@ -10,7 +10,7 @@ use crate::files::{self, write_file};
 use crate::render::json::versioned;
 use crate::render::markdown;
 use crate::render::page::Detail;
-use squall_fuzzer::survival::{RowId, Subject};
+use squall_fuzzer::failure_modes::{RowId, Subject};
 use squall_judges::report::format::wrap;
 use squall_judges::report::{option_for, program_for, shell_word};
 use std::path::{Path, PathBuf};

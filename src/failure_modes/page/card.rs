@@ -5,7 +5,7 @@ use super::figures::{Badge, availability, how_often, sentence};
 use super::worst_runs::WorstRun;
 use crate::render::html::{code, outage_chart};
 use maud::{Markup, html};
-use squall_fuzzer::survival::{Course, Row};
+use squall_fuzzer::failure_modes::{Course, Row};
 use squall_judges::report::{option_for, program_for, shell_word};
 
 pub(super) struct Card<'a> {

@@ -3,7 +3,7 @@
 use super::Content;
 use crate::failure_modes::text::time;
 use maud::{Markup, html};
-use squall_fuzzer::survival::{Course, Excuse, Row, Standing};
+use squall_fuzzer::failure_modes::{Course, Excuse, Row, Standing};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted, percent};
 

@@ -19,7 +19,7 @@ use crate::render::page::Block;
 use card::Card;
 use figures::Badge;
 use maud::{Markup, html};
-use squall_fuzzer::survival::{Family, Row, Subject};
+use squall_fuzzer::failure_modes::{Family, Row, Subject};
 
 const STYLE: &str = include_str!("page.css");
 

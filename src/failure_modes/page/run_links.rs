@@ -5,7 +5,7 @@ use crate::files::kinds::Kind;
 use crate::files::uses::Files;
 use crate::files::write_file;
 use crate::render::run_page::FORM;
-use squall_fuzzer::survival::Row;
+use squall_fuzzer::failure_modes::Row;
 use std::collections::BTreeMap;
 use std::path::Path;
 

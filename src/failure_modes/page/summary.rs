@@ -3,7 +3,7 @@
 use super::Content;
 use super::figures::{Badge, how_often, sentence};
 use maud::{Markup, html};
-use squall_fuzzer::survival::{Course, Row};
+use squall_fuzzer::failure_modes::{Course, Row};
 use squall_judges::report::format::percent;
 
 /// Further rows are only named or counted, so that the plan stays near the top.

@@ -8,8 +8,8 @@ use crate::render::html::Service;
 use crate::render::run_page;
 use maud::Markup;
 use squall_core::plan::{Expectation, Plan};
+use squall_fuzzer::failure_modes::{Row, RowId};
 use squall_fuzzer::runner::{Progress, Run};
-use squall_fuzzer::survival::{Row, RowId};
 use squall_judges::report::{ExtendedReport, Judgement, RunVerdict};
 use std::sync::atomic::{AtomicUsize, Ordering};
 

@@ -6,8 +6,8 @@ use crate::remedy::propose::options_and_timers::single_changes;
 use crate::remedy::propose::suspects::usual_faults;
 use crate::remedy::propose::validity::objection;
 use squall_core::plan::Plan;
+use squall_fuzzer::failure_modes::{Row, Subject};
 use squall_fuzzer::runner::extended_report;
-use squall_fuzzer::survival::{Row, Subject};
 use squall_language::scenario;
 
 /// The settings in which the plan of a remedy differs from the plan that it was proposed for.

@@ -6,7 +6,7 @@ use crate::remedy::propose::placement::without_witnesses;
 use crate::remedy::{Measure, Remedy};
 use squall_core::ids::NodeSet;
 use squall_core::plan::Plan;
-use squall_fuzzer::survival::{Excuses, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Subject};
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 

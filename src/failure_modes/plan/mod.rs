@@ -24,7 +24,7 @@ use search::{Draft, is_curable};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::statistics::mean;
-use squall_fuzzer::survival::{Excuses, Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Row, RowId, Subject};
 use squall_judges::report::RunVerdict;
 
 /// Choosing the changes may take this many events, about half a minute of one processor, but always between

@@ -3,8 +3,8 @@
 //! **No variant gets milder faults than the user's cluster**, although its own table may have shorter ones.
 
 use crate::experiment::{Runner, Trial, Trials, run_variant, trial_of_variant};
+use squall_fuzzer::failure_modes::{Row, Schedule, Subject};
 use squall_fuzzer::runner::Progress;
-use squall_fuzzer::survival::{Row, Schedule, Subject};
 use squall_judges::report::{Judges, RunVerdict};
 use std::cell::Cell;
 use std::ops::Range;

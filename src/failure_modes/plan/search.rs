@@ -14,7 +14,7 @@ use crate::remedy::propose::options_and_timers::single_changes;
 use crate::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::survival::{Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Row, RowId, Subject};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 6;

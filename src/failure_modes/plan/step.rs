@@ -9,7 +9,7 @@ use crate::experiment::{Trial, Trials};
 use crate::remedy::search::ranking::in_order;
 use crate::remedy::search::rounds::rounds;
 use crate::remedy::{FRESH_SEEDS, Goal};
-use squall_fuzzer::survival::{Course, Row, Subject};
+use squall_fuzzer::failure_modes::{Course, Row, Subject};
 
 /// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.
 pub(super) const RUNS_OF_PROOF: u64 = 480;

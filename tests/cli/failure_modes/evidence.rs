@@ -51,7 +51,7 @@ fn what_is_not_tested_shows_in_quiet_output_and_junit() {
 fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
     for (host, code) in [("", 0), (r#"host: (cost_per_frame: "555us")"#, 3)] {
         let cluster = Cluster::new(&format!("{CHECK_QUORUM}, {host}"), "");
-        let others: Vec<&str> = squall_fuzzer::survival::RowId::all()
+        let others: Vec<&str> = squall_fuzzer::failure_modes::RowId::all()
             .map(|row| row.name())
             .filter(|name| *name != "leader-slow-cpu")
             .collect();

@@ -36,7 +36,7 @@ impl Cluster {
 
     /// One of the scenarios beside this file.
     fn case(name: &str) -> Self {
-        let text = fs::read_to_string(crate::common::path(&format!("tests/cli/survival/{name}.ron")));
+        let text = fs::read_to_string(crate::common::path(&format!("tests/cli/failure_modes/{name}.ron")));
         let (folder, file) = written(text.expect("a case"));
         Self { folder, file }
     }
@@ -45,7 +45,7 @@ impl Cluster {
     fn accepting_all() -> String {
         format!(
             "--accept={}",
-            Vec::from_iter(squall_fuzzer::survival::RowId::all().map(|row| row.name())).join(",")
+            Vec::from_iter(squall_fuzzer::failure_modes::RowId::all().map(|row| row.name())).join(",")
         )
     }
 
