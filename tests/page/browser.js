@@ -180,6 +180,19 @@ test('captions say what the records say', async () => {
   }
 });
 
+test('a vote is called split only if its candidates competed', async () => {
+  const campaigns = [1, 2, 3].map((node) => `(at: "50ms", do: Campaign(Node(${node})))`).join(', ');
+  const cuts = '(at: "1ms", for: "500ms", do: Lose(links: All, rate: 1.0))';
+  for (const areApart of [false, true]) {
+    const fields = `duration: "2s", cluster: (voters: 3), faults: [${campaigns}, ${areApart ? cuts : ''}]`;
+    const page = await open(pageOf(scenarioOf('rivals', fields), 'rivals'));
+    const story = await page.evaluate(() => player.film.story.map((it) => it.title + it.text).join(' '));
+    assert.match(story, /Nobody won/);
+    assert.equal(story.includes('The vote was split'), !areApart);
+    await page.close();
+  }
+});
+
 test('no label is on a link or another label, and each row of the timeline has its name', async () => {
   const split =
     'duration: "4s", faults: [(at: "1s", do: Partition(groups: [[Leader, Follower(1)], [Rest]]))]';

@@ -356,11 +356,10 @@ export class Storyteller {
     const counts = [node, ...rivals].map(
       (one) => `${nameOf(one)} had ${small(state.servers[one - 1].votes.length)}`,
     );
-    const split =
-      rivals.length > 0
-        ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed. ` +
-          'Timers are random, so that soon one node is alone in asking.'
-        : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
+    const split = run.head.split_terms.includes(server.term)
+      ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed. ` +
+        'Timers are random, so that soon one node is alone in asking.'
+      : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
     this.add(
       at,
       'election',

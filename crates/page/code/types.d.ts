@@ -38,6 +38,8 @@ interface Head {
   periods: [number, number][];
   tallies: Tally[];
   reigns: Reign[];
+  /** The terms whose vote was split, by the record of elections. */
+  split_terms: number[];
   lags: Lag[];
   outages: Outage[];
   slow_periods: SlowPeriod[];

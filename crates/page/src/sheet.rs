@@ -101,6 +101,8 @@ struct Head<'a> {
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     contents: &'a BTreeMap<u64, String>,
     reigns: Vec<Reign>,
+    /// The terms whose vote was split.
+    split_terms: Vec<u64>,
     lags: &'a [Lag],
     outages: Vec<Span<'a>>,
     slow_periods: Vec<Slow<'a>>,
@@ -277,6 +279,7 @@ impl Sheet {
             texts: recorder.texts(),
             contents: recorder.contents(),
             reigns: reigns(report),
+            split_terms: report.election_record.split_terms.iter().map(|term| term.0).collect(),
             lags: &report.lags,
             outages: outages(report),
             slow_periods: report.slow_periods.iter().map(slow_period).collect(),

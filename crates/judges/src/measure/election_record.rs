@@ -20,6 +20,8 @@ pub struct ElectionRecord {
     pub interruptions: Vec<Window>,
     /// Number of terms with several candidates and no winner.
     pub split_votes: u64,
+    /// Those terms, in order; empty in an [estimate](Self::estimate).
+    pub split_terms: Vec<Term>,
     /// Number of terms whose only candidate lost.
     pub lone_losers: u64,
 }

@@ -4,7 +4,7 @@ use super::election_record::{ElectionReason, ElectionRecord, Succession};
 use super::elections::Reign;
 use super::faults::FaultSpan;
 use super::options_in_force::options_at;
-use super::rounds::{RoundCounts, Rounds};
+use super::rounds::{RoundCounts, RoundResult, Rounds};
 use super::service::{NOTICEABLE_WAIT, Window};
 use super::tenures::{Exit, Gap, Tenure};
 use squall_core::collections::SharedSort;
@@ -32,7 +32,10 @@ impl Observed<'_> {
     pub(super) fn record(&self) -> ElectionRecord {
         let all_rounds = RoundCounts::from_iter(self.rounds.results().map(|(_, result)| result));
         let RoundCounts { split_votes, lone_losers, .. } = all_rounds;
-        let mut record = ElectionRecord { split_votes, lone_losers, ..ElectionRecord::default() };
+        let split = self.rounds.results().filter(|(_, result)| *result == RoundResult::Split);
+        let split_terms = split.map(|(term, _)| term).collect();
+        let mut record =
+            ElectionRecord { split_votes, split_terms, lone_losers, ..ElectionRecord::default() };
 
         let cold_start = self.succession(Time::ZERO, None, self.tenures.first());
         record.successions.extend((cold_start.to > Time::ZERO).then_some(cold_start));
