@@ -13,9 +13,6 @@ use serde::Serialize;
 use squall_core::collections::SortedSet;
 use squall_judges::report::format::counted;
 
-/// The beginnings of the expectations whose verdicts depend on which waits are outages.
-const BY_OUTAGES: [&str; 3] = ["Availability", "Returns", "Settled"];
-
 /// How the runs of a new variant differ from those of an old one.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub(crate) struct Comparison {
@@ -143,17 +140,7 @@ impl Comparison {
 
 /// Whether the runs of both sides could fail for this reason alike.
 fn applies_to_both(reason: &str, old: &Trials, new: &Trials) -> bool {
-    // A single run is late by its own latency, so a slow side may pass with outages that fail a fast one.
-    let is_flattered = |side: &Trials, other: &Trials| {
-        side.exceed(other, |trial| trial.overlooked_downtime)
-            && !other.exceed(side, Trial::unserved)
-            && other
-                .change_from(side, |trial| trial.missed.iter().any(|own| own == reason).into())
-                .difference()
-                > 0.0
-    };
-    let counts_outages = BY_OUTAGES.iter().any(|name| reason.starts_with(name));
-    if counts_outages && (is_flattered(old, new) || is_flattered(new, old)) {
+    if old.overlook_failures(new, reason) || new.overlook_failures(old, reason) {
         return false;
     }
 

@@ -7,7 +7,7 @@
 use super::{Comparable, ElectionFigures, Recovery, Yardstick};
 use serde::{Deserialize, Serialize};
 use squall_core::check::Verdict;
-use squall_core::plan::{Fault, Milestone, Plan, Start, Trigger};
+use squall_core::plan::{Expectation, Fault, Milestone, Plan, Start, Trigger};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
 use squall_fuzzer::failure_modes::first_scheduled_fault;
@@ -24,8 +24,8 @@ pub(crate) struct Trial {
     pub(crate) failure: Option<String>,
     /// All expectations that failed, and the verdict if it has another reason.
     pub(crate) missed: Vec<String>,
-    /// A hash of the text of each expectation.
-    pub(crate) expected: Vec<u64>,
+    /// A hash of the text of each expectation, and whether it [depends on outages](depends_on_outages).
+    pub(crate) expected: Vec<(u64, bool)>,
     /// The safety rules that broke, even if the scenario expects or waives that.
     pub(crate) broken_rules: Vec<&'static str>,
     pub(crate) length: u64,
@@ -164,7 +164,13 @@ impl Trial {
             verdict: report.verdict,
             failure: report.failed().then(|| report.reason().unwrap_or_default()),
             missed,
-            expected: report.expectations.iter().map(|expected| xxh3_64(expected.text.as_bytes())).collect(),
+            expected: report
+                .expectations
+                .iter()
+                .map(|expected| {
+                    (xxh3_64(expected.text.as_bytes()), depends_on_outages(&expected.expectation))
+                })
+                .collect(),
             broken_rules: report
                 .checks
                 .iter()
@@ -200,7 +206,12 @@ impl Trial {
 
     /// Whether the run had the expectation with this text.
     pub(super) fn expects(&self, text: &str) -> bool {
-        self.expected.contains(&xxh3_64(text.as_bytes()))
+        self.expected.iter().any(|(hash, _)| *hash == xxh3_64(text.as_bytes()))
+    }
+
+    /// Whether the run had the expectation with this text, and its verdict depends on outages.
+    pub(super) fn judges_by_outages(&self, text: &str) -> bool {
+        self.expected.contains(&(xxh3_64(text.as_bytes()), true))
     }
 
     /// Whether a rule of safety was broken, or the software panicked.
@@ -228,6 +239,12 @@ impl Trial {
         let waits = self.unserved().max(self.waiting);
         waits.saturating_add(self.failing()).saturating_add(self.worst_group.unwrap_or(0))
     }
+}
+
+/// Whether the verdict on an expectation depends on which waits are outages.
+const fn depends_on_outages(expectation: &Expectation) -> bool {
+    use Expectation::{Availability, AvailabilityFor, Returns, Settled};
+    matches!(expectation, Availability { .. } | AvailabilityFor { .. } | Returns { .. } | Settled { .. })
 }
 
 /// Whether outages understate how long clients waited, as in a backlog: the p99 of successes is beyond the
@@ -303,4 +320,23 @@ fn start_of_counting(original: &Plan, variant: &Plan, report: &Report) -> Time {
     };
 
     report.leaderships.first().map_or(latest_start, |first| first.from.min(latest_start))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_type_of_an_expectation_says_whether_it_depends_on_outages() {
+        let text = r#"(format: 1, name: "test", duration: "1s", cluster: (voters: 3), clients: (count: 1),
+            expect: [Availability(at_least: 0.5), TermAtMost(9)])"#;
+        let (plan, _) = squall_language::scenario::read(text).expect("valid");
+        let mut report = squall_fuzzer::runner::extended_report(&plan).report;
+        report.expectations[0].text = "Uptime".into();
+        report.expectations[1].text = "Settled term".into();
+
+        let trial = Trial::of_plain(&report);
+        assert!(trial.judges_by_outages("Uptime"));
+        assert!(!trial.judges_by_outages("Settled term"));
+    }
 }

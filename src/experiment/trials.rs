@@ -89,6 +89,16 @@ impl Trials {
         self.0.iter().any(Trial::is_unsafe) && !old.0.iter().any(Trial::is_unsafe)
     }
 
+    /// Whether these runs miss an expectation less often than the `other` ones only because they are slower.
+    /// A single run is late by its own latency, so it may pass with outages that fail a faster one.
+    pub(super) fn overlook_failures(&self, other: &Self, expectation: &str) -> bool {
+        let misses = |trial: &Trial| trial.missed.iter().any(|missed| missed == expectation).into();
+        self.0.first().is_some_and(|trial| trial.judges_by_outages(expectation))
+            && self.exceed(other, |trial| trial.overlooked_downtime)
+            && !other.exceed(self, Trial::unserved)
+            && other.change_from(self, misses).difference() > 0.0
+    }
+
     /// Whether these runs dodge more faults than the `old` ones. They then had less to cope with, and prove
     /// nothing.
     pub(crate) fn dodge_faults(&self, old: &Self) -> bool {
