@@ -2,7 +2,7 @@
 //!
 //! Results are taken and paid in order, so the number of threads changes nothing.
 
-use super::{Budget, Trial, Trials, cost};
+use super::{Budget, Trial, Trials, Yardstick, cost};
 use crate::files::{go_on_unless, in_order_until_interrupted, was_interrupted};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
@@ -122,7 +122,7 @@ impl Runner {
         self.trials(seeds.end - seeds.start, &|number| (cell.clone(), seeds.start + number))
     }
 
-    /// Runs each variant of a scenario with these seeds, which may wrap around.
+    /// Runs each variant of a scenario with these seeds, which may wrap around. All share one yardstick.
     pub(crate) fn runs(&self, original: &Plan, variants: &[&Plan], seeds: Range<u64>) -> Option<Vec<Trials>> {
         let each = seeds.end.wrapping_sub(seeds.start);
         let run = |number: u64| {
@@ -136,6 +136,7 @@ impl Runner {
             self.budget.spend(trial.cost);
             all[(number / each) as usize].0.push(trial);
         })?;
+        Yardstick::align(&mut all);
         (self.budget.left() > 0).then_some(all)
     }
 }
@@ -161,6 +162,24 @@ pub(crate) fn run_trial(cell: &Cell, seed: u64) -> anyhow::Result<study::Trial> 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_pass_that_is_due_to_a_slower_disk_proves_nothing() {
+        let [fast, slow] = ["1ms", "40ms"].map(|flush| {
+            let text = format!(
+                r#"(format: 1, name: "stall", duration: "6s", network: (default: (latency: "35ms")),
+                cluster: (voters: 3, first_leader: 1, disk: (flush: "{flush}"), rpc: (timeout: "400ms"),
+                    raft: (heartbeat: "100ms", election_timeout: ("1s", "2s"))),
+                clients: (count: 3, start: "1s", arrival: OpenLoop(rate: 20), timeout: "1s"),
+                faults: [(at: "4s", for: "450ms", do: Pause(Leader))],
+                expect: [Availability(at_least: 0.97)])"#
+            );
+            squall_language::scenario::read(&text).expect("valid").0
+        });
+        let runs = Runner::new(1, false).runs(&fast, &[&fast, &slow], 0..10).expect("no interrupt");
+        assert!(runs[1].passes() > runs[0].passes());
+        assert!(runs[1].had_it_easier(&runs[0]) && !runs[0].had_it_easier(&runs[1]));
+    }
 
     #[test]
     fn a_trial_is_the_same_without_causes() {

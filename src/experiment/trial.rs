@@ -57,8 +57,8 @@ pub(crate) struct Trial {
     /// The figures that a comparison puts in place of the run's own, and the yardstick once it has done so.
     pub(crate) comparable: Option<Comparable>,
     pub(crate) yardstick: Option<Yardstick>,
-    /// The downtime by that yardstick which the run's own report lacks.
-    pub(crate) overlooked_downtime: u64,
+    /// The downtime by the run's own threshold, whatever the yardstick.
+    pub(crate) own_downtime: u64,
 }
 
 /// Figures of the account of service, under their keys in reports.
@@ -182,6 +182,7 @@ impl Trial {
             begun: service.operations,
             done: service.done,
             service: (report.service.invoked > 0).then_some(ServiceTimes::new(service)),
+            own_downtime: service.downtime.nanos(),
             mean_latency: report.service.latency.map(|latency| latency.mean),
             tail_latency: report.service.latency.map(|latency| latency.p99),
             leaderless: report.leaderless().nanos(),
@@ -222,6 +223,11 @@ impl Trial {
     /// The downtime; in a run without operations, the time without a leader.
     pub(crate) fn unserved(&self) -> u64 {
         self.service.map_or(self.leaderless, |service| service.downtime_ns)
+    }
+
+    /// The downtime by the yardstick that the run's own report lacks.
+    pub(super) fn overlooked_downtime(&self) -> u64 {
+        self.service.map_or(0, |service| service.downtime_ns.saturating_sub(self.own_downtime))
     }
 
     pub(crate) const fn failed_operations(&self) -> u64 {

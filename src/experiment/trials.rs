@@ -2,6 +2,7 @@
 
 use super::{Metric, Pairs, SIDE_EFFECT_ERROR, Trial};
 use serde::Serialize;
+use squall_core::collections::SortedSet;
 use squall_core::statistics::mean;
 use squall_judges::report::format::counted;
 
@@ -94,13 +95,19 @@ impl Trials {
     pub(super) fn overlook_failures(&self, other: &Self, expectation: &str) -> bool {
         let misses = |trial: &Trial| trial.missed.iter().any(|missed| missed == expectation).into();
         self.0.first().is_some_and(|trial| trial.judges_by_outages(expectation))
-            && self.exceed(other, |trial| trial.overlooked_downtime)
+            && self.exceed(other, Trial::overlooked_downtime)
             && !other.exceed(self, Trial::unserved)
             && other.change_from(self, misses).difference() > 0.0
     }
 
-    /// Whether these runs dodge more faults than the `old` ones. They then had less to cope with, and prove
-    /// nothing.
+    /// Whether these runs had less to cope with than the `old` ones, or were judged more leniently. They then
+    /// prove nothing.
+    pub(crate) fn had_it_easier(&self, old: &Self) -> bool {
+        let missed: SortedSet<&String> = old.0.iter().flat_map(|trial| &trial.missed).collect();
+        self.dodge_faults(old) || missed.iter().any(|expectation| self.overlook_failures(old, expectation))
+    }
+
+    /// Whether these runs dodge more faults than the `old` ones.
     pub(crate) fn dodge_faults(&self, old: &Self) -> bool {
         let dodged = self.change_from(old, |trial| trial.dodged);
         dodged.difference() > 0.5 || dodged.rose(0.0, SIDE_EFFECT_ERROR)

@@ -102,7 +102,20 @@ impl Yardstick {
     /// The run by this yardstick.
     pub(crate) fn measure(self, trial: &Trial) -> Trial {
         let mut trial = trial.clone();
-        let Some(comparable) = trial.comparable.take() else { return trial };
+        self.apply(&mut trial);
+        trial
+    }
+
+    /// Measures all these sides by one yardstick. It may be called again after further runs.
+    pub(crate) fn align<'a>(sides: impl IntoIterator<Item = &'a mut Trials>) {
+        let sides = Vec::from_iter(sides);
+        if let Some(yardstick) = Self::for_sides(sides.iter().map(|side| &**side)) {
+            sides.into_iter().flat_map(|side| &mut side.0).for_each(|trial| yardstick.apply(trial));
+        }
+    }
+
+    fn apply(self, trial: &mut Trial) {
+        let Some(comparable) = &trial.comparable else { return };
         trial.yardstick = Some(self);
         trial.leaderless = comparable.leaderless_ns;
         trial.longest_leaderless = comparable.longest_leaderless_ns;
@@ -111,7 +124,6 @@ impl Yardstick {
 
         let is_chosen = |figures: &&ByThreshold| Some(figures.late_after_ns) == self.late_after_ns;
         if let Some(figures) = comparable.by_threshold.iter().find(is_chosen) {
-            trial.overlooked_downtime = figures.service.downtime_ns.saturating_sub(trial.unserved());
             let latency_p50_ns = trial.service.and_then(|service| service.latency_p50_ns);
             trial.service = Some(ServiceTimes { latency_p50_ns, ..figures.service });
             trial.begun = figures.service.operations;
@@ -119,12 +131,20 @@ impl Yardstick {
             trial.worst_group = figures.worst_group_downtime_ns;
             trial.recovery = figures.recovery;
         }
-        trial
+    }
+
+    pub(crate) fn late_after(self) -> Option<Duration> {
+        self.late_after_ns.map(Duration::from_nanos)
+    }
+
+    /// The sentence that states only its threshold, if it has one.
+    pub(crate) fn threshold_words(self) -> Option<String> {
+        Some(format!("In all runs, operations are late after {}.", self.late_after()?))
     }
 
     /// The sentence that states it.
     pub(crate) fn words(self) -> String {
-        match self.late_after_ns.map(Duration::from_nanos) {
+        match self.late_after() {
             Some(threshold) => {
                 format!("On all sides, operations are late after {threshold}. The cold start counts apart.")
             }

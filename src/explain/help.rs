@@ -2,7 +2,7 @@
 
 use super::answer::Question;
 use crate::advise::Runs;
-use crate::experiment::{Budget, Comparison, Runner, Trial, Trials};
+use crate::experiment::{Budget, Comparison, Runner, Trial, Trials, Yardstick};
 use crate::files::was_interrupted;
 use crate::remedy::propose::measures::remedies;
 use crate::remedy::propose::options_and_timers::missing_features;
@@ -144,6 +144,10 @@ fn keep_proved(
             evidence[place] = fresh;
         }
 
+        // The answer states one threshold for the race and the fresh seeds.
+        let proofs = evidence.iter_mut().flat_map(|runs| [&mut runs.before, &mut runs.after]);
+        Yardstick::align(helps.iter_mut().map(|(_, runs)| runs).chain([&mut *present]).chain(proofs));
+
         for place in (0..helps.len()).rev() {
             if !evidence[place].shows_help() {
                 evidence.remove(place);
@@ -227,9 +231,11 @@ impl Page<'_> {
     /// Prints the best measures with their costs, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
         let Help { seeds, first, load_divisor, ranking, shown, assessments, missing_feature } = help;
+        let threshold = Yardstick::for_sides([&ranking.present]).and_then(Yardstick::late_after);
+        let threshold = threshold.map_or(String::new(), |time| format!("; late after {time}"));
         self.heading(
             "What would have helped",
-            &format!("tried with {}, from seed {first} on", counted(*seeds, "run")),
+            &format!("tried with {}, from seed {first} on{threshold}", counted(*seeds, "run")),
         );
         if let Some(caveat) = caveat(ranking) {
             self.paragraph(&caveat, ODD);
@@ -355,6 +361,7 @@ pub(super) fn value(help: &Help) -> Value {
         "load_divisor": help.load_divisor,
         "ranked_by": if goal.trouble == Trouble::Lag { "lag" } else { "service" },
         "must_pass": goal.must_pass,
+        "yardstick": Yardstick::for_sides([present]),
         "present": means(present),
         "helps": helps.collect::<Vec<_>>(),
         "left_out": left_out.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),

@@ -6,7 +6,7 @@
 use super::search::race::Track;
 use super::search::rounds::rounds;
 use super::{FEW_SEEDS, Goal, Remedy};
-use crate::experiment::{ERROR, Trials};
+use crate::experiment::{ERROR, Trials, Yardstick};
 use serde::Serialize;
 use squall_core::statistics::FEWEST_PAIRS;
 use std::ops::Range;
@@ -60,8 +60,7 @@ impl Evidence {
             let Some(results) = track.run(&field, round) else { break };
             for (index, trials) in std::mem::take(&mut open).into_iter().zip(results.with_remedy) {
                 if trials.seeds() == results.present.seeds() {
-                    all[index].before.0.extend_from_slice(&results.present.0);
-                    all[index].after.0.extend(trials.0);
+                    all[index].extend(results.present.clone(), trials);
                     open.extend(all[index].is_in_doubt().then_some(index));
                 }
             }
@@ -79,8 +78,7 @@ impl Evidence {
     ) -> Option<Self> {
         let mut evidence = Self::empty(goal);
         for [before, after] in rounds(0..seeds, first).map_while(run) {
-            evidence.before.0.extend(before.0);
-            evidence.after.0.extend(after.0);
+            evidence.extend(before, after);
             if !evidence.is_in_doubt() {
                 break;
             }
@@ -92,6 +90,13 @@ impl Evidence {
     pub(crate) fn after_few_seeds(&self) -> Self {
         let later = |runs: &Trials| Trials(runs.0.iter().skip(FEW_SEEDS as usize).cloned().collect());
         Self { goal: self.goal, before: later(&self.before), after: later(&self.after), is_fresh: true }
+    }
+
+    /// Adds the runs of further seeds, and measures all by one yardstick.
+    fn extend(&mut self, before: Trials, after: Trials) {
+        self.before.0.extend(before.0);
+        self.after.0.extend(after.0);
+        Yardstick::align([&mut self.before, &mut self.after]);
     }
 
     fn empty(goal: Goal) -> Self {
@@ -109,7 +114,7 @@ impl Evidence {
             return Effect::Harms;
         }
 
-        let passes_more = goal.must_pass && after.fail_less(before, ERROR) && !after.dodge_faults(before);
+        let passes_more = goal.must_pass && after.fail_less(before, ERROR) && !after.had_it_easier(before);
 
         // Too few seeds for a confidence interval can still all be better.
         let loss = after.change_from(before, goal.loss());

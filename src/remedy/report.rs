@@ -48,6 +48,11 @@ impl Assessment {
         }
         self.rollout.iter().for_each(|rollout| rollout.fill(page));
     }
+
+    /// The sentence that states the threshold behind its downtime; none without runs or without clients.
+    pub(crate) fn threshold_words(&self) -> Option<String> {
+        self.comparison.as_ref()?.yardstick?.threshold_words()
+    }
 }
 
 impl Gain {

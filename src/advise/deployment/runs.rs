@@ -8,7 +8,7 @@
 
 use super::choice::{Choice, best};
 use super::hindsight::shortest_that_keeps_leader;
-use crate::experiment::{Comparison, Runner, Trial, Trials};
+use crate::experiment::{Comparison, Runner, Trial, Trials, Yardstick};
 use crate::remedy::Goal;
 use crate::remedy::search::contest::is_advisable;
 use squall_core::plan::Plan;
@@ -67,6 +67,7 @@ pub(super) fn add_scenario_results(
         for (&index, later_runs) in next.iter().zip(run(&plans, later_seeds.clone())?) {
             runs[index].0.extend(later_runs.0);
         }
+        Yardstick::align(&mut runs);
         for index in next {
             choices[index] = judged(index, &runs);
         }
@@ -131,7 +132,7 @@ fn with_results(
 
     choice.keeps_leader = Some(share_with_one_leader(runs));
     choice.failures = runs.failures();
-    choice.always_passes = choice.failures.is_none() && !runs.dodge_faults(present_runs);
+    choice.always_passes = choice.failures.is_none() && !runs.had_it_easier(present_runs);
 
     let outages_ns = runs.mean(Trial::unserved) as u64;
     let helps = !fails_more && is_advisable(runs, present_runs, candidates);

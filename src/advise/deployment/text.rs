@@ -94,7 +94,10 @@ impl Deployment {
         }
 
         match &self.assessment {
-            Some(assessment) => assessment.fill("", page),
+            Some(assessment) => {
+                assessment.fill("", page);
+                assessment.threshold_words().iter().for_each(|words| page.paragraph(words, FAINT));
+            }
             None if self.has_own_image => page.paragraph(OWN_IMAGE, ODD),
             None => {}
         }

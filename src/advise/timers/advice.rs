@@ -9,7 +9,7 @@
 use super::choice::{better, steadiest};
 use super::grid::thesis_rule;
 use crate::advise::{Recommendation, Rehearsal, RuledOut, Tried};
-use crate::experiment::{Comparison, Failures};
+use crate::experiment::{Comparison, Failures, Yardstick};
 use crate::remedy::timers::calm_trials::quiet_time;
 use crate::remedy::timers::setting::{in_nanos, one_way};
 use crate::remedy::{Assessment, Setting};
@@ -105,6 +105,9 @@ pub struct Advice {
     /// The assessment of the recommended change, and its comparison under a released key.
     pub(super) assessment: Option<Assessment>,
     pub(super) comparison: Option<Comparison>,
+    /// How the runs of the recommendation were measured.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) yardstick: Option<Yardstick>,
     /// The runs that fail with the recommended settings.
     #[serde(skip)]
     pub(super) failures: Option<Failures>,
@@ -161,6 +164,7 @@ impl Advice {
             stalls_per_day: 0.0,
             assessment: None,
             comparison: None,
+            yardstick: None,
             failures: None,
             is_hurried: false,
             is_table_hurried: false,

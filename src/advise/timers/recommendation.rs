@@ -6,7 +6,7 @@
 
 use crate::advise::cost::hurried;
 use crate::advise::{Means, Runs};
-use crate::experiment::{Failures, Trials};
+use crate::experiment::{Trials, Yardstick};
 use crate::remedy::propose::measures::{option_remedies, timer_remedies};
 use crate::remedy::search::contest::{Contest, Run, is_proved};
 use crate::remedy::timers::stalls::stands_stalls;
@@ -50,8 +50,8 @@ pub struct Change {
 
 /// The runs behind a [`Recommendation`].
 pub(super) enum Basis {
-    /// Nothing helps, and these runs fail.
-    Present(Option<Failures>),
+    /// Nothing helps, so these are the runs as the scenario stands.
+    Present(Trials),
     Change(Box<Remedy>, Evidence),
 }
 
@@ -111,25 +111,29 @@ impl Recommendation {
 
         // The choice has to prove itself with `seeds`. If the timers don't, the options alone may.
         let seeds = if hurries { hurried(seeds) } else { seeds.clone() };
-        let before =
+        let mut before =
             if hurries && winners.is_empty() { best_runs } else { run(&[plan], seeds.clone())?.pop()? };
-        let mut basis = Basis::Present(before.failures());
+        let mut basis = None;
         let mut change = None;
         while let Some(last) = winners.last() {
-            let after = run(&[&last.plan], seeds.clone())?.pop()?;
+            let mut after = run(&[&last.plan], seeds.clone())?.pop()?;
+            Yardstick::align([&mut before, &mut after]);
             if is_proved(&after, &before, 1) {
                 let names: Vec<&str> = winners.iter().map(|winner| winner.name.as_str()).collect();
                 change = Some(Change::new(names.join("; "), [plan, &last.plan], [&before, &after]));
                 let evidence =
                     Evidence { goal: Goal::of_runs(&before), before: before.clone(), after, is_fresh: true };
-                basis = Basis::Change(Box::new(Remedy::of_settings(plan, &last.plan)), evidence);
+                basis = Some(Basis::Change(Box::new(Remedy::of_settings(plan, &last.plan)), evidence));
                 break;
             }
             winners.pop();
         }
 
-        let (runs, before) = (before.seeds(), Runs::new(&before).means());
-        Some((Self { runs, before, change, tried, against_expectations }, basis))
+        let (runs, means) = (before.seeds(), Runs::new(&before).means());
+        Some((
+            Self { runs, before: means, change, tried, against_expectations },
+            basis.unwrap_or(Basis::Present(before)),
+        ))
     }
 }
 

@@ -1,6 +1,7 @@
 //! A [`Recommendation`] in words: what to change in a scenario, and a table of what that does.
 
 use crate::advise::{Advice, Means, Recommendation};
+use crate::experiment::Yardstick;
 use crate::experiment::metric::{CLIENT_AVAILABILITY, DOWNTIME, ELECTIONS, LEADERLESS};
 use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
 use crate::render::times::short_mean;
@@ -42,7 +43,9 @@ impl Recommendation {
         if let Some((name, why)) = self.against_expectations.first() {
             page.paragraph(&format!("Outages are shorter with {name}, but then more runs fail: {why}."), ODD);
         }
-        page.paragraph(&format!("Tried: {}. `squall explain` tries more.", self.tried.join("; ")), FAINT);
+        let mut notes = vec![format!("Tried: {}. `squall explain` tries more.", self.tried.join("; "))];
+        notes.extend(advice.yardstick.and_then(Yardstick::threshold_words));
+        page.paragraph(&notes.join(" "), FAINT);
         if advice.assessment.as_ref().is_none_or(|assessment| assessment.assumption.is_none()) {
             page.paragraph(&advice.about_stalls(), Style::new());
         }

@@ -18,7 +18,7 @@ use crate::advise::cost::{BUDGET, cost_of_scenario, hurried};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Tried, better, promising, thesis_rule,
 };
-use crate::experiment::{EARLY_ERROR, Runner};
+use crate::experiment::{EARLY_ERROR, Runner, Yardstick};
 use crate::remedy::propose::measures::{other_options, other_timers};
 use crate::remedy::propose::validity::{check, objection};
 use crate::remedy::search::rounds::rounds;
@@ -232,15 +232,17 @@ impl<'a> Search<'a> {
             advice.stalls_per_day = self.request.stalls_per_day;
             advice.is_hurried = self.hurries;
             advice.recommendation = Some(recommendation);
-            advice.failures = match basis {
-                Basis::Present(failures) => failures,
+            let runs = match basis {
+                Basis::Present(runs) => runs,
                 Basis::Change(remedy, evidence) => {
                     let assessment = assessor.assess(&remedy, Some(&evidence));
                     advice.comparison = assessment.comparison.clone();
                     advice.assessment = Some(assessment);
-                    evidence.after.failures()
+                    evidence.after
                 }
             };
+            advice.failures = runs.failures();
+            advice.yardstick = Yardstick::for_sides([&runs]);
         }
         Ok(advice)
     }

@@ -72,7 +72,7 @@ impl Track for Contest<'_> {
 pub(crate) fn is_proved(trials: &Trials, present: &Trials, changes: usize) -> bool {
     let cures = present.failed() >= trials.failed() * FAILURES_PER_REMAINING_ONE
         && trials.fail_less(present, ERROR)
-        && !trials.dodge_faults(present)
+        && !trials.had_it_easier(present)
         && !trials.do_net_harm(present, Goal::PASS);
     cures || is_advisable(trials, present, changes) && NewFailure::all(present, trials).is_empty()
 }

@@ -156,6 +156,6 @@ impl Trials {
         let harms_clients = serves_much_less(present, self)
             || (goal.trouble == Trouble::Service && waits_longer(present, self))
             || parts.iter().any(|part| self.change_from(present, part).rose(bearable, SIDE_EFFECT_ERROR));
-        !(harms_clients || self.break_safety(present) || self.dodge_faults(present))
+        !(harms_clients || self.break_safety(present) || self.had_it_easier(present))
     }
 }

@@ -8,7 +8,7 @@
 
 use super::goal::Goal;
 use super::rounds::rounds;
-use crate::experiment::{EARLY_ERROR, Trials};
+use crate::experiment::{EARLY_ERROR, Trials, Yardstick};
 use crate::remedy::Remedy;
 use crate::remedy::propose::measures::Kind;
 use squall_core::collections::SharedSort;
@@ -97,6 +97,13 @@ impl Race {
     pub(crate) fn enter(&mut self, remedy: Remedy, trials: Trials) {
         let state = if trials.seeds() == self.present.seeds() { State::Running } else { State::LeftOut };
         self.entrants.push(Entrant { remedy, trials, state });
+        self.align();
+    }
+
+    /// Measures all runs by one yardstick. By its own latency, a slower cluster would have less downtime.
+    fn align(&mut self) {
+        let with_remedy = self.entrants.iter_mut().map(|entrant| &mut entrant.trials);
+        Yardstick::align(with_remedy.chain([&mut self.present]));
     }
 
     /// Forgets all runs, to begin again on another track with the remedies that are still running.
@@ -140,7 +147,7 @@ impl Race {
     /// Whether some remedy has passed with every seed, and has met the faults.
     pub(crate) fn has_cure(&self) -> bool {
         self.running()
-            .any(|entrant| entrant.trials.always_pass() && !entrant.trials.dodge_faults(&self.present))
+            .any(|entrant| entrant.trials.always_pass() && !entrant.trials.had_it_easier(&self.present))
     }
 
     /// The places of all entrants, the most promising first. Variants of a better one come last.
@@ -212,6 +219,7 @@ impl Race {
                 entrant.state = State::LeftOut;
             }
         }
+        self.align();
     }
 
     fn drop_beaten(&mut self) {

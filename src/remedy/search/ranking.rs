@@ -71,7 +71,7 @@ impl Ranking {
 fn is_help(remedy: &Remedy, trials: &Trials, present: &Trials, goal: Goal, error: f64) -> bool {
     if goal.must_pass {
         if trials.always_pass() || trials.fail_less(present, error) {
-            return !trials.dodge_faults(present) && !trials.do_net_harm(present, goal);
+            return !trials.had_it_easier(present) && !trials.do_net_harm(present, goal);
         }
         if trials.passes() < present.passes() {
             return false;

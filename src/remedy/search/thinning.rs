@@ -8,7 +8,7 @@
 
 use super::goal::Goal;
 use super::race::{Entrant, State};
-use crate::experiment::{Trial, Trials};
+use crate::experiment::{Trial, Trials, Yardstick};
 use crate::remedy::propose::measures::Kind;
 use squall_core::plan::{Arrival, Plan};
 use squall_core::statistics::mean;
@@ -90,6 +90,10 @@ pub(crate) fn needs_check(entrant: &Entrant) -> bool {
 
 /// Whether a run has the same verdict and about the same loss under the thin load as under the full one.
 pub(crate) fn agree(thin: &Trial, full: &Trial) -> bool {
+    let mut both = Trials(vec![thin.clone(), full.clone()]);
+    Yardstick::align([&mut both]);
+    let (thin, full) = (&both.0[0], &both.0[1]);
+
     let is_near = |thin: u64, full: u64| thin.abs_diff(full) <= full / TOLERATED_PART;
     let verdict = |trial: &Trial| (trial.verdict, trial.dodged);
     verdict(thin) == verdict(full)

@@ -254,3 +254,31 @@ fn the_removal_of_a_leader_is_planned_in_every_system() {
         assert_eq!(report(&text, "0..1")["runs"][0]["failovers"][0]["reason"], "planned", "{system}");
     }
 }
+
+#[test]
+fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
+    // By its own latency this cluster overlooks most of its pauses.
+    let text = text_of("stall-slow-disk").replace(r#""12s", for: "450ms", do: Pause"#, r#""12s", do: Crash"#);
+    let (_folder, file) = written(text.replace("expect:", "//"));
+    let compared = |remedy: &Value, side: &str| {
+        named(&remedy["comparison"]["metrics"], "downtime")[side].as_f64().expect("a mean") as u64
+    };
+
+    let help = &json(&["explain", &file])["help"];
+    let best = &help["helps"][0];
+    assert_eq!(help["present"]["outages_ns"], compared(best, "old"));
+    assert_eq!(best["runs"]["outages_ns"], compared(best, "new"));
+    assert_eq!(best["assessment"]["gain"]["downtime_ns"][1], compared(&best["assessment"], "new"));
+
+    for command in [&["explain", &file][..], &["advise", &file, "--stalls", "0", "--seeds", "0..20"]] {
+        assert_says(&printed(command), &["late after 500ms"]);
+    }
+}
+
+#[test]
+#[allow(deprecated, reason = "only this function takes any variant")]
+fn advice_finds_no_less_downtime_in_a_slower_cluster() {
+    let [fast, slow] = ["stall-fast-disk", "stall-slow-disk"].map(|name| crate::common::plan(&text_of(name)));
+    let runs = squall::runner::paired_runs(&fast, &[&fast, &slow], (0, 10), 1, false).expect("no interrupt");
+    assert!(runs[1].mean_unserved() >= runs[0].mean_unserved(), "{runs:?}");
+}
