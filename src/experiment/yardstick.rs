@@ -10,7 +10,7 @@
 use super::{Recovery, ServiceTimes, Trial, Trials};
 use serde::{Deserialize, Serialize};
 use squall_core::time::Duration;
-use squall_judges::report::{ComparableService, ElectionRecord, ExtendedReport, ServiceByThreshold, Window};
+use squall_judges::report::{ComparableService, ElectionRecord, ExtendedReport, ServiceByThreshold};
 
 /// The way in which all runs of a comparison are measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -54,10 +54,7 @@ impl Comparable {
 
     /// The figures without the recovery.
     pub(super) fn new(service: &ComparableService, record: &ElectionRecord) -> Self {
-        let elections =
-            record.successions.iter().map(|election| Window { from: election.from, to: election.to });
-        let periods = elections.chain(record.interruptions.iter().copied());
-        let leaderless = periods.map(|period| period.to.since(period.from.max(service.from)).nanos());
+        let leaderless = record.leaderless_since(service.from).map(Duration::nanos);
 
         let by_threshold = |measured: &ServiceByThreshold| ByThreshold {
             late_after_ns: measured.late_after.nanos(),

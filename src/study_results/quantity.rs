@@ -141,7 +141,7 @@ const AVAILABILITY: &[Quantity] = &[
     of_metric(metric::REPEATED_REQUESTS, "requests of clients after the first one of each operation"),
     of_metric(metric::MESSAGES, "all that nodes and clients sent"),
     of_metric(metric::MEAN_WAIT, "how long a client had to wait for a success, averaged over time"),
-    of_metric(metric::COLD_START, "time until the first leader"),
+    of_metric(metric::COLD_START, "time until the first leader; it is no outage, and lowers no availability"),
     of_metric(metric::LATE_AFTER, "the threshold for late operations, which all cells share"),
 ];
 

@@ -34,7 +34,7 @@ pub struct Watch {
 enum Measurement {
     FirstLeader(FirstLeader),
     Election(Box<ElectionAfterFault>),
-    Availability { metrics: Box<Metrics>, late_after: Option<Duration> },
+    Availability { plan: Box<Plan>, metrics: Box<Metrics>, late_after: Option<Duration> },
 }
 
 impl Watch {
@@ -55,9 +55,11 @@ impl Watch {
                 has_ended: false,
                 announced: None,
             })),
-            Measure::Availability => {
-                Measurement::Availability { metrics: Box::new(metrics()), late_after: None }
-            }
+            Measure::Availability => Measurement::Availability {
+                plan: Box::new(plan.clone()),
+                metrics: Box::new(metrics()),
+                late_after: None,
+            },
         };
         Self { measurement, is_done: false, panicked: false }
     }
@@ -83,7 +85,9 @@ impl Watch {
         let values = match &self.measurement {
             Measurement::FirstLeader(first) => first.values(self.is_done),
             Measurement::Election(election) => election.values(self.is_done, end),
-            Measurement::Availability { metrics, late_after } => availability(metrics, *late_after, end),
+            Measurement::Availability { plan, metrics, late_after } => {
+                availability(plan, metrics, *late_after, end)
+            }
         };
         Trial { values, panicked: self.panicked }
     }
@@ -258,29 +262,23 @@ fn values_of_rounds(rounds: RoundCounts, is_finished: bool) -> [Option<u64>; 4] 
     ]
 }
 
-/// The values for the availability over a whole run.
-fn availability(metrics: &Metrics, late_after: Option<Duration>, end: Time) -> Vec<Option<u64>> {
-    let (mut leaderless, mut longest, mut cold_start) = (0, 0, 0);
-    for period in metrics.elections(end) {
-        leaderless += period.vacant.nanos();
-        longest = period.vacant.nanos().max(longest);
-        if period.is_cold_start() {
-            cold_start = period.vacant.nanos();
-        }
-    }
+/// The values for the availability over a run. As in any comparison, the cold start counts apart.
+fn availability(plan: &Plan, metrics: &Metrics, late_after: Option<Duration>, end: Time) -> Vec<Option<u64>> {
+    let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
+    let start = record.start_of_comparison(&account, &metrics.faults());
+    let leaderless = record.leaderless_since(start).map(Duration::nanos);
 
-    let account = metrics.account(end);
     let account = late_after.map(|threshold| account.late_after(threshold)).unwrap_or(account);
-    let clients = account.availability_since(Time::ZERO);
+    let clients = account.availability_since(start);
 
     let service = metrics.service(end);
     let counters = metrics.counters();
     let per_second = clients.done as f64 * 1e9 / clients.observed.nanos().max(1) as f64;
     let has_clients = service.invoked > 0;
     vec![
-        share(end.nanos() - leaderless, end.nanos()),
+        share(end.nanos().saturating_sub(leaderless.clone().sum()), end.nanos()),
         share(clients.done, clients.operations),
-        Some(longest),
+        Some(leaderless.max().unwrap_or(0)),
         Some(counters.leader_changes),
         share(clients.uptime.nanos(), clients.observed.nanos()),
         has_clients.then_some(clients.longest_outage.nanos()),
@@ -290,7 +288,7 @@ fn availability(metrics: &Metrics, late_after: Option<Duration>, end: Time) -> V
         has_clients.then(|| counters.requests_sent.saturating_sub(service.invoked)),
         Some(counters.frames_sent + counters.client_frames_sent),
         clients.mean_wait.map(Duration::nanos),
-        Some(cold_start),
+        Some(record.cold_start().map_or(0, |cold_start| cold_start.length().nanos())),
         late_after.filter(|_| has_clients).map(Duration::nanos),
     ]
 }

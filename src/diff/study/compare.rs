@@ -2,7 +2,9 @@
 
 use super::read::{Columns, Measured, Study};
 use crate::diff::compare::{Parameter, parameters};
-use crate::experiment::metric::{MEAN_WAIT, TIME_WITH_SERVICE, WHOLE};
+use crate::experiment::metric::{
+    COLD_START, DOWNTIME, LONGEST_LEADERLESS, LONGEST_OUTAGE, MEAN_WAIT, TIME_WITH_SERVICE, WHOLE,
+};
 use crate::experiment::{Change, Metric, Pairs, Ruling, Values, Wish};
 use crate::study_results::FAILOVER;
 use crate::study_results::Kind;
@@ -119,6 +121,16 @@ impl OfStudy {
             quantities.retain(|quantity| quantity.name != TIME_WITH_SERVICE.name);
         }
 
+        // Reports without a figure for the cold start count it as an outage.
+        let has_cold_start = |study: &Study| study.quantities.iter().any(|one| one.name == COLD_START.name);
+        if has_cold_start(old) != has_cold_start(new) {
+            discount_cold_start(
+                &mut quantities,
+                if has_cold_start(new) { Ruling::Better } else { Ruling::Worse },
+            );
+            unpaired.push("what the cold start may explain, since only one report counts it apart".into());
+        }
+
         Ok(Self {
             study: new.name.clone(),
             axes: new.axes.clone(),
@@ -137,6 +149,23 @@ impl OfStudy {
     pub(in crate::diff) fn is_nothing(&self) -> bool {
         let mut cells = self.quantities.iter().flat_map(|quantity| &quantity.cells);
         cells.all(|cell| cell.values.ruling == Ruling::Same)
+    }
+}
+
+/// Takes back the rulings that may be due to the cold start, which only one report leaves out. That can move
+/// an average either way, but can only shorten outages, which then get the `apparent` ruling.
+fn discount_cold_start(quantities: &mut [OfQuantity], apparent: Ruling) {
+    for quantity in quantities {
+        let doubtful: &[Ruling] = match Metric::named(&quantity.name) {
+            Some(metric) if [DOWNTIME, LONGEST_OUTAGE].contains(&metric) => &[apparent],
+            Some(metric) if metric.can_regress() || metric == LONGEST_LEADERLESS => {
+                &[Ruling::Better, Ruling::Worse]
+            }
+            _ => &[],
+        };
+        for cell in quantity.cells.iter_mut().filter(|cell| doubtful.contains(&cell.values.ruling)) {
+            (cell.values.ruling, cell.values.regressed) = (Ruling::Changed, false);
+        }
     }
 }
 

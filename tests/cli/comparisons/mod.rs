@@ -128,9 +128,6 @@ fn stuck_clients_are_a_regression_with_the_same_figures_in_runs_and_studies() {
     assert_eq!(named(of_runs, "messages")["ruling"], "changed", "fewer only because less is served");
     assert_ne!(named(of_runs, "p99 latency")["ruling"], "better");
 
-    // A study covers whole runs, with their cold starts.
-    let of_runs =
-        &diff(scenarios.each_ref().map(|text| without_yardstick(report(text, "0..10"))))["metrics"]["crash"];
     let quantities = &of_study["study"]["quantities"].as_array().expect("a list")[1..];
     for quantity in quantities.iter().filter(|quantity| quantity["name"] != "late after") {
         let name = quantity["name"].as_str().expect("a name");

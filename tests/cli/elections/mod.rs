@@ -282,3 +282,38 @@ fn advice_finds_no_less_downtime_in_a_slower_cluster() {
     let runs = squall::runner::paired_runs(&fast, &[&fast, &slow], (0, 10), 1, false).expect("no interrupt");
     assert!(runs[1].mean_unserved() >= runs[0].mean_unserved(), "{runs:?}");
 }
+
+#[test]
+fn against_a_study_that_includes_the_cold_start_only_longer_outages_are_a_regression() {
+    let text =
+        three_voters("", r#"at: "3s", do: Hang(Leader)"#).replace("faults:", "clients: (count: 1), faults:");
+    let (_folder, file) = written(format!(
+        r#"(format: 1, name: "hang", seeds: (0, 10), measure: Availability, scenario: {text})"#
+    ));
+    let new = study(&file);
+
+    for (name, regressed) in [("mean wait", false), ("downtime", true)] {
+        let mut old = new.clone();
+        let figures = old["study"]["cells"][0]["figures"].as_array_mut().expect("a list");
+        let [changed, cold_start] = [name, "cold start"]
+            .map(|name| figures.iter().position(|figure| figure["name"] == name).expect("a figure"));
+        figures.truncate(cold_start);
+
+        let columns = old["each"]["cells"][0].as_array_mut().expect("a list");
+        columns.truncate(cold_start);
+        columns[changed] = vec![1_000; 10].into();
+        assert_eq!(diff([old, new.clone()])["regressed"], regressed, "{name}");
+    }
+}
+
+#[test]
+fn a_study_counts_the_cold_start_apart() {
+    let (_folder, file) = written(
+        r#"(format: 1, name: "calm", seeds: (0, 10), measure: Availability, scenario: (format: 1, name: "calm",
+        duration: "5s", cluster: (voters: 3, raft: (election_timeout: ("1s", "2s"))), clients: (count: 2)))"#,
+    );
+    let study = study(&file);
+    let mean = |name| named(&study["study"]["cells"][0]["figures"], name)["mean"].as_f64();
+    assert!(mean("cold start") > Some(1e9));
+    assert_eq!(["downtime", "longest without a leader"].map(mean), [Some(0.0); 2]);
+}

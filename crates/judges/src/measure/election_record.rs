@@ -3,8 +3,9 @@
 //! `docs/reference/elections.md` defines its terms, and `failovers` makes it.
 
 use super::elections::Election;
+use super::faults::FaultSpan;
 use super::rounds::RoundCounts;
-use super::service::Window;
+use super::service::{Account, Window};
 use serde::Serialize;
 use squall_core::ids::{NodeId, Term};
 use squall_core::time::{Duration, Time};
@@ -100,6 +101,28 @@ impl ElectionRecord {
     /// The unfinished failover, or else the longest.
     pub fn longest_failover(&self) -> Option<&Succession> {
         self.failovers().iter().max_by_key(|failover| (failover.is_unfinished(), failover.length()))
+    }
+
+    /// The time from which comparisons count a run: the end of its cold start, or its first fault if that
+    /// came sooner. Otherwise a cluster that starts late would seem to be spared its faults.
+    pub fn start_of_comparison(&self, account: &Account<'_>, faults: &[FaultSpan]) -> Time {
+        let Some(cold_start) = self.cold_start().filter(|first| !first.is_unfinished()) else {
+            return Time::ZERO;
+        };
+        let starts = faults.iter().filter_map(|fault| fault.from_ns).map(Time::from_nanos);
+        starts.fold(account.end_of_cold_start(cold_start.to), Time::min)
+    }
+
+    /// The length of each election and interruption, as far as it lies after this time.
+    pub fn leaderless_since(&self, start: Time) -> impl Iterator<Item = Duration> + Clone {
+        self.periods().map(move |period| period.to.since(period.from.max(start)))
+    }
+
+    /// The elections, and then the interruptions.
+    fn periods(&self) -> impl Iterator<Item = Window> + Clone {
+        let elections =
+            self.successions.iter().map(|election| Window { from: election.from, to: election.to });
+        elections.chain(self.interruptions.iter().copied())
     }
 
     /// The record as far as the periods without an effective leader show it. A plain report has no more than

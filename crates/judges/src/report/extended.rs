@@ -12,7 +12,7 @@ use crate::measure::election_record::ElectionRecord;
 use crate::measure::lags::Lag;
 use crate::measure::orders::Order;
 use crate::measure::service::{
-    Account, ClientOutage, ComparableService, GroupService, ServiceFigures, ServiceOverTime,
+    ClientOutage, ComparableService, GroupService, ServiceFigures, ServiceOverTime,
 };
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
@@ -80,7 +80,8 @@ impl ExtendedReport {
         let (blames, lag_blames);
         (report.outages, blames) = outages.into_iter().unzip();
         (report.lags, lag_blames) = lags.into_iter().unzip();
-        let account = metrics.account(end);
+        let (account, election_record) = (metrics.account(end), metrics.election_record(plan, end));
+        let compared_from = election_record.start_of_comparison(&account, &report.faults);
         Self {
             // The audit reads the logs.
             lost_writes: lost_writes.filter(|_| !judges.hidden().log),
@@ -91,8 +92,8 @@ impl ExtendedReport {
             clients: account.figures(),
             client_outages: account.outages(),
             over_time: account.over_time(),
-            election_record: metrics.election_record(plan, end),
-            comparable: Some(account.comparable_since(plan, start_of_comparison(&report, &account))),
+            election_record,
+            comparable: Some(account.comparable_since(plan, compared_from)),
             groups: account.group_services(plan),
             blames,
             lag_blames,
@@ -187,14 +188,6 @@ impl ExtendedReport {
     pub fn least_served_group(&self) -> Option<&GroupService> {
         self.groups.iter().filter(|group| group.invoked > 0).min_by(|a, b| by_share(a, b))
     }
-}
-
-/// The time from which comparisons count a run: the end of its cold start, or its first fault if that came
-/// sooner. Otherwise a cluster that starts late would seem to be spared its faults.
-fn start_of_comparison(report: &Report, account: &Account<'_>) -> Time {
-    let Some(first_leader) = report.leaderships.first() else { return Time::ZERO };
-    let faults = report.faults.iter().filter_map(|fault| fault.from_ns).map(Time::from_nanos);
-    faults.fold(account.end_of_cold_start(first_leader.from), Time::min)
 }
 
 /// An outage or a lag beside its blame.

@@ -5,6 +5,7 @@
 //! measured by each of a few thresholds up to its own.
 
 use super::{Account, ClientOutage, PATIENCE, ServiceFigures, TIMES_USUAL, Window, median, ranked};
+use crate::measure::faults::FaultSpan;
 use squall_core::plan::Plan;
 use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
