@@ -10,10 +10,14 @@
 //! latency of a slow one. Even by one `Yardstick`, a slower closed loop may ask later and so meet less of it.
 //!
 //! **Asking for more improves nothing.** Throughput also follows the offered load.
+//!
+//! **Meeting a fault later improves nothing.** The end of the run may then cut its outage short.
 
 use super::metric::{
-    CLIENT_AVAILABILITY, COLD_START, DEADLINE, DOWNTIME, LATE_AFTER, LATENCY, LEADERLESS, LONGEST_OUTAGE,
-    MEAN_LATENCY, MEAN_WAIT, MEDIAN_LATENCY, OF_OUTAGES, THROUGHPUT, TIME_WITH_SERVICE, Unit, WASTE, WHOLE,
+    CLIENT_AVAILABILITY, COLD_START, DEADLINE, DOWNTIME, ENDS_IN_OUTAGE, LAST_TRIGGER, LATE_AFTER, LATENCY,
+    LEADER_AVAILABILITY, LEADERLESS, LONGEST_LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, MEAN_WAIT,
+    MEDIAN_LATENCY, OF_OUTAGES, SERVICE, THROUGHPUT, TIME_WITH_SERVICE, UNFINISHED_FAILOVERS, Unit, WASTE,
+    WHOLE, WORST_GROUP,
 };
 use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trials, Values, Wish};
 use serde::Serialize;
@@ -63,6 +67,8 @@ impl Change {
         let mut values = Values::new(&pairs, metric.wish, together * tests, tolerated)?;
 
         let is_only_apparent = match values.ruling {
+            Ruling::Better if is_cut_short(metric, pairs_of) => true,
+            Ruling::Worse if is_cut_short(metric, &|metric| pairs_of(metric).reversed()) => true,
             Ruling::Better if metric == THROUGHPUT && follows_load(pairs_of) => true,
             Ruling::Worse if metric == THROUGHPUT => follows_load(&|metric| pairs_of(metric).reversed()),
             Ruling::Better => is_apparent_gain(metric, pairs_of),
@@ -74,7 +80,8 @@ impl Change {
         }
 
         // A leader is only a means to serve, and the cold start happens only once.
-        let has_fallen = |other| pairs_of(other).fell(0.0, SIDE_EFFECT_ERROR);
+        let has_fallen =
+            |other| pairs_of(other).fell(0.0, SIDE_EFFECT_ERROR) && !is_cut_short(other, pairs_of);
         if values.regressed && metric.is_internal() {
             let is_paid_for_by = |gain| {
                 has_fallen(gain) && !cold_start_outweighs(values.difference, -pairs_of(gain).difference())
@@ -163,6 +170,31 @@ fn is_apparent_loss(metric: Metric, pairs_of: PairsOf<'_>) -> bool {
             && pairs_of(MEAN_WAIT).difference() < 0.0
             && may_hide_outages(&|metric| pairs_of(metric).reversed())
     }
+}
+
+/// Whether a metric improved only because a fault was triggered later in the new runs, and they ended before
+/// its outage did.
+pub(super) fn is_cut_short(metric: Metric, pairs_of: PairsOf<'_>) -> bool {
+    let (mut lost, unfinished) = if SERVICE.contains(&metric) || metric == WORST_GROUP {
+        (pairs_of(DOWNTIME), pairs_of(ENDS_IN_OUTAGE))
+    } else if [LEADERLESS, LEADER_AVAILABILITY, LONGEST_LEADERLESS].contains(&metric) {
+        (pairs_of(LEADERLESS), pairs_of(UNFINISHED_FAILOVERS))
+    } else {
+        return false;
+    };
+    let triggers = pairs_of(LAST_TRIGGER);
+    let has_same_seeds = [triggers.count(), unfinished.count()] == [lost.count(); 2];
+    if !has_same_seeds || !triggers.rose(0.0, SIDE_EFFECT_ERROR) || !lost.fell(0.0, SIDE_EFFECT_ERROR) {
+        return false;
+    }
+
+    // With as much time after the fault as the old run had, the outage might have gone on throughout.
+    let gain = -lost.difference();
+    for seed in (0..lost.count()).filter(|&seed| unfinished.new[seed] > 0) {
+        lost.new[seed] = lost.new[seed].saturating_add(triggers.new[seed].saturating_sub(triggers.old[seed]));
+    }
+    let explains_most = -lost.difference() < gain / 2.0;
+    explains_most && !lost.fell(gain * NOTABLE, SIDE_EFFECT_ERROR)
 }
 
 /// Whether the throughput rose mainly because clients asked for more: neither the share of successes nor

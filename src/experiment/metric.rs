@@ -126,9 +126,13 @@ pub(super) const MEDIAN_LATENCY: Metric =
     metric("p50 latency", Time, Less, |run| run.service?.latency_p50_ns);
 pub(super) const DEADLINE: Metric = metric("deadline", Time, Neither, |run| Some(run.service?.deadline_ns));
 pub(crate) const LATE_AFTER: Metric = metric("late after", Time, Neither, |run| run.yardstick?.late_after_ns);
+pub(crate) const LAST_TRIGGER: Metric =
+    metric("last trigger", Time, Neither, |run| Some(run.comparable.as_ref()?.last_trigger_ns));
+pub(crate) const ENDS_IN_OUTAGE: Metric =
+    metric("ends in an outage", Count, Less, |run| run.yardstick.map(|_| run.ends_in_outage.into()));
 
 /// These are not shown. They only help to judge the others.
-pub(crate) const CONTEXT: [Metric; 3] = [MEDIAN_LATENCY, DEADLINE, LATE_AFTER];
+pub(crate) const CONTEXT: [Metric; 5] = [MEDIAN_LATENCY, DEADLINE, LATE_AFTER, LAST_TRIGGER, ENDS_IN_OUTAGE];
 
 const fn metric(name: &'static str, unit: Unit, wish: Wish, value: fn(&Trial) -> Option<u64>) -> Metric {
     Metric { name, unit, wish, value }

@@ -57,6 +57,8 @@ pub(crate) struct Trial {
     /// The figures that a comparison puts in place of the run's own, and the yardstick once it has done so.
     pub(crate) comparable: Option<Comparable>,
     pub(crate) yardstick: Option<Yardstick>,
+    /// Whether the run ended in an outage, by that yardstick.
+    pub(crate) ends_in_outage: bool,
     /// The downtime by the run's own threshold, whatever the yardstick.
     pub(crate) own_downtime: u64,
 }
@@ -143,7 +145,10 @@ impl Trial {
             leaderless: whole.leaderless.saturating_sub(start.nanos()),
             longest_leaderless: leaderless.max().map_or(0, Duration::nanos),
             election_figures: Some(ElectionFigures { cold_start_ns: None, ..ElectionFigures::new(&record) }),
-            comparable: Some(Comparable::new(&account.comparable_since(plan, start), &record)),
+            comparable: Some(Comparable::new(
+                &account.comparable_since(plan, &report.faults, start),
+                &record,
+            )),
             dodged: report.faults.iter().filter(|fault| is_dodged(fault, plan, report)).count() as u64,
             ..whole
         }

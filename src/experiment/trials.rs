@@ -1,5 +1,7 @@
 //! The runs of one variant, by seed.
 
+use super::change::is_cut_short;
+use super::metric::{DOWNTIME, LEADERLESS};
 use super::{Metric, Pairs, SIDE_EFFECT_ERROR, Trial};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
@@ -104,7 +106,11 @@ impl Trials {
     /// prove nothing.
     pub(crate) fn had_it_easier(&self, old: &Self) -> bool {
         let missed: SortedSet<&String> = old.0.iter().flat_map(|trial| &trial.missed).collect();
-        self.dodge_faults(old) || missed.iter().any(|expectation| self.overlook_failures(old, expectation))
+        let has_clients = self.0.iter().any(|trial| trial.service.is_some());
+        let unserved = if has_clients { DOWNTIME } else { LEADERLESS };
+        self.dodge_faults(old)
+            || is_cut_short(unserved, &|metric| self.pairs(old, metric))
+            || missed.iter().any(|expectation| self.overlook_failures(old, expectation))
     }
 
     /// Whether these runs dodge more faults than the `old` ones.

@@ -23,6 +23,8 @@ pub(crate) struct Yardstick {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Comparable {
     from_ns: u64,
+    #[serde(default)]
+    pub(super) last_trigger_ns: u64,
     leaderless_ns: u64,
     longest_leaderless_ns: u64,
     latency_mean_ns: Option<u64>,
@@ -39,6 +41,8 @@ struct ByThreshold {
     service: ServiceTimes,
     worst_group_downtime_ns: Option<u64>,
     recovery: Option<Recovery>,
+    #[serde(default)]
+    ends_in_outage: bool,
 }
 
 impl Comparable {
@@ -62,9 +66,11 @@ impl Comparable {
             service: ServiceTimes::new(&measured.figures),
             worst_group_downtime_ns: measured.worst_group.map(Duration::nanos),
             recovery: None,
+            ends_in_outage: measured.last_outage.is_some_and(|outage| outage.is_lasting),
         };
         Self {
             from_ns: service.from.nanos(),
+            last_trigger_ns: service.last_trigger.nanos(),
             leaderless_ns: leaderless.clone().sum(),
             longest_leaderless_ns: leaderless.max().unwrap_or(0),
             latency_mean_ns: service.mean_latency.map(Duration::nanos),
@@ -127,6 +133,7 @@ impl Yardstick {
             trial.done = figures.done;
             trial.worst_group = figures.worst_group_downtime_ns;
             trial.recovery = figures.recovery;
+            trial.ends_in_outage = figures.ends_in_outage;
         }
     }
 

@@ -143,6 +143,9 @@ const AVAILABILITY: &[Quantity] = &[
     of_metric(metric::MEAN_WAIT, "how long a client had to wait for a success, averaged over time"),
     of_metric(metric::COLD_START, "time until the first leader; it is no outage, and lowers no availability"),
     of_metric(metric::LATE_AFTER, "the threshold for late operations, which all cells share"),
+    of_metric(metric::ENDS_IN_OUTAGE, "1 if the run ended before its last outage did"),
+    of_metric(metric::UNFINISHED_FAILOVERS, "1 if the run ended before a lost leader was replaced"),
+    of_metric(metric::LAST_TRIGGER, "when the last fault began that waits for an event; 0 without any"),
 ];
 
 /// The quantities of a measure. A trial without the first one is unfinished.

@@ -8,7 +8,7 @@ use squall_core::plan::{Measure, Plan};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
-use squall_judges::report::{Announced, Metrics, RoundCounts, RoundResult, Rounds};
+use squall_judges::report::{Announced, ComparableService, Metrics, RoundCounts, RoundResult, Rounds};
 
 /// Shares are in parts of this.
 const BILLION: u128 = 1_000_000_000;
@@ -265,7 +265,8 @@ fn values_of_rounds(rounds: RoundCounts, is_finished: bool) -> [Option<u64>; 4] 
 /// The values for the availability over a run. As in any comparison, the cold start counts apart.
 fn availability(plan: &Plan, metrics: &Metrics, late_after: Option<Duration>, end: Time) -> Vec<Option<u64>> {
     let (account, record) = (metrics.account(end), metrics.election_record(plan, end));
-    let start = record.start_of_comparison(&account, &metrics.faults());
+    let faults = metrics.faults();
+    let start = record.start_of_comparison(&account, &faults);
     let leaderless = record.leaderless_since(start).map(Duration::nanos);
 
     let account = late_after.map(|threshold| account.late_after(threshold)).unwrap_or(account);
@@ -290,6 +291,9 @@ fn availability(plan: &Plan, metrics: &Metrics, late_after: Option<Duration>, en
         clients.mean_wait.map(Duration::nanos),
         Some(record.cold_start().map_or(0, |cold_start| cold_start.length().nanos())),
         late_after.filter(|_| has_clients).map(Duration::nanos),
+        has_clients.then(|| account.ends_in_outage().into()),
+        Some(record.failovers().last().is_some_and(|last| last.is_unfinished()).into()),
+        Some(ComparableService::last_trigger(plan, &faults).nanos()),
     ]
 }
 

@@ -40,7 +40,7 @@ pub(super) fn without_yardstick(mut report: Value) -> Value {
     report
 }
 
-fn study(scenario: &str) -> Value {
+pub(super) fn study(scenario: &str) -> Value {
     let study = r#"(format: 1, name: "x", seeds: (0, 10), measure: Availability, scenario: "cluster.ron")"#;
     let (folder, file) = written(study);
     fs::write(folder.path().join("cluster.ron"), scenario).expect("written");
@@ -129,7 +129,9 @@ fn stuck_clients_are_a_regression_with_the_same_figures_in_runs_and_studies() {
     assert_ne!(named(of_runs, "p99 latency")["ruling"], "better");
 
     let quantities = &of_study["study"]["quantities"].as_array().expect("a list")[1..];
-    for quantity in quantities.iter().filter(|quantity| quantity["name"] != "late after") {
+    let context = ["late after", "ends in an outage", "last trigger"];
+    for quantity in quantities.iter().filter(|quantity| context.iter().all(|name| quantity["name"] != *name))
+    {
         let name = quantity["name"].as_str().expect("a name");
         let (cell, metric) = (&quantity["cells"][0], named(of_runs, name));
         let divisor = if name == "throughput" { 1_000.0 } else { 1.0 };

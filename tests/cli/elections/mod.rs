@@ -317,3 +317,25 @@ fn a_study_counts_the_cold_start_apart() {
     assert!(mean("cold start") > Some(1e9));
     assert_eq!(["downtime", "longest without a leader"].map(mean), [Some(0.0); 2]);
 }
+
+#[test]
+fn an_outage_that_the_end_of_the_run_cuts_short_is_no_gain() {
+    for (action, clients, metric) in
+        [("Hang(Leader)", "clients: (count: 2),", "downtime"), ("Crash(Majority)", "", "time without leader")]
+    {
+        let texts = ["", r#"raft: (election_timeout: ("1s", "2s"))"#].map(|timers| {
+            three_voters(timers, &format!(r#"when: Elected(1), after: "2s", do: {action}"#))
+                .replace("faults:", &format!("{clients} faults:"))
+        });
+        let [(_early, early), (_late, late)] = texts.each_ref().map(written);
+
+        // The cold start is the only true difference.
+        for (pair, verdict) in [([&*early, &late], "is worse than"), ([&late, &early], "is better than")] {
+            let comparison = compared(pair);
+            assert_eq!(named(&comparison["metrics"], metric)["ruling"], "changed");
+            assert_says(&comparison["statement"].to_string(), &[verdict]);
+        }
+        assert_eq!(diff(texts.each_ref().map(|text| super::comparisons::study(text)))["regressed"], true);
+        assert_eq!(diff(texts.map(|text| report(&text, "0..20")))["regressed"], true);
+    }
+}

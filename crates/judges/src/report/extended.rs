@@ -93,7 +93,7 @@ impl ExtendedReport {
             client_outages: account.outages(),
             over_time: account.over_time(),
             election_record,
-            comparable: Some(account.comparable_since(plan, compared_from)),
+            comparable: Some(account.comparable_since(plan, &report.faults, compared_from)),
             groups: account.group_services(plan),
             blames,
             lag_blames,

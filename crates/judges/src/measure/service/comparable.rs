@@ -6,9 +6,10 @@
 
 use super::{Account, ClientOutage, PATIENCE, ServiceFigures, TIMES_USUAL, Window, median, ranked};
 use crate::measure::faults::FaultSpan;
-use squall_core::plan::Plan;
+use squall_core::plan::{Plan, Start};
 use squall_core::statistics::nearest_rank;
 use squall_core::time::{Duration, Time};
+use squall_core::trace::FaultSource;
 
 /// The thresholds that comparisons choose from, in milliseconds.
 const THRESHOLDS: [u64; 7] = [150, 200, 300, 400, 500, 700, 1_000];
@@ -20,6 +21,8 @@ const THRESHOLDS: [u64; 7] = [150, 200, 300, 400, 500, 700, 1_000];
 pub struct ComparableService {
     /// The time from which the run counts.
     pub from: Time,
+    /// The time of the [last triggered fault](Self::last_trigger()).
+    pub last_trigger: Time,
     /// The mean latency of the operations that succeeded.
     pub mean_latency: Option<Duration>,
     /// Their 99th percentile.
@@ -49,6 +52,11 @@ impl Account<'_> {
         Self { late_after: Some(threshold), ..Self::new(self.log, self.end) }
     }
 
+    /// Whether the run ended before its last outage did.
+    pub fn ends_in_outage(&self) -> bool {
+        self.outages().last().is_some_and(|outage| outage.is_lasting)
+    }
+
     /// The highest threshold within five times the median latency of writes, or of reads if none succeeded.
     pub fn own_threshold(&self) -> Duration {
         let median_of = |is_write: bool| {
@@ -74,7 +82,7 @@ impl Account<'_> {
     }
 
     /// The service from this time on, by each threshold that a comparison with this run may choose.
-    pub fn comparable_since(&self, plan: &Plan, from: Time) -> ComparableService {
+    pub fn comparable_since(&self, plan: &Plan, faults: &[FaultSpan], from: Time) -> ComparableService {
         let successes = self.log.successes().filter(|success| success.began >= from);
         let mut latencies: Vec<Duration> = successes.map(|success| self.duration_of(success)).collect();
         let total: u128 = latencies.iter().map(|latency| u128::from(latency.nanos())).sum();
@@ -82,6 +90,7 @@ impl Account<'_> {
 
         ComparableService {
             from,
+            last_trigger: ComparableService::last_trigger(plan, faults),
             mean_latency: total.checked_div(count.into()).map(|nanos| Duration::from_nanos(nanos as u64)),
             tail_latency: ranked(&mut latencies, nearest_rank(count, 99, 100) as usize),
             by_threshold: if self.log.operations.is_empty() {
@@ -118,5 +127,20 @@ impl Account<'_> {
             previous_outages = outages;
         }
         all
+    }
+}
+
+impl ComparableService {
+    /// When the last of the faults that wait for an event first began; zero without any.
+    pub fn last_trigger(plan: &Plan, faults: &[FaultSpan]) -> Time {
+        let first_start = |place| {
+            faults
+                .iter()
+                .filter(|span| span.source == FaultSource::Fault(place))
+                .find_map(|span| span.from_ns)
+        };
+        let triggered =
+            (0..).zip(&plan.faults).filter(|(_, fault)| matches!(fault.start, Start::When { .. }));
+        Time::from_nanos(triggered.filter_map(|(place, _)| first_start(place)).max().unwrap_or(0))
     }
 }
