@@ -91,6 +91,10 @@ impl OfRun {
             trial.traffic = Some(Traffic { calls_failed, requests_sent, frames_sent, client_frames_sent });
         }
 
+        // Older reports know only the time without an effective leader. The figures by a yardstick have all.
+        let unfollowed = trial.election_figures.map_or(0, |figures| figures.unfollowed_ns);
+        trial.leaderless = trial.leaderless.saturating_sub(unfollowed);
+
         // Older reports don't say which operations were in flight at the end, so all count.
         trial.begun = trial.invoked;
         counters.extend((CLIENT_AVAILABILITY.value)(&trial).map(|share| (OF_ALL_OPERATIONS.into(), share)));

@@ -1,7 +1,7 @@
 //! The figures by which the elections of runs are summed up and compared.
 
 use serde::{Deserialize, Serialize};
-use squall_judges::report::{ElectionReason, ElectionRecord};
+use squall_judges::report::{ElectionReason, ElectionRecord, ExtendedReport};
 
 /// The elections of one run, under their keys in reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -11,6 +11,9 @@ pub(crate) struct ElectionFigures {
     pub(crate) cold_start_ns: Option<u64>,
     /// Runs are compared by this one, since further quick failovers would improve an average.
     pub(crate) longest_failover: Option<LongestFailover>,
+    /// The part of the time without a leader in which one was effective, but no quorum followed it.
+    #[serde(default)]
+    pub(crate) unfollowed_ns: u64,
 }
 
 /// How often each thing happened, in one run or in many.
@@ -38,7 +41,12 @@ pub(crate) struct LongestFailover {
 }
 
 impl ElectionFigures {
-    pub(crate) fn new(record: &ElectionRecord) -> Self {
+    pub(crate) fn of(report: &ExtendedReport) -> Self {
+        Self { unfollowed_ns: report.unfollowed().nanos(), ..Self::new(&report.election_record) }
+    }
+
+    /// The figures that the record alone shows.
+    pub(super) fn new(record: &ElectionRecord) -> Self {
         let longest = record.failovers().iter().max_by_key(|failover| failover.length());
         Self {
             counts: ElectionCounts::new(record),
@@ -48,6 +56,7 @@ impl ElectionFigures {
                 detect_ns: failover.detect.unwrap_or(failover.length()).nanos(),
                 rounds: failover.rounds.all,
             }),
+            unfollowed_ns: 0,
         }
     }
 }

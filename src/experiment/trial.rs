@@ -111,7 +111,8 @@ impl Trial {
         Self {
             worst_group,
             recovery: Recovery::of(report),
-            election_figures: Some(ElectionFigures::new(&report.election_record)),
+            leaderless: report.time_without_leader().nanos(),
+            election_figures: Some(ElectionFigures::of(report)),
             comparable: Comparable::of(report),
             ..Self::new(report, &report.clients)
         }

@@ -87,7 +87,7 @@ impl Page<'_> {
     pub(super) fn run_title(&mut self, answer: &Answer<'_>) {
         let Answer { plan, report, .. } = answer;
         let harm = match (report.service.invoked, report.clients.outages) {
-            (0, _) => format!("no leader for {} of", short(report.leaderless())),
+            (0, _) => format!("no leader for {} of", short(report.time_without_leader())),
             (_, 0) => "no outage in".into(),
             (_, outages) => format!("{}, {} of", counted(outages, "outage"), short(report.clients.downtime)),
         };

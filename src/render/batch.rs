@@ -47,7 +47,7 @@ use squall_core::trace::Digest;
 use squall_judges::report::format::count;
 use squall_judges::report::{
     Cause, Effect, ElectionRecord, ExtendedReport, GroupService, Interruption, LostWrites, PATIENCE, Report,
-    RunVerdict, ServiceFigures, StandstillSums, with_other,
+    RunVerdict, ServiceFigures, StandstillSums, Window, with_other,
 };
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -84,6 +84,8 @@ pub struct Figures {
     causes: Vec<(Cause, Duration)>,
     /// The main cause and the length of each period without a leader.
     spans: Vec<(Cause, Duration)>,
+    /// The periods in which no quorum followed an effective leader.
+    unfollowed: Vec<Window>,
     standstills: StandstillSums,
     /// Broken safety rules that were waived.
     waived: Vec<&'static str>,
@@ -127,6 +129,7 @@ impl Figures {
             terms: report.counters.terms,
             causes: report.causes(),
             spans: report.elections.iter().map(|span| (span.why.cause, span.vacant)).collect(),
+            unfollowed: report.unfollowed_periods(),
             standstills: report.standstill_sums(),
             waived: report.waived().map(|check| check.name).collect(),
             unjudged: report.liveness_not_judged(),
@@ -247,6 +250,8 @@ pub struct Batch {
     failing: Vec<Figures>,
     first: Option<Box<ExtendedReport>>,
     causes: BTreeMap<Cause, CauseSum>,
+    /// The rest of the time without a leader: one was effective, but no quorum followed it.
+    unfollowed: CauseSum,
     each: Vec<OfSeed>,
     /// What JSON has of each run beside the released fields of [`OfSeed`].
     further: Vec<Further>,
@@ -331,6 +336,11 @@ impl Batch {
         for (cause, _) in &run.spans {
             self.causes.entry(*cause).or_default().spans += 1;
         }
+        for period in &run.unfollowed {
+            self.unfollowed.time_ns = self.unfollowed.time_ns.saturating_add(period.length().nanos());
+            self.unfollowed.spans += 1;
+        }
+        self.unfollowed.runs += u64::from(!run.unfollowed.is_empty());
         self.each.push(OfSeed::new(run));
         self.further.push(Further::new(run));
         if run.failed() {

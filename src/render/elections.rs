@@ -15,6 +15,9 @@ const LISTED: usize = 20;
 /// Stands in place of the length of an election that the run cut off.
 pub(super) const UNFINISHED: &str = "unfinished";
 
+/// Stands among the causes for the time in which a leader was effective, but no quorum followed it.
+pub(super) const UNFOLLOWED: &str = "leader not followed";
+
 /// The terms that the reports of one run and of many share.
 pub(super) const LEGEND: [&str; 7] = [
     "failover: from when a leader failed, or last had contact with a quorum, until a new one led. If the \
@@ -130,6 +133,8 @@ impl Page<'_> {
         }
 
         let shares = report.causes().into_iter().map(|(cause, time)| format!("{cause} {}", short(time)));
+        let unfollowed = Some(report.unfollowed()).filter(|time| *time > Duration::ZERO);
+        let shares = shares.chain(unfollowed.map(|time| format!("{UNFOLLOWED} {}", short(time))));
         let shares = shares.collect::<Vec<_>>().join(", ");
         self.paragraph(&format!("Time without a leader, by its cause: {shares}."), Style::new());
         self.legend(&LEGEND);
@@ -220,14 +225,15 @@ struct Interruption {
 }
 
 impl Document {
-    pub(super) fn new(record: &ElectionRecord) -> Self {
+    pub(super) fn new(report: &ExtendedReport) -> Self {
+        let record = &report.election_record;
         let interruption =
             |period: &Window| Interruption { from_ns: period.from, length_ns: period.length().nanos() };
         Self {
             cold_start: record.cold_start().map(Election::new),
             failovers: record.failovers().iter().map(Election::new).collect(),
             interruptions: record.interruptions.iter().map(interruption).collect(),
-            election_figures: ElectionFigures::new(record),
+            election_figures: ElectionFigures::of(report),
         }
     }
 }

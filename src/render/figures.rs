@@ -114,9 +114,9 @@ impl Table {
 
     fn leadership(&mut self, report: &ExtendedReport) {
         let counters = &report.counters;
-        let available = report.leader_availability().map_or("-".into(), percent);
+        let available = report.share_with_leader().map_or("-".into(), percent);
         self.add("leader availability", available, "share of the run with a leader that can reach a quorum");
-        self.add("without a leader", short(report.leaderless()), "in total");
+        self.add("without a leader", short(report.time_without_leader()), "in total");
         let record = &report.election_record;
         for (name, election, meaning) in [
             ("cold start", record.cold_start(), "until the first leader"),

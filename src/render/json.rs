@@ -410,7 +410,7 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         laggards: &report.laggards,
         lags: blame_json::lags(report),
         rivals: report.rivals.iter().map(rival).collect(),
-        election_record: elections::Document::new(&report.election_record),
+        election_record: elections::Document::new(report),
         election_summary: phases(summaries_of_spans(report)),
         failover_summary: phases(elections::summaries(report)),
         recovery: Recovery::of(report),
@@ -552,11 +552,11 @@ fn inboxes(inbox: &Inbox) -> Inboxes<'_> {
     }
 }
 
-fn liveness(report: &Report) -> Liveness {
+fn liveness(report: &ExtendedReport) -> Liveness {
     let service = &report.service;
     Liveness {
-        leader_availability: report.leader_availability(),
-        leaderless_ns: report.leaderless().nanos(),
+        leader_availability: report.share_with_leader(),
+        leaderless_ns: report.time_without_leader().nanos(),
         client_availability: report.client_availability(),
         operations: Operations {
             invoked: service.invoked,

@@ -154,7 +154,8 @@ impl Batch {
             .iter()
             .take(2)
             .map(|(cause, sum)| format!("{cause} {}", percent(sum.time_ns as f64 / all)));
-        let says_more = causes.iter().any(|(cause, sum)| *cause != Cause::Start && sum.spans > 0);
+        let says_more = self.unfollowed.runs > 0
+            || self.causes.iter().any(|(cause, sum)| *cause != Cause::Start && sum.spans > 0);
         (says_more && all > 0.0).then(|| format!("by cause: {}", Vec::from_iter(shares).join(", ")))
     }
 }

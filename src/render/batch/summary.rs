@@ -11,7 +11,7 @@ use anstyle::Style;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
-use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_for, program_for, shell_word};
+use squall_judges::report::{ExtendedReport, RunVerdict, option_for, program_for, shell_word};
 use std::ops::Range;
 
 /// The parts of the summary.
@@ -205,11 +205,11 @@ impl Batch {
         }
         page.heading("Causes", "why there was no leader");
         let mut grid = Grid::with_head(["cause", "time", "share", "periods", "runs"]).numbers(1..5);
-        let all: f64 = self.causes.values().map(|sum| sum.time_ns as f64).sum();
+        let all: f64 = self.causes_by_time().iter().map(|(_, sum)| sum.time_ns as f64).sum();
         for (cause, sum) in self.causes_by_time() {
             let share = if all > 0.0 { percent(sum.time_ns as f64 / all) } else { "-".into() };
             let time = short_ns(sum.time_ns);
-            grid.rows.push(vec![cause.to_string(), time, share, count(sum.spans), count(sum.runs)]);
+            grid.rows.push(vec![cause, time, share, count(sum.spans), count(sum.runs)]);
         }
         page.grid(grid);
         page.legend(&[
@@ -221,9 +221,10 @@ impl Batch {
     }
 
     /// The causes, ordered by their time.
-    pub(in crate::render) fn causes_by_time(&self) -> Vec<(Cause, CauseSum)> {
-        let mut all: Vec<_> = self.causes.iter().map(|(cause, sum)| (*cause, *sum)).collect();
-        all.sort_shared_by_key(|(cause, sum)| (std::cmp::Reverse(sum.time_ns), *cause));
+    pub(in crate::render) fn causes_by_time(&self) -> Vec<(String, CauseSum)> {
+        let mut all: Vec<_> = self.causes.iter().map(|(cause, sum)| (cause.to_string(), *sum)).collect();
+        all.extend((self.unfollowed.runs > 0).then(|| (elections::UNFOLLOWED.into(), self.unfollowed)));
+        all.sort_shared_by_key(|(_, sum)| std::cmp::Reverse(sum.time_ns));
         all
     }
 

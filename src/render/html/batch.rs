@@ -60,7 +60,7 @@ fn outcomes(batch: &Batch) -> Markup {
 /// A chart of the causes, if there are several.
 fn causes(batch: &Batch) -> Markup {
     let parts: Vec<(String, u64)> =
-        batch.causes_by_time().into_iter().map(|(cause, sum)| (cause.to_string(), sum.time_ns)).collect();
+        batch.causes_by_time().into_iter().map(|(cause, sum)| (cause, sum.time_ns)).collect();
     let about = "Time without a leader in all runs, by cause. The table above has the numbers.";
     charts::bar(("causes", "Causes of the time without a leader", about), "time", (&parts, &short_ns))
 }

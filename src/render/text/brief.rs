@@ -255,10 +255,10 @@ impl Page<'_> {
 /// The time without a leader in a line; none if there was none, or if its periods are listed.
 fn leaderless_line(report: &ExtendedReport) -> Option<String> {
     let first = report.elections.first().filter(|_| !lists_leaderless(report))?;
-    let total = short(report.leaderless());
+    let total = short(report.time_without_leader());
     Some(match (first.is_cold_start(), report.elections.len()) {
         (false, _) => format!("none for {total}"),
-        (true, 1) => format!("none for the first {total}"),
+        (true, 1) if report.unfollowed_periods().is_empty() => format!("none for the first {total}"),
         (true, _) => format!("none for {total}, {} of it at the cold start", short(first.vacant)),
     })
 }

@@ -5,7 +5,7 @@ use crate::render::page::{FAINT, Grid, Page};
 use crate::render::times::longest;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, short, wrap};
-use squall_judges::report::{ClientOutage, ExtendedReport, Outage, SlowPeriod, WithBlame};
+use squall_judges::report::{ClientOutage, ExtendedReport, Outage, SlowPeriod, Window, WithBlame};
 
 /// The phases with or without a leader are named only if they took one part in this many of their outage.
 const NOTABLE_PART: u64 = 20;
@@ -16,8 +16,14 @@ impl Page<'_> {
         if lists_leaderless(report) {
             let phases = report.outages_with_blame().filter(|phase| phase.period.leader.is_none());
             let shown = longest(phases, most, |phase| phase.period.length, |phase| phase.place);
-            let rows = shown.iter().map(|phase| (phase.period.from, phase.period.length, reason(phase)));
-            self.periods("No leader", (report.elections.len(), report.leaderless()), rows.collect());
+            let vacant = shown.iter().map(|phase| (phase.period.from, phase.period.length, reason(phase)));
+
+            let unfollowed = report.unfollowed_periods();
+            let row =
+                |period: &Window| (period.from, period.length(), "no quorum followed the leader".into());
+            let rows = longest(vacant.chain(unfollowed.iter().map(row)), most, |row| row.1, |row| row.0);
+            let all = report.elections.len() + unfollowed.len();
+            self.periods("No leader", (all, report.time_without_leader()), rows);
         } else {
             let shown = longest(&report.client_outages, most, |outage| outage.length(), |outage| outage.from);
             let rows = shown.iter().map(|outage| (outage.from, outage.length(), causes(outage, report)));

@@ -81,6 +81,11 @@ fn a_naive_twin_agrees_with_run_and_study() {
             assert_eq!(run.pointer(key), twin.pointer(key), "{key} of {text}");
         }
 
+        let periods =
+            ["failovers", "interruptions"].into_iter().flat_map(|key| twin[key].as_array().expect("a list"));
+        let lengths = periods.chain([&twin["cold_start"]]).filter_map(|period| period["length_ns"].as_u64());
+        assert_eq!(run["liveness"]["leaderless_ns"], lengths.sum::<u64>(), "{text}");
+
         let study = |measure| {
             trial(&Cell { values: Vec::new(), plan: plan.clone(), measure }, seed).expect("no panic").values
         };

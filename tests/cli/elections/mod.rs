@@ -339,3 +339,15 @@ fn an_outage_that_the_end_of_the_run_cuts_short_is_no_gain() {
         assert_eq!(diff(texts.map(|text| report(&text, "0..20")))["regressed"], true);
     }
 }
+
+#[test]
+fn the_time_without_a_leader_includes_the_replacement_of_a_slow_one() {
+    let text = three_voters("first_leader: 1", r#"at: "3s", do: Delay(links: Leader, by: "1s")"#);
+    let (_folder, file) = written(&text);
+    assert_says(&printed(&["run", &file]), &["No leader 278ms in 2 periods", "273ms no quorum followed"]);
+    assert_says(&printed(&["run", &file, "--full"]), &["without a leader 278ms", "not followed 273ms"]);
+    assert_says(
+        &printed(&["run", &file, "--seeds", "0..20"]),
+        &["no leader for 20", "by cause: leader not followed"],
+    );
+}

@@ -7,6 +7,7 @@ use super::faults::FaultSpan;
 use super::rounds::RoundCounts;
 use super::service::{Account, Window};
 use serde::Serialize;
+use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, Term};
 use squall_core::time::{Duration, Time};
 
@@ -116,6 +117,26 @@ impl ElectionRecord {
     /// The length of each election and interruption, as far as it lies after this time.
     pub fn leaderless_since(&self, start: Time) -> impl Iterator<Item = Duration> + Clone {
         self.periods().map(move |period| period.to.since(period.from.max(start)))
+    }
+
+    /// The parts of the elections and interruptions that lie outside these periods without an effective
+    /// leader, in order.
+    pub(crate) fn outside(&self, vacancies: &[Election]) -> Vec<Window> {
+        let end_of =
+            |vacancy: &Election| Time::ZERO + vacancy.from.since(Time::ZERO).saturating_add(vacancy.vacant);
+        let mut parts = Vec::new();
+        for Window { mut from, to } in self.periods() {
+            let later = &vacancies[vacancies.partition_point(|vacancy| end_of(vacancy) <= from)..];
+            for vacancy in later.iter().take_while(|vacancy| vacancy.from < to) {
+                parts.push(Window { from, to: vacancy.from });
+                from = end_of(vacancy);
+            }
+            parts.push(Window { from, to });
+        }
+
+        parts.retain(|part| part.from < part.to);
+        parts.sort_shared_by_key(|part| part.from);
+        parts
     }
 
     /// The elections, and then the interruptions.

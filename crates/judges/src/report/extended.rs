@@ -12,12 +12,12 @@ use crate::measure::election_record::ElectionRecord;
 use crate::measure::lags::Lag;
 use crate::measure::orders::Order;
 use crate::measure::service::{
-    ClientOutage, ComparableService, GroupService, ServiceFigures, ServiceOverTime,
+    ClientOutage, ComparableService, GroupService, ServiceFigures, ServiceOverTime, Window,
 };
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
 use squall_core::replica::{Hidden, Members};
-use squall_core::time::Time;
+use squall_core::time::{Duration, Time};
 use std::cmp::Ordering;
 use std::ops::Deref;
 
@@ -113,6 +113,31 @@ impl ExtendedReport {
     /// run.
     pub fn is_observable(&self, check: &Check) -> bool {
         !Property::ALL.into_iter().any(|it| it.name() == check.name && self.hidden.hides(it))
+    }
+
+    /// The periods in which a leader was effective, but no quorum followed it, such as behind slow links.
+    #[doc(hidden)]
+    pub fn unfollowed_periods(&self) -> Vec<Window> {
+        self.election_record.outside(&self.elections)
+    }
+
+    /// The total length of the [unfollowed periods](Self::unfollowed_periods).
+    #[doc(hidden)]
+    pub fn unfollowed(&self) -> Duration {
+        self.unfollowed_periods().iter().map(Window::length).fold(Duration::ZERO, Duration::saturating_add)
+    }
+
+    /// The time without a leader that a quorum followed. It includes the whole of each failover.
+    #[doc(hidden)]
+    pub fn time_without_leader(&self) -> Duration {
+        self.leaderless().saturating_add(self.unfollowed())
+    }
+
+    /// The share of the run with such a leader, for rendering only; `None` of an empty run.
+    #[doc(hidden)]
+    pub fn share_with_leader(&self) -> Option<f64> {
+        let all = self.simulated.nanos();
+        (all > 0).then(|| all.saturating_sub(self.time_without_leader().nanos()) as f64 / all as f64)
     }
 
     /// When the expectation at this place failed, and by how much; none if it did not fail.
