@@ -32,6 +32,7 @@ mod pre_votes;
 pub(crate) mod refusal_counts;
 pub(crate) mod rounds;
 pub(crate) mod service;
+pub(crate) mod snapshot_transfer;
 pub(crate) mod split_brain;
 pub(crate) mod standstills;
 pub(crate) mod statistics;

@@ -49,6 +49,8 @@ pub use crate::measure::service::{
 pub use crate::measure::service::{
     ClientOutage, GroupService, Served, ServiceFigures, ServiceOverTime, ServiceStep, Window,
 };
+#[doc(hidden)]
+pub use crate::measure::snapshot_transfer::SnapshotTransfer;
 pub use crate::measure::standstills::{Standstill, StandstillSums};
 pub use crate::measure::statistics::Summary;
 pub use crate::measure::timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};

@@ -1,16 +1,14 @@
 //! Looks up the settings of a run, and how much time they allow for timers, calls and snapshots.
 
 use super::History;
-use crate::blame::period::{FOREVER, divide};
+use crate::blame::period::FOREVER;
 use crate::measure::fault_sources;
 use crate::measure::options_in_force::options_at;
+use crate::measure::snapshot_transfer::{SnapshotTransfer, longest_call};
 use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::{Action, Link};
-use squall_core::replica::{Options, Quirks};
+use squall_core::replica::{Options, Quirks, ReadBy};
 use squall_core::time::{Duration, Time};
-
-/// About the number of bytes that a key or a session takes in a snapshot, besides its value.
-const BYTES_PER_ITEM: u64 = 64;
 
 /// The time that a message and its answer take between two nodes.
 pub(crate) struct RoundTrip {
@@ -85,6 +83,16 @@ impl History<'_> {
         wait_for_answer.saturating_add(self.longest_client_backoff())
     }
 
+    /// Whether clients send reads to followers, which answer them only once they have caught up.
+    pub(crate) fn reads_wait_at_followers(&self) -> bool {
+        let reads = self.plan.cluster.raft.reads;
+        let of_groups = self.plan.extras.groups.iter().filter_map(|group| group.mix);
+        let mut mixes = self.plan.clients.iter().map(|clients| clients.mix).chain(of_groups);
+        reads.at_followers
+            && matches!(reads.by, ReadBy::Index | ReadBy::Lease)
+            && mixes.any(|mix| mix.get > 0)
+    }
+
     /// The only nodes that a client asks; none if it may ask any.
     pub(crate) fn endpoints(&self, client: ClientId) -> Option<NodeSet> {
         // The groups take the clients in order: groups of 2 and 3 have the clients 1 to 2 and 3 to 5.
@@ -105,12 +113,6 @@ impl History<'_> {
         own.map_or(&network.default, |(_, _, link)| link)
     }
 
-    /// The settings of all links between nodes.
-    fn links(&self) -> impl Iterator<Item = &Link> {
-        let network = &self.plan.network;
-        network.links.iter().map(|(_, _, link)| link).chain([&network.default])
-    }
-
     /// The time that a message and its answer spend on the links between two nodes.
     pub(crate) fn round_trip(&self, one: NodeId, other: NodeId) -> RoundTrip {
         let there = self.link(one, other).latency;
@@ -123,9 +125,7 @@ impl History<'_> {
 
     /// The longest time that a call between any two nodes takes, with a flush at each end.
     pub(crate) fn longest_call(&self) -> Duration {
-        let latency = self.links().map(|link| link.latency.max()).max().unwrap_or_default();
-        let flush = self.plan.machines().map(|machine| machine.flush.max()).max().unwrap_or_default();
-        latency.saturating_add(flush).saturating_mul(2)
+        longest_call(self.plan)
     }
 
     /// For how long a member may have to wait for a snapshot, under the settings up to this time.
@@ -151,34 +151,8 @@ impl History<'_> {
         if !self.plan.takes_snapshots() {
             return Duration::ZERO;
         }
-        let bytes = self.snapshot_bytes();
-
-        // All bytes have to pass the narrowest link.
-        let on_link = match self.links().filter_map(|link| link.bandwidth).min() {
-            Some(bytes_per_second) => {
-                divide(Duration::from_secs(1).saturating_mul(bytes), bytes_per_second.get())
-            }
-            None => Duration::ZERO,
-        };
-
-        // Each chunk waits for the answer to the one before it, and a setting may add a fixed time.
-        let call = self.longest_call();
-        let mut longest_wait = Duration::ZERO;
-        for (options, quirks) in self.all_settings(by) {
-            let chunks = bytes.div_ceil(options.snapshot_chunk.get().into());
-            let fixed = quirks.snapshot_transfer.unwrap_or_default();
-            longest_wait = longest_wait.max(call.saturating_mul(chunks).saturating_add(fixed));
-        }
-
-        longest_wait.saturating_add(on_link)
-    }
-
-    /// The size of a snapshot as the scenario sets it, or else about that of all keys and sessions.
-    fn snapshot_bytes(&self) -> u64 {
-        let estimate = self.plan.clients.as_ref().map_or(0, |clients| {
-            let items = u64::from(clients.keys) + u64::from(clients.count);
-            items * (u64::from(clients.value_bytes) + BYTES_PER_ITEM)
-        });
-        self.plan.extras.raft.snapshot_bytes.unwrap_or(estimate)
+        let time =
+            |(options, quirks): &(Options, Quirks)| SnapshotTransfer::new(self.plan, options, quirks).time;
+        self.all_settings(by).iter().map(time).max().unwrap_or_default()
     }
 }

@@ -190,6 +190,12 @@ impl Moment<'_> {
                 return then;
             }
         }
+
+        // The request has arrived, and a write would have been done. So it is a read that waits for the node.
+        if self.history.reads_wait_at_followers() && !self.history.leads(node, self.at) {
+            let behind = self.hindering(Channel::Log(node)) | self.hindering(Channel::StateMachine(node));
+            return Ways::one(behind).only_if_blocked();
+        }
         Ways::NONE
     }
 

@@ -10,6 +10,7 @@ use crate::blame::Share;
 use crate::blame::evidence::Evidence;
 use crate::blame::history::History;
 use crate::blame::period::Period;
+use crate::measure::ledger::Stretch;
 use crate::measure::ledger::{Grip, OPEN};
 use crate::words::format::moment;
 use squall_core::collections::SharedSort;
@@ -88,6 +89,13 @@ impl History<'_> {
         Some(clause)
     }
 
+    /// What the member with this lag had to do.
+    pub(super) fn to_catch_up(&self, lag: &Stretch) -> &'static str {
+        let needs_snapshot =
+            lag.channel.nodes().any(|node| self.headway.was_outrun(node, (lag.from, lag.to)));
+        if needs_snapshot { "to catch up by snapshot" } else { "to catch up" }
+    }
+
     /// Extends the `clause` of a fault by what the fault left behind, such as a backlog, if that is all that
     /// stood in the way for some time of the `period`.
     ///
@@ -136,7 +144,11 @@ impl History<'_> {
                 format!("{clause}, so {}", self.describe_setting(&[*aftermath], described.within))
             }
             _ if is_all_indirect && is_old_lag(aftermath, old_before) => {
-                format!("{} had yet to catch up after {clause}", nodes_of([stretch.channel]))
+                format!(
+                    "{} had yet {} after {clause}",
+                    nodes_of([stretch.channel]),
+                    self.to_catch_up(&stretch)
+                )
             }
             _ => clause,
         }

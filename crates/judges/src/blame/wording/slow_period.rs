@@ -5,6 +5,7 @@ use crate::blame::Blame;
 use crate::blame::history::History;
 use squall_core::ids::ClientId;
 use squall_core::time::Time;
+use squall_core::trace::Channel;
 
 impl History<'_> {
     /// Why operations of these clients failed although there was no outage.
@@ -23,8 +24,21 @@ impl History<'_> {
             }
         };
 
+        append(&mut why, "; ", self.reads_that_waited(blame));
         append(&mut why, "; ", self.group_that_was_hit(clients));
         why
+    }
+
+    /// Names the follower whose lag is blamed. The leader committed without it, so it held up only reads.
+    fn reads_that_waited(&self, blame: &Blame) -> Option<String> {
+        let mut stretches = blame.shares.iter().flat_map(|share| &share.evidence).map(|piece| piece.stretch);
+        let lag = stretches.next().filter(|_| self.reads_wait_at_followers())?;
+        let Channel::Log(node) = lag.channel else { return None };
+
+        // Together with another hindrance, a lag may also have delayed commits.
+        stretches
+            .all(|other| other.channel == lag.channel)
+            .then(|| format!("reads waited for {node} {}", self.to_catch_up(&lag)))
     }
 
     /// Names the group of these clients, if all of them are in the same one.
