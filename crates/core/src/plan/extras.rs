@@ -91,7 +91,7 @@ impl Premise {
     }
 }
 
-/// The rules that judge single steps of nodes, before these do any harm. Random runs have them.
+/// The stricter rules of random runs. Most judge single steps of nodes, before these do any harm.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Strict {
@@ -103,6 +103,8 @@ pub struct Strict {
     /// Whether circuit breakers, backoff, inboxes, validation and access by role have to keep their
     /// contracts.
     pub defences: bool,
+    /// Whether no fault or setting waives a safety rule, except that reads may be stale.
+    pub safety: bool,
 }
 
 /// An operation that the first client begins at a given time.

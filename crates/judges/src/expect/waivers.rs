@@ -22,7 +22,7 @@
 //!   (`clocks`)
 //! - `read: Local` and `local_reads`: not for reads, unless `Linearizable` is expected
 //!
-//! It is waived from the moment of these:
+//! Unless the plan is `strict` about `safety`, it is waived from the moment of these:
 //!
 //! - a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership; a
 //!   state machine that drops writes
@@ -142,7 +142,13 @@ pub(crate) fn waivers(
             waivers.push(Waiver { what, why, since });
         }
     }
+    waivers.retain(|waiver| is_granted(waiver.what, plan));
     waivers
+}
+
+/// Whether a plan lets this guarantee be waived at all.
+fn is_granted(what: Waived, plan: &Plan) -> bool {
+    what == Waived::Reads || !plan.extras.strict.safety
 }
 
 /// Why a healthy core is excused, given the nodes with lasting faults and the leaders; none if it is not.
@@ -160,9 +166,9 @@ pub(crate) fn not_held_up_to((core, beset): (NodeSet, NodeSet), reigns: &[Reign]
 /// Whether a run of this plan may have a safety waiver.
 pub(crate) fn may_waive(plan: &Plan) -> bool {
     by_reads(plan).is_some()
-        || plan.initial_members_differ()
+        || plan.initial_members_differ() && is_granted(Waived::Safety, plan)
         || plan.cluster.raft.reads.by == ReadBy::Lease && clocks::may_part(plan)
-        || plan.actions().any(|action| by_fault(action, plan).is_some())
+        || plan.actions().filter_map(|action| by_fault(action, plan)).any(|(what, _)| is_granted(what, plan))
 }
 
 const DRIFT: &str = "clocks drift beyond what leases allow for";

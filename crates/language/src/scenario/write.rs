@@ -92,6 +92,7 @@ fn scenario(plan: &Plan) -> Scenario {
             steps: plan.extras.strict.steps,
             options: plan.extras.strict.options,
             defences: plan.extras.strict.defences,
+            safety: plan.extras.strict.safety,
         },
         found: plan.found.clone(),
     }

@@ -114,7 +114,8 @@ pub(super) struct Scenario {
     /// What `expect` demands, in words for reports.
     #[value(example = "a leader has to be elected", limit = "up to 4000 characters")]
     pub demand: Option<String>,
-    /// Rules that judge single steps of nodes, before these do any harm. Findings of random runs have them.
+    /// Stricter rules, such as for single steps of nodes, before these do any harm. Findings of random runs
+    /// have them.
     #[value(default = (), example = (steps: true))]
     pub strict: Strict,
     /// Where the scenario comes from, if random runs found it.
@@ -136,7 +137,7 @@ pub(super) struct Premise {
     pub during: (Time, Time),
 }
 
-/// The rules for single steps. A wrong step is reported only if no other rule is broken.
+/// Stricter rules. A wrong step is reported only if no other rule is broken.
 #[describe("strict")]
 pub(super) struct Strict {
     /// Whether nodes may vote, lead, acknowledge, commit and answer reads only as the Raft paper allows.
@@ -146,6 +147,8 @@ pub(super) struct Strict {
     pub options: bool,
     /// Whether the defences have to keep their contracts.
     pub defences: bool,
+    /// Whether no fault or setting waives a safety rule, except that reads may be stale.
+    pub safety: bool,
 }
 
 /// The origin of a scenario that `squall fuzz` found. The run doesn't depend on it.

@@ -22,6 +22,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     (extras.system, extras.raft) = (cluster.like, cluster.raft.variations);
     (extras.strict.steps, extras.strict.options) = (scenario.strict.steps, scenario.strict.options);
     extras.strict.defences = scenario.strict.defences;
+    extras.strict.safety = scenario.strict.safety;
     extras.transport = scenario.network.transport;
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;
