@@ -4,7 +4,7 @@ use super::measures::Kind;
 use super::proposals::Proposals;
 use super::suspects::Suspects;
 use crate::remedy::cost::{Burden, Cost};
-use squall_core::plan::{Expectation, Plan, Sessions};
+use squall_core::plan::{Clients, Expectation, Plan, Sessions};
 use squall_core::time::Duration;
 use squall_core::trace::Setting;
 use squall_judges::report::ExtendedReport;
@@ -27,6 +27,7 @@ pub(super) fn propose(
         add_endpoints(plan, suspects, proposals);
         shorten_timeout(plan, suspects, proposals);
         change_client_timeouts(plan, report, suspects, proposals);
+        retry_later(plan, report, proposals);
     }
 }
 
@@ -83,6 +84,25 @@ fn shorten_timeout(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposa
             clients.timeout = shorter;
         }
     });
+}
+
+/// Proposes that clients wait longer for an answer, if operations failed although they were repeated. Clients
+/// that ask again sooner than a slow cluster can answer use up their retries.
+fn retry_later(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
+    let Some(Clients { retry_after: Some(wait), timeout, .. }) = plan.clients else { return };
+    let was_repeated = report.counters.requests_sent > report.service.invoked;
+
+    // The timeout has to leave room for one retry.
+    let longer = wait.saturating_mul(MORE_PATIENCE).min(Duration::from_nanos(timeout.nanos() / 2));
+    if longer > wait && was_repeated && report.failed() && report.service.done < report.service.invoked {
+        let cost = Cost::new(
+            Burden::Slight,
+            format!("clients leave a silent node after {longer} instead of {wait}"),
+        );
+        proposals.add(Kind::Setting, format!("clients that retry only after {longer}"), cost, |plan| {
+            plan.clients.iter_mut().for_each(|clients| clients.retry_after = Some(longer));
+        });
+    }
 }
 
 /// The strictest limit that the plan's expectations set on downtime.

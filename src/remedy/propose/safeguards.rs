@@ -22,6 +22,7 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
         if matches!(reads.by, ReadBy::Lease | ReadBy::Local) {
             reads.by = ReadBy::Index;
         }
+        plan.extras.groups.iter_mut().for_each(|group| group.local_reads = false);
     });
 
     let cost = Cost::new(Burden::Slight, "memory for each client");
@@ -29,6 +30,11 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
         if let Some(clients) = plan.clients.as_mut().filter(|clients| clients.repeat()) {
             clients.sessions.get_or_insert(Sessions { most: 1_000 });
         }
+    });
+
+    let cost = Cost::new(Burden::Work, "nodes with another list have to join anew");
+    proposals.add(Kind::Setting, "the same list of voters on all nodes", cost, |plan| {
+        plan.extras.nodes.values_mut().for_each(|own| own.voters = None);
     });
 
     // A checksum stops damage, but only a key stops an attacker.
