@@ -180,15 +180,16 @@ test('captions say what the records say', async () => {
   }
 });
 
-test('a vote is called split only if its candidates competed', async () => {
-  const campaigns = [1, 2, 3].map((node) => `(at: "50ms", do: Campaign(Node(${node})))`).join(', ');
-  const cuts = '(at: "1ms", for: "500ms", do: Lose(links: All, rate: 1.0))';
-  for (const areApart of [false, true]) {
-    const fields = `duration: "2s", cluster: (voters: 3), faults: [${campaigns}, ${areApart ? cuts : ''}]`;
+test('a vote is called split only if it had several candidates', async () => {
+  const cluster = 'voters: 3, nodes: [(node: 1, election_timeout: ("70ms", "80ms"))]';
+  const cuts = '(at: "1ms", until: "80ms", do: Lose(links: All, rate: 1.0))';
+  for (const candidates of ['All', 'Node(1)']) {
+    const campaigns = `(at: "50ms", do: Campaign(${candidates}))`;
+    const fields = `duration: "2s", cluster: (${cluster}), faults: [${cuts}, ${campaigns}]`;
     const page = await open(pageOf(scenarioOf('rivals', fields), 'rivals'));
     const story = await page.evaluate(() => player.film.story.map((it) => it.title + it.text).join(' '));
     assert.match(story, /Nobody won/);
-    assert.equal(story.includes('The vote was split'), !areApart);
+    assert.equal(story.includes('The vote was split'), candidates === 'All');
     await page.close();
   }
 });
