@@ -4,7 +4,7 @@
 //! points from its share served. The scenarios take the kinds of change in turn.
 
 use crate::scenarios::draw;
-use crate::{COMMITS, FURTHER_ROUND, fuzz, passing_commits, row, subject};
+use crate::{COMMITS, FURTHER_ROUND, commits_with, fuzz, passing_commits, row, subject};
 use squall::scenario;
 use squall_core::plan::Plan;
 use squall_fuzzer::failure_modes::{Excuses, Row, Subject};
@@ -45,7 +45,7 @@ pub(crate) fn measure(first: u64, count: u64) {
         totals.false_alarms += COMMITS - passing_commits(&text, &flags);
         if let Some(changed) = harmed(&subject(&text), number as usize) {
             totals.harmful += COMMITS;
-            totals.caught += COMMITS - passing_commits(&changed, &flags);
+            totals.caught += commits_with("expectation", &changed, &flags);
         }
         println!("up to scenario {number}: {totals:?}");
     }

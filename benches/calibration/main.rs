@@ -1,10 +1,11 @@
 //! Checks the conclusions of `squall fuzz SCENARIO` against further runs, for drawn scenarios.
 //!
-//! usage: cargo test --release --bench calibration -- table|plans|baselines [FIRST [COUNT]]
+//! usage: cargo test --release --bench calibration -- table|sound|plans|baselines [FIRST [COUNT]]
 
 mod baselines;
 mod plans;
 mod scenarios;
+mod sound;
 mod table;
 
 use serde_json::Value;
@@ -23,9 +24,10 @@ fn main() {
     let (first, count) = (numbers.next(), numbers.next());
 
     match arguments.first().map(String::as_str) {
+        Some("sound") => sound::measure(first.unwrap_or(4_000), count.unwrap_or(40)),
         Some("plans") => plans::measure(first.unwrap_or(5_000), count.unwrap_or(40)),
         Some("baselines") => baselines::measure(first.unwrap_or(8_000), count.unwrap_or(20)),
-        _ => table::measure(first.unwrap_or(1_000), count.unwrap_or(40)),
+        _ => table::measure(first.unwrap_or(2_000), count.unwrap_or(40)),
     }
 }
 
@@ -54,9 +56,14 @@ fn fuzz(text: &str, flags: &[&str]) -> (Value, Option<String>) {
 
 /// For how many commits a scenario passes with these flags.
 fn passing_commits(text: &str, flags: &[&str]) -> u64 {
-    let passes = |commit: &u64| {
+    commits_with("pass", text, flags)
+}
+
+/// For how many commits it has this verdict.
+fn commits_with(verdict: &str, text: &str, flags: &[&str]) -> u64 {
+    let has_it = |commit: &u64| {
         let hash = format!("{:016x}", xxhash_rust::xxh3::xxh3_64_with_seed(text.as_bytes(), *commit));
-        fuzz(text, &[&["--commit", &hash, "--trials", "0"], flags].concat()).0["verdict"] == "pass"
+        fuzz(text, &[&["--commit", &hash, "--trials", "0"], flags].concat()).0["verdict"] == verdict
     };
-    (0..COMMITS).filter(passes).count() as u64
+    (0..COMMITS).filter(has_it).count() as u64
 }

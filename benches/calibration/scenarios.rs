@@ -6,6 +6,8 @@ use squall::rng::{Stream, below};
 pub(crate) struct Drawn {
     pub(crate) text: String,
     pub(crate) is_critical: [bool; 2],
+    /// Whether it has no witness and no single point of failure, and its retries can't sustain an overload.
+    pub(crate) is_sound: bool,
 }
 
 pub(crate) fn draw(number: u64) -> Drawn {
@@ -28,7 +30,8 @@ pub(crate) fn draw(number: u64) -> Drawn {
     let election = one_of(&[150, 300, 500, 1_000]);
     let (heartbeat, longest) = (election / one_of(&[3, 5]), 2 * election);
     let (clients, timeout) = (one_of(&[1, 2, 4]), one_of(&[500, 1_000, 2_000]));
-    let arrival = match one_of(&[0, 10, 20]) {
+    let rate = one_of(&[0, 10, 20]);
+    let arrival = match rate {
         0 => format!(r#"ClosedLoop(think: "{}ms")"#, 100 * clients),
         rate => format!("OpenLoop(rate: {rate})"),
     };
@@ -42,15 +45,70 @@ pub(crate) fn draw(number: u64) -> Drawn {
         _ => format!(r#"Latency(percentile: 90, at_most: "{}ms")"#, limit / 2),
     };
 
+    // The leader gets each request, and each follower's answer to it and to each heartbeat.
+    let followers = voters + learners - 1;
+    let messages = rate.max(10) * (1 + followers) + followers * 1_000 / heartbeat;
+    let Details { cluster, raft, links, groups, is_near_capacity } =
+        details(&mut one_of, !options.is_empty(), messages);
+
     let network = network(voters + learners, sites, one_of(&[2, 10, 20]));
     let text = format!(
-        r#"(format: 1, name: "drawn-{number}", duration: "30s", network: ({network}),
-        cluster: ({system} voters: {voters}, learners: {learners},
-            raft: (heartbeat: "{heartbeat}ms", election_timeout: ("{election}ms", "{longest}ms"), {options})),
-        clients: (count: {clients}, arrival: {arrival}, timeout: "{timeout}ms", {retries}), expect: [{goal}])"#
+        r#"(format: 1, name: "drawn-{number}", duration: "30s", network: ({links} {network}),
+        cluster: ({system} {cluster} voters: {voters}, learners: {learners},
+            raft: (heartbeat: "{heartbeat}ms", election_timeout: ("{election}ms", "{longest}ms"), {raft} {options})),
+        clients: (count: {clients}, arrival: {arrival}, timeout: "{timeout}ms", {groups} {retries}), expect: [{goal}])"#
     );
     let takes_quorum = |lost: u64| 2 * (voters - lost) <= voters;
-    Drawn { text, is_critical: [takes_quorum(1), sites > 1 && takes_quorum(voters.div_ceil(sites))] }
+    let is_critical = [takes_quorum(1), sites > 1 && takes_quorum(voters.div_ceil(sites))];
+    let may_storm = is_near_capacity && !retries.is_empty();
+    Drawn {
+        text,
+        is_critical,
+        is_sound: is_critical == [false; 2] && !system.contains("witness") && !may_storm,
+    }
+}
+
+/// Fields for the parts of a scenario, each with a comma.
+struct Details {
+    cluster: String,
+    raft: String,
+    links: String,
+    groups: &'static str,
+    is_near_capacity: bool,
+}
+
+/// Draws the settings that many scenarios leave out, for a leader that gets this many `messages` a second.
+fn details(one_of: &mut impl FnMut(&[u64]) -> u64, may_lease: bool, messages: u64) -> Details {
+    let mut text =
+        |choices: &[&'static str]| choices[one_of(&Vec::from_iter(0..choices.len() as u64)) as usize];
+
+    let transport = text(&["", "transport: Tcp,"]);
+    let loss = text(&["", "", "default: (loss: 0.002),", "default: (loss: 0.01), clients: (loss: 0.002),"]);
+    let snapshots =
+        text(&["", "", "snapshot_every: 2000,", r#"snapshot_every: 50000, snapshot_transfer: "4s","#]);
+    let leases = if may_lease { "read: Lease, sticky: true," } else { "" };
+    let reads = text(&["", "read: Index,", "read: Index, follower_reads: true,", "read: Local,", leases]);
+    let groups = text(&[
+        "",
+        "",
+        r#"groups: [(name: "app", nodes: [1, 2])],"#,
+        r#"groups: [(name: "app", beside: 1)],"#,
+    ]);
+
+    // Clients that know only some nodes need these to forward.
+    let mut cluster = String::from(if groups.contains("nodes") { "rpc: (forward: true)," } else { "" });
+    let busy_percent = one_of(&[0, 0, 0, 0, 0, 0, 5, 10, 20, 70]);
+    if busy_percent > 0 {
+        cluster +=
+            &format!(r#"host: (cost_per_frame: "{}us", inbox: 100),"#, busy_percent * 10_000 / messages);
+    }
+    Details {
+        cluster,
+        raft: [snapshots, reads].concat(),
+        links: [transport, loss].concat(),
+        groups,
+        is_near_capacity: busy_percent > 50,
+    }
 }
 
 /// Nodes that are dealt out to sites in turn, with this many milliseconds between sites.

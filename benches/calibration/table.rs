@@ -38,7 +38,7 @@ pub(crate) fn measure(first: u64, count: u64) {
     assert!(totals.weak_rows_found * 100 >= totals.weak_rows * 95);
 }
 
-fn calibrate(Drawn { text, is_critical }: &Drawn, totals: &mut Totals) {
+fn calibrate(Drawn { text, is_critical, .. }: &Drawn, totals: &mut Totals) {
     let table = Fuzzer::new(text).unwrap_or_else(|errors| panic!("{errors}\n{text}")).run();
     let fails = |name: &str| table.failure_modes.iter().any(|mode| mode.name == name && mode.failed > 0);
     if ["critical-node", "critical-site"].map(fails) != *is_critical {

@@ -7,7 +7,7 @@ use super::{Baseline, Difference, Saved, Table};
 use crate::ci::Cases;
 use crate::experiment::Runner;
 use crate::files::kinds::Kind;
-use crate::files::seal::{sealed, unsealed};
+use crate::files::seal::{sealed, sealed_plan};
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
 use crate::render::batch::Total;
@@ -165,8 +165,12 @@ impl<'a> Answer<'a> {
     /// Writes the user's file with the plan, and the worst run that the plan fixes.
     pub(crate) fn write_plan(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
         let Some(plan) = &mut self.planning.plan else { return Ok(()) };
-        plan.file =
-            Some(write_scenario(&folder.join(PLANNED), Kind::Planned, &unsealed(&plan.subject.text), files)?);
+        plan.file = Some(write_scenario(
+            &folder.join(PLANNED),
+            Kind::Planned,
+            &sealed_plan(&plan.subject.text),
+            files,
+        )?);
 
         for finding in &mut self.findings {
             if let Some(remedy) = &mut finding.remedy
@@ -235,7 +239,8 @@ impl<'a> Answer<'a> {
     /// Why a row fails.
     pub(super) fn failure(&self, row: &Row) -> String {
         let of_layout = self.weakness_of_layout(row.id).filter(|_| row.verdict() == RunVerdict::Expectation);
-        of_layout.unwrap_or_else(|| row.failure())
+        let advice = self.subject.missing_defence(row).map_or(String::new(), |advice| format!(". {advice}"));
+        of_layout.unwrap_or_else(|| row.failure() + &advice)
     }
 
     fn weakness_of_layout(&self, row: RowId) -> Option<String> {
@@ -258,7 +263,7 @@ impl<'a> Answer<'a> {
 /// The text of a row's worst run, for the subject of its table or for a variant of that.
 fn worst_run(row: &Row, subject: &Subject, variant: &Subject, about: String) -> String {
     let run = variant.write(&Plan { about, ..row.worst_run(subject, variant) });
-    format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.id)
+    sealed(&format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.id))
 }
 
 /// Writes a scenario, and returns its path. A file that the user has edited stays, and the new one gets a
@@ -268,13 +273,5 @@ fn write_scenario(stem: &Path, kind: Kind, text: &str, files: &Files) -> anyhow:
     let numbered = (2..).map(|number| format!("{name}-{number}.ron"));
     let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| stem.with_file_name(file));
     let path = paths.find(|path| files.is_free(path, kind)).expect("the numbers have no end");
-
-    // A file from Windows keeps its line ends, also after the checksum.
-    let is_from_windows = text.split_inclusive('\n').all(|line| line.ends_with("\r\n"));
-    let text = if is_from_windows {
-        sealed(&text.replace("\r\n", "\n")).replace('\n', "\r\n")
-    } else {
-        sealed(text)
-    };
-    write_file(&path, &text).map(|()| path.display().to_string())
+    write_file(&path, text).map(|()| path.display().to_string())
 }

@@ -2,7 +2,8 @@
 //!
 //! **No row is accused on the runs that raised the suspicion.** It gets more, until the change is clear or
 //! gone. A baseline that passed 40 runs can't rule out a rare failure, so its own scenario gets these runs
-//! too, if this program would repeat it exactly.
+//! too. If another version made the baseline, that scenario gets a whole new table: an upgrade is no
+//! regression.
 
 use super::difference::mostly_have_few_runs;
 use super::{Difference, Saved, Table};
@@ -16,15 +17,13 @@ use squall_judges::report::RunVerdict;
 const FIRST_FURTHER_RUNS: u64 = 20;
 const MOST_FURTHER_RUNS: u64 = 640;
 
-/// An earlier version and a later one that make the same runs for a table.
-const SAME_RUNS: [&str; 2] = ["0.1.12", "0.1.13"];
-
 /// A table that the user's scenario can be compared with.
 pub(crate) struct Baseline {
     pub(super) file: String,
     table: Saved,
     /// Its cluster, if more runs can be made for it.
     subject: Option<Subject>,
+    is_of_this_version: bool,
 }
 
 impl Baseline {
@@ -70,17 +69,17 @@ impl Baseline {
 
         // The user's own software may have changed, whatever its version says.
         let implementation = subject.plan.cluster.implementation;
-        let has_same_runs = old.version == new.version || [&old.version, &new.version] == SAME_RUNS;
-        let is_repeatable = has_same_runs && !matches!(implementation, Implementation::Guest(_));
+        let is_of_this_version = old.version == new.version;
+        let is_repeatable = !matches!(implementation, Implementation::Guest(_));
         let subject = is_repeatable.then(|| subject.variant(&old.text, implementation)).flatten();
         let is_too_small = match &subject {
-            Some(old) => table.runs < old.seeds_per_round(),
+            Some(old) => table.runs < old.seeds_per_round() / 2,
             None => mostly_have_few_runs(&table.rows),
         };
         if is_too_small {
             return Err("it has too few runs".into());
         }
-        Ok(Self { file, table, subject })
+        Ok(Self { file, table, subject, is_of_this_version })
     }
 
     /// Compares a table with the baseline, and adds the runs that this takes. Also returns whether all of
@@ -92,6 +91,13 @@ impl Baseline {
         accepted: &[RowId],
         runner: &Runner,
     ) -> (Difference, bool) {
+        if let Some(old) = self.subject.as_ref().filter(|_| !self.is_of_this_version) {
+            return match self.renewed(old, runner) {
+                Some(renewed) => renewed.compare(subject, table, accepted, runner),
+                None => (self.difference(&Table::default(), subject, table, accepted), false),
+            };
+        }
+
         let last_seed = table.runs.iter().map(|(seed, _)| *seed).max().unwrap_or(0);
         let mut further = Table::default();
         let mut difference = self.difference(&further, subject, table, accepted);
@@ -122,6 +128,22 @@ impl Baseline {
             }
         }
         (difference, true)
+    }
+
+    /// The baseline with the default table that this version makes of its cluster; none if that was stopped.
+    fn renewed(&self, subject: &Subject, runner: &Runner) -> Option<Self> {
+        let mut table = Table::default();
+        while let seeds @ [_, ..] = &subject.next_seeds(0, &table.runs)[..] {
+            table.run(subject, seeds, "repeating the baseline", runner)?;
+        }
+
+        let table = Saved::new(subject, &subject.rows(&table.runs, &Excuses::default()));
+        Some(Self {
+            file: self.file.clone(),
+            table,
+            subject: Some(subject.clone()),
+            is_of_this_version: true,
+        })
     }
 
     /// The difference from the baseline with its `further` runs.

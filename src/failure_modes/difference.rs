@@ -104,7 +104,7 @@ fn counts(row: &Row) -> bool {
 
 impl Terms<'_> {
     fn change(&self, new: &Row) -> Change {
-        let old = self.old.row(new.id);
+        let old = self.old.row(new.id).filter(|_| self.draw_alike(new.id));
         let shifts: Vec<Shift> = match old.filter(|old| counts(old) || !counts(new)) {
             // Which pairs a table has depends on the modes that fail alone, so their figures can't be
             // compared.
@@ -143,7 +143,7 @@ impl Terms<'_> {
 
     fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
-        let may_be_old = self.old.is_older() && !self.new.is_older();
+        let may_be_old = self.old.is_older() && !self.new.is_older() || !self.draw_alike(new.id);
         let is_by_goal = !self.old.has_goal_of(self.new) && !new.id.is_about_layout();
         let is_excused = new.verdict() == RunVerdict::Expectation && (may_be_old || is_by_goal);
         let words = format!("a new row that fails {}", failures(new));
@@ -230,6 +230,11 @@ impl Terms<'_> {
             is_clear: is_clear(samples, !is_worse),
             words: format!("{} served instead of {}", percent(after), percent(before)),
         })
+    }
+
+    /// Whether the versions of both tables have the same fault for this row.
+    fn draw_alike(&self, row: RowId) -> bool {
+        row.is_as_released() || self.old.has_fixed_sizes() == self.new.has_fixed_sizes()
     }
 
     const fn has_equal_faults(&self) -> bool {

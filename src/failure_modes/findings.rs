@@ -38,9 +38,10 @@ pub(super) fn findings(rows: &[Row], planning: &Planning) -> Vec<Finding> {
 
     // The rows that the plan fixes are one weakness.
     let way = |row: &Row| {
-        let reason = row.reason.clone().filter(|_| row.verdict() == RunVerdict::Expectation);
+        let demands = row.failures.missed.iter().map(|missed| missed.demand.clone());
+        let missed = demands.max().filter(|_| row.verdict() == RunVerdict::Expectation);
         let stands_alone = row.is_calm() || row.id.is_about_layout();
-        plan_for(row).is_none().then(|| (row.verdict(), reason, stands_alone.then_some(row.id)))
+        plan_for(row).is_none().then(|| (row.verdict(), missed, stands_alone.then_some(row.id)))
     };
 
     let mut open: Vec<&Row> = rows.iter().filter(|row| row.fails_the_table()).collect();

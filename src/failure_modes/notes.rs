@@ -3,17 +3,23 @@
 use super::Answer;
 use super::text::time;
 use crate::render::page::listed;
-use squall_fuzzer::failure_modes::{Course, Row, RowId};
+use squall_core::plan::Expectation;
+use squall_fuzzer::failure_modes::{Course, Row, RowId, StaleReads, Standing};
 use squall_judges::report::format::{at_most, count, counted};
+use std::collections::BTreeSet;
 
 /// A sequential caller that keeps more than this share of its rate is not worth a mention.
 const HARDLY_SLOWED: f64 = 0.9;
+
+/// A suggested limit is this many times the worst outage that was seen.
+const ROOM_FOR_LUCK: f64 = 2.0;
 
 impl Answer<'_> {
     /// The group that is worst off while others are served.
     pub(super) fn worst_group(&self) -> Option<String> {
         let hidden = self.rows.iter().filter_map(|row| {
-            let impact = Some(&row.impact).filter(|impact| impact.course >= Course::Degraded)?;
+            let impact = Some(&row.impact)
+                .filter(|impact| impact.course >= Course::Degraded && !row.id.rules_out_service())?;
             (impact.worst_outage_ns / 2 > row.of_all_clients.worst_outage_ns).then_some((
                 impact.worst_outage_ns,
                 impact.worst_group.as_ref()?,
@@ -49,11 +55,68 @@ impl Answer<'_> {
     pub(super) fn allowance(&self) -> Option<String> {
         let budget = self.error_budget?;
         Some(format!(
-            "The goal of {} allows {} of outage in a run of {}, and {} in 30 days. \"in 30d\" is how many such failures fit into that.",
+            "The goal of {} allows {} of outage in a run of {}, and {} in 30 days. \"in 30d\" is how many such failures fit into that, or how much time with the fault.",
             exact_percent(budget.availability),
             time(budget.per_run_ns),
             time(budget.judged_ns),
             long_time(budget.per_30_days_ns)
+        ))
+    }
+
+    /// The weakest guarantee for reads in any row, if the settings allow stale ones.
+    pub(super) fn stale_reads(&self) -> Option<&StaleReads> {
+        self.rows.iter().filter_map(|row| row.stale_reads.as_ref()).max()
+    }
+
+    /// Where and why reads were stale, or may be.
+    pub(super) fn weaker_guarantee(&self) -> Option<String> {
+        let seen = self.stale_reads()?.seen;
+        let rows =
+            self.rows.iter().filter(|row| row.stale_reads.as_ref().is_some_and(|reads| reads.seen == seen));
+        let reasons: BTreeSet<&str> =
+            rows.clone().flat_map(|row| &row.stale_reads).map(|reads| &*reads.why).collect();
+        let why = Vec::from_iter(reasons).join("; ");
+
+        let were = match &Vec::from_iter(rows.map(label))[..] {
+            _ if !seen => "may be stale".into(),
+            few @ ([_] | [_, _]) => format!("were stale in {}", few.join(" and ")),
+            many => format!("were stale in {} rows", many.len()),
+        };
+
+        let is_forbidden = self.subject.scenario.expectations.contains(&Expectation::Linearizable);
+        let advice = if is_forbidden { "" } else { " To forbid that, add `Linearizable` to `expect`." };
+        Some(format!("Reads {were}: {why}.{advice}"))
+    }
+
+    /// What to write instead, if the goal allows less in a whole run than any failover took.
+    pub(super) fn goal_without_failover(&self) -> Option<String> {
+        let budget = self.error_budget?;
+        let crash = self
+            .row(RowId::LEADER_CRASH)
+            .filter(|row| row.fails_the_table() && row.impact.course == Course::ByItself)?;
+        let quickest = *crash.of_all_clients.outages_ns.iter().min().filter(|it| **it > budget.per_run_ns)?;
+
+        // Other seeds have longer outages than the worst of these.
+        let passing =
+            self.rows.iter().filter(|row| row.impact.course == Course::ByItself && !row.only_informs());
+        let limit = passing.map(|row| row.of_all_clients.worst_outage_ns).max()? as f64 * ROOM_FOR_LUCK / 1e9;
+        Some(format!(
+            "No failover meets this goal in so short a run: it allows {}, and the quickest took {}. Expect `Downtime(at_most: \"{}s\")` instead, and check \"in 30d\" against how often your nodes fail.",
+            time(budget.per_run_ns),
+            time(quickest),
+            limit.ceil()
+        ))
+    }
+
+    /// Why some rows have no verdict.
+    pub(super) fn without_verdict(&self) -> Option<String> {
+        let rows = Vec::from_iter(self.rows.iter().filter(|row| row.standing == Standing::Untested));
+        let first = rows.first()?;
+        Some(format!(
+            "No verdict in {}, such as {} ({}).",
+            counted(rows.len() as u64, "row"),
+            first.id,
+            first.failure()
         ))
     }
 
@@ -68,16 +131,16 @@ impl Answer<'_> {
 
     /// How rare a failure the passing rows could have missed.
     pub(super) fn confidence(&self) -> Option<String> {
-        let bound = |harmless: bool| {
-            let rows =
-                self.rows.iter().filter(|row| row.is_harmless() == harmless && !row.failures.is_assumed);
+        let is_mild = |row: &Row| row.is_harmless() || !self.subject.can_matter(row.id);
+        let bound = |mild: bool| {
+            let rows = self.rows.iter().filter(|row| is_mild(row) == mild && !row.failures.is_assumed);
             rows.filter_map(|row| row.may_still_fail).reduce(f64::max)
         };
         let shares = match (bound(false), bound(true)) {
-            (Some(hit), Some(harmless)) if harmless > hit => {
-                format!("{} of runs, or {} if it had no outage", at_most(hit), at_most(harmless))
+            (Some(hit), Some(mild)) if mild > hit => {
+                format!("{} of runs, or {} if its fault hardly matters", at_most(hit), at_most(mild))
             }
-            (hit, harmless) => format!("{} of runs", at_most(hit.or(harmless)?)),
+            (hit, mild) => format!("{} of runs", at_most(hit.or(mild)?)),
         };
         Some(format!(
             "A row that passes may still fail in {shares} (95 % confidence). More `--seeds` find rarer failures."
@@ -116,6 +179,10 @@ impl Answer<'_> {
             },
         ];
 
+        let unservable = Vec::from_iter(self.rows.iter().filter(|row| row.id.rules_out_service()).map(label));
+        if !unservable.is_empty() {
+            sentences.push(format!("Judged on safety and recovery only: {}.", unservable.join(", ")));
+        }
         if subject.own_faults > 0 {
             sentences.push("The drawn faults replace yours, also where an expectation names a fault.".into());
         }
@@ -171,7 +238,17 @@ pub(super) fn names(rows: &[RowId]) -> Vec<String> {
     rows.iter().map(RowId::to_string).collect()
 }
 
-fn long_time(nanos: u64) -> String {
+/// How many failures of a row the goal allows in 30 days, or how much time with its fault.
+pub(super) fn allowed(row: &Row) -> String {
+    match row.impact.allowed_in_30_days_ns.map(|nanos| nanos as f64 / 60e9) {
+        None => row.impact.allowed_in_30_days.map_or("-".into(), count),
+        Some(minutes @ ..2.0) => format!("{:.0}s", minutes * 60.0),
+        Some(minutes @ ..999.0) => format!("{minutes:.0}min"),
+        Some(minutes) => format!("{:.0}h", minutes / 60.0),
+    }
+}
+
+pub(super) fn long_time(nanos: u64) -> String {
     match nanos as f64 / 60e9 {
         ..1.0 => time(nanos),
         minutes @ ..120.0 => format!("{minutes:.1} minutes"),

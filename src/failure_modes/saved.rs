@@ -104,6 +104,11 @@ impl Saved {
         self.rows.iter().all(|row| row.impact.is_estimated)
     }
 
+    /// Whether a version after 0.1.12 made its runs.
+    pub(super) fn has_fixed_sizes(&self) -> bool {
+        self.rows.iter().any(|row| row.size.is_some())
+    }
+
     pub(super) fn row(&self, id: RowId) -> Option<&Row> {
         self.rows.iter().find(|row| row.id == id)
     }

@@ -4,7 +4,7 @@ use super::Answer;
 use super::answer::Compared;
 use super::difference::{failures, mostly_have_few_runs};
 use super::findings::findings;
-use super::notes::{label, names};
+use super::notes::{allowed, label, names};
 use super::page::Content;
 use super::plan::Planning;
 use crate::experiment::metric::LONGEST_OUTAGE;
@@ -13,13 +13,13 @@ use crate::render::page::listed;
 use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::verdict_words;
 use anstyle::Style;
-use squall_fuzzer::failure_modes::Row;
-use squall_judges::report::format::{count, counted, percent};
+use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_judges::report::format::{counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
 
 /// The lines of a screen that the table leaves for the verdict, and for a plan.
 const LINES_OF_VERDICT: usize = 3;
-const LINES_OF_PLAN: usize = 10;
+const LINES_OF_PLAN: usize = 12;
 
 /// A list of rows has room for this many even on a full screen.
 const ROWS_IN_LIST: usize = 4;
@@ -79,6 +79,7 @@ impl Answer<'_> {
             opening: blocks(NO_KINDS, |page| {
                 self.verdict(page);
                 self.layout(page);
+                self.goal_without_failover().iter().for_each(|advice| page.paragraph(advice, ODD));
                 self.changes(page, usize::MAX);
             }),
             plan: blocks(NO_KINDS, |page| self.planning.fill(page, usize::MAX)),
@@ -120,6 +121,17 @@ impl Answer<'_> {
 
     /// The result in a few words.
     pub(crate) fn statement(&self) -> String {
+        let safety =
+            if self.rows.iter().any(|row| row.verdict() == RunVerdict::Safety) { "unsafe; " } else { "" };
+        let reads = match self.stale_reads() {
+            Some(reads) if reads.seen => "; reads were stale",
+            Some(_) => "; reads may be stale",
+            None => "",
+        };
+        format!("{safety}{}{reads}", self.survival())
+    }
+
+    fn survival(&self) -> String {
         if self.rows.iter().any(Row::fails_without_fault) {
             return "fails without any fault".into();
         }
@@ -192,6 +204,7 @@ impl Answer<'_> {
 
         let few = most.div_ceil(4);
         let notes = [
+            self.weaker_guarantee(),
             self.worst_group(),
             self.repeated_elections(few),
             self.sequential_caller(few),
@@ -207,6 +220,7 @@ impl Answer<'_> {
         self.remarks().iter().for_each(|remark| page.paragraph(remark, FAINT));
         if detail == Detail::Full {
             page.legend(&self.method());
+            self.sizes(page);
         }
         if let Some(command) =
             self.rows.first().filter(|_| self.findings.is_empty()).and_then(|row| self.command("run", row))
@@ -230,7 +244,7 @@ impl Answer<'_> {
                 vec![label(row), time(impact.worst_outage_ns), percent(impact.served), time(impact.cost_ns)];
             match self.error_budget {
                 None => cells.insert(1, time(impact.typical_outage_ns)),
-                Some(_) => cells.push(impact.allowed_in_30_days.map_or("-".into(), count)),
+                Some(_) => cells.push(allowed(row)),
             }
             let result = if self.baseline.is_some() && row.is_weak() { failures(row) } else { row.result() };
             cells.extend([impact.course.words().into(), result]);
@@ -241,8 +255,26 @@ impl Answer<'_> {
         grid
     }
 
+    /// The size of each row's fault.
+    fn sizes(&self, page: &mut Page<'_>) {
+        let rows = RowId::all().filter_map(|id| Some((self.row(id)?.size.as_ref()?, id.name())));
+        let mut left: Vec<_> = rows.collect();
+        if left.is_empty() {
+            return;
+        }
+
+        let mut grid = Grid::with_head(["failure", "size of the fault"]);
+        while let Some(&(size, _)) = left.first() {
+            let alike: Vec<&str> =
+                left.extract_if(.., |(other, _)| *other == size).map(|(_, row)| row).collect();
+            grid.push_styled(vec![alike.join(", "), size.clone()], None);
+        }
+        page.grid(grid);
+    }
+
     /// What a pass does not show.
     fn limits(&self, page: &mut Page<'_>, detail: Detail) {
+        self.without_verdict().iter().for_each(|why| page.paragraph(why, ODD));
         if !self.not_tested.is_empty() {
             page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
         }
@@ -260,12 +292,15 @@ impl Answer<'_> {
                 "Weakness",
                 &listed(&names(&finding.modes), most.max(ROWS_IN_LIST)).replace(';', ","),
             );
-            page.paragraph(&format!("{}.", self.failure(row)), BAD);
+            let size =
+                row.size.as_ref().map_or(String::new(), |size| format!(" The fault: {}, {size}.", row.id));
+            page.paragraph(&format!("{}.{size}", self.failure(row)), BAD);
             if let Some(command) = self.command("explain", row) {
                 page.copyable("why", &command);
             }
         }
         page.more(findings.len(), most, "finding");
+        self.goal_without_failover().iter().for_each(|advice| page.paragraph(advice, ODD));
     }
 }
 

@@ -112,7 +112,7 @@ impl Kind {
         };
 
         let seal = if is_sealed { Seal::of_text(&text) } else { Seal::Missing };
-        if seal == Seal::Broken {
+        if seal == Seal::Broken || seal == Seal::Intact(Syntax::Planned) && self != Self::Planned {
             return Some("was edited after Squall wrote it".into());
         }
         let is_replaceable = text.trim().is_empty() || self.recognises(&text, seal);
@@ -151,7 +151,7 @@ impl Kind {
             Self::Imported => line.starts_with("// Made by `squall from`"),
             Self::Incident => line.starts_with("// Made by `squall diagnose`"),
             Self::Remedied => line.starts_with("// Made by `squall explain`"),
-            Self::Planned => seal == Seal::Intact(Syntax::Ron),
+            Self::Planned => matches!(seal, Seal::Intact(Syntax::Planned | Syntax::Ron)),
             Self::Results => {
                 // A shard may have been killed within its first bytes.
                 let mark = r#"{"results":"#;

@@ -11,6 +11,8 @@ const NOTICE: &str = "Once you edit this file, Squall will not replace it. Check
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Syntax {
     Ron,
+    /// A user's scenario with a plan. It may begin like a file that Squall wrote, but has the user's edits.
+    Planned,
     Text,
     Markdown,
     /// What the nodes of a module printed.
@@ -30,6 +32,7 @@ impl Syntax {
     const fn delimiters(self) -> (&'static str, &'static str) {
         match self {
             Self::Ron => ("// ", ""),
+            Self::Planned => ("// ", " (plan)"),
             Self::Text => ("\n", ""),
             Self::Markdown => ("\n<!-- ", " -->"),
             Self::Log => ("# ", ""),
@@ -58,7 +61,10 @@ impl Seal {
         let fits = |syntax: &Syntax| {
             before.strip_suffix(syntax.delimiters().0).is_some_and(|content| syntax.sealed(content) == text)
         };
-        match [Syntax::Ron, Syntax::Text, Syntax::Markdown, Syntax::Log].into_iter().find(fits) {
+        match [Syntax::Ron, Syntax::Planned, Syntax::Text, Syntax::Markdown, Syntax::Log]
+            .into_iter()
+            .find(fits)
+        {
             Some(syntax) => Self::Intact(syntax),
             None => Self::Broken,
         }
@@ -70,11 +76,17 @@ pub(crate) fn sealed(scenario: &str) -> String {
     Syntax::Ron.sealed(scenario)
 }
 
-/// A user's scenario without the checksum that it may have, and with a complete last line.
-pub(crate) fn unsealed(scenario: &str) -> String {
+/// A user's scenario with a plan, and with a new checksum in place of any that it had.
+pub(crate) fn sealed_plan(scenario: &str) -> String {
     let is_seal = |line: &&str| line.strip_prefix("// ").is_some_and(|comment| comment.starts_with(NOTICE));
     let text: String = scenario.split_inclusive('\n').filter(|line| !is_seal(line)).collect();
-    if text.ends_with('\n') { text } else { text + "\n" }
+    let text = if text.ends_with('\n') { text } else { text + "\n" };
+
+    // A file from Windows keeps its line ends, also after the checksum.
+    if text.split_inclusive('\n').all(|line| line.ends_with("\r\n")) {
+        return Syntax::Planned.sealed(&text.replace("\r\n", "\n")).replace('\n', "\r\n");
+    }
+    Syntax::Planned.sealed(&text)
 }
 
 /// The file's content for a report in this form. The other forms get their marks when they are rendered.

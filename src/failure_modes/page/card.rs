@@ -45,10 +45,15 @@ impl Card<'_> {
         let Self { content, row, .. } = *self;
         html! {
             dl {
+                @if let Some(size) = &row.size { dt { "Fault" } dd { (size) } }
+                @if row.id.rules_out_service() { dt { "Judged on" } dd { "Safety and recovery only." } }
                 dt { "How long" } dd { (content.how_long(row)) }
                 dt { "How often" } dd { (how_often(row)) "." }
                 dt { "Availability" } dd { (availability(row)) }
                 @if let Some(why) = content.why(row) { dt { "Reason" } dd { (code(&why)) "." } }
+                @if let Some(reads) = row.stale_reads.as_ref().filter(|reads| reads.seen) {
+                    dt { "Reads" } dd { "Some were stale: " (reads.why) "." }
+                }
                 @if row.only_informs() {
                     dt { "Assumption" }
                     dd { (code("The capacity of a node is assumed. Set `cluster.host.cost_per_frame` to make this row count.")) }

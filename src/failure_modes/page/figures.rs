@@ -1,6 +1,7 @@
 //! The figures of a row in plain words.
 
 use super::Content;
+use crate::failure_modes::notes::long_time;
 use crate::failure_modes::text::time;
 use maud::{Markup, html};
 use squall_fuzzer::failure_modes::{Course, Excuse, Row, Standing};
@@ -64,6 +65,7 @@ impl Content<'_> {
         match (impact.course, impact.worst_outage_ns) {
             // Such a run ends at the violation, so its outage means nothing.
             _ if row.verdict() == RunVerdict::Safety => "breaks a safety rule".into(),
+            _ if row.leaves_member_behind() => "a member never catches up".into(),
             (Course::Never, _) => "does not recover".into(),
             (Course::Degraded | Course::Down, 0) => "poor service, but no outage".into(),
             (_, 0) => "no outage".into(),
@@ -109,6 +111,9 @@ impl Content<'_> {
             Course::ByItself => "The cluster recovers by itself.",
             Course::Degraded => "Service can stay poor until the fault ends.",
             Course::Down => "Service can stay down until the fault ends.",
+            Course::Never if row.leaves_member_behind() => {
+                "A member is still behind when the worst run ends."
+            }
             Course::Never => "Service is not back when the worst run ends.",
         };
         format!("{outage} {course}")
@@ -120,7 +125,10 @@ impl Content<'_> {
         match (row.verdict(), of_layout) {
             (RunVerdict::Pass, _) => None,
             (RunVerdict::Expectation, Some((_, why))) => Some(why),
-            _ => Some(row.failure()),
+            _ => Some(match self.subject.missing_defence(row) {
+                Some(advice) => format!("{}. {advice}", row.failure()),
+                None => row.failure(),
+            }),
         }
     }
 
@@ -151,7 +159,9 @@ pub(super) fn availability(row: &Row) -> String {
         text += " Leaders are elected again and again.";
     }
 
-    if let Some(allowed) = impact.allowed_in_30_days.filter(|_| !row.is_calm()) {
+    if let Some(allowed) = impact.allowed_in_30_days_ns {
+        text += &format!(" The goal allows {} of this fault in 30 days.", long_time(allowed));
+    } else if let Some(allowed) = impact.allowed_in_30_days.filter(|_| !row.is_calm()) {
         text += &format!(" The goal allows {} in 30 days.", counted(allowed, "such failure"));
     }
     text

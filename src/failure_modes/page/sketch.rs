@@ -108,8 +108,11 @@ impl Sketch<'_> {
 
         // Lossy and slow links still deliver some messages.
         let is_hit = self.hits(from, to);
-        let is_cut =
-            is_hit && !matches!(self.fault.action, ActionKind::Lose | ActionKind::Corrupt | ActionKind::Clog);
+        let is_cut = is_hit
+            && !matches!(
+                self.fault.action,
+                ActionKind::Lose | ActionKind::Corrupt | ActionKind::Clog | ActionKind::Delay
+            );
         html! {
             g.link.hit[is_hit] transform=(format!("translate({x:.1} {y:.1}) rotate({angle:.1})")) {
                 path.wire d=(format!("M{gap} {side}H{:.1}", length - gap)) {}

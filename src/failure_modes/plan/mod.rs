@@ -99,7 +99,7 @@ impl Task<'_> {
 
         // A change without an assessment is of no use, so the search leaves time for that.
         let choosing = runner.within(self.budget()).for_time(runner.time_left().map(|time| time / 2));
-        let runs = Runs::new(self.subject, &choosing);
+        let runs = Runs::new(self.subject, self.rows, &choosing);
         let draft = Draft::search(self, &runs);
         let is_stopped = choosing.is_stopped();
 

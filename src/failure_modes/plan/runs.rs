@@ -2,7 +2,7 @@
 //!
 //! **No variant gets milder faults than the user's cluster**, although its own table may have shorter ones.
 
-use crate::experiment::{Runner, Trial, Trials, run_variant, trial_of_variant};
+use crate::experiment::{Runner, Trial, Trials, Yardstick, run_variant, trial_of_variant};
 use squall_fuzzer::failure_modes::{Row, Schedule, Subject};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{Judges, RunVerdict};
@@ -19,6 +19,8 @@ pub(super) struct Runs<'a> {
     pub(super) runner: &'a Runner,
     /// The schedule of the user's own table.
     schedule: Schedule,
+    /// Whether that table may fail only while members catch up.
+    may_fail_late: bool,
     next_round: Rc<Cell<u64>>,
 }
 
@@ -46,13 +48,23 @@ impl Sample<'_> {
 }
 
 impl<'a> Runs<'a> {
-    pub(super) fn new(subject: &Subject, runner: &'a Runner) -> Self {
-        Self { runner, schedule: subject.schedule, next_round: Rc::new(FIRST_ROUND.into()) }
+    pub(super) fn new(subject: &Subject, rows: &[Row], runner: &'a Runner) -> Self {
+        Self {
+            runner,
+            schedule: subject.schedule,
+            may_fail_late: rows.iter().any(Row::may_fail_late),
+            next_round: Rc::new(FIRST_ROUND.into()),
+        }
     }
 
     /// Further runs by another runner.
     pub(super) fn with<'b>(&self, runner: &'b Runner) -> Runs<'b> {
-        Runs { runner, schedule: self.schedule, next_round: self.next_round.clone() }
+        Runs {
+            runner,
+            schedule: self.schedule,
+            may_fail_late: self.may_fail_late,
+            next_round: self.next_round.clone(),
+        }
     }
 
     /// Fresh seeds for these rows.
@@ -112,17 +124,19 @@ impl<'a> Runs<'a> {
         variant: &Subject,
         numbers: Range<u64>,
     ) -> Option<[Trials; 2]> {
-        let subject = sample.subject;
+        let (subject, may_fail_late) = (sample.subject, self.may_fail_late);
         let schedule = subject.schedule.covering(variant.schedule);
         let runs_of = |cluster: &Subject| {
             self.trials("assessing the plan", numbers.end - numbers.start, &|index| {
                 let seed = sample.seed(numbers.start + index);
-                let [original, plan] =
-                    [subject, cluster].map(|one| subject.draw_for(one, seed, schedule).plan);
+                let [original, plan] = [subject, cluster]
+                    .map(|one| subject.draw_for(one, seed, schedule).whole_run(may_fail_late));
                 run_variant(Judges::new(&plan).without_causes(), &original, &plan).0
             })
         };
-        Some([runs_of(subject)?, runs_of(variant)?])
+        let mut sides = [runs_of(subject)?, runs_of(variant)?];
+        Yardstick::align(&mut sides);
+        Some(sides)
     }
 
     fn trials(&self, title: &str, count: u64, run: &(dyn Fn(u64) -> Trial + Sync)) -> Option<Trials> {

@@ -14,7 +14,7 @@ use crate::remedy::propose::options_and_timers::single_changes;
 use crate::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Row, RowId, Subject, without_fsync};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 6;
@@ -205,7 +205,11 @@ impl Draft {
 pub(super) fn is_curable(row: &Row, subject: &Subject) -> bool {
     let cluster = &subject.plan.cluster;
     let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
-    let is_by_settings =
-        row.verdict() == RunVerdict::Expectation || row.verdict() == RunVerdict::Safety && is_own;
-    row.fails_the_table() && is_by_settings && !row.fails_by_cold_start()
+    let is_by_settings = row.verdict() == RunVerdict::Expectation
+        || row.verdict() == RunVerdict::Safety && is_own
+        || subject.missing_defence(row).is_some();
+
+    // A plan edits no faults. The table itself says to turn fsync on.
+    let lacks_fsync = || without_fsync(&row.worst_run(subject, subject)).next().is_some();
+    row.fails_the_table() && is_by_settings && !row.fails_by_cold_start() && !lacks_fsync()
 }

@@ -7,7 +7,7 @@ use std::fs;
 
 impl Cluster {
     /// Makes its table, and returns the file that a team would commit.
-    fn baseline(&self, flags: &[&str]) -> String {
+    pub(super) fn baseline(&self, flags: &[&str]) -> String {
         let file = self.path("baseline.json");
         fs::write(&file, self.fuzz(&[flags, &["--json"]].concat()).stdout).expect("written");
         file

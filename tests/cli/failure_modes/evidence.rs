@@ -10,7 +10,7 @@ fn runs_go_where_the_verdict_is_in_doubt_for_any_jobs_and_in_the_library() {
     let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);
     let table = cluster.table(&["--jobs", "1", &Cluster::accepting_all()], 0);
     let rows = &table["failure_modes"];
-    assert_eq!(["leader-deaf", "follower-crash"].map(|row| &named(rows, row)["runs"]), [20, 12]);
+    assert_eq!(["leader-deaf", "follower-isolated"].map(|row| &named(rows, row)["runs"]), [20, 12]);
     assert!(named(rows, "leader-crash")["may_still_fail"].as_f64().unwrap() < 0.08);
 
     let found = squall::Fuzzer::new(&fs::read_to_string(&cluster.file).unwrap()).unwrap().with_jobs(3).run();
@@ -98,4 +98,21 @@ fn runs_that_fail_without_their_fault_stay_in_their_own_rows() {
     assert_eq!(calm["runs"], 20);
     assert!((2..=12).contains(&calm["failed"].as_u64().unwrap()), "`run` fails a third of its seeds: {calm}");
     assert_eq!(named(&table["failure_modes"], "follower-isolated")["standing"], "fails_without_fault");
+}
+
+#[test]
+fn an_expectation_that_no_run_can_test_is_named() {
+    let text = Cluster::new("voters: 3", "expect: [ExactlyOnce]").printed(&["--seeds", "0..3"]);
+    assert!(text.contains("No verdict in 3 rows") && text.contains("ExactlyOnce"), "{text}");
+}
+
+#[test]
+fn a_few_harmless_runs_settle_no_row_if_clients_are_tied_to_a_node() {
+    for (groups, is_in_doubt) in [("", false), (r#"groups: [(name: "app", nodes: [1, 2, 3])],"#, true)] {
+        let cluster = Cluster::new("voters: 3", GOAL).edited("count: 4,", &format!("count: 4, {groups}"));
+        let subject = cluster.subject();
+        let seed = |round| cluster.seed_of("follower-slow-disk") + round * subject.seeds_per_round();
+        let runs: Vec<_> = (0..12).map(seed).map(|seed| (seed, subject.run(seed).observation)).collect();
+        assert_eq!(subject.next_seeds(0, &runs).contains(&seed(12)), is_in_doubt);
+    }
 }

@@ -65,3 +65,53 @@ fn a_slow_cold_start_is_named_and_hides_no_row() {
         .map(|row| &named(&table["failure_modes"], row)["failed"]);
     assert_eq!(failed, [1, 1, 0]);
 }
+
+#[test]
+fn disks_and_links_are_as_slow_with_any_timers() {
+    let short = Cluster::case("timers-short");
+    let usual = Cluster::case("timers-short").edited(
+        r#""20ms", election_timeout: ("100ms", "200ms")"#,
+        r#""200ms", election_timeout: ("1s", "2s")"#,
+    );
+    for row in ["leader-slow-disk", "leader-busy-disk", "follower-slow-disk", "all-slow-disks", "slow-links"]
+    {
+        let [one, other] = [&short, &usual].map(|cluster| cluster.subject().draw(cluster.seed_of(row)).plan);
+        assert_eq!(one.faults[0].action, other.faults[0].action);
+    }
+
+    let [short, usual] = [short, usual].map(|cluster| cluster.row("all-slow-disks", 4));
+    assert_eq!([short.fails_the_table(), usual.fails_the_table()], [true, false]);
+    assert_eq!(short.size.unwrap(), "flushes of 125ms to 250ms, for 20s");
+}
+
+#[test]
+fn a_fault_that_stops_service_fits_into_the_budget_for_the_same_time_whatever_its_length() {
+    for goal in ["expect: [", r#"expect: [Downtime(at_most: "30s"), "#] {
+        let cluster = Cluster::case("three-nines")
+            .edited("check_quorum: true, ", "")
+            .edited("transport: Tcp", "")
+            .edited("expect: [", goal);
+        let minutes = cluster.row("leader-deaf", 4).impact.allowed_in_30_days_ns.unwrap() as f64 / 60e9;
+        assert!((43.0..44.0).contains(&minutes), "{minutes}");
+    }
+}
+
+#[test]
+fn a_goal_that_no_failover_meets_is_named_with_one_that_failovers_do_meet() {
+    let cluster = Cluster::case("three-nines");
+    let text = cluster.printed(&["--seeds", "0..12"]);
+    let (_, advice) = text.split_once("No failover meets this goal in so short a run").expect(&text);
+
+    let advised = cluster.edited("Availability(at_least: 0.999)", advice.split('`').nth(1).unwrap());
+    assert_eq!(advised.row("leader-crash", 20).failed, 0);
+}
+
+#[test]
+fn slow_disks_and_links_miss_a_goal_of_availability_only_by_a_long_outage() {
+    for row in ["all-slow-disks", "slow-links"] {
+        assert_eq!(Cluster::case("three-nines").row(row, 8).failed, 0);
+    }
+    let hasty = Cluster::case("timers-short")
+        .edited(r#"Downtime(of: Writes, at_most: "10s")"#, "Availability(at_least: 0.9)");
+    assert_ne!(hasty.row("all-slow-disks", 4).failed, 0);
+}

@@ -60,3 +60,12 @@ fn saved_runs_keep_their_sites_and_distances() {
         }
     }
 }
+
+#[test]
+fn a_cut_between_two_sites_hits_their_clients_too() {
+    let row = Cluster::case("site-link").row("site-link-cut", 1);
+    assert!(row.fails_the_table() && row.failure().contains("between sites a and b"), "{row:?}");
+
+    let two_sites = Cluster::case("two-plus-one").table(&["--seeds", "0..2"], 3);
+    assert_eq!(named(&two_sites["not_tested"], "site-link-cut")["needs"], "voters at 3 `network.sites`");
+}

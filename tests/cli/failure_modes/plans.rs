@@ -67,7 +67,10 @@ fn patient_clients_get_a_shorter_timeout() {
     let flags = ["--seeds", "0..29", "--accept", "leader-deaf,leader-slow-disk,two-faults"];
     let plan = &Cluster::case("patient-clients").planned(&flags)["plan"];
     assert!(plan["diff"].as_str().unwrap().contains(r#"timeout: "1s""#), "{}", plan["diff"]);
-    assert_eq!(named(&plan["failure_modes"], "follower-isolated")["failed"], 0);
+
+    // All clients may still ask the isolated node several times in a row.
+    let row = named(&plan["failure_modes"], "follower-isolated");
+    assert!(row["failed"].as_u64().unwrap() * 20 <= row["runs"].as_u64().unwrap(), "{row}");
 }
 
 #[test]
@@ -132,4 +135,19 @@ fn a_saved_plan_stays_until_its_scenario_changes() {
     let changed = cluster.edited("voters: 2", "voters: 5");
     changed.fuzz(&["--seeds", "0..3"]);
     assert!(!fs::exists(file).unwrap());
+}
+
+#[test]
+fn an_import_does_not_replace_a_file_to_which_a_plan_was_applied() {
+    let cluster = Cluster::of("");
+    fs::write(&cluster.file, "").unwrap();
+    let file = cluster.file.clone();
+    let import = || squall(["from", "--system", "etcd", "--out", &file]);
+    exits(&import(), 0);
+
+    let cluster = cluster.edited("voters: 3", "voters: 2");
+    let others = Cluster::accepting_all().replace("critical-node,", "");
+    fs::copy(cluster.planned(&["--seeds", "0..3", &others])["plan"]["file"].as_str().unwrap(), &file)
+        .unwrap();
+    exits(&import(), 2);
 }

@@ -9,6 +9,7 @@ use super::observation::{Observation, RunResult};
 use super::row::Row;
 use super::row_id::RowId;
 use super::row_impact::{Course, KEPT_OUTAGES, RowImpact, sorted};
+use super::stale_reads::StaleReads;
 use super::standing::{Excuse, Excuses, Failures, Missed, Standing};
 use serde::{Deserialize, Serialize};
 use squall_core::statistics::median;
@@ -23,6 +24,7 @@ pub(super) struct RunLine {
     #[serde(flatten)]
     result: RunResult,
     rerun: Option<RunResult>,
+    stale_reads: Option<StaleReads>,
     is_short: bool,
     #[serde(flatten)]
     figures: RunFigures,
@@ -39,6 +41,7 @@ pub(super) struct RunLine {
 #[derive(Serialize, Deserialize)]
 pub(super) struct RowJson {
     name: RowId,
+    size: Option<String>,
     runs: u64,
     failed: u64,
     standing: Option<Standing>,
@@ -46,6 +49,7 @@ pub(super) struct RowJson {
     verdict: RunVerdict,
     reason: Option<String>,
     missed: Option<Vec<Missed>>,
+    stale_reads: Option<StaleReads>,
     #[serde(flatten)]
     figures: RowFigures,
     impact: Option<RowImpact>,
@@ -103,6 +107,7 @@ impl From<Observation> for RunLine {
             fails_by_cold_start: run.result.fails_by_cold_start(),
             result: run.result,
             rerun: run.rerun,
+            stale_reads: run.stale_reads,
             is_short: run.is_short,
             figures: run.of_all_clients,
             cost: run.cost,
@@ -129,6 +134,7 @@ impl From<RunLine> for Observation {
             site: line.site,
             result: line.result,
             rerun: line.rerun,
+            stale_reads: line.stale_reads,
             is_short: line.is_short,
             is_assumed: line.is_assumed,
             cost: line.cost,
@@ -149,6 +155,8 @@ impl From<Row> for RowJson {
             cold_start: row.fails_by_cold_start(),
             verdict: row.failures.verdict,
             reason: row.reason,
+            size: row.size,
+            stale_reads: row.stale_reads,
             missed: Some(row.failures.missed),
             figures: row.of_all_clients,
             impact: Some(row.impact).filter(|impact| !impact.is_estimated),
@@ -179,6 +187,8 @@ impl From<RowJson> for Row {
             standing: row.standing.unwrap_or(excuses.standing(row.name, &failures, &Failures::default())),
             failures,
             reason: row.reason,
+            size: row.size,
+            stale_reads: row.stale_reads,
             impact: row.impact.unwrap_or_else(|| row.figures.estimated_impact()),
             of_all_clients: row.figures,
             may_still_fail: row.may_still_fail,
@@ -188,6 +198,30 @@ impl From<RowJson> for Row {
             file: row.file,
             seeds: Vec::new(),
         }
+    }
+}
+
+impl Observation {
+    /// Whether it was made after version 0.1.12, in which the sizes of faults followed the timers.
+    pub(super) fn has_fixed_sizes(&self) -> bool {
+        self.impact.as_ref().is_some_and(|impact| impact.fault_ns.is_some())
+    }
+}
+
+impl RowId {
+    /// Whether version 0.1.12 had this row, with the same fault.
+    pub fn is_as_released(self) -> bool {
+        let resized = ["leader-slow-disk", "leader-busy-disk", "follower-slow-disk"];
+        let added = [
+            "all-slow-disks",
+            "slow-links",
+            "power-cut",
+            "leader-suspended",
+            "leader-slow-clock",
+            "follower-snapshot",
+            "site-link-cut",
+        ];
+        !resized.contains(&self.name()) && !added.contains(&self.name())
     }
 }
 
@@ -209,8 +243,8 @@ impl RunFigures {
         let Finished { drawn, report, .. } = *run;
         let figures = run.of_goal(start);
 
-        let has_broken_off = !report.cut && report.simulated < drawn.plan.duration;
-        let recovery = if has_broken_off || result.missed.contains(&Demand::Recovery) {
+        let has_broken_off = !report.cut && Time::ZERO + report.simulated < drawn.schedule.end;
+        let recovery = if has_broken_off || result.missed.iter().any(Demand::is_of_recovery) {
             Recovery::Never
         } else if figures.downtime == 0 {
             Recovery::Unaffected
@@ -221,7 +255,8 @@ impl RunFigures {
         };
 
         // A run that was ended early would have lost no more.
-        let whole_ns = if report.cut { drawn.schedule.end.since(start).nanos() } else { impact.observed_ns };
+        let planned_ns = if report.cut { drawn.schedule.end.since(start).nanos() } else { 0 };
+        let whole_ns = impact.observed_ns.max(planned_ns);
         Self {
             longest_outage_ns: figures.longest_outage,
             downtime_ns: figures.downtime,

@@ -6,18 +6,23 @@
 //! - A limit to elections holds only where the leader can stay in office.
 //! - One that was written for the times or the results of the scenario's own faults is left out.
 //!
-//! Every run also has to recover.
+//! Every run also has to recover: service has to return, and the members have to catch up.
 
 use super::draw::{Drawn, Stage};
 use super::schedule::Schedule;
+use super::sizes::SLOW_WRITE;
 use serde::{Deserialize, Serialize};
-use squall_core::plan::{Expectation, Moment, Plan, Span, Start};
+use squall_core::plan::{Expectation, Mix, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::Expected;
+use std::iter::repeat;
 
 /// A cluster has recovered if it serves this share. More would accuse one whose links are always poor.
 const RECOVERED: f64 = 0.5;
+
+/// With a smaller share of writes, clients may attempt none in the time for recovery.
+const FEW_WRITES: f64 = 0.4;
 
 /// The period for which error budgets are usually stated.
 const THIRTY_DAYS: Duration = Duration::from_secs(30 * 24 * 3_600);
@@ -40,6 +45,9 @@ pub struct Goal {
     pub kept: Vec<String>,
     pub left_out: Vec<String>,
     has_load: bool,
+    pub(super) has_writers: bool,
+    pub(super) has_readers: bool,
+    pub(super) has_few_writes: bool,
     /// The time that the scenario measures its shares over; zero if it limits no share.
     pub(super) length_for_shares: Duration,
 }
@@ -56,12 +64,18 @@ pub enum Demand {
     Quorum,
     /// Service returns after the faults.
     Recovery,
+    /// Each member catches up after the faults, or is on its way.
+    CatchUp,
     /// Files of version 0.1.12 tell only these two apart.
     Unnamed,
     UnnamedColdStart,
 }
 
 impl Demand {
+    pub(super) const fn is_of_recovery(&self) -> bool {
+        matches!(self, Self::Recovery | Self::CatchUp)
+    }
+
     pub const fn is_of_cold_start(&self) -> bool {
         matches!(self, Self::ColdStart(_) | Self::UnnamedColdStart)
     }
@@ -82,6 +96,7 @@ impl Demand {
             Self::ColdStart(text) => format!("misses {text} with its cold start"),
             Self::Quorum => "loses its quorum".into(),
             Self::Recovery => "does not recover".into(),
+            Self::CatchUp => "leaves a member behind".into(),
             Self::Unnamed | Self::UnnamedColdStart => "misses its goal".into(),
         }
     }
@@ -92,6 +107,11 @@ impl ErrorBudget {
     pub(super) fn left_in_30_days(self, lost: f64) -> u64 {
         self.per_30_days_ns.saturating_sub((THIRTY_DAYS.nanos() as f64 * lost) as u64)
     }
+
+    /// The same as a time in which a further `share` of the service is lost.
+    pub(super) fn time_in_30_days(self, lost: f64, share: f64) -> u64 {
+        ((self.left_in_30_days(lost) as f64 / share) as u64).min(THIRTY_DAYS.nanos())
+    }
 }
 
 impl Goal {
@@ -100,6 +120,7 @@ impl Goal {
             plan.expectations.iter().partition(|expectation| suits_other_faults(**expectation, plan));
         let texts = |all: &[Expectation]| all.iter().map(|one| Expected::text_of(one, plan)).collect();
         let has_load = plan.clients.is_some() && !plan.extras.only_requests;
+        let writes = share_of_writes(plan);
         let shares = expectations.iter().copied().filter(|expectation| limits_share(*expectation));
         let length = |mut expectation: Expectation| match expectation.span_mut() {
             Some(Span::Between(from, to)) => to.since(*from),
@@ -111,6 +132,9 @@ impl Goal {
             left_out: texts(&others),
             expectations,
             has_load,
+            has_writers: has_load && writes > Some(0.0),
+            has_readers: writes.is_some_and(|share| share < 1.0),
+            has_few_writes: has_load && writes < Some(FEW_WRITES),
             length_for_shares,
         }
     }
@@ -172,7 +196,7 @@ impl Goal {
 
     /// The expectations of a run that has its faults, each with what it stands for.
     pub(super) fn of_run(&self, run: &Drawn) -> Vec<(Demand, Expectation)> {
-        let Schedule { healed, recovered, end, .. } = run.schedule;
+        let Schedule { healed, recovered, .. } = run.schedule;
         let own = || self.kept.iter().cloned().zip(self.expectations.iter().copied());
         let mut all: Vec<_> =
             own().filter_map(|(text, one)| Some((Demand::Goal(text), adapted(one, run)?))).collect();
@@ -189,20 +213,38 @@ impl Goal {
 
         // Clients that are tied to a damaged node can't recover, and no cluster could help them.
         let recovery = if self.has_load && !run.leaves_damage() {
-            let during = Span::Between(recovered, end);
+            let during = Span::Between(recovered, run.schedule.end_of_sample());
             Expectation::Availability { at_least: Rate::new(RECOVERED), at_most: None, during }
         } else {
             Expectation::LeaderWithin { bound: recovered.since(healed), after: Moment::At(healed) }
         };
         all.push((Demand::Recovery, recovery));
+
+        // Without writes there is nothing to catch up with. A fresh snapshot makes up for the whole absence.
+        if self.has_writers && !run.leaves_damage() && run.schedule.caught_up().is_some() {
+            let absence = if run.needs_snapshot() { run.schedule.judged } else { run.schedule.long() };
+            let within = run.schedule.catch_up.tolerated_lag(absence);
+            all.push((Demand::CatchUp, Expectation::NoLaggards { within }));
+        }
         all
     }
+}
+
+/// The share of writes among the operations of all clients; none without clients.
+fn share_of_writes(plan: &Plan) -> Option<f64> {
+    let clients = plan.clients.as_ref()?;
+    let of_groups = plan.extras.grouped_clients().map(|(_, group)| group.mix.unwrap_or(clients.mix));
+    let mixes = of_groups.chain(repeat(clients.mix)).take(clients.count as usize);
+
+    let share = |Mix { put, get, cas }| (put + cas) as f64 / (put + get + cas) as f64;
+    Some(mixes.map(share).sum::<f64>() / f64::from(clients.count))
 }
 
 /// What an expectation of the scenario means after the warm-up of a run; none if it does not apply.
 fn adapted(mut expectation: Expectation, run: &Drawn) -> Option<Expectation> {
     let Schedule { start, healed, recovered, end, .. } = run.schedule;
-    let last_fault = (run.plan.faults.len() as u32).checked_sub(1);
+    let last_fault =
+        if run.needs_snapshot() { Some(0) } else { (run.plan.faults.len() as u32).checked_sub(1) };
     let has_short_faults = run.stage != Stage::Long || run.plan.faults.len() > run.modes.len();
 
     if is_defeated_by_test(expectation, run) {
@@ -233,14 +275,32 @@ fn adapted(mut expectation: Expectation, run: &Drawn) -> Option<Expectation> {
         Span::Fault(_) if has_short_faults => Span::Between(start, healed),
         Span::Fault(_) => Span::Fault(last_fault?),
     };
-    Some(expectation)
+    Some(if run.slows_all() { without_speed(expectation, run.schedule) } else { expectation })
+}
+
+/// What is left of an expectation if every operation is slow. Each wait then counts as a short outage, so no
+/// Raft keeps its availability. But it need not have one long outage that takes all the time which that
+/// allows.
+fn without_speed(expectation: Expectation, schedule: Schedule) -> Expectation {
+    let (clients, limit, during) = match expectation {
+        Expectation::Downtime { clients, at_most: Some(limit), during, .. } => (clients, limit, during),
+        Expectation::Availability { at_least: Some(share), during, .. }
+        | Expectation::AvailabilityFor { at_least: Some(share), during, .. } => {
+            let length = if let Span::Between(from, to) = during { to.since(from) } else { schedule.long() };
+            let millis = length.as_secs_f64() * 1e3 * (1.0 - share.as_f64());
+            (expectation.group(), Duration::from_millis(millis.round() as u64), during)
+        }
+        _ => return expectation,
+    };
+    Expectation::Downtime { clients, at_least: None, at_most: Some(limit.max(SLOW_WRITE)), during }
 }
 
 /// Whether the test itself would make any cluster miss an expectation.
 fn is_defeated_by_test(expectation: Expectation, run: &Drawn) -> bool {
     match expectation {
-        // An assumed cost of messages adds to every latency.
-        Expectation::Latency { .. } if run.is_assumed => true,
+        _ if run.test.row().rules_out_service() => expectation.holds().is_none(),
+        // An assumed cost of messages adds to every latency too.
+        Expectation::Latency { .. } if run.is_assumed || run.slows_all() => true,
         Expectation::NoLaggards { .. } | Expectation::Lag { .. } | Expectation::InState { .. } => {
             run.leaves_damage()
         }
@@ -256,7 +316,7 @@ fn covers_cold_start(mut expectation: Expectation) -> bool {
 }
 
 /// Whether an expectation limits a share of the time or of the operations.
-const fn limits_share(expectation: Expectation) -> bool {
+pub(super) const fn limits_share(expectation: Expectation) -> bool {
     use Expectation::{Availability, AvailabilityFor, Latency};
     matches!(expectation, Availability { .. } | AvailabilityFor { .. } | Latency { .. })
 }

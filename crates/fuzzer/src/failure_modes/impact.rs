@@ -2,7 +2,8 @@
 //! place.
 
 use super::draw::Drawn;
-use super::modes::Pattern;
+use super::mode::Pattern;
+use super::sizes::SLOW_WRITE;
 use super::subject::Subject;
 use serde::{Deserialize, Serialize};
 use squall_core::time::{Duration, Time};
@@ -29,6 +30,8 @@ pub(super) struct Impact {
     /// The time after the warm-up, and the service that the clients of the goal lost in it.
     pub(super) observed_ns: u64,
     pub(super) lost_ns: u64,
+    /// The time of the faults; none in results of version 0.1.12.
+    pub(super) fault_ns: Option<u64>,
     pub(super) margin: Margin,
     /// The writes of a sequential caller per 1,000 s, if one was tried.
     pub(super) sequential_rate: Option<u64>,
@@ -45,7 +48,7 @@ pub(super) struct Service {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Margin {
-    /// It kept its leader, and served every operation in time.
+    /// It kept its leader, and served every operation in time. Or its fault can't matter.
     Untouched,
     Disturbed,
     /// It took more than half of a time that the goal allows.
@@ -89,9 +92,20 @@ impl Finished<'_> {
                 .goal
                 .error_budget(self.drawn.schedule)
                 .is_some_and(|budget| lost_ns > budget.per_run_ns / 2);
-        let margin = if is_narrow {
+
+        // Some rows owe less than the goal says.
+        let row = self.drawn.test.row();
+        let is_exempt =
+            row.rules_out_service() || self.drawn.slows_all() && longest_wait < SLOW_WRITE.nanos() / 2;
+
+        // Most runs spare clients that are tied to some nodes, so a few without harm prove little.
+        let has_tied_clients =
+            subject.plan.extras.groups.iter().any(|group| group.beside.is_some() || group.nodes.is_some());
+        let margin = if !subject.can_matter(row) {
+            Margin::Untouched
+        } else if is_narrow && !is_exempt {
             Margin::Narrow
-        } else if has_election || groups.iter().any(|group| group.served_ppb < WHOLE) {
+        } else if has_election || has_tied_clients || groups.iter().any(|group| group.served_ppb < WHOLE) {
             Margin::Disturbed
         } else {
             Margin::Untouched
@@ -106,6 +120,7 @@ impl Finished<'_> {
             is_lasting: self.drawn.leaves_damage(),
             observed_ns: self.end().since(start).nanos(),
             lost_ns,
+            fault_ns: Some(during.length().nanos()),
             margin,
             sequential_rate: None,
         }

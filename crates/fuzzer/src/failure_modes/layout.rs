@@ -32,6 +32,12 @@ pub(super) struct Site {
     pub(super) critical: bool,
 }
 
+impl Site {
+    pub(super) fn is_among(&self, nodes: NodeSet) -> bool {
+        !self.nodes.intersection(nodes).is_empty()
+    }
+}
+
 impl Layout {
     /// The name of a node's site, if there are several sites.
     pub fn site_of_node(&self, node: NodeId) -> Option<&str> {
@@ -65,6 +71,24 @@ impl Layout {
             critical_nodes: voters.iter().filter(|node| is_critical(NodeSet::from_iter([*node]))).collect(),
             sites: if is_only_site { Vec::new() } else { sites.iter().map(site).collect() },
         }
+    }
+
+    /// The nodes of each two sites with members that still form a quorum, with other voters, if they can't
+    /// reach each other.
+    pub(super) fn bridged_pairs(&self) -> Vec<NodeSet> {
+        let members: NodeSet = (1..=self.voters + self.learners).map(NodeId).collect();
+        let sites: Vec<&Site> = self.sites.iter().filter(|site| site.is_among(members)).collect();
+
+        let mut pairs = Vec::new();
+        for (place, one) in sites.iter().enumerate() {
+            for other in sites[place + 1..].iter().filter(|other| !(one.critical && other.critical)) {
+                pairs.push(one.nodes.union(other.nodes));
+            }
+        }
+
+        // Without a voter elsewhere, the cut would only isolate a site.
+        pairs.retain(|pair| (1..=self.voters).any(|voter| !pair.contains(NodeId(voter))));
+        pairs
     }
 
     /// Whether any minority of the voters may fail. Too many witnesses prevent that.

@@ -66,6 +66,12 @@ pub struct FailureMode {
     pub only_informs: bool,
     /// If it passes: the share of runs that may still fail, with 95 % confidence.
     pub may_still_fail: Option<f64>,
+    /// The size and the length of its fault, in words; none without a fault.
+    pub size: Option<String>,
+    /// Whether it fails, and nothing excuses that.
+    pub fails_the_table: bool,
+    /// Whether reads were stale, as the settings allow. That fails only a goal with `Linearizable`.
+    pub had_stale_reads: bool,
 }
 
 impl Fuzzer {
@@ -161,6 +167,9 @@ impl Fuzzer {
             cost: Duration::from_nanos(impact.cost_ns),
             is_degraded: row.is_degraded(),
             only_informs: row.only_informs(),
+            fails_the_table: row.fails_the_table(),
+            had_stale_reads: row.stale_reads.is_some_and(|reads| reads.seen),
+            size: row.size,
             may_still_fail: row.may_still_fail,
             worst_outage: Duration::from_nanos(row.of_all_clients.worst_outage_ns),
             name: row.id.to_string(),

@@ -5,11 +5,16 @@
 //! [`Observation`], with the `impact` of the fault on clients. Each [`Row`] sums up those that were drawn for
 //! it, and has a [`Standing`]. `evidence` chooses the seeds that the rows still need.
 //!
-//! **A failed run is a weakness of the cluster, and never of the test.** A fault takes the quorum only where
-//! the [`Layout`] lets one node or one site take it. An overload may stop any cluster, so only the time after
+//! **A failed run is a weakness of the cluster, and never of the test.** Where no Raft could serve, as in a
+//! power cut, only safety and recovery are judged. An overload may stop any cluster, so only the time after
 //! it is judged.
+//!
+//! **No setting excuses lost data, or shrinks a fault's `sizes`.** Only `stale_reads` may be the user's
+//! choice.
 
 mod capacity;
+mod catch_up;
+mod dice;
 mod draw;
 mod early_end;
 mod evidence;
@@ -18,6 +23,7 @@ mod goal;
 mod impact;
 mod layout;
 mod library;
+mod mode;
 mod modes;
 mod observation;
 mod row;
@@ -25,6 +31,8 @@ mod row_id;
 mod row_impact;
 mod schedule;
 mod sequential;
+mod sizes;
+mod stale_reads;
 mod standing;
 mod subject;
 
@@ -32,11 +40,12 @@ pub use draw::Drawn;
 pub use goal::{Demand, ErrorBudget, Goal, first_scheduled_fault};
 pub use layout::Layout;
 pub use library::{FailureMode, FuzzReport, Fuzzer};
-pub use modes::{Description, Family};
+pub use mode::{Description, Family};
 pub use observation::{Observation, SeedRun};
 pub use row::Row;
 pub use row_id::RowId;
 pub use row_impact::{Course, RowImpact};
 pub use schedule::Schedule;
+pub use stale_reads::StaleReads;
 pub use standing::{Excuse, Excuses, Standing};
-pub use subject::{NotTested, Subject};
+pub use subject::{NotTested, Subject, without_fsync};

@@ -1,85 +1,15 @@
 //! The table of failure modes.
 
-use self::Family::{Overload, Partitions, Unresponsive};
-use super::Layout;
-use squall_core::ids::NodeSet;
+use super::mode::Family::{self, Overload, Partitions, Unresponsive};
+use super::mode::{Aim, Description, Extent, Mode, Pattern};
+use super::sizes::{BUSY_FLUSH, FLOOD_FACTOR, LINK_DELAY, SHARED_FLUSH, SLOW_CLOCK_PPM, SLOW_FLUSH};
 use squall_core::plan::Action::{self, Clog, Crash, Deaf, DiskStall, Mute, Partition, Pause};
 use squall_core::plan::Shape::{self, Isolate};
-use squall_core::plan::Target::{self, Follower, Leader, Rest};
-use squall_core::plan::{Corruption, Edge, Plan};
+use squall_core::plan::Target::{self, All, Follower, Leader, Rest};
+use squall_core::plan::{Corruption, Edge};
 use squall_core::replica::System;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
-
-/// A flood has this many times the requests that a node can take.
-const FLOOD_FACTOR: u64 = 5;
-
-/// One way in which a part of a cluster fails.
-pub struct Mode {
-    /// It begins with the part that fails.
-    pub(super) name: &'static str,
-    pub(super) description: Description,
-    pub(super) extent: Extent,
-    pub(super) pattern: Pattern,
-    pub(super) action: fn(&Aim<'_>) -> Action,
-}
-
-/// What a row tests, for a reader who does not know its name.
-#[derive(Clone, Copy)]
-pub struct Description {
-    pub family: Family,
-    pub sentence: &'static str,
-}
-
-/// A group of similar rows.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Family {
-    Layout,
-    Partitions,
-    Unresponsive,
-    Overload,
-    Corruption,
-    Combinations,
-    NoFault,
-}
-
-/// How much of a cluster a failure takes away.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Extent {
-    /// One node, or some of its links.
-    Node,
-    /// The same, but in a small cluster it would be like another mode.
-    NodeOfMany,
-    Minority,
-    /// A site without which a quorum remains.
-    Site,
-    CriticalNode,
-    CriticalSite,
-    /// The capacity that clients need.
-    Overload,
-}
-
-/// When the action of a mode takes place.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Pattern {
-    Once,
-    /// Several times, each shorter than an election timeout.
-    Briefly,
-    /// Once, and its follower restarts.
-    WithRestart,
-    /// For each voter in turn.
-    InTurn,
-}
-
-/// What a mode needs to know to become an action.
-pub(super) struct Aim<'a> {
-    pub(super) plan: &'a Plan,
-    pub(super) follower: Target,
-    /// The site or the node whose turn it is.
-    pub(super) nodes: NodeSet,
-    /// The longest election timeout.
-    pub(super) timeout: Duration,
-}
 
 pub(super) const CRITICAL_NODE: Mode = mode(
     "critical-node",
@@ -100,7 +30,7 @@ pub(super) const CRITICAL_SITE: Mode = mode(
 pub(super) const LEADER_CRASH: Mode =
     node("leader-crash", Unresponsive, "The leader crashes, and restarts later.", |_| Crash(Leader));
 
-pub(super) static MODES: [Mode; 34] = [
+pub(super) static MODES: [Mode; 41] = [
     CRITICAL_NODE,
     CRITICAL_SITE,
     node("leader-isolated", Partitions, "The leader is cut off from all other nodes.", |_| {
@@ -193,7 +123,7 @@ pub(super) static MODES: [Mode; 34] = [
     node(
         "leader-pause",
         Unresponsive,
-        "The leader freezes, like a suspended virtual machine, and resumes later.",
+        "The leader freezes, as in a long garbage collection, and resumes later.",
         |_| Pause(Leader),
     ),
     node(
@@ -239,23 +169,17 @@ pub(super) static MODES: [Mode; 34] = [
     node("leader-disk-stall", Unresponsive, "The leader's disk stops completing writes.", |_| {
         DiskStall(Leader)
     }),
-    node(
-        "leader-slow-disk",
-        Unresponsive,
-        "Each flush of the leader's disk takes up to an election timeout.",
-        |aim| aim.slow_disk(Leader),
-    ),
-    node(
-        "leader-busy-disk",
-        Unresponsive,
-        "Each flush of the leader's disk takes up to a twentieth of an election timeout.",
-        |aim| aim.busy_disk(Leader),
-    ),
+    node("leader-slow-disk", Unresponsive, "The leader's disk is failing, and flushes very slowly.", |aim| {
+        aim.slow_disk(Leader, SLOW_FLUSH)
+    }),
+    node("leader-busy-disk", Unresponsive, "The leader's disk is busy with other work.", |aim| {
+        aim.slow_disk(Leader, BUSY_FLUSH)
+    }),
     node(
         "follower-slow-disk",
         Unresponsive,
-        "Each flush of one follower's disk takes up to an election timeout.",
-        |aim| aim.slow_disk(aim.follower),
+        "One follower's disk is failing, and flushes very slowly.",
+        |aim| aim.slow_disk(aim.follower, SLOW_FLUSH),
     ),
     node(
         "rolling-restart",
@@ -307,6 +231,51 @@ pub(super) static MODES: [Mode; 34] = [
         |aim| Action::Rot(aim.follower),
     )
     .happening(Pattern::WithRestart),
+    mode(
+        "all-slow-disks",
+        Unresponsive,
+        "The disks of all nodes are slow, as on busy shared storage.",
+        Extent::AllDisks,
+        |aim| aim.slow_disk(All, SHARED_FLUSH),
+    ),
+    mode("slow-links", Partitions, "All links between nodes are congested.", Extent::AllLinks, |_| {
+        Action::Delay { links: Isolate(All), by: LINK_DELAY }
+    }),
+    mode(
+        "power-cut",
+        Unresponsive,
+        "All nodes lose power at once, and restart together.",
+        Extent::AllNodes,
+        |_| Crash(All),
+    ),
+    node(
+        "leader-suspended",
+        Unresponsive,
+        "The leader and its clock stop, like a suspended virtual machine. A reader gets to it first.",
+        |_| Action::Suspend(Leader),
+    )
+    .happening(Pattern::WithReader),
+    node(
+        "leader-slow-clock",
+        Partitions,
+        "The leader is cut off while its clock runs slow. A reader stays with it.",
+        |_| Action::Drift { nodes: Leader, ppm: SLOW_CLOCK_PPM },
+    )
+    .happening(Pattern::WithReader),
+    node(
+        "follower-snapshot",
+        Unresponsive,
+        "One follower is down until the log is compacted, and returns by snapshot.",
+        |aim| Crash(aim.follower),
+    )
+    .happening(Pattern::BySnapshot),
+    mode(
+        "site-link-cut",
+        Partitions,
+        "Two sites and their clients can't reach each other. Both still reach the other sites.",
+        Extent::TwoSites,
+        |aim| aim.cut_between_sites(),
+    ),
 ];
 
 const fn mode(
@@ -328,69 +297,33 @@ const fn node(
     mode(name, family, sentence, Extent::Node, action)
 }
 
-impl Mode {
-    const fn happening(self, pattern: Pattern) -> Self {
-        Self { pattern, ..self }
-    }
-
-    /// Whether the leader keeps a healthy quorum, so that no election is needed.
-    pub(super) fn spares_leader(&self) -> bool {
-        self.name.starts_with("follower-") || self.name.starts_with("link-")
-    }
-}
-
-impl Family {
-    pub const fn title(self) -> &'static str {
-        match self {
-            Self::Layout => "Single points of failure",
-            Self::Partitions => "Partitions",
-            Self::Unresponsive => "Unresponsive peers",
-            Self::Overload => "Overload",
-            Self::Corruption => "Corruption",
-            Self::Combinations => "Combinations",
-            Self::NoFault => "Normal operation",
-        }
-    }
-}
-
-impl Extent {
-    /// The setting that a scenario lacks for such a failure; none if it can be tested.
-    pub(super) fn lacks(self, plan: &Plan, layout: &Layout) -> Option<&'static str> {
-        match self {
-            Self::Node if plan.cluster.voters < 3 => Some("3 `voters`"),
-            Self::NodeOfMany | Self::Minority if plan.cluster.voters < 5 => Some("5 `voters`"),
-            Self::Node | Self::NodeOfMany if layout.tolerated_failures == 0 => Some("fewer witnesses"),
-            Self::Minority if !layout.tolerates_any_minority() => Some("fewer witnesses"),
-            Self::Site if layout.sites.iter().all(|site| site.critical) => {
-                Some("a minority in `network.sites`")
-            }
-            _ => None,
-        }
-    }
-}
-
 impl Aim<'_> {
     /// Some cuts and some of the times between them are shorter than an election timeout, and some longer.
     fn flapping(&self, target: Target) -> Action {
-        let time = Distribution::Uniform(self.part_of_timeout(4), self.timeout.saturating_mul(2));
+        let time = Distribution::Uniform(
+            Duration::from_nanos(self.timeout.nanos().div_ceil(4)),
+            self.timeout.saturating_mul(2),
+        );
         Action::Flap { shape: Isolate(target), down: time, up: time }
     }
 
-    /// Some flushes are short enough for a leader to stay in office, and some are not.
-    fn slow_disk(&self, target: Target) -> Action {
-        Action::SlowDisk { target, flush: Distribution::Uniform(self.part_of_timeout(10), self.timeout) }
-    }
-
-    /// No flush is long enough for an election, so a slow leader stays in office.
-    fn busy_disk(&self, target: Target) -> Action {
+    /// The fault replaces a disk's latency, and must not speed up one that is slower anyway.
+    fn slow_disk(&self, target: Target, flush: Distribution) -> Action {
+        let usual = self.plan.cluster.flush.min();
         Action::SlowDisk {
             target,
-            flush: Distribution::Uniform(self.part_of_timeout(100), self.part_of_timeout(20)),
+            flush: Distribution::Uniform(flush.min().max(usual), flush.max().max(usual)),
         }
     }
 
-    fn part_of_timeout(&self, parts: u64) -> Duration {
-        Duration::from_nanos(self.timeout.nanos().div_ceil(parts))
+    fn cut_between_sites(&self) -> Action {
+        let first = self.sites.iter().find(|site| site.is_among(self.nodes)).expect("a site").nodes;
+        let mut edges = Vec::new();
+        for from in first.iter().map(Target::Node) {
+            let second = self.nodes.iter().filter(|node| !first.contains(*node));
+            edges.extend(second.map(|to| Edge { from, to: Target::Node(to), one_way: false }));
+        }
+        Partition(Shape::Cut(edges))
     }
 }
 

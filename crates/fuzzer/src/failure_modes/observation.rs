@@ -6,6 +6,7 @@ use super::format::{RunFigures, RunLine};
 use super::goal::Demand;
 use super::impact::{Finished, Impact};
 use super::row_id::RowId;
+use super::stale_reads::StaleReads;
 use super::standing::{Failures, Missed};
 use crate::run::one::Options;
 use crate::run::repeat;
@@ -30,11 +31,12 @@ pub struct Observation {
     pub row: RowId,
     /// The modes of the faults that began.
     pub modes: Vec<RowId>,
-    /// The site that was lost, if any.
+    /// The site that was lost, or the two that were cut apart.
     pub(super) site: Option<String>,
     pub result: RunResult,
     /// If it failed: the result of the same seed without faults.
     pub(super) rerun: Option<RunResult>,
+    pub(super) stale_reads: Option<StaleReads>,
     /// Whether the fault was short. Such a run can fail, but says nothing about the typical outage.
     pub(super) is_short: bool,
     /// Whether the run had an assumed capacity.
@@ -146,7 +148,7 @@ impl Subject {
         let mut report = run.bare_report();
         let end = Time::ZERO + report.simulated;
         if repeat::is_repeated(seed, seed) {
-            let until = report.cut.then_some(end);
+            let until = run.until();
             report = repeat::repeat(report, &drawn.plan, (true, false), &|| Options {
                 until,
                 ..Options::default()
@@ -178,10 +180,11 @@ impl Subject {
         Observation {
             row: drawn.test.row(),
             modes,
-            site: self.site_of(drawn.test).map(str::to_owned),
+            site: self.place_of(drawn.test),
             of_all_clients: RunFigures::new(run, &result, &impact, start, is_short),
             result,
             rerun: None,
+            stale_reads: StaleReads::of_run(report),
             is_short: is_short || lacks_fault,
             is_assumed: drawn.is_assumed,
             cost: report.events,

@@ -2,11 +2,12 @@
 
 use super::Subject;
 use super::format::{RowFigures, RowJson};
-use super::goal::{Demand, ErrorBudget};
+use super::goal::Demand;
 use super::impact::Margin;
 use super::observation::Observation;
 use super::row_id::RowId;
 use super::row_impact::{Course, Normal, RowImpact};
+use super::stale_reads::StaleReads;
 use super::standing::{Excuse, Excuses, Failures, Standing};
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
@@ -20,12 +21,16 @@ use std::cmp::Reverse;
 #[serde(from = "RowJson", into = "RowJson")]
 pub struct Row {
     pub id: RowId,
+    /// The size and the length of its fault, in words. None without a fault, and in tables up to version
+    /// 0.1.12.
+    pub size: Option<String>,
     pub runs: u64,
     pub failed: u64,
     pub failures: Failures,
     pub standing: Standing,
     /// The reason for the verdict of the worst run.
     pub reason: Option<String>,
+    pub stale_reads: Option<StaleReads>,
     pub impact: RowImpact,
     pub of_all_clients: RowFigures,
     /// If it passes: the share of runs that may still fail, with 95 % confidence.
@@ -50,7 +55,7 @@ struct Context<'a> {
     excuses: &'a Excuses,
     calm: Failures,
     normal: Normal,
-    budget: Option<ErrorBudget>,
+    subject: &'a Subject,
 }
 
 impl FailuresByRow {
@@ -82,7 +87,7 @@ impl Subject {
             excuses,
             calm: failures.get(RowId::NoFault).cloned().unwrap_or_default(),
             normal: Normal::new(runs),
-            budget: self.goal.error_budget(self.schedule),
+            subject: self,
         };
 
         let mut rows = Vec::new();
@@ -92,7 +97,7 @@ impl Subject {
         }
         rows.sort_by_key(|row| {
             let weakness = row.is_weak().then_some((row.verdict(), !row.failures.is_assumed, row.is_calm()));
-            Reverse((weakness, row.impact.course, row.impact.worst_outage_ns))
+            Reverse((weakness, !row.id.rules_out_service(), row.impact.course, row.impact.worst_outage_ns))
         });
         rows
     }
@@ -142,9 +147,12 @@ impl Row {
         let standing = context.excuses.standing(id, &failures, &context.calm);
         let passes = all.iter().filter(|run| run.result.verdict == RunVerdict::Pass).count() as u64;
         let of_all_clients = RowFigures::new(&all, &long)?;
-        let impact = RowImpact::new(&all, &long, &context.normal, context.budget);
+        let budget = context.subject.goal.error_budget(context.subject.schedule);
+        let impact = RowImpact::new(&all, &long, &context.normal, budget);
         Some(Self {
             id,
+            size: context.subject.size_of(id).filter(|_| worst.has_fixed_sizes()),
+            stale_reads: all.iter().filter_map(|run| run.stale_reads.clone()).max(),
             runs: all.len() as u64,
             failed: all.iter().filter(|run| run.failed()).count() as u64,
             failures,
@@ -213,14 +221,33 @@ impl Row {
         !self.sites.is_empty() && self.sites.iter().all(|lost| lost != site)
     }
 
+    /// What its fault takes away at one of its `sites`.
+    pub(super) fn lost(&self, place: &str) -> String {
+        if self.id.takes_site() { format!("site {place}") } else { format!("the link between sites {place}") }
+    }
+
+    /// Whether service returned in all its runs, but a member did not catch up in some.
+    pub fn leaves_member_behind(&self) -> bool {
+        self.failures.count(&Demand::CatchUp) > 0 && self.failures.count(&Demand::Recovery) == 0
+    }
+
     /// Whether it meets the goal, although normal service does not return while its fault lasts.
     pub fn is_degraded(&self) -> bool {
-        self.standing == Standing::Passes && self.impact.course >= Course::Degraded
+        self.standing == Standing::Passes
+            && self.impact.course >= Course::Degraded
+            && !self.id.rules_out_service()
     }
 
     /// The plan of its worst run, for the `subject` of its table or for a `variant` of that.
     pub fn worst_run(&self, subject: &Subject, variant: &Subject) -> Plan {
-        subject.draw_for(variant, self.seeds[0], subject.schedule.covering(variant.schedule)).plan
+        subject
+            .draw_for(variant, self.seeds[0], subject.schedule.covering(variant.schedule))
+            .whole_run(self.may_fail_late())
+    }
+
+    /// Whether a run may have failed only in the time that members get to catch up.
+    pub fn may_fail_late(&self) -> bool {
+        self.verdict() > RunVerdict::Expectation || self.failures.count(&Demand::CatchUp) > 0
     }
 
     pub fn is_of_pairs(&self) -> bool {
@@ -249,7 +276,7 @@ impl Row {
     pub fn failure(&self) -> String {
         let mut reason = self.reason.clone().unwrap_or_default();
         if let Some(site) = self.sites.first() {
-            reason += &format!(" when site {site} is lost");
+            reason += &format!(" when {} is lost", self.lost(site));
         }
         if let [first, second] = self.pair[..] {
             reason += &format!(" with {first} and {second}");
@@ -264,6 +291,8 @@ impl Row {
             format!("It misses {reason}, and so do the same seeds without a fault")
         } else if self.failures.count(&Demand::Recovery) > 0 {
             format!("Its worst run does not recover, and misses {reason}")
+        } else if self.leaves_member_behind() {
+            format!("A member never catches up, so the cluster tolerates fewer failures. It misses {reason}")
         } else {
             format!("It misses {reason}")
         }

@@ -1,6 +1,7 @@
 //! The identifiers of a table's rows.
 
-use super::modes::{Description, Extent, Family, MODES, Mode};
+use super::mode::{Description, Extent, Family, Mode};
+use super::modes::{LEADER_CRASH, MODES};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -15,6 +16,9 @@ pub enum RowId {
 }
 
 impl RowId {
+    /// The row of a plain failover.
+    pub const LEADER_CRASH: Self = Self::Single(&LEADER_CRASH);
+
     /// All rows that a table can have.
     pub fn all() -> impl Iterator<Item = Self> {
         MODES.iter().map(Self::Single).chain([Self::TwoFaults, Self::NoFault])
@@ -44,6 +48,11 @@ impl RowId {
                 sentence: "Two faults that the cluster survives alone come together, or one after the other.",
             },
         }
+    }
+
+    /// Whether no Raft could serve all its clients, so that it is judged on safety and recovery only.
+    pub fn rules_out_service(self) -> bool {
+        matches!(self, Self::Single(mode) if mode.has_reader() || mode.extent == Extent::AllNodes)
     }
 
     /// Whether its fault takes a whole site away.

@@ -35,7 +35,7 @@ pub enum Course {
     Degraded,
     /// There was little or no service until the fault ended.
     Down,
-    /// Service was not back by the end of the run.
+    /// Service was not back by the end of the run, or a member was left behind.
     Never,
 }
 
@@ -56,6 +56,8 @@ pub struct RowImpact {
     pub cost_ns: u64,
     /// How many such failures the goal allows in 30 days; none without a goal of availability, or a cost.
     pub allowed_in_30_days: Option<u64>,
+    /// If service stays poor while the fault lasts: for how long the goal allows the fault in 30 days.
+    pub allowed_in_30_days_ns: Option<u64>,
     /// The share of its usual rate that a sequential caller keeps while the fault lasts, if one was tried.
     pub sequential_share: Option<f64>,
     /// The longest outage and the availability in each of the first runs, by which tables are compared.
@@ -155,6 +157,11 @@ impl RowImpact {
         let cost_ns = (mean_of(&impacts, |run| Some(run.lost_ns))? - lost_anyway).max(0.0) as u64;
         let sequential_rates = mean_of(&impacts, |run| run.sequential_rate).zip(normal.sequential_rate);
 
+        // Such a failure costs more the longer it lasts, and its length is only the choice of the test.
+        let is_lasting = matches!(course, Course::Degraded | Course::Down) && cost_ns > 0;
+        let share_lost = mean_of(&impacts, |run| run.fault_ns).map(|fault| (cost_ns as f64 / fault).min(1.0));
+        let lasting = budget.zip(share_lost).filter(|_| is_lasting);
+
         Some(Self {
             typical_outage_ns: median(&sorted(impacts.iter().map(|run| run.outage_ns)))?,
             worst_outage_ns: worst.outage_ns,
@@ -173,6 +180,7 @@ impl RowImpact {
                 Course::Never => budget.map(|_| 0),
                 _ => budget.and_then(|budget| budget.left_in_30_days(normal.lost).checked_div(cost_ns)),
             },
+            allowed_in_30_days_ns: lasting.map(|(budget, share)| budget.time_in_30_days(normal.lost, share)),
             outages_ns: impacts.iter().take(KEPT_OUTAGES).map(|run| run.outage_ns).collect(),
             served_ppb: impacts.iter().take(KEPT_OUTAGES).map(|run| run.during.served_ppb).collect(),
             sequential_share: sequential_rates.map(|(rate, usual)| (rate / usual).min(1.0)),

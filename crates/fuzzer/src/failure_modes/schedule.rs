@@ -1,9 +1,10 @@
 //! When the faults of a run begin and end.
 //!
 //! ```text
-//! 0 -- warm-up -- start -- faults -- healed -- recovery -- recovered -- judged -- end
+//! 0 -- warm-up -- start -- faults -- healed -- recovery -- recovered -- judged -- end -- catching up
 //! ```
 
+use super::catch_up::{CatchUp, highest_loss};
 use super::goal::Goal;
 use squall_core::plan::{Arrival, Plan};
 use squall_core::time::{Duration, Time};
@@ -21,6 +22,11 @@ const TIMEOUTS_OF_TURN: u64 = 4;
 /// ask.
 const FEWEST_OPERATIONS: u64 = 20;
 
+/// Where messages are lost without a fault, recovery is judged over this many periods, and this many waits of
+/// a client that can do nothing else meanwhile.
+const PERIODS_WITH_LOSS: u64 = 4;
+const STALLS_WITH_LOSS: u64 = 12;
+
 /// The times that all runs of a scenario share.
 #[derive(Clone, Copy, Debug)]
 pub struct Schedule {
@@ -36,6 +42,9 @@ pub struct Schedule {
     pub(super) end: Time,
     /// A period of this length shows whether the cluster serves.
     pub(super) judged: Duration,
+    /// In a shorter period, a few lost messages could look like a cluster that has not recovered.
+    sample_with_loss: Duration,
+    pub(super) catch_up: CatchUp,
 }
 
 impl Schedule {
@@ -61,7 +70,21 @@ impl Schedule {
         let end = (recovered + judged).max(start + goal.length_for_shares);
         let shortest_timeout =
             plan.machines().map(|machine| machine.raft.election_timeout.0).min().unwrap_or_default();
-        Self { timeout, shortest_timeout, start, healed: start + long, recovered, end, judged }
+        let with_loss =
+            judged.saturating_mul(PERIODS_WITH_LOSS).max(clients.stall.saturating_mul(STALLS_WITH_LOSS));
+        let sample_with_loss = if has_background_loss(plan) { with_loss } else { Duration::ZERO };
+        let catch_up = CatchUp::new(plan, long, timeout);
+        Self {
+            timeout,
+            shortest_timeout,
+            start,
+            healed: start + long,
+            recovered,
+            end,
+            judged,
+            sample_with_loss,
+            catch_up,
+        }
     }
 
     /// A schedule that is as hard as both, so that two clusters can meet the same faults. On their own
@@ -81,13 +104,42 @@ impl Schedule {
             recovered,
             end: (recovered + judged).max(start + longer(|schedule| schedule.end.since(schedule.start))),
             judged,
+            sample_with_loss: self.sample_with_loss.max(other.sample_with_loss),
+            catch_up: self.catch_up.covering(other.catch_up),
         }
     }
 
     /// The schedule with enough time for this many nodes to restart in turn.
     pub(super) fn with_turns(self, nodes: u32) -> Self {
-        let healed =
-            self.healed.max(self.start + self.timeout.saturating_mul(TIMEOUTS_OF_TURN * u64::from(nodes)));
+        self.healed_at(
+            self.healed.max(self.start + self.timeout.saturating_mul(TIMEOUTS_OF_TURN * u64::from(nodes))),
+        )
+    }
+
+    /// The schedule in which the transfer of a snapshot belongs to the fault.
+    pub(super) fn with_transfer(self) -> Self {
+        self.healed_at(self.healed + self.catch_up.transfer)
+    }
+
+    /// The schedule of a run with a fault of this length, after which only the recovery is judged.
+    pub(super) fn with_fault_of(self, length: Duration) -> Self {
+        let healed = self.start + length;
+        let recovered = healed + self.recovered.since(self.healed);
+        Self { healed, recovered, end: recovered + self.judged, ..self }
+    }
+
+    /// The end of the period that shows whether service has returned.
+    pub(super) fn end_of_sample(self) -> Time {
+        self.end.max(self.recovered + self.sample_with_loss)
+    }
+
+    /// When all members have to have caught up, or to be on their way; none if no run can wait for that.
+    pub(super) fn caught_up(self) -> Option<Time> {
+        let time_to_gain = Duration::from_nanos(self.long().nanos() / 2) + self.judged;
+        Some(self.end_of_sample().max(self.healed + self.catch_up.patience()? + time_to_gain))
+    }
+
+    fn healed_at(self, healed: Time) -> Self {
         let recovered = self.recovered + healed.since(self.healed);
         Self { healed, recovered, end: self.end.max(recovered + self.judged), ..self }
     }
@@ -107,6 +159,8 @@ struct Habits {
     longest_absence: Duration,
     /// The time in which they begin [`FEWEST_OPERATIONS`].
     sample: Duration,
+    /// For how long a lost message keeps one from asking.
+    stall: Duration,
 }
 
 impl Habits {
@@ -115,12 +169,20 @@ impl Habits {
         let (Arrival::OpenLoop { mean: pause } | Arrival::ClosedLoop { think: pause }) = clients.arrival;
         let cool_down = clients.breaker.map_or(Duration::ZERO, |breaker| breaker.cool_down);
         let between_operations = pause.nanos() / u64::from(clients.count.max(1));
+        let wait_for_node = clients.retry_after.unwrap_or(clients.timeout);
+        let is_closed_loop = matches!(clients.arrival, Arrival::ClosedLoop { .. });
         Self {
-            wait_for_node: clients.retry_after.unwrap_or(clients.timeout),
+            wait_for_node,
+            stall: if is_closed_loop { wait_for_node } else { Duration::ZERO },
             longest_absence: clients.timeout.saturating_add(cool_down),
             sample: Duration::from_secs(
                 between_operations.saturating_mul(FEWEST_OPERATIONS).div_ceil(1_000_000_000),
             ),
         }
     }
+}
+
+/// Whether messages are lost without any fault.
+pub(super) fn has_background_loss(plan: &Plan) -> bool {
+    highest_loss(plan).max(plan.network.clients.loss.as_f64()) > 0.0
 }

@@ -16,7 +16,7 @@ impl Drawn {
     /// The writes per 1,000 s that such a caller completes while the faults of this run last; none unless the
     /// cluster is like a real system.
     pub(super) fn sequential_rate(&self) -> Option<u64> {
-        self.plan.extras.system?;
+        self.plan.extras.system.filter(|_| !self.test.row().rules_out_service())?;
         let clients = self.plan.clients.clone()?;
         let caller = Clients {
             count: 1,

@@ -1,16 +1,20 @@
 //! A scenario without its faults, and the failures that can be tested with it.
 
 use super::capacity::assumed_cost;
+use super::catch_up::LONGEST_TRANSFER;
 use super::goal::Goal;
 use super::layout::Layout;
-use super::modes::{Aim, CRITICAL_NODE, CRITICAL_SITE, Extent, MODES, Mode};
+use super::mode::{Extent, Mode, Pattern};
+use super::modes::{CRITICAL_NODE, CRITICAL_SITE, MODES};
 use super::row::Row;
 use super::row_id::RowId;
 use super::schedule::Schedule;
+use super::stale_reads::may_be_stale;
 use serde::{Deserialize, Serialize};
-use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Implementation, Plan, Target};
+use squall_core::ids::NodeSet;
+use squall_core::plan::{Action, End, Fault, Implementation, Integrity, Plan, Start, Target};
 use squall_core::time::{Duration, Time};
+use squall_judges::report::RunVerdict;
 use squall_language::{adapters, scenario};
 
 /// The cluster under test.
@@ -77,6 +81,7 @@ impl Subject {
         plan.names.clear();
         plan.expectations.clear();
         plan.extras.premises.clear();
+        plan.extras.strict.safety = true;
 
         // The clients of a site run beside its first node, but must not be cut off with that node alone.
         let sites = scenario::sites(text);
@@ -129,9 +134,11 @@ impl Subject {
     pub fn not_tested_in(&self, rows: &[Row]) -> Vec<NotTested> {
         let mut not_tested = self.not_tested.clone();
         for test in self.tests.iter().filter(|test| test.row() != RowId::NoFault) {
-            let lacking = match (rows.iter().find(|row| row.id == test.row()), self.site_of(*test)) {
+            let lacking = match (rows.iter().find(|row| row.id == test.row()), self.place_of(*test)) {
                 (None, _) => test.row().to_string(),
-                (Some(row), Some(site)) if row.lacks_site(site) => format!("the loss of site {site}"),
+                (Some(row), Some(site)) if row.lacks_site(&site) => {
+                    format!("the loss of {}", row.lost(&site))
+                }
                 _ => continue,
             };
             if not_tested.iter().all(|known| known.name != lacking) {
@@ -141,12 +148,41 @@ impl Subject {
         not_tested
     }
 
-    /// The name of the site that a test takes away, if any.
-    pub(super) fn site_of(&self, test: Test) -> Option<&str> {
-        let Test::Single(Mode { extent: Extent::Site | Extent::CriticalSite, .. }, nodes) = test else {
+    /// What the scenario lacks to be safe in this row, as advice; none if no setting explains its verdict.
+    pub fn missing_defence(&self, row: &Row) -> Option<&'static str> {
+        if row.verdict() != RunVerdict::Safety || row.size.is_none() && !row.is_calm() {
             return None;
+        }
+
+        let run = row.worst_run(self, self);
+        let corrupts = run.actions().any(|action| matches!(action, Action::Corrupt { .. }));
+        if corrupts && run.cluster.integrity == Integrity::Unchecked {
+            Some("Messages need a checksum: set `integrity: Crc32c`")
+        } else if without_fsync(&run).next().is_some() {
+            Some("Writes need to be durable: turn fsync on, and remove the fault `LoseFlush`")
+        } else {
+            run.initial_members_differ().then_some("All nodes need to start with the same `voters`")
+        }
+    }
+
+    /// Whether a row can show anything that others don't. A reader finds nothing if a quorum confirms reads.
+    pub fn can_matter(&self, row: RowId) -> bool {
+        !matches!(row, RowId::Single(mode) if mode.has_reader()) || may_be_stale(&self.plan)
+    }
+
+    /// The names of the sites that a test takes away, or cuts apart.
+    pub(super) fn sites_of(&self, test: Test) -> Vec<&str> {
+        let Test::Single(Mode { extent: Extent::Site | Extent::CriticalSite | Extent::TwoSites, .. }, nodes) =
+            test
+        else {
+            return Vec::new();
         };
-        self.layout.sites.iter().find(|site| site.nodes == nodes).map(|site| &*site.name)
+        self.layout.sites.iter().filter(|site| site.is_among(nodes)).map(|site| &*site.name).collect()
+    }
+
+    /// The same in words, if there are any.
+    pub(super) fn place_of(&self, test: Test) -> Option<String> {
+        Some(self.sites_of(test).join(" and ")).filter(|names| !names.is_empty())
     }
 
     /// Whether all clients run beside these nodes.
@@ -179,6 +215,9 @@ impl Subject {
             None => self.tests.extend([Test::AfterElection, Test::Pair]),
         }
 
+        if self.schedule.caught_up().is_none() {
+            self.not_tested.push(NotTested { name: "catching up".into(), needs: quicker_snapshots() });
+        }
         if let Some(site) =
             self.layout.sites.iter().find(|site| !site.critical && self.has_all_clients(site.nodes))
         {
@@ -198,21 +237,49 @@ impl Subject {
             }
             Extent::CriticalSite => sites(true),
             Extent::Site => sites(false),
+            Extent::TwoSites => self.layout.bridged_pairs(),
             _ => vec![NodeSet::EMPTY],
         }
     }
 
     /// What the scenario or its implementation lacks for a mode.
-    fn lacks(&self, mode: &Mode) -> Option<String> {
+    fn lacks(&self, mode: &'static Mode) -> Option<String> {
         if let Some(setting) = mode.extent.lacks(&self.plan, &self.layout) {
             return Some(setting.into());
         }
 
-        let nodes = NodeSet::from_iter([NodeId(1)]);
-        let aim =
-            Aim { plan: &self.plan, follower: Target::Follower(1), nodes, timeout: self.schedule.timeout };
-        let faults = vec![mode.fault(&aim, self.schedule.start..self.schedule.healed)];
-        let feature = adapters::unexpressed(&Plan { faults, ..self.plan.clone() }).into_iter().next()?;
+        match mode.pattern {
+            Pattern::BySnapshot if self.plan.cluster.raft.snapshot_every.is_none() => {
+                return Some("`snapshot_every`".into());
+            }
+            Pattern::BySnapshot if !self.goal.has_writers => return Some("clients that write".into()),
+            Pattern::BySnapshot if self.schedule.caught_up().is_none() => return Some(quicker_snapshots()),
+            _ if mode.has_reader() && !self.goal.has_readers => return Some("clients that read".into()),
+            _ => {}
+        }
+
+        let run = self.draw_test(Test::Single(mode, *self.targets(mode).first()?), 0, self.schedule).plan;
+        let feature =
+            adapters::unexpressed(&Plan { faults: run.faults, ..self.plan.clone() }).into_iter().next()?;
         Some(format!("an implementation with `{}`", feature.switch))
     }
+}
+
+/// The faults that are in truth a setting: `squall from` writes one for servers that never call fsync.
+pub fn without_fsync(plan: &Plan) -> impl Iterator<Item = &Fault> {
+    let end = Time::ZERO + plan.duration;
+    plan.faults.iter().filter(move |fault| {
+        let is_permanent = match (fault.start, fault.end) {
+            (_, End::Never) => true,
+            (_, End::Until(until)) => until >= end,
+            (Start::At(start), End::For(length)) => start + length >= end,
+            _ => false,
+        };
+        is_permanent
+            && matches!(fault.action, Action::LoseFlush(Target::All | Target::Node(_) | Target::Nodes(_)))
+    })
+}
+
+fn quicker_snapshots() -> String {
+    format!("snapshots that arrive within {LONGEST_TRANSFER}")
 }

@@ -160,6 +160,11 @@ impl<'plan> JudgedRun<'plan> {
         Self::new(plan, judges, ended, &Options { until, ..Options::default() })
     }
 
+    /// The time at which it was ended on purpose, if it was.
+    pub(crate) const fn until(&self) -> Option<Time> {
+        self.options.until
+    }
+
     fn of_plan(
         plan: Cow<'plan, Plan>,
         judges: Judges,

@@ -147,7 +147,7 @@ impl History<'_> {
                 format!(
                     "{} had yet {} after {clause}",
                     nodes_of([stretch.channel]),
-                    self.to_catch_up(&stretch)
+                    self.to_catch_up(stretch)
                 )
             }
             _ => clause,

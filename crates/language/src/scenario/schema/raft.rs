@@ -64,6 +64,7 @@ struct QuirkFields {
     /// Whether a leader compacts no entry that a member still lacks, even one that is down.
     keep_log_for_followers: bool,
     /// Whether a leader compacts entries that a follower will need after the snapshot that it is being sent.
+    /// Otherwise it keeps up to four times `snapshot_every` of them.
     compact_during_transfers: bool,
     /// How many snapshots a leader begins to send to one follower. If that needs another, it gets only
     /// heartbeats until the next leader.
