@@ -8,7 +8,9 @@ use squall_core::plan::{Measure, Plan};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
-use squall_judges::report::{Announced, ComparableService, Metrics, RoundCounts, RoundResult, Rounds};
+use squall_judges::report::{
+    Announced, ComparableService, Metrics, RoundCounts, RoundResult, Rounds, Succession,
+};
 
 /// Shares are in parts of this.
 const BILLION: u128 = 1_000_000_000;
@@ -54,6 +56,7 @@ impl Watch {
                 began: None,
                 has_ended: false,
                 announced: None,
+                resumed: None,
             })),
             Measure::Availability => Measurement::Availability {
                 plan: Box::new(plan.clone()),
@@ -197,6 +200,8 @@ struct ElectionAfterFault {
     has_ended: bool,
     /// The last leader that took or resumed its office after the fault, and that all members heard from.
     announced: Option<Announced>,
+    /// When the old leader was heard again after the fault.
+    resumed: Option<Time>,
 }
 
 impl ElectionAfterFault {
@@ -211,22 +216,40 @@ impl ElectionAfterFault {
             _ => {}
         }
 
+        // Members may hear a leader that gets none of their answers. That takes a while to show.
+        let patience = self.plan.cluster.raft.election_timeout.1.saturating_mul(2);
+        if self.resumed.is_some_and(|resumed| record.time > resumed + patience) {
+            if self.election(record.time).is_none() {
+                return true;
+            }
+            self.resumed = None;
+        }
+
         let Some((began, announced)) = self.began.zip(self.metrics.announced()) else { return false };
         if announced.led <= began || self.announced.replace(announced) == Some(announced) {
             return false;
         }
-        match self.metrics.succession_after(began, &self.plan, record.time) {
+        match self.election(record.time) {
             Some(election) => !election.is_unfinished() && election.to <= announced.led,
             // The old leader is back. It has survived the fault unless that goes on.
-            None => self.has_ended,
+            None => {
+                self.resumed = self.resumed.or(self.has_ended.then_some(record.time));
+                false
+            }
         }
     }
 
+    /// The election that the fault led to, in a run that ends at this time.
+    fn election(&self, end: Time) -> Option<Succession> {
+        let first = self.metrics.succession_after(self.began?, &self.plan, end)?;
+        self.resumed.is_none_or(|resumed| first.from < resumed).then_some(first)
+    }
+
     fn values(&self, is_done: bool, end: Time) -> Vec<Option<u64>> {
-        let election = self.began.and_then(|began| self.metrics.succession_after(began, &self.plan, end));
+        let election = self.election(end);
         let interruptions = self.began.map(|began| {
             let record = self.metrics.election_record(&self.plan, end);
-            let until = election.map_or(end, |election| election.from);
+            let until = election.map_or(self.resumed.unwrap_or(end), |election| election.from);
             record.interruptions.iter().filter(|period| began < period.to && period.from < until).count()
                 as u64
         });

@@ -148,3 +148,15 @@ fn pauses_that_cause_no_election_add_no_failover() {
         assert_eq!(with.interruptions.len(), 4, "seed {seed}");
     }
 }
+
+#[test]
+fn a_study_counts_the_failover_of_a_leader_that_was_heard_again_but_not_followed() {
+    let text = r#"(format: 1, name: "drawn", duration: "10s", clients: (count: 2, arrival: OpenLoop(rate: 20)),
+        cluster: (voters: 4, spares: 1, raft: (election_timeout: ("400ms", "800ms"))),
+        network: (default: (latency: ("8ms", "12ms"))),
+        faults: [(at: "3s", for: "200ms", do: Partition(isolate: Leader)),
+            (at: "3100ms", for: "2s", do: Corrupt(links: Leader, rate: 0.9, kind: BitFlip(1, 2)))])"#;
+    let cell =
+        Cell { values: Vec::new(), plan: crate::common::plan(text), measure: Measure::Election { after: 0 } };
+    assert_eq!(trial(&cell, 8_810_014).expect("no panic").values[9], Some(1));
+}
