@@ -79,8 +79,8 @@ impl Difference {
         let is_resolved = |row: &RowId| row.is_about_layout() && (!row.takes_site() || tests_sites);
 
         // No pair may be left whose modes both pass alone.
-        let owed = old.rows.iter().filter(|row| counts(row) && !row.is_of_pairs());
-        let untested = owed.filter(|row| !new.row(row.id).is_some_and(counts));
+        let tested = old.rows.iter().filter(|row| counts(row) && !row.is_of_pairs());
+        let untested = tested.filter(|row| !new.row(row.id).is_some_and(counts));
         let (resolved, missing) = untested.map(|row| row.id).partition(is_resolved);
 
         Self {

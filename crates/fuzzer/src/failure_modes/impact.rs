@@ -93,7 +93,7 @@ impl Finished<'_> {
                 .error_budget(self.drawn.schedule)
                 .is_some_and(|budget| lost_ns > budget.per_run_ns / 2);
 
-        // Some rows owe less than the goal says.
+        // Some rows have to meet only a part of the goal.
         let row = self.drawn.test.row();
         let is_exempt =
             row.rules_out_service() || self.drawn.slows_all() && longest_wait < SLOW_WRITE.nanos() / 2;

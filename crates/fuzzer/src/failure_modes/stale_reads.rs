@@ -28,7 +28,7 @@ pub struct StaleReads {
 }
 
 impl StaleReads {
-    /// None if the run owed current reads.
+    /// None if the run's reads had to be current.
     pub(super) fn of_run(report: &Report) -> Option<Self> {
         let waiver = report.waivers.iter().find(|waiver| waiver.what == Waived::Reads)?;
         Some(Self { seen: report.waived().next().is_some(), why: waiver.why.into() })
@@ -50,8 +50,7 @@ pub(super) fn prepare_for_reader(plan: &mut Plan, round: u64) {
     let extras = &mut plan.extras;
     extras.own_links = extras.groups.iter().filter_map(|group| group.beside).collect();
 
-    // One group that accepts stale reads waives the check for all. Every other run tests what the rest are
-    // owed.
+    // One group that accepts stale reads waives the check for all. Every other run tests the other clients.
     for group in extras.groups.iter_mut().filter(|group| group.local_reads && round % 2 == 1) {
         (group.local_reads, group.nodes) = (false, None);
     }
