@@ -171,6 +171,10 @@ fn merge_table(
         ));
     }
 
+    if can_repeat {
+        table.follow_up(&subject);
+    }
+
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
     answer.made_by(&header.version);

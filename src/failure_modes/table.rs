@@ -2,6 +2,7 @@
 
 use crate::campaign::Sample;
 use crate::experiment::{Runner, cost};
+use crate::files::was_interrupted;
 use crate::render::batch::Total;
 use squall_fuzzer::failure_modes::{Observation, SeedRun, Subject};
 use squall_fuzzer::runner::Progress;
@@ -26,6 +27,11 @@ impl Table {
         let run = |index: u64| condensed(subject.run(seeds[index as usize]));
         let bar = |runs| Progress::of_stage(title, runs);
         runner.each(seeds.len() as u64, bar, run, |_, (sample, observation)| self.add(&sample, observation))
+    }
+
+    /// Finds out whether the runs that did not recover in time do so later.
+    pub(crate) fn follow_up(&mut self, subject: &Subject) {
+        subject.follow_up(&mut self.runs, &was_interrupted);
     }
 
     /// The events of all its runs.

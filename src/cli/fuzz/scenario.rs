@@ -75,7 +75,8 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     files::report_when_interrupted();
     let runner =
         Runner::new(arguments.jobs.threads(), !arguments.quiet).for_time(arguments.time.map(Duration::nanos));
-    let table = run(&subject, &seeds, results, arguments)?;
+    let mut table = run(&subject, &seeds, results, arguments)?;
+    table.follow_up(&subject);
     let has_seeds_left = arguments.is_shard() && table.total.runs < seeds.count();
     let lacks_time =
         arguments.time.is_some() && table.total.runs < seeds.count().min(subject.seeds_per_round());

@@ -140,6 +140,7 @@ impl Task<'_> {
         let is_complete = draft.next_seeds(self).is_empty();
         assessment.not_checked.extend((!is_complete).then_some(Check::WholeTable));
 
+        draft.table.follow_up(&draft.subject);
         let Draft { subject, table, .. } = draft;
         let rows = subject.rows(&table.runs, self.excuses);
         let gravest = subject.verdict(&rows, self.excuses);

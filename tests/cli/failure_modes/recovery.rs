@@ -83,3 +83,12 @@ fn a_client_that_waits_for_a_lost_message_is_no_cluster_that_stays_down() {
     );
     assert_eq!(cluster.row("no-fault", 80).failed, 0);
 }
+
+#[test]
+fn a_cluster_that_recovers_too_late_fails_but_is_not_said_to_stay_down() {
+    let cluster = Cluster::new(r#"voters: 3, raft: (election_timeout: ("15s", "16s"))"#, "");
+    let flags = ["--seed", &cluster.seed_of("power-cut").to_string(), "--recover-within", "1s"];
+    let row = &cluster.table(&flags, 3)["failure_modes"][0];
+    assert_eq!([&row["missed"][0]["demand"], &row["impact"]["course"]], ["recovery", "down"]);
+    assert!(cluster.printed(&flags).contains("It recovers too late"));
+}

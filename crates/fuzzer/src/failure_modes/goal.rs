@@ -95,7 +95,7 @@ impl Demand {
             Self::Goal(text) => format!("misses {text}"),
             Self::ColdStart(text) => format!("misses {text} with its cold start"),
             Self::Quorum => "loses its quorum".into(),
-            Self::Recovery => "does not recover".into(),
+            Self::Recovery => "does not recover in time".into(),
             Self::CatchUp => "leaves a member behind".into(),
             Self::Unnamed | Self::UnnamedColdStart => "misses its goal".into(),
         }

@@ -128,6 +128,7 @@ impl Fuzzer {
             }
         }
 
+        self.subject.follow_up(&mut observations, &|| false);
         let rows = self.subject.rows(&observations, &Excuses::default());
         let not_tested = self.subject.not_tested_in(&rows);
         FuzzReport {

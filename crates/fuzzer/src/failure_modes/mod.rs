@@ -18,6 +18,7 @@ mod dice;
 mod draw;
 mod early_end;
 mod evidence;
+mod follow_up;
 mod format;
 mod goal;
 mod impact;

@@ -1,6 +1,7 @@
 //! Sums up the runs that were drawn for each row.
 
 use super::Subject;
+use super::follow_up::FOLLOW_UP;
 use super::format::{RowFigures, RowJson};
 use super::goal::Demand;
 use super::impact::Margin;
@@ -289,6 +290,9 @@ impl Row {
             format!("The cold start alone misses {reason}. To leave it out, set `start` in `clients`")
         } else if missed.iter().all(|missed| missed.runs == missed.also_without_fault) {
             format!("It misses {reason}, and so do the same seeds without a fault")
+        } else if self.impact.course != Course::Never && missed.iter().any(|one| one.demand.is_of_recovery())
+        {
+            format!("It recovers too late, by less than {FOLLOW_UP}. It misses {reason}")
         } else if self.failures.count(&Demand::Recovery) > 0 {
             format!("Its worst run does not recover, and misses {reason}")
         } else if self.leaves_member_behind() {

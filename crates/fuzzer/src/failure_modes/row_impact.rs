@@ -1,7 +1,7 @@
 //! What one failure mode does to the worst group of clients, compared with runs without a fault.
 
 use super::format::Recovery;
-use super::goal::ErrorBudget;
+use super::goal::{Demand, ErrorBudget};
 use super::impact::{Impact, WHOLE};
 use super::observation::Observation;
 use super::row_id::RowId;
@@ -33,9 +33,9 @@ pub enum Course {
     ByItself,
     /// Operations kept failing or waiting, or elections went on, until the fault ended.
     Degraded,
-    /// There was little or no service until the fault ended.
+    /// There was little or no service until the fault ended, or for too long after it.
     Down,
-    /// Service was not back by the end of the run, or a member was left behind.
+    /// Service or a member did not return, even with more time.
     Never,
 }
 
@@ -120,6 +120,8 @@ impl Normal {
         // No cluster has to get over a short fault while that lasts.
         Some(if run.of_all_clients.recovery == Recovery::Never {
             Course::Never
+        } else if run.result.missed.contains(&Demand::Recovery) {
+            Course::Down
         } else if !run.is_short && (at_last.served_ppb as f64) < self.lowest_served_ppb as f64 * DOWN {
             if is_lasting { Course::Never } else { Course::Down }
         } else if !run.is_short && is_degraded {

@@ -128,6 +128,12 @@ impl Schedule {
         Self { healed, recovered, end: recovered + self.judged, ..self }
     }
 
+    /// The schedule with the same faults, and this much `more` time to recover.
+    pub(super) fn with_more_time(self, more: Duration) -> Self {
+        let recovered = self.recovered + more;
+        Self { recovered, end: recovered + self.judged, ..self }
+    }
+
     /// The end of the period that shows whether service has returned.
     pub(super) fn end_of_sample(self) -> Time {
         self.end.max(self.recovered + self.sample_with_loss)
