@@ -1,8 +1,9 @@
 //! Checks the conclusions of `squall fuzz SCENARIO` against further runs, for drawn scenarios.
 //!
-//! usage: cargo test --release --bench calibration -- table|sound|plans|baselines [FIRST [COUNT]]
+//! usage: cargo test --release --bench calibration -- table|sound|plans|harms|false-alarms [FIRST [COUNT]]
 
-mod baselines;
+mod gate;
+mod mutations;
 mod plans;
 mod scenarios;
 mod sound;
@@ -24,10 +25,13 @@ fn main() {
     let (first, count) = (numbers.next(), numbers.next());
 
     match arguments.first().map(String::as_str) {
-        Some("sound") => sound::measure(first.unwrap_or(4_000), count.unwrap_or(40)),
+        Some("sound") => sound::measure(first.unwrap_or(11_000), count.unwrap_or(40)),
         Some("plans") => plans::measure(first.unwrap_or(5_000), count.unwrap_or(40)),
-        Some("baselines") => baselines::measure(first.unwrap_or(8_000), count.unwrap_or(20)),
-        _ => table::measure(first.unwrap_or(2_000), count.unwrap_or(40)),
+        Some("harms") => {
+            gate::measure_harms(first.unwrap_or(0), count.unwrap_or(mutations::MUTATIONS.len() as u64))
+        }
+        Some("false-alarms") => gate::measure_false_alarms(first.unwrap_or(13_000), count.unwrap_or(100)),
+        _ => table::measure(first.unwrap_or(10_000), count.unwrap_or(40)),
     }
 }
 
@@ -56,14 +60,9 @@ fn fuzz(text: &str, flags: &[&str]) -> (Value, Option<String>) {
 
 /// For how many commits a scenario passes with these flags.
 fn passing_commits(text: &str, flags: &[&str]) -> u64 {
-    commits_with("pass", text, flags)
-}
-
-/// For how many commits it has this verdict.
-fn commits_with(verdict: &str, text: &str, flags: &[&str]) -> u64 {
-    let has_it = |commit: &u64| {
+    let passes = |commit: &u64| {
         let hash = format!("{:016x}", xxhash_rust::xxh3::xxh3_64_with_seed(text.as_bytes(), *commit));
-        fuzz(text, &[&["--commit", &hash, "--trials", "0"], flags].concat()).0["verdict"] == verdict
+        fuzz(text, &[&["--commit", &hash, "--trials", "0"], flags].concat()).0["verdict"] == "pass"
     };
-    (0..COMMITS).filter(has_it).count() as u64
+    (0..COMMITS).filter(passes).count() as u64
 }

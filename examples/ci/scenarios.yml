@@ -31,8 +31,9 @@ jobs:
         with:
           path: ~/.squall
           key: ${{ steps.cache.outputs.cache-primary-key }}
+      # cluster.ron is left to the next step, which knows the weaknesses that you accept.
       - name: your scenarios, with 100 seeds each
-        run: ~/.squall/bin/squall run 'scenarios/*.ron' --seeds 0..100 --quiet --out failures
+        run: find scenarios -maxdepth 1 -name '*.ron' ! -name cluster.ron -exec ~/.squall/bin/squall run --seeds 0..100 --quiet --out failures {} +
       # This fails only if a row got worse. Without a baseline it fails too, and says how to make one.
       - name: your cluster, with drawn faults
         if: ${{ !cancelled() && hashFiles('scenarios/cluster.ron') != '' }}

@@ -1,11 +1,11 @@
 //! `squall diff`: what changed between two reports.
 
 use super::numbers::percentage;
-use super::options::{Form, Printed};
+use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status, answer};
 use crate::diff::{Difference, Document, Metrics};
-use crate::experiment::Yardstick;
-use crate::failure_modes::{self, Saved};
+use crate::experiment::{Runner, Yardstick};
+use crate::failure_modes::{Gate, Saved};
 use crate::files;
 use crate::render::json::versioned;
 use crate::render::page::{NO_KINDS, Page, blocks};
@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
     /// The old report: printed by `squall run --json`, the .json file of `--out DIR`, the results.json of
-    /// a study, or the table.json of `squall fuzz SCENARIO`.
+    /// a study, or the table.json or a baseline of `squall fuzz SCENARIO`.
     #[arg(value_name = "OLD")]
     old: PathBuf,
     /// The new report.
@@ -29,6 +29,8 @@ pub(super) struct Arguments {
     /// availability, or, for throughput, the mean wait and times in a study, relative to the old value.
     #[arg(long, value_name = "P%", value_parser = percentage, default_value = "0%")]
     tolerate: f64,
+    #[command(flatten)]
+    jobs: Jobs,
     #[command(flatten)]
     printed: Printed<Form>,
     /// Print only regressions and the last line.
@@ -96,8 +98,10 @@ fn diff_tables(old: &Saved, new: &Saved, arguments: &Arguments, output: &Output)
         }
     }
 
-    let difference = failure_modes::Difference::new(old, new, arguments.tolerate);
-    let status = status(difference.regressed, !difference.missing.is_empty());
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
+    let difference =
+        Gate { tolerated: arguments.tolerate, accepted: &[], runner: &runner }.compare_saved(old, new);
+    let status = status(difference.regressed, !difference.missing.is_empty() || !difference.is_complete);
     let title = format!("Difference: {}", difference.outcome());
     let blocks = blocks(NO_KINDS, |page| difference.fill(page, usize::MAX));
 

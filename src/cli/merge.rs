@@ -1,7 +1,7 @@
 //! `squall merge`: combines the results of shards into one report.
 
 use super::fuzz::scenario::is_scenario;
-use super::fuzz::table::{FORMS, Gate, Report, TABLE};
+use super::fuzz::table::{Report, TableOptions};
 use super::fuzz::{print_findings, regressions};
 use super::implementation::{implementation, of_argument};
 use super::inputs::Scenario;
@@ -42,7 +42,7 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "NAME", value_parser = of_argument)]
     implementation: Option<Implementation>,
     #[command(flatten)]
-    gate: Gate,
+    gate: TableOptions,
     #[command(flatten)]
     jobs: Jobs,
     #[command(flatten)]
@@ -91,7 +91,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         return merge_table(&header, &mut readers, arguments, output);
     }
 
-    if arguments.gate.has_baseline() {
+    if arguments.gate.option_for_baseline().is_some() {
         arguments.gate.refuse_for("the source of these results")?;
     }
     let (mut profile, _) = scenario::read_profile(&header.text).map_err(|errors| {
@@ -152,7 +152,7 @@ fn merge_table(
         ))
     })?;
     refuse_other_implementation(plan.cluster.implementation, header, arguments)?;
-    arguments.out.iter().try_for_each(|out| output.files.writes_forms("--out", &out.join(TABLE), FORMS))?;
+    arguments.gate.register_outputs(arguments.out.as_deref(), output)?;
 
     let mut table = Table::default();
     let add = |sample, line: &str| Sample::outcome_in(line).map(|outcome| table.add(&sample, outcome));
@@ -164,8 +164,8 @@ fn merge_table(
     let can_repeat = header.other_version().is_none();
     plan.events = header.events;
     let subject = Subject::new(&plan, &header.text, header.recover_within);
-    let baseline = arguments.gate.baseline(&subject, "SCENARIO", output)?;
-    if baseline.is_some() && !can_repeat {
+    let baseline = arguments.gate.baseline(&subject, &header.named, output)?;
+    if arguments.gate.option_for_baseline().is_some() && !can_repeat {
         return Err(Failure::bad_input(
             "a baseline needs results of this version\nhelp: repeat the shards, or use `squall diff`",
         ));
@@ -191,8 +191,10 @@ fn merge_table(
         trials: arguments.gate.trials,
         runner: can_repeat.then_some(&runner),
     };
+    let mut troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
     let status = answer.verdict.into();
-    Ok(output.settle(status, &report.give(&mut answer, status, output)))
+    troubles.extend(report.give(&mut answer, status, output));
+    Ok(output.settle(status, &troubles))
 }
 
 /// Gives each run and its line to `add`, and writes the merged file. Returns the seeds that are missing; none

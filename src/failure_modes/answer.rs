@@ -1,9 +1,11 @@
 //! The result of fuzzing a scenario: its table, its findings, and the scenarios that repeat them.
 
+use super::baseline::{self, Compared};
 use super::findings::{Finding, findings};
+use super::gate::mostly_have_few_runs;
 use super::plan::{Planning, Task};
 use super::saved::Origin;
-use super::{Baseline, Difference, Saved, Table};
+use super::{Baseline, Gate, Saved, Table};
 use crate::ci::Cases;
 use crate::experiment::Runner;
 use crate::files::kinds::Kind;
@@ -60,41 +62,28 @@ pub(crate) struct Answer<'a> {
     excuses: Excuses,
     #[serde(skip)]
     table: Table,
-    /// Where the JSON of the table is written, if it is.
+    /// What became of `--save-baseline`, in a sentence.
     #[serde(skip)]
-    pub(crate) saved_as: Option<String>,
-}
-
-/// How a table differs from its baseline.
-#[derive(Serialize)]
-pub(super) struct Compared {
-    pub(super) file: String,
-    #[serde(flatten)]
-    pub(super) difference: Difference,
+    pub(crate) saved: Option<String>,
 }
 
 impl<'a> Answer<'a> {
     /// Sums up a table. A `baseline` may need further runs, and accepts the weaknesses that it has too.
     pub(crate) fn new(
         subject: &'a Subject,
-        mut table: Table,
+        table: Table,
         accepted: &[RowId],
         baseline: Option<&Baseline>,
         runner: &Runner,
     ) -> Self {
-        let mut excuses = Excuses::accepting(accepted);
-        let (mut compared, mut incomplete, mut best_verdict) = (None, None, RunVerdict::Pass);
-        if let Some(baseline) = baseline {
-            let (difference, is_complete) = baseline.compare(subject, &mut table, accepted, runner);
-            excuses = difference.excuses(accepted);
+        let gate = Gate { tolerated: 0.0, accepted, runner };
+        let (compared, excuses) = baseline.map(|baseline| baseline.compare(subject, &table, gate)).unzip();
+        let excuses = excuses.unwrap_or_else(|| Excuses::accepting(accepted));
 
-            best_verdict = difference.verdict();
-            if !is_complete {
-                incomplete = Some("rows that look worse need more time");
-                best_verdict = best_verdict.max(RunVerdict::Vacuous);
-            }
-            compared = Some(Compared { file: baseline.file.clone(), difference });
-        }
+        let difference = compared.as_ref().map(|compared| &compared.difference);
+        let best_verdict = difference.map_or(RunVerdict::Pass, |difference| difference.verdict());
+        let incomplete =
+            difference.filter(|difference| !difference.is_complete).map(|_| "the comparison needs more time");
 
         let rows = subject.rows(&table.runs, &excuses);
         Self {
@@ -121,8 +110,42 @@ impl<'a> Answer<'a> {
             total: table.total,
             excuses,
             table,
-            saved_as: None,
+            saved: None,
         }
+    }
+
+    /// Writes the table as a baseline. That accepts its weaknesses, unless it is being compared with one.
+    pub(crate) fn save_baseline(&mut self, path: &Path) -> anyhow::Result<()> {
+        let table = Saved::new(self.subject, &self.subject.rows(&self.table.runs, &Excuses::default()));
+        let name = path.display();
+        if self.verdict > RunVerdict::Expectation {
+            self.saved =
+                Some(format!("{name} is not saved: no baseline excuses the verdict \"{}\".", self.verdict));
+            return Ok(());
+        }
+
+        let has_few_runs = table.repeatable().is_none() && mostly_have_few_runs(&table.rows);
+        if self.incomplete.is_some() || !table.has_all_rows() || has_few_runs {
+            self.saved =
+                Some(format!("{name} is not saved: give the table its default seeds, and time for all."));
+            self.verdict = self.verdict.max(RunVerdict::Vacuous);
+            return Ok(());
+        }
+
+        let earlier =
+            if path.is_file() { fs::read_to_string(path).unwrap_or_default() } else { String::new() };
+        self.saved = Some(match baseline::file::write(&table, &earlier) {
+            Some(text) => write_file(path, &text).map(|()| format!("Saved {name}. Commit it."))?,
+            None => format!("{name} is up to date."),
+        });
+
+        if self.baseline.is_none() {
+            self.excuses = self.excuses.clone().and_weaknesses_of(&table.rows);
+            self.rows = self.subject.rows(&self.table.runs, &self.excuses);
+            self.verdict = self.subject.verdict(&self.rows, &self.excuses);
+            self.findings = findings(&self.rows, &self.planning);
+        }
+        Ok(())
     }
 
     /// Notes that another version has made the runs.
@@ -193,10 +216,8 @@ impl<'a> Answer<'a> {
     pub(crate) fn cases(&self, file: &str) -> Cases {
         let mut cases = Cases::default();
         for row in RowId::all().filter_map(|id| self.row(id)) {
-            let mut regressions = self.baseline.iter().flat_map(|baseline| baseline.difference.regressions());
-            if let Some(change) = regressions.find(|change| change.new.id == row.id) {
-                let why = format!("Worse than the baseline: {}", change.reasons.join(", "));
-                cases.add_mode(row.id.name(), file, row.runs, Some((why, self.command("run", row))));
+            if let Some(failure) = self.regression(row) {
+                cases.add_mode(row.id.name(), file, row.runs, Some(failure));
                 continue;
             }
 
@@ -230,10 +251,28 @@ impl<'a> Answer<'a> {
                 Some(("no longer tested".into(), None)),
             );
         }
+        if let Some(lost @ [_, ..]) =
+            self.baseline.as_ref().map(|baseline| &baseline.difference.lost_guarantees[..])
+        {
+            cases.add_mode("guarantees of the baseline", file, 0, Some((lost.join(". "), None)));
+        }
         if let Some(why) = self.incomplete.or((self.verdict == RunVerdict::Vacuous).then_some("no verdict")) {
             cases.add_mode("all failure modes", file, 0, Some((why.into(), None)));
         }
         cases
+    }
+
+    /// How a row fails the comparison with the baseline, if it does, and the command that shows it.
+    fn regression(&self, row: &Row) -> Option<(String, Option<String>)> {
+        let baseline = self.baseline.as_ref()?;
+        let change = baseline.difference.changes.iter().find(|change| change.new.id == row.id)?;
+        let why = if change.regressed {
+            format!("Worse than the baseline: {}", change.reasons.join(", "))
+        } else {
+            (change.new.verdict() > row.verdict().max(RunVerdict::Expectation))
+                .then(|| change.new.failure())?
+        };
+        Some((why, Some(baseline.replay(&change.new, Some(row)))))
     }
 
     /// Why a row fails.

@@ -2,13 +2,12 @@
 //!
 //! The [`Table`] collects the runs, and the [`Answer`] sums them up. Its `findings` join the rows that fail
 //! alike, and its `plan` changes the user's file so that they pass. A [`Saved`] table can be a [`Baseline`],
-//! and the [`Difference`] from it then decides the verdict. The `page` shows all that with pictures.
+//! and the [`Gate`] then decides the verdict. The `page` shows all that with pictures.
 
 mod answer;
 mod baseline;
-mod difference;
-mod difference_text;
 mod findings;
+mod gate;
 mod notes;
 pub(crate) mod page;
 mod plan;
@@ -18,6 +17,6 @@ mod text;
 
 pub(crate) use answer::Answer;
 pub(crate) use baseline::Baseline;
-pub(crate) use difference::Difference;
+pub(crate) use gate::{Difference, Gate};
 pub(crate) use saved::Saved;
 pub(crate) use table::{Table, condensed};

@@ -1,8 +1,6 @@
 //! The answer as text, and as blocks for Markdown and HTML.
 
 use super::Answer;
-use super::answer::Compared;
-use super::difference::{failures, mostly_have_few_runs};
 use super::findings::findings;
 use super::notes::{allowed, label, names};
 use super::page::Content;
@@ -14,8 +12,8 @@ use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS,
 use crate::render::verdict_words;
 use anstyle::Style;
 use squall_fuzzer::failure_modes::{Row, RowId};
-use squall_judges::report::format::{counted, percent};
-use squall_judges::report::{RunVerdict, shell_word, with_other};
+use squall_judges::report::format::{count, counted, percent};
+use squall_judges::report::{RunVerdict, with_other};
 
 /// The lines of a screen that the table leaves for the verdict, and for a plan.
 const LINES_OF_VERDICT: usize = 3;
@@ -31,6 +29,17 @@ impl Answer<'_> {
         Page::screen(form, &"\n".repeat(later_lines), |page, most| {
             let most = if detail == Detail::Screen { most } else { usize::MAX };
             page.title(&self.name(), &self.statement());
+
+            // Whoever reads a red gate wants to know what changed, and not what has always been so.
+            let is_red = self.baseline.is_some() && self.verdict >= RunVerdict::Expectation;
+            if is_red {
+                self.changes(page, most.max(ROWS_IN_LIST));
+                if detail != Detail::Full {
+                    return self.weaknesses(page, most.div_ceil(10));
+                }
+                page.heading("All failure modes", "");
+            }
+
             self.layout(page);
             if detail == Detail::Quiet {
                 self.worst_group().iter().for_each(|group| page.paragraph(group, Style::new()));
@@ -39,7 +48,9 @@ impl Answer<'_> {
                 self.table(page, most, detail);
             }
 
-            self.changes(page, most.max(ROWS_IN_LIST));
+            if !is_red {
+                self.changes(page, most.max(ROWS_IN_LIST));
+            }
             self.weaknesses(page, most.div_ceil(10));
         })
     }
@@ -78,9 +89,9 @@ impl Answer<'_> {
             planned: self.planning.plan.as_ref().map(|plan| (&plan.subject, &plan.rows[..])),
             opening: blocks(NO_KINDS, |page| {
                 self.verdict(page);
+                self.changes(page, usize::MAX);
                 self.layout(page);
                 self.goal_without_failover().iter().for_each(|advice| page.paragraph(advice, ODD));
-                self.changes(page, usize::MAX);
             }),
             plan: blocks(NO_KINDS, |page| self.planning.fill(page, usize::MAX)),
             closing: blocks(NO_KINDS, |page| {
@@ -100,22 +111,26 @@ impl Answer<'_> {
 
     /// What changed since the baseline, if there is one.
     fn changes(&self, page: &mut Page<'_>, most: usize) {
-        let Some(Compared { file, difference }) = &self.baseline else { return };
+        let Some(baseline) = &self.baseline else { return };
+        let difference = &baseline.difference;
         page.heading(
             "Since the baseline",
             self.incomplete.filter(|_| !difference.regressed).unwrap_or(difference.outcome()),
         );
-        difference.fill(page, most.max(difference.regressions().count()));
+        difference.fill(page, most);
 
-        // A table that was cut short would be a poor baseline.
-        let is_whole = self.incomplete.is_none() && !mostly_have_few_runs(&self.rows);
+        let worst = difference.violation().or(difference.regressions().next().map(|change| &change.new));
+        if let Some(row) = worst {
+            page.copyable(&format!("replay {}", row.id), &baseline.replay(row, self.row(row.id)));
+        }
+        if difference.goal_changed && self.rows.iter().any(Row::fails_the_table) {
+            page.paragraph("The baseline excuses no expectation that it does not have.", ODD);
+        }
+
         if self.verdict > RunVerdict::Expectation {
             page.paragraph(&format!("No baseline excuses the verdict \"{}\".", self.verdict), BAD);
-        } else if let Some(table) = self.saved_as.as_ref().filter(|_| is_whole && difference.is_notable()) {
-            page.copyable(
-                "to update the baseline",
-                &format!("cp {} {}", shell_word(table), shell_word(file)),
-            );
+        } else if difference.is_notable() && self.saved.is_none() {
+            page.copyable("to update the baseline", &baseline.update());
         }
     }
 
@@ -140,7 +155,7 @@ impl Answer<'_> {
         let mut text = format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"));
 
         let regressions =
-            self.baseline.as_ref().map_or(0, |baseline| baseline.difference.regressions().count());
+            self.baseline.as_ref().map_or(0, |baseline| baseline.difference.count_regressions());
         if regressions > 0 {
             text = format!("{}; {text}", counted(regressions as u64, "regression"));
         }
@@ -306,4 +321,8 @@ impl Answer<'_> {
 
 pub(super) fn time(nanos: u64) -> String {
     LONGEST_OUTAGE.text(nanos as f64)
+}
+
+pub(super) fn failures(row: &Row) -> String {
+    format!("{} of {}", count(row.failed), count(row.runs))
 }

@@ -24,6 +24,9 @@ pub(crate) enum Kind {
     Page,
     Picture,
     Json,
+    /// A table of failure modes as JSON. A copy of it may serve as a baseline.
+    Table,
+    Baseline,
     Csv,
     /// A report as text or Markdown.
     Prose,
@@ -52,6 +55,9 @@ pub(crate) enum Kind {
     Manual,
 }
 
+/// The `generator` of a baseline.
+pub(crate) const BASELINE_MARK: &str = "squall fuzz --save-baseline";
+
 /// How much of a file is searched for a mark at its beginning, in bytes.
 const MOST_READ: u64 = 1 << 20;
 
@@ -77,7 +83,8 @@ impl Kind {
         match self {
             Self::Page => "a page from Squall",
             Self::Picture => "a picture from Squall",
-            Self::Json | Self::Csv | Self::Prose => "a report from Squall",
+            Self::Json | Self::Table | Self::Csv | Self::Prose => "a report from Squall",
+            Self::Baseline => "a baseline",
             Self::Junit => "a JUnit file from Squall",
             Self::Trace => "a trace from Squall",
             Self::ModulePrints | Self::LabPrints => "the prints of an earlier run",
@@ -115,6 +122,9 @@ impl Kind {
         if seal == Seal::Broken || seal == Seal::Intact(Syntax::Planned) && self != Self::Planned {
             return Some("was edited after Squall wrote it".into());
         }
+        if self == Self::Json && Self::Baseline.recognises(&text, seal) {
+            return Some("is a baseline, or a table that may serve as one".into());
+        }
         let is_replaceable = text.trim().is_empty() || self.recognises(&text, seal);
         (!is_replaceable).then(|| format!("does not look like {}", self.description()))
     }
@@ -130,7 +140,11 @@ impl Kind {
                 line.starts_with("<svg ") && line.contains(r#" data-generator="Squall" "#)
                     || unmarked::is_picture(text)
             }
-            Self::Json => {
+            Self::Baseline => {
+                text.contains(&format!(r#""generator": "{BASELINE_MARK}""#))
+                    || has_all(text, &[r#""generator": "Squall""#, r#""long_fault_ns": "#])
+            }
+            Self::Json | Self::Table => {
                 text.lines().take(4).any(|line| line == r#"  "generator": "Squall","#)
                     || unmarked::is_json(text)
             }

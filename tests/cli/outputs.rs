@@ -169,9 +169,18 @@ fn each_flag_that_takes_a_path_is_tested() {
         offered.extend(flag.captures_iter(&help).map(|flag| format!("{command} {}", &flag[1])));
     }
 
-    // The first has a test of its own, and the others name inputs.
-    let mut known =
-        BTreeSet::from(["lab --out", "lab --play", "fuzz --baseline", "merge --baseline"].map(String::from));
+    // These name inputs, or have tests of their own.
+    let mut known = BTreeSet::from(
+        [
+            "lab --out",
+            "lab --play",
+            "fuzz --baseline",
+            "merge --baseline",
+            "fuzz --save-baseline",
+            "merge --save-baseline",
+        ]
+        .map(String::from),
+    );
     for line in REFUSING {
         let words: Vec<&str> = line.split(' ').collect();
         known.insert(format!("{} {}", words[0], words[words.len() - 1]));

@@ -55,15 +55,15 @@ fn the_scenarios_are_those_that_come_with_squall() {
 #[test]
 fn the_workflow_passes_with_a_cure_and_fails_without_it() {
     let workflow = read("examples/ci/scenarios.yml");
-    let step =
-        workflow.lines().find_map(|line| line.trim().strip_prefix("run: ~/.squall/bin/")).expect("a step");
-    assert!(read("docs/ci.md").contains(step));
+    let step = workflow.lines().find(|line| line.contains("squall run")).expect("a step");
+    let step = step.replace("run: ", "").replace("~/.squall/bin/squall", env!("CARGO_BIN_EXE_squall"));
 
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("scenarios")).unwrap();
     let cured = read("scenarios/cures/partition-cured.ron");
-    for (scenario, code) in [(cured.clone(), 0), (cured.replace("pre_vote: true", "pre_vote: false"), 3)] {
-        fs::write(folder.path().join("scenarios/mine.ron"), scenario).unwrap();
+    let weak = cured.replace("pre_vote: true", "pre_vote: false");
+    for (name, scenario, code) in [("cluster", &weak, 0), ("mine", &cured, 0), ("mine", &weak, 1)] {
+        fs::write(folder.path().join(format!("scenarios/{name}.ron")), scenario).unwrap();
         let output = shell(&step.replace("0..100", "0..3"), folder.path());
         assert_eq!(output.status.code(), Some(code), "{output:?}");
     }

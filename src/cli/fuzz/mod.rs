@@ -49,7 +49,7 @@ pub(super) struct Arguments {
     #[command(flatten)]
     chosen: Chosen,
     #[command(flatten)]
-    gate: table::Gate,
+    gate: table::TableOptions,
     /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the
     /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
@@ -121,6 +121,7 @@ const EXAMPLES: &str = "\
 Examples:
   squall fuzz
   squall fuzz cures/partition-cured
+  squall fuzz mine.ron --save-baseline baseline.json
   squall fuzz mine.ron --baseline baseline.json
   squall fuzz --learn --for 1m
   squall fuzz cruel --for 10m

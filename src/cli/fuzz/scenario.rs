@@ -1,7 +1,7 @@
 //! `squall fuzz SCENARIO`: draws faults for the user's own cluster.
 
 use super::Arguments;
-use super::table::{FORMS, Report, TABLE};
+use super::table::Report;
 use crate::campaign::{Header, Sample, Seeds};
 use crate::cli::inputs::{Scenario, text_of};
 use crate::cli::{Failure, Output, Status, junit};
@@ -42,10 +42,10 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
             "{file} is a scenario, but --learn, --coverage and --until-covered need a profile\nhelp: leave them out"
         )));
     }
-    if arguments.is_shard() && arguments.gate.has_baseline() {
-        return Err(Failure::bad_input(
-            "a shard has only a part of the table\nhelp: give --baseline to `squall merge` instead",
-        ));
+    if let Some(option) = arguments.gate.option_for_baseline().filter(|_| arguments.is_shard()) {
+        return Err(Failure::bad_input(format!(
+            "a shard has only a part of the table\nhelp: give {option} to `squall merge` instead"
+        )));
     }
 
     let mut scenario = Scenario::read(Path::new(file), arguments.whose.implementation, output)
@@ -62,7 +62,7 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
     let folder = (!arguments.is_shard()).then(|| arguments.out.join(scenario.report_name()));
     refuse_unwritable("--out", folder.as_ref().unwrap_or(&arguments.out))?;
-    folder.iter().try_for_each(|folder| output.files.writes_forms("--out", &folder.join(TABLE), FORMS))?;
+    arguments.gate.register_outputs(folder.as_deref(), output)?;
     junit::refuse_unwritable(junit)?;
     junit.iter().try_for_each(|file| output.files.writes("--junit", file, Kind::Junit))?;
 
@@ -82,15 +82,17 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
         arguments.time.is_some() && table.total.runs < seeds.count().min(subject.seeds_per_round());
     let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
-    let mut status = Status::from(answer.verdict);
+    let mut status = Status::Held;
     if has_seeds_left {
-        (answer.incomplete, status) = (Some("the shard has seeds left"), Status::Failed);
+        answer.incomplete = Some("the shard has seeds left");
     } else if files::was_interrupted() {
-        (answer.incomplete, status) = (Some("interrupted"), status.worst(Status::Failed));
+        (answer.incomplete, status) = (Some("interrupted"), Status::Failed);
     } else if lacks_time {
         answer.verdict = answer.verdict.max(RunVerdict::Vacuous);
-        (answer.incomplete, status) = (Some("the time did not last for each mode"), answer.verdict.into());
+        answer.incomplete = Some("the time did not last for each mode");
     }
+    let mut troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
+    let status = if has_seeds_left { Status::Failed } else { Status::from(answer.verdict).worst(status) };
 
     let report = Report {
         folder: folder.as_deref(),
@@ -99,7 +101,7 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
         trials: if arguments.is_shard() { Some(0) } else { arguments.gate.trials },
         runner: Some(&runner),
     };
-    let mut troubles = report.give(&mut answer, status, output);
+    troubles.extend(report.give(&mut answer, status, output));
     troubles.extend(output.annotations.page(&answer.blocks()).err());
     let cases = answer.cases(file);
     cases.annotate(&output.annotations);

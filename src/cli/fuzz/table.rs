@@ -6,6 +6,7 @@ use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::{Budget, Runner};
 use crate::failure_modes::page::{RunLinks, WorstRuns};
 use crate::failure_modes::{Answer, Baseline, Saved};
+use crate::files::kinds::Kind;
 use crate::files::{self, write_file};
 use crate::render::json::versioned;
 use crate::render::markdown;
@@ -15,17 +16,20 @@ use squall_judges::report::format::wrap;
 use squall_judges::report::{option_for, program_for, shell_word};
 use std::path::{Path, PathBuf};
 
-/// The name of the table's files, and their forms.
-pub(in crate::cli) const TABLE: &str = "table";
-pub(in crate::cli) const FORMS: [&str; 2] = ["json", "html"];
+/// The name of the table's files.
+const TABLE: &str = "table";
 
 /// The options that only a scenario has.
 #[derive(Debug, clap::Args)]
-pub(in crate::cli) struct Gate {
-    /// With a scenario: the table.json of an earlier run. Only a new weakness, a row that got worse or is no
-    /// longer tested, or a safety violation then fails the command.
+pub(in crate::cli) struct TableOptions {
+    /// With a scenario: a file from --save-baseline. Only a new weakness, a lost guarantee, a row that got worse
+    /// or is no longer tested, or a safety violation then fails the command.
     #[arg(long, value_name = "FILE")]
     baseline: Option<PathBuf>,
+    /// With a scenario: accept the weaknesses that it has today, and save it with its table as a JSON file to
+    /// commit.
+    #[arg(long, value_name = "FILE")]
+    save_baseline: Option<PathBuf>,
     /// With a scenario: the failure modes that are known to miss its goal, separated by commas. They don't
     /// fail the command, unless they break a safety rule.
     #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = mode)]
@@ -41,15 +45,49 @@ fn mode(text: &str) -> Result<RowId, String> {
     RowId::named(text.trim()).ok_or_else(|| format!("write one of\n{}", wrap(&names.join(", "), 80)))
 }
 
-impl Gate {
+impl TableOptions {
     pub(in crate::cli) const fn has_baseline(&self) -> bool {
         self.baseline.is_some()
+    }
+
+    /// The option that is given and needs a whole table, if any.
+    pub(in crate::cli) const fn option_for_baseline(&self) -> Option<&'static str> {
+        match (&self.baseline, &self.save_baseline) {
+            (Some(_), _) => Some("--baseline"),
+            (None, Some(_)) => Some("--save-baseline"),
+            (None, None) => None,
+        }
+    }
+
+    /// Registers the table's files in this folder, and the baseline that is to be saved.
+    pub(in crate::cli) fn register_outputs(
+        &self,
+        folder: Option<&Path>,
+        output: &Output,
+    ) -> Result<(), Failure> {
+        if let Some(stem) = folder.map(|folder| folder.join(TABLE)) {
+            output.files.writes("--out", &stem.with_extension("json"), Kind::Table)?;
+            output.files.writes("--out", &stem.with_extension("html"), Kind::Page)?;
+        }
+
+        // A baseline may be updated in place.
+        if let Some(path) = self.save_baseline.as_ref().filter(|_| self.save_baseline != self.baseline) {
+            files::folder_of(path).map_or(Ok(()), files::writable_folder).map_err(Failure::bad_input)?;
+            output.files.writes("--save-baseline", path, Kind::Baseline)?;
+        }
+        Ok(())
+    }
+
+    /// Saves the baseline, if that is asked for. Returns the error, if any.
+    pub(in crate::cli) fn save_baseline(&self, answer: &mut Answer<'_>) -> Option<anyhow::Error> {
+        answer.save_baseline(self.save_baseline.as_ref()?).err()
     }
 
     /// Fails if any of these options is given for this profile.
     pub(in crate::cli) fn refuse_for(&self, profile: &str) -> Result<(), Failure> {
         let options = [
             ("--baseline", self.has_baseline()),
+            ("--save-baseline", self.save_baseline.is_some()),
             ("--accept", !self.accept.is_empty()),
             ("--trials", self.trials.is_some()),
         ];
@@ -69,20 +107,13 @@ impl Gate {
         let Some(path) = &self.baseline else { return Ok(None) };
         let name = path.display().to_string();
 
+        let command = command(subject, file);
+
         // The command must not replace a file that is something else.
         let refusal = |message: String, target: &str| {
-            let implementation = subject.plan.cluster.implementation;
-            let bound =
-                subject.recover_within.map_or(String::new(), |time| format!(" --recover-within {time}"));
-            let command = format!(
-                "{} fuzz {}{}{bound}",
-                program_for(implementation),
-                shell_word(file),
-                option_for(implementation)
-            );
             let message = message.lines().next().unwrap_or_default();
             Failure::bad_input(format!(
-                "{message}\nhelp: name this scenario's baseline, or make a new one and commit it:\n  {command} --trials 0 --json > {}",
+                "{message}\nhelp: name this scenario's baseline, or make a new one and commit it:\n  {command} --save-baseline {}",
                 shell_word(target)
             ))
         };
@@ -96,8 +127,20 @@ impl Gate {
         let table = Saved::parse(&text).map_err(|why| unfit(why, &name))?;
         let table = table.ok_or_else(|| unfit("it is no table of failure modes".into(), "NEW.json"))?;
         let target = if table.scenario == subject.plan.name { &name } else { "NEW.json" };
-        Baseline::new(name.clone(), table, subject).map(Some).map_err(|why| unfit(why, target))
+        Baseline::new(name.clone(), command.clone(), table, subject)
+            .map(Some)
+            .map_err(|why| unfit(why, target))
     }
+}
+
+/// The command that makes the runs of the subject in this file.
+fn command(subject: &Subject, file: &str) -> String {
+    let implementation = subject.plan.cluster.implementation;
+    let mut command =
+        format!("{} fuzz {}{}", program_for(implementation), shell_word(file), option_for(implementation));
+    command.extend(subject.recover_within.map(|time| format!(" --recover-within {time}")));
+    command.extend(subject.plan.events.map(|events| format!(" --events {events}")));
+    command
 }
 
 /// How a table is reported.
@@ -122,7 +165,6 @@ impl Report<'_> {
         let write = |extension, text: &str| path(extension).and_then(|path| write_file(&path, text).err());
         let json = |answer: &Answer<'_>| answer::with_verdict(versioned(answer), status) + "\n";
 
-        answer.saved_as = path("json").map(|path| path.display().to_string());
         let mut troubles =
             Vec::from_iter(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));
         troubles
@@ -160,6 +202,7 @@ impl Report<'_> {
             Form::Json => json(answer),
         };
         troubles.extend(output.print_as(self.form, text).err());
+        answer.saved.iter().for_each(|saved| output.diagnose(saved));
         troubles
     }
 }

@@ -14,7 +14,8 @@ mod search;
 mod step;
 mod text;
 
-use super::{Difference, Saved, Table};
+use super::gate::Side;
+use super::{Difference, Gate, Saved, Table};
 use crate::experiment::{Budget, Comparison, Runner};
 use crate::remedy::propose::options_and_timers::missing_features;
 use crate::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
@@ -77,6 +78,7 @@ pub(super) struct RemedyPlan {
     pub(super) subject: Subject,
     #[serde(skip)]
     worse_in_words: Vec<String>,
+    lost_guarantees: Vec<String>,
 }
 
 /// The table that a plan is for.
@@ -138,7 +140,6 @@ impl Task<'_> {
 
         while draft.extend_table(self, runs.runner) == Some(true) {}
         let is_complete = draft.next_seeds(self).is_empty();
-        assessment.not_checked.extend((!is_complete).then_some(Check::WholeTable));
 
         draft.table.follow_up(&draft.subject);
         let Draft { subject, table, .. } = draft;
@@ -149,8 +150,13 @@ impl Task<'_> {
             rows.iter().filter(|row| row.fails_the_table()).map(|row| row.id).collect();
         assessment.meets_goal = assessment.meets_goal.map(|meets| meets && remaining.is_empty());
 
+        let difference = self.compare(&Saved::new(&subject, &rows), &table, runs.runner);
+        assessment.not_checked.extend((!is_complete || !difference.is_complete).then_some(Check::WholeTable));
+
         // No gain makes up for a safety rule that held before.
-        if gravest > self.subject.verdict(self.rows, self.excuses).max(RunVerdict::Expectation) {
+        if gravest.max(difference.verdict())
+            > self.subject.verdict(self.rows, self.excuses).max(RunVerdict::Expectation)
+        {
             return None;
         }
 
@@ -158,8 +164,6 @@ impl Task<'_> {
         let may_fail_rarely =
             !assessment.passes_more() || subject.plan.extras.nodes.values().any(|node| node.witness);
 
-        let difference =
-            Difference::new(&Saved::new(self.subject, self.rows), &Saved::new(&subject, &rows), 0.0);
         let worse = || difference.regressions().filter(|change| change.old.is_some());
         Some(RemedyPlan {
             diff: text::diff(&self.subject.text, &subject.text),
@@ -173,11 +177,22 @@ impl Task<'_> {
             remaining,
             worse: worse().map(|change| change.new.id).collect(),
             worse_in_words: worse()
-                .map(|change| format!("{} ({})", change.new.id, change.reasons.join(", ")))
+                .map(|change| format!("{} ({})", change.new.id, change.reasons[0]))
                 .collect(),
+            lost_guarantees: difference.lost_guarantees,
             rows,
             subject,
         })
+    }
+
+    /// What the gate says of the `planned` cluster, which has these runs.
+    fn compare(self, planned: &Saved, table: &Table, runner: &Runner) -> Difference {
+        let original = Saved::new(self.subject, self.rows);
+        let gate = Gate { tolerated: 0.0, accepted: &[], runner };
+        gate.compare(
+            Side { table: &original, runs: &self.table.runs },
+            Side { table: planned, runs: &table.runs },
+        )
     }
 
     /// Takes the gain from the `weak` rows, and the side effects from all. `None` unless the remedy helps.

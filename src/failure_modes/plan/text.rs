@@ -71,6 +71,7 @@ impl RemedyPlan {
             &Vec::from_iter(failing.map(|row| format!("{} ({})", row.id, row.result()))),
             BAD,
         );
+        list("Lost guarantees", &self.lost_guarantees, BAD);
         list("Rows that get worse", &self.worse_in_words, ODD);
         if self.remaining.is_empty() {
             let near = self.rows.iter().filter(|row| is_near_limit(row));

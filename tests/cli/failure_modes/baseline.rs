@@ -1,12 +1,19 @@
 //! `--baseline` and `diff` fail only if a table got worse.
 
 use super::super::{exits, squall, stderr, stdout};
-use super::{CHECK_QUORUM, Cluster, FEW_ROUNDS, GOAL, items, parsed};
+use super::{CHECK_QUORUM, Cluster, FEW_ROUNDS, GOAL, PRE_VOTE, items, parsed};
 use serde_json::{Value, json};
 use std::fs;
 
 impl Cluster {
-    /// Makes its table, and returns the file that a team would commit.
+    /// Saves its baseline, and returns that file.
+    pub(super) fn saved_baseline(&self) -> String {
+        let file = self.path("saved.json");
+        exits(&self.fuzz(&[&self.rounds(1), "--save-baseline", &file]), 0);
+        file
+    }
+
+    /// Makes its table, and returns the file with that, which serves as a baseline too.
     pub(super) fn baseline(&self, flags: &[&str]) -> String {
         let file = self.path("baseline.json");
         fs::write(&file, self.fuzz(&[flags, &["--json"]].concat()).stdout).expect("written");
@@ -15,7 +22,7 @@ impl Cluster {
 }
 
 /// The names of the rows with this ruling.
-fn ruled<'a>(difference: &'a Value, ruling: &str) -> Vec<&'a str> {
+pub(super) fn ruled<'a>(difference: &'a Value, ruling: &str) -> Vec<&'a str> {
     let changes = items(&difference["changes"]).iter().filter(|change| change["ruling"] == ruling);
     changes.map(|change| change["new"]["name"].as_str().expect("a name")).collect()
 }
@@ -29,7 +36,10 @@ fn a_known_weakness_passes_until_it_gets_worse_even_if_it_is_accepted() {
 
     let table = after.table(&[&flags[..], &["--accept", "leader-deaf"]].concat(), 3);
     assert_eq!(ruled(&table["baseline"], "worse"), ["leader-deaf"]);
-    assert!(table["runs"].as_u64() > Some(116), "it runs more seeds before it accuses");
+    assert!(
+        table["baseline"]["changes"][0]["new"]["runs"].as_u64() > Some(12),
+        "it runs more seeds before it accuses"
+    );
     assert_eq!(fs::read_to_string(&junit).unwrap().matches("<failure").count(), 1);
 }
 
@@ -45,7 +55,7 @@ fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvem
     let improved = before.fuzz(&["--baseline", &new]);
     exits(&improved, 0);
     let text = stdout(&improved);
-    assert!(text.contains("better") && text.contains("to update the baseline: cp "), "{text}");
+    assert!(text.contains("better") && text.contains("to update the baseline: squall fuzz "), "{text}");
 }
 
 #[test]
@@ -79,15 +89,17 @@ fn a_baseline_that_does_not_fit_is_refused_with_the_reason() {
     let damaged = first.path("damaged.json");
     fs::write(&damaged, fs::read_to_string(&baseline).unwrap().replace(r#""failed": 0"#, r#""failed": 9"#))
         .unwrap();
+    let conflicted = first.path("conflicted.json");
+    let saved = fs::read_to_string(first.saved_baseline()).unwrap();
+    fs::write(&conflicted, saved.replacen('\n', "\n<<<<<<< HEAD\n", 1)).unwrap();
 
     for (cluster, file, reason) in [
-        (cluster(), "missing.json", "--json > missing.json"),
+        (cluster(), "missing.json", "--save-baseline missing.json"),
         (cluster(), "Cargo.toml", "it is no table"),
-        (cluster(), &baseline, "too few runs"),
+        (cluster(), &conflicted, "line 2 has a merge conflict"),
         (cluster(), &damaged, "is damaged"),
         (cluster(), "tests/released/7645d1ca/tables/cluster/table.json", "earlier versions"),
         (cluster().edited("<mine>", "other"), &baseline, "it is for the scenario"),
-        (cluster().edited(r#""2s""#, r#""9s""#), &baseline, "it expects"),
         (cluster().edited("count: 4", r#"count: 4, deadline: "200ms""#), &baseline, "`deadline`"),
     ] {
         let output = cluster.fuzz(&["--baseline", file]);
@@ -102,4 +114,44 @@ fn a_known_slow_cold_start_excuses_no_failure_after_the_warm_up() {
     let sound = Cluster::case("background-loss").edited(r#", start: "4s""#, "").edited("0.002", "0.0");
     let flags = ["--seeds", "0..700", "--baseline", &sound.baseline(FEW_ROUNDS)];
     assert!(ruled(&lossy.table(&flags, 3)["baseline"], "worse").contains(&"no-fault"));
+}
+
+#[test]
+fn a_baseline_has_a_line_for_each_row_and_changes_only_with_its_scenario() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let file = cluster.saved_baseline();
+    let text = fs::read_to_string(&file).unwrap();
+    assert!(text.lines().count() < 60, "{text}");
+    assert!(
+        text.lines().any(|line| line.contains("leader-deaf") && line.contains("misses Downtime")),
+        "{text}"
+    );
+
+    exits(&cluster.fuzz(&["--seeds", "500..550", "--save-baseline", &file]), 0);
+    exits(&cluster.fuzz(&["--seeds", "700..750", "--baseline", &file]), 0);
+    assert_eq!(fs::read_to_string(&file).unwrap(), text);
+
+    // Neither a part of a table nor an unsafe one replaces it.
+    let cluster = cluster.edited("voters: 5", "voters: 3");
+    exits(&cluster.fuzz(&["--seed", "0", "--save-baseline", &file]), 4);
+    let cluster = cluster.edited("voters: 3", "voters: 3, bug: TruncateAlways");
+    exits(&cluster.fuzz(&[&cluster.rounds(1), "--save-baseline", &file]), 1);
+    assert_eq!(fs::read_to_string(&file).unwrap(), text);
+}
+
+#[test]
+fn no_report_replaces_a_baseline_and_no_baseline_another_file() {
+    let cluster = Cluster::new("voters: 3", "");
+    let file = cluster.path("scenario.json");
+    let run = || squall(["run", &cluster.file, "--out", &cluster.path("")]);
+    let save = || cluster.fuzz(&[&cluster.rounds(1), "--save-baseline", &file]);
+    exits(&run(), 0);
+    exits(&save(), 2);
+
+    for baseline in [cluster.saved_baseline(), cluster.baseline(&["--seed", "0"])] {
+        fs::copy(&baseline, &file).unwrap();
+        exits(&run(), 2);
+        assert_eq!(fs::read(&file).unwrap(), fs::read(&baseline).unwrap());
+        exits(&save(), 0);
+    }
 }

@@ -3,7 +3,10 @@
 mod baseline;
 mod evidence;
 mod figures;
+mod gate;
 mod layout;
+#[path = "../../../benches/calibration/mutations/mod.rs"]
+mod mutations;
 mod plans;
 mod recovery;
 mod safety;

@@ -23,6 +23,13 @@ pub(super) fn assumed_cost(plan: &Plan) -> Option<Duration> {
     Some(Duration::from_micros(micros.clamp(1, HIGHEST_COST_MICROS)))
 }
 
+/// The cost of a message at the slowest node, stated or assumed.
+pub(super) fn highest_cost(plan: &Plan) -> Duration {
+    let stated = plan.machines().map(|machine| machine.cpu.cost_per_frame);
+    let assumed = assumed_cost(plan).filter(|_| plan.cluster.cpu.cost_per_frame == Duration::ZERO);
+    stated.chain(assumed).max().unwrap_or_default()
+}
+
 fn operations_per_second(plan: &Plan) -> f64 {
     let Some(clients) = plan.clients.as_ref().filter(|_| !plan.extras.only_requests) else { return 0.0 };
     let cycle = match clients.arrival {

@@ -4,9 +4,13 @@
 //! But a long transfer is no failure. So a run goes on for as long as the settings say that a member may
 //! need, and at its end each member has to lag by less than it did when it was back.
 
+use super::draw::Drawn;
+use super::goal::Demand;
+use squall_core::ids::Index;
 use squall_core::plan::Plan;
-use squall_core::time::Duration;
-use squall_judges::report::SnapshotTransfer;
+use squall_core::time::{Duration, Time};
+use squall_judges::report::{Judges, SnapshotTransfer};
+use std::iter::successors;
 
 /// A run has time for this many transfers. The first may be cut off, and the entries that were written
 /// meanwhile have to follow the second.
@@ -21,8 +25,11 @@ const RETRANSMISSION: Duration = Duration::from_millis(200);
 /// On links with loss, a run allows for this many lost retransmissions in a row.
 const LOST_RETRANSMISSIONS: u32 = 3;
 
+/// The time to catch up is measured to within this time, plus a tenth.
+const PRECISION: Duration = Duration::from_millis(100);
+
 /// What may delay a member that is back.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct CatchUp {
     /// The time until a leader calls it again.
     pub(super) wait: Duration,
@@ -49,7 +56,9 @@ impl CatchUp {
     }
 
     pub(super) fn covering(self, other: Self) -> Self {
-        Self { wait: self.wait.max(other.wait), transfer: self.transfer.max(other.transfer) }
+        let longer = self.transfer.max(other.transfer);
+        let transfer = if longer <= LONGEST_TRANSFER { longer } else { self.transfer.min(other.transfer) };
+        Self { wait: self.wait.max(other.wait), transfer }
     }
 
     /// The time for which a member may show no progress; none if a run can't wait that long.
@@ -62,6 +71,46 @@ impl CatchUp {
     pub(super) fn tolerated_lag(self, absence: Duration) -> Duration {
         // A member that needs one snapshot after the other always lags by a whole transfer.
         absence.max(Duration::from_nanos(self.transfer.nanos() / 2)).saturating_add(self.wait)
+    }
+}
+
+/// Measures the time from the end of a run's faults until all members have applied a later entry.
+#[derive(Default)]
+pub(super) struct CatchUpWatch {
+    /// The times at which it has to look. The first is the end of the faults.
+    pub(super) checkpoints: Vec<Time>,
+    members: usize,
+    applied_before: Option<Index>,
+    has_caught_up: bool,
+    /// The result, or the time up to the last look while a member is behind.
+    pub(super) time: Option<Duration>,
+}
+
+impl CatchUpWatch {
+    pub(super) fn new(run: &Drawn) -> Self {
+        let Some(healed) = run.end_of_faults().filter(|_| run.demands.contains(&Demand::CatchUp)) else {
+            return Self::default();
+        };
+        let next =
+            |time: &Time| Some(*time + PRECISION + Duration::from_nanos(time.since(healed).nanos() / 10));
+        Self {
+            checkpoints: successors(Some(healed), next)
+                .take_while(|time| *time < Time::ZERO + run.plan.duration)
+                .collect(),
+            members: (run.plan.cluster.voters + run.plan.cluster.learners) as usize,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn look(&mut self, judges: &Judges, now: Time) {
+        let Some(healed) = self.checkpoints.first().filter(|_| !self.has_caught_up) else { return };
+        let applied = judges.view().nodes[..self.members].iter().map(|node| node.applied);
+        if now <= *healed {
+            self.applied_before = self.applied_before.max(applied.max());
+        } else {
+            self.has_caught_up = applied.min() > self.applied_before;
+            self.time = Some(now.since(*healed));
+        }
     }
 }
 

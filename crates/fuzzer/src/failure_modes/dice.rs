@@ -38,8 +38,7 @@ impl<'a> Dice<'a> {
         round: u64,
     ) -> (Vec<&'static Mode>, Vec<Fault>) {
         // Any point of the heartbeat is as likely as another.
-        let start = self.schedule.start
-            + self.up_to(self.subject.plan.cluster.raft.heartbeat.min(self.schedule.timeout));
+        let start = self.schedule.start + self.up_to(self.schedule.heartbeat);
 
         match test {
             Test::NoFault => (Vec::new(), Vec::new()),
@@ -212,6 +211,7 @@ impl<'a> Dice<'a> {
             nodes: NodeSet::EMPTY,
             sites: &self.subject.layout.sites,
             timeout: self.schedule.timeout,
+            cost_per_frame: self.schedule.cost_per_frame,
         }
     }
 

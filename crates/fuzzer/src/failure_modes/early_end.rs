@@ -4,6 +4,7 @@
 //! does every run that fails. Beyond that, a run goes on only while its recovery is in doubt.
 //! `benches/calibration` compares the verdicts with those of whole runs.
 
+use super::catch_up::CatchUpWatch;
 use super::draw::Drawn;
 use super::goal::{Demand, limits_share};
 use super::schedule::{Schedule, has_background_loss};
@@ -25,12 +26,12 @@ struct Look {
 impl Drawn {
     /// The report and the judges of its run, which may end early.
     pub fn judged(&self) -> (Report, Judges) {
-        let run = self.run_until_decided();
+        let run = self.run_until_decided(&mut CatchUpWatch::default());
         (run.bare_report(), run.judges)
     }
 
     /// Makes the run for as long as its verdict is in doubt.
-    pub(super) fn run_until_decided(&self) -> JudgedRun<'_> {
+    pub(super) fn run_until_decided(&self, watch: &mut CatchUpWatch) -> JudgedRun<'_> {
         let Schedule { start, end, judged, .. } = self.schedule;
 
         // Another leader may be farther from the clients, which shows only over the rest of the run.
@@ -42,8 +43,18 @@ impl Drawn {
             self.demands.iter().zip(&self.plan.expectations).filter(|(demand, _)| !demand.is_of_recovery());
         let keeps_losing = has_background_loss(&self.plan) && goal.any(|(_, one)| limits_share(*one));
 
+        let own = self.checkpoints();
+        let mut checkpoints = [&own[..], &watch.checkpoints].concat();
+        checkpoints.sort_unstable();
+        checkpoints.dedup();
+
         let (mut looks, mut has_failed) = (Vec::<Look>::new(), false);
-        let mut run = JudgedRun::until_decided(&self.plan, &self.checkpoints(), |judges, now| {
+        let mut run = JudgedRun::until_decided(&self.plan, &checkpoints, |judges, now| {
+            watch.look(judges, now);
+            if !own.contains(&now) {
+                return false;
+            }
+
             let leader = judges.metrics().effective_leader();
             looks.push(Look {
                 at: now,
@@ -85,8 +96,6 @@ impl Drawn {
         for decision in decisions.chain((end < last).then_some(end)) {
             checkpoints.extend([Time::from_nanos(decision.nanos() - judged.nanos()), decision]);
         }
-        checkpoints.sort_unstable();
-        checkpoints.dedup();
         checkpoints
     }
 

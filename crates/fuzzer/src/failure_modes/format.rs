@@ -5,6 +5,7 @@
 
 use super::goal::Demand;
 use super::impact::{Finished, Impact, parts};
+use super::measurement::Measurement;
 use super::observation::{Observation, RunResult};
 use super::row::Row;
 use super::row_id::RowId;
@@ -35,6 +36,8 @@ pub(super) struct RunLine {
     fails_by_cold_start: bool,
     site: Option<String>,
     impact: Option<Impact>,
+    #[serde(default)]
+    measurements: Vec<Measurement<u64>>,
 }
 
 /// A [`Row`] in a table.
@@ -53,6 +56,8 @@ pub(super) struct RowJson {
     #[serde(flatten)]
     figures: RowFigures,
     impact: Option<RowImpact>,
+    #[serde(default)]
+    measurements: Vec<Measurement<Vec<u64>>>,
     #[serde(default)]
     assumed: bool,
     #[serde(default)]
@@ -114,6 +119,7 @@ impl From<Observation> for RunLine {
             is_assumed: run.is_assumed,
             site: run.site,
             impact: run.impact,
+            measurements: run.measurements,
         }
     }
 }
@@ -139,6 +145,7 @@ impl From<RunLine> for Observation {
             is_assumed: line.is_assumed,
             cost: line.cost,
             impact: line.impact,
+            measurements: line.measurements,
             of_all_clients: line.figures,
         }
     }
@@ -164,6 +171,7 @@ impl From<Row> for RowJson {
             may_still_fail: row.may_still_fail,
             near_limit: row.near_limit,
             pair: row.pair,
+            measurements: row.measurements,
             sites: row.sites,
             file: row.file,
         }
@@ -194,6 +202,7 @@ impl From<RowJson> for Row {
             may_still_fail: row.may_still_fail,
             near_limit: row.near_limit,
             pair: row.pair,
+            measurements: row.measurements,
             sites: row.sites,
             file: row.file,
             seeds: Vec::new(),

@@ -71,6 +71,8 @@ pub(super) struct Finished<'a> {
     pub(super) drawn: &'a Drawn,
     pub(super) report: &'a Report,
     pub(super) account: Account<'a>,
+    /// None if it was not measured, as in a run without writes.
+    pub(super) time_to_catch_up: Option<Duration>,
 }
 
 impl Finished<'_> {
@@ -151,7 +153,7 @@ impl Finished<'_> {
         (0..self.drawn.modes.len()).filter_map(|index| self.start_of(index)).max()
     }
 
-    fn end(&self) -> Time {
+    pub(super) fn end(&self) -> Time {
         Time::ZERO + self.report.simulated
     }
 
@@ -207,7 +209,7 @@ impl Finished<'_> {
         if asked.is_empty() { vec![self.leaderless(period)] } else { asked }
     }
 
-    fn leaderless(&self, period: Window) -> Figures {
+    pub(super) fn leaderless(&self, period: Window) -> Figures {
         let times = self.report.elections.iter().map(|election| {
             (election.from + election.vacant).min(period.to).since(election.from.max(period.from)).nanos()
         });

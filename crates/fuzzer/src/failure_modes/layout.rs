@@ -9,7 +9,7 @@ use squall_core::plan::Plan;
 use squall_judges::report::format::counted;
 
 /// The members of a cluster, and the losses that they tolerate.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Layout {
     voters: u32,
     /// Number of witnesses among the voters.
@@ -24,7 +24,7 @@ pub struct Layout {
 }
 
 /// One of several places at which nodes run.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(super) struct Site {
     pub(super) name: String,
     pub(super) nodes: NodeSet,
@@ -128,6 +128,28 @@ impl Layout {
             }
         }
         sites
+    }
+
+    /// Each way in which it tolerates less than an `old` layout, as a sentence without its full stop.
+    pub fn losses_since(&self, old: &Self) -> Vec<String> {
+        let mut losses = Vec::new();
+        let (before, after) = (old.tolerated_failures, self.tolerated_failures);
+        if after < before {
+            losses.push(format!(
+                "It tolerates the loss of {} instead of {before}",
+                counted(after.into(), "voter")
+            ));
+        } else if after == before && self.witnesses > old.witnesses {
+            losses
+                .push("A failure now stops the cluster if only a new witness has the latest entries".into());
+        }
+
+        for site in self.sites.iter().filter(|site| site.critical) {
+            if old.sites.iter().any(|old| old.name == site.name && !old.critical) {
+                losses.push(format!("The loss of site {} now stops the cluster", site.name));
+            }
+        }
+        losses
     }
 
     /// What may fail, in one to three sentences.

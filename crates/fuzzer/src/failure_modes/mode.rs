@@ -81,6 +81,7 @@ pub(super) struct Aim<'a> {
     pub(super) sites: &'a [Site],
     /// The longest election timeout.
     pub(super) timeout: Duration,
+    pub(super) cost_per_frame: Duration,
 }
 
 impl Mode {

@@ -196,14 +196,10 @@ pub(super) static MODES: [Mode; 41] = [
         Overload,
         "The leader gets five times the requests that it can handle.",
         Extent::Overload,
-        |aim| {
-            let cost =
-                aim.plan.machines().map(|machine| machine.cpu.cost_per_frame.nanos()).max().unwrap_or(0);
-            Action::Flood {
-                target: Leader,
-                mean: Duration::from_nanos((cost / FLOOD_FACTOR).max(1_000)),
-                bytes: 16,
-            }
+        |aim| Action::Flood {
+            target: Leader,
+            mean: Duration::from_nanos((aim.cost_per_frame.nanos() / FLOOD_FACTOR).max(1_000)),
+            bytes: 16,
         },
     ),
     mode(

@@ -1,10 +1,12 @@
 //! Makes the run of a seed, and keeps all that it showed.
 
 use super::Subject;
+use super::catch_up::CatchUpWatch;
 use super::draw::{Drawn, STAGES, Stage};
 use super::format::{RunFigures, RunLine};
 use super::goal::Demand;
 use super::impact::{Finished, Impact};
+use super::measurement::Measurement;
 use super::row_id::RowId;
 use super::stale_reads::StaleReads;
 use super::standing::{Failures, Missed};
@@ -46,6 +48,7 @@ pub struct Observation {
     /// None in results of version 0.1.11.
     pub(super) impact: Option<Impact>,
     pub(super) of_all_clients: RunFigures,
+    pub(super) measurements: Vec<Measurement<u64>>,
 }
 
 /// The verdict of a run, and each demand that it missed.
@@ -144,7 +147,8 @@ impl Subject {
     }
 
     fn observe(&self, drawn: &Drawn, seed: u64) -> (Report, Observation) {
-        let run = drawn.run_until_decided();
+        let mut watch = CatchUpWatch::new(drawn);
+        let run = drawn.run_until_decided(&mut watch);
         let mut report = run.bare_report();
         let end = Time::ZERO + report.simulated;
         if repeat::is_repeated(seed, seed) {
@@ -155,7 +159,8 @@ impl Subject {
             });
         }
 
-        let finished = Finished { drawn, report: &report, account: run.judges.metrics().account(end) };
+        let account = run.judges.metrics().account(end);
+        let finished = Finished { drawn, report: &report, account, time_to_catch_up: watch.time };
         let observation = self.observation(&finished);
         (report, observation)
     }
@@ -189,6 +194,7 @@ impl Subject {
             is_assumed: drawn.is_assumed,
             cost: report.events,
             impact: Some(impact),
+            measurements: run.measurements(),
         }
     }
 }

@@ -5,6 +5,7 @@ use super::follow_up::FOLLOW_UP;
 use super::format::{RowFigures, RowJson};
 use super::goal::Demand;
 use super::impact::Margin;
+use super::measurement::{self, Measurement};
 use super::observation::Observation;
 use super::row_id::RowId;
 use super::row_impact::{Course, Normal, RowImpact};
@@ -34,6 +35,8 @@ pub struct Row {
     pub stale_reads: Option<StaleReads>,
     pub impact: RowImpact,
     pub of_all_clients: RowFigures,
+    /// The figures of its runs with a long fault, for comparisons. Tables up to version 0.1.12 have none.
+    pub measurements: Vec<Measurement<Vec<u64>>>,
     /// If it passes: the share of runs that may still fail, with 95 % confidence.
     pub may_still_fail: Option<f64>,
     /// Whether a run took more than half of what the goal allows.
@@ -161,6 +164,7 @@ impl Row {
             reason: worst.result.reason.clone(),
             impact: impact.unwrap_or_else(|| of_all_clients.estimated_impact()),
             of_all_clients,
+            measurements: measurement::of_runs(&long),
             may_still_fail: (standing == Standing::Passes).then(|| Interval::of_rate(0, passes, Z_95).high),
             near_limit: all.iter().flat_map(|run| &run.impact).any(|run| run.margin == Margin::Narrow),
             pair: if worst.modes.len() > 1 { worst.modes.clone() } else { Vec::new() },
@@ -168,19 +172,6 @@ impl Row {
             file: None,
             seeds: runs.iter().map(|(seed, _)| *seed).collect(),
         })
-    }
-
-    /// Adds what a comparison needs of `more` runs.
-    pub fn add(&mut self, more: Self) {
-        if more.is_weak() && !self.is_weak() {
-            (self.standing, self.failures.verdict, self.reason) =
-                (more.standing, more.verdict(), more.reason);
-        }
-        self.runs += more.runs;
-        self.failed += more.failed;
-        more.failures.missed.into_iter().for_each(|missed| self.failures.add(missed));
-        self.impact.outages_ns.extend(more.impact.outages_ns);
-        self.impact.served_ppb.extend(more.impact.served_ppb);
     }
 
     /// The verdict of its worst run.

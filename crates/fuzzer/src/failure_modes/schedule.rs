@@ -4,6 +4,7 @@
 //! 0 -- warm-up -- start -- faults -- healed -- recovery -- recovered -- judged -- end -- catching up
 //! ```
 
+use super::capacity::highest_cost;
 use super::catch_up::{CatchUp, highest_loss};
 use super::goal::Goal;
 use squall_core::plan::{Arrival, Plan};
@@ -28,12 +29,16 @@ const PERIODS_WITH_LOSS: u64 = 4;
 const STALLS_WITH_LOSS: u64 = 12;
 
 /// The times that all runs of a scenario share.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Schedule {
     /// The longest election timeout of any node.
     pub(super) timeout: Duration,
     /// The shortest one.
     pub(super) shortest_timeout: Duration,
+    /// A fault begins at any point of a period of this length.
+    pub(super) heartbeat: Duration,
+    /// The time that a message takes to handle. The rate of a flood follows from it.
+    pub(super) cost_per_frame: Duration,
     pub(super) start: Time,
     /// All faults are over by then.
     pub(super) healed: Time,
@@ -77,6 +82,8 @@ impl Schedule {
         Self {
             timeout,
             shortest_timeout,
+            heartbeat: plan.cluster.raft.heartbeat.min(timeout),
+            cost_per_frame: highest_cost(plan),
             start,
             healed: start + long,
             recovered,
@@ -99,6 +106,8 @@ impl Schedule {
         Self {
             timeout: self.timeout.max(other.timeout),
             shortest_timeout: self.shortest_timeout.max(other.shortest_timeout),
+            heartbeat: self.heartbeat.max(other.heartbeat),
+            cost_per_frame: self.cost_per_frame.min(other.cost_per_frame),
             start,
             healed,
             recovered,

@@ -116,6 +116,22 @@ impl Subject {
         Some(Self::new(&Plan { events: self.plan.events, ..plan }, text, self.recover_within))
     }
 
+    /// This cluster under faults that are as hard as its own and as those of the `other` one.
+    #[must_use]
+    pub fn with_faults_covering(&self, other: &Self) -> Self {
+        let assumed_cost = self.assumed_cost.map(|own| own.min(other.assumed_cost.unwrap_or(own)));
+        Self { schedule: self.schedule.covering(other.schedule), assumed_cost, ..self.clone() }
+    }
+
+    /// Whether each seed has the same run for the `other` one.
+    pub fn runs_like(&self, other: &Self) -> bool {
+        let Plan { name, about, seed, .. } = self.scenario.clone();
+        self.scenario == Plan { name, about, seed, ..other.scenario.clone() }
+            && self.plan.extras == other.plan.extras
+            && (&self.layout, self.schedule, self.assumed_cost)
+                == (&other.layout, other.schedule, other.assumed_cost)
+    }
+
     /// A drawn run as a scenario, with the user's sites.
     pub fn write(&self, run: &Plan) -> String {
         scenario::write_with_sites(run, &self.plan, &self.text)

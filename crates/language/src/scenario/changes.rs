@@ -16,17 +16,23 @@ type Field<'t> = (String, &'t str);
 /// Each setting that `new` changes, such as `cluster.voters: 5 (was 3)`.
 #[doc(hidden)]
 pub fn changes(old: &Plan, new: &Plan) -> Vec<String> {
-    let texts = [old, new].map(super::write::write_all);
-    let [old, new] = texts.each_ref().map(|text| {
+    let [old, new] = [old, new].map(super::write::write_all);
+    changes_of_text(&old, &new)
+}
+
+/// The same for the settings that two valid files state, as their authors wrote them.
+#[doc(hidden)]
+pub fn changes_of_text(old: &str, new: &str) -> Vec<String> {
+    let [old, new] = [old, new].map(|text| {
         let mut fields = Vec::new();
         add_fields(&Document::new(text).root, "", text, &mut fields);
         fields
     });
 
     let only_in = |own: &[Field<'_>], others: &[Field<'_>]| -> Vec<(String, String)> {
-        let others: BTreeSet<_> = others.iter().collect();
+        let others: BTreeSet<_> = others.iter().map(unformatted).collect();
         own.iter()
-            .filter(|field| !others.contains(field))
+            .filter(|field| !others.contains(&unformatted(field)))
             .map(|(path, value)| (path.clone(), shortened(value)))
             .collect()
     };
@@ -42,6 +48,11 @@ pub fn changes(old: &Plan, new: &Plan) -> Vec<String> {
     }
     changes.extend(removed.iter().map(|(path, before)| format!("{path}: no longer {before}")));
     changes
+}
+
+/// A field without white space and trailing commas.
+fn unformatted((path, value): &Field<'_>) -> String {
+    format!("{path}:{}", String::from_iter(value.split_whitespace())).replace(",)", ")").replace(",]", "]")
 }
 
 /// A value on one line, cut to its beginning.

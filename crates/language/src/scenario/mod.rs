@@ -52,7 +52,7 @@ pub mod vocabulary;
 mod write;
 mod wrong_content;
 
-pub use changes::changes;
+pub use changes::{changes, changes_of_text};
 pub use help::Replacement;
 pub use language::language;
 pub use nearest::nearest;

@@ -1,39 +1,56 @@
 //! A [`Difference`] in words.
 
 use super::difference::{Change, Difference};
-use super::notes::names;
 use crate::experiment::Ruling;
-use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
+use crate::failure_modes::notes::names;
+use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, listed};
 use anstyle::Style;
+
+/// On one screen a row shows this many of its figures, and a list this many items.
+const FIGURES_ON_SCREEN: usize = 2;
+const ITEMS_ON_SCREEN: usize = 8;
 
 impl Difference {
     pub(crate) fn outcome(&self) -> &'static str {
         if self.regressed {
             "regression"
+        } else if !self.is_complete {
+            "the comparison was stopped"
         } else if !self.missing.is_empty() {
             "some rows are no longer tested"
         } else if self.has_too_few() {
-            "no regression in the verdicts; too few seeds to judge the outages"
+            "too few seeds to judge"
         } else {
             "no regression"
         }
     }
 
-    /// Whether a reader gets to see any row.
-    pub(super) fn is_notable(&self) -> bool {
-        !self.missing.is_empty()
+    /// Whether anything has changed.
+    pub(crate) fn is_notable(&self) -> bool {
+        !self.settings.is_empty()
+            || self.regressed
+            || !self.missing.is_empty()
             || !self.resolved.is_empty()
             || self.changes.iter().any(|change| change.word().is_some())
     }
 
-    /// Adds at most `most` of the rows that changed, the regressions first.
+    /// Adds the changed settings, and at most `most` of the rows that changed, the regressions first.
     pub(crate) fn fill(&self, page: &mut Page<'_>, most: usize) {
+        let (figures, items) =
+            if most == usize::MAX { (most, most) } else { (FIGURES_ON_SCREEN, ITEMS_ON_SCREEN) };
+        for setting in self.settings.iter().take(items) {
+            page.paragraph(&format!("Changed {setting}"), Style::new());
+        }
+        page.more(self.settings.len(), items, "setting");
+        self.lost_guarantees.iter().for_each(|lost| page.paragraph(&format!("{lost}."), BAD));
+
         let notable: Vec<_> =
             self.changes.iter().filter_map(|change| Some((change, change.word()?))).collect();
         let mut grid = Grid::with_head(["failure", "change", "figures"]);
         for (change, (word, style)) in notable.iter().take(most) {
+            let reasons = &change.reasons[..figures.min(change.reasons.len())];
             grid.push_styled(
-                vec![change.new.id.to_string(), (*word).into(), change.reasons.join(",\n")],
+                vec![change.new.id.to_string(), (*word).into(), reasons.join(",\n")],
                 [(1, *style)],
             );
         }
@@ -43,7 +60,7 @@ impl Difference {
         page.more(notable.len(), most, "row");
 
         if !self.missing.is_empty() {
-            page.paragraph(&format!("No longer tested: {}.", names(&self.missing).join(", ")), BAD);
+            page.paragraph(&format!("Not tested this time: {}.", listed(&names(&self.missing), items)), BAD);
         }
         if !self.resolved.is_empty() {
             page.paragraph(&format!("Fixed by the new layout: {}.", names(&self.resolved).join(", ")), GOOD);
@@ -55,12 +72,15 @@ impl Difference {
 
         if self.has_too_few() {
             page.paragraph(
-                "To compare outages, give both tables their default seeds, and time for all.",
+                "To compare these rows, give both tables their default seeds, and time for all.",
                 ODD,
             );
         }
         if self.goal_changed {
-            page.paragraph("The goals differ, so only safety, outages and service are compared.", ODD);
+            page.paragraph("The goals differ, so only what both expect is compared, and the figures.", ODD);
+        }
+        if !self.has_same_faults {
+            page.paragraph("The tables have different faults, so no figure counts as better.", ODD);
         }
     }
 

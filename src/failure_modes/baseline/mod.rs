@@ -1,0 +1,117 @@
+//! A table that a team has committed. Only what got worse since then fails.
+//!
+//! It has the text of its scenario, which the gate runs again. So neither an upgrade nor the luck of its seeds
+//! is a regression. Only for the user's own software do its saved runs count.
+
+pub(super) mod file;
+
+use super::gate::{Side, mostly_have_few_runs};
+use super::{Difference, Gate, Saved, Table};
+use serde::Serialize;
+use squall_fuzzer::failure_modes::{Excuses, Row, Subject};
+use squall_judges::report::shell_word;
+
+/// A table that the user's scenario can be compared with.
+pub(crate) struct Baseline {
+    file: String,
+    /// The command that fuzzes that scenario.
+    command: String,
+    table: Saved,
+}
+
+/// How a table differs from its baseline.
+#[derive(Serialize)]
+pub(super) struct Compared {
+    file: String,
+    #[serde(flatten)]
+    pub(super) difference: Difference,
+    #[serde(skip)]
+    command: String,
+}
+
+impl Baseline {
+    /// Takes the table in a file as the baseline of a subject, or says why it can't be that.
+    pub(crate) fn new(
+        file: String,
+        command: String,
+        mut table: Saved,
+        subject: &Subject,
+    ) -> Result<Self, String> {
+        let present = Saved::new(subject, &[]);
+        let Some((old, new)) =
+            table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| !table.is_older())
+        else {
+            return Err(
+                "it has no runs of Squall 0.1.12 or later, and earlier versions drew other faults".into()
+            );
+        };
+
+        if table.scenario != present.scenario {
+            return Err(format!(
+                "it is for the scenario {:?}, and not {:?}",
+                table.scenario, present.scenario
+            ));
+        }
+        if table.implementation != present.implementation {
+            return Err(format!(
+                "it is for the implementation {:?}, and not {:?}",
+                table.implementation, present.implementation
+            ));
+        }
+        if let Some(why) = &table.incomplete {
+            return Err(format!("it is incomplete: {why}"));
+        }
+        if let Some(why) = table.mismatch(&present) {
+            return Err(why.into());
+        }
+        if old.recover_within_ns != new.recover_within_ns {
+            return Err("it was made with another `--recover-within`".into());
+        }
+
+        table.subject = subject.variant(&old.text, subject.plan.cluster.implementation);
+        if table.repeatable().is_none() && mostly_have_few_runs(&table.rows) {
+            return Err("it has too few runs".into());
+        }
+        Ok(Self { file, command, table })
+    }
+
+    /// Compares a table with the baseline. Also returns the weaknesses of that table which are no news.
+    pub(super) fn compare(&self, subject: &Subject, table: &Table, gate: Gate<'_>) -> (Compared, Excuses) {
+        let new = Saved::new(subject, &subject.rows(&table.runs, &Excuses::default()));
+        let difference =
+            gate.compare(Side { table: &self.table, runs: &[] }, Side { table: &new, runs: &table.runs });
+        let is_steady = |row| difference.regressions().all(|change| change.new.id != row);
+
+        // The baseline knows nothing of an expectation that it did not have.
+        let mut known = Vec::from_iter(new.rows.iter().filter(|row| is_steady(row.id)).cloned());
+        for row in &mut known {
+            row.failures.missed.retain(|missed| self.table.demands(&missed.demand, &new));
+        }
+
+        let mut excuses = Excuses::accepting(gate.accepted).and_weaknesses_of(&known);
+        excuses.accepted.retain(|row| is_steady(*row));
+
+        // A weak layout fails a table even if its row got no run.
+        let of_layout = self.table.subject.iter().flat_map(Subject::weaknesses_of_layout);
+        excuses.accepted.extend(of_layout.map(|(row, _)| row).filter(|row| new.row(*row).is_none()));
+        (Compared { file: self.file.clone(), difference, command: self.command.clone() }, excuses)
+    }
+}
+
+impl Compared {
+    /// The command that shows a `compared` row in any checkout, given the same row of the cluster's `own` table.
+    pub(super) fn replay(&self, compared: &Row, own: Option<&Row>) -> String {
+        match own.filter(|own| own.fails_the_table() && own.verdict() >= compared.verdict()) {
+            Some(own) => format!("{} --seed {} --trials 0", self.command, own.seeds[0]),
+            // A run that meets its goal is only worse beside the old one.
+            None => {
+                format!("{} --seed {} --baseline {}", self.command, compared.seeds[0], shell_word(&self.file))
+            }
+        }
+    }
+
+    /// The command that accepts all changes.
+    pub(super) fn update(&self) -> String {
+        format!("{} --save-baseline {}", self.command, shell_word(&self.file))
+    }
+}

@@ -1,0 +1,191 @@
+//! Both sides of a comparison meet the same faults, and are measured alike.
+
+use super::baseline::ruled;
+use super::mutations::{self, HARMLESS, MUTATIONS};
+use super::{Cluster, exits, items, parsed, squall, stdout};
+use serde_json::{Value, json};
+use squall::scenario::vocabulary::{Kind, vocabulary};
+
+const TIMERS: &str = r#""100ms", election_timeout: ("500ms", "1s")"#;
+const NEAR: &str = r#"("1ms", "2ms")"#;
+
+/// The comparison of one row after an edit.
+#[track_caller]
+fn compared(cluster: Cluster, [old, new]: [&str; 2], row: &str) -> Value {
+    let baseline = cluster.saved_baseline();
+    let cluster = cluster.edited(old, new);
+    let output =
+        cluster.fuzz(&["--seed", &cluster.seed_of(row).to_string(), "--baseline", &baseline, "--json"]);
+    let difference = serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["baseline"].take();
+    exits(&output, if difference["regressed"] == true { 3 } else { 4 });
+    difference
+}
+
+fn reasons(difference: &Value) -> String {
+    assert_eq!(difference["regressed"], true);
+    difference["changes"][0]["reasons"].to_string()
+}
+
+#[test]
+fn shorter_timers_get_no_shorter_stalls_and_a_slower_processor_no_smaller_flood() {
+    let cluster =
+        || Cluster::case("store").edited("voters: 3", r#"voters: 3, host: (cost_per_frame: "1ms")"#);
+    let old = cluster().subject();
+    let new = cluster()
+        .edited(TIMERS, r#""10ms", election_timeout: ("40ms", "80ms")"#)
+        .edited(r#"frame: "1ms""#, r#"frame: "2ms""#)
+        .subject();
+
+    let [old, new] = [old.with_faults_covering(&new), new.with_faults_covering(&old)];
+    for seed in 0..2_000 {
+        let [old, new] = [&old, &new].map(|subject| subject.draw(seed).plan);
+        assert_eq!(
+            (old.faults, old.expectations, old.duration),
+            (new.faults, new.expectations, new.duration)
+        );
+    }
+}
+
+#[test]
+fn diff_runs_clusters_again_whose_tables_have_different_faults() {
+    let clusters = [TIMERS, r#""100ms", election_timeout: ("200ms", "400ms")"#]
+        .map(|timers| Cluster::case("store").edited(TIMERS, timers));
+    let [old, new] = clusters
+        .each_ref()
+        .map(|cluster| cluster.baseline(&["--seed", &cluster.seed_of("leader-stalls").to_string()]));
+
+    let difference: Value = serde_json::from_str(&stdout(&squall(["diff", &old, &new, "--json"]))).unwrap();
+    for side in ["old", "new"] {
+        assert_eq!(difference["changes"][0][side]["size"], "6 times for up to 500ms");
+    }
+    assert_eq!(difference["missing"], json!([]));
+}
+
+#[test]
+fn latency_and_throughput_count_without_any_fault_but_less_load_does_not() {
+    let closed = || Cluster::case("store").edited("OpenLoop(rate: 20)", r#"ClosedLoop(think: "100ms")"#);
+    let reasons = reasons(&compared(closed(), [NEAR, r#""50ms""#], "no-fault"));
+    assert!(reasons.contains("mean wait 1") && reasons.contains("throughput "), "{reasons}");
+
+    assert_eq!(compared(closed(), ["count: 4", "count: 1"], "no-fault")["regressed"], false);
+}
+
+#[test]
+fn a_slower_disk_hides_no_stall() {
+    let far = Cluster::case("store").edited(NEAR, r#""35ms""#);
+    assert_eq!(
+        ruled(&compared(far, [r#"flush: "1ms""#, r#"flush: "35ms""#], "leader-stalls"), "better"),
+        [""; 0]
+    );
+}
+
+#[test]
+fn neither_a_group_nor_all_clients_hide_behind_the_other() {
+    let edit = ["check_quorum: true", "check_quorum: false"];
+    assert!(
+        reasons(&compared(Cluster::case("agents-before"), edit, "leader-deaf")).contains("mean outage 8")
+    );
+
+    let cluster =
+        Cluster::case("store").edited("count: 4", r#"count: 40, groups: [(name: "app", nodes: [1, 2, 3])]"#);
+    assert!(reasons(&compared(cluster, ["[1, 2, 3]", "[1]"], "follower-crash")).contains("for group app"));
+}
+
+#[test]
+fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
+    for (setting, strong, weak, lost) in [
+        ("voters: 3", "voters: 7", "voters: 5", "2 voters instead of 3"),
+        ("read: Index", "read: Index", "read: Local", "may now be stale"),
+        ("read: Index", "read: Lease", "read: Local", "may now be stale"),
+        ("keys: 4", r#"retry_after: "900ms", sessions: true"#, r#"retry_after: "900ms""#, "twice"),
+    ] {
+        let lost_by = |old, new| {
+            let cluster = Cluster::case("store").edited(setting, old);
+            let baseline = cluster.baseline(&["--seed", "0"]);
+            let output = cluster.edited(old, new).fuzz(&["--seed", "0", "--baseline", &baseline, "--json"]);
+            serde_json::from_str::<Value>(&stdout(&output)).unwrap()["baseline"].take()
+        };
+        let weakened = lost_by(strong, weak);
+        assert!(
+            weakened["regressed"] == true && weakened["lost_guarantees"].to_string().contains(lost),
+            "{weak}"
+        );
+        assert_eq!(lost_by(weak, strong)["lost_guarantees"], json!([]));
+    }
+}
+
+#[test]
+fn a_red_gate_opens_with_the_settings_and_its_replay_needs_no_results() {
+    let cluster = Cluster::case("store");
+    let baseline = cluster.saved_baseline();
+    let cluster = cluster.edited(NEAR, r#""25ms""#).edited(r#""5s""#, r#""4s""#);
+    let output = cluster.fuzz(&["--seeds", "0..2", "--baseline", &baseline]);
+    exits(&output, 3);
+
+    let text = stdout(&output);
+    let order = ["Changed network.default.latency", "Changed expect", "mean wait", "replay no-fault"];
+    assert!(order.map(|words| text.find(words).expect(&text)).is_sorted(), "{text}");
+
+    let replay = text.lines().find_map(|line| line.strip_prefix("  replay no-fault: squall ")).unwrap();
+    let again = squall(replay.split(' ').chain(["--out", &cluster.path("checkout")]));
+    exits(&again, 3);
+    assert!(stdout(&again).contains("mean wait"));
+}
+
+#[test]
+fn a_baseline_excuses_no_expectation_that_it_lacks() {
+    let cluster = Cluster::case("store");
+    let flags =
+        ["--seed", &cluster.seed_of("leader-crash").to_string(), "--baseline", &cluster.saved_baseline()];
+    assert_eq!(
+        cluster.edited(r#""5s""#, r#""300ms""#).table(&flags, 3)["failure_modes"][0]["standing"],
+        "fails"
+    );
+}
+
+#[test]
+fn one_run_against_one_is_too_few() {
+    let clusters = [(); 2].map(|()| Cluster::case("store").edited(r#""5s""#, r#""1s""#));
+    let [old, new] =
+        [(0, "0..35"), (1, "140..175")].map(|(side, seeds)| clusters[side].baseline(&["--seeds", seeds]));
+    let difference = parsed(&squall(["diff", &old, &new, "--json"]), 0);
+    assert!(
+        items(&difference["changes"])
+            .iter()
+            .any(|change| change["old"]["failed"] == 0 && change["new"]["failed"] == 1)
+    );
+}
+
+#[test]
+fn each_setting_has_a_harmful_value_or_a_reason() {
+    let structs = || vocabulary().filter(|section| section.kind == Kind::Struct);
+    let has_fields = |path: &String| {
+        structs().flat_map(|section| section.places).any(|place| place.trim_end_matches("[..]") == path)
+    };
+
+    let mut settings = Vec::new();
+    for section in structs() {
+        for place in section.places {
+            settings.extend(section.entries.iter().map(|entry| format!("{place}.{}", entry.name)));
+        }
+    }
+    settings.retain(|path| {
+        ["cluster.", "network.", "clients."].iter().any(|part| path.starts_with(part)) && !has_fields(path)
+    });
+
+    let harmless = HARMLESS.iter().flat_map(|(_, settings)| settings.iter().copied());
+    let listed = Vec::from_iter(MUTATIONS.iter().map(|mutation| mutation.setting).chain(harmless));
+    let missing = Vec::from_iter(settings.iter().filter(|setting| !listed.contains(&setting.as_str())));
+    assert!(missing.is_empty(), "add these to benches/calibration/mutations/list.rs: {missing:?}");
+    assert_eq!(listed.len(), settings.len(), "a setting is listed twice, or is gone");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_sample_of_the_harmful_settings_is_proved_and_fails_the_gate() {
+    for setting in ["cluster.raft.snapshot_transfer", "network.links[..].latency", "clients.most_sessions"] {
+        let mutation = MUTATIONS.iter().find(|mutation| mutation.setting == setting).expect(setting);
+        let harm = mutation.proved(0).expect(setting);
+        assert_eq!(mutations::gate(&harm.texts, 0).0, 3, "{setting}: {}", harm.proof);
+    }
+}
