@@ -114,20 +114,21 @@ impl<'a> Answer<'a> {
         }
     }
 
-    /// Writes the table as a baseline. That accepts its weaknesses, unless it is being compared with one.
+    /// Writes the table as a baseline. That accepts its weaknesses, but no failed comparison with a baseline.
     pub(crate) fn save_baseline(&mut self, path: &Path) -> anyhow::Result<()> {
         let table = Saved::new(self.subject, &self.subject.rows(&self.table.runs, &Excuses::default()));
         let name = path.display();
-        if self.verdict > RunVerdict::Expectation {
-            self.saved =
-                Some(format!("{name} is not saved: no baseline excuses the verdict \"{}\".", self.verdict));
-            return Ok(());
-        }
-
         let has_few_runs = table.repeatable().is_none() && mostly_have_few_runs(&table.rows);
-        if self.incomplete.is_some() || !table.has_all_rows() || has_few_runs {
-            self.saved =
-                Some(format!("{name} is not saved: give the table its default seeds, and time for all."));
+        let objection = if self.verdict > RunVerdict::Expectation {
+            Some(format!("no baseline excuses the verdict \"{}\"", self.verdict))
+        } else if self.incomplete.is_some() || !table.has_all_rows() || has_few_runs {
+            Some("give the table its default seeds, and time for all".into())
+        } else {
+            let has_failed = self.baseline.is_some() && self.verdict != RunVerdict::Pass;
+            has_failed.then(|| "to accept these changes, leave out --baseline".into())
+        };
+        if let Some(objection) = objection {
+            self.saved = Some(format!("{name} is not saved: {objection}."));
             self.verdict = self.verdict.max(RunVerdict::Vacuous);
             return Ok(());
         }

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{Demand, Row, RowId, Subject};
+use squall_judges::report::PATIENCE;
 use squall_language::{adapters, scenario};
 
 /// No table has more runs in a row. A greater number would overflow the sums of a comparison.
@@ -95,7 +96,7 @@ impl Saved {
 
         table.subject = table.read_subject();
         if table.rows.is_empty() && table.repeatable().is_none() {
-            return Err(damaged("it has neither runs nor a scenario that this program can run".into()));
+            return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
         }
         let failed =
             |row: &Row| row.failures.missed.iter().map(|missed| missed.runs).fold(row.failed, u64::max);
@@ -136,13 +137,20 @@ impl Saved {
         changes
     }
 
+    /// Whether it is about the scenario and the implementation of a subject.
+    pub(crate) fn is_for(&self, subject: &Subject) -> bool {
+        self.scenario == subject.plan.name
+            && self.implementation == subject.plan.cluster.implementation.name()
+    }
+
     /// Why the figures of another table mean something else; none if they can be compared.
     pub(crate) fn mismatch(&self, other: &Self) -> Option<&'static str> {
         let (own, other) = self.origin.as_ref().zip(other.origin.as_ref())?;
         if own.has_clients != other.has_clients {
             return Some("only one of the two scenarios has clients");
         }
-        (own.deadline_ns != other.deadline_ns)
+        let deadline = |origin: &Origin| origin.deadline_ns.unwrap_or(PATIENCE.nanos());
+        (deadline(own) != deadline(other))
             .then_some("the clients of the two scenarios differ in their `deadline`")
     }
 
@@ -167,13 +175,13 @@ impl Saved {
             && self.subjects_with(other).is_none_or(|[own, other]| own.schedule == other.schedule)
     }
 
-    /// Whether the clients of another table offer the same load. Otherwise throughput says nothing.
+    /// Whether the clients of another table offer the same load, as far as both tell.
     pub(super) fn has_load_of(&self, other: &Self) -> bool {
         let load = |subject: &Subject| {
             let groups = Vec::from_iter(subject.plan.extras.groups.iter().map(|group| group.count));
             subject.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
         };
-        self.subjects_with(other).is_some_and(|[own, other]| load(own) == load(other))
+        self.subjects_with(other).is_none_or(|[own, other]| load(own) == load(other))
     }
 
     fn subjects_with<'a>(&'a self, other: &'a Self) -> Option<[&'a Subject; 2]> {

@@ -124,7 +124,7 @@ impl Answer<'_> {
             page.copyable(&format!("replay {}", row.id), &baseline.replay(row, self.row(row.id)));
         }
         if difference.goal_changed && self.rows.iter().any(Row::fails_the_table) {
-            page.paragraph("The baseline excuses no expectation that it does not have.", ODD);
+            page.paragraph("Rows that miss a changed expectation fail until you update the baseline.", ODD);
         }
 
         if self.verdict > RunVerdict::Expectation {

@@ -56,7 +56,9 @@ fn the_scenarios_are_those_that_come_with_squall() {
 fn the_workflow_passes_with_a_cure_and_fails_without_it() {
     let workflow = read("examples/ci/scenarios.yml");
     let step = workflow.lines().find(|line| line.contains("squall run")).expect("a step");
-    let step = step.replace("run: ", "").replace("~/.squall/bin/squall", env!("CARGO_BIN_EXE_squall"));
+    let step = step
+        .replace("run: ", "PATH=/usr/bin:/bin ")
+        .replace("~/.squall/bin/squall", env!("CARGO_BIN_EXE_squall"));
 
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("scenarios")).unwrap();

@@ -12,6 +12,7 @@ use crate::render::json::versioned;
 use crate::render::markdown;
 use crate::render::page::Detail;
 use squall_fuzzer::failure_modes::{RowId, Subject};
+use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
 use squall_judges::report::{option_for, program_for, shell_word};
 use std::path::{Path, PathBuf};
@@ -27,7 +28,7 @@ pub(in crate::cli) struct TableOptions {
     #[arg(long, value_name = "FILE")]
     baseline: Option<PathBuf>,
     /// With a scenario: accept the weaknesses that it has today, and save it with its table as a JSON file to
-    /// commit.
+    /// commit. With --baseline, it is saved only if that comparison passes.
     #[arg(long, value_name = "FILE")]
     save_baseline: Option<PathBuf>,
     /// With a scenario: the failure modes that are known to miss its goal, separated by commas. They don't
@@ -104,6 +105,7 @@ impl TableOptions {
         file: &str,
         output: &Output,
     ) -> Result<Option<Baseline>, Failure> {
+        self.refuse_to_replace_other_baseline(subject)?;
         let Some(path) = &self.baseline else { return Ok(None) };
         let name = path.display().to_string();
 
@@ -126,10 +128,23 @@ impl TableOptions {
             .map_err(|error| unread(error.to_string()))?;
         let table = Saved::parse(&text).map_err(|why| unfit(why, &name))?;
         let table = table.ok_or_else(|| unfit("it is no table of failure modes".into(), "NEW.json"))?;
-        let target = if table.scenario == subject.plan.name { &name } else { "NEW.json" };
+        let target = if table.is_for(subject) { &name } else { "NEW.json" };
         Baseline::new(name.clone(), command.clone(), table, subject)
             .map(Some)
             .map_err(|why| unfit(why, target))
+    }
+
+    fn refuse_to_replace_other_baseline(&self, subject: &Subject) -> Result<(), Failure> {
+        let Some(path) = self.save_baseline.as_ref().filter(|path| path.is_file()) else { return Ok(()) };
+        let text = read_text(path, files::LONGEST_REPORT, "baseline").unwrap_or_default();
+        match Saved::parse(&text) {
+            Ok(Some(earlier)) if !earlier.is_for(subject) => Err(Failure::bad_input(format!(
+                "--save-baseline would replace {}\nnote: this baseline is for another scenario or implementation\n\
+                 help: write another name after --save-baseline, or remove the file first",
+                path.display()
+            ))),
+            _ => Ok(()),
+        }
     }
 }
 

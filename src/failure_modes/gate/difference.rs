@@ -32,6 +32,8 @@ pub(crate) struct Difference {
     pub(crate) is_complete: bool,
     #[serde(skip)]
     pub(super) has_same_faults: bool,
+    #[serde(skip)]
+    pub(super) has_same_load: bool,
 }
 
 #[derive(Serialize)]
@@ -85,6 +87,7 @@ impl Difference {
             changes: new.rows.iter().map(|row| terms.change(row)).collect(),
             is_complete: true,
             has_same_faults: old.has_faults_of(new),
+            has_same_load: old.has_load_of(new),
         };
         difference.sum_up();
         difference

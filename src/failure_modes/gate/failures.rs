@@ -3,7 +3,7 @@
 use super::difference::{Shift, Terms, has_few_runs};
 use crate::experiment::Samples;
 use crate::failure_modes::text::failures;
-use squall_fuzzer::failure_modes::Row;
+use squall_fuzzer::failure_modes::{Demand, Row};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::count;
 
@@ -16,13 +16,20 @@ const ERROR: f64 = 0.002;
 /// The same for a row with few runs that did not fail before. Four failures in four runs are just enough.
 const ERROR_WITH_FEW_RUNS: f64 = 0.015;
 
+/// Rows that miss a demand in less than this share of both sides' runs are also tested together.
+const RARE: f64 = 0.1;
+const ERROR_OF_ALL_ROWS: f64 = 0.000_5;
+
 impl Terms<'_> {
     pub(super) fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
         let may_be_old = self.old.is_older() && !self.new.is_older() || !self.draw_alike(new.id);
         let is_by_goal = !new.failures.missed.iter().any(|missed| self.old.demands(&missed.demand, self.new));
         let is_excused = new.verdict() == RunVerdict::Expectation && (may_be_old || is_by_goal);
-        let words = format!("a new row that fails {}", failures(new));
+        let words = match new.verdict() {
+            RunVerdict::Expectation => format!("a new row that fails {}", failures(new)),
+            _ => new.failure(),
+        };
         (new.is_weak() && !is_excused).then_some(Shift { is_worse: true, is_clear: true, words })
     }
 
@@ -41,17 +48,38 @@ impl Terms<'_> {
 
         // A row that always misses one demand can't fail more often, but it can begin to miss another.
         for missed in new.failures.missed.iter().filter(|missed| self.old.demands(&missed.demand, self.new)) {
-            let known = old.failures.missed.iter().find(|known| known.demand.includes(&missed.demand));
-            let before = known.map_or(0, |known| known.runs);
-            if !has_same_goal || (before, missed.runs) != (old.failed, new.failed) {
+            let before = runs_missing(old, &missed.demand);
+            let is_clear_overall = missed.runs > before && self.rises_in_all_rows(&missed.demand);
+            if is_clear_overall || !has_same_goal || (before, missed.runs) != (old.failed, new.failed) {
                 let verb = format!("{} in", missed.demand.failure());
+                let shift = of_count(&verb, (old, before), (new, missed.runs)).filter(|shift| shift.is_worse);
                 shifts.extend(
-                    of_count(&verb, (old, before), (new, missed.runs)).filter(|shift| shift.is_worse),
+                    shift.map(|shift| Shift { is_clear: shift.is_clear || is_clear_overall, ..shift }),
                 );
             }
         }
         shifts
     }
+
+    /// Whether a rare failure has clearly become twice as frequent. No single row may have enough runs for that.
+    fn rises_in_all_rows(&self, demand: &Demand) -> bool {
+        let [mut before, mut after] = [(0, 0); 2];
+        for new in self.new.rows.iter().filter(|row| !row.only_informs() && self.draw_alike(row.id)) {
+            let Some(old) = self.old.row(new.id) else { continue };
+            let [missed_before, missed_after] = [old, new].map(|row| runs_missing(row, demand));
+            if ((missed_before + missed_after) as f64) < RARE * (old.runs + new.runs) as f64 {
+                before = (before.0 + missed_before, before.1 + old.runs);
+                after = (after.0 + missed_after, after.1 + new.runs);
+            }
+        }
+
+        let share = |(missed, runs): (u64, u64)| missed as f64 / runs as f64;
+        share(after) > 2.0 * share(before) && Samples::share_rose(before, after, ERROR_OF_ALL_ROWS)
+    }
+}
+
+fn runs_missing(row: &Row, demand: &Demand) -> u64 {
+    row.failures.missed.iter().find(|missed| missed.demand.includes(demand)).map_or(0, |missed| missed.runs)
 }
 
 /// The change in how many of a row's runs do what the `verb` says.

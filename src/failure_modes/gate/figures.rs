@@ -24,7 +24,7 @@ impl Terms<'_> {
             true => row.measurements.clone(),
             false => released_figures(row, old.impact.is_estimated || new.impact.is_estimated),
         });
-        let is_fair = is_measured && self.old.has_faults_of(self.new);
+        let is_fair = is_measured && self.old.has_faults_of(self.new) && self.old.has_load_of(self.new);
 
         let mut shifts: Vec<(Figure, Shift)> = Vec::new();
         for after in after.iter().filter(|after| self.can_compare(after.figure, old, new)) {

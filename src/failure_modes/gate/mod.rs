@@ -52,7 +52,8 @@ impl Gate<'_> {
         };
 
         let is_fair = old.has_faults_of(new) && old.has_measurements() && new.has_measurements();
-        let is_decided = difference.regressed || difference.suspects().is_empty();
+        let has_few_runs = mostly_have_few_runs(&old.rows) || mostly_have_few_runs(&new.rows);
+        let is_decided = difference.regressed || difference.suspects().is_empty() && !has_few_runs;
         let has_rows = !old.rows.is_empty() && !new.rows.is_empty();
         if has_rows && (old_subject.runs_like(new_subject) || is_fair && is_decided) {
             return difference;

@@ -20,6 +20,8 @@ impl Difference {
             "some rows are no longer tested"
         } else if self.has_too_few() {
             "too few seeds to judge"
+        } else if self.goal_changed {
+            "another goal, but no worse figures"
         } else {
             "no regression"
         }
@@ -78,6 +80,12 @@ impl Difference {
         }
         if self.goal_changed {
             page.paragraph("The goals differ, so only what both expect is compared, and the figures.", ODD);
+        }
+        if !self.has_same_load {
+            page.paragraph(
+                "The load differs, and waits depend on how often clients ask. No figure counts as better.",
+                ODD,
+            );
         }
         if !self.has_same_faults {
             page.paragraph("The tables have different faults, so no figure counts as better.", ODD);

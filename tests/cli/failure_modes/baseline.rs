@@ -131,11 +131,14 @@ fn a_baseline_has_a_line_for_each_row_and_changes_only_with_its_scenario() {
     exits(&cluster.fuzz(&["--seeds", "700..750", "--baseline", &file]), 0);
     assert_eq!(fs::read_to_string(&file).unwrap(), text);
 
-    // Neither a part of a table nor an unsafe one replaces it.
+    // No table replaces it that is partial, fails the comparison, is unsafe, or is of another scenario.
     let cluster = cluster.edited("voters: 5", "voters: 3");
     exits(&cluster.fuzz(&["--seed", "0", "--save-baseline", &file]), 4);
+    exits(&cluster.fuzz(&[&cluster.rounds(1), "--baseline", &file, "--save-baseline", &file]), 3);
     let cluster = cluster.edited("voters: 3", "voters: 3, bug: TruncateAlways");
     exits(&cluster.fuzz(&[&cluster.rounds(1), "--save-baseline", &file]), 1);
+    let cluster = cluster.edited("<mine>", "other");
+    exits(&cluster.fuzz(&["--save-baseline", &file]), 2);
     assert_eq!(fs::read_to_string(&file).unwrap(), text);
 }
 

@@ -145,15 +145,38 @@ fn a_baseline_excuses_no_expectation_that_it_lacks() {
 
 #[test]
 fn one_run_against_one_is_too_few() {
-    let clusters = [(); 2].map(|()| Cluster::case("store").edited(r#""5s""#, r#""1s""#));
+    let clusters = ["near-limit"; 2].map(Cluster::case);
     let [old, new] =
-        [(0, "0..35"), (1, "140..175")].map(|(side, seeds)| clusters[side].baseline(&["--seeds", seeds]));
-    let difference = parsed(&squall(["diff", &old, &new, "--json"]), 0);
+        [(0, "0..35"), (1, "35..70")].map(|(side, seeds)| clusters[side].baseline(&["--seeds", seeds]));
+    let difference = parsed(&squall(["diff", &new, &old, "--json"]), 0);
     assert!(
         items(&difference["changes"])
             .iter()
             .any(|change| change["old"]["failed"] == 0 && change["new"]["failed"] == 1)
     );
+}
+
+#[test]
+fn rare_failures_in_several_rows_add_up() {
+    let cluster = Cluster::case("store");
+    let mut table = cluster.table(&["--seeds", "0..10"], 0);
+    let mut with_failures = |failing_rows: usize| {
+        for (place, row) in table["failure_modes"].as_array_mut().unwrap().iter_mut().enumerate() {
+            row["runs"] = json!(300);
+            if place < failing_rows {
+                (row["failed"], row["verdict"], row["standing"]) =
+                    (json!(4), json!("expectation"), json!("fails"));
+                row["missed"] = json!([{"demand": "recovery", "runs": 4, "also_without_fault": 0}]);
+            }
+        }
+        let file = cluster.path(&format!("{failing_rows}.json"));
+        std::fs::write(&file, table.to_string()).unwrap();
+        file
+    };
+
+    let sound = with_failures(0);
+    exits(&squall(["diff", &sound, &with_failures(1)]), 0);
+    exits(&squall(["diff", &sound, &with_failures(4)]), 3);
 }
 
 #[test]
