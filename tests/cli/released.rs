@@ -5,7 +5,7 @@
 use super::{exits, stderr, stdout};
 use crate::common::{path, plan};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -61,6 +61,19 @@ impl Release {
     fn write(&self, file: &str, text: &str) {
         fs::create_dir_all(self.path(file).parent().expect("a folder")).expect("created");
         fs::write(self.path(file), text).expect("written");
+    }
+
+    /// The texts of the files and folders that a command names, except for its output.
+    fn inputs(&self, command: &str) -> Vec<String> {
+        let mut texts = Vec::new();
+        for word in command.split(' ').take_while(|word| *word != "--out") {
+            if self.path(word).is_dir() {
+                texts.extend(files(&self.path(word)).iter().map(|file| self.read(&format!("{word}/{file}"))));
+            } else if self.path(word).is_file() {
+                texts.push(self.read(word));
+            }
+        }
+        texts
     }
 
     /// The version of Squall that wrote the files.
@@ -465,6 +478,9 @@ fn has_key(all: &BTreeSet<String>, key: &str) -> bool {
 #[ignore = "slow"]
 fn every_json_key_is_still_written_with_its_type() {
     let mut lost = Vec::new();
+
+    // Many releases have the same command with the same files.
+    let mut known = BTreeMap::new();
     for release in releases() {
         let (mut command, mut today, listed) = ("", BTreeSet::new(), release.read("keys.txt"));
         assert!(listed.lines().count() > 500);
@@ -473,8 +489,15 @@ fn every_json_key_is_still_written_with_its_type() {
                 Some(key) if has_key(&today, key) => {}
                 Some(key) => lost.push(format!("{}: squall {command}: {key}", release.commit)),
                 None => {
-                    (command, today) = (line, BTreeSet::new());
-                    keys(&release.document(command), "", &mut today);
+                    command = line;
+                    today = known
+                        .entry((command.to_owned(), release.inputs(command)))
+                        .or_insert_with(|| {
+                            let mut written = BTreeSet::new();
+                            keys(&release.document(command), "", &mut written);
+                            written
+                        })
+                        .clone();
                 }
             }
         }

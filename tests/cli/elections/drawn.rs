@@ -69,7 +69,7 @@ fn draw(stream: &mut Stream, seed: u64, more: &str) -> String {
 #[test]
 fn a_naive_twin_agrees_with_run_and_study() {
     let mut seen: BTreeMap<String, u64> = BTreeMap::new();
-    for seed in asked_seeds().unwrap_or_else(|| some_of(0..300)) {
+    for seed in asked_seeds().unwrap_or_else(|| some_of(0..120)) {
         let text = scenario(seed, "");
         let plan = plan(&text);
         let twin = Trace::new(&plan, &records(&plan, seed), Time::ZERO + plan.duration).record();

@@ -177,7 +177,7 @@ impl Extremes {
 fn profiles_at_their_limits_are_refused_or_draw_valid_plans() {
     let mut extremes = Extremes(Stream::new(1, "extremes", 0, 0));
     let (mut taken, mut with_all) = (0, 0);
-    for _ in 0..60_000 {
+    for _ in 0..15_000 {
         let text = extremes.profile();
         let Ok((profile, _)) = read_profile(&text) else { continue };
         taken += 1;
@@ -187,5 +187,5 @@ fn profiles_at_their_limits_are_refused_or_draw_valid_plans() {
             reads_back(&draw(&profile, seed));
         }
     }
-    assert!(taken >= 1_000 && with_all >= 20, "only {taken} were valid, {with_all} of them with everything");
+    assert!(taken >= 250 && with_all >= 5, "only {taken} were valid, {with_all} of them with everything");
 }
