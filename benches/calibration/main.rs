@@ -28,9 +28,9 @@ fn main() {
         Some("sound") => sound::measure(first.unwrap_or(11_000), count.unwrap_or(40)),
         Some("plans") => plans::measure(first.unwrap_or(5_000), count.unwrap_or(40)),
         Some("harms") => {
-            gate::measure_harms(first.unwrap_or(0), count.unwrap_or(mutations::MUTATIONS.len() as u64))
+            gate::measure_harms(first.unwrap_or(128), count.unwrap_or(mutations::MUTATIONS.len() as u64))
         }
-        Some("false-alarms") => gate::measure_false_alarms(first.unwrap_or(13_000), count.unwrap_or(100)),
+        Some("false-alarms") => gate::measure_false_alarms(first.unwrap_or(14_000), count.unwrap_or(100)),
         _ => table::measure(first.unwrap_or(10_000), count.unwrap_or(40)),
     }
 }

@@ -120,7 +120,8 @@ impl Saved {
             .find(|one| one.name() == self.implementation && adapters::missing(*one).is_none())
     }
 
-    /// Its cluster, if that can run again. The user's own software may have changed, whatever its version says.
+    /// Its cluster, if that can run again. The user's own software may have changed, whatever its version
+    /// says.
     pub(super) fn repeatable(&self) -> Option<&Subject> {
         self.subject.as_ref().filter(|_| self.built_in().is_some())
     }

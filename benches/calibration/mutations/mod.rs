@@ -46,7 +46,8 @@ impl Mutation {
     }
 }
 
-/// The exit code and the comparison of a scenario against the baseline of another, with the seeds of a commit.
+/// The exit code and the comparison of a scenario against the baseline of another, with the seeds of a
+/// commit.
 pub(crate) fn gate([before, after]: &[String; 2], commit: u64) -> (i32, Value) {
     let folder = tempfile::tempdir().expect("a folder");
 

@@ -23,8 +23,8 @@ const TABLE: &str = "table";
 /// The options that only a scenario has.
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct TableOptions {
-    /// With a scenario: a file from --save-baseline. Only a new weakness, a lost guarantee, a row that got worse
-    /// or is no longer tested, or a safety violation then fails the command.
+    /// With a scenario: a file from --save-baseline. Only a new weakness, a lost guarantee, a row that got
+    /// worse or is no longer tested, or a safety violation then fails the command.
     #[arg(long, value_name = "FILE")]
     baseline: Option<PathBuf>,
     /// With a scenario: accept the weaknesses that it has today, and save it with its table as a JSON file to

@@ -1,7 +1,7 @@
 //! A table that a team has committed. Only what got worse since then fails.
 //!
-//! It has the text of its scenario, which the gate runs again. So neither an upgrade nor the luck of its seeds
-//! is a regression. Only for the user's own software do its saved runs count.
+//! It has the text of its scenario, which the gate runs again. So neither an upgrade nor the luck of its
+//! seeds is a regression. Only for the user's own software do its saved runs count.
 
 pub(super) mod file;
 
@@ -99,7 +99,8 @@ impl Baseline {
 }
 
 impl Compared {
-    /// The command that shows a `compared` row in any checkout, given the same row of the cluster's `own` table.
+    /// The command that shows a `compared` row in any checkout, given the same row of the cluster's `own`
+    /// table.
     pub(super) fn replay(&self, compared: &Row, own: Option<&Row>) -> String {
         match own.filter(|own| own.fails_the_table() && own.verdict() >= compared.verdict()) {
             Some(own) => format!("{} --seed {} --trials 0", self.command, own.seeds[0]),

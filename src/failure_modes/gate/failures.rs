@@ -61,7 +61,8 @@ impl Terms<'_> {
         shifts
     }
 
-    /// Whether a rare failure has clearly become twice as frequent. No single row may have enough runs for that.
+    /// Whether a rare failure has clearly become twice as frequent. No single row may have enough runs for
+    /// that.
     fn rises_in_all_rows(&self, demand: &Demand) -> bool {
         let [mut before, mut after] = [(0, 0); 2];
         for new in self.new.rows.iter().filter(|row| !row.only_informs() && self.draw_alike(row.id)) {

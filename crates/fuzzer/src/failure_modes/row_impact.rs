@@ -60,7 +60,8 @@ pub struct RowImpact {
     pub allowed_in_30_days_ns: Option<u64>,
     /// The share of its usual rate that a sequential caller keeps while the fault lasts, if one was tried.
     pub sequential_share: Option<f64>,
-    /// The longest outage and the availability in each of the first runs, for comparisons with version 0.1.12.
+    /// The longest outage and the availability in each of the first runs, for comparisons with version
+    /// 0.1.12.
     #[serde(default)]
     pub outages_ns: Vec<u64>,
     #[serde(default)]
