@@ -16,10 +16,10 @@ impl Difference {
             "regression"
         } else if !self.is_complete {
             "the comparison was stopped"
-        } else if !self.missing.is_empty() {
-            "some rows are no longer tested"
         } else if self.has_too_few() {
             "too few seeds to judge"
+        } else if !self.missing.is_empty() {
+            "some rows are no longer tested"
         } else if self.goal_changed {
             "another goal, but no worse figures"
         } else {
