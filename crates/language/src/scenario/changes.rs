@@ -52,11 +52,15 @@ pub fn changes_of_text(old: &str, new: &str) -> Vec<String> {
 
 /// A field without white space and trailing commas.
 fn unformatted((path, value): &Field<'_>) -> String {
-    format!("{path}:{}", String::from_iter(value.split_whitespace())).replace(",)", ")").replace(",]", "]")
+    format!("{path}:{}", without_layout(value))
+}
+
+pub(super) fn without_layout(value: &str) -> String {
+    String::from_iter(value.split_whitespace()).replace(",)", ")").replace(",]", "]")
 }
 
 /// A value on one line, cut to its beginning.
-fn shortened(value: &str) -> String {
+pub(super) fn shortened(value: &str) -> String {
     let line = Vec::from_iter(value.split_whitespace()).join(" ");
     line.char_indices().nth(LONGEST_SHOWN).map_or(line.clone(), |(end, _)| format!("{}…", &line[..end]))
 }

@@ -1,6 +1,7 @@
 //! Sets or removes one field in the text of a scenario. Comments, order and layout stay as they are.
 
 use super::document::{Content, Document, Value};
+use super::parse::block_comment;
 use super::schema::Scenario;
 
 /// The fields that say which node, group, site or link an item of a list is about.
@@ -38,9 +39,18 @@ pub(super) fn without_field(text: &str, path: &[Key]) -> String {
 
     let place = field.whole_place();
     let (before, after) = (&text[..place.start], &text[place.end..]);
-    match leading_comma(after) {
-        Some(comma) => format!("{before}{}{}", &after[..comma], after[comma + 1..].trim_start_matches(' ')),
-        None => format!("{}{after}", before.strip_suffix(", ").unwrap_or(before)),
+    let (before, after) = match leading_comma(after) {
+        Some(comma) => (before, format!("{}{}", &after[..comma], after[comma + 1..].trim_start_matches(' '))),
+        None => (before.strip_suffix(", ").unwrap_or(before), after.into()),
+    };
+
+    // A field that had a line of its own takes that line along.
+    let earlier_lines = before.trim_end_matches([' ', '\t']);
+    match after.split_once('\n') {
+        Some((rest, later)) if earlier_lines.ends_with('\n') && rest.trim().is_empty() => {
+            format!("{earlier_lines}{later}")
+        }
+        _ => format!("{before}{after}"),
     }
 }
 
@@ -48,14 +58,14 @@ pub(super) fn without_field(text: &str, path: &[Key]) -> String {
 fn leading_comma(text: &str) -> Option<usize> {
     let mut rest = text.trim_start();
     while rest.starts_with('/') {
-        let end = if rest.starts_with("//") { "\n" } else { "*/" };
-        rest = rest.split_once(end)?.1.trim_start();
+        let length = if rest.starts_with("//") { rest.find('\n') } else { block_comment(rest) };
+        rest = rest[length?..].trim_start();
     }
     rest.starts_with(',').then_some(text.len() - rest.len())
 }
 
 /// The last value on a path that the text has, and the rest of the path.
-fn follow<'a, 'p>(document: &'a Document<'a>, mut path: &'p [Key]) -> (&'a Value<'a>, &'p [Key]) {
+pub(super) fn follow<'a, 'p>(document: &'a Document<'a>, mut path: &'p [Key]) -> (&'a Value<'a>, &'p [Key]) {
     let mut here = &document.root;
     while let [key, rest @ ..] = path {
         // The fields of `Some((..))` are those of its content.

@@ -42,6 +42,7 @@ mod rewrite;
 mod schema;
 pub mod shipped;
 mod short_forms;
+mod stated;
 mod study;
 mod suggest;
 #[cfg(test)]
@@ -59,8 +60,12 @@ pub use nearest::nearest;
 #[doc(hidden)]
 pub use patch::{patched, with_sites};
 pub use problem::{Errors, Problem, USUAL_WIDTH, Warning};
+#[doc(hidden)]
+pub use stated::Edit;
 pub use study::{Fetch, read_study, read_study_for};
 pub use validate::is_possible;
+#[doc(hidden)]
+pub use validate::runs_in_memory;
 pub use write::write;
 #[doc(hidden)]
 pub use write::write_with_sites;

@@ -378,7 +378,7 @@ fn word_length(text: &str) -> usize {
 }
 
 /// How long the block comment is that the text begins with; none if it never ends.
-fn block_comment(text: &str) -> Option<usize> {
+pub(super) fn block_comment(text: &str) -> Option<usize> {
     let (mut level, mut at) = (0_usize, 0);
     loop {
         match text.as_bytes().get(at..at + 2)? {

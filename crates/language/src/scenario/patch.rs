@@ -11,7 +11,7 @@ use squall_core::plan::Plan;
 use std::collections::BTreeMap;
 
 /// The parts of a scenario that describe the system, and not its test.
-const SETTINGS: [&str; 3] = ["cluster", "network", "clients"];
+pub(super) const SETTINGS: [&str; 3] = ["cluster", "network", "clients"];
 
 /// Nobody would review more edits than this for one change.
 const MOST_EDITS: usize = 100;
@@ -212,7 +212,7 @@ mod tests {
             let mut text = String::new();
             for piece in MINE.split_inclusive([',', '(', '[', ']', ')']) {
                 text += piece;
-                text += ["\n", "\r\n\t", " /* é, ) */ ", " // é)\n"]
+                text += ["\n", "\r\n\t", " /* é, /* ( */ ) */ ", " // é)\n"]
                     .get(below(stream.word(), 12) as usize)
                     .unwrap_or(&"");
             }

@@ -77,6 +77,15 @@ pub(super) fn limit_drawn(plan: &Plan, notes: &mut Notes<'_>) {
     memory(plan, &load, notes);
 }
 
+/// How many runs of this plan at a time stay within the limit on memory.
+pub fn runs_in_memory(plan: &Plan) -> usize {
+    (MOST_BYTES / (Load::new(plan).memory(plan) + bytes_of_history(plan))) as usize
+}
+
+fn bytes_of_history(plan: &Plan) -> f64 {
+    plan.duration.as_secs_f64() * operations_per_second(plan) * OPERATION
+}
+
 /// How many seconds a run takes. Notes an error if they are more than `longest`.
 fn time(plan: &Plan, load: &Load, longest: f64, notes: &mut Notes<'_>) -> f64 {
     let changes = faults(plan, longest, notes);
@@ -193,8 +202,7 @@ fn logged(plan: &Plan, clients: &Clients) -> (f64, f64) {
 /// Notes an error if a run would take too much memory.
 fn memory(plan: &Plan, load: &Load, notes: &mut Notes<'_>) {
     let bytes = load.memory(plan);
-    let operations = plan.duration.as_secs_f64() * operations_per_second(plan);
-    let with_operations = bytes + operations * OPERATION;
+    let with_operations = bytes + bytes_of_history(plan);
     if bytes > MOST_BYTES {
         let message =
             format!("the logs would grow to about {:.0} GiB; at most {} fit", bytes / GIB, MOST_BYTES / GIB);

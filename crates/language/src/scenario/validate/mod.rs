@@ -33,6 +33,7 @@ mod waits;
 
 pub(super) use changes::refused;
 pub(super) use cost_estimate::limit;
+pub use cost_estimate::runs_in_memory;
 pub(super) use overlaps::overlapping;
 pub use possible::is_possible;
 pub(super) use profile::profile;
