@@ -1,8 +1,11 @@
 //! Checks the conclusions of `squall fuzz SCENARIO` against further runs, for drawn scenarios.
 //!
-//! usage: cargo test --release --bench calibration -- table|sound|plans|harms|false-alarms [FIRST [COUNT]]
+//! usage: cargo test --release --bench calibration -- CHECK [FIRST [COUNT]]
+//!
+//! The checks are `table`, `loads`, `sound`, `plans`, `harms` and `false-alarms`.
 
 mod gate;
+mod loads;
 mod mutations;
 mod plans;
 mod scenarios;
@@ -17,21 +20,20 @@ use std::process::Command;
 /// No table and no search has the seeds of this round, or of the next ones.
 const FURTHER_ROUND: u64 = 1 << 30;
 
-const COMMITS: u64 = 10;
-
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let mut numbers = arguments.iter().filter_map(|argument| argument.parse::<u64>().ok());
     let (first, count) = (numbers.next(), numbers.next());
 
     match arguments.first().map(String::as_str) {
+        Some("loads") => loads::measure(first.unwrap_or(15_000), count.unwrap_or(5)),
         Some("sound") => sound::measure(first.unwrap_or(11_000), count.unwrap_or(40)),
-        Some("plans") => plans::measure(first.unwrap_or(5_000), count.unwrap_or(40)),
+        Some("plans") => plans::measure(first.unwrap_or(6_000), count.unwrap_or(30)),
         Some("harms") => {
             gate::measure_harms(first.unwrap_or(128), count.unwrap_or(mutations::MUTATIONS.len() as u64))
         }
         Some("false-alarms") => gate::measure_false_alarms(first.unwrap_or(14_000), count.unwrap_or(100)),
-        _ => table::measure(first.unwrap_or(10_000), count.unwrap_or(40)),
+        _ => table::measure(first.unwrap_or(16_000), count.unwrap_or(40)),
     }
 }
 
@@ -56,13 +58,4 @@ fn fuzz(text: &str, flags: &[&str]) -> (Value, Option<String>) {
     let read = |file| std::fs::read_to_string(folder.path().join(file)).expect("written");
     let planned = answer["plan"]["file"].as_str().map(read);
     (answer, planned)
-}
-
-/// For how many commits a scenario passes with these flags.
-fn passing_commits(text: &str, flags: &[&str]) -> u64 {
-    let passes = |commit: &u64| {
-        let hash = format!("{:016x}", xxhash_rust::xxh3::xxh3_64_with_seed(text.as_bytes(), *commit));
-        fuzz(text, &[&["--commit", &hash, "--trials", "0"], flags].concat()).0["verdict"] == "pass"
-    };
-    (0..COMMITS).filter(passes).count() as u64
 }

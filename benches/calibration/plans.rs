@@ -1,46 +1,41 @@
-//! Checks the plans for drawn scenarios that fail.
+//! Checks the plans for sound clusters that fail after one or two harmful settings.
 //!
-//! A plan is better if fewer of 200 further runs of the failing rows fail with it or, failing that, if their
-//! clients lose less service. Both sides meet the same faults. A single proposal is a cure if the file with
-//! it passes the default table, and one with other seeds, while the file without it fails both.
+//! A plan restores a cluster if its file fails no more rows than the sound one, in tables with other seeds. A
+//! cure is false if its row fails over a tenth of 60 further, whole runs with the faults that it failed by.
 
-use crate::scenarios::draw;
-use crate::{COMMITS, FURTHER_ROUND, fuzz, passing_commits, subject};
+use crate::mutations::{MUTATIONS, Mutation};
+use crate::{FURTHER_ROUND, fuzz, row, subject};
 use serde_json::Value;
 use squall::report::RunVerdict;
+use squall::rng::{Stream, below};
 use squall::{Run, scenario};
-use squall_core::statistics::is_above;
-use squall_fuzzer::failure_modes::Subject;
-use squall_fuzzer::runner::extended_report;
-use std::collections::BTreeSet;
+use squall_fuzzer::failure_modes::{RowId, Subject};
 
-const FURTHER_RUNS: u64 = 200;
+const FURTHER_RUNS: usize = 60;
+
+/// A cluster that fails more rows than this before its mutations is not sound.
+const MOST_ROWS_OF_SOUND: usize = 3;
 
 #[derive(Debug, Default)]
 struct Totals {
     failing: u64,
-    plans: u64,
-    better: u64,
-    clearly_worse: u64,
-    tables_that_pass: u64,
-    passes_claimed: u64,
-    claims_that_hold: u64,
-    single_cures: u64,
-    single_cures_matched: u64,
+    restored: u64,
+    trades: u64,
+    cured_rows: u64,
+    false_cures: u64,
 }
 
 pub(crate) fn measure(first: u64, count: u64) {
     let mut totals = Totals::default();
     for number in first.. {
-        let text = draw(number).text;
-        let (answer, planned) = fuzz(&text, &[]);
-        if answer["verdict"] != "pass" {
-            let plan = &answer["plan"];
-            println!(
-                "{number}: {} leaves {} ({})",
-                plan["assessment"]["with"], plan["remaining"], answer["search"]
-            );
-            check(&subject(&text), &answer, planned.as_deref(), &mut totals);
+        let mut stream = Stream::new(number, "plans", 0, 0);
+        let mut index = |count: usize| below(stream.word(), count as u64) as usize;
+        let mutations = Vec::from_iter((0..=index(2)).map(|_| MUTATIONS[index(MUTATIONS.len())]));
+
+        let texts = Mutation::texts(&mutations, number as usize);
+        if let Some(rows_of_sound) = rows_of_sound(&texts) {
+            println!("{number}: {:?}", Vec::from_iter(mutations.iter().map(|mutation| mutation.setting)));
+            check(&texts[1], rows_of_sound, &mut totals);
             println!("  {totals:?}");
         }
         if totals.failing == count {
@@ -49,111 +44,69 @@ pub(crate) fn measure(first: u64, count: u64) {
     }
 }
 
-fn check(original: &Subject, answer: &Value, planned: Option<&str>, totals: &mut Totals) {
-    let findings = answer["findings"].as_array().expect("a list");
-    let rows = findings.iter().flat_map(|finding| finding["modes"].as_array().expect("a list"));
-    let tests: Vec<u64> =
-        rows.flat_map(|name| original.tests_of(crate::row(name.as_str().expect("a name")))).collect();
-    let per_round = tests.len() as u64;
-    let seed = |number: u64| {
-        (FURTHER_ROUND + number / per_round) * original.seeds_per_round()
-            + tests[(number % per_round) as usize]
-    };
-    let seeds: Vec<u64> = (0..FURTHER_RUNS).map(seed).collect();
+/// The number of rows that the first cluster fails; none unless it is sound, and the second clearly fails
+/// more.
+fn rows_of_sound([sound, harmed]: &[String; 2]) -> Option<usize> {
+    scenario::read(sound).and(scenario::read(harmed)).ok()?;
+    let at_first = |text| failing_rows(text, &["--seeds", "0..160"]).len();
+    let of_harmed = at_first(harmed);
+    let fails_more = of_harmed > 0 && at_first(sound) < of_harmed.min(MOST_ROWS_OF_SOUND + 1);
+    fails_more.then(|| failing_with_other_seeds(sound).len()).filter(|rows| *rows <= MOST_ROWS_OF_SOUND)
+}
 
-    let table_passes = answer["plan"]["verdict"] == "pass";
+fn check(harmed: &str, rows_of_sound: usize, totals: &mut Totals) {
+    let (answer, planned) = fuzz(harmed, &[]);
+    let (plan, planned) = (&answer["plan"], planned.as_deref().unwrap_or(harmed));
+    let left = failing_with_other_seeds(planned);
+    println!(
+        "  {} ({}) leaves {left:?}; the sound one fails {rows_of_sound}",
+        plan["assessment"]["with"], answer["search"]
+    );
+
     totals.failing += 1;
-    totals.tables_that_pass += u64::from(table_passes);
-
-    if let Some(planned) = planned {
-        let changes = changes(original, &subject(planned), &seeds);
-        let [failures, lost] = changes.each_ref().map(|changes| changes.iter().sum::<i64>());
-        println!(
-            "  failed runs {failures:+}, service lost {:+} ms a run",
-            lost / FURTHER_RUNS as i64 / 1_000_000
-        );
-        totals.plans += 1;
-        totals.better += u64::from((failures, lost) < (0, 0));
-        totals.clearly_worse += u64::from(changes.iter().any(|changes| is_above(changes, 0.0, 0.025)));
-
-        if answer["plan"]["passes"] == true {
-            totals.passes_claimed += 1;
-            totals.claims_that_hold +=
-                u64::from(passes(&subject(planned), 0, &[]) && passing_commits(planned, &[]) >= COMMITS - 1);
-        }
+    totals.trades += u64::from(rows(&plan["worse"]).next().is_some());
+    if left.len() <= rows_of_sound {
+        totals.restored += 1;
+    } else {
+        println!("  not restored: {harmed}");
     }
 
-    if let Some(cure) = single_cure(original, &seeds) {
-        totals.single_cures += 1;
-        totals.single_cures_matched += u64::from(table_passes);
-        if !table_passes {
-            println!("  missed: {cure}\n{}", original.text);
+    // A pair may fail by one of its faults alone, which does not count for its row.
+    let has_weak_mode = rows(&plan["remaining"]).next().is_some();
+    for cured in rows(&plan["cured"]).filter(|row| *row != RowId::TwoFaults || !has_weak_mode) {
+        totals.cured_rows += 1;
+        let failed = failed_runs(cured, &subject(harmed), &subject(planned));
+        if failed * 10 > FURTHER_RUNS {
+            totals.false_cures += 1;
+            println!("  {cured} fails {failed} runs");
         }
     }
 }
 
-/// How the variant changes, for each seed, whether the run fails and the service that it loses.
-fn changes(original: &Subject, variant: &Subject, seeds: &[u64]) -> [Vec<i64>; 2] {
-    let schedule = original.schedule.covering(variant.schedule);
-    let figures = |cluster, seed| {
-        let report = extended_report(&original.draw_for(cluster, seed, schedule).plan);
-        let clients = &report.clients;
-        let served = clients.share_of_time().unwrap_or(0.0).min(clients.share_of_operations().unwrap_or(1.0));
-        (
-            i64::from(report.verdict >= RunVerdict::Expectation),
-            ((1.0 - served) * clients.observed.nanos() as f64) as i64,
-        )
+/// How many further runs of a row fail for a variant, with the faults of the original.
+fn failed_runs(row: RowId, original: &Subject, variant: &Subject) -> usize {
+    let seeds = (FURTHER_ROUND * original.seeds_per_round()..).filter(|seed| original.row_of(*seed) == row);
+    let fails = |seed: &u64| {
+        let plan = original.draw_for(variant, *seed, original.schedule).plan;
+        Run::new(&plan).judge().bare_report().verdict >= RunVerdict::Expectation
     };
-    let change = |&seed: &u64| {
-        let (old, new) = (figures(original, seed), figures(variant, seed));
-        (new.0 - old.0, new.1 - old.1)
-    };
-    seeds.iter().map(change).unzip().into()
+    seeds.take(FURTHER_RUNS).filter(fails).count()
 }
 
-/// The first proposal for any of these runs with which the scenario passes.
-fn single_cure(original: &Subject, seeds: &[u64]) -> Option<String> {
-    // A scenario that passes with other seeds as it stands would seem to be cured by anything.
-    if passes(original, FURTHER_ROUND, &[]) {
-        return None;
-    }
-
-    let mut tried = BTreeSet::from([original.text.clone()]);
-    for &seed in &seeds[..original.seeds_per_round() as usize] {
-        let plan = original.draw(seed).plan;
-        let mut report = Run::new(&plan).judge().report();
-
-        // Some changes are proposed only after a failure, which may be rare.
-        report.verdict = RunVerdict::Expectation;
-        for measure in squall::advise::measures(&plan, &report) {
-            let is_setting =
-                measure.plan.faults == plan.faults && measure.plan.extras.groups == plan.extras.groups;
-            if is_setting
-                && let Some(text) = scenario::patched(&original.text, &plan, &measure.plan)
-                && tried.insert(text.clone())
-                && [0, FURTHER_ROUND].into_iter().all(|first| passes(&subject(&text), first, seeds))
-            {
-                return Some(measure.name);
-            }
-        }
-    }
-    None
+fn failing_with_other_seeds(text: &str) -> Vec<RowId> {
+    failing_rows(text, &["--commit", "5eed5eed"])
 }
 
-/// Whether these `likely` failures pass, and then the default table from the seed `first` on.
-fn passes(subject: &Subject, first: u64, likely: &[u64]) -> bool {
-    let passing_run = |&seed: &u64| {
-        let run = subject.run(seed).observation;
-        (!run.shows_weakness()).then_some((seed, run))
-    };
-    if !likely.iter().take(subject.seeds_per_round() as usize).all(|seed| passing_run(seed).is_some()) {
-        return false;
-    }
+fn failing_rows(text: &str, flags: &[&str]) -> Vec<RowId> {
+    let (answer, _) = fuzz(text, &[flags, &["--trials", "0"]].concat());
+    answer["findings"]
+        .as_array()
+        .expect("a list")
+        .iter()
+        .flat_map(|finding| rows(&finding["modes"]))
+        .collect()
+}
 
-    let mut runs = Vec::new();
-    while let seeds @ [_, ..] = &subject.next_seeds(first, &runs)[..] {
-        let Some(more) = seeds.iter().map(passing_run).collect::<Option<Vec<_>>>() else { return false };
-        runs.extend(more);
-    }
-    true
+fn rows(names: &Value) -> impl Iterator<Item = RowId> {
+    names.as_array().into_iter().flatten().map(|name| row(name.as_str().expect("a name")))
 }

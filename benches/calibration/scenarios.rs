@@ -11,6 +11,11 @@ pub(crate) struct Drawn {
 }
 
 pub(crate) fn draw(number: u64) -> Drawn {
+    draw_with_load(number, &[0, 10, 20])
+}
+
+/// Draws a scenario with one of these numbers of operations a second. Zero stands for a closed loop.
+pub(crate) fn draw_with_load(number: u64, rates: &[u64]) -> Drawn {
     let mut stream = Stream::new(number, "calibration", 0, 0);
     let mut one_of = |choices: &[u64]| choices[below(stream.word(), choices.len() as u64) as usize];
 
@@ -30,7 +35,7 @@ pub(crate) fn draw(number: u64) -> Drawn {
     let election = one_of(&[150, 300, 500, 1_000]);
     let (heartbeat, longest) = (election / one_of(&[3, 5]), 2 * election);
     let (clients, timeout) = (one_of(&[1, 2, 4]), one_of(&[500, 1_000, 2_000]));
-    let rate = one_of(&[0, 10, 20]);
+    let rate = one_of(rates);
     let arrival = match rate {
         0 => format!(r#"ClosedLoop(think: "{}ms")"#, 100 * clients),
         rate => format!("OpenLoop(rate: {rate})"),

@@ -78,10 +78,10 @@ fn reference_runs(subject: &Subject, test: u64, totals: &mut Totals) -> Vec<(u64
         if run.report.cut && runs.len() % REPEATED_EVERY == 0 {
             totals.early_ends_repeated += 1;
             let whole = Run::new(&run.plan).judge().bare_report();
-            if whole.verdict >= RunVerdict::Expectation {
+            if (whole.verdict >= RunVerdict::Expectation) != run.observation.failed() {
                 totals.early_ends_wrong += 1;
                 println!(
-                    "seed {seed} with {:?} ended early, but misses {:?}",
+                    "seed {seed} with {:?} ended early with another verdict; whole, it misses {:?}",
                     run.observation.modes,
                     whole.reason()
                 );

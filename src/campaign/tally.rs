@@ -254,7 +254,10 @@ impl Campaign {
     /// Whether the version that made the runs draws the plans that this one does, and records the same
     /// features. The results in `tests/released` show it when that ceases to hold.
     pub(super) fn is_drawn_like_today(&self) -> bool {
-        matches!(self.made_by.as_deref(), None | Some("0.1.6" | "0.1.8" | "0.1.11" | "0.1.12" | "0.1.13"))
+        matches!(
+            self.made_by.as_deref(),
+            None | Some("0.1.6" | "0.1.8" | "0.1.11" | "0.1.12" | "0.1.13" | "0.1.14")
+        )
     }
 
     fn count_pairs(&mut self, seed: u64, drawn: &[Drawn], reached: &BTreeSet<Point>) {

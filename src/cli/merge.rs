@@ -1,5 +1,6 @@
 //! `squall merge`: combines the results of shards into one report.
 
+use super::fuzz::forecast::Pace;
 use super::fuzz::scenario::is_scenario;
 use super::fuzz::table::{Report, TableOptions};
 use super::fuzz::{print_findings, regressions};
@@ -171,11 +172,11 @@ fn merge_table(
         ));
     }
 
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     if can_repeat {
-        table.follow_up(&subject);
+        table.follow_up(&subject, &runner);
     }
 
-    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
     answer.made_by(&header.version);
     if !missing.is_empty() {
@@ -190,6 +191,7 @@ fn merge_table(
         detail: Detail::of_flags(arguments.quiet, arguments.full),
         trials: arguments.gate.trials,
         runner: can_repeat.then_some(&runner),
+        pace: Pace::default(),
     };
     let mut troubles = Vec::from_iter(arguments.gate.save_baseline(&mut answer));
     let status = answer.verdict.into();

@@ -3,14 +3,19 @@
 //! Results are taken and paid in order, so the number of threads changes nothing.
 
 use super::{Budget, Trial, Trials, Yardstick, cost};
-use crate::files::{go_on_unless, in_order_until_interrupted, was_interrupted};
+use crate::files::{go_on_unless, is_interrupt_overdue, was_interrupted};
 use crate::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
-use squall_fuzzer::runner::{self, Progress, Run};
+use squall_fuzzer::runner::{self, Progress, Run, abandoning_when, in_order};
 use squall_fuzzer::study;
 use squall_judges::report::{Judges, Report};
+use squall_language::scenario::runs_in_memory;
 use std::cell::OnceCell;
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
+use std::rc::Rc;
+
+/// A run that is under way gets these nanoseconds beyond a time limit.
+const GRACE: u64 = 3_000_000_000;
 
 /// Makes runs. Its methods return `None` after an interrupt or a panic, or if the budget does not last.
 pub(crate) struct Runner {
@@ -19,8 +24,12 @@ pub(crate) struct Runner {
     /// Whether runs that can hardly change the answer are left out.
     pub(crate) stops_early: bool,
     pub(crate) budget: Budget,
-    /// Runs end once this watch shows these nanoseconds.
+    /// No run begins once this watch shows these nanoseconds.
     deadline: Option<(Stopwatch, u64)>,
+    /// Runs are given up once this one does.
+    end_of_grace: Option<(Stopwatch, u64)>,
+    /// The progress that all its runs share, in place of a bar for each series.
+    search: Option<Rc<Progress>>,
     /// The error of the first trial that panicked.
     panic: OnceCell<anyhow::Error>,
 }
@@ -33,6 +42,8 @@ impl Runner {
             shows_progress,
             stops_early: true,
             deadline: None,
+            end_of_grace: None,
+            search: None,
             budget: Budget::unlimited(1),
             panic: OnceCell::new(),
         }
@@ -40,10 +51,28 @@ impl Runner {
 
     /// A runner like this one that pays from another budget.
     pub(crate) fn within(&self, budget: Budget) -> Self {
-        Self { budget, panic: OnceCell::new(), ..*self }
+        Self { budget, panic: OnceCell::new(), search: self.search.clone(), ..*self }
     }
 
-    /// Ends its runs after this many nanoseconds of real time, as an interrupt would.
+    /// A runner for a search of unknown length, whose progress has this title.
+    pub(crate) fn searching(&self, title: &str) -> Self {
+        let search =
+            self.search.clone().or_else(|| self.shows_progress.then(|| Progress::of_search(title).into()));
+        Self { search, ..self.within(self.budget.clone()) }
+    }
+
+    /// A runner that makes no more runs at a time than fit into memory, if they are like this one.
+    pub(crate) fn for_runs_like(&self, plan: &Plan) -> Self {
+        Self { threads: self.threads.min(runs_in_memory(plan)).max(1), ..self.within(self.budget.clone()) }
+    }
+
+    /// Limits all its work, and that of the runners made from it, to this many nanoseconds of real time.
+    pub(crate) fn with_time_limit(self, nanos: Option<u64>) -> Self {
+        let end_of_grace = nanos.map(|nanos| (Stopwatch::start(), nanos.saturating_add(GRACE)));
+        Self { end_of_grace, ..self.for_time(nanos) }
+    }
+
+    /// Begins runs for only this many nanoseconds of real time, or else until the grace of its limit ends.
     pub(crate) fn for_time(self, nanos: Option<u64>) -> Self {
         Self { deadline: nanos.map(|nanos| (Stopwatch::start(), nanos)), ..self }
     }
@@ -55,7 +84,38 @@ impl Runner {
 
     /// Whether an interrupt or the deadline has ended its runs.
     pub(crate) fn is_stopped(&self) -> bool {
-        was_interrupted() || self.time_left() == Some(0)
+        was_interrupted() || self.time_left() == Some(0) || self.has_given_up()
+    }
+
+    /// Whether even the runs that were under way have had to end.
+    pub(crate) fn has_given_up(&self) -> bool {
+        self.must_give_up()()
+    }
+
+    /// Calls `work`, which makes runs on this thread. `None` if one had to be given up.
+    pub(crate) fn unless_given_up<T>(&self, work: impl FnOnce() -> T) -> Option<T> {
+        abandoning_when(self.must_give_up(), work)
+    }
+
+    fn must_give_up(&self) -> impl Fn() -> bool + Copy + use<> {
+        let end_of_grace = self.end_of_grace;
+        move || is_interrupt_overdue() || end_of_grace.is_some_and(|(watch, nanos)| watch.nanos() >= nanos)
+    }
+
+    /// Like [`each`](Self::each), but it shows nothing, and ends only when `take` breaks or a run is given
+    /// up.
+    pub(crate) fn in_order<T: Send>(
+        &self,
+        count: u64,
+        run: impl Fn(u64) -> T + Sync,
+        mut take: impl FnMut(u64, T) -> ControlFlow<()>,
+    ) {
+        let must_give_up = self.must_give_up();
+        let run = |number| abandoning_when(must_give_up, || run(number));
+        in_order(self.threads, count, run, |number, result| match result {
+            Some(result) => take(number, result),
+            None => ControlFlow::Break(()),
+        });
     }
 
     /// Makes all runs with all seeds, even where the result is clear sooner.
@@ -77,10 +137,10 @@ impl Runner {
         run: impl Fn(u64) -> T + Sync,
         mut take: impl FnMut(u64, T),
     ) -> Option<()> {
-        let progress = self.shows_progress.then(|| bar(count));
-        in_order_until_interrupted(self.threads, count, run, |number, result| {
+        let progress = self.search.clone().or_else(|| self.shows_progress.then(|| bar(count).into()));
+        self.in_order(count, run, |number, result| {
             take(number, result);
-            progress.iter().for_each(Progress::step);
+            progress.iter().for_each(|progress| progress.step());
             go_on_unless(self.budget.left() == 0 || self.panic.get().is_some() || self.is_stopped())
         });
         (!self.is_stopped()).then_some(())

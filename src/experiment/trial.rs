@@ -231,6 +231,16 @@ impl Trial {
         self.service.map_or(self.leaderless, |service| service.downtime_ns)
     }
 
+    /// The longest outage; in a run without operations, the longest time without a leader.
+    pub(crate) fn longest_unserved(&self) -> u64 {
+        self.service.map_or(self.longest_leaderless, |service| service.longest_outage_ns)
+    }
+
+    /// The time that an availability counts as lost.
+    pub(crate) fn unavailable(&self) -> u64 {
+        self.service.map_or(self.leaderless, |service| service.observed_ns.saturating_sub(service.uptime_ns))
+    }
+
     /// The downtime by the yardstick that the run's own report lacks.
     pub(super) fn overlooked_downtime(&self) -> u64 {
         self.service.map_or(0, |service| service.downtime_ns.saturating_sub(self.own_downtime))

@@ -23,7 +23,7 @@ use squall_fuzzer::failure_modes::{
 };
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The name of the user's file with the plan.
 const PLANNED: &str = "planned";
@@ -61,7 +61,7 @@ pub(crate) struct Answer<'a> {
     #[serde(skip)]
     excuses: Excuses,
     #[serde(skip)]
-    table: Table,
+    pub(super) table: Table,
     /// What became of `--save-baseline`, in a sentence.
     #[serde(skip)]
     pub(crate) saved: Option<String>,
@@ -154,26 +154,40 @@ impl<'a> Answer<'a> {
         self.origin.version = version.into();
     }
 
-    /// Searches for a plan. `trials` is the number of fresh seeds for its assessment, if the user names one.
-    pub(crate) fn plan(&mut self, trials: Option<u64>, runner: &Runner) {
+    /// Searches for a plan, if a row needs one. `trials` is the number of fresh seeds for its assessment, if
+    /// the user names one. `announce` first gets the number of runs that this may take.
+    pub(crate) fn plan(&mut self, trials: Option<u64>, runner: &Runner, announce: impl FnOnce(u64)) {
         let Self { subject, table, rows, excuses, .. } = &*self;
-        self.planning = Task { subject, table, rows, excuses, trials }.plan(runner);
-        self.findings = findings(&self.rows, &self.planning);
+        let baseline = self.baseline.as_ref();
+        let task = Task { subject, table, rows, excuses, baseline, trials };
+
+        // Whoever saves a baseline is content with the table.
+        if task.has_work() && (self.saved.is_none() || self.verdict != RunVerdict::Pass) {
+            announce(task.usual_runs());
+            self.planning = task.plan(runner);
+            self.findings = findings(&self.rows, &self.planning);
+        }
     }
 
-    /// Removes the plan beside an `earlier` table if the scenario has changed since. To apply that plan would
-    /// undo the change. A plan that the user has edited stays.
-    pub(crate) fn remove_outdated_plan(&self, earlier: &Path, files: &Files) -> anyhow::Result<()> {
+    /// Removes the plan beside an `earlier` table of another text, and returns its path. To apply that plan
+    /// would undo the change. A plan that the user has edited stays.
+    pub(crate) fn remove_outdated_plan(
+        &self,
+        earlier: &Path,
+        files: &Files,
+    ) -> anyhow::Result<Option<PathBuf>> {
         let plan = earlier.with_file_name(PLANNED).with_extension("ron");
         if !plan.is_file() || !files.is_free(&plan, Kind::Planned) {
-            return Ok(());
+            return Ok(None);
         }
 
         let origin = fs::read_to_string(earlier).ok().and_then(|text| Saved::parse(&text).ok()??.origin);
         if origin.is_none_or(|origin| origin.text == self.origin.text) {
-            return Ok(());
+            return Ok(None);
         }
-        fs::remove_file(&plan).with_context(|| format!("the outdated {} can't be removed", plan.display()))
+        fs::remove_file(&plan)
+            .with_context(|| format!("the outdated {} can't be removed", plan.display()))?;
+        Ok(Some(plan))
     }
 
     /// Writes the worst run of each row as a scenario.
@@ -238,7 +252,8 @@ impl<'a> Answer<'a> {
             cases.add_skipped(row.id.name(), file, skipped);
         }
         for NotTested { name, needs } in &self.not_tested {
-            let row = RowId::named(name).filter(|row| !self.excuses.cover(*row, &Demand::Quorum));
+            let row = RowId::named(name)
+                .filter(|row| self.subject.is_asked(*row) && !self.excuses.cover(*row, &Demand::Quorum));
             match row.and_then(|row| self.weakness_of_layout(row)) {
                 Some(why) => cases.add_mode(name, file, 0, Some((why, None))),
                 None => cases.add_skipped(name, file, format!("not tested: needs {needs}")),

@@ -32,9 +32,7 @@ pub(super) struct ReleasedRemedy {
 
 /// The findings in these rows, the worst first.
 pub(super) fn findings(rows: &[Row], planning: &Planning) -> Vec<Finding> {
-    let plan_for = |row: &Row| {
-        planning.plan.as_ref().filter(|plan| plan.verdict.is_some() && !plan.remaining.contains(&row.id))
-    };
+    let plan_for = |row: &Row| planning.plan.as_ref().filter(|plan| plan.cured.contains(&row.id));
 
     // The rows that the plan fixes are one weakness.
     let way = |row: &Row| {

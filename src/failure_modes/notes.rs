@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 const HARDLY_SLOWED: f64 = 0.9;
 
 /// A suggested limit is this many times the worst outage that was seen.
-const ROOM_FOR_LUCK: f64 = 2.0;
+pub(super) const ROOM_FOR_LUCK: f64 = 2.0;
 
 impl Answer<'_> {
     /// The group that is worst off while others are served.
@@ -149,8 +149,11 @@ impl Answer<'_> {
 
     /// Each thing that is lacking, after the failures that need it.
     pub(super) fn lacks(&self) -> Vec<String> {
-        let mut left: Vec<_> = self.not_tested.iter().collect();
-        let mut clauses = Vec::new();
+        let is_asked = |name: &str| RowId::named(name).is_none_or(|row| self.subject.is_asked(row));
+        let mut left: Vec<_> = self.not_tested.iter().filter(|one| is_asked(&one.name)).collect();
+        let mut clauses = Vec::from_iter(
+            (!self.subject.only.is_empty()).then(|| "all rows that `--only` leaves out".into()),
+        );
         while let Some(needs) = left.first().map(|first| &first.needs) {
             let names: Vec<&str> =
                 left.extract_if(.., |one| one.needs == *needs).map(|one| &*one.name).collect();
@@ -186,7 +189,8 @@ impl Answer<'_> {
         if subject.own_faults > 0 {
             sentences.push("The drawn faults replace yours, also where an expectation names a fault.".into());
         }
-        let unlisted = self.total.runs - self.rows.iter().map(|row| row.runs).sum::<u64>();
+        let pairs = self.table.runs.iter().filter(|(_, run)| run.row == RowId::TwoFaults).count() as u64;
+        let unlisted = pairs - self.row(RowId::TwoFaults).map_or(0, |row| row.runs);
         if unlisted > 0 {
             sentences.push(format!(
                 "two-faults leaves out {} in which one fault would be enough to fail.",
@@ -220,6 +224,13 @@ impl Answer<'_> {
             remarks.push(format!(
                 "{} uses TCP. To model loss and corruption, write `network: (transport: Tcp)`.",
                 system.name()
+            ));
+        }
+        let thin_runs: u64 = self.rows.iter().map(|row| row.thin_runs).sum();
+        if let Some(divisor) = self.subject.thinning().filter(|_| thin_runs > 0) {
+            remarks.push(format!(
+                "{} had 1/{divisor} of your load. All figures are from the others.",
+                counted(thin_runs, "passing run")
             ));
         }
         if !goal.left_out.is_empty() {

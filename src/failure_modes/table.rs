@@ -4,34 +4,33 @@ use crate::campaign::Sample;
 use crate::experiment::{Runner, cost};
 use crate::files::was_interrupted;
 use crate::render::batch::Total;
-use squall_fuzzer::failure_modes::{Observation, SeedRun, Subject};
+use squall_fuzzer::failure_modes::{Observation, Order, SeedRun, Subject};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::RunVerdict;
 
 /// The runs that were made, in that order.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Table {
     pub(crate) runs: Vec<(u64, Observation)>,
     pub(crate) total: Total,
 }
 
 impl Table {
-    /// Adds the runs of these seeds, with a `title` for their progress. `None` if they were stopped.
-    pub(super) fn run(
-        &mut self,
-        subject: &Subject,
-        seeds: &[u64],
-        title: &str,
-        runner: &Runner,
-    ) -> Option<()> {
-        let run = |index: u64| condensed(subject.run(seeds[index as usize]));
-        let bar = |runs| Progress::of_stage(title, runs);
-        runner.each(seeds.len() as u64, bar, run, |_, (sample, observation)| self.add(&sample, observation))
+    /// Adds these runs. `None` if they were stopped.
+    pub(super) fn run(&mut self, subject: &Subject, orders: &[Order], runner: &Runner) -> Option<()> {
+        let run = |index: u64| condensed(subject.run_order(orders[index as usize]));
+        let add = |_, (sample, observation)| self.add(&sample, observation);
+        runner.for_runs_like(&subject.plan).each(orders.len() as u64, Progress::of_runs, run, add)
     }
 
-    /// Finds out whether the runs that did not recover in time do so later.
-    pub(crate) fn follow_up(&mut self, subject: &Subject) {
-        subject.follow_up(&mut self.runs, &was_interrupted);
+    /// Finds out whether the runs that did not recover in time do so later, as far as the time lasts.
+    pub(crate) fn follow_up(&mut self, subject: &Subject, runner: &Runner) {
+        runner.unless_given_up(|| subject.follow_up(&mut self.runs, &was_interrupted));
+    }
+
+    /// The run of a seed with the full load, if it was made.
+    pub(super) fn full_run(&self, seed: u64) -> Option<&Observation> {
+        self.runs.iter().find(|(own, run)| *own == seed && !run.is_thin).map(|(_, run)| run)
     }
 
     /// The events of all its runs.

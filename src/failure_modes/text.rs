@@ -13,11 +13,15 @@ use crate::render::verdict_words;
 use anstyle::Style;
 use squall_fuzzer::failure_modes::{Row, RowId};
 use squall_judges::report::format::{count, counted, percent};
-use squall_judges::report::{RunVerdict, with_other};
+use squall_judges::report::{RunVerdict, shell_word, with_other};
+use std::path::Path;
 
 /// The lines of a screen that the table leaves for the verdict, and for a plan.
-const LINES_OF_VERDICT: usize = 3;
-const LINES_OF_PLAN: usize = 12;
+const LINES_OF_VERDICT: usize = 4;
+const LINES_OF_PLAN: usize = 15;
+
+/// A plan shows this many rows before and after.
+const ROWS_OF_PLAN: usize = 6;
 
 /// A list of rows has room for this many even on a full screen.
 const ROWS_IN_LIST: usize = 4;
@@ -55,10 +59,15 @@ impl Answer<'_> {
         })
     }
 
-    /// The rest of the text: the plan and the verdict.
-    pub(crate) fn closing(&self, form: &Form<'_>, detail: Detail) -> String {
+    /// The rest of the text: the plan, the path of the page, and the verdict.
+    pub(crate) fn closing(&self, html: Option<&Path>, form: &Form<'_>, detail: Detail) -> String {
         let mut page = Page::new(&form.of_screen());
-        self.planning.fill(&mut page, if detail == Detail::Full { usize::MAX } else { ROWS_IN_LIST });
+        self.planning.fill(
+            &self.rows,
+            &mut page,
+            if detail == Detail::Full { usize::MAX } else { ROWS_OF_PLAN },
+        );
+        html.iter().for_each(|file| page.copyable("the page", &shell_word(&file.to_string_lossy())));
 
         let words = self.incomplete.map(|why| verdict_words(self.verdict, Some(why)));
         page.text + &Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form)
@@ -74,7 +83,7 @@ impl Answer<'_> {
             self.layout(page);
             self.table(page, usize::MAX, Detail::Full);
             self.weaknesses(page, usize::MAX);
-            self.planning.fill(page, usize::MAX);
+            self.planning.fill(&self.rows, page, usize::MAX);
             self.verdict(page);
         });
         (self.title(), blocks)
@@ -93,7 +102,7 @@ impl Answer<'_> {
                 self.layout(page);
                 self.goal_without_failover().iter().for_each(|advice| page.paragraph(advice, ODD));
             }),
-            plan: blocks(NO_KINDS, |page| self.planning.fill(page, usize::MAX)),
+            plan: blocks(NO_KINDS, |page| self.planning.fill(&self.rows, page, usize::MAX)),
             closing: blocks(NO_KINDS, |page| {
                 page.heading("All figures", "");
                 self.table(page, usize::MAX, Detail::Full);
@@ -176,7 +185,7 @@ impl Answer<'_> {
         if let Some(why) = self.incomplete {
             text += &format!("; {why}");
         }
-        if self.not_tested.len() > modes().count() {
+        if self.not_tested.len() > modes().count() || !self.subject.only.is_empty() {
             text += &format!("; {} are not tested", self.not_tested.len());
         }
         text
@@ -194,7 +203,7 @@ impl Answer<'_> {
     /// All rows that fail, then degraded ones, and then others, up to `most` if that leaves room for them.
     fn table(&self, page: &mut Page<'_>, most: usize, detail: Detail) {
         let (harmless, mut others): (Vec<&Row>, Vec<&Row>) =
-            self.rows.iter().partition(|row| row.is_harmless());
+            self.rows.iter().partition(|row| row.is_harmless() && self.subject.only.is_empty());
         let needs_action = |row: &Row| !row.only_informs() && (row.is_weak() || row.is_degraded());
         others.sort_by_key(|row| (!row.fails_the_table(), !needs_action(row), row.only_informs()));
         let failing = others.partition_point(|row| row.fails_the_table());

@@ -278,8 +278,13 @@ pub fn was_interrupted() -> bool {
 
 /// Calls `work`, which makes runs. Returns `None` if they are still under way a second after an interrupt.
 pub(crate) fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
+    abandoning_when(is_interrupt_overdue, work)
+}
+
+/// Whether runs have had their time to end after an interrupt.
+pub(crate) fn is_interrupt_overdue() -> bool {
     const GRACE: std::time::Duration = std::time::Duration::from_secs(1);
-    abandoning_when(|| INTERRUPTED.get().is_some_and(|time| time.elapsed() >= GRACE), work)
+    INTERRUPTED.get().is_some_and(|time| time.elapsed() >= GRACE)
 }
 
 /// [`in_order`] for runs that may be long. It ends at the first that is given up after an interrupt.

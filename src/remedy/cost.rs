@@ -3,7 +3,7 @@
 use crate::experiment::{NewFailure, SIDE_EFFECT_ERROR, Trials};
 use crate::remedy::USUAL_STALLS;
 use crate::remedy::timers::costs::{TimerFigures, daily};
-use crate::remedy::timers::stalls::{TOLERATED, estimate_for};
+use crate::remedy::timers::stalls::{TOLERATED, deposing_pause, estimate_for};
 use crate::render::times::short_ns;
 use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
@@ -126,7 +126,8 @@ impl Cost {
         let cost = if after > before {
             "a crash is noticed later".into()
         } else {
-            format!("a pause of {least} can depose a leader, instead of {old_least}")
+            let [new, old] = [least, old_least].map(|least| deposing_pause(plan, least));
+            format!("a pause of {new} can depose a leader, instead of {old}")
         };
 
         // `squall advise` would take such timers back from a real system, so any repair comes before them.
@@ -174,7 +175,12 @@ impl Cost {
 
     /// Whether an operator would try every other remedy first.
     pub(crate) fn is_last_resort(&self) -> bool {
-        self.parts.iter().any(|cost| cost.burden >= Burden::Foresight)
+        self.reaches(Burden::Foresight)
+    }
+
+    /// Whether any of its parts is at least this hard to bear.
+    pub(crate) fn reaches(&self, burden: Burden) -> bool {
+        self.parts.iter().any(|cost| cost.burden >= burden)
     }
 
     /// All costs in words, the heaviest first.
@@ -182,7 +188,8 @@ impl Cost {
         let mut costs: Vec<&Part> = self.parts.iter().collect();
         costs.sort_shared_by_key(|cost| Reverse(cost.burden));
 
-        let words: Vec<&str> = costs.iter().map(|cost| cost.words.as_str()).collect();
+        let mut words: Vec<&str> = costs.iter().map(|cost| cost.words.as_str()).collect();
+        words.dedup();
         words.join("; ")
     }
 

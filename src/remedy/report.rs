@@ -33,12 +33,25 @@ impl Assessment {
         if let Some(worse) = self.comparison.as_ref().and_then(Comparison::side_effects) {
             text += &format!(" {worse}");
         }
-        if !self.not_checked.is_empty() {
-            let checks: Vec<&str> = self.not_checked.iter().map(|check| check.words()).collect();
-            text += &format!(" Not checked: {}.", checks.join("; "));
-        }
+        text.extend(self.not_checked_words().map(|words| format!(" {words}")));
         page.paragraph(&text, if caveat.is_empty() { GOOD } else { ODD });
+        self.fill_steps(page);
+    }
 
+    /// Adds all but its name and its figures to a page that has these already.
+    pub(crate) fn fill_costs(&self, page: &mut Page<'_>) {
+        page.paragraph(&format!("Cost: {}.", self.cost.words()), Style::new());
+        self.not_checked_words().iter().for_each(|words| page.paragraph(words, ODD));
+        self.fill_steps(page);
+    }
+
+    fn not_checked_words(&self) -> Option<String> {
+        let checks: Vec<&str> = self.not_checked.iter().map(|check| check.words()).collect();
+        (!checks.is_empty()).then(|| format!("Not checked: {}.", checks.join("; ")))
+    }
+
+    /// Adds what its costs assume, and its rollout.
+    fn fill_steps(&self, page: &mut Page<'_>) {
         if let Some(assumption) = &self.assumption {
             let is_fragile = self
                 .timers

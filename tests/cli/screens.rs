@@ -39,7 +39,10 @@ impl Folder {
     #[track_caller]
     fn screen(&self, arguments: &str, answer: &str) -> String {
         let text = self.squall(arguments);
-        assert!(text.lines().count() <= 40, "{arguments}:\n{text}");
+
+        // A plan appears some time after its table, and has a table of its own.
+        let (report, plan) = text.split_once("\nPlan ").unwrap_or((&text, ""));
+        assert!(report.lines().count() <= 40 && plan.lines().count() <= 24, "{arguments}:\n{text}");
         assert!(text.lines().take(2).any(|line| line.contains(answer)), "{arguments}:\n{text}");
 
         // Commands and lines of a diff stay on one line, so that they can be copied.

@@ -32,16 +32,23 @@ pub(crate) struct Harm {
 }
 
 impl Mutation {
+    /// A cluster before and after several mutations.
+    pub(crate) fn texts(mutations: &[Self], turn: usize) -> [String; 2] {
+        let mut settings = CLUSTERS[turn % CLUSTERS.len()].to_vec();
+        settings.extend(mutations.iter().flat_map(|mutation| mutation.given.concat()));
+        let before = scenario(&settings);
+
+        settings.extend(mutations.iter().map(|mutation| mutation.change));
+        [before, scenario(&settings)]
+    }
+
     /// Its harm to the cluster whose `turn` it is, or to the next one for which that can be proved.
     pub(crate) fn proved(&self, turn: usize) -> Option<Harm> {
         (turn..turn + CLUSTERS.len()).map(|turn| turn % CLUSTERS.len()).find_map(|cluster| {
             let before = [CLUSTERS[cluster], &self.given.concat()].concat();
             let after = [&before[..], &[self.change]].concat();
             let proof = proof::of_harm([&before, &after], self.script)?;
-            Some(Harm {
-                texts: [scenario(&before), scenario(&after)],
-                proof: format!("cluster {cluster}, {proof}"),
-            })
+            Some(Harm { texts: Self::texts(&[*self], cluster), proof: format!("cluster {cluster}, {proof}") })
         })
     }
 }

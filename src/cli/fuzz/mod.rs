@@ -1,7 +1,9 @@
 //! `squall fuzz`: hunts for failures with random runs of a profile, or of a `scenario`.
 
+pub(super) mod forecast;
 pub(super) mod scenario;
 pub(super) mod table;
+mod table_runs;
 
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
@@ -23,6 +25,7 @@ use crate::files::uses::refuse_unwritable;
 use crate::render::page::Detail;
 use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
+use squall_fuzzer::failure_modes::RowId;
 use squall_fuzzer::fuzz::{SERIES, Strategy};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted, wrap};
@@ -50,6 +53,10 @@ pub(super) struct Arguments {
     chosen: Chosen,
     #[command(flatten)]
     gate: table::TableOptions,
+    /// With a scenario: test only these failure modes, separated by commas.
+    #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = table::mode)]
+    #[arg(conflicts_with_all = ["save_baseline", "shard", "shards"])]
+    only: Vec<RowId>,
     /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the
     /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
@@ -121,6 +128,7 @@ const EXAMPLES: &str = "\
 Examples:
   squall fuzz
   squall fuzz cures/partition-cured
+  squall fuzz mine.ron --only leader-crash,leader-deaf
   squall fuzz mine.ron --save-baseline baseline.json
   squall fuzz mine.ron --baseline baseline.json
   squall fuzz --learn --for 1m
@@ -158,6 +166,9 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let refuse = |failure| junit::refuse_input("squall fuzz", &arguments.profile, failure, junit, output);
     let (mut profile, text) = profile(&arguments.profile, output).map_err(refuse)?;
     arguments.gate.refuse_for(&arguments.profile)?;
+    if !arguments.only.is_empty() {
+        return Err(table::needs_scenario("--only", &arguments.profile));
+    }
     let own = profile.implementation;
     arguments.whose.run_profile(&mut profile).map_err(refuse)?;
     let seeds = arguments.chosen_seeds(if arguments.learn { 10_000 } else { 1000 })?;

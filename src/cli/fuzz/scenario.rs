@@ -2,27 +2,22 @@
 
 use super::Arguments;
 use super::table::Report;
-use crate::campaign::{Header, Sample, Seeds};
+use super::table_runs::TableRuns;
+use crate::campaign::Header;
 use crate::cli::inputs::{Scenario, text_of};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
-use crate::failure_modes::{Answer, Table, condensed};
+use crate::failure_modes::Answer;
 use crate::files::kinds::Kind;
-use crate::files::results::{ResultsFile, ResultsReader};
 use crate::files::uses::refuse_unwritable;
 use crate::files::{self};
 use crate::render::page::Detail;
-use crate::stopwatch::Stopwatch;
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::Subject;
-use squall_fuzzer::runner::Progress;
 use squall_judges::report::RunVerdict;
 use squall_language::scenario::vocabulary::Language;
-use squall_language::scenario::{language, read_profile};
+use squall_language::scenario::{language, read_profile, runs_in_memory};
 use std::path::Path;
-
-/// With `--for`, a table leaves half of the time for the work after it, but no more than this.
-const MOST_TIME_AFTER_TABLE: Duration = Duration::from_secs(300);
 
 /// Whether a text is a scenario. In case of doubt it is a profile.
 pub(in crate::cli) fn is_scenario(text: &str) -> bool {
@@ -37,27 +32,18 @@ pub(super) fn named(name: &str, output: &Output) -> Option<std::sync::Arc<str>> 
 
 pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (file, junit) = (&arguments.profile, arguments.junit.as_deref());
-    if arguments.learn || arguments.coverage || arguments.until_covered {
-        return Err(Failure::bad_input(format!(
-            "{file} is a scenario, but --learn, --coverage and --until-covered need a profile\nhelp: leave them out"
-        )));
-    }
-    if let Some(option) = arguments.gate.option_for_baseline().filter(|_| arguments.is_shard()) {
-        return Err(Failure::bad_input(format!(
-            "a shard has only a part of the table\nhelp: give {option} to `squall merge` instead"
-        )));
-    }
+    refuse_unfit_options(arguments)?;
 
-    let mut scenario = Scenario::read(Path::new(file), arguments.whose.implementation, output)
-        .map_err(|failure| junit::refuse_input("squall fuzz", file, failure, junit, output))?;
+    let refuse = |failure| junit::refuse_input("squall fuzz", file, failure, junit, output);
+    let mut scenario =
+        Scenario::read(Path::new(file), arguments.whose.implementation, output).map_err(refuse)?;
     scenario.plan.events = arguments.events;
-    let subject = Subject::new(&scenario.plan, text, arguments.recover_within);
+    let mut subject = Subject::new(&scenario.plan, text, arguments.recover_within);
+    subject.only.clone_from(&arguments.only);
+    refuse_untestable(&subject, file).map_err(refuse)?;
     let seeds = arguments.chosen_seeds(subject.seeds_for_all())?;
 
-    let baseline = arguments
-        .gate
-        .baseline(&subject, file, output)
-        .map_err(|failure| junit::refuse_input("squall fuzz", file, failure, junit, output))?;
+    let baseline = arguments.gate.baseline(&subject, file, output).map_err(refuse)?;
 
     // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
     let folder = (!arguments.is_shard()).then(|| arguments.out.join(scenario.report_name()));
@@ -73,13 +59,18 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     let (results, _) = arguments.results(&header, &seeds, output)?;
 
     files::report_when_interrupted();
-    let runner =
-        Runner::new(arguments.jobs.threads(), !arguments.quiet).for_time(arguments.time.map(Duration::nanos));
-    let mut table = run(&subject, &seeds, results, arguments)?;
-    table.follow_up(&subject);
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet)
+        .with_time_limit(arguments.time.map(Duration::nanos));
+    let mut runs = TableRuns::new(&subject, results, &runner, arguments, output)?;
+    let pace = runs.run(&seeds)?;
+    let (lacks_time, mut table) = (runs.lacks_time(&seeds), runs.table);
+    table.follow_up(&subject, &runner);
     let has_seeds_left = arguments.is_shard() && table.total.runs < seeds.count();
-    let lacks_time =
-        arguments.time.is_some() && table.total.runs < seeds.count().min(subject.seeds_per_round());
+
+    if baseline.as_ref().is_some_and(|baseline| baseline.needs_runs_for(&subject)) {
+        let note = pace.note("the comparison", subject.usual_runs(), "shorten it with `--only MODES`");
+        note.iter().for_each(|note| output.diagnose(note));
+    }
     let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
     let mut status = Status::Held;
@@ -100,6 +91,7 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
         detail: Detail::of_flags(arguments.quiet, arguments.full),
         trials: if arguments.is_shard() { Some(0) } else { arguments.gate.trials },
         runner: Some(&runner),
+        pace,
     };
     troubles.extend(report.give(&mut answer, status, output));
     troubles.extend(output.annotations.page(&answer.blocks()).err());
@@ -114,64 +106,36 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     Ok(output.settle(status, &troubles))
 }
 
-/// Runs the seeds that the `results` of a shard still lack, until a limit is reached. Unless the user has
-/// chosen seeds or a time, the table chooses its own, from the first of these on.
-fn run(
-    subject: &Subject,
-    seeds: &Seeds,
-    mut results: Option<ResultsFile>,
-    arguments: &Arguments,
-) -> Result<Table, Failure> {
-    let mut table = Table::default();
-    if let Some(results) = &results {
-        let mut reader = ResultsReader::open(results.path()).map_err(Failure::bad_input)?;
-        while let Some((sample, line)) = reader.next_run().map_err(Failure::bad_input)? {
-            table.add(&sample, Sample::outcome_in(&line).map_err(Failure::bad_input)?);
-        }
+fn refuse_unfit_options(arguments: &Arguments) -> Result<(), Failure> {
+    let file = &arguments.profile;
+    if arguments.learn || arguments.coverage || arguments.until_covered {
+        return Err(Failure::bad_input(format!(
+            "{file} is a scenario, but --learn, --coverage and --until-covered need a profile\nhelp: leave them out"
+        )));
+    }
+    if let Some(option) = arguments.gate.option_for_baseline().filter(|_| arguments.is_shard()) {
+        return Err(Failure::bad_input(format!(
+            "a shard has only a part of the table\nhelp: give {option} to `squall merge` instead"
+        )));
+    }
+    Ok(())
+}
+
+/// Fails if the subject's runs are too large, or if it can't have a row that is asked for.
+fn refuse_untestable(subject: &Subject, file: &str) -> Result<(), Failure> {
+    if runs_in_memory(&subject.plan) == 0 {
+        return Err(Failure::bad_input(format!(
+            "{file} can't be fuzzed: its runs would exceed the limit on memory\n\
+             note: they last {}, to outlast your timers and the limits in `expect`\n\
+             help: shorten these, or ask for fewer operations or smaller values",
+            subject.plan.duration
+        )));
     }
 
-    let done = table.total.runs;
-    let left = seeds.count() - done;
-    let is_adaptive = arguments.has_end() && arguments.chosen.range()?.is_none();
-    let planned = (arguments.has_end() && !is_adaptive).then_some(left);
-    let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned));
-
-    let watch = Stopwatch::start();
-    let is_over = |table: &Table| {
-        // A baseline and a plan need time of their own.
-        let wants_plan = table.total.failed > 0 && arguments.gate.trials != Some(0) && !arguments.is_shard();
-        let leaves_time = !arguments.has_end() && (wants_plan || arguments.gate.has_baseline());
-        let left = |time: Duration| {
-            if leaves_time { MOST_TIME_AFTER_TABLE.nanos().min(time.nanos() / 2) } else { 0 }
-        };
-
-        arguments.time.is_some_and(|time| watch.nanos() >= time.nanos() - left(time))
-            || arguments.max_failures.is_some_and(|most| table.total.failed >= most.get())
-            || files::was_interrupted()
-    };
-
-    let mut written = Ok(());
-    let mut run_seeds = |count: u64, nth: &(dyn Fn(u64) -> u64 + Sync), table: &mut Table| {
-        let run = |number| condensed(subject.run(nth(number)));
-        files::in_order_until_interrupted(arguments.jobs.threads(), count, run, |_, (sample, outcome)| {
-            written = results
-                .as_mut()
-                .map_or(Ok(()), |results| results.write(&(sample.line_with(&outcome) + "\n")));
-            table.add(&sample, outcome);
-            progress.iter().for_each(Progress::step);
-            files::go_on_unless(is_over(table) || written.is_err())
-        });
-    };
-
-    if is_adaptive {
-        while !is_over(&table)
-            && let next @ [_, ..] = &subject.next_seeds(seeds.range.start, &table.runs)[..]
-        {
-            run_seeds(next.len() as u64, &|number| next[number as usize], &mut table);
-        }
-    } else {
-        run_seeds(left, &|number| seeds.nth(done + number), &mut table);
-    }
-    written?;
-    Ok(table)
+    let Some(row) = subject.only.iter().find(|row| subject.tests_of(**row).is_empty()) else { return Ok(()) };
+    let lacking = subject.not_tested_in(&[]).into_iter().find(|one| one.name == row.name());
+    let needs = lacking.map_or_else(|| "a weak layout".into(), |lacking| lacking.needs);
+    Err(Failure::bad_input(format!(
+        "{file} has no row {row}, which needs {needs}\nhelp: leave it out of --only"
+    )))
 }

@@ -1,5 +1,6 @@
 //! The options and the output that `fuzz` and `merge` share for a table of failure modes.
 
+use super::forecast::Pace;
 use crate::cli::numbers::between;
 use crate::cli::options::Form;
 use crate::cli::{Failure, Output, Status, answer};
@@ -15,6 +16,7 @@ use squall_fuzzer::failure_modes::{RowId, Subject};
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
 use squall_judges::report::{option_for, program_for, shell_word};
+use squall_language::scenario::nearest;
 use std::path::{Path, PathBuf};
 
 /// The name of the table's files.
@@ -41,9 +43,18 @@ pub(in crate::cli) struct TableOptions {
     pub(in crate::cli) trials: Option<u64>,
 }
 
-fn mode(text: &str) -> Result<RowId, String> {
+pub(super) fn mode(text: &str) -> Result<RowId, String> {
     let names = Vec::from_iter(RowId::all().map(RowId::name));
-    RowId::named(text.trim()).ok_or_else(|| format!("write one of\n{}", wrap(&names.join(", "), 80)))
+    RowId::named(text.trim()).ok_or_else(|| match nearest(text.trim(), &names) {
+        Some(name) => format!("did you mean `{name}`?"),
+        None => format!("write one of\n{}", wrap(&names.join(", "), 80)),
+    })
+}
+
+pub(super) fn needs_scenario(option: &str, profile: &str) -> Failure {
+    Failure::bad_input(format!(
+        "{profile} is a profile, but {option} needs a scenario\nhelp: leave it out, or name your scenario"
+    ))
 }
 
 impl TableOptions {
@@ -93,9 +104,7 @@ impl TableOptions {
             ("--trials", self.trials.is_some()),
         ];
         let Some((option, _)) = options.iter().find(|(_, is_given)| *is_given) else { return Ok(()) };
-        Err(Failure::bad_input(format!(
-            "{profile} is a profile, but {option} needs a scenario\nhelp: leave it out, or name your scenario"
-        )))
+        Err(needs_scenario(option, profile))
     }
 
     /// Reads the baseline for the subject in this file, if one is named.
@@ -166,6 +175,7 @@ pub(in crate::cli) struct Report<'a> {
     pub(in crate::cli) trials: Option<u64>,
     /// None if this version can't repeat the runs of the table.
     pub(in crate::cli) runner: Option<&'a Runner>,
+    pub(in crate::cli) pace: Pace,
 }
 
 impl Report<'_> {
@@ -182,15 +192,24 @@ impl Report<'_> {
 
         let mut troubles =
             Vec::from_iter(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));
-        troubles
-            .extend(path("json").and_then(|table| answer.remove_outdated_plan(&table, &output.files).err()));
+        match path("json").map_or(Ok(None), |table| answer.remove_outdated_plan(&table, &output.files)) {
+            Ok(Some(plan)) => output.diagnose(&format!(
+                "note: removed {}\n      It was the plan for another file of this name, or for an earlier version.\n\
+                 help: to keep the results of both, give each its own `--out DIR`",
+                plan.display()
+            )),
+            other => troubles.extend(other.err()),
+        }
         troubles.extend(write("json", &json(answer)));
         if self.form == Form::Text {
             troubles.extend(output.print(answer.opening(&output.form(), self.detail)).err());
         }
 
         if let Some(runner) = self.runner.filter(|_| self.trials != Some(0) && !files::was_interrupted()) {
-            answer.plan(self.trials, runner);
+            answer.plan(self.trials, runner, |runs| {
+                let note = self.pace.note("the plan", runs, "Ctrl-C stops it, and `--trials 0` skips it");
+                note.iter().for_each(|note| output.diagnose(note));
+            });
             troubles.extend(self.folder.and_then(|folder| answer.write_plan(folder, &output.files).err()));
             troubles.extend(write("json", &json(answer)));
         }
@@ -198,20 +217,24 @@ impl Report<'_> {
         let (title, blocks) = answer.blocks();
         let content = answer.content(&title);
 
-        // The few runs for the pictures are made even if the table has taken all the time.
+        // The few runs for the pictures may take the grace after the time limit.
         let runner = self.runner.filter(|_| self.folder.is_some() || self.form == Form::Html);
         let runner = runner.map(|runner| runner.within(Budget::unlimited(1)).for_time(None));
         let runs = runner
             .map(|runner| WorstRuns::repeat(&content, &runner, self.folder.is_some()))
             .unwrap_or_default();
+        let mut page = None;
         if let Some(folder) = self.folder {
             let mut links = RunLinks::default();
             troubles.extend(links.write(&runs, folder, &output.files).err());
-            troubles.extend(write("html", &content.render(&runs, &links)));
+            match write("html", &content.render(&runs, &links)) {
+                Some(trouble) => troubles.push(trouble),
+                None => page = path("html"),
+            }
         }
 
         let text = match self.form {
-            Form::Text => answer.closing(&output.form(), self.detail),
+            Form::Text => answer.closing(page.as_deref(), &output.form(), self.detail),
             Form::Markdown => markdown::page_of(&title, &blocks),
             Form::Html => content.render(&runs, &RunLinks::default()),
             Form::Json => json(answer),

@@ -27,6 +27,9 @@ pub(super) struct Compared {
     pub(super) difference: Difference,
     #[serde(skip)]
     command: String,
+    /// The scenario of the baseline.
+    #[serde(skip)]
+    pub(super) text: Option<String>,
 }
 
 impl Baseline {
@@ -72,7 +75,13 @@ impl Baseline {
         if table.repeatable().is_none() && mostly_have_few_runs(&table.rows) {
             return Err("it has too few runs".into());
         }
+        table.rows.retain(|row| subject.is_asked(row.id));
         Ok(Self { file, command, table })
+    }
+
+    /// Whether a comparison with this subject has to make runs of its own.
+    pub(crate) fn needs_runs_for(&self, subject: &Subject) -> bool {
+        self.table.repeatable().is_some_and(|old| !old.runs_like(subject))
     }
 
     /// Compares a table with the baseline. Also returns the weaknesses of that table which are no news.
@@ -94,7 +103,9 @@ impl Baseline {
         // A weak layout fails a table even if its row got no run.
         let of_layout = self.table.subject.iter().flat_map(Subject::weaknesses_of_layout);
         excuses.accepted.extend(of_layout.map(|(row, _)| row).filter(|row| new.row(*row).is_none()));
-        (Compared { file: self.file.clone(), difference, command: self.command.clone() }, excuses)
+
+        let text = self.table.subject.as_ref().map(|old| old.text.clone());
+        (Compared { file: self.file.clone(), difference, command: self.command.clone(), text }, excuses)
     }
 }
 

@@ -206,5 +206,5 @@ pub(crate) fn mostly_have_few_runs(rows: &[Row]) -> bool {
 }
 
 pub(super) const fn has_few_runs(row: &Row) -> bool {
-    row.runs < FEWEST as u64
+    row.runs.saturating_sub(row.thin_runs) < FEWEST as u64
 }

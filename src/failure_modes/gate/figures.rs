@@ -4,7 +4,6 @@ use super::difference::{Shift, Terms, has_few_runs};
 use crate::experiment::Samples;
 use crate::failure_modes::text::time;
 use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};
-use squall_judges::report::NOTICEABLE_WAIT;
 use squall_judges::report::format::percent;
 
 /// The probability that luck makes one figure of one row clearly worse. A table has hundreds of figures, but
@@ -14,7 +13,6 @@ const ERROR: f64 = 0.000_3;
 /// A change deserves more runs if luck would cause it with at most this probability.
 const SUSPICION: f64 = 0.25;
 
-const MILLISECOND: f64 = 1e6;
 const WHOLE: f64 = 1e9;
 
 impl Terms<'_> {
@@ -66,7 +64,7 @@ impl Terms<'_> {
 
         let whose = clients.as_ref().map_or(String::new(), |clients| format!(" for {clients}"));
         (rows.into_iter().any(has_few_runs) || rising.rose(SUSPICION)).then(|| Shift {
-            is_worse: is_rise != matches!(figure, Figure::Served | Figure::Throughput),
+            is_worse: is_rise != figure.is_better_when_higher(),
             is_clear: rising.rose(ERROR),
             words: words(*figure, before, after) + &whose,
         })
@@ -74,24 +72,9 @@ impl Terms<'_> {
 
     /// Whether a team would act on the difference between the lower and the higher values of a figure.
     fn is_material(&self, figure: Figure, rising: Samples<'_>, is_calm: bool) -> bool {
-        // A wait just below the threshold is no outage at all, and one just above it counts in full.
-        let floor = if figure == Figure::Outage { NOTICEABLE_WAIT.nanos() } else { 0 };
-        let [low, high] = [rising.old, rising.new].map(|values| {
-            values.iter().map(|value| floor.max(*value) as f64).sum::<f64>() / values.len() as f64
-        });
-
-        let (growth, least): (f64, f64) = match figure {
-            Figure::Outage => (0.25, 50.0 * MILLISECOND),
-            Figure::Served if is_calm => (0.0, 0.01 * WHOLE),
-            Figure::Served => (0.0, 0.05 * WHOLE),
-            Figure::MeanWait if is_calm => (0.25, 2.0 * MILLISECOND),
-            // The mean wait grows with the square of an outage.
-            Figure::MeanWait => (0.5, 10.0 * MILLISECOND),
-            Figure::Throughput => (0.25, 0.0),
-            Figure::CatchUp => (1.0, 2_000.0 * MILLISECOND),
-        };
+        let [low, high] = [rising.old, rising.new].map(|values| figure.mean(values));
         let tolerated = self.tolerated * if figure == Figure::Served { WHOLE } else { low };
-        high - low > least.max(low * growth).max(tolerated)
+        high - low > figure.material_difference(low, is_calm).max(tolerated)
     }
 }
 

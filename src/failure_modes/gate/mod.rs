@@ -19,6 +19,7 @@ mod text;
 
 pub(crate) use difference::Difference;
 pub(super) use difference::mostly_have_few_runs;
+pub(super) use runs::Effort;
 
 use super::Saved;
 use crate::experiment::Runner;
@@ -54,7 +55,10 @@ impl Gate<'_> {
         let is_fair = old.has_faults_of(new) && old.has_measurements() && new.has_measurements();
         let has_few_runs = mostly_have_few_runs(&old.rows) || mostly_have_few_runs(&new.rows);
         let is_decided = difference.regressed || difference.suspects().is_empty() && !has_few_runs;
-        let has_rows = !old.rows.is_empty() && !new.rows.is_empty();
+        let was_left_out = |row: &Row| {
+            row.is_weak() && old.row(row.id).is_none() && !old_subject.tests_of(row.id).is_empty()
+        };
+        let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
         if has_rows && (old_subject.runs_like(new_subject) || is_fair && is_decided) {
             return difference;
         }
@@ -68,6 +72,10 @@ impl Gate<'_> {
 
     /// Compares the rows of the `new` table, whose cluster can run, with the `old` one.
     pub(super) fn compare(self, old: Side<'_>, new: Side<'_>) -> Difference {
+        self.compare_with(Effort::Full { unchanged: &[] }, old, new)
+    }
+
+    pub(super) fn compare_with(self, effort: Effort<'_>, old: Side<'_>, new: Side<'_>) -> Difference {
         let subject = new.table.subject.as_ref().expect("the new cluster can run");
 
         // An unchanged cluster needs no further runs.
@@ -76,13 +84,14 @@ impl Gate<'_> {
         }
 
         let (mut old_runs, mut new_runs) = Runs::of_both(old, new, subject);
-        let mut rounds = Rounds::new(subject, &new.table.rows);
+        let mut rounds = Rounds::new(subject, &new.table.rows, effort);
+        let runner = self.runner.searching("comparing the clusters");
         let mut suspects = Vec::new();
         loop {
             let is_complete = old_runs
                 .iter_mut()
                 .chain([&mut new_runs])
-                .all(|runs| runs.complete(&rounds, self.runner).is_some());
+                .all(|runs| runs.complete(&rounds, &runner).is_some());
             let repeated = old_runs.as_ref().map(|runs| runs.table(&Excuses::default()));
             let mut difference = self.difference(repeated.as_ref().unwrap_or(old.table), &new_runs);
             difference.is_complete = is_complete;

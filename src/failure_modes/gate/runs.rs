@@ -3,7 +3,7 @@
 use super::Side;
 use crate::experiment::Runner;
 use crate::failure_modes::{Saved, Table};
-use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Observation, Order, Row, RowId, Subject};
 use squall_judges::report::RunVerdict;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,14 +13,27 @@ const FEWEST_ROUNDS: usize = 12;
 /// Most rows begin with no more than this, unless the user has chosen more seeds for all rows.
 const USUAL_ROUNDS: usize = 24;
 
-/// An overload takes the most events, and decides nothing if its capacity is only assumed.
-const ROUNDS_THAT_INFORM: usize = 4;
+/// A row that decides nothing gets this many, and a glance begins with them.
+const FEW_ROUNDS: usize = 4;
 
 /// A row gets no further rounds once it has this many.
 const ENOUGH_ROUNDS: usize = 320;
+const ENOUGH_FOR_GLANCE: usize = 32;
 
 /// The numbers of the rounds in which each row is compared, in rising order.
-pub(super) struct Rounds(Vec<(RowId, Vec<u64>)>);
+pub(super) struct Rounds {
+    of_rows: Vec<(RowId, Vec<u64>)>,
+    enough: usize,
+}
+
+/// How many runs a comparison may make.
+#[derive(Clone, Copy)]
+pub(in crate::failure_modes) enum Effort<'a> {
+    /// All that it needs. Only in these rows it is known that both clusters behave alike.
+    Full { unchanged: &'a [RowId] },
+    /// Enough to show a plain regression.
+    Glance,
+}
 
 /// The runs of one cluster.
 pub(super) struct Runs<'a> {
@@ -34,7 +47,7 @@ pub(super) struct Runs<'a> {
 
 impl Rounds {
     /// The first rounds for these rows of a subject's table, or for all if there are none.
-    pub(super) fn new(subject: &Subject, rows: &[Row]) -> Self {
+    pub(super) fn new(subject: &Subject, rows: &[Row], effort: Effort<'_>) -> Self {
         let of_row =
             |row: &Row| BTreeSet::from_iter(row.seeds.iter().map(|seed| seed / subject.seeds_per_round()));
         let of_all = rows.iter().filter(|row| !row.is_of_pairs()).map(|row| of_row(row).len()).min();
@@ -42,8 +55,9 @@ impl Rounds {
         let mut all = Vec::new();
         for row in rows {
             let own = of_row(row);
-            let count = if row.only_informs() {
-                ROUNDS_THAT_INFORM
+            let is_examined = matches!(effort, Effort::Full { unchanged } if !unchanged.contains(&row.id));
+            let count = if row.only_informs() || !is_examined {
+                FEW_ROUNDS
             } else if own.is_empty() {
                 USUAL_ROUNDS
             } else if (1..row.runs / 4).contains(&row.failed) || row.verdict() > RunVerdict::Expectation {
@@ -60,14 +74,17 @@ impl Rounds {
         if rows.is_empty() {
             all.extend(RowId::all().map(|row| (row, Vec::from_iter(0..USUAL_ROUNDS as u64))));
         }
-        Self(all)
+        Self {
+            of_rows: all,
+            enough: if matches!(effort, Effort::Glance) { ENOUGH_FOR_GLANCE } else { ENOUGH_ROUNDS },
+        }
     }
 
     /// Doubles the rounds of these rows. Returns whether any got more.
     pub(super) fn double(&mut self, rows: &[RowId]) -> bool {
         let mut has_grown = false;
-        for (row, rounds) in &mut self.0 {
-            if rows.contains(row) && rounds.len() < ENOUGH_ROUNDS {
+        for (row, rounds) in &mut self.of_rows {
+            if rows.contains(row) && rounds.len() < self.enough {
                 extend(rounds, 2 * rounds.len());
                 has_grown = true;
             }
@@ -76,7 +93,7 @@ impl Rounds {
     }
 
     fn of(&self, row: RowId) -> Option<&[u64]> {
-        self.0.iter().find(|(id, _)| *id == row).map(|(_, rounds)| &rounds[..])
+        self.of_rows.iter().find(|(id, _)| *id == row).map(|(_, rounds)| &rounds[..])
     }
 }
 
@@ -104,7 +121,12 @@ impl<'a> Runs<'a> {
 
     fn new(side: Side<'a>, subject: Subject) -> Self {
         let has_own_faults = side.table.subject.as_ref().is_some_and(|own| own.runs_like(&subject));
-        let at_hand = side.runs.iter().filter(|_| has_own_faults).map(|(seed, run)| (*seed, run)).collect();
+        let at_hand = side
+            .runs
+            .iter()
+            .filter(|(_, run)| has_own_faults && !run.is_thin)
+            .map(|(seed, run)| (*seed, run))
+            .collect();
         Self { subject, at_hand, made: Table::default(), shows_all_rows: false }
     }
 
@@ -115,12 +137,12 @@ impl<'a> Runs<'a> {
         for seed in self.seeds_of(rounds).difference(&made) {
             match self.at_hand.get(seed) {
                 Some(run) => self.made.runs.push((*seed, Observation::clone(run))),
-                None => lacking.push(*seed),
+                None => lacking.push(Order::full(*seed)),
             }
         }
 
         if !lacking.is_empty() {
-            self.made.run(&self.subject, &lacking, "comparing the clusters", runner)?;
+            self.made.run(&self.subject, &lacking, runner)?;
         }
         Some(())
     }

@@ -32,7 +32,7 @@ pub(super) struct WorstRun {
 }
 
 impl WorstRuns {
-    /// Makes the runs, or none after an interrupt. `with_pages` records those of weak rows for their pages.
+    /// Makes the runs, as far as the time lasts. `with_pages` records those of weak rows for their pages.
     pub(crate) fn repeat(content: &Content<'_>, runner: &Runner, with_pages: bool) -> Self {
         if was_interrupted() {
             return Self::default();
@@ -47,13 +47,19 @@ impl WorstRuns {
 
         let mut runs = Vec::new();
         let bar = |rows| Progress::of_stage("drawing the page", rows);
-        let finished = runner.each(content.rows.len() as u64, bar, repeat, |_, mut run| {
-            // A thread may have been ahead of the count. Checking again in order keeps the result the same.
-            run.page = run.page.filter(|_| has_room());
-            bytes.fetch_add(run.page.as_ref().map_or(0, String::len), Ordering::Relaxed);
-            runs.push(run);
-        });
-        finished.map(|()| Self(runs)).unwrap_or_default()
+        runner.for_runs_like(&content.subject.plan).each(
+            content.rows.len() as u64,
+            bar,
+            repeat,
+            |_, mut run| {
+                // A thread may have been ahead of the count. Checking again in order keeps the result the
+                // same.
+                run.page = run.page.filter(|_| has_room());
+                bytes.fetch_add(run.page.as_ref().map_or(0, String::len), Ordering::Relaxed);
+                runs.push(run);
+            },
+        );
+        Self(runs)
     }
 
     pub(super) fn of_row(&self, row: &Row) -> Option<&WorstRun> {
@@ -65,8 +71,8 @@ impl WorstRun {
     fn repeat(content: &Content<'_>, row: &Row, with_page: bool) -> Self {
         let subject = content.subject;
         let about = format!("The worst run with {}.", row.id);
-        let before = Plan { about, ..row.worst_run(subject, subject) };
-        let after = content.planned.map(|(planned, _)| row.worst_run(subject, planned));
+        let before = Plan { about, ..row.beginning_of_worst_run(subject, subject) };
+        let after = content.planned.map(|(planned, _)| row.beginning_of_worst_run(subject, planned));
 
         let (report, page) = if with_page {
             let (report, recorder) = run_page::recorded(&before);

@@ -10,7 +10,7 @@ use squall_fuzzer::failure_modes::{Excuses, Subject};
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 
-/// A cluster with another layout, and the changes that lead to it.
+/// A changed cluster, and the changes that lead to it.
 pub(super) struct Rebuilt {
     pub(super) subject: Subject,
     pub(super) remedies: Vec<Remedy>,

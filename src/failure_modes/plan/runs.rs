@@ -2,10 +2,11 @@
 //!
 //! **No variant gets milder faults than the user's cluster**, although its own table may have shorter ones.
 
-use crate::experiment::{Runner, Trial, Trials, Yardstick, run_variant, trial_of_variant};
+use crate::experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
+use squall_core::time::Time;
 use squall_fuzzer::failure_modes::{Row, Schedule, Subject};
 use squall_fuzzer::runner::Progress;
-use squall_judges::report::{Judges, RunVerdict};
+use squall_judges::report::{NOTICEABLE_WAIT, RunVerdict};
 use std::cell::Cell;
 use std::ops::Range;
 use std::rc::Rc;
@@ -19,8 +20,6 @@ pub(super) struct Runs<'a> {
     pub(super) runner: &'a Runner,
     /// The schedule of the user's own table.
     schedule: Schedule,
-    /// Whether that table may fail only while members catch up.
-    may_fail_late: bool,
     next_round: Rc<Cell<u64>>,
 }
 
@@ -37,7 +36,13 @@ impl Sample<'_> {
         least.next_multiple_of(self.tests.len() as u64)
     }
 
-    pub(super) fn test(&self, number: u64) -> u64 {
+    /// Those of its first runs that have this test.
+    pub(super) fn runs_of(&self, test: u64, all: &Trials) -> Trials {
+        let own = (0..).zip(&all.0).filter(|(number, _)| self.test(*number) == test);
+        Trials(own.map(|(_, trial)| trial.clone()).collect())
+    }
+
+    fn test(&self, number: u64) -> u64 {
         self.tests[number as usize % self.tests.len()]
     }
 
@@ -48,33 +53,18 @@ impl Sample<'_> {
 }
 
 impl<'a> Runs<'a> {
-    pub(super) fn new(subject: &Subject, rows: &[Row], runner: &'a Runner) -> Self {
-        Self {
-            runner,
-            schedule: subject.schedule,
-            may_fail_late: rows.iter().any(Row::may_fail_late),
-            next_round: Rc::new(FIRST_ROUND.into()),
-        }
+    pub(super) fn new(subject: &Subject, runner: &'a Runner) -> Self {
+        Self { runner, schedule: subject.schedule, next_round: Rc::new(FIRST_ROUND.into()) }
     }
 
     /// Further runs by another runner.
     pub(super) fn with<'b>(&self, runner: &'b Runner) -> Runs<'b> {
-        Runs {
-            runner,
-            schedule: self.schedule,
-            may_fail_late: self.may_fail_late,
-            next_round: self.next_round.clone(),
-        }
+        Runs { runner, schedule: self.schedule, next_round: self.next_round.clone() }
     }
 
     /// Fresh seeds for these rows.
     pub(super) fn sample<'s>(&self, subject: &'s Subject, rows: &[&Row]) -> Sample<'s> {
         self.sample_of_tests(subject, rows.iter().flat_map(|row| subject.tests_of(row.id)).collect())
-    }
-
-    /// Fresh seeds for all of these rows that count for a verdict.
-    pub(super) fn sample_of_all<'s>(&self, subject: &'s Subject, rows: &[Row]) -> Sample<'s> {
-        self.sample(subject, &Vec::from_iter(rows.iter().filter(|row| !row.only_informs())))
     }
 
     pub(super) fn sample_of_tests<'s>(&self, subject: &'s Subject, tests: Vec<u64>) -> Sample<'s> {
@@ -109,41 +99,46 @@ impl<'a> Runs<'a> {
     /// The runs of a `variant` with these seeds of a subject's table, likewise.
     pub(super) fn of_seeds(&self, seeds: &[u64], subject: &Subject, variant: &Subject) -> Option<Trials> {
         let schedule = self.schedule.covering(subject.schedule).covering(variant.schedule);
-        self.trials("searching for a plan", seeds.len() as u64, &|index| {
-            let seed = seeds[index as usize];
-            let drawn = subject.draw_for(variant, seed, schedule);
-            let (report, judges) = drawn.judged();
-            trial_of_variant(&subject.draw(seed).plan, &drawn.plan, &report, &judges)
-        })
+        let trials = self.trials(seeds, subject, variant, schedule, Time::ZERO)?;
+        Some(trials.measured_by(Some(Yardstick { late_after_ns: Some(NOTICEABLE_WAIT.nanos()) })))
     }
 
-    /// Whole runs of a sample's own cluster and of a variant, with the same faults at the same times.
+    /// Runs of a sample's own cluster and of a variant, with the same faults, up to the end of the recovery.
     pub(super) fn whole_pairs(
         &self,
         sample: &Sample<'_>,
         variant: &Subject,
         numbers: Range<u64>,
     ) -> Option<[Trials; 2]> {
-        let (subject, may_fail_late) = (sample.subject, self.may_fail_late);
-        let schedule = subject.schedule.covering(variant.schedule);
-        let runs_of = |cluster: &Subject| {
-            self.trials("assessing the plan", numbers.end - numbers.start, &|index| {
-                let seed = sample.seed(numbers.start + index);
-                let [original, plan] = [subject, cluster]
-                    .map(|one| subject.draw_for(one, seed, schedule).whole_run(may_fail_late));
-                run_variant(Judges::new(&plan).without_causes(), &original, &plan).0
-            })
-        };
-        let mut sides = [runs_of(subject)?, runs_of(variant)?];
+        let seeds = Vec::from_iter(numbers.map(|number| sample.seed(number)));
+        let schedule = sample.subject.schedule.covering(variant.schedule);
+        let runs_of =
+            |cluster| self.trials(&seeds, sample.subject, cluster, schedule, schedule.end_of_sample());
+
+        let mut sides = [runs_of(sample.subject)?, runs_of(variant)?];
         Yardstick::align(&mut sides);
         Some(sides)
     }
 
-    fn trials(&self, title: &str, count: u64, run: &(dyn Fn(u64) -> Trial + Sync)) -> Option<Trials> {
+    fn trials(
+        &self,
+        seeds: &[u64],
+        subject: &Subject,
+        variant: &Subject,
+        schedule: Schedule,
+        earliest_end: Time,
+    ) -> Option<Trials> {
+        let run = |index: u64| {
+            let [original, drawn] =
+                [subject, variant].map(|one| subject.draw_for(one, seeds[index as usize], schedule));
+            let (report, judges) = drawn.judged_from(earliest_end);
+            trial_of_variant(&original.plan, &drawn.plan, &report, &judges)
+        };
+
         let mut trials = Trials::default();
-        self.runner.each(
-            count,
-            |runs| Progress::of_stage(title, runs),
+        self.runner.for_runs_like(&variant.plan).each(
+            seeds.len() as u64,
+            Progress::of_runs,
             run,
             |_, trial| {
                 self.runner.budget.spend(trial.cost);

@@ -1,14 +1,16 @@
-//! Adds one change after the other, for as long as rows fail and something helps them.
+//! Adds one change after the other, for as long as rows fail or are degraded, and something helps them.
 //!
 //! After each change the table begins again. It grows only until a row fails, so just the last one is whole.
 
 use super::Task;
-use super::change::{Candidate, Change, proposed_for};
+use super::change::{Candidate, Change, candidates};
+use super::choice::{Choice, failing_share};
 use super::layout::{Rebuilt, rebuilt};
 use super::runs::Runs;
-use super::step::{self, Step, WORTHWHILE};
-use crate::experiment::{Budget, ERROR, Runner, Trial};
-use crate::failure_modes::Table;
+use super::step::{Step, WORTHWHILE};
+use super::tested::Tested;
+use super::undo::{edits_to_undo, undone};
+use crate::experiment::{ERROR, Trial};
 use crate::remedy::propose::measures::Kind;
 use crate::remedy::propose::options_and_timers::single_changes;
 use crate::remedy::{Remedy, Setting};
@@ -17,13 +19,13 @@ use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{Row, RowId, Subject, without_fsync};
 use squall_judges::report::RunVerdict;
 
-const MOST_STEPS: usize = 6;
-
-/// The table of a costly cluster is left incomplete once it has taken this many events.
-const EVENTS_FOR_TABLE: u64 = 80_000_000;
+const MOST_STEPS: usize = 8;
 
 /// One step looks at this many failing rows, the worst first.
 const ROWS_OF_STEP: usize = 6;
+
+/// A row is a leftover if at most this share of its runs fail, and of all failures in the user's table.
+const LEFTOVER: f64 = 0.1;
 
 /// The timers stay within this factor of the user's. Ever shorter ones would meet any goal, in a simulation.
 const REACH_OF_TIMERS: u64 = 5;
@@ -33,11 +35,11 @@ const TOO_GOOD_TO_DROP: f64 = 0.5;
 
 /// A plan while it is being made.
 pub(super) struct Draft {
-    layout: Rebuilt,
+    /// The cluster without its regressions, and with a sound layout.
+    start: Rebuilt,
     changes: Vec<Proved>,
-    /// The cluster with all changes, and the beginning of its table.
-    pub(super) subject: Subject,
-    pub(super) table: Table,
+    /// The cluster with all changes.
+    pub(super) cluster: Tested,
 }
 
 /// A change, with the tests and the number of runs that have shown its gain for some cluster.
@@ -49,106 +51,119 @@ struct Proved {
 }
 
 impl Draft {
+    fn new(task: Task<'_>, runs: &Runs<'_>) -> Self {
+        let mut start = undone(task, runs.runner)
+            .unwrap_or_else(|| Rebuilt { subject: task.subject.clone(), remedies: Vec::new() });
+        if let Some(layout) = rebuilt(&start.subject, task.excuses) {
+            start.subject = layout.subject;
+            start.remedies.extend(layout.remedies);
+        }
+
+        let cluster =
+            if start.remedies.is_empty() { task.original() } else { Tested::new(start.subject.clone()) };
+        Self { start, changes: Vec::new(), cluster }
+    }
+
     /// `None` if no change helps.
     pub(super) fn search(task: Task<'_>, runs: &Runs<'_>) -> Option<Self> {
-        let layout = rebuilt(task.subject, task.excuses)
-            .unwrap_or(Rebuilt { subject: task.subject.clone(), remedies: Vec::new() });
-        let mut draft =
-            Self { subject: layout.subject.clone(), layout, changes: Vec::new(), table: Table::default() };
-        let for_tables = runs.runner.within(Budget::unlimited(1));
+        let mut draft = Self::new(task, runs);
 
-        let mut hopeless: Vec<RowId> = Vec::new();
-        let mut steps = 0;
+        // The rows for which nothing was found. A failing one gets another try after each step.
+        let (mut hopeless, mut left_degraded) = (Vec::new(), Vec::new());
+        let (mut refused, mut steps) = (Vec::new(), 0);
         while steps < MOST_STEPS && runs.runner.budget.left() > 0 && !runs.runner.is_stopped() {
-            let table = if draft.is_empty() { task.table } else { &draft.table };
-            let rows = draft.subject.rows(&table.runs, task.excuses);
+            let rows = draft.cluster.rows(task);
             let is_open = |row: &&Row| {
-                is_curable(row, task.subject) && !row.id.is_about_layout() && !hopeless.contains(&row.id)
+                is_curable(row, &draft.cluster.subject)
+                    && !row.id.is_about_layout()
+                    && !hopeless.contains(&row.id)
             };
-            let weak: Vec<&Row> = rows.iter().filter(is_open).take(ROWS_OF_STEP).collect();
+            let open = Vec::from_iter(rows.iter().filter(is_open));
+            if !draft.is_empty() && draft.cluster.clarify(&open, task, runs.runner) == Some(true) {
+                continue;
+            }
 
-            if weak.is_empty() {
-                if draft.is_empty() || draft.extend_table(task, &for_tables) != Some(true) {
+            let (failing, are_leftovers) = most_urgent(open, task);
+            let degraded = Vec::from_iter(
+                rows.iter().filter(|row| task.minds_degraded(row) && !left_degraded.contains(&row.id)),
+            );
+
+            if failing.is_empty() && degraded.is_empty() {
+                if draft.is_empty() || draft.cluster.extend(task, runs.runner) != Some(true) {
                     break;
                 }
-            } else if let Some(step) = draft.best_step(&weak, &rows, runs) {
-                draft.take(step, runs);
-                steps += 1;
+                continue;
+            }
 
-                // A row may need two changes, of which the second does nothing alone.
+            let mut candidates = candidates(&failing, &edits_to_undo(task), &draft.cluster.subject);
+            candidates.retain(|candidate| draft.is_consistent_with(candidate));
+            let choice = Choice { task, runs, present: &draft.cluster, are_leftovers, refused: &mut refused };
+            left_degraded.extend(degraded.iter().map(|row| row.id));
+
+            if let Some((step, cluster)) = choice.safest(candidates, &failing, &degraded) {
+                draft.take(step, cluster, runs);
+                steps += 1;
                 hopeless.clear();
             } else {
-                hopeless.extend(weak.iter().map(|row| row.id));
+                hopeless.extend(failing.iter().map(|row| row.id));
             }
         }
-        (draft.subject.scenario != task.subject.scenario || !draft.layout.remedies.is_empty())
-            .then_some(draft)
+        (!draft.is_empty()).then_some(draft)
     }
 
-    /// All changes as one remedy for the `original`. Timers may have changed twice, so options and timers are
-    /// named by their final values.
-    pub(super) fn remedy(&self, original: &Subject) -> Remedy {
-        let of_raft = single_changes(&original.scenario, &self.subject.scenario);
-        let others = self
-            .changes
-            .iter()
-            .map(|proved| &proved.change.remedy)
-            .filter(|remedy| remedy.kind == Kind::Setting);
-        Remedy::of_all(
-            self.layout.remedies.iter().chain(&of_raft).chain(others),
-            self.subject.scenario.clone(),
-        )
+    /// All changes as one remedy. Timers may have changed twice, so options and timers are named by their
+    /// final values.
+    pub(super) fn remedy(&self) -> Remedy {
+        let changes = self.changes.iter().map(|proved| &proved.change);
+        let others = changes.filter(|change| change.remedy.kind.is_other_setting());
+        let with_others = self.with(others.clone()).unwrap_or_else(|| self.start.subject.clone());
+
+        let planned = &self.cluster.subject.scenario;
+        let of_raft = single_changes(&with_others.scenario, planned);
+        let mut remedies = Vec::from_iter(of_raft.iter().chain(others.map(|change| &change.remedy)));
+        remedies.sort_by_key(|remedy| remedy.precedence());
+        Remedy::of_all(self.start.remedies.iter().chain(remedies), planned.clone())
     }
 
-    /// The seeds that its default table needs next, from the user's first seed on.
-    pub(super) fn next_seeds(&self, task: Task<'_>) -> Vec<u64> {
-        // The user's seeds may lie so near the end of all numbers that a default table has no room.
-        let first = task.table.runs.first().map_or(0, |(seed, _)| *seed).min(u64::MAX - u64::from(u32::MAX));
-        self.subject.next_seeds(first, &self.table.runs)
+    /// Whether any of its changes was made for this row.
+    pub(super) fn is_for(&self, row: RowId) -> bool {
+        let helps =
+            |Proved { subject, tests, .. }: &Proved| tests.iter().any(|test| subject.row_of(*test) == row);
+        self.changes.iter().any(helps) || row.is_about_layout() && !self.start.remedies.is_empty()
     }
 
-    /// Runs those seeds. Returns whether there were any; `None` if the runs were stopped, or have cost too
-    /// much.
-    pub(super) fn extend_table(&mut self, task: Task<'_>, runner: &Runner) -> Option<bool> {
-        if task.trials.is_none() && self.table.cost() > EVENTS_FOR_TABLE {
-            return None;
-        }
-
-        let seeds = self.next_seeds(task);
-        self.table.run(&self.subject, &seeds, "fuzzing with the plan", runner)?;
-        Some(!seeds.is_empty())
+    pub(super) fn undoes_regressions(&self) -> bool {
+        self.start.remedies.iter().any(|remedy| remedy.kind == Kind::Undo)
     }
 
     const fn is_empty(&self) -> bool {
-        self.changes.is_empty() && self.layout.remedies.is_empty()
+        self.changes.is_empty() && self.start.remedies.is_empty()
     }
 
-    fn best_step(&self, weak: &[&Row], all: &[Row], runs: &Runs<'_>) -> Option<Step> {
-        let mut candidates = proposed_for(weak, &self.subject);
-        candidates.retain(|candidate| self.is_consistent_with(candidate));
-        step::best(step::promising(candidates, &self.subject, weak, runs)?, &self.subject, weak, all, runs)
+    /// The cluster of the start with only these changes.
+    fn with<'a>(&self, mut changes: impl Iterator<Item = &'a Change>) -> Option<Subject> {
+        changes.try_fold(self.start.subject.clone(), |subject, change| change.applied_to(&subject))
     }
 
     /// Whether a candidate keeps the timers within reach, and all other changes as they are.
     fn is_consistent_with(&self, Candidate { subject, .. }: &Candidate) -> bool {
-        let [old, new] = [&self.layout.subject, subject].map(|one| Setting::of(&one.plan));
+        let [old, new] = [&self.start.subject, subject].map(|one| Setting::of(&one.plan));
         let is_near =
             |old: Duration, new: Duration| old.max(new).nanos() / REACH_OF_TIMERS <= old.min(new).nanos();
-        let has_new_timers = Setting::of(&self.subject.plan) != old;
+        let has_new_timers = Setting::of(&self.cluster.subject.plan) != old;
         let is_kept = |Proved { change, .. }: &Proved| {
             change.remedy.kind == Kind::Timers
-                || change.applied_to(subject).is_some_and(|again| again.text == subject.text)
+                || change.applied_to(subject).is_some_and(|again| again.scenario == subject.scenario)
         };
 
-        let is_second_change = has_new_timers && Setting::of(&self.subject.plan) != new;
+        let is_second_change = has_new_timers && Setting::of(&self.cluster.subject.plan) != new;
         (!is_second_change || is_near(old.least, new.least) && is_near(old.heartbeat, new.heartbeat))
             && self.changes.iter().all(is_kept)
     }
 
     /// Adds the change of a step, and drops those that are then needless.
-    fn take(&mut self, Step { candidate, tests, runs: count }: Step, runs: &Runs<'_>) {
-        let before = std::mem::replace(&mut self.subject, candidate.subject);
-        self.table = Table::default();
+    fn take(&mut self, Step { candidate, tests, runs: count, .. }: Step, cluster: Tested, runs: &Runs<'_>) {
+        let before = std::mem::replace(&mut self.cluster, cluster).subject;
 
         let parts = candidate.change.parts();
         let proved_alone = usize::from(parts.len() == 1);
@@ -161,20 +176,20 @@ impl Draft {
 
         for index in (0..self.changes.len() - proved_alone).rev() {
             if self.changes.len() > 1
+                && !self.changes[index].change.is_standard_defence()
                 && let Some(simpler) = self.without_needless(index, runs)
             {
                 self.changes.remove(index);
-                self.subject = simpler;
+                self.cluster = Tested::new(simpler);
             }
         }
     }
 
     /// The cluster without one of the changes, if it does as well wherever that change or a later one gained.
     fn without_needless(&self, index: usize, runs: &Runs<'_>) -> Option<Subject> {
-        let mut others = self.changes[..index].iter().chain(&self.changes[index + 1..]);
-        let simpler = others
-            .try_fold(self.layout.subject.clone(), |subject, other| other.change.applied_to(&subject))?;
-        if simpler.scenario == self.subject.scenario {
+        let others = self.changes[..index].iter().chain(&self.changes[index + 1..]);
+        let simpler = self.with(others.map(|other| &other.change))?;
+        if simpler.scenario == self.cluster.subject.scenario {
             return Some(simpler);
         }
 
@@ -182,7 +197,7 @@ impl Draft {
         proofs.dedup_by_key(|proved| proved.tests.clone());
         for proved in proofs {
             let sample = runs.sample_of_tests(&proved.subject, proved.tests.clone());
-            let with = runs.first(proved.runs, &sample, &self.subject)?;
+            let with = runs.first(proved.runs, &sample, &self.cluster.subject)?;
             let without = runs.first(proved.runs, &sample, &simpler)?;
 
             let (is_needed_to_pass, share) = match with.always_pass() {
@@ -198,6 +213,19 @@ impl Draft {
         }
         Some(simpler)
     }
+}
+
+/// The failing rows for the next step, and whether these are only leftovers.
+fn most_urgent<'a>(mut rows: Vec<&'a Row>, task: Task<'_>) -> (Vec<&'a Row>, bool) {
+    let at_first: f64 = task.failing().map(failing_share).sum();
+    let is_leftover = |row: &&Row| {
+        row.verdict() == RunVerdict::Expectation && failing_share(row) <= LEFTOVER * at_first.min(1.0)
+    };
+
+    let are_leftovers = rows.iter().all(is_leftover);
+    rows.retain(|row| are_leftovers || !is_leftover(row));
+    rows.truncate(ROWS_OF_STEP);
+    (rows, are_leftovers)
 }
 
 /// Whether a row fails, and other settings are the right answer. They would only hide a bug of the software,

@@ -1,18 +1,20 @@
-//! Chooses the best single change for some rows that fail.
+//! Finds the changes that help some rows, and proves their gain.
 //!
-//! Candidates race on ever more runs of these rows, and the worse half drops out after each round. The best
-//! then has to prove its gain on fresh seeds, and must not harm the table as a whole.
+//! Candidates race on ever more runs of these rows, and the worse half drops out after each round. A finalist
+//! then has to prove its gain on fresh seeds.
 
 use super::change::Candidate;
 use super::runs::{Runs, Sample};
-use crate::experiment::{Trial, Trials};
+use crate::experiment::{Figure, Trial, Trials};
 use crate::remedy::search::ranking::in_order;
 use crate::remedy::search::rounds::rounds;
 use crate::remedy::{FRESH_SEEDS, Goal};
-use squall_fuzzer::failure_modes::{Course, Row, Subject};
+use squall_fuzzer::failure_modes::{Course, Demand, Row, Subject};
+use std::iter::zip;
 
 /// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.
-pub(super) const RUNS_OF_PROOF: u64 = 480;
+pub(super) const RUNS_OF_PROOF: u64 = 320;
+const RUNS_OF_RACE: u64 = 120;
 
 /// Each candidate first repeats at least this many failed runs, if the rows have them.
 const WORST_RUNS: usize = 4;
@@ -22,7 +24,7 @@ const HEIGHT_OF_CLIFF: u64 = 4;
 
 /// Candidates begin to drop out, and the race ends, once these numbers of runs fail without a change.
 const FAILURES_TO_DROP: u64 = 3;
-const TELLING_FAILURES: u64 = 10;
+const TELLING_FAILURES: u64 = 8;
 
 /// This many candidates stay in the race to its end.
 const FINALISTS: usize = 4;
@@ -33,128 +35,168 @@ pub(super) const WORTHWHILE: f64 = 0.2;
 /// The probability that luck alone proves a gain. It is small, since a search asks many times.
 const ERROR: f64 = 0.01;
 
-/// The best change.
+/// The expectations that shorter outages make easier to meet.
+const GOALS_ABOUT_OUTAGES: [&str; 3] = ["Downtime", "Availability", "LeaderWithin"];
+
+/// What a change has to improve.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Aim {
+    /// Fewer runs fail, or rows that rarely fail stay further from the goal's limit.
+    Goal,
+    /// Clients lose less.
+    Service,
+}
+
+/// A change that has proved to help.
 pub(super) struct Step {
     pub(super) candidate: Candidate,
+    pub(super) aim: Aim,
     /// The tests in which it gains, and the number of runs that proved it.
     pub(super) tests: Vec<u64>,
     pub(super) runs: u64,
 }
 
+/// The race of some candidates for some rows.
+pub(super) struct Race<'a> {
+    rows: Vec<&'a Row>,
+    sample: Sample<'a>,
+    /// The runs without a change.
+    present: Trials,
+    /// The best comes first.
+    pub(super) finalists: Vec<(Candidate, Trials)>,
+}
+
+impl<'a> Race<'a> {
+    pub(super) fn new(
+        candidates: &[Candidate],
+        subject: &'a Subject,
+        rows: &[&'a Row],
+        runs: &Runs<'_>,
+    ) -> Option<Self> {
+        let sample = runs.sample(subject, rows);
+        let mut present = Trials::default();
+        let promising = promising(candidates, subject, rows, runs)?;
+        let mut field = Vec::from_iter(promising.into_iter().map(|candidate| (candidate, Trials::default())));
+
+        for round in rounds(0..RUNS_OF_RACE, sample.size(FRESH_SEEDS)) {
+            if field.is_empty() || round.start >= 2 * FRESH_SEEDS && present.failed() >= TELLING_FAILURES {
+                break;
+            }
+
+            runs.extend(&mut present, &sample, subject, round.end)?;
+            for (candidate, trials) in &mut field {
+                runs.extend(trials, &sample, &candidate.subject, round.end)?;
+            }
+
+            field.retain(|(_, trials)| !trials.do_net_harm(&present, Goal::PASS));
+            field = in_order(field, |candidate| &candidate.change.remedy, &present, Goal::PASS);
+
+            // Pre-vote without check-quorum lets a deaf leader stay, so both together come first.
+            field.sort_by_key(|(Candidate { change, subject }, _)| {
+                let raft = &subject.plan.cluster.raft;
+                !(change.is_standard_defence() && raft.pre_vote && raft.check_quorum)
+            });
+
+            // While hardly a run has failed, the order says little about who would pass.
+            if present.failed() >= FAILURES_TO_DROP {
+                field.truncate(FINALISTS.max(field.len() / 2));
+            }
+        }
+        field.truncate(FINALISTS);
+        Some(Self { rows: rows.into(), sample, present, finalists: field })
+    }
+
+    /// The step with one of its finalists, if fresh seeds show that it gains.
+    pub(super) fn proved(
+        &self,
+        (candidate, trials): &(Candidate, Trials),
+        aim: Aim,
+        runs: &Runs<'_>,
+    ) -> Option<Step> {
+        let subject = self.sample.subject;
+        let figure = aim.figure(subject);
+
+        let (mut tests, mut counts_figure) = (Vec::new(), false);
+        for row in &self.rows {
+            for test in subject.tests_of(row.id) {
+                let [before, after] = [&self.present, trials].map(|all| self.sample.runs_of(test, all));
+                let falls = aim.counts_figure_in(row)
+                    && aim.allows_failures(&before, &after)
+                    && after.mean(figure) < before.mean(figure) * (1.0 - WORTHWHILE);
+                if falls || aim == Aim::Goal && after.failed() < before.failed() {
+                    tests.push(test);
+                    counts_figure |= falls;
+                }
+            }
+        }
+        if tests.is_empty() {
+            return None;
+        }
+
+        let fresh = runs.sample_of_tests(subject, tests);
+        let runs = runs_to_prove(candidate, &fresh, counts_figure.then_some(aim), runs)?;
+        Some(Step { candidate: candidate.clone(), aim, tests: fresh.tests, runs })
+    }
+}
+
+impl Aim {
+    /// The figure that has to fall where as many runs fail.
+    pub(super) fn figure(self, subject: &Subject) -> Figure {
+        match self {
+            Self::Service => Trial::loss,
+            Self::Goal if subject.goal.error_budget(subject.schedule).is_some() => Trial::unavailable,
+            Self::Goal => Trial::longest_unserved,
+        }
+    }
+
+    /// Whether that figure says anything about a row's trouble.
+    fn counts_figure_in(self, row: &Row) -> bool {
+        let limits_outages = |demand: &Demand| GOALS_ABOUT_OUTAGES.iter().any(|kind| demand.is_goal_of(kind));
+        let misses_goal = row.failures.missed.iter().any(|missed| limits_outages(&missed.demand));
+
+        match self {
+            Self::Goal => misses_goal && fails_rarely(row) && !is_cliff(row),
+            Self::Service => row.impact.course < Course::Down || !is_cliff(row),
+        }
+    }
+
+    /// Whether few enough runs fail with a change for that figure to count.
+    fn allows_failures(self, before: &Trials, after: &Trials) -> bool {
+        after.failed() <= if self == Self::Goal { before.failed() / 4 } else { before.failed() }
+    }
+}
+
 /// The candidates that gain in one of the worst runs of these rows. That is cheap to see, but may be luck.
-pub(super) fn promising(
-    candidates: Vec<Candidate>,
+fn promising(
+    candidates: &[Candidate],
     subject: &Subject,
-    weak: &[&Row],
+    rows: &[&Row],
     runs: &Runs<'_>,
 ) -> Option<Vec<Candidate>> {
-    let each = WORST_RUNS.div_ceil(weak.len());
-    let failed = |row: &&Row| row.seeds[..each.min(row.failed as usize)].to_vec();
-    let seeds: Vec<u64> = weak.iter().flat_map(failed).collect();
+    let each = WORST_RUNS.div_ceil(rows.len());
+    let worst = |row: &&Row| row.seeds[..(row.failed as usize).clamp(1, each)].to_vec();
+    let seeds: Vec<u64> = rows.iter().flat_map(worst).collect();
     let present = runs.of_seeds(&seeds, subject, subject)?;
 
+    let gains = |(before, after): (&Trial, &Trial)| {
+        after.passes() && !before.passes()
+            || (after.loss() as f64) < before.loss() as f64 * (1.0 - WORTHWHILE)
+    };
     let mut promising = Vec::new();
     for candidate in candidates {
-        let trials = runs.of_seeds(&seeds, subject, &candidate.subject)?;
-        if present.0.iter().zip(&trials.0).any(|(before, after)| after.passes() || gains(before, after)) {
-            promising.push(candidate);
+        if zip(&present.0, &runs.of_seeds(&seeds, subject, &candidate.subject)?.0).any(gains) {
+            promising.push(candidate.clone());
         }
     }
     Some(promising)
 }
 
-/// The best of these changes for the `weak` rows among `all`; `None` if none proves to help.
-pub(super) fn best(
-    candidates: Vec<Candidate>,
-    subject: &Subject,
-    weak: &[&Row],
-    all: &[Row],
-    runs: &Runs<'_>,
-) -> Option<Step> {
-    let sample = runs.sample(subject, weak);
-    let (present, finalists) = race(candidates, &sample, runs)?;
-
-    let gradual: Vec<u64> =
-        weak.iter().filter(|row| !is_cliff(row)).flat_map(|row| subject.tests_of(row.id)).collect();
-    let everywhere = runs.sample_of_all(subject, all);
-    let (mut usual, count) = (Trials::default(), everywhere.size(FRESH_SEEDS));
-    for (candidate, trials) in finalists {
-        // Only passes are worth a drastic change.
-        let counts_loss_in = if candidate.change.remedy.cost.is_last_resort() { &[] } else { &gradual[..] };
-        let tests = tests_with_gain(&sample, &present, &trials, counts_loss_in);
-        if tests.is_empty() {
-            continue;
-        }
-
-        runs.extend(&mut usual, &everywhere, subject, count)?;
-        if runs.first(count, &everywhere, &candidate.subject)?.do_net_harm(&usual, Goal::PASS) {
-            continue;
-        }
-
-        let counts_loss = tests.iter().any(|test| counts_loss_in.contains(test));
-        let fresh = runs.sample_of_tests(subject, tests);
-        if let Some(runs) = runs_to_prove(&candidate, &fresh, counts_loss, runs) {
-            return Some(Step { candidate, tests: fresh.tests, runs });
-        }
-    }
-    None
-}
-
-/// The runs without a change, and the finalists with theirs, the best first.
-fn race(
-    candidates: Vec<Candidate>,
-    sample: &Sample<'_>,
-    runs: &Runs<'_>,
-) -> Option<(Trials, Vec<(Candidate, Trials)>)> {
-    let mut present = Trials::default();
-    let mut field: Vec<_> = candidates.into_iter().map(|candidate| (candidate, Trials::default())).collect();
-
-    for round in rounds(0..RUNS_OF_PROOF / 2, sample.size(FRESH_SEEDS)) {
-        if field.is_empty() || round.start > 2 * FRESH_SEEDS && present.failed() >= TELLING_FAILURES {
-            break;
-        }
-
-        runs.extend(&mut present, sample, sample.subject, round.end)?;
-        for (candidate, trials) in &mut field {
-            runs.extend(trials, sample, &candidate.subject, round.end)?;
-        }
-
-        field.retain(|(_, trials)| !trials.do_net_harm(&present, Goal::PASS));
-        field = in_order(field, |candidate| &candidate.change.remedy, &present, Goal::PASS);
-
-        // While hardly a run has failed, the order says little about who would pass.
-        if present.failed() >= FAILURES_TO_DROP {
-            field.truncate(FINALISTS.max(field.len() / 2));
-        }
-    }
-    Some((present, field))
-}
-
-/// The tests of a sample in which a change gains.
-fn tests_with_gain(
-    sample: &Sample<'_>,
-    present: &Trials,
-    trials: &Trials,
-    counts_loss_in: &[u64],
-) -> Vec<u64> {
-    let has_gain = |test: &u64| {
-        let own = |all: &Trials| {
-            let runs = (0..).zip(&all.0).filter(|(number, _)| sample.test(*number) == *test);
-            Trials(runs.map(|(_, trial)| trial.clone()).collect())
-        };
-        let (before, after) = (own(present), own(trials));
-        let loses_less = after.mean(Trial::loss) < before.mean(Trial::loss) * (1.0 - WORTHWHILE);
-        after.failed() < before.failed()
-            || after.failed() == before.failed() && loses_less && counts_loss_in.contains(test)
-    };
-    sample.tests.iter().copied().filter(has_gain).collect()
-}
-
-/// The number of fresh runs after which a candidate's gain is clear; `None` if it never is.
+/// The number of fresh runs after which clearly fewer fail, or the figure of an `aim` clearly falls; `None`
+/// if neither happens.
 fn runs_to_prove(
     candidate: &Candidate,
     sample: &Sample<'_>,
-    counts_loss: bool,
+    aim: Option<Aim>,
     runs: &Runs<'_>,
 ) -> Option<u64> {
     let (mut before, mut after) = (Trials::default(), Trials::default());
@@ -162,29 +204,35 @@ fn runs_to_prove(
         runs.extend(&mut before, sample, sample.subject, round.end)?;
         runs.extend(&mut after, sample, &candidate.subject, round.end)?;
 
-        let least_gain = before.mean(Trial::loss) * WORTHWHILE;
-        let loss = after.change_from(&before, Trial::loss);
-        let counts_loss = counts_loss && after.failed() <= before.failed();
-        if after.fail_less(&before, ERROR) || counts_loss && loss.fell(least_gain, ERROR) {
+        let figure =
+            aim.filter(|aim| aim.allows_failures(&before, &after)).map(|aim| aim.figure(sample.subject));
+        let (falls, may_fall) = figure.map_or((false, false), |figure| {
+            let (change, least_gain) = (after.change_from(&before, figure), before.mean(figure) * WORTHWHILE);
+            (change.fell(least_gain, ERROR), -change.difference() > least_gain)
+        });
+
+        // A drastic change needs a large gain.
+        let least_cured = if candidate.change.remedy.cost.is_last_resort() { 0.5 } else { WORTHWHILE };
+        let fails_less = (after.failed() as f64) < before.failed() as f64 * (1.0 - least_cured);
+        if falls || fails_less && after.fail_less(&before, ERROR) {
             return Some(round.end);
         }
 
-        let may_pass_more = before.failed() + after.failed() < TELLING_FAILURES
-            || (after.failed() as f64) < before.failed() as f64 * (1.0 - WORTHWHILE);
-        if !(may_pass_more || counts_loss && loss.may_fall(least_gain)) {
+        let is_too_early =
+            aim != Some(Aim::Service) && round.end < RUNS_OF_PROOF / 4 && before.failed() < FAILURES_TO_DROP;
+        if !(fails_less || may_fall || is_too_early) {
             break;
         }
     }
     None
 }
 
-/// Whether a row fails by staying down in a few runs, while the others are harmless. To improve those others
-/// does nothing against that.
+/// Whether a few runs of a row are far worse than the others. To improve those others does nothing for them.
 fn is_cliff(row: &Row) -> bool {
-    let impact = &row.impact;
-    impact.course >= Course::Down && impact.worst_outage_ns / HEIGHT_OF_CLIFF > impact.typical_outage_ns
+    row.impact.worst_outage_ns / HEIGHT_OF_CLIFF > row.impact.typical_outage_ns
 }
 
-fn gains(before: &Trial, after: &Trial) -> bool {
-    (after.loss() as f64) < before.loss() as f64 * (1.0 - WORTHWHILE)
+/// Whether at most a quarter of a row's runs fail.
+pub(super) const fn fails_rarely(row: &Row) -> bool {
+    row.failed * 4 <= row.runs
 }

@@ -142,8 +142,12 @@ fn change_client_timeouts(
     // Clients that failed while others were served may only have given up too soon. Patience shortens no
     // outage, but it may be all that an expectation asks for.
     let failed_with_operations = report.failed() && report.service.done < report.service.invoked;
-    if !suspects.clients.is_empty() || failed_with_operations {
-        let longer = clients.timeout.saturating_mul(MORE_PATIENCE);
+    let longer = clients.timeout.saturating_mul(MORE_PATIENCE);
+
+    // One wait for a silent node must not take all the downtime that is allowed.
+    let fits_goal =
+        clients.retry_after.is_some() || allowed_downtime(plan).is_none_or(|limit| longer < limit);
+    if fits_goal && (!suspects.clients.is_empty() || failed_with_operations) {
         let name = format!("a client timeout of {longer}");
         let cost =
             Cost::new(Burden::Risk, format!("clients wait up to {longer} instead of {}", clients.timeout));

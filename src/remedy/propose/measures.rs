@@ -4,16 +4,19 @@
 //! Other options of the protocol and other timers are always proposed, by `options_and_timers`. Everything
 //! else is aimed at the [`Suspects`], which are what the run's blame names: `settings` changes blamed
 //! settings, `by_hand` acts on blamed nodes, and `repairs` ends their faults. `put_off` and `schedule` change
-//! the times of the operator's own work, `placement` moves the leader, and `safeguards` protect the rules.
+//! the times of the operator's own work, `placement` moves the leader, `alignment` makes nodes alike, and
+//! `safeguards` protect the rules.
 //!
 //! This file only gathers the proposals. Whether one helps is decided later, by runs.
 
 use super::case::Step;
 use super::proposals::Proposals;
 use super::suspects::{Culprit, Suspects};
-use super::{by_hand, options_and_timers, placement, put_off, repairs, safeguards, schedule, settings};
+use super::{
+    alignment, by_hand, options_and_timers, placement, put_off, repairs, safeguards, schedule, settings,
+};
 use crate::remedy::Setting;
-use crate::remedy::cost::Cost;
+use crate::remedy::cost::{Burden, Cost};
 use squall_core::plan::Plan;
 use squall_core::trace::{ActionKind, FaultSource};
 use squall_judges::report::{ExtendedReport, FaultSpan, Report};
@@ -45,6 +48,12 @@ pub(crate) enum Kind {
     Options,
     /// Changes the heartbeat or the election timeouts.
     Timers,
+    /// Gives settings the values of a baseline.
+    Undo,
+    /// Gives a node the settings of the others.
+    Alignment,
+    /// Prefers some nodes as leaders.
+    Placement,
     /// Changes any other setting.
     Setting,
     /// Delays the operator's own work.
@@ -59,10 +68,48 @@ pub(crate) enum Kind {
     Schedule(schedule::Change),
 }
 
+/// The order in which an expert tries changes, the safest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Precedence {
+    Undo,
+    Defence,
+    Alignment,
+    Placement,
+    /// Clients, retries, and any other setting or step.
+    Adjustment,
+    Hardware,
+    Timers,
+    LastResort,
+}
+
+impl Kind {
+    /// Whether it changes another setting than options and timers. Each such change is an idea of its own.
+    pub(crate) const fn is_other_setting(self) -> bool {
+        matches!(self, Self::Undo | Self::Alignment | Self::Placement | Self::Setting)
+    }
+}
+
 impl Remedy {
     /// A change of a setting that has no cost.
     pub(crate) fn new(measure: Measure) -> Self {
         Self { measure, cost: Cost::default(), kind: Kind::Setting, parts: None }
+    }
+
+    /// Its place in the order of safety. A pair has that of its riskier part.
+    pub(crate) fn precedence(&self) -> Precedence {
+        if let Some([first, second]) = self.parts.as_deref() {
+            return first.precedence().max(second.precedence());
+        }
+        match self.kind {
+            _ if self.cost.is_last_resort() => Precedence::LastResort,
+            Kind::Undo => Precedence::Undo,
+            Kind::Options => Precedence::Defence,
+            Kind::Alignment => Precedence::Alignment,
+            Kind::Placement => Precedence::Placement,
+            Kind::Timers => Precedence::Timers,
+            _ if self.cost.reaches(Burden::Repair) => Precedence::Hardware,
+            _ => Precedence::Adjustment,
+        }
     }
 
     /// Whether it ends this fault, or acts on a node because of it.
@@ -77,15 +124,17 @@ impl Remedy {
     pub(crate) fn is_aimed(&self) -> bool {
         match &self.parts {
             Some(parts) => parts.iter().any(Self::is_aimed),
-            None => !matches!(self.kind, Kind::Options | Kind::Timers | Kind::Setting | Kind::PutOff),
+            None => {
+                !self.kind.is_other_setting()
+                    && !matches!(self.kind, Kind::Options | Kind::Timers | Kind::PutOff)
+            }
         }
     }
 
-    /// Whether the two are variants of one idea, such as two lengths of timeouts. Changes of other settings
-    /// share one kind, but each is an idea of its own.
+    /// Whether the two are variants of one idea, such as two lengths of timeouts.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
         match (&self.parts, &other.parts) {
-            (None, None) if self.kind == Kind::Setting => self.measure.name == other.measure.name,
+            (None, None) if self.kind.is_other_setting() => self.measure.name == other.measure.name,
             (None, None) => match (self.kind, other.kind) {
                 (Kind::OnAll { step, .. }, Kind::OnAll { step: other_step, .. }) => step == other_step,
                 (kind, other_kind) => kind == other_kind,
@@ -154,7 +203,7 @@ impl Remedy {
 
     /// A remedy that changes nothing.
     #[cfg(test)]
-    pub(crate) fn example(name: &str, burden: crate::remedy::cost::Burden) -> Self {
+    pub(crate) fn example(name: &str, burden: Burden) -> Self {
         let text = r#"(format: 1, name: "test", duration: "1s", cluster: (voters: 3))"#;
         let (plan, _) = squall_language::scenario::read(text).expect("valid");
         Self { cost: Cost::new(burden, "a cost"), ..Self::new(Measure { name: name.into(), plan }) }
@@ -217,6 +266,7 @@ fn without_costs(remedies: Vec<Remedy>) -> Vec<Measure> {
 fn propose_all<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspects<'_>) -> Proposals<'a> {
     let mut proposals = propose_aimed(plan, report, suspects);
     safeguards::propose(report, &mut proposals);
+    alignment::propose(plan, &mut proposals);
     placement::propose(plan, report, &mut proposals);
     put_off::propose(plan, report, suspects, &mut proposals);
     settings::propose(plan, report, suspects, &mut proposals);

@@ -2,6 +2,7 @@
 //!
 //! The run's blame names `suspects`, and `measures` gathers the `proposals` against them.
 
+mod alignment;
 mod by_hand;
 mod case;
 mod clients;

@@ -14,6 +14,7 @@ use squall_judges::report::ExtendedReport;
 
 pub(super) fn propose(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'_>) {
     move_leader(plan, report, proposals);
+    prefer_near_leaders(plan, proposals);
     if let Some(Remedy { measure, cost, .. }) = without_witnesses(plan) {
         proposals.add(Kind::Setting, measure.name, cost, |plan| *plan = measure.plan);
     }
@@ -65,6 +66,22 @@ fn move_leader(plan: &Plan, report: &ExtendedReport, proposals: &mut Proposals<'
             plan.faults.push(action_at(at, Action::Transfer(Target::Node(best))));
         }
     });
+}
+
+/// Proposes priorities by which the nearest voter wins each election, and not only the first.
+fn prefer_near_leaders(plan: &Plan, proposals: &mut Proposals<'_>) {
+    let voters = plan.cluster.members().voters;
+    let times = Vec::from_iter(voters.iter().map(|leader| time_for_write(plan, voters, leader)));
+    let slower_voters = |own: &Duration| times.iter().filter(|other| *other > own).count() as u32;
+    let mut priorities = Vec::from_iter(times.iter().map(slower_voters));
+    priorities.resize(plan.cluster.nodes() as usize, 0);
+
+    // Squall knows of no such setting in the real systems.
+    if plan.extras.system.is_none() && priorities.iter().any(|priority| *priority > 0) {
+        let name = format!("the priorities {priorities:?}, which prefer near leaders");
+        let cost = Cost::new(Burden::Slight, "an election may wait for a preferred node");
+        proposals.add(Kind::Placement, name, cost, |plan| plan.cluster.priorities = priorities);
+    }
 }
 
 /// The round trip from a leader to its nearest quorum, plus that to its farthest group of clients.

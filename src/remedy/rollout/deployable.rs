@@ -127,6 +127,15 @@ pub(crate) fn edits(plan: &Plan, system: System, adds_pre_vote: bool) -> Vec<Edi
     spelling::edits(system, &plan.extras.written_as, &values)
 }
 
+/// The values of all settings that advice may change, as a plan has them. Pre-vote is there only if it is on.
+pub(crate) fn values(plan: &Plan, system: System) -> Values {
+    let stage = Stage::of(plan, system);
+    let mut values = timer_values(system, stage.timers).unwrap_or_default();
+    values.extend(stage.lease.map(lease_value));
+    values.extend(pre_vote_value(system).filter(|_| stage.pre_vote));
+    values
+}
+
 /// A name for these timers, to be used within a sentence; `None` if the system does not accept them.
 pub(crate) fn name(plan: &Plan, system: System, timers: Setting) -> Option<String> {
     timer_values(system, timers)?;

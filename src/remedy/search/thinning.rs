@@ -9,7 +9,6 @@
 use super::goal::Goal;
 use super::race::{Entrant, State};
 use crate::experiment::{Trial, Trials, Yardstick};
-use crate::remedy::propose::measures::Kind;
 use squall_core::plan::{Arrival, Plan};
 use squall_core::statistics::mean;
 use squall_core::time::Duration;
@@ -85,7 +84,8 @@ impl Thinning {
 /// Whether the thin runs of a remedy have to be checked under the full load: either the remedy may help,
 /// or it changes a setting, such as a limit, that only the full load may reach.
 pub(crate) fn needs_check(entrant: &Entrant) -> bool {
-    entrant.state == State::Running || entrant.state == State::Beaten && entrant.remedy.kind == Kind::Setting
+    entrant.state == State::Running
+        || entrant.state == State::Beaten && entrant.remedy.kind.is_other_setting()
 }
 
 /// Whether a run has the same verdict and about the same loss under the thin load as under the full one.

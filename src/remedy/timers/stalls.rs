@@ -100,6 +100,15 @@ impl<'a> Stalls<'a> {
     }
 }
 
+/// The shortest pause that can depose a leader, if a plan had the minimum election timeout `least`. A leader
+/// that checks its quorum may step down before any follower times out.
+pub(crate) fn deposing_pause(plan: &Plan, least: Duration) -> Duration {
+    let lease =
+        plan.extras.system.is_some_and(uses_hashicorp_raft).then(|| Duration::from_nanos(least.nanos() / 2));
+    let check = plan.extras.raft.quorum_timeout.or(lease).filter(|_| plan.cluster.raft.check_quorum);
+    check.map_or(least, |check| check.min(least))
+}
+
 /// An upper estimate of the needless elections a day, if a plan had the minimum election timeout `least`, and
 /// its leader stalled for over a second `stalls_per_day` times a day.
 pub(crate) fn estimate_for(plan: &Plan, least: Duration, stalls_per_day: f64) -> f64 {

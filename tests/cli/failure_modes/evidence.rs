@@ -113,6 +113,6 @@ fn a_few_harmless_runs_settle_no_row_if_clients_are_tied_to_a_node() {
         let subject = cluster.subject();
         let seed = |round| cluster.seed_of("follower-slow-disk") + round * subject.seeds_per_round();
         let runs: Vec<_> = (0..12).map(seed).map(|seed| (seed, subject.run(seed).observation)).collect();
-        assert_eq!(subject.next_seeds(0, &runs).contains(&seed(12)), is_in_doubt);
+        assert_eq!(subject.next_orders(0, &runs).iter().any(|order| order.seed == seed(12)), is_in_doubt);
     }
 }

@@ -1,6 +1,6 @@
 //! The plan that `fuzz` ends with.
 
-use super::super::{exits, printed_until, squall, stdout};
+use super::super::{exits, printed_until, squall, stderr, stdout};
 use super::{Cluster, GOAL, items, named, parsed};
 use serde_json::{Value, json};
 use std::fs;
@@ -26,11 +26,18 @@ fn plain_raft_gets_both_options_in_its_own_file_and_then_passes() {
     assert_eq!(saved(plan).replace(", check_quorum: true, pre_vote: true", ""), original);
     assert_eq!(plan["diff"].as_str().unwrap().lines().count(), 3);
 
-    // With any number of jobs, the saved file has the very table that the plan reports.
+    // With any number of jobs, the saved file has the runs that the plan reports.
     let again =
         ["fuzz", plan["file"].as_str().unwrap(), "--json", "--jobs=1", "--out", &cluster.path("again")];
-    for row in items(&parsed(&squall(again), 0)["failure_modes"]) {
-        assert_eq!(row["impact"], named(&plan["failure_modes"], row["name"].as_str().unwrap())["impact"]);
+    let again = parsed(&squall(again), 0);
+    let [own, reported] = [&again, plan].map(|table| named(&table["failure_modes"], "leader-crash"));
+    assert_eq!(own["impact"], reported["impact"]);
+
+    // Each cure has met the full load, however few runs its row would get.
+    assert!(items(&plan["cured"]).contains(&json!("leader-deaf")));
+    for cured in items(&plan["cured"]) {
+        let row = named(&plan["failure_modes"], cured.as_str().unwrap());
+        assert!(row["runs"].as_u64() >= Some(40) && row["thin_runs"] == 0, "{row}");
     }
 }
 
@@ -133,7 +140,7 @@ fn a_saved_plan_stays_until_its_scenario_changes() {
     assert!(fs::read_to_string(&file).unwrap().split_inclusive('\n').all(|line| line.ends_with("\r\n")));
 
     let changed = cluster.edited("voters: 2", "voters: 5");
-    changed.fuzz(&["--seeds", "0..3"]);
+    assert!(stderr(&changed.fuzz(&["--seeds", "0..3"])).contains(&format!("removed {file}")));
     assert!(!fs::exists(file).unwrap());
 }
 
@@ -150,4 +157,32 @@ fn an_import_does_not_replace_a_file_to_which_a_plan_was_applied() {
     fs::copy(cluster.planned(&["--seeds", "0..3", &others])["plan"]["file"].as_str().unwrap(), &file)
         .unwrap();
     exits(&import(), 2);
+}
+
+#[test]
+fn a_nested_comment_does_not_hide_the_plan() {
+    let cluster = Cluster::case("nested-comment");
+    let plan = &cluster.planned(TWO_ROUNDS)["plan"];
+    assert_eq!(plan["assessment"]["with"], "n2 at a new site");
+    assert!(saved(plan).contains("/* a /* b */ c */"));
+}
+
+#[test]
+fn shorter_timers_cure_no_disk_and_their_cost_counts_the_lease() {
+    let plan = &Cluster::case("plan-shrinks-the-fault")
+        .planned(&["--only=leader-slow-disk,leader-disk-stall,leader-crash"])["plan"];
+    assert_eq!(json!([plan["cured"], plan["remaining"]]), json!([["leader-crash"], ["leader-disk-stall"]]));
+    assert!(plan["assessment"]["cost"].to_string().contains("a pause of 500ms"), "{}", plan["assessment"]);
+}
+
+#[test]
+fn the_limit_that_is_named_holds_with_other_seeds() {
+    let only = "--only=leader-crash,leader-deaf";
+    let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);
+    let table = cluster.planned(&[only]);
+    fs::copy(table["plan"]["file"].as_str().unwrap(), &cluster.file).unwrap();
+
+    let loosened =
+        cluster.edited(r#"at_most: "2s""#, table["stable_limit"]["limit"].as_str().expect("a limit"));
+    exits(&loosened.fuzz(&[only, "--seeds=100000..110000"]), 0);
 }

@@ -11,16 +11,23 @@ const HIGHEST_COST_MICROS: u64 = 1_000;
 
 /// The cost of a message that follows from the offered load; none if the scenario states one for all nodes.
 pub(super) fn assumed_cost(plan: &Plan) -> Option<Duration> {
-    if plan.machines().all(|machine| machine.cpu.cost_per_frame > Duration::ZERO) {
-        return None;
-    }
+    plan.machines()
+        .any(|machine| machine.cpu.cost_per_frame == Duration::ZERO)
+        .then(|| cost_with_headroom(plan))
+}
 
+/// Whether no node is stated to be slower than would be assumed.
+pub(super) fn has_headroom(plan: &Plan) -> bool {
+    plan.machines().all(|machine| machine.cpu.cost_per_frame <= cost_with_headroom(plan))
+}
+
+fn cost_with_headroom(plan: &Plan) -> Duration {
     // The leader gets each request, and a reply of each follower for each request and each heartbeat.
     let followers = f64::from(plan.cluster.voters + plan.cluster.learners - 1);
     let messages = operations_per_second(plan) * (1.0 + followers)
         + followers / plan.cluster.raft.heartbeat.as_secs_f64();
     let micros = (1e6 / (messages * HEADROOM)) as u64;
-    Some(Duration::from_micros(micros.clamp(1, HIGHEST_COST_MICROS)))
+    Duration::from_micros(micros.clamp(1, HIGHEST_COST_MICROS))
 }
 
 /// The cost of a message at the slowest node, stated or assumed.
@@ -30,7 +37,7 @@ pub(super) fn highest_cost(plan: &Plan) -> Duration {
     stated.chain(assumed).max().unwrap_or_default()
 }
 
-fn operations_per_second(plan: &Plan) -> f64 {
+pub(super) fn operations_per_second(plan: &Plan) -> f64 {
     let Some(clients) = plan.clients.as_ref().filter(|_| !plan.extras.only_requests) else { return 0.0 };
     let cycle = match clients.arrival {
         Arrival::OpenLoop { mean } => mean,

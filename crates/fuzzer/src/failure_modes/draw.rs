@@ -62,9 +62,11 @@ impl Subject {
         variant.draw_test(test, seed, schedule)
     }
 
-    /// The run of the same seed without a fault.
-    pub(super) fn draw_calm(&self, seed: u64) -> Drawn {
-        self.draw_test(Test::NoFault, seed, self.schedule)
+    /// The same run without its faults.
+    pub(super) fn draw_calm(&self, run: &Drawn) -> Drawn {
+        let mut calm = self.draw_test(Test::NoFault, run.plan.seed, self.schedule);
+        calm.plan.extras.clients_start = run.plan.extras.clients_start;
+        calm
     }
 
     /// Seeds that are this far apart have the same test.
@@ -91,6 +93,10 @@ impl Subject {
         let stream = Stream::new(seed, "failure modes", 0, 0);
         let mut dice = Dice { subject: self, plan: &drawn.plan, schedule: drawn.schedule, stream };
         (drawn.modes, drawn.plan.faults) = dice.faults(test, drawn.stage, round);
+        if let Some(clients) = self.plan.clients.as_ref().filter(|_| !self.needs_warm_up(&drawn)) {
+            drawn.plan.extras.clients_start =
+                schedule.latest_start_of(clients).max(self.plan.extras.clients_start);
+        }
         drawn.add_reader();
 
         // Only a write ends an outage of writes, and the clients may not attempt one in time.
@@ -106,9 +112,21 @@ impl Subject {
         }
 
         (drawn.demands, drawn.plan.expectations) = self.goal.of_run(&drawn).into_iter().unzip();
-        let caught_up = drawn.schedule.caught_up().filter(|_| drawn.demands.contains(&Demand::CatchUp));
-        drawn.plan.duration = caught_up.unwrap_or(drawn.schedule.end_of_sample()).since(Time::ZERO);
+        drawn.plan.duration = drawn.end_of_recovery().max(drawn.schedule.end).since(Time::ZERO);
         drawn
+    }
+
+    /// Whether the operations long before a run's faults may matter: by the log or the queues that they
+    /// leave, or because they are judged.
+    fn needs_warm_up(&self, run: &Drawn) -> bool {
+        let reads_old_entries =
+            run.leaves_damage() || run.modes.iter().any(|mode| mode.extent == Extent::AllNodes);
+        run.modes.is_empty()
+            || reads_old_entries
+            || self.plan.cluster.raft.snapshot_every.is_some()
+            || self.scenario.expectations.iter().any(|one| matches!(one, Expectation::Returns { .. }))
+            || !self.plan.extras.requests.is_empty()
+            || !self.may_get_fewer_operations()
     }
 
     /// Fits the stage, the schedule and the settings of a run to its one mode.
@@ -143,7 +161,7 @@ impl Subject {
 impl Drawn {
     /// Its plan for a run that can't end early. The time to catch up may be most of that run, so it is left
     /// out unless that `is_in_question`.
-    pub fn whole_run(mut self, is_in_question: bool) -> Plan {
+    pub(super) fn whole_run(mut self, is_in_question: bool) -> Plan {
         // An expectation such as `TermAtMost` would mean something else in a shorter run.
         let has_period = |mut one: Expectation| one.span_mut().is_some() || !one.moments_mut().is_empty();
         let about_whole_run = self.plan.expectations.iter().filter(|one| !has_period(**one)).count();
@@ -153,9 +171,15 @@ impl Drawn {
             && let Some(place) = self.demands.iter().position(|demand| *demand == Demand::CatchUp)
         {
             self.plan.expectations.remove(place);
-            self.plan.duration = self.schedule.end_of_sample().since(Time::ZERO);
+            self.plan.duration = self.schedule.end_of_sample().max(self.schedule.end).since(Time::ZERO);
         }
         self.plan
+    }
+
+    /// The time by which it is known whether the cluster has recovered.
+    pub(super) fn end_of_recovery(&self) -> Time {
+        let caught_up = self.schedule.caught_up().filter(|_| self.demands.contains(&Demand::CatchUp));
+        caught_up.unwrap_or(self.schedule.end_of_sample())
     }
 
     pub(super) fn is_overload(&self) -> bool {

@@ -1,19 +1,18 @@
-//! Ends a run once its faults are over, it meets its goal, and the cluster is back to normal.
+//! Ends a run once its faults are over, the cluster is back to normal, and its verdict is known.
 //!
-//! The rest of such a run is like a run without a fault. Those last to the end of the judged period, and so
-//! does every run that fails. Beyond that, a run goes on only while its recovery is in doubt.
-//! `benches/calibration` compares the verdicts with those of whole runs.
+//! Before the end of the schedule, the verdict follows from the `calm_rest`. Beyond it, a run goes on only
+//! while its recovery is in doubt. `benches/calibration` compares the verdicts with those of whole runs.
 
+use super::calm_rest::CalmRest;
 use super::catch_up::CatchUpWatch;
 use super::draw::Drawn;
-use super::goal::{Demand, limits_share};
-use super::schedule::{Schedule, has_background_loss};
+use super::goal::Demand;
+use super::schedule::Schedule;
 use crate::run::judged::JudgedRun;
 use squall_core::ids::{Index, NodeId, Term};
-use squall_core::plan::Expectation;
 use squall_core::time::Time;
-use squall_judges::report::{Judgement, Judges, Report};
-use std::iter::successors;
+use squall_judges::report::{Expected, Judgement, Judges, Report};
+use std::iter::{successors, zip};
 
 /// The cluster at a checkpoint.
 #[derive(Clone, Copy)]
@@ -26,29 +25,33 @@ struct Look {
 impl Drawn {
     /// The report and the judges of its run, which may end early.
     pub fn judged(&self) -> (Report, Judges) {
-        let run = self.run_until_decided(&mut CatchUpWatch::default());
-        (run.bare_report(), run.judges)
+        self.judged_from(Time::ZERO)
     }
 
-    /// Makes the run for as long as its verdict is in doubt.
-    pub(super) fn run_until_decided(&self, watch: &mut CatchUpWatch) -> JudgedRun<'_> {
-        let Schedule { start, end, judged, .. } = self.schedule;
+    /// The same for a run that lasts at least until this time.
+    pub fn judged_from(&self, time: Time) -> (Report, Judges) {
+        let (report, run) =
+            self.run_until_decided(time.max(self.earliest_end()), &mut CatchUpWatch::default());
+        (report, run.judges)
+    }
 
-        // Another leader may be farther from the clients, which shows only over the rest of the run.
-        let limits_latency =
-            self.plan.expectations.iter().any(|one| matches!(one, Expectation::Latency { .. }));
+    /// A run without a fault is there to sample the usual service.
+    pub(super) fn earliest_end(&self) -> Time {
+        self.end_of_faults().unwrap_or(self.schedule.end_of_sample())
+    }
 
-        // Lost messages go on taking from a share that the faults have all but used up.
-        let mut goal =
-            self.demands.iter().zip(&self.plan.expectations).filter(|(demand, _)| !demand.is_of_recovery());
-        let keeps_losing = has_background_loss(&self.plan) && goal.any(|(_, one)| limits_share(*one));
-
-        let own = self.checkpoints();
+    /// Makes the run up to its `earliest` end, and then for as long as its verdict is in doubt.
+    pub(super) fn run_until_decided(
+        &self,
+        earliest: Time,
+        watch: &mut CatchUpWatch,
+    ) -> (Report, JudgedRun<'_>) {
+        let own = self.checkpoints(earliest);
         let mut checkpoints = [&own[..], &watch.checkpoints].concat();
         checkpoints.sort_unstable();
         checkpoints.dedup();
 
-        let (mut looks, mut has_failed) = (Vec::<Look>::new(), false);
+        let (mut looks, mut decided) = (Vec::new(), None);
         let mut run = JudgedRun::until_decided(&self.plan, &checkpoints, |judges, now| {
             watch.look(judges, now);
             if !own.contains(&now) {
@@ -62,50 +65,81 @@ impl Drawn {
                 applied: judges.view().nodes.iter().map(|node| node.applied).max(),
             });
 
-            let earlier = looks.iter().find(|look| look.at > start && look.at + judged == now);
-            if !earlier.is_some_and(|earlier| self.is_steady(judges, earlier)) {
-                return false;
+            if now >= earliest {
+                decided = self.decided(judges, &looks);
             }
-            if now < end {
-                return !keeps_losing
-                    && (!limits_latency || leader == looks[0].leader)
-                    && self.serves_everybody(judges, now)
-                    && self.judgement(judges, now) == Judgement::Held;
-            }
-
-            let judgement = self.judgement(judges, now);
-            has_failed = judgement == Judgement::Failed;
-            judgement != Judgement::Vacuous
+            decided.is_some()
         });
 
         // The report of a run that was cut would leave out the expectations.
-        run.outcome.cut &= !has_failed;
-        run
+        let Some(expectations) = decided.filter(|all| all.iter().any(has_failed)) else {
+            return (run.bare_report(), run);
+        };
+        let cut = std::mem::take(&mut run.outcome.cut);
+        (Report { expectations, cut, ..run.bare_report() }, run)
     }
 
     /// The start of the faults, and both ends of some judged periods after them, ever further apart.
-    fn checkpoints(&self) -> Vec<Time> {
+    fn checkpoints(&self, earliest: Time) -> Vec<Time> {
         let Schedule { start, end, judged, .. } = self.schedule;
-        let faults_end = self.end_of_faults().unwrap_or(end);
+        let faults_end = self.end_of_faults().unwrap_or(earliest);
         let last = Time::ZERO + self.plan.duration;
 
         let waits = successors(Some(judged), |wait| Some(wait.saturating_mul(2)));
         let decisions = waits.map(|wait| faults_end + wait).take_while(|time| *time < last);
+        let asked = (earliest >= self.end_of_faults().unwrap_or(start) + judged).then_some(earliest);
 
         let mut checkpoints = vec![start];
-        for decision in decisions.chain((end < last).then_some(end)) {
+        for decision in
+            decisions.chain(asked).chain([end, self.end_of_recovery()]).filter(|time| *time < last)
+        {
             checkpoints.extend([Time::from_nanos(decision.nanos() - judged.nanos()), decision]);
         }
         checkpoints
     }
 
+    /// The results of the expectations, if the run can end at the last of these looks.
+    fn decided(&self, judges: &Judges, looks: &[Look]) -> Option<Vec<Expected>> {
+        let Schedule { start, end, judged, .. } = self.schedule;
+        let Look { at: now, leader, .. } = *looks.last()?;
+        let calm_since = self.end_of_faults().unwrap_or(start);
+        let earlier = looks.iter().find(|look| look.at >= calm_since && look.at + judged == now)?;
+
+        let is_overdue = now >= self.end_of_recovery();
+        let is_normal = self.is_steady(judges, earlier)
+            && (is_overdue || now >= end || self.serves_everybody(judges, now));
+        if !is_overdue && (!is_normal || judges.violations() > 0) {
+            return None;
+        }
+
+        let expected = match now < end {
+            true => {
+                CalmRest { run: self, judges, now, has_first_leader: leader == looks[0].leader }.expected()
+            }
+            false => judges.expected(now, &judges.verdicts()),
+        };
+        let is_open = |(demand, one): (&Demand, &Expected)| match demand {
+            Demand::Recovery => has_failed(one) && now < self.schedule.end_of_sample(),
+            Demand::CatchUp => has_failed(one) && now < end,
+            _ => !matches!(one.verdict, Judgement::Held | Judgement::Failed),
+        };
+
+        // A run that has had all its time to recover need not wait for further ways to fail.
+        let mut results = zip(&self.demands, &expected);
+        let is_lost = is_overdue && results.clone().any(|result| has_failed(result.1) && !is_open(result));
+        (is_lost || is_normal && !results.any(is_open)).then_some(expected)
+    }
+
     /// Whether the leader has stayed since an `earlier` look, and all members have what was applied by then.
     fn is_steady(&self, judges: &Judges, earlier: &Look) -> bool {
-        let members = (self.plan.cluster.voters + self.plan.cluster.learners) as usize;
-        let mut nodes = judges.view().nodes[..members].iter();
         let Some((_, term)) = earlier.leader else { return false };
-        judges.metrics().effective_leader() == earlier.leader
-            && nodes.all(|node| node.term() == term && Some(node.applied) >= earlier.applied)
+        let members =
+            &judges.view().nodes[..(self.plan.cluster.voters + self.plan.cluster.learners) as usize];
+        let behind =
+            members.iter().filter(|node| node.term() != term || Some(node.applied) < earlier.applied);
+
+        let may_stay_down = usize::from(self.leaves_damage() && earlier.at >= self.schedule.recovered);
+        judges.metrics().effective_leader() == earlier.leader && behind.count() <= may_stay_down
     }
 
     fn serves_everybody(&self, judges: &Judges, now: Time) -> bool {
@@ -115,22 +149,8 @@ impl Drawn {
             service.done > 0 && service.done == service.operations && service.uptime == service.observed;
         self.plan.clients.is_none() || (is_flawless && !self.plan.extras.only_requests)
     }
+}
 
-    /// The result of a steady run if it ended now; vacuous while it has to go on.
-    fn judgement(&self, judges: &Judges, now: Time) -> Judgement {
-        let expected = judges.expected(now, &judges.verdicts());
-        let is_open = self.demands.iter().zip(&expected).any(|(demand, expected)| match demand {
-            Demand::Recovery => expected.verdict == Judgement::Failed && now < self.schedule.end_of_sample(),
-            Demand::CatchUp => false,
-            _ => !matches!(expected.verdict, Judgement::Held | Judgement::Failed),
-        });
-
-        if judges.violations() > 0 || is_open {
-            Judgement::Vacuous
-        } else if expected.iter().any(|expected| expected.verdict == Judgement::Failed) {
-            Judgement::Failed
-        } else {
-            Judgement::Held
-        }
-    }
+fn has_failed(expected: &Expected) -> bool {
+    expected.verdict == Judgement::Failed
 }

@@ -21,7 +21,10 @@ impl Subject {
         let rows = self.rows(runs, &Excuses::default());
         for row in rows.iter().filter(|row| row.verdict() == RunVerdict::Expectation) {
             for seed in &row.seeds {
-                let (_, run) = runs.iter_mut().find(|(own, _)| own == seed).expect("rows come from runs");
+                let (_, run) = runs
+                    .iter_mut()
+                    .find(|(own, run)| own == seed && !run.is_thin)
+                    .expect("rows come from runs");
                 let recovery = &mut run.of_all_clients.recovery;
                 if *recovery == Recovery::Never {
                     if is_stopped() || !self.recovers_late(*seed) {

@@ -46,6 +46,8 @@ pub(super) struct RowJson {
     name: RowId,
     size: Option<String>,
     runs: u64,
+    #[serde(default)]
+    thin_runs: u64,
     failed: u64,
     standing: Option<Standing>,
     accepted: bool,
@@ -143,6 +145,7 @@ impl From<RunLine> for Observation {
             stale_reads: line.stale_reads,
             is_short: line.is_short,
             is_assumed: line.is_assumed,
+            is_thin: false,
             cost: line.cost,
             impact: line.impact,
             measurements: line.measurements,
@@ -156,6 +159,7 @@ impl From<Row> for RowJson {
         Self {
             name: row.id,
             runs: row.runs,
+            thin_runs: row.thin_runs,
             failed: row.failed,
             standing: Some(row.standing),
             accepted: row.standing == Standing::Excused(Excuse::Accepted),
@@ -191,6 +195,7 @@ impl From<RowJson> for Row {
         Self {
             id: row.name,
             runs: row.runs,
+            thin_runs: row.thin_runs,
             failed: row.failed,
             standing: row.standing.unwrap_or(excuses.standing(row.name, &failures, &Failures::default())),
             failures,
@@ -206,6 +211,7 @@ impl From<RowJson> for Row {
             sites: row.sites,
             file: row.file,
             seeds: Vec::new(),
+            end_of_worst_run: Time::ZERO,
         }
     }
 }

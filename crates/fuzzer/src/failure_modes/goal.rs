@@ -80,6 +80,11 @@ impl Demand {
         matches!(self, Self::ColdStart(_) | Self::UnnamedColdStart)
     }
 
+    /// Whether it is an expectation of this kind, such as `Downtime`, after the warm-up.
+    pub fn is_goal_of(&self, kind: &str) -> bool {
+        matches!(self, Self::Goal(text) if text.starts_with(kind))
+    }
+
     /// Whether it is the `other` one, or may stand for it.
     pub fn includes(&self, other: &Self) -> bool {
         match self {
@@ -208,7 +213,7 @@ impl Goal {
         }
         if run.modes.is_empty() {
             let from_start = own().filter(|(_, one)| covers_cold_start(*one));
-            all.extend(from_start.map(|(text, one)| (Demand::ColdStart(text), one)));
+            all.extend(from_start.map(|(text, one)| (Demand::ColdStart(text), up_to_end(one, run.schedule))));
         }
 
         // Clients that are tied to a damaged node can't recover, and no cluster could help them.
@@ -278,6 +283,15 @@ fn adapted(mut expectation: Expectation, run: &Drawn) -> Option<Expectation> {
     Some(if run.slows_all() { without_speed(expectation, run.schedule) } else { expectation })
 }
 
+/// An expectation about the whole run, without the time that only samples the recovery.
+fn up_to_end(mut expectation: Expectation, schedule: Schedule) -> Expectation {
+    if let Some(span @ Span::Run) = expectation.span_mut().filter(|_| schedule.end < schedule.end_of_sample())
+    {
+        *span = Span::Between(Time::ZERO, schedule.end);
+    }
+    expectation
+}
+
 /// What is left of an expectation if every operation is slow. Each wait then counts as a short outage, so no
 /// Raft keeps its availability. But it need not have one long outage that takes all the time which that
 /// allows.
@@ -316,7 +330,7 @@ fn covers_cold_start(mut expectation: Expectation) -> bool {
 }
 
 /// Whether an expectation limits a share of the time or of the operations.
-pub(super) const fn limits_share(expectation: Expectation) -> bool {
+const fn limits_share(expectation: Expectation) -> bool {
     use Expectation::{Availability, AvailabilityFor, Latency};
     matches!(expectation, Availability { .. } | AvailabilityFor { .. } | Latency { .. })
 }

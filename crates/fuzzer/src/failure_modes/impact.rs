@@ -33,6 +33,9 @@ pub(super) struct Impact {
     /// The time of the faults; none in results of version 0.1.12.
     pub(super) fault_ns: Option<u64>,
     pub(super) margin: Margin,
+    /// The greatest share that it took of any time which the goal allows.
+    #[serde(default)]
+    pub(super) used_ppb: u64,
     /// The writes of a sequential caller per 1,000 s, if one was tried.
     pub(super) sequential_rate: Option<u64>,
 }
@@ -89,11 +92,13 @@ impl Finished<'_> {
 
         let slowest = self.account.latency_since(start, 99).map_or(0, Duration::nanos);
         let longest_wait = self.of_goal(start).longest_outage.max(leaderless).max(slowest);
-        let is_narrow = subject.goal.limits().any(|limit| longest_wait > limit.nanos() / 2)
-            || subject
-                .goal
-                .error_budget(self.drawn.schedule)
-                .is_some_and(|budget| lost_ns > budget.per_run_ns / 2);
+        let budget =
+            subject.goal.error_budget(self.drawn.schedule).map(|budget| (lost_ns, budget.per_run_ns));
+        let allowances = subject.goal.limits().map(|limit| (longest_wait, limit.nanos())).chain(budget);
+        let used_ppb = allowances
+            .map(|(used, allowed)| parts(used as f64 / allowed as f64).min(WHOLE))
+            .max()
+            .unwrap_or(0);
 
         // Some rows have to meet only a part of the goal.
         let row = self.drawn.test.row();
@@ -105,7 +110,7 @@ impl Finished<'_> {
             subject.plan.extras.groups.iter().any(|group| group.beside.is_some() || group.nodes.is_some());
         let margin = if !subject.can_matter(row) {
             Margin::Untouched
-        } else if is_narrow && !is_exempt {
+        } else if used_ppb > WHOLE / 2 && !is_exempt {
             Margin::Narrow
         } else if has_election || has_tied_clients || groups.iter().any(|group| group.served_ppb < WHOLE) {
             Margin::Disturbed
@@ -124,6 +129,7 @@ impl Finished<'_> {
             lost_ns,
             fault_ns: Some(during.length().nanos()),
             margin,
+            used_ppb,
             sequential_rate: None,
         }
     }

@@ -1,6 +1,6 @@
 //! `squall fuzz SCENARIO` for programs.
 
-use super::{Excuses, Observation, Row, Subject};
+use super::{Excuses, Observation, Order, Row, Subject};
 use crate::runner::in_order;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -118,12 +118,12 @@ impl Fuzzer {
         match &self.seeds {
             Some(seeds) => self.run_seeds(
                 seeds.end.saturating_sub(seeds.start),
-                &|number| seeds.start + number,
+                &|number| Order::full(seeds.start + number),
                 &mut observations,
             ),
             None => {
-                while let seeds @ [_, ..] = &self.subject.next_seeds(0, &observations)[..] {
-                    self.run_seeds(seeds.len() as u64, &|number| seeds[number as usize], &mut observations);
+                while let orders @ [_, ..] = &self.subject.next_orders(0, &observations)[..] {
+                    self.run_seeds(orders.len() as u64, &|number| orders[number as usize], &mut observations);
                 }
             }
         }
@@ -143,16 +143,16 @@ impl Fuzzer {
     fn run_seeds(
         &self,
         count: u64,
-        nth: &(dyn Fn(u64) -> u64 + Sync),
+        nth: &(dyn Fn(u64) -> Order + Sync),
         observations: &mut Vec<(u64, Observation)>,
     ) {
         let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
         in_order(
             if self.jobs == 0 { cores } else { self.jobs },
             count,
-            |number| self.subject.run(nth(number)).observation,
+            |number| self.subject.run_order(nth(number)).observation,
             |number, observation| {
-                observations.push((nth(number), observation));
+                observations.push((nth(number).seed, observation));
                 ControlFlow::Continue(())
             },
         );

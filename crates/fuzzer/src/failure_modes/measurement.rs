@@ -3,7 +3,7 @@
 //! **None of them adapts to its cluster.** In a table, operations are late by what their clients are used
 //! to, so a slower cluster has fewer outages. Here all clusters have the same threshold.
 
-use super::impact::{Finished, parts};
+use super::impact::{Finished, WHOLE, parts};
 use super::observation::Observation;
 use super::row_impact::KEPT_OUTAGES;
 use serde::{Deserialize, Serialize};
@@ -31,13 +31,42 @@ pub enum Figure {
 }
 
 /// A figure of some clients: a number for a run, and a list of them for a row.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Measurement<Value> {
     pub figure: Figure,
     /// The clients in words, such as "group app"; none for all of them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clients: Option<String>,
     pub value: Value,
+}
+
+impl Figure {
+    pub const fn is_better_when_higher(self) -> bool {
+        matches!(self, Self::Served | Self::Throughput)
+    }
+
+    /// The mean of these values. A wait just below the threshold is no outage at all, and one just above it
+    /// counts in full, so no outage counts as less than that.
+    pub fn mean(self, values: &[u64]) -> f64 {
+        let floor = if self == Self::Outage { NOTICEABLE_WAIT.nanos() } else { 0 };
+        values.iter().map(|value| floor.max(*value) as f64).sum::<f64>() / values.len() as f64
+    }
+
+    /// The least difference from a `low` mean to a higher one on which a team would act.
+    pub fn material_difference(self, low: f64, is_calm: bool) -> f64 {
+        const MILLISECOND: f64 = 1e6;
+        let (growth, least): (f64, f64) = match self {
+            Self::Outage => (0.25, 50.0 * MILLISECOND),
+            Self::Served if is_calm => (0.0, 0.01 * WHOLE as f64),
+            Self::Served => (0.0, 0.05 * WHOLE as f64),
+            Self::MeanWait if is_calm => (0.25, 2.0 * MILLISECOND),
+            // The mean wait grows with the square of an outage.
+            Self::MeanWait => (0.5, 10.0 * MILLISECOND),
+            Self::Throughput => (0.25, 0.0),
+            Self::CatchUp => (1.0, 2_000.0 * MILLISECOND),
+        };
+        least.max(low * growth)
+    }
 }
 
 impl<Value> Measurement<Value> {

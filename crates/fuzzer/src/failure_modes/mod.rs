@@ -12,6 +12,7 @@
 //! **No setting excuses lost data, or shrinks a fault's `sizes`.** Only `stale_reads` may be the user's
 //! choice.
 
+mod calm_rest;
 mod capacity;
 mod catch_up;
 mod dice;
@@ -37,8 +38,10 @@ mod sizes;
 mod stale_reads;
 mod standing;
 mod subject;
+mod thinning;
 
 pub use draw::Drawn;
+pub use evidence::Order;
 pub use goal::{Demand, ErrorBudget, Goal, first_scheduled_fault};
 pub use layout::Layout;
 pub use library::{FailureMode, FuzzReport, Fuzzer};

@@ -43,6 +43,8 @@ pub struct Observation {
     pub(super) is_short: bool,
     /// Whether the run had an assumed capacity.
     pub(super) is_assumed: bool,
+    /// Whether it had only a part of the load. It can then add to a pass, and to nothing else.
+    pub is_thin: bool,
     /// The events that the run took.
     pub cost: u64,
     /// None in results of version 0.1.11.
@@ -66,9 +68,15 @@ impl Observation {
         self.result.verdict >= RunVerdict::Expectation
     }
 
-    /// Whether it fails, and not only with an assumed capacity.
+    /// Whether it fails, and not only with a thin load or an assumed capacity.
     pub fn shows_weakness(&self) -> bool {
-        self.failed() && !Failures::of_runs([self]).only_inform()
+        self.failed() && !self.is_thin && !Failures::of_runs([self]).only_inform()
+    }
+
+    /// Whether the run of another cluster took the same course.
+    pub fn is_like(&self, other: &Self) -> bool {
+        (self.cost, self.result.verdict) == (other.cost, other.result.verdict)
+            && self.measurements == other.measurements
     }
 
     /// Whether its rerun failed in every way in which it did.
@@ -135,8 +143,10 @@ impl Subject {
         let (report, mut observation) = self.observe(&drawn, seed);
 
         if observation.failed() && observation.row != RowId::NoFault {
-            let calm = self.draw_calm(seed);
-            observation.rerun = Some(RunResult::new(&calm, &calm.judged().0));
+            let calm = self.draw_calm(&drawn);
+            let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + report.simulated);
+            let (rerun, _) = calm.run_until_decided(earliest, &mut CatchUpWatch::default());
+            observation.rerun = Some(RunResult::new(&calm, &rerun));
         }
 
         let is_first_stage = (seed / self.seeds_per_round()).is_multiple_of(STAGES.len() as u64);
@@ -146,10 +156,9 @@ impl Subject {
         SeedRun { seed, plan: drawn.plan, report, observation }
     }
 
-    fn observe(&self, drawn: &Drawn, seed: u64) -> (Report, Observation) {
+    pub(super) fn observe(&self, drawn: &Drawn, seed: u64) -> (Report, Observation) {
         let mut watch = CatchUpWatch::new(drawn);
-        let run = drawn.run_until_decided(&mut watch);
-        let mut report = run.bare_report();
+        let (mut report, run) = drawn.run_until_decided(drawn.earliest_end(), &mut watch);
         let end = Time::ZERO + report.simulated;
         if repeat::is_repeated(seed, seed) {
             let until = run.until();
@@ -192,6 +201,7 @@ impl Subject {
             stale_reads: StaleReads::of_run(report),
             is_short: is_short || lacks_fault,
             is_assumed: drawn.is_assumed,
+            is_thin: false,
             cost: report.events,
             impact: Some(impact),
             measurements: run.measurements(),

@@ -11,9 +11,11 @@ use super::row_id::RowId;
 use super::row_impact::{Course, Normal, RowImpact};
 use super::stale_reads::StaleReads;
 use super::standing::{Excuse, Excuses, Failures, Standing};
+use super::thinning::Loads;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
 use squall_core::statistics::{Interval, Z_95};
+use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::count;
 use std::cmp::Reverse;
@@ -27,6 +29,8 @@ pub struct Row {
     /// 0.1.12.
     pub size: Option<String>,
     pub runs: u64,
+    /// How many of these had only a part of the load. They all passed, and are in no figure.
+    pub thin_runs: u64,
     pub failed: u64,
     pub failures: Failures,
     pub standing: Standing,
@@ -47,8 +51,9 @@ pub struct Row {
     pub(super) sites: Vec<String>,
     /// The scenario that repeats the worst run, if it was written.
     pub file: Option<String>,
-    /// The seeds of its runs, the worst first. A saved row has none.
+    /// The seeds of its runs with the full load, the worst first. A saved row has none.
     pub seeds: Vec<u64>,
+    pub(super) end_of_worst_run: Time,
 }
 
 /// The failures of each row that has runs.
@@ -64,7 +69,8 @@ struct Context<'a> {
 
 impl FailuresByRow {
     pub(super) fn new(runs: &[(u64, Observation)]) -> Self {
-        let own = |row: RowId| runs.iter().map(|(_, run)| run).filter(move |run| run.row == row);
+        let own =
+            |row: RowId| runs.iter().map(|(_, run)| run).filter(move |run| run.row == row && !run.is_thin);
         let tested = RowId::all().filter(|row| own(*row).next().is_some());
         Self(tested.map(|row| (row, Failures::of_runs(own(row)))).collect())
     }
@@ -89,13 +95,17 @@ impl Subject {
         let failures = FailuresByRow::new(runs);
         let context = Context {
             excuses,
-            calm: failures.get(RowId::NoFault).cloned().unwrap_or_default(),
+            calm: failures
+                .get(RowId::NoFault)
+                .filter(|_| self.is_asked(RowId::NoFault))
+                .cloned()
+                .unwrap_or_default(),
             normal: Normal::new(runs),
             subject: self,
         };
 
         let mut rows = Vec::new();
-        for id in RowId::all() {
+        for id in RowId::all().filter(|id| self.is_asked(*id)) {
             let own = runs.iter().filter(|(_, run)| run.row == id && failures.admit(run, excuses));
             rows.extend(Row::new(id, own.collect(), &context));
         }
@@ -112,20 +122,34 @@ impl Subject {
         let of_layout = self.fails_by_layout(excuses).then_some(RunVerdict::Expectation);
         let weakness = rows.iter().filter(|row| row.fails_the_table()).map(Row::verdict).max().max(of_layout);
 
-        let mut decisive = rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
-        let has_tested = decisive.any(|row| row.standing == Standing::Passes || row.is_accepted());
+        let is_tested = |row: &Row| row.standing == Standing::Passes || row.is_accepted();
+        let has_tested = if self.only.is_empty() {
+            rows.iter().any(|row| !row.is_calm() && !row.only_informs() && is_tested(row))
+        } else {
+            let has_verdict =
+                |id: &RowId| rows.iter().any(|row| row.id == *id && row.verdict() != RunVerdict::Vacuous);
+            self.only.iter().all(has_verdict) && rows.iter().any(|row| !row.only_informs() && is_tested(row))
+        };
         weakness.unwrap_or(if has_tested { RunVerdict::Pass } else { RunVerdict::Vacuous })
     }
 
     /// Whether the layout has a weakness that the user does not know of.
     pub fn fails_by_layout(&self, excuses: &Excuses) -> bool {
-        self.weaknesses_of_layout().any(|(row, _)| !excuses.cover(row, &Demand::Quorum))
+        self.weaknesses_of_layout().any(|(row, _)| self.is_asked(row) && !excuses.cover(row, &Demand::Quorum))
     }
 }
 
 impl Row {
     /// None without runs.
     fn new(id: RowId, mut runs: Vec<&(u64, Observation)>, context: &Context<'_>) -> Option<Self> {
+        let subject = context.subject;
+        let thin_passes = |test: u64| {
+            let own = runs.iter().filter(|(seed, _)| seed % subject.seeds_per_round() == test);
+            Loads::new(own.map(|(_, run)| run)).further_passes().len() as u64
+        };
+        let thin_runs: u64 = subject.tests_of(id).into_iter().map(thin_passes).sum();
+        runs.retain(|(_, run)| !run.is_thin);
+
         let has_long = runs.iter().any(|(_, run)| !run.is_short);
         let long: Vec<&Observation> =
             runs.iter().map(|(_, run)| run).filter(|run| !run.is_short || !has_long).collect();
@@ -151,13 +175,15 @@ impl Row {
         let standing = context.excuses.standing(id, &failures, &context.calm);
         let passes = all.iter().filter(|run| run.result.verdict == RunVerdict::Pass).count() as u64;
         let of_all_clients = RowFigures::new(&all, &long)?;
-        let budget = context.subject.goal.error_budget(context.subject.schedule);
+        let budget = subject.goal.error_budget(subject.schedule);
         let impact = RowImpact::new(&all, &long, &context.normal, budget);
+        let observed = Duration::from_nanos(worst.impact.as_ref().map_or(0, |run| run.observed_ns));
         Some(Self {
             id,
-            size: context.subject.size_of(id).filter(|_| worst.has_fixed_sizes()),
+            size: subject.size_of(id).filter(|_| worst.has_fixed_sizes()),
             stale_reads: all.iter().filter_map(|run| run.stale_reads.clone()).max(),
-            runs: all.len() as u64,
+            runs: all.len() as u64 + thin_runs,
+            thin_runs,
             failed: all.iter().filter(|run| run.failed()).count() as u64,
             failures,
             standing,
@@ -165,12 +191,14 @@ impl Row {
             impact: impact.unwrap_or_else(|| of_all_clients.estimated_impact()),
             of_all_clients,
             measurements: measurement::of_runs(&long),
-            may_still_fail: (standing == Standing::Passes).then(|| Interval::of_rate(0, passes, Z_95).high),
+            may_still_fail: (standing == Standing::Passes)
+                .then(|| Interval::of_rate(0, passes + thin_runs, Z_95).high),
             near_limit: all.iter().flat_map(|run| &run.impact).any(|run| run.margin == Margin::Narrow),
             pair: if worst.modes.len() > 1 { worst.modes.clone() } else { Vec::new() },
             sites,
             file: None,
             seeds: runs.iter().map(|(seed, _)| *seed).collect(),
+            end_of_worst_run: subject.schedule.start + observed,
         })
     }
 
@@ -237,8 +265,14 @@ impl Row {
             .whole_run(self.may_fail_late())
     }
 
+    /// The same without a long calm rest. That has the same events, but a stricter goal of availability.
+    pub fn beginning_of_worst_run(&self, subject: &Subject, variant: &Subject) -> Plan {
+        let schedule = subject.schedule.covering(variant.schedule).without_rest_after(self.end_of_worst_run);
+        subject.draw_for(variant, self.seeds[0], schedule).whole_run(self.may_fail_late())
+    }
+
     /// Whether a run may have failed only in the time that members get to catch up.
-    pub fn may_fail_late(&self) -> bool {
+    fn may_fail_late(&self) -> bool {
         self.verdict() > RunVerdict::Expectation || self.failures.count(&Demand::CatchUp) > 0
     }
 

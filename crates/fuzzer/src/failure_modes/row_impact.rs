@@ -13,7 +13,7 @@ use squall_judges::report::NOTICEABLE_WAIT;
 pub(super) const KEPT_OUTAGES: usize = 200;
 
 /// Service is not normal if its availability is this much below that of any run without a fault.
-const NOTABLE_LOSS_PPB: u64 = WHOLE / 20;
+pub(super) const NOTABLE_LOSS_PPB: u64 = WHOLE / 20;
 
 /// With less than this share of their normal service, clients count as down.
 const DOWN: f64 = 0.25;
@@ -54,6 +54,9 @@ pub struct RowImpact {
     pub repeats_elections: bool,
     /// The mean time of service that one such failure takes from the clients of the goal.
     pub cost_ns: u64,
+    /// The most time of service that they lost in any run.
+    #[serde(default)]
+    pub worst_loss_ns: u64,
     /// How many such failures the goal allows in 30 days; none without a goal of availability, or a cost.
     pub allowed_in_30_days: Option<u64>,
     /// If service stays poor while the fault lasts: for how long the goal allows the fault in 30 days.
@@ -97,9 +100,9 @@ impl Normal {
     /// Without any run that has no fault, normal service is flawless.
     pub(super) fn new(runs: &[(u64, Observation)]) -> Self {
         let calm = || {
-            runs.iter()
-                .map(|(_, run)| run)
-                .filter(|run| run.row == RowId::NoFault && run.of_all_clients.recovery != Recovery::Never)
+            runs.iter().map(|(_, run)| run).filter(|run| {
+                run.row == RowId::NoFault && !run.is_thin && run.of_all_clients.recovery != Recovery::Never
+            })
         };
         let impacts: Vec<&Impact> = calm().filter_map(|run| run.impact.as_ref()).collect();
         let served: Vec<u64> =
@@ -178,6 +181,7 @@ impl RowImpact {
                 USUAL_PERCENTILE,
             )?,
             cost_ns,
+            worst_loss_ns: all.iter().flat_map(|run| &run.impact).map(|run| run.lost_ns).max()?,
             allowed_in_30_days: match course {
                 // Its cost has no end.
                 Course::Never => budget.map(|_| 0),

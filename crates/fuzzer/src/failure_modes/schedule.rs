@@ -7,7 +7,7 @@
 use super::capacity::highest_cost;
 use super::catch_up::{CatchUp, highest_loss};
 use super::goal::Goal;
-use squall_core::plan::{Arrival, Plan};
+use squall_core::plan::{Arrival, Clients, Plan};
 use squall_core::time::{Duration, Time};
 
 /// Each period lasts for at least this time, and this many of the longest election timeouts.
@@ -27,6 +27,12 @@ const FEWEST_OPERATIONS: u64 = 20;
 /// a client that can do nothing else meanwhile.
 const PERIODS_WITH_LOSS: u64 = 4;
 const STALLS_WITH_LOSS: u64 = 12;
+
+/// Service without faults is sampled for this long before the rest of a run is calculated from it.
+pub(super) const CALM_SAMPLE: Duration = Duration::from_secs(60);
+
+/// Clients that start late still have this time before the faults, and this many operations each.
+const LEAD_OF_CLIENTS: (Duration, u64) = (Duration::from_secs(1), 10);
 
 /// The times that all runs of a scenario share.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -144,8 +150,27 @@ impl Schedule {
     }
 
     /// The end of the period that shows whether service has returned.
-    pub(super) fn end_of_sample(self) -> Time {
-        self.end.max(self.recovered + self.sample_with_loss)
+    pub fn end_of_sample(self) -> Time {
+        let longest = self.recovered + self.judged.max(CALM_SAMPLE);
+        self.end.min(longest).max(self.recovered + self.sample_with_loss)
+    }
+
+    /// The schedule without the long calm rest after this time, if it has one. Its shares are then stricter.
+    pub(super) fn without_rest_after(self, time: Time) -> Self {
+        let is_long = self.end > self.end_of_sample();
+        if is_long {
+            Self { end: self.end.min(time.max(self.recovered + self.judged)), ..self }
+        } else {
+            self
+        }
+    }
+
+    /// The latest start with which these clients know the leader and their usual latency before any fault.
+    pub(super) fn latest_start_of(self, clients: &Clients) -> Time {
+        let (Arrival::OpenLoop { mean: pause } | Arrival::ClosedLoop { think: pause }) = clients.arrival;
+        let (least, operations) = LEAD_OF_CLIENTS;
+        let lead = least.max(pause.saturating_mul(operations)).max(self.shortest_timeout);
+        Time::from_nanos(self.start.nanos().saturating_sub(lead.nanos()))
     }
 
     /// When all members have to have caught up, or to be on their way; none if no run can wait for that.

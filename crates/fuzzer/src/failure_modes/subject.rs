@@ -33,6 +33,8 @@ pub struct Subject {
     /// The cost of a message in runs with an overload, if the scenario states none.
     pub assumed_cost: Option<Duration>,
     pub recover_within: Option<Duration>,
+    /// The only rows that the user asks for; empty for all. Their seeds are those of the whole table.
+    pub only: Vec<RowId>,
     /// Seeds take these in turn. Once through them is a *round*.
     pub(super) tests: Vec<Test>,
     not_tested: Vec<NotTested>,
@@ -102,6 +104,7 @@ impl Subject {
             layout: Layout::new(original, &sites),
             assumed_cost: assumed_cost(original),
             recover_within,
+            only: Vec::new(),
             tests: vec![Test::NoFault],
             not_tested: Vec::new(),
             text: text.into(),
@@ -113,7 +116,12 @@ impl Subject {
     /// The subject of another text, with the options of this one; none if the text is not valid.
     pub fn variant(&self, text: &str, implementation: Implementation) -> Option<Self> {
         let (plan, _) = scenario::read_for(text, Some(implementation)).ok()?;
-        Some(Self::new(&Plan { events: self.plan.events, ..plan }, text, self.recover_within))
+        let variant = Self::new(&Plan { events: self.plan.events, ..plan }, text, self.recover_within);
+        Some(Self { only: self.only.clone(), ..variant })
+    }
+
+    pub fn is_asked(&self, row: RowId) -> bool {
+        self.only.is_empty() || self.only.contains(&row)
     }
 
     /// This cluster under faults that are as hard as its own and as those of the `other` one.
@@ -158,7 +166,8 @@ impl Subject {
                 _ => continue,
             };
             if not_tested.iter().all(|known| known.name != lacking) {
-                not_tested.push(NotTested { name: lacking, needs: "more seeds".into() });
+                let needs = if self.is_asked(test.row()) { "more seeds" } else { "a run without `--only`" };
+                not_tested.push(NotTested { name: lacking, needs: needs.into() });
             }
         }
         not_tested

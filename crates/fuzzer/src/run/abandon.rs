@@ -8,7 +8,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 /// A run checks this many times whether it must stop, with at least `LEAST_GAP` of simulated time in between.
-const LOOKS: u64 = 1000;
+const LOOKS: u64 = 1_000_000;
 const LEAST_GAP: Duration = Duration::from_millis(10);
 
 type Condition = Rc<dyn Fn() -> bool>;
@@ -35,7 +35,7 @@ pub fn abandoning_when<T>(must_stop: impl Fn() -> bool + 'static, work: impl FnO
 
 /// Takes a run to its end with `run_until`, which says whether the run goes on. `None` if it has to stop.
 ///
-/// Software that `is_slow` may need many seconds for a thousandth of a long run, so it gets the least gap.
+/// Software that `is_slow` may need many seconds for one slice of a long run, so it gets the least gap.
 pub(super) fn run_in_slices(end: Time, is_slow: bool, mut run_until: impl FnMut(Time) -> bool) -> Option<()> {
     let must_stop = MUST_STOP.with_borrow(Clone::clone);
     let slices = if must_stop.is_some() { LOOKS } else { 1 };

@@ -55,6 +55,15 @@ impl Progress {
         progress
     }
 
+    /// A line for a stage whose number of runs is not known beforehand.
+    #[doc(hidden)]
+    pub fn of_search(title: &str) -> Self {
+        let progress =
+            Self::ticking(0, "runs", "{spinner} {prefix}: {human_pos} runs, {rate}, for {elapsed}");
+        progress.bar.set_prefix(title.to_owned());
+        progress
+    }
+
     /// A bar for random runs. Without a `count` it shows no remaining time.
     pub fn of_seeds(count: Option<u64>) -> Self {
         let template = match count {

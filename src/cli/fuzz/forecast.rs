@@ -1,0 +1,69 @@
+//! Announces a long wait on standard error, also in a pipe, where no progress shows.
+
+use crate::stopwatch::Stopwatch;
+use squall_fuzzer::runner::Progress;
+use std::io::Write;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::time::Duration;
+
+/// A wait of more seconds than this is announced.
+const LONG_WAIT: f64 = 30.0;
+
+/// The pace of a table is looked at this often.
+const INTERVAL: Duration = Duration::from_secs(3);
+
+/// The seconds of real time that pass for each run with the full load. The default announces nothing.
+#[derive(Clone, Copy, Default)]
+pub(in crate::cli) struct Pace(f64);
+
+impl Pace {
+    /// Calls `work`, which makes about this many `runs` for a table and counts them. Announces the wait as
+    /// soon as it seems long, even if the first run has not ended.
+    pub(super) fn of_table(runs: u64, progress: &Progress, work: impl FnOnce(&AtomicU64)) -> Self {
+        let (watch, done) = (Stopwatch::start(), AtomicU64::new(0));
+        let made = || done.load(Ordering::Relaxed);
+        let pace = || Self(watch.nanos() as f64 / 1e9 / made().max(1) as f64);
+
+        let (working, ended) = channel::<()>();
+        std::thread::scope(|scope| {
+            scope.spawn(move || {
+                while ended.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                    let help = "shorten it with `--only MODES` or `--for 1m`, or with a lighter load";
+                    if let Some(note) = pace().note("the table", runs.max(made()), help) {
+                        // An error means that nobody reads the output.
+                        let _ = progress.suspend(|| writeln!(std::io::stderr(), "{note}"));
+                        return;
+                    }
+                }
+            });
+            work(&done);
+            drop(working);
+        });
+        pace()
+    }
+
+    /// The announcement of some work with this many runs; none if it is soon done.
+    pub(super) fn note(self, work: &str, runs: u64, help: &str) -> Option<String> {
+        let time = match self.0 * runs as f64 {
+            ..=LONG_WAIT => return None,
+            ..90.0 => "a minute".into(),
+            seconds @ ..7_200.0 => format!("{:.0} minutes", seconds / 60.0),
+            seconds => format!("{:.0} hours", seconds / 3_600.0),
+        };
+        Some(format!("note: {work} may take about {time}\nhelp: {help}"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_wait_of_over_half_a_minute_is_announced() {
+        let note = |runs| Pace(0.1).note("it", runs, "wait");
+        assert_eq!(note(290), None);
+        assert_eq!(note(310).unwrap(), "note: it may take about a minute\nhelp: wait");
+        assert!(note(3_600).unwrap().contains("6 minutes"));
+    }
+}
