@@ -1,6 +1,7 @@
 //! Ranks remedies **by what clients get**. The cheaper comes first only where luck alone tells two apart, and
 //! those that give up fault tolerance or need foresight come last. If the run failed, the number of seeds
-//! that pass comes before all that.
+//! that pass comes before all that. Then each gives way to any [safer](Precedence) one that does nearly as
+//! well.
 //!
 //! **No remedy makes more runs fail**, unless all that then fails is an expectation of the trouble itself.
 
@@ -9,8 +10,12 @@ use super::race::{Entrant, Race, State};
 use crate::experiment::{ERROR, NewFailure, Trials};
 use crate::remedy::Remedy;
 use crate::remedy::cost::Cost;
+use crate::remedy::propose::measures::Precedence;
 use squall_core::collections::SharedSort;
 use std::cmp::Reverse;
+
+/// A safer remedy comes first if it has this share of the gain.
+const NEARLY_ALL: f64 = 0.8;
 
 /// The remedies that were tried.
 #[derive(Debug)]
@@ -99,7 +104,36 @@ pub(crate) fn in_order<T>(
     if goal.must_pass {
         ranked.sort_shared_by_key(|(_, trials)| (Reverse(trials.passes()), trials.first_failure().is_some()));
     }
+
+    for place in 0..ranked.len() {
+        let precedence = |index: &usize| remedy(&ranked[*index].0).precedence();
+        let is_rival = |index: &usize| {
+            does_nearly_as_well(&ranked[*index].1, (precedence(&place), &ranked[place].1), present, goal)
+        };
+        let rivals = (place + 1..ranked.len()).filter(is_rival);
+        let safest = [place].into_iter().chain(rivals).min_by_key(precedence).unwrap_or(place);
+        ranked[place..=safest].rotate_right(1);
+    }
     ranked
+}
+
+/// Whether the runs of a safer remedy leave the `best` one too small a lead for its risk.
+fn does_nearly_as_well(
+    safer: &Trials,
+    (risk, best): (Precedence, &Trials),
+    present: &Trials,
+    goal: Goal,
+) -> bool {
+    let saved = |trials: &Trials| present.mean(goal.loss()) - trials.mean(goal.loss());
+    let cured = |trials: &Trials| trials.passes().saturating_sub(present.passes()) as f64;
+    let passes_as_often = !goal.must_pass || safer.passes() >= best.passes();
+    let is_by_passes = goal.must_pass && cured(best) > 0.0;
+
+    match risk {
+        Precedence::LastResort if is_by_passes => cured(safer) >= cured(best) * NEARLY_ALL,
+        Precedence::Timers if is_by_passes => passes_as_often,
+        _ => passes_as_often && saved(safer) >= saved(best) * NEARLY_ALL,
+    }
 }
 
 /// Orders remedies by their loss. Among remedies whose losses are not clearly different, the cheapest is
