@@ -8,8 +8,10 @@ mod layout;
 #[path = "../../../benches/calibration/mutations/mod.rs"]
 mod mutations;
 mod plans;
+mod precedence;
 mod recovery;
 mod safety;
+mod waits;
 
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};

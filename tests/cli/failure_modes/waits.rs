@@ -1,0 +1,141 @@
+//! What makes a table quick must not change its verdicts.
+
+use super::super::{exits, squall, stderr, stdout};
+use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, named};
+use serde_json::json;
+use squall::report::RunVerdict;
+use std::fs;
+
+/// A cluster whose first run takes far longer than any test.
+fn endless() -> Cluster {
+    Cluster::of(
+        r#"cluster: (voters: 9, raft: (heartbeat: "1ms")), clients: (count: 1, arrival: OpenLoop(rate: 1)),
+        expect: [Downtime(at_most: "2h")]"#,
+    )
+}
+
+#[test]
+fn the_time_limit_ends_a_run_and_gives_no_pass() {
+    exits(&endless().fuzz_and_plan(&["--for=100ms", "--jobs=1"]), 4);
+}
+
+#[test]
+#[cfg(unix)]
+fn a_long_wait_is_announced_in_a_pipe_and_an_interrupt_ends_its_first_run() {
+    use std::io::{BufRead, BufReader};
+    use std::process::{Command, Stdio};
+
+    let cluster = endless();
+    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
+        .args(["fuzz", &cluster.file, "--jobs=1", "--out", &cluster.path("out")])
+        .stdout(Stdio::null())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut lines = BufReader::new(child.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let is_announced = lines.any(|line| line.contains("the table may take"));
+
+    Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
+    assert_eq!((is_announced, child.wait().unwrap().code()), (true, Some(4)));
+}
+
+#[test]
+fn runs_that_would_exceed_the_memory_are_refused() {
+    let cluster = Cluster::new("voters: 3", &GOAL.replace("2s", "10h")).edited("rate: 10", "rate: 5000");
+    let output = cluster.fuzz(&[]);
+    exits(&output, 2);
+    assert!(stderr(&output).contains("limit on memory"), "{output:?}");
+}
+
+#[test]
+fn each_weakness_is_told_once_and_the_last_lines_name_the_page() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let flags = ["--only=leader-deaf,bare-quorum,follower-crash", "--accept=bare-quorum"];
+    let [one, three] = ["--jobs=1", "--jobs=3"].map(|jobs| cluster.fuzz(&[&flags[..], &[jobs]].concat()));
+    assert_eq!(stdout(&one), stdout(&three));
+    assert!(stdout(&one).lines().rev().take(5).any(|line| line.ends_with("table.html")), "{one:?}");
+
+    assert_eq!(
+        Vec::from_iter(stderr(&one).lines().filter(|line| line.starts_with("found"))),
+        [format!("found: leader-deaf fails with seed {}", cluster.seed_of("leader-deaf"))]
+    );
+}
+
+#[test]
+fn only_gives_the_rows_of_the_whole_table_and_says_what_it_left_out() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    let flags = [&cluster.rounds(2), "--only=leader-crash"];
+    let (whole, part) = (cluster.table(&flags[..1], 3), cluster.table(&flags, 0));
+    assert_eq!(part["failure_modes"], json!([named(&whole["failure_modes"], "leader-crash")]));
+    assert!(items(&part["not_tested"]).iter().any(|row| row["name"] == "leader-deaf"));
+    assert!(cluster.printed(&flags).contains("Not tested: all rows that `--only` leaves out"));
+
+    exits(&cluster.fuzz(&["--only=leader-isolated,leader-deaf", "--seeds=0..10"]), 4);
+    exits(&cluster.fuzz(&["--only=site-isolated"]), 2);
+    exits(&cluster.fuzz(&["--only=leader-crash", "--save-baseline", &cluster.path("part.json")]), 2);
+}
+
+#[test]
+fn a_row_that_the_older_table_left_out_is_no_regression() {
+    let clusters = ["--only=follower-crash", "--only=follower-crash,leader-deaf"].map(|only| {
+        let cluster = Cluster::new(PRE_VOTE, GOAL);
+        cluster.fuzz(&[only]);
+        cluster
+    });
+    let [old, new] = clusters.each_ref().map(|cluster| cluster.path("out/scenario/table.json"));
+    exits(&squall(["diff", &old, &new]), 0);
+}
+
+#[test]
+fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
+    let (mut passed, mut failed, mut seconds) = (0, 0, 0.0);
+    for share in ["0.999", "0.993", "0.98"] {
+        let cluster = Cluster::case("ten-minute-goal").edited("rate: 100", "rate: 10").edited("10m", "5m");
+        let subject = cluster.edited("0.999", share).subject();
+        for run in (0..subject.seeds_per_round()).map(|seed| subject.run(seed)) {
+            let fails = squall::Run::new(&run.plan).judge().bare_report().verdict >= RunVerdict::Expectation;
+            assert_eq!(run.observation.failed(), fails, "{share}, seed {}", run.seed);
+            *(if fails { &mut failed } else { &mut passed }) += 1;
+            seconds += run.report.simulated.as_secs_f64();
+        }
+    }
+    assert!(passed > 10 && failed > 10, "{passed}, {failed}");
+    assert!(seconds / f64::from(passed + failed) < 60.0, "{seconds}");
+}
+
+#[test]
+fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
+    let cluster = Cluster::of(
+        r#"cluster: (voters: 3), network: (clients: (loss: 0.04)),
+        clients: (count: 2, arrival: ClosedLoop(think: "200ms"), timeout: "2s")"#,
+    );
+    let subject = cluster.subject();
+    let runs = Vec::from_iter((0..40).map(|round| subject.run(round * subject.seeds_per_round())));
+    assert!(runs.iter().any(|run| run.observation.failed()));
+    for run in runs {
+        assert_eq!(run.report.verdict, squall::Run::new(&run.plan).judge().bare_report().verdict);
+    }
+}
+
+#[test]
+fn thin_runs_only_add_to_a_pass() {
+    let cluster = Cluster::new(PRE_VOTE, &GOAL.replace("2s", "3s")).edited("rate: 10", "rate: 200");
+    let only = "--only=leader-crash,leader-deaf";
+    let full = cluster.table(&[only, &cluster.rounds(8)], 3);
+    let rows = &cluster.table(&[only], 3)["failure_modes"];
+    let (crash, deaf) = (named(rows, "leader-crash"), named(rows, "leader-deaf"));
+
+    assert_eq!([&crash["runs"], &crash["thin_runs"], &deaf["thin_runs"]], [40, 32, 0]);
+    assert_eq!(crash["impact"], named(&full["failure_modes"], "leader-crash")["impact"]);
+
+    let saved = crate::common::plan(&fs::read_to_string(crash["file"].as_str().unwrap()).unwrap());
+    assert_eq!(saved.clients, cluster.subject().plan.clients);
+}
+
+#[test]
+fn a_load_near_the_capacity_is_never_thinned() {
+    for (cost, is_thinned) in [("1us", true), ("300us", false)] {
+        let cluster = Cluster::new(&format!(r#"{CHECK_QUORUM}, host: (cost_per_frame: "{cost}")"#), GOAL);
+        assert_eq!(cluster.edited("rate: 10", "rate: 200").subject().thinning().is_some(), is_thinned);
+    }
+}
