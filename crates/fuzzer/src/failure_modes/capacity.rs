@@ -21,13 +21,20 @@ pub(super) fn has_headroom(plan: &Plan) -> bool {
     plan.machines().all(|machine| machine.cpu.cost_per_frame <= cost_with_headroom(plan))
 }
 
+/// Whether the usual load would keep some node busy for over half of its time, if it led.
+pub(super) fn is_near_capacity(plan: &Plan) -> bool {
+    plan.machines().any(|machine| machine.cpu.cost_per_frame.as_secs_f64() * messages_per_second(plan) > 0.5)
+}
+
 fn cost_with_headroom(plan: &Plan) -> Duration {
-    // The leader gets each request, and a reply of each follower for each request and each heartbeat.
-    let followers = f64::from(plan.cluster.voters + plan.cluster.learners - 1);
-    let messages = operations_per_second(plan) * (1.0 + followers)
-        + followers / plan.cluster.raft.heartbeat.as_secs_f64();
-    let micros = (1e6 / (messages * HEADROOM)) as u64;
+    let micros = (1e6 / (messages_per_second(plan) * HEADROOM)) as u64;
     Duration::from_micros(micros.clamp(1, HIGHEST_COST_MICROS))
+}
+
+/// The leader gets each request, and a reply of each follower for each request and each heartbeat.
+fn messages_per_second(plan: &Plan) -> f64 {
+    let followers = f64::from(plan.cluster.voters + plan.cluster.learners - 1);
+    operations_per_second(plan) * (1.0 + followers) + followers / plan.cluster.raft.heartbeat.as_secs_f64()
 }
 
 /// The cost of a message at the slowest node, stated or assumed.

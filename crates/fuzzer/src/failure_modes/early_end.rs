@@ -4,6 +4,7 @@
 //! while its recovery is in doubt. `benches/calibration` compares the verdicts with those of whole runs.
 
 use super::calm_rest::CalmRest;
+use super::capacity::is_near_capacity;
 use super::catch_up::CatchUpWatch;
 use super::draw::Drawn;
 use super::goal::Demand;
@@ -35,9 +36,12 @@ impl Drawn {
         (report, run.judges)
     }
 
-    /// A run without a fault is there to sample the usual service.
+    /// A run without a fault is there to sample the usual service. And near its capacity, a cluster may
+    /// collapse even after a good period.
     pub(super) fn earliest_end(&self) -> Time {
-        self.end_of_faults().unwrap_or(self.schedule.end_of_sample())
+        self.end_of_faults()
+            .filter(|_| !is_near_capacity(&self.plan))
+            .unwrap_or(self.schedule.end_of_sample())
     }
 
     /// Makes the run up to its `earliest` end, and then for as long as its verdict is in doubt.
