@@ -2,7 +2,7 @@
 
 use crate::failure_modes::Saved;
 use squall_core::plan::{Integrity, Plan};
-use squall_fuzzer::failure_modes::Row;
+use squall_fuzzer::failure_modes::{Course, Row, RowId};
 
 /// Each guarantee that the `new` cluster has lost, as a sentence without its full stop.
 pub(super) fn lost(old: &Saved, new: &Saved) -> Vec<String> {
@@ -25,6 +25,11 @@ pub(super) fn lost(old: &Saved, new: &Saved) -> Vec<String> {
 
 /// Leases already allow stale reads under some faults, so each row is compared by itself.
 fn of_reads(old: &Saved, new: &Saved) -> Option<String> {
+    // A cluster that serves nobody has no stale reads either.
+    if old.row(RowId::NoFault).is_some_and(|calm| calm.impact.course >= Course::Down) {
+        return None;
+    }
+
     let was_current = |row: &&Row| old.row(row.id).is_some_and(|old| old.stale_reads.is_none());
     let rows = new.rows.iter().filter(|row| !row.is_of_pairs() && old.has_fixed_sizes()).filter(was_current);
     let reads = rows.filter_map(|row| row.stale_reads.as_ref()).max()?;

@@ -65,7 +65,8 @@ pub(super) fn undoing(edits: &[Edit], subject: &Subject) -> Option<Candidate> {
 
 /// Removes each tuning and each defect that the file states.
 pub(super) fn to_defaults(subject: &Subject) -> Vec<Candidate> {
-    let remove = |edit: Edit| {
+    let removals = Edit::removals(&subject.text);
+    let remove = |edit: &Edit| {
         let field = edit.field();
         let last = field.rsplit('.').next()?;
         let is_tuning = TUNING.iter().any(|start| field.starts_with(start)) && !KEPT.contains(&last);
@@ -74,8 +75,14 @@ pub(super) fn to_defaults(subject: &Subject) -> Vec<Candidate> {
             None if is_tuning => Cost::new(Burden::Slight, format!("what you set `{last}` for")),
             None => return None,
         };
-        Change::of_text(&[edit], Kind::Setting, format!("the default for `{field}`"), cost, subject)
-            .tried_on(subject)
+
+        let is_group = removals.iter().any(|other| other.field().starts_with(&format!("{field}.")));
+        let (kind, name) = if is_group {
+            (Kind::Removal, format!("`{field}` removed"))
+        } else {
+            (Kind::Setting, format!("the default for `{field}`"))
+        };
+        Change::of_text(std::slice::from_ref(edit), kind, name, cost, subject).tried_on(subject)
     };
-    Edit::removals(&subject.text).into_iter().filter_map(remove).collect()
+    removals.iter().filter_map(remove).collect()
 }

@@ -54,6 +54,8 @@ pub(crate) enum Kind {
     Alignment,
     /// Prefers some nodes as leaders.
     Placement,
+    /// Takes a whole group of settings away, such as a circuit breaker.
+    Removal,
     /// Changes any other setting.
     Setting,
     /// Delays the operator's own work.
@@ -77,6 +79,7 @@ pub(crate) enum Precedence {
     Placement,
     /// Clients, retries, and any other setting or step.
     Adjustment,
+    Removal,
     Hardware,
     Timers,
     LastResort,
@@ -85,7 +88,7 @@ pub(crate) enum Precedence {
 impl Kind {
     /// Whether it changes another setting than options and timers. Each such change is an idea of its own.
     pub(crate) const fn is_other_setting(self) -> bool {
-        matches!(self, Self::Undo | Self::Alignment | Self::Placement | Self::Setting)
+        matches!(self, Self::Undo | Self::Alignment | Self::Placement | Self::Removal | Self::Setting)
     }
 }
 
@@ -106,6 +109,7 @@ impl Remedy {
             Kind::Options => Precedence::Defence,
             Kind::Alignment => Precedence::Alignment,
             Kind::Placement => Precedence::Placement,
+            Kind::Removal => Precedence::Removal,
             Kind::Timers => Precedence::Timers,
             _ if self.cost.reaches(Burden::Repair) => Precedence::Hardware,
             _ => Precedence::Adjustment,

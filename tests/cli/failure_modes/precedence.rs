@@ -58,6 +58,25 @@ fn degraded_rows_get_the_defences_and_the_first_line_has_the_trade() {
 }
 
 #[test]
+fn a_breaker_is_repaired_rather_than_removed() {
+    let cluster = Cluster::new(r#"voters: 3, rpc: (breaker: (window: 4, cool_down: "15s"))"#, GOAL);
+    let diff = cluster
+        .edited("rpc:", "raft: (pre_vote: true, check_quorum: true), rpc:")
+        .planned(&["--only=rolling-restart"])["plan"]["diff"]
+        .to_string();
+    assert_eq!([diff.matches("breaker").count(), diff.matches("15s").count()], [2, 1], "{diff}");
+}
+
+#[test]
+fn a_cluster_that_serves_nobody_has_no_guarantee_to_lose() {
+    let raft = r#"raft: (candidate_timeout: ("20ms", "30ms"), election_timeout: ("500ms", "1s"))"#;
+    let cluster =
+        Cluster::new(&format!("like: Nomad, voters: 3, {raft}"), r#"network: (default: (latency: "40ms"))"#);
+    let plan = &cluster.planned(&["--only=no-fault,leader-suspended"])["plan"];
+    assert_eq!(plan["assessment"]["with"], "the default for `cluster.raft.candidate_timeout`");
+}
+
+#[test]
 fn explain_ranks_the_safe_remedy_first() {
     for (case, safe) in [("mixed-multipliers", "the timers of the others for n3"), ("rejoin", "pre-vote")] {
         let explanation = parsed(&squall(["explain", &Cluster::case(case).file, "--json"]), 0);
