@@ -28,7 +28,7 @@ fn main() {
     match arguments.first().map(String::as_str) {
         Some("loads") => loads::measure(first.unwrap_or(15_000), count.unwrap_or(5)),
         Some("sound") => sound::measure(first.unwrap_or(11_000), count.unwrap_or(40)),
-        Some("plans") => plans::measure(first.unwrap_or(6_000), count.unwrap_or(30)),
+        Some("plans") => plans::measure(first.unwrap_or(7_000), count.unwrap_or(30)),
         Some("harms") => {
             gate::measure_harms(first.unwrap_or(128), count.unwrap_or(mutations::MUTATIONS.len() as u64))
         }

@@ -54,7 +54,7 @@ pub(crate) enum Kind {
     Alignment,
     /// Prefers some nodes as leaders.
     Placement,
-    /// Takes a whole group of settings away, such as a circuit breaker.
+    /// Takes a mechanism away, such as a circuit breaker.
     Removal,
     /// Changes any other setting.
     Setting,

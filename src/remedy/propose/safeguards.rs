@@ -32,6 +32,15 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
         }
     });
 
+    // The real systems have no sessions.
+    let cost = Cost::new(Burden::Risk, "an operation fails if its node stays silent");
+    proposals.add(Kind::Removal, "clients that repeat no unanswered request", cost, |plan| {
+        let is_real = plan.extras.system.is_some();
+        if let Some(clients) = plan.clients.as_mut().filter(|clients| is_real && clients.sessions.is_none()) {
+            clients.retry_after = None;
+        }
+    });
+
     let cost = Cost::new(Burden::Work, "nodes with another list have to join anew");
     proposals.add(Kind::Setting, "the same list of voters on all nodes", cost, |plan| {
         plan.extras.nodes.values_mut().for_each(|own| own.voters = None);

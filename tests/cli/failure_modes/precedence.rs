@@ -77,6 +77,14 @@ fn a_cluster_that_serves_nobody_has_no_guarantee_to_lose() {
 }
 
 #[test]
+fn clients_of_a_system_without_sessions_stop_repeating_their_writes() {
+    let cluster = Cluster::new("like: Etcd, voters: 3", "network: (clients: (loss: 0.05))")
+        .edited("count: 4,", r#"count: 4, timeout: "1s", retry_after: "500ms","#);
+    let table = parsed(&cluster.fuzz_and_plan(&["--only=no-fault", "--json"]), 1);
+    assert_eq!(table["plan"]["assessment"]["with"], "clients that repeat no unanswered request");
+}
+
+#[test]
 fn explain_ranks_the_safe_remedy_first() {
     for (case, safe) in [("mixed-multipliers", "the timers of the others for n3"), ("rejoin", "pre-vote")] {
         let explanation = parsed(&squall(["explain", &Cluster::case(case).file, "--json"]), 0);
