@@ -16,7 +16,7 @@ use crate::remedy::propose::options_and_timers::single_changes;
 use crate::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Row, RowId, Subject, without_fsync};
+use squall_fuzzer::failure_modes::{Demand, Row, RowId, Subject, without_fsync};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 8;
@@ -219,7 +219,12 @@ impl Draft {
 fn most_urgent<'a>(mut rows: Vec<&'a Row>, task: Task<'_>) -> (Vec<&'a Row>, bool) {
     let at_first: f64 = task.failing().map(failing_share).sum();
     let is_leftover = |row: &&Row| {
-        row.verdict() == RunVerdict::Expectation && failing_share(row) <= LEFTOVER * at_first.min(1.0)
+        // No looser goal excuses a cluster that does not recover.
+        let misses_only_goal =
+            row.failures.missed.iter().all(|missed| matches!(missed.demand, Demand::Goal(_)));
+        row.verdict() == RunVerdict::Expectation
+            && misses_only_goal
+            && failing_share(row) <= LEFTOVER * at_first.min(1.0)
     };
 
     let are_leftovers = rows.iter().all(is_leftover);
