@@ -13,6 +13,8 @@ pub(super) enum Key {
     Field(String),
     /// The item of a list that has this [`identity`]. Its position may differ from one text to another.
     Item(String),
+    /// The item at this position. It is never added.
+    Place(usize),
 }
 
 /// The identifying fields of an item, such as `from: 1, to: 2`; empty if it has none.
@@ -75,6 +77,7 @@ pub(super) fn follow<'a, 'p>(document: &'a Document<'a>, mut path: &'p [Key]) ->
 
         let next = match key {
             Key::Field(name) => here.field(name),
+            Key::Place(place) => here.items().get(*place),
             Key::Item(wanted) => here.items().iter().find(|item| identity(item, document.text) == *wanted),
         };
         let Some(next) = next else { break };
@@ -88,6 +91,7 @@ fn entry(path: &[Key], value: &str) -> String {
     match path {
         [] => value.into(),
         [Key::Field(name), rest @ ..] => format!("{name}: {}", nested(rest, value)),
+        [Key::Place(_), rest @ ..] => nested(rest, value),
         [Key::Item(identity), rest @ ..] => format!("({identity}, {})", entry(rest, value)),
     }
 }
@@ -97,7 +101,7 @@ fn nested(path: &[Key], value: &str) -> String {
     match path.first() {
         None => value.into(),
         Some(Key::Field(_)) => format!("({})", entry(path, value)),
-        Some(Key::Item(_)) => format!("[{}]", entry(path, value)),
+        Some(Key::Item(_) | Key::Place(_)) => format!("[{}]", entry(path, value)),
     }
 }
 

@@ -21,6 +21,7 @@
 //! assert!(shown.contains("did you mean `voters`?"));
 //! ```
 
+mod assignment;
 mod changes;
 mod defined_names;
 mod described;
@@ -53,6 +54,8 @@ pub mod vocabulary;
 mod write;
 mod wrong_content;
 
+#[doc(hidden)]
+pub use assignment::Assignment;
 pub use changes::{changes, changes_of_text};
 pub use help::Replacement;
 pub use language::language;

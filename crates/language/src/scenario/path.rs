@@ -83,6 +83,26 @@ impl fmt::Display for Path<'_> {
     }
 }
 
+/// The steps of a field's path, as errors write it: `faults[0].at`.
+pub(super) fn parsed(path: &str) -> Option<Vec<Step<'_>>> {
+    let mut steps = Vec::new();
+    for part in path.split('.') {
+        let (name, items) = part.split_at(part.find('[').unwrap_or(part.len()));
+        let is_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
+        if name.is_empty() || !name.chars().all(is_name) {
+            return None;
+        }
+        steps.push(Step::Field(name));
+        for item in items.split_terminator(']') {
+            steps.push(Step::Item(item.strip_prefix('[')?.parse().ok()?));
+        }
+        if !items.is_empty() && !items.ends_with(']') {
+            return None;
+        }
+    }
+    Some(steps)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -37,6 +37,7 @@ impl Edit {
     pub fn field(&self) -> String {
         let steps = self.path.iter().map(|key| match key {
             Key::Field(name) => format!(".{name}"),
+            Key::Place(place) => format!("[{place}]"),
             Key::Item(identity) => format!("[{}]", shortened(identity)),
         });
         String::from_iter(steps).split_off(1)

@@ -54,6 +54,25 @@ pub(super) fn says_whom(field: &str) -> bool {
     WORDS_FOR_WHOM.contains(&field)
 }
 
+/// How to say what people mean by a field that the struct of this name lacks.
+pub(super) fn other_way(parent: &str, field: &str) -> Option<&'static str> {
+    let is_of_links = ["network", "default", "between", "links"].contains(&parent);
+    match field {
+        "rtt" | "round_trip" | "ping" if is_of_links => Some(
+            r#"write half the round trip as a link's `latency`, as in `network: (default: (latency: "35ms"))`"#,
+        ),
+        "jitter" if is_of_links => Some(
+            r#"give a link's `latency` a range, as in `network: (default: (latency: ("30ms", "40ms")))`"#,
+        ),
+        "rate" | "rps" | "qps" | "load" if parent == "clients" => {
+            Some("write the operations per second of all clients as `arrival: OpenLoop(rate: ..)`")
+        }
+        "max" | "maximum" | "max_delay" if parent == "backoff" => Some("the longest wait is called `cap`"),
+        "min" | "initial" | "initial_delay" if parent == "backoff" => Some("the first wait is called `base`"),
+        _ => None,
+    }
+}
+
 /// How to give single nodes their own value of this field or struct, if they can have one.
 pub(super) fn for_single_nodes(field: &str) -> Option<String> {
     let example = match field {

@@ -7,7 +7,7 @@ use crate::scenario::everyday_words::Defence;
 use crate::scenario::help::Help;
 use crate::scenario::problem::excerpt;
 use crate::scenario::reader::{Reader, position};
-use crate::scenario::suggest::{candidates, for_single_nodes, meant};
+use crate::scenario::suggest::{candidates, for_single_nodes, meant, other_way};
 use crate::scenario::vocabulary::{Default, Entry, Language, homes};
 use squall_core::time::Duration;
 
@@ -33,6 +33,12 @@ impl Reader<'_> {
             self.mistake(item.key_place.clone(), message, "it belongs in `oneway: (from: .., to: ..)`");
             return None;
         }
+        if let Some(help) = other_way(self.entry.name, found).filter(|_| self.language == Language::Scenario)
+        {
+            self.mistake(item.key_place.clone(), message, help);
+            return None;
+        }
+
         let is_free = |name: &&str| !around.items().iter().any(|item| item.key.as_deref() == Some(*name));
         let near = meant(found, &names, self.entry.rules.is_variant);
         let mut meant: Vec<&str> = near.iter().copied().filter(is_free).collect();

@@ -10,7 +10,7 @@ mod warnings;
 use super::help::{Help, Replacement};
 use super::nearest::nearest;
 use super::notes::Notes;
-use super::path::{Path, Step};
+use super::path::{Path, parsed};
 use super::problem::{Errors, Problem, Warning, shortened};
 use super::vocabulary::Language;
 use super::{schema, validate};
@@ -443,24 +443,4 @@ impl Reading<'_, '_, '_> {
 /// The prefix for error messages about this cell.
 fn prefix(about: Option<&str>) -> String {
     about.map_or(String::new(), |about| format!("with {about}: "))
-}
-
-/// The steps of a field's path, as errors write it: `faults[0].at`.
-fn parsed(path: &str) -> Option<Vec<Step<'_>>> {
-    let mut steps = Vec::new();
-    for part in path.split('.') {
-        let (name, items) = part.split_at(part.find('[').unwrap_or(part.len()));
-        let is_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
-        if name.is_empty() || !name.chars().all(is_name) {
-            return None;
-        }
-        steps.push(Step::Field(name));
-        for item in items.split_terminator(']') {
-            steps.push(Step::Item(item.strip_prefix('[')?.parse().ok()?));
-        }
-        if !items.is_empty() && !items.ends_with(']') {
-            return None;
-        }
-    }
-    Some(steps)
 }

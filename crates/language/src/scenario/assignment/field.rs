@@ -1,0 +1,120 @@
+//! Finds the field that a path, or the end of one, stands for.
+//!
+//! The fields of items, such as those of `cluster.nodes`, always need the number of their item. So
+//! `heartbeat` is that of the whole cluster.
+
+use crate::scenario::described::Shape;
+use crate::scenario::edit::Key;
+use crate::scenario::everyday_words::Defence;
+use crate::scenario::path::{Step, parsed};
+use crate::scenario::schema::Scenario;
+use crate::scenario::suggest::{meant, other_way};
+use crate::scenario::vocabulary::{Entry, Kind, Language, Section, homes};
+
+/// The place of a value in a scenario.
+#[derive(Clone, Debug)]
+pub(super) struct Field {
+    pub(super) path: Vec<Key>,
+    /// The variants that have it, if it is no field of a struct.
+    pub(super) variants: Vec<&'static str>,
+    pub(super) is_text: bool,
+}
+
+/// A field that lies in no list.
+struct Known {
+    names: Vec<&'static str>,
+    entry: &'static Entry,
+    variants: Vec<&'static str>,
+}
+
+impl Field {
+    pub(super) fn named(name: &str) -> Result<Self, String> {
+        let steps = parsed(name).ok_or_else(|| {
+            format!(
+                "`{name}` is no field\nhelp: write it like voters, cluster.raft.heartbeat or 'faults[0].at'"
+            )
+        })?;
+        let key = |step: &Step<'_>| match step {
+            Step::Field(name) => Key::Field((*name).into()),
+            Step::Item(place) | Step::Entry(_, place) => Key::Place(*place),
+            Step::Key => unreachable!("no written path has this step"),
+        };
+
+        let before_item = Vec::from_iter(name.split('[').next().unwrap_or(name).split('.'));
+        let Known { names, entry, variants } = ending_with(&before_item)?;
+        let in_item = &steps[before_item.len()..];
+        Ok(Self {
+            path: names.iter().map(|name| key(&Step::Field(name))).chain(in_item.iter().map(key)).collect(),
+            variants,
+            is_text: entry.form == String::FORM,
+        })
+    }
+}
+
+fn all_known() -> Vec<Known> {
+    let mut all = Vec::new();
+    add_fields(Scenario::SECTION.expect("a scenario is a struct"), &[], &mut all);
+    all
+}
+
+fn add_fields(section: &'static Section, path: &[&'static str], all: &mut Vec<Known>) {
+    for entry in section.entries {
+        let names = [path, &[entry.name]].concat();
+        all.push(Known { names: names.clone(), entry, variants: Vec::new() });
+
+        match entry.inner().filter(|_| !entry.form.contains("list") && !entry.form.contains("map")) {
+            Some(inner) if inner.kind == Kind::Struct => add_fields(inner, &names, all),
+            Some(inner) => inner.entries.iter().for_each(|variant| add_variant(variant, &names, all)),
+            None => {}
+        }
+    }
+}
+
+fn add_variant(variant: &Entry, path: &[&'static str], all: &mut Vec<Known>) {
+    let fields = variant.inner().filter(|inner| inner.kind == Kind::Struct);
+    for entry in fields.into_iter().flat_map(|fields| fields.entries) {
+        let names = [path, &[entry.name]].concat();
+        match all.iter_mut().find(|known| known.names == names) {
+            Some(known) => known.variants.push(variant.name),
+            None => all.push(Known { names, entry, variants: vec![variant.name] }),
+        }
+    }
+}
+
+/// The field with this whole path, or else the only one whose path ends so.
+fn ending_with(end: &[&str]) -> Result<Known, String> {
+    let mut fitting = all_known();
+    let is_whole = fitting.iter().any(|known| known.names == end);
+    fitting.retain(|known| if is_whole { known.names == end } else { known.names.ends_with(end) });
+
+    match fitting.len() {
+        1 => Ok(fitting.remove(0)),
+        0 => Err(format!("there is no field `{}`\nhelp: {}", end.join("."), help(end[end.len() - 1]))),
+        _ => Err(format!("`{}` is ambiguous\nhelp: write {}", end.join("."), either(&fitting))),
+    }
+}
+
+/// What may be meant by a path that ends with this name.
+fn help(name: &str) -> String {
+    let mut similar = all_known();
+    let names = Vec::from_iter(similar.iter().map(|known| known.entry.name));
+    let is_known = names.contains(&name);
+    let near = if is_known { vec![name] } else { meant(name, &names, false) };
+    similar.retain(|known| near.contains(&known.entry.name));
+
+    let in_items = homes(Language::Scenario, name);
+    if let Some(words) = other_way("network", name).filter(|_| !is_known) {
+        words.into()
+    } else if let Some(home) = in_items.first().filter(|_| !is_known) {
+        format!("`{name}` belongs {home}; name its item, as in 'faults[0].at' or 'faults[0].do.rate'")
+    } else if !similar.is_empty() {
+        format!("did you mean {}?", either(&similar))
+    } else {
+        let all = "`squall list --vocabulary cluster` has fields, and so do `raft`, `network` and `clients`";
+        Defence::named(name).map_or(all.into(), |defence| defence.help())
+    }
+}
+
+fn either(fields: &[Known]) -> String {
+    Vec::from_iter(fields.iter().map(|known| format!("`{}`", known.names.join(".")))).join(" or ")
+}
