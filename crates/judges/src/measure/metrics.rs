@@ -21,6 +21,7 @@ use super::pre_votes::PreVotes;
 use super::service::{Account, Failing, Log, NOTICEABLE_WAIT, Served};
 use super::standstills::{Standstill, Standstills};
 use super::tenures::Tenures;
+use super::utilisation::{Processors, Utilisation};
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
@@ -64,6 +65,7 @@ pub struct Metrics {
     standstill_threshold: Duration,
     breakers: EachBreaker,
     inboxes: Inboxes,
+    processors: Processors,
     laggards: Laggards,
     pub(crate) lags: Lags,
     /// The members as leaders had them, and from when on.
@@ -104,6 +106,7 @@ impl Metrics {
             standstill_threshold: threshold,
             breakers: EachBreaker::default(),
             inboxes: Inboxes::new(plan),
+            processors: Processors::new(plan),
             laggards: Laggards::new(plan),
             lags: Lags::new(plan),
             memberships: vec![(Time::ZERO, plan.cluster.members())],
@@ -189,6 +192,12 @@ impl Metrics {
     /// When an altered or forged message was first accepted.
     pub fn first_believed(&self) -> Believed {
         self.first_believed
+    }
+
+    /// How busy the busiest node was in a run that ended at `end`; none if messages cost nothing.
+    #[doc(hidden)]
+    pub fn utilisation(&self, end: Time) -> Option<Utilisation> {
+        self.processors.utilisation(end)
     }
 
     /// The service in a run that ended at `end`.
@@ -369,6 +378,7 @@ impl Metrics {
             self.forged = Some(record.id);
         }
         if self.inboxes.exist() {
+            self.processors.take(&record.apart());
             self.inboxes.take(&record.apart());
         }
     }
@@ -412,6 +422,7 @@ impl Metrics {
         self.note_progress(record);
         self.breakers.take(record);
         self.faults.take(record);
+        self.processors.take(record);
         self.acts.take(record, &self.places);
         self.ledger.take(record);
         self.tenures.take(record);

@@ -38,3 +38,4 @@ pub(crate) mod standstills;
 pub(crate) mod statistics;
 mod tenures;
 pub(crate) mod timeline;
+pub(crate) mod utilisation;

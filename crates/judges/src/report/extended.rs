@@ -14,6 +14,7 @@ use crate::measure::orders::Order;
 use crate::measure::service::{
     ClientOutage, ComparableService, GroupService, ServiceFigures, ServiceOverTime, Window,
 };
+use crate::measure::utilisation::Utilisation;
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
 use squall_core::replica::{Hidden, Members};
@@ -61,6 +62,13 @@ pub struct ExtendedReport {
     /// The load and the latency in each part of the run.
     #[doc(hidden)]
     pub over_time: ServiceOverTime,
+    /// How busy the busiest node was; none if messages cost nothing.
+    #[doc(hidden)]
+    pub utilisation: Option<Utilisation>,
+    /// About how many operations a second would saturate it. That takes further runs, so it is none until
+    /// set.
+    #[doc(hidden)]
+    pub capacity: Option<u64>,
     /// The calls that led to the software's first panic, if it has named them.
     #[doc(hidden)]
     pub traceback: Option<String>,
@@ -92,6 +100,8 @@ impl ExtendedReport {
             clients: account.figures(),
             client_outages: account.outages(),
             over_time: account.over_time(),
+            utilisation: metrics.utilisation(end),
+            capacity: None,
             election_record,
             comparable: Some(account.comparable_since(plan, &report.faults, compared_from)),
             groups: account.group_services(plan),
@@ -277,6 +287,8 @@ impl From<Report> for ExtendedReport {
             traceback: None,
             has_early_acknowledgement: false,
             over_time: ServiceOverTime::default(),
+            utilisation: None,
+            capacity: None,
             groups: Vec::new(),
             blames: Vec::new(),
             lag_blames: Vec::new(),

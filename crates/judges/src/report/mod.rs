@@ -54,9 +54,11 @@ pub use crate::measure::snapshot_transfer::SnapshotTransfer;
 pub use crate::measure::standstills::{Standstill, StandstillSums};
 pub use crate::measure::statistics::Summary;
 pub use crate::measure::timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};
+#[doc(hidden)]
+pub use crate::measure::utilisation::Utilisation;
 pub use crate::words::command_line::{option_of_other, shell_word, with_other};
 #[doc(hidden)]
-pub use crate::words::invocation::{Invocation, option_for, program_for};
+pub use crate::words::invocation::{Invocation, arguments_for, note_edited, option_for, program_for};
 pub use crate::words::links::kept_apart;
 #[doc(hidden)]
 pub use crate::words::{format, parameters};

@@ -22,8 +22,7 @@ use crate::measure::service::Served;
 use crate::measure::standstills::{Standstill, StandstillSums};
 use crate::measure::statistics::Summary;
 use crate::measure::timeline::Timelines;
-use crate::words::command_line::shell_word;
-use crate::words::invocation::{Invocation, option_for, program_for};
+use crate::words::invocation::{Invocation, arguments_for, option_for, program_for};
 use crate::words::{format, parameters};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
@@ -265,7 +264,7 @@ impl Report {
         Some(format!(
             "{} {subcommand} {} --seed {}{}{events}",
             program_for(self.implementation),
-            shell_word(file),
+            arguments_for(file),
             self.seed,
             option_for(self.implementation)
         ))

@@ -3,10 +3,14 @@
 use super::command_line::{option_of_other, shell_word};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
+use std::collections::BTreeMap;
 use std::num::NonZeroU64;
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 static OF_PROCESS: OnceLock<Invocation> = OnceLock::new();
+
+/// The arguments that give each scenario which the command line has edited, by the name in its reports.
+static EDITED: Mutex<BTreeMap<String, String>> = Mutex::new(BTreeMap::new());
 
 /// How the user has called this process. It affects only the text of commands.
 #[derive(Clone, Debug, Default)]
@@ -46,4 +50,15 @@ pub fn option_for(implementation: Implementation) -> String {
     } else {
         option_of_other(implementation)
     }
+}
+
+/// Notes that the scenario of this name is not a file as it stands, but what these `arguments` make of one.
+pub fn note_edited(name: String, arguments: String) {
+    EDITED.lock().unwrap_or_else(PoisonError::into_inner).insert(name, arguments);
+}
+
+/// The arguments of a command that give the scenario of this name: its file, and any `--set`.
+pub fn arguments_for(name: &str) -> String {
+    let edited = EDITED.lock().unwrap_or_else(PoisonError::into_inner);
+    edited.get(name).cloned().unwrap_or_else(|| shell_word(name))
 }
