@@ -3,6 +3,7 @@
 use super::page::{Block, Form, Grid, TITLE};
 use anstyle::Style;
 use squall_judges::report::format::wrap;
+use std::ops::Range;
 use tabled::builder::Builder;
 use tabled::settings::object::Cell;
 use tabled::settings::peaker::Priority;
@@ -13,11 +14,11 @@ use tabled::settings::{Alignment, Color, Padding, Width, object::Columns};
 /// Maximum width of prose.
 const PROSE: usize = 100;
 
+/// It stands for a blank at which no line is broken. No argument of a program can contain it.
+const GLUE: &str = "\0";
+
 /// Wraps prose, but leaves each command with arguments on one line and as it is, so that it can be pasted.
 fn wrap_around_commands(text: &str, width: usize) -> String {
-    // No argument of a program can contain this character.
-    const GLUE: &str = "\0";
-
     let mut glued = String::new();
     let mut rest = text;
     while let Some(start) = rest.find("`squall ") {
@@ -104,7 +105,26 @@ impl Form<'_> {
         format!("\n{}{more}\n", self.styled(TITLE, title))
     }
 
+    /// Whether a table has room without breaking a word or a number.
+    pub(super) fn fits(&self, grid: &Grid) -> bool {
+        widths(grid, self.room()).iter().sum::<usize>() + GAP * grid.columns().saturating_sub(1)
+            <= self.room()
+    }
+
+    /// The columns of numbers that don't fit go into a further table, with the same labels.
     fn table(&self, grid: &Grid) -> String {
+        let labels = grid.right.first().copied().unwrap_or(grid.columns());
+        let without = |columns: Range<usize>| grid.clone().without(&Vec::from_iter(columns));
+        let mut ends = (labels + 1..grid.columns()).rev().filter(|_| !self.fits(grid));
+        match ends.find(|end| self.fits(&without(*end..grid.columns()))) {
+            Some(end) => {
+                self.one_table(&without(end..grid.columns())) + "\n" + &self.table(&without(labels..end))
+            }
+            None => self.one_table(grid),
+        }
+    }
+
+    fn one_table(&self, grid: &Grid) -> String {
         let mut builder = Builder::default();
         let columns = grid.columns();
         let widths = widths(grid, self.room());
@@ -146,16 +166,22 @@ fn fitted(cell: &str, width: usize) -> String {
     if cell.lines().all(|line| line.chars().count() <= width) {
         return cell.to_owned();
     }
-    let wrapped: Vec<String> = cell.lines().map(|line| wrap(line, width)).collect();
+    let wrapped: Vec<String> =
+        cell.lines().map(|line| wrap(&glued(line), width).replace(GLUE, " ")).collect();
     let lines = wrapped.iter().flat_map(|lines| lines.lines());
     lines.flat_map(|line| broken(line, width)).collect::<Vec<_>>().join("\n")
 }
 
-/// A word in pieces of at most `width` characters, broken after a hyphen or underscore if there is one.
+/// A text in which each number keeps its signs.
+fn glued(text: &str) -> String {
+    text.replace(" %", &format!("{GLUE}%")).replace("≥ ", &format!("≥{GLUE}"))
+}
+
+/// A word in pieces of at most `width` characters, broken after any hyphen, underscore or dot.
 fn broken(word: &str, width: usize) -> Vec<&str> {
     let (mut pieces, mut rest) = (Vec::new(), word);
     while let Some((end, _)) = rest.char_indices().nth(width.max(1)) {
-        let joint = rest[..end].rfind(['-', '_']).map(|at| at + 1);
+        let joint = rest[..end].rfind(['-', '_']).or_else(|| rest[..end].rfind('.')).map(|at| at + 1);
         let (piece, more) = rest.split_at(joint.unwrap_or(end));
         pieces.push(piece);
         rest = more;
@@ -170,7 +196,10 @@ fn widths(grid: &Grid, room: usize) -> Vec<usize> {
     let columns = grid.columns();
     let longest = |column: usize, pieces: fn(&str) -> Vec<&str>| {
         let cells = grid.rows.iter().filter_map(|row| row.get(column));
-        cells.flat_map(|cell| pieces(cell)).map(|piece| piece.chars().count()).max().unwrap_or(0)
+        cells
+            .filter_map(|cell| pieces(&glued(cell)).iter().map(|piece| piece.chars().count()).max())
+            .max()
+            .unwrap_or(0)
     };
     let lines = |column| longest(column, |cell| cell.lines().collect());
     let words = |column| longest(column, |cell| cell.split_whitespace().collect()).min(LONG_WORD);
@@ -208,6 +237,15 @@ mod tests {
             let long = title(&[reason; 4].join(" "));
             assert!(long.lines().all(|line| line.len() <= 80) && long.lines().count() == 3, "{long}");
         }
+    }
+
+    #[test]
+    fn a_table_that_is_too_wide_is_divided_and_breaks_no_number() {
+        let mut grid = Grid::with_head(["unfinished"; 12]).numbers(1..12);
+        grid.rows.push(vec!["12,345.67 %".into(); 12]);
+        let text = FORM.table(&grid);
+        assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+        assert_eq!(["unfinished", "12,345.67 %"].map(|cell| text.matches(cell).count()), [14, 14], "{text}");
     }
 
     #[test]
