@@ -70,7 +70,8 @@ pub(super) fn failover_line(record: &ElectionRecord) -> Option<String> {
     }
 
     if counts.failovers > 1 {
-        line += &format!("; longest of {} ({})", count(counts.failovers), reasons_line(&counts)?);
+        let rank = if longest.is_unfinished() { "last" } else { "longest" };
+        line += &format!("; {rank} of {} ({})", count(counts.failovers), reasons_line(&counts)?);
     } else if longest.reason != ElectionReason::Failure {
         line += &format!("; {}", reason(longest));
     }
