@@ -1,9 +1,10 @@
-//! Checks the conclusions of `squall fuzz SCENARIO` against further runs, for drawn scenarios.
+//! Checks the conclusions of reports against further runs, for drawn scenarios.
 //!
 //! usage: cargo test --release --bench calibration -- CHECK [FIRST [COUNT]]
 //!
-//! The checks are `table`, `loads`, `sound`, `plans`, `harms` and `false-alarms`.
+//! The checks are `table`, `loads`, `sound`, `plans`, `harms`, `false-alarms` and `capacity`.
 
+mod capacity;
 mod gate;
 mod loads;
 mod mutations;
@@ -27,6 +28,7 @@ fn main() {
 
     match arguments.first().map(String::as_str) {
         Some("loads") => loads::measure(first.unwrap_or(15_000), count.unwrap_or(5)),
+        Some("capacity") => capacity::measure(first.unwrap_or(20_000), count.unwrap_or(20)),
         Some("sound") => sound::measure(first.unwrap_or(11_000), count.unwrap_or(40)),
         Some("plans") => plans::measure(first.unwrap_or(7_000), count.unwrap_or(30)),
         Some("harms") => {

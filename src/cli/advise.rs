@@ -4,6 +4,7 @@
 
 use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
+use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
 use crate::advise::{Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search};
 use crate::experiment::{Runner, run_trial};
@@ -19,7 +20,7 @@ use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::plan::System;
 use squall_judges::report::format::{count, counted};
-use squall_judges::report::{Host, option_for, program_for, shell_word, with_other};
+use squall_judges::report::{Host, arguments_for, option_for, program_for, with_other};
 use std::ops::Range;
 use std::path::PathBuf;
 
@@ -31,6 +32,8 @@ pub(super) struct Arguments {
     /// A scenario: a file, or a name that comes with Squall.
     #[arg(value_name = "FILE")]
     file: PathBuf,
+    #[command(flatten)]
+    _set: Set,
     #[command(flatten)]
     chosen: Chosen,
     #[command(flatten)]
@@ -279,7 +282,7 @@ fn failure(reason: NoAdvice, file: &str, implementation: Implementation) -> Fail
              help: fix the cluster's links, disks or options first; `{} explain {}{}` shows why there \
              is no leader",
             program_for(implementation),
-            shell_word(file),
+            arguments_for(file),
             option_for(implementation)
         )),
     }

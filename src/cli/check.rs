@@ -3,6 +3,7 @@
 use super::implementation::{Whose, pointless};
 use super::inputs::{beside, language_of, text_of, understand};
 use super::options::Printed;
+use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
 use crate::catalogue::names::ANY;
 use crate::catalogue::patterns::expand;
@@ -20,6 +21,8 @@ pub(super) struct Arguments {
     /// Files of scenarios, profiles and studies, or patterns in quotes such as 'scenarios/**/*.ron'.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
+    #[command(flatten)]
+    _set: Set,
     #[command(flatten)]
     whose: Whose,
     #[command(flatten)]

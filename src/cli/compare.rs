@@ -3,6 +3,7 @@
 use super::implementation::{of_argument, one_of_some};
 use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
+use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
 use crate::compare::{self, Work};
 use crate::files;
@@ -23,6 +24,8 @@ pub(super) struct Arguments {
     /// Scenario files, or patterns in quotes. The implementation named in them is ignored.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
+    #[command(flatten)]
+    set: Set,
     /// Two or more implementations, separated by commas: Squall, RaftRs, OmniPaxos; by default all that this
     /// build has. Each is compared with the first.
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = one_of_some)]
@@ -106,7 +109,7 @@ fn command(arguments: &Arguments, implementations: &[Implementation], seeds: Opt
     let files = arguments.files.iter().map(|file| shell_word(&file.display().to_string()));
     let names: Vec<&str> = implementations.iter().map(|it| it.name()).collect();
     let seeds = seeds.map_or(String::new(), |seeds| format!(" --seeds {}..{}", seeds.start, seeds.end));
-    let files = files.collect::<Vec<_>>().join(" ");
+    let files = files.collect::<Vec<_>>().join(" ") + &arguments.set.options();
     // Guests come last in the order, and their program runs the others too.
     let program = program_for(implementations.iter().max().copied().unwrap_or_default());
 

@@ -55,7 +55,7 @@ impl Scenario {
                 path.display()
             ));
         }
-        Ok(Self { path: path.to_owned(), plan })
+        Ok(Self::new(path.to_owned(), plan, Vec::new()))
     }
 
     /// Reads scenarios for the given implementation, or their own, and prints all errors. Invalid inputs are
@@ -155,7 +155,7 @@ pub(super) fn either(name: &Path, whose: Whose, output: &Output) -> Result<Meant
 
 /// Whether a name that may stand for a scenario stands for a profile.
 pub(super) fn is_profile(name: &Path, output: &Output) -> bool {
-    let text = text_of(name, &[Language::Scenario], output);
+    let text = written_text(name, &[Language::Scenario], output);
     text.is_ok_and(|text| scenario::language(&text) == Some(Language::Profile))
 }
 
@@ -224,8 +224,14 @@ pub(super) fn understand<T>(
     Ok((meant, text))
 }
 
-/// The text of a file, or of the shipped file of this name.
+/// The text of a file, or of the shipped file of this name, with the values of `--set`.
 pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Result<Arc<str>, Unread> {
+    let text = written_text(path, wanted, output)?;
+    Ok(output.set.applied_to(&text, path)?.map_or(text, Arc::from))
+}
+
+/// The same as it is written.
+pub(super) fn written_text(path: &Path, wanted: &[Language], output: &Output) -> Result<Arc<str>, Unread> {
     if let Some(shipped) = called(path, wanted)? {
         if built_in::inside(path).is_some() {
             // A command in the wrong folder must not seem to have run the user's files.
@@ -247,7 +253,7 @@ pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Resu
 /// The language of a file, judged by its folder, or by its text.
 pub(super) fn language_of(path: &Path, output: &Output) -> Language {
     let stands_in = |name: &str| path.parent().is_some_and(|folder| folder.ends_with(name));
-    let by_text = || scenario::language(&text_of(path, &ANY, output).ok()?);
+    let by_text = || scenario::language(&written_text(path, &ANY, output).ok()?);
     match called(path, &ANY) {
         Ok(Some(shipped)) => shipped.language,
         _ if stands_in("profiles") => Language::Profile,

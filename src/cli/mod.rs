@@ -44,6 +44,7 @@ mod score;
 mod second_process;
 mod shrink;
 mod study;
+mod what_if;
 
 use crate::ci::{Invalid, as_text};
 use crate::files::uses::Refusal;
@@ -306,8 +307,9 @@ pub fn main() -> ExitCode {
     hand_over::prepare();
     squall_fuzzer::runner::on_impossible_effect(process::refuse_adapter);
     let matches = overview::grouped(Arguments::command()).try_get_matches().inspect(invocation::install);
-    let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
-        Ok(arguments) => arguments,
+    let read = |matches| Ok((Arguments::from_arg_matches(&matches)?, what_if::Set::of(&matches)));
+    let (arguments, set) = match matches.and_then(read) {
+        Ok(read) => read,
         Err(error) => return explain(error),
     };
     crate::files::remove_unfinished_when_interrupted();
@@ -319,7 +321,7 @@ pub fn main() -> ExitCode {
         squall_process::remember_answers();
     }
 
-    let output = Output::new(arguments.color);
+    let output = Output::new(arguments.color, set);
     let result = match &arguments.command {
         Command::Run(arguments) => run::run(arguments, &output),
         Command::Fuzz(arguments) => fuzz::fuzz(arguments, &output),

@@ -1,6 +1,7 @@
 //! Standard output and standard error.
 
 use super::options::Form as Printed;
+use super::what_if::Set;
 use super::{Color, Failure, Status, answer};
 use crate::ci::{Annotations, as_text};
 use crate::files::seal::sealed;
@@ -21,6 +22,8 @@ pub(super) struct Output {
     choice: ColorChoice,
     pub(super) annotations: Annotations,
     pub(super) files: Files,
+    /// The edits of each scenario that is read.
+    pub(super) set: Set,
 }
 
 /// Minimum and maximum width of a report on a terminal: tables need the one, longer lines are hard to read.
@@ -30,7 +33,7 @@ const WIDTHS: (usize, usize) = (80, 120);
 pub(super) const AN_ERROR: &str = "see the error";
 
 impl Output {
-    pub(super) fn new(color: Color) -> Self {
+    pub(super) fn new(color: Color, set: Set) -> Self {
         let choice = match color {
             Color::Auto => ColorChoice::Auto,
             Color::Always => ColorChoice::Always,
@@ -39,7 +42,7 @@ impl Output {
         if choice == ColorChoice::Never {
             Progress::forbid_escape_codes();
         }
-        Self { choice, annotations: Annotations::new(), files: Files::new() }
+        Self { choice, annotations: Annotations::new(), files: Files::new(), set }
     }
 
     /// Prints a result.
@@ -77,7 +80,12 @@ impl Output {
 
     /// Prints and annotates a warning about the text of a file.
     pub(super) fn warn(&self, file: &str, text: &str, warning: &Warning) {
-        self.diagnose(&warning.render_to(self.width_of_diagnostics(), file, text, self.has_colour()));
+        self.diagnose(&warning.render_to(
+            self.width_of_diagnostics(),
+            &self.edited(file),
+            text,
+            self.has_colour(),
+        ));
         self.annotations.warning(file, text, warning);
     }
 
@@ -85,7 +93,7 @@ impl Output {
     pub(super) fn reject(&self, file: &str, text: &str, errors: &Errors) -> Failure {
         self.annotations.errors(file, text, errors);
         let message = errors.problems().first().map_or("", |first| first.message()).to_owned();
-        let text = errors.render_to(self.width_of_diagnostics(), file, text, self.has_colour());
+        let text = errors.render_to(self.width_of_diagnostics(), &self.edited(file), text, self.has_colour());
         Failure::BadInput { message, text }
     }
 
@@ -95,6 +103,11 @@ impl Output {
             self.error(&format_args!("error: {trouble:#}"));
         }
         if troubles.is_empty() { status } else { status.worst(Status::Failed) }
+    }
+
+    /// What diagnostics call a file. Their lines and columns are those after `--set`.
+    fn edited(&self, file: &str) -> String {
+        format!("{file}{}", self.set.options())
     }
 
     /// Whether diagnostics have colour.

@@ -2,6 +2,7 @@
 
 use super::implementation::Whose;
 use super::inputs::Scenario;
+use super::what_if::Set;
 use super::{Failure, Output, Status};
 use crate::play_server::Server;
 use anyhow::Context;
@@ -13,11 +14,14 @@ use std::process::{Command, Stdio};
 
 /// Arguments of `squall play`.
 #[derive(Debug, clap::Args)]
+#[command(mut_arg("set", |option| option.requires("scenario")))]
 pub(super) struct Arguments {
     /// The scenario to begin with: a file, the name of one that comes with Squall, or a link copied from the
     /// page. By default five idle nodes.
     #[arg(value_name = "FILE")]
     scenario: Option<PathBuf>,
+    #[command(flatten)]
+    _set: Set,
     #[command(flatten)]
     whose: Whose,
     /// Print the address without opening a browser.

@@ -3,6 +3,7 @@
 use super::implementation::Whose;
 use super::numbers::between;
 use super::options::{Chosen, Jobs, Printed, noting};
+use super::what_if::Set;
 use super::{Failure, Output, Status, answer, inputs};
 use crate::score::overlapping_faults;
 use crate::score::tally::{self, Tally};
@@ -21,10 +22,13 @@ Examples:
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 #[command(mut_arg("seeds", noting("By default 0..200")))]
+#[command(mut_arg("set", |option| option.requires("file")))]
 pub(super) struct Arguments {
     /// A scenario or a profile. Without it each seed draws a short scenario with three to five faults.
     #[arg(value_name = "FILE")]
     file: Option<PathBuf>,
+    #[command(flatten)]
+    _set: Set,
     #[command(flatten)]
     chosen: Chosen,
     /// Count only the outages during which at least this many faults or storms were active.

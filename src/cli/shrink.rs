@@ -2,9 +2,10 @@
 //! same failure.
 
 use super::implementation::Whose;
-use super::inputs::{language_of, one_run, text_of};
+use super::inputs::{language_of, one_run, written_text};
 use super::numbers::{positive, whole};
 use super::options::{Chosen, Drawing, Jobs};
+use super::what_if::Set;
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
@@ -17,7 +18,7 @@ use squall_fuzzer::fuzz::{Shrink, Shrunk};
 use squall_fuzzer::runner;
 use squall_fuzzer::runner::shrunk;
 use squall_judges::report::format::{counted, short};
-use squall_judges::report::{program_for, shell_word};
+use squall_judges::report::{arguments_for, program_for};
 use squall_language::adapters::command_in;
 use squall_language::scenario::vocabulary::Language;
 use squall_logs::printable;
@@ -33,6 +34,8 @@ pub(super) struct Given {
     /// A scenario, or a profile together with --seed. Give a file, or a name from `squall list`.
     #[arg(value_name = "FILE")]
     pub(super) file: PathBuf,
+    #[command(flatten)]
+    _set: Set,
     #[command(flatten)]
     pub(super) chosen: Chosen,
     #[command(flatten)]
@@ -66,7 +69,7 @@ impl Given {
         let is_drawn = language_of(&self.file, output) == Language::Profile;
         let command = if is_drawn { "fuzz" } else { "run" };
         let program = program_for(self.whose.implementation.unwrap_or_default());
-        format!("{program} {command} {}{} --seeds 0..1000", shell_word(&name), self.whose.option())
+        format!("{program} {command} {}{} --seeds 0..1000", arguments_for(&name), self.whose.option())
     }
 }
 
@@ -215,5 +218,5 @@ fn size(script: &Plan) -> String {
 /// Whether the file was written by `squall shrink`, so that it can be shrunk further in place.
 fn is_gone_on_with(file: &Path, out: &Path, output: &Output) -> bool {
     is_same_file(file, out)
-        && text_of(file, &ANY, output).is_ok_and(|text| text.starts_with(shrunk::BEGINNING))
+        && written_text(file, &ANY, output).is_ok_and(|text| text.starts_with(shrunk::BEGINNING))
 }

@@ -11,7 +11,7 @@ use crate::files::reports::FORMS;
 use crate::files::uses::refuse_unwritable;
 use crate::stopwatch::Stopwatch;
 use crate::study_results::folder::{self, Held, NotTaken};
-use crate::study_results::{Results, Work, csv, html, json, markdown, render};
+use crate::study_results::{Results, Work, csv, html, json, markdown, render, screen};
 use squall_core::plan::{Implementation, Study};
 use squall_judges::report::format::counted;
 use squall_judges::report::{Host, program_for, shell_word};
@@ -44,6 +44,9 @@ pub(super) struct Arguments {
     /// No progress, and nothing on standard error but errors and warnings.
     #[arg(long, short)]
     quiet: bool,
+    /// Print a table for each quantity, not only the summary.
+    #[arg(long)]
+    full: bool,
 }
 
 impl Arguments {
@@ -161,7 +164,8 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
 
 fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output) -> anyhow::Result<()> {
     match arguments.printed.form {
-        Form::Text => output.print(render(results, &output.form())),
+        Form::Text if arguments.full => output.print(render(results, &output.form())),
+        Form::Text => output.print(screen(results, &output.form())),
         Form::Csv => output.print(csv(results)),
         Form::Markdown => output.print(markdown(results)),
         Form::Html => output.print(html(results)),

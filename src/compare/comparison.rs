@@ -6,7 +6,7 @@ use crate::render::batch::Lacking;
 use crate::render::json::as_text;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
-use squall_judges::report::{Report, RunVerdict, program_for, shell_word};
+use squall_judges::report::{Report, RunVerdict, arguments_for, program_for, shell_word};
 use std::collections::BTreeMap;
 
 /// The figures that are compared.
@@ -37,7 +37,7 @@ impl Ran {
         let file = report.file.as_ref().filter(|_| report.failed());
         let replay = file.map(|file| {
             let program = program_for(report.implementation);
-            let file = shell_word(file);
+            let file = arguments_for(file);
             let seed = report.seed;
             let name = shell_word(report.implementation.name());
             // The file may name another implementation.

@@ -107,7 +107,7 @@ impl Change {
         self.metric == time && self.values.difference.abs() > NOTICEABLE_WAIT.nanos() as f64
     }
 
-    pub(super) fn is_notable(&self) -> bool {
+    pub(crate) fn is_notable(&self) -> bool {
         let is_availability = self.metric.unit == Unit::Share && self.metric.wish == Wish::More;
         let old = if is_availability { WHOLE - self.values.old } else { self.values.old };
         self.shows() && (self.values.regressed || self.values.difference.abs() > NOTABLE * old)

@@ -94,6 +94,12 @@ pub(crate) const MESSAGES: Metric = metric("messages", Count, Less, |run| {
     Some(run.traffic?.frames_sent.saturating_add(run.traffic?.client_frames_sent))
 });
 
+/// The cold start in a study, whose trials may end without a leader.
+pub(crate) const FIRST_ELECTION: Metric = metric("first election", Time, Less, |_| None);
+
+/// It ranks nothing: a node that serves more is busier.
+pub(crate) const BUSY: Metric = metric("utilisation", Share, Neither, |run| run.busy);
+
 /// Whether clients were served. This decides which of two variants is better.
 pub(crate) const SERVICE: &[Metric] =
     &[DOWNTIME, MEAN_WAIT, LONGEST_OUTAGE, CLIENT_AVAILABILITY, TIME_WITH_SERVICE, THROUGHPUT];
@@ -155,7 +161,7 @@ impl Metric {
     }
 
     pub(crate) fn named(name: &str) -> Option<Self> {
-        Self::all().chain(CONTEXT).find(|metric| metric.name == name)
+        Self::all().chain(CONTEXT).chain([BUSY]).find(|metric| metric.name == name)
     }
 
     /// Its name in a table without definitions.
@@ -175,7 +181,7 @@ impl Metric {
 
     /// The metric that says whether a run ended too early for this one, which is then only a lower bound.
     pub(crate) fn cut_off_by(self) -> Option<Self> {
-        if [FAILOVER, TIME_TO_DETECT, TIME_TO_ELECT, ROUNDS].contains(&self) {
+        if [FIRST_ELECTION, FAILOVER, TIME_TO_DETECT, TIME_TO_ELECT, ROUNDS].contains(&self) {
             return Some(UNFINISHED_FAILOVERS);
         }
         (self == RECOVERY).then_some(NOT_RECOVERED)

@@ -9,6 +9,7 @@
 //! and no renderer.
 
 mod budget;
+mod capacity;
 mod change;
 mod comparison;
 mod elections;
@@ -23,6 +24,7 @@ mod values;
 mod yardstick;
 
 pub(crate) use budget::{Budget, cost};
+pub(crate) use capacity::{capacity, offered_rate};
 pub(crate) use change::{Change, serves_much_less, waits_longer};
 pub(crate) use comparison::{Comparison, NewFailure};
 pub(crate) use elections::{ElectionCounts, ElectionFigures};

@@ -50,6 +50,8 @@ pub(crate) struct Trial {
     /// Total time for which members lagged.
     pub(crate) lagging: u64,
     pub(crate) traffic: Option<Traffic>,
+    /// The utilisation of the busiest node, in parts per billion.
+    pub(crate) busy: Option<u64>,
     /// Number of faults that the run was spared, although a real cluster would have met them.
     pub(crate) dodged: u64,
     /// The events that it took to get these facts, where a budget counts them.
@@ -114,6 +116,7 @@ impl Trial {
             leaderless: report.time_without_leader().nanos(),
             election_figures: Some(ElectionFigures::of(report)),
             comparable: Comparable::of(report),
+            busy: report.utilisation.map(|busy| busy.mean_ppb),
             ..Self::new(report, &report.clients)
         }
     }

@@ -3,6 +3,7 @@
 use super::periods::{self, Kind, total};
 use super::stories::Story;
 use crate::experiment::Budget;
+use crate::experiment::{capacity, offered_rate};
 use crate::remedy::propose::overload::suggests_retry_storm;
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
@@ -39,6 +40,15 @@ pub(super) struct Proofs {
     pub(super) without_obstacle: Option<Tried>,
     /// Set if a run without retries shows that they sustained the harm.
     pub(super) retry_storm: Option<RetryStorm>,
+    /// Set if the steady load alone overloads the cluster.
+    pub(super) excess: Option<Excess>,
+}
+
+/// The operations a second that clients offer, and the fewer that the cluster serves.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Excess {
+    pub(super) offered: u64,
+    pub(super) capacity: u64,
 }
 
 /// A period of overload of which more than half goes if clients never retry.
@@ -70,6 +80,7 @@ impl Proofs {
             also_needed: Vec::new(),
             without_obstacle: None,
             retry_storm: None,
+            excess: None,
         }
     }
 
@@ -208,9 +219,18 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// Repeats the run with clients that never retry, if the story has the signs of a retry storm.
+    /// Repeats the run with clients that never retry, if the story has the signs of a retry storm and the
+    /// steady load fits.
     fn remove_retries(&mut self, plan: &Plan, report: &Report, story: &Story<'_>, share: Share<'_>) {
         let Some(period) = story.longest().iter().max_by_key(|period| period.length()) else { return };
+        if period.blame.has_lasting_overload()
+            && let Some((offered, capacity)) = offered_rate(plan).zip(capacity(plan))
+            && offered > capacity
+        {
+            self.proofs.excess = Some(Excess { offered, capacity });
+            return;
+        }
+
         let is_wanted = period.laggard().is_none() && suggests_retry_storm(report, period.blame);
         let end_of_run = Time::ZERO + report.simulated;
         if !is_wanted || !share.allows(1, end_of_run) {

@@ -3,7 +3,7 @@
 use super::answer::Answer;
 use super::outage_text::{rerun_line, votes_line};
 use super::periods::{Kind, Period, total};
-use super::proofs::{Proofs, RetryStorm, Tested};
+use super::proofs::{Excess, Proofs, RetryStorm, Tested};
 use super::stories::Story;
 use super::words::{self, lasting, listed};
 use crate::render::figures::lag_extent;
@@ -129,6 +129,17 @@ impl Page<'_> {
                 _ => part.clone(),
             };
             self.paragraph(&format!("Fault {fault}{part}: {result}."), style);
+        }
+
+        if let Some(Excess { offered, capacity }) = proofs.excess {
+            let [offered, capacity, fitting] = [offered, capacity, capacity * 4 / 5].map(count);
+            let rates = format!(
+                "Clients offer {offered} operations/s, but the cluster serves only about {capacity}, even without faults or retries."
+            );
+            self.paragraph(
+                &format!("The steady load exceeds the capacity. {rates} A rate of {fitting} would fit."),
+                GOOD,
+            );
         }
 
         if let Some(RetryStorm { length, remains }) = proofs.retry_storm {

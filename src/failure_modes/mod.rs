@@ -14,9 +14,11 @@ mod plan;
 mod saved;
 mod table;
 mod text;
+mod variants;
 
 pub(crate) use answer::Answer;
 pub(crate) use baseline::Baseline;
 pub(crate) use gate::{Difference, Gate};
 pub(crate) use saved::Saved;
 pub(crate) use table::{Table, condensed};
+pub(crate) use variants::Variants;

@@ -3,8 +3,9 @@
 use super::kinds::Kind;
 use super::together;
 use super::uses::Files;
-use crate::render::batch::{Answer, Batch, NotRun, not_run};
+use crate::render::batch::{Batch, NotRun, SideBySide, not_run};
 use crate::render::links::{Links, sibling};
+use crate::render::page::Block;
 use crate::render::page::{FILED, kind_name};
 use crate::render::{html, json, markdown, run_page, text};
 use anyhow::Context;
@@ -70,14 +71,20 @@ pub(crate) fn write_batch(folder: &Path, name: &Path, batch: &Batch) -> anyhow::
 }
 
 /// Writes a comparison. If a scenario or another file has its name, it gets a number.
-pub(crate) fn write_comparison(folder: &Path, answer: &Answer<'_>, files: &Files) -> anyhow::Result<()> {
-    let (title, blocks) = answer.blocks();
-    let mut forms = vec![
-        ("json", json::versioned(answer) + "\n"),
-        ("md", markdown::page_of(&title, &blocks)),
-        ("html", html::page_of(&title, &blocks)),
-    ];
-    forms.extend(answer.picture().map(|picture| ("svg", picture)));
+pub(crate) fn write_comparison(
+    folder: &Path,
+    (title, blocks): &(String, Vec<Block>),
+    sides: &SideBySide,
+    files: &Files,
+) -> anyhow::Result<()> {
+    let mut forms = vec![("md", markdown::page_of(title, blocks)), ("html", html::page_of(title, blocks))];
+    if let Some(answer) = sides.answer() {
+        forms.push(("json", json::versioned(&answer) + "\n"));
+        forms.extend(answer.picture().map(|picture| ("svg", picture)));
+    } else if let Some(sweep) = &sides.sweep {
+        forms.push(("json", json::versioned(sweep) + "\n"));
+        forms.extend(sweep.picture().map(|picture| ("svg", picture)));
+    }
 
     let is_free = |name: &String| {
         FORMS.iter().all(|form| files.is_free(&folder.join(name).with_extension(form), Kind::of_form(form)))

@@ -18,18 +18,20 @@ mod series;
 mod shares;
 mod side_by_side;
 mod summary;
+pub(crate) mod sweep;
 
 pub(crate) use allowance::Allowance;
 pub(crate) use document::ShortSummary;
 pub use each::OfSeed;
 pub(crate) use not_run::lacking;
 pub use not_run::{Lacking, NotRun, not_run};
-pub(crate) use side_by_side::{Answer, MOST_COMPARED, SideBySide};
+pub(crate) use side_by_side::{MOST_COMPARED, SideBySide};
 
 use super::load::{Course, MOST_RUNS};
 use super::page::{Form, Grid, Page, WIDE};
 use super::text::{idle, verdict_style};
 use super::without_further_facts;
+use crate::experiment::metric::BUSY;
 use crate::experiment::{Metric, Trial};
 use clients::{Groups, Lost};
 use each::Further;
@@ -246,6 +248,9 @@ pub struct Batch {
     effects: Vec<Effect>,
     /// The service over time in the first runs.
     courses: Vec<Course>,
+    busy: Series,
+    /// The operations a second that would saturate the cluster, if that is known.
+    pub(crate) capacity: Option<u64>,
     failures: Failures,
     failing: Vec<Figures>,
     first: Option<Box<ExtendedReport>>,
@@ -300,6 +305,7 @@ impl Batch {
         for (series, (metric, _)) in self.series.iter_mut().zip(SUMMARISED) {
             series.add(metric, &run.trial, seed);
         }
+        self.busy.add(BUSY, &run.trial, seed);
         self.elections.add(&run.election_record, seed);
         self.vacant.add(run.spans.iter().map(|(_, length)| Some(length.nanos())), seed);
         self.unsafe_runs += u64::from(!run.trial.broken_rules.is_empty());

@@ -18,7 +18,7 @@ use squall_core::trace::Digest;
 use squall_judges::report::{
     Candidacy, Cause, Counters, Effect, Election, Evidence, Excuse, Expected, ExtendedReport, FaultSpan,
     Group, GroupService, Host, Inbox, Interruption, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode,
-    OneBreaker, Outage, Point, Reached, Report, RunVerdict, StandstillSums, Summary,
+    OneBreaker, Outage, Point, Reached, Report, RunVerdict, StandstillSums, Summary, Utilisation,
 };
 use std::collections::BTreeMap;
 
@@ -210,6 +210,10 @@ struct Run<'a> {
     /// Left out if processing messages takes no time.
     #[serde(skip_serializing_if = "Option::is_none")]
     inboxes: Option<Inboxes<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    utilisation: Option<Utilisation>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    capacity_per_s: Option<u64>,
     /// Left out if none opened.
     #[serde(skip_serializing_if = "<[OneBreaker]>::is_empty")]
     breakers: &'a [OneBreaker],
@@ -420,6 +424,8 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         comparable: Comparable::of(report),
         client_groups: client_groups(report),
         inboxes: report.inboxes.as_ref().map(inboxes),
+        utilisation: report.utilisation,
+        capacity_per_s: report.capacity,
         breakers: &report.breakers,
         coverage: report.coverage.as_ref().map(covered),
         counters: &report.counters,

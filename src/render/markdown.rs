@@ -122,13 +122,14 @@ pub(crate) fn page_of(title: &str, all: &[Block]) -> String {
     format!("{}\n", page.trim_end())
 }
 
-fn blocks(blocks: &[Block]) -> String {
+pub(crate) fn blocks(blocks: &[Block]) -> String {
     let text = |block: &Block| match block {
         Block::Heading(title, more) if more.is_empty() => format!("## {}\n\n", prose(title)),
         Block::Heading(title, more) => format!("## {}\n\n{}.\n\n", prose(title), prose(more)),
         Block::Paragraph(text, style) if [BAD, ODD].contains(style) => format!("**{}**\n\n", prose(text)),
         Block::Paragraph(text, _) => format!("{}\n\n", prose(text)),
         Block::Table(grid) => table(grid),
+        Block::Picture(_, lines) if lines.is_empty() => String::new(),
         Block::Lines(lines) | Block::Picture(_, lines) => fenced(lines),
     };
     blocks.iter().map(text).collect()

@@ -7,7 +7,7 @@ mod coverage;
 mod effects;
 mod expected;
 mod faults;
-mod inboxes;
+pub(super) mod inboxes;
 mod liveness;
 mod outages;
 mod process;

@@ -12,7 +12,7 @@ use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Run;
 use squall_judges::report::format::counted;
-use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, with_other};
+use squall_judges::report::{Effect, ExtendedReport, Interruption, Timeline, arguments_for, with_other};
 use squall_page::Recorder;
 use std::path::Path;
 use std::time::Duration;
@@ -67,9 +67,12 @@ impl<'a> Ran<'a> {
 
         let options = again.options();
         let run = checked.judge(Run::new(&plan).with_options(&options).maybe_observed_by(recorder.as_mut()));
-        let Reported { report, trouble, .. } = checked.report(run, scenario.name(), number);
+        let Reported { mut report, trouble, .. } = checked.report(run, scenario.name(), number);
 
         let is_shown = report.failed() && !wanted.json;
+        if is_shown || is_written || wanted.json {
+            report.capacity = scenario.capacity();
+        }
         Self {
             scenario,
             figures: Figures::of_extended(&report),
@@ -112,7 +115,12 @@ impl<'a> Results<'a> {
             total: Total { not_run: work.skipped(), ..Total::default() },
             unjudged: Vec::new(),
             idle: Vec::new(),
-            side_by_side: SideBySide::default(),
+            side_by_side: SideBySide::new(
+                work.scenarios
+                    .first()
+                    .map_or(String::new(), |first| arguments_for(&first.path.to_string_lossy())),
+                work.scenarios.iter().map(|scenario| scenario.varied.clone()).collect(),
+            ),
             rows: Vec::new(),
             failed: Vec::new(),
             troubles: Vec::new(),
@@ -137,6 +145,9 @@ impl<'a> Results<'a> {
             self.batch_of(scenario).is_some_and(|batch| batch.add_extended(&figures, report.take()));
         self.total.add_run(&figures, is_allowed);
 
+        if self.work.is_varied() {
+            figures.scenario = scenario.name();
+        }
         self.cases.add(&scenario.name(), &figures, wall);
         if figures.failed() && !is_allowed {
             on_failure(&figures);
@@ -176,6 +187,7 @@ impl<'a> Results<'a> {
         let seeds = self.work.seeds.clone()?;
         let (_, batch) = self.batch.get_or_insert_with(|| {
             let mut batch = Batch::new(&scenario.plan, scenario.name(), seeds);
+            batch.capacity = scenario.capacity();
             batch.allowance =
                 self.wanted.allowed_failures.map(|share| Allowance::new(share, self.work.seeds()));
             (scenario, batch)
@@ -195,7 +207,7 @@ impl<'a> Results<'a> {
         if let [first, _, ..] = &self.work.scenarios[..] {
             self.side_by_side.complete(&batch, &scenario.plan, &first.plan);
         }
-        if let Some(folder) = self.wanted.folder {
+        if let Some(folder) = self.wanted.folder.filter(|_| !self.work.is_varied()) {
             self.troubles.extend(write_batch(folder, &scenario.report_name(), &batch).err());
         }
         Some(batch)

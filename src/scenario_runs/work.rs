@@ -2,12 +2,15 @@
 
 use crate::campaign::Group;
 use crate::ci::Invalid;
+use crate::experiment::capacity;
 use crate::render::batch::NotRun;
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::is_standard_input;
+use squall_language::scenario::Assignment;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::PathBuf;
+use std::sync::OnceLock;
 
 /// A scenario that was read.
 #[derive(Debug)]
@@ -15,12 +18,30 @@ pub(crate) struct Scenario {
     /// Its file, or its name if it comes with Squall.
     pub(crate) path: PathBuf,
     pub(crate) plan: Plan,
+    /// The values that `--vary` has given it.
+    pub(crate) varied: Vec<Assignment>,
+    capacity: OnceLock<Option<u64>>,
 }
 
 impl Scenario {
-    /// The file's name.
+    pub(crate) const fn new(path: PathBuf, plan: Plan, varied: Vec<Assignment>) -> Self {
+        Self { path, plan, varied, capacity: OnceLock::new() }
+    }
+
+    /// The file's name, and any values that vary.
     pub(crate) fn name(&self) -> String {
-        self.path.display().to_string()
+        let with = if self.varied.is_empty() { "" } else { " with " };
+        format!("{}{with}{}", self.path.display(), self.values())
+    }
+
+    /// The values that vary, such as `voters=3, rate=100`.
+    pub(crate) fn values(&self) -> String {
+        Vec::from_iter(self.varied.iter().map(Assignment::to_string)).join(", ")
+    }
+
+    /// The operations a second that would saturate its cluster.
+    pub(crate) fn capacity(&self) -> Option<u64> {
+        *self.capacity.get_or_init(|| capacity(&self.plan))
     }
 
     /// The name of its reports: that of its file, or of the scenario if it came through a pipe.
@@ -51,6 +72,11 @@ impl Work {
 
     pub(crate) fn count(&self) -> u64 {
         self.seeds() * self.scenarios.len() as u64
+    }
+
+    /// Whether its scenarios are those of `--vary`.
+    pub(crate) fn is_varied(&self) -> bool {
+        self.scenarios.iter().any(|scenario| !scenario.varied.is_empty())
     }
 
     /// Number of inputs that are not run.
@@ -86,6 +112,7 @@ impl Work {
             *uses.entry(&scenario.plan.name).or_default() += 1;
         }
         let label = |scenario: &Scenario| match uses[scenario.plan.name.as_str()] {
+            _ if !scenario.varied.is_empty() => scenario.values(),
             1 => scenario.plan.name.clone(),
             _ => scenario.name(),
         };

@@ -2,8 +2,9 @@
 
 use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Figures, PERCENTILES, Results};
+use super::summary::opening;
 use crate::render::json::versioned;
-use crate::render::markdown::{literal, prose, table_with};
+use crate::render::markdown::{blocks, literal, prose, table_with};
 use crate::render::times::short_mean;
 use serde::Serialize;
 use squall_core::statistics::Missing;
@@ -100,6 +101,7 @@ pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> Strin
         text += &format!("\n{}\n", prose(&results.about));
     }
     text += &format!("\n{} in each cell.\n", counted(results.trials, "trial"));
+    text += &format!("\n{}\n", blocks(&opening(results)).trim_end());
     if let Some(url) = picture {
         text += &format!("\n![Distribution of the first time below]({url})\n");
     }

@@ -3,6 +3,7 @@
 use super::document::sentence;
 use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Results};
+use super::summary::opening;
 use super::text::{notes, size, table};
 use crate::render::html::{self, Axes, Curve, MOST_CURVES, code, curves};
 use crate::render::times::short_ns;
@@ -22,6 +23,7 @@ pub fn html(results: &Results) -> String {
         h1 { (results.name) }
         p { (size(results)) "." }
         @if !results.about.is_empty() { p { (code(&results.about)) } }
+        (html::blocks(&opening(results)))
         @for note in notes(results) { p.faint { (code(&note)) } }
         @for (place, quantity) in results.quantities() { (section(results, (place, quantity))) }
     };

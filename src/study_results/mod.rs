@@ -11,6 +11,7 @@ mod html;
 mod quantity;
 mod results;
 mod samples;
+mod summary;
 mod text;
 mod work;
 
@@ -22,4 +23,5 @@ pub use quantity::{Kind, Quantity, quantities};
 pub use results::{CellResult, Figures, PERCENTILES, Results};
 pub use samples::{Samples, key, key_with};
 pub use text::render;
+pub(crate) use text::screen;
 pub(crate) use work::Work;

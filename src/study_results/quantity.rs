@@ -58,9 +58,9 @@ pub(super) const TOTAL: &str = "total";
 
 const TERMS: Quantity =
     quantity("terms", Kind::Count, "number of terms with an election, including the new leader's term");
-const SPLIT_VOTES: Quantity =
+pub(super) const SPLIT_VOTES: Quantity =
     quantity("split votes", Kind::Count, "number of terms with several candidates and no winner");
-const FIRST_SPLIT: Quantity =
+pub(super) const FIRST_SPLIT: Quantity =
     quantity("first term split", Kind::YesNo, "whether the first term had several candidates and no winner");
 const LONE_LOSERS: Quantity =
     quantity("lone losers", Kind::Count, "number of terms whose only candidate lost");
@@ -146,6 +146,8 @@ const AVAILABILITY: &[Quantity] = &[
     of_metric(metric::ENDS_IN_OUTAGE, "1 if the run ended before its last outage did"),
     of_metric(metric::UNFINISHED_FAILOVERS, "1 if the run ended before a lost leader was replaced"),
     of_metric(metric::LAST_TRIGGER, "when the last fault began that waits for an event; 0 without any"),
+    of_metric(metric::TAIL_LATENCY, "99th percentile of the operations that succeeded"),
+    of_metric(metric::BUSY, "share of the time that the busiest node spent on messages"),
 ];
 
 /// The quantities of a measure. A trial without the first one is unfinished.

@@ -1,9 +1,10 @@
-//! A study's results as text: a table for each quantity, with a row for each cell.
+//! A study's results as text: the summary, and then a table for each quantity, with a row for each cell.
 
 use super::document::{head, row};
 use super::quantity::Quantity;
 use super::results::Results;
-use crate::render::page::{FAINT, Grid, Page, WIDE};
+use super::summary::summary;
+use crate::render::page::{FAINT, Grid, ODD, Page, WIDE};
 use crate::render::text::Form;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
 use squall_judges::report::format::{count, counted};
@@ -16,6 +17,7 @@ pub fn render(results: &Results, form: &Form<'_>) -> String {
     if !results.about.is_empty() {
         page.paragraph(&results.about, FAINT);
     }
+    summary(results).fill(&mut page, usize::MAX);
     for (place, quantity) in results.quantities() {
         page.heading(quantity.name, "");
         page.paragraph(quantity.meaning, FAINT);
@@ -27,6 +29,17 @@ pub fn render(results: &Results, form: &Form<'_>) -> String {
         page.paragraph(&note, FAINT);
     }
     page.text.trim_start().to_string()
+}
+
+/// Only the summary, on one screen.
+pub(crate) fn screen(results: &Results, form: &Form<'_>) -> String {
+    let summary = summary(results);
+    Page::screen(form, "", |page, most| {
+        page.title(&results.name, &size(results));
+        summary.fill(page, most);
+        irregular_trials(results).iter().for_each(|note| page.paragraph(note, ODD));
+        page.paragraph("Safety and expectations were not checked. --full has all quantities, with percentiles; results.html has the plots.", FAINT);
+    })
 }
 
 /// The number of finished cells, of all if some are missing, and of trials.
@@ -65,11 +78,10 @@ fn without_columns(table: Grid, names: &[&str]) -> Grid {
     table.without(&left_out)
 }
 
-/// Notes on all tables, as sentences.
-pub(super) fn notes(results: &Results) -> Vec<String> {
-    let unfinished: u64 = results.cells.iter().map(|cell| cell.unfinished).sum();
+/// Sentences on the trials that had no election, or a panic.
+fn irregular_trials(results: &Results) -> Vec<String> {
     let panicked: u64 = results.cells.iter().map(|cell| cell.panicked).sum();
-    let mut notes = vec!["n: the number of trials in which the quantity could be measured.".to_owned()];
+    let mut notes = Vec::new();
     let spared: u64 = results.cells.iter().map(|cell| cell.without_election()).sum();
     if spared > 0 {
         notes.push(format!(
@@ -83,6 +95,14 @@ pub(super) fn notes(results: &Results) -> Vec<String> {
             counted(panicked, "trial")
         ));
     }
+    notes
+}
+
+/// Notes on all tables, as sentences.
+pub(super) fn notes(results: &Results) -> Vec<String> {
+    let unfinished: u64 = results.cells.iter().map(|cell| cell.unfinished).sum();
+    let mut notes = vec!["n: the number of trials in which the quantity could be measured.".to_owned()];
+    notes.extend(irregular_trials(results));
     if unfinished > 0 {
         notes.push(format!(
             "{} did not finish before the end of the run. They count as longer than all others, so a percentile among \

@@ -45,6 +45,7 @@ mod shrink;
 mod study;
 mod tcp;
 mod usage;
+mod what_if;
 mod worst;
 
 use crate::common;

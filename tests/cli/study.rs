@@ -37,13 +37,13 @@ fn parsed(out: &Path) -> serde_json::Value {
 fn results_do_not_depend_on_the_jobs_and_come_in_all_forms() {
     let (folder, file) = written(SMALL);
     let out = |name: &str| folder.path().join(name);
-    let one = study(&file, &out("one"), &["--jobs", "1", "--quiet"]);
+    let one = study(&file, &out("one"), &["--jobs", "1", "--quiet", "--full"]);
     exits(&one, 0);
     assert_eq!(stderr(&one), "");
     let text = stdout(&one);
     assert!(text.starts_with("small one  4 cells, 70 trials each\n  A small study.\n"), "{text}");
     assert!(text.contains("voters  election_timeout   n  "), "{text}");
-    let two = study(&file, &out("two"), &["--jobs", "2", "--quiet"]);
+    let two = study(&file, &out("two"), &["--jobs", "2", "--quiet", "--full"]);
     assert_eq!(stdout(&two), text);
     for form in ["txt", "csv", "md", "html", "json"] {
         let of =
@@ -246,7 +246,7 @@ fn a_scenario_may_be_a_file_beside_the_study() {
     assert!(stderr(&none).contains("with count = 0: "), "{}", stderr(&none));
     let text = fs::read_to_string(&file).expect("a study").replace(", 0]", "]");
     fs::write(&file, text).expect("written");
-    let output = study(&file, &folder.path().join("out"), &[]);
+    let output = study(&file, &folder.path().join("out"), &["--full"]);
     exits(&output, 0);
     assert!(stdout(&output).contains("client availability\n"), "{}", stdout(&output));
 }

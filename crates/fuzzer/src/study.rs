@@ -317,6 +317,8 @@ fn availability(plan: &Plan, metrics: &Metrics, late_after: Option<Duration>, en
         has_clients.then(|| account.ends_in_outage().into()),
         Some(record.failovers().last().is_some_and(|last| last.is_unfinished()).into()),
         Some(ComparableService::last_trigger(plan, &faults).nanos()),
+        account.comparable_since(plan, &faults, start).tail_latency.map(Duration::nanos),
+        metrics.utilisation(end).map(|busy| busy.mean_ppb),
     ]
 }
 

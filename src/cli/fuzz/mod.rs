@@ -4,12 +4,14 @@ pub(super) mod forecast;
 pub(super) mod scenario;
 pub(super) mod table;
 mod table_runs;
+mod varied;
 
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, whole};
 use super::options::{Chosen, Form, Jobs, Printed, bound, noting};
 use super::output::AN_ERROR;
+use super::what_if::{Set, Vary};
 use super::{Failure, Output, Status, junit};
 use crate::campaign::scheduler::{self, Share};
 use crate::campaign::{
@@ -44,11 +46,16 @@ use std::path::{Path, PathBuf};
         "By default 0..1000, 0..10000 with --learn, or endless with --for; for a scenario, as many as each verdict needs"
     )
 ))]
+#[command(mut_arg("vary", |option| option.conflicts_with_all(varied::FOR_ONE_TABLE)))]
 pub(super) struct Arguments {
     /// Your scenario, to run with random faults. Or a profile that generates whole runs: a file, or a
     /// name such as quick, default or cruel; `squall list profiles/` shows all.
     #[arg(value_name = "FILE", default_value = "default")]
     profile: String,
+    #[command(flatten)]
+    _set: Set,
+    #[command(flatten)]
+    vary: Vary,
     #[command(flatten)]
     chosen: Chosen,
     #[command(flatten)]
@@ -129,6 +136,7 @@ Examples:
   squall fuzz
   squall fuzz cures/partition-cured
   squall fuzz mine.ron --only leader-crash,leader-deaf
+  squall fuzz mine.ron --vary voters=3,5
   squall fuzz mine.ron --save-baseline baseline.json
   squall fuzz mine.ron --baseline baseline.json
   squall fuzz --learn --for 1m
@@ -158,8 +166,11 @@ const REGRESSIONS: &str = "scenarios/regressions";
 const ENDLESS: u64 = u32::MAX as u64;
 
 pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    if let Some(text) = scenario::named(&arguments.profile, output) {
-        return scenario::fuzz(&text, arguments, output);
+    if arguments.vary.is_given() {
+        return varied::fuzz(arguments, output);
+    }
+    if scenario::is_named(&arguments.profile, output) {
+        return scenario::fuzz(arguments, output);
     }
 
     let junit = arguments.junit.as_deref();

@@ -4,7 +4,7 @@ use super::Arguments;
 use super::table::Report;
 use super::table_runs::TableRuns;
 use crate::campaign::Header;
-use crate::cli::inputs::{Scenario, text_of};
+use crate::cli::inputs::{Scenario, text_of, written_text};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
 use crate::failure_modes::Answer;
@@ -24,13 +24,13 @@ pub(in crate::cli) fn is_scenario(text: &str) -> bool {
     language(text) == Some(Language::Scenario) && read_profile(text).is_err()
 }
 
-/// The text of the scenario that the command names; none if it names a profile, or nothing.
-pub(super) fn named(name: &str, output: &Output) -> Option<std::sync::Arc<str>> {
-    let text = |wanted| text_of(Path::new(name), &[wanted], output).ok();
-    text(Language::Profile).or_else(|| text(Language::Scenario)).filter(|text| is_scenario(text))
+/// Whether the command names a scenario, and not a profile or nothing.
+pub(super) fn is_named(name: &str, output: &Output) -> bool {
+    let text = |wanted| written_text(Path::new(name), &[wanted], output).ok();
+    text(Language::Profile).or_else(|| text(Language::Scenario)).is_some_and(|text| is_scenario(&text))
 }
 
-pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (file, junit) = (&arguments.profile, arguments.junit.as_deref());
     refuse_unfit_options(arguments)?;
 
@@ -38,6 +38,7 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     let mut scenario =
         Scenario::read(Path::new(file), arguments.whose.implementation, output).map_err(refuse)?;
     scenario.plan.events = arguments.events;
+    let text = &text_of(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
     let mut subject = Subject::new(&scenario.plan, text, arguments.recover_within);
     subject.only.clone_from(&arguments.only);
     refuse_untestable(&subject, file).map_err(refuse)?;
@@ -106,7 +107,7 @@ pub(super) fn fuzz(text: &str, arguments: &Arguments, output: &Output) -> Result
     Ok(output.settle(status, &troubles))
 }
 
-fn refuse_unfit_options(arguments: &Arguments) -> Result<(), Failure> {
+pub(super) fn refuse_unfit_options(arguments: &Arguments) -> Result<(), Failure> {
     let file = &arguments.profile;
     if arguments.learn || arguments.coverage || arguments.until_covered {
         return Err(Failure::bad_input(format!(
@@ -122,7 +123,7 @@ fn refuse_unfit_options(arguments: &Arguments) -> Result<(), Failure> {
 }
 
 /// Fails if the subject's runs are too large, or if it can't have a row that is asked for.
-fn refuse_untestable(subject: &Subject, file: &str) -> Result<(), Failure> {
+pub(super) fn refuse_untestable(subject: &Subject, file: &str) -> Result<(), Failure> {
     if runs_in_memory(&subject.plan) == 0 {
         return Err(Failure::bad_input(format!(
             "{file} can't be fuzzed: its runs would exceed the limit on memory\n\

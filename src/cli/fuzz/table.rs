@@ -15,7 +15,7 @@ use crate::render::page::Detail;
 use squall_fuzzer::failure_modes::{RowId, Subject};
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
-use squall_judges::report::{option_for, program_for, shell_word};
+use squall_judges::report::{arguments_for, option_for, program_for, shell_word};
 use squall_language::scenario::nearest;
 use std::path::{Path, PathBuf};
 
@@ -161,7 +161,7 @@ impl TableOptions {
 fn command(subject: &Subject, file: &str) -> String {
     let implementation = subject.plan.cluster.implementation;
     let mut command =
-        format!("{} fuzz {}{}", program_for(implementation), shell_word(file), option_for(implementation));
+        format!("{} fuzz {}{}", program_for(implementation), arguments_for(file), option_for(implementation));
     command.extend(subject.recover_within.map(|time| format!(" --recover-within {time}")));
     command.extend(subject.plan.events.map(|events| format!(" --events {events}")));
     command

@@ -14,7 +14,7 @@ use crate::stopwatch::Stopwatch;
 use squall_core::plan::Implementation;
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::counted;
-use squall_judges::report::{Host, option_for, program_for, shell_word};
+use squall_judges::report::{Host, arguments_for, option_for, program_for};
 use std::ops::ControlFlow;
 
 pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
@@ -75,7 +75,7 @@ fn print_skipped(work: &Work, implementation: Implementation, output: &Output) {
         let scenarios = counted(work.not_run.len() as u64, "scenario");
         let them = if work.not_run.len() == 1 { "it" } else { "them" };
         let (name, program) = (implementation.name(), program_for(implementation));
-        let check = format!("{program} check {}{}", shell_word(&first.file), option_for(implementation));
+        let check = format!("{program} check {}{}", arguments_for(&first.file), option_for(implementation));
         output.error(&format_args!(
             "error: {scenarios} not run: `{name}` can't express {them}\n\
              help: `{check}` shows why"
@@ -120,7 +120,9 @@ impl<'a> Printer<'a> {
         let (annotations, scenario) = (&self.output.annotations, ran.scenario);
         let completed = self.results.add(number, ran, |run| {
             if annotations.wanted {
-                without_bar(self.progress.as_ref(), || annotations.failed_run(&scenario.name(), run));
+                without_bar(self.progress.as_ref(), || {
+                    annotations.failed_run(&scenario.path.display().to_string(), run)
+                });
             }
         });
 
@@ -148,11 +150,7 @@ impl<'a> Printer<'a> {
 
         // The verdict says whether all files were written.
         self.output.annotations.end();
-        if let Some(comparison) = self.results.side_by_side.answer() {
-            let write = |folder| write_comparison(folder, &comparison, &self.output.files).err();
-            self.results.troubles.extend(self.arguments.out.as_deref().and_then(write));
-            self.results.troubles.extend(self.output.annotations.page(&comparison.blocks()).err());
-        }
+        self.write_comparison();
         self.results.end(&self.output.annotations);
 
         if self.arguments.is_json() {
@@ -166,6 +164,9 @@ impl<'a> Printer<'a> {
             if let Some(comparison) = self.results.side_by_side.answer() {
                 document = json::with_key(&document, "comparison", comparison);
             }
+            if let Some(sweep) = &self.results.side_by_side.sweep {
+                document = json::with_key(&document, "sweep", sweep);
+            }
             answer::give(json::with_key(&document, "verdict", self.results.total.verdict));
         } else if self.arguments.is_page() {
             self.print_page();
@@ -177,6 +178,19 @@ impl<'a> Printer<'a> {
         self.results
     }
 
+    /// Writes the files of the comparison, if there is one.
+    fn write_comparison(&mut self) {
+        let Results { side_by_side, troubles, .. } = &mut self.results;
+        let Some(page) = side_by_side.blocks() else { return };
+        if let Some(folder) = &self.arguments.out {
+            troubles.extend(write_comparison(folder, &page, side_by_side, &self.output.files).err());
+        }
+        if let Some(file) = &self.arguments.closer.page {
+            troubles.extend(files::write_file(file, &html::page_of(&page.0, &page.1)).err());
+        }
+        troubles.extend(self.output.annotations.page(&page).err());
+    }
+
     /// Whether many seeds are summed up on one screen.
     const fn is_screen(&self) -> bool {
         self.work.seeds.is_some() && !self.arguments.full && !self.arguments.quiet
@@ -184,7 +198,7 @@ impl<'a> Printer<'a> {
 
     fn print_page(&mut self) {
         let is_html = self.arguments.printed.form == Form::Html;
-        if let Some((title, mut blocks)) = self.results.side_by_side.answer().map(|answer| answer.blocks()) {
+        if let Some((title, mut blocks)) = self.results.side_by_side.blocks() {
             let verdict = verdict_words(self.results.total.verdict, self.undone());
             blocks.push(Block::Paragraph(format!("Verdict of the runs: {verdict}."), anstyle::Style::new()));
             let render = if is_html { html::page_of } else { markdown::page_of };
@@ -203,7 +217,9 @@ impl<'a> Printer<'a> {
             Form::Text if !self.is_screen() => {
                 let summary = batch.render_with(&self.output.form(), self.arguments.quiet, first);
                 match self.work.scenarios.len() {
-                    2..=batch::MOST_COMPARED => self.summaries.push(summary),
+                    count if count > 1 && (count <= batch::MOST_COMPARED || self.work.is_varied()) => {
+                        self.summaries.push(summary)
+                    }
                     _ => self.section(&summary),
                 }
             }

@@ -3,12 +3,14 @@
 mod focus;
 mod many;
 mod one;
+mod varied;
 
 use super::fuzz::FINDINGS;
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, is_profile, one_run};
 use super::numbers::{percentage, positive};
 use super::options::{Chosen, Drawing, Form, Jobs, Printed, noting};
+use super::what_if::{Set, Vary};
 use super::{Failure, Output, Status, junit};
 use crate::campaign::Group;
 use crate::files::kinds::Kind;
@@ -32,11 +34,16 @@ use std::path::{Path, PathBuf};
 /// Arguments of `squall run`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
-#[command(mut_arg("seeds", noting("By default each scenario's own seed")))]
+#[command(mut_arg("seeds", noting("By default each scenario's own seed, or 20 to 100 seeds with --vary")))]
+#[command(mut_arg("vary", |option| option.conflicts_with("fail_fast")))]
 pub(super) struct Arguments {
     /// Scenario files, or patterns in quotes such as 'scenarios/**/*.ron'; or a profile together with --seed.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
+    #[command(flatten)]
+    _set: Set,
+    #[command(flatten)]
+    vary: Vary,
     #[command(flatten)]
     chosen: Chosen,
     #[command(flatten)]
@@ -62,7 +69,7 @@ pub(super) struct Arguments {
     allow_failures: Option<f64>,
     /// Also write the report to this folder as .txt, .json, .md, .html and .svg, named after the scenario's
     /// file. A single run also gets the page of --page, and many seeds get one summary. Two to five scenarios
-    /// with --seeds also get their comparison.
+    /// with --seeds also get their comparison, and --vary gets only that.
     #[arg(long, short, alias = "report", value_name = "DIR")]
     out: Option<PathBuf>,
     /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an
@@ -107,7 +114,7 @@ struct Closer {
     #[arg(long, value_name = "FORMAT", value_enum, requires = "trace")]
     trace_format: Option<trace::Format>,
     /// Write an HTML page for stepping through the run: who led, each message, and what led to an event. It
-    /// needs no network.
+    /// needs no network. With --vary it has the plots instead.
     #[arg(long, value_name = "FILE", conflicts_with = "at")]
     page: Option<PathBuf>,
     /// Write the clients' operations to a file for `squall check-history`.
@@ -118,6 +125,10 @@ struct Closer {
 const EXAMPLES: &str = "\
 Examples:
   squall run leader-crash --seed 7
+  squall run leader-crash --set voters=3 --set heartbeat=20ms
+  squall run leader-crash --vary voters=3,5,7    (which is best?)
+  squall run leader-crash --vary default.latency=1ms,30ms --page plots.html
+  squall run cold-start --set clients.count=4 --set cost_per_frame=1ms --vary rate=100,200,400
   squall run 'scenarios/**/*.ron' --quiet
   squall run before.ron after.ron --seeds 0..100    (does the change help?)
   squall run leader-crash --page crash.html    (open it in a browser)
@@ -128,6 +139,10 @@ Examples:
 After an interrupt the report covers the runs made so far; the exit code is 6 unless one failed.";
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    if arguments.vary.is_given() {
+        return varied::run(arguments, output);
+    }
+
     let Inputs { scenarios, not_run, invalid } = read(arguments, output)?;
     junit::refuse_unwritable(arguments.junit.as_deref())?;
 
@@ -149,7 +164,7 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
         ));
     }
     if work.asked() > 1 {
-        arguments.closer.refuse(work.asked())?;
+        arguments.closer.refuse(&work)?;
     }
     note_outputs(&work, arguments, output)?;
 
@@ -195,7 +210,7 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Inputs, Failure> {
         Some(seed) => save_drawn(&plan, seed, output)?,
         None => name.clone(),
     };
-    Ok(Inputs { scenarios: vec![Scenario { path, plan }], ..Inputs::default() })
+    Ok(Inputs { scenarios: vec![Scenario::new(path, plan, Vec::new())], ..Inputs::default() })
 }
 
 /// Writes a random run to a file, and returns its path. The commands in a report name a file and a seed, and
@@ -259,7 +274,7 @@ fn note_outputs(work: &Work, arguments: &Arguments, output: &Output) -> Result<(
     ] {
         file.iter().try_for_each(|file| files.writes(option, file, kind))?;
     }
-    let Some(folder) = &arguments.out else { return Ok(()) };
+    let Some(folder) = arguments.out.as_ref().filter(|_| !work.is_varied()) else { return Ok(()) };
     let mut names: BTreeMap<PathBuf, String> = BTreeMap::new();
     let all = work.scenarios.iter().map(|it| (it.report_name(), it.name()));
     for (name, file) in all.chain(work.not_run.iter().map(|it| (name_of_not_run(it), it.file.clone()))) {
@@ -276,14 +291,15 @@ fn note_outputs(work: &Work, arguments: &Arguments, output: &Output) -> Result<(
 
 impl Closer {
     /// Rejects options that need exactly one run.
-    fn refuse(&self, runs: u64) -> Result<(), Failure> {
+    fn refuse(&self, work: &Work) -> Result<(), Failure> {
+        let runs = work.asked();
         let asked = [
             ("--until", self.until.is_some()),
             ("--events", self.events.is_some()),
             ("--at", self.at.is_some()),
             ("--focus", !self.focus.is_empty()),
             ("--coverage", self.coverage),
-            ("--page", self.page.is_some()),
+            ("--page", self.page.is_some() && !work.is_varied()),
             ("--trace", self.trace.is_some()),
             ("--history", self.history.is_some()),
         ];

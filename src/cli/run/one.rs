@@ -64,7 +64,8 @@ pub(super) fn run(
     let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, &warn));
     let mut troubles = Vec::from_iter(printer.and_then(|printer| printer.end().err()));
 
-    let Reported { report, judges, trouble } = checked.report(run, scenario.name(), 0);
+    let Reported { mut report, judges, trouble } = checked.report(run, scenario.name(), 0);
+    report.capacity = scenario.capacity();
     if arguments.check_determinism && trouble.is_none() && report.nondeterminism.is_none() {
         output.diagnose(&"determinism: the run was the same in a second process");
     }

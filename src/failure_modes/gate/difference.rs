@@ -65,7 +65,7 @@ pub(super) struct Terms<'a> {
 
 impl Difference {
     /// Compares the runs that two tables have.
-    pub(super) fn new(old: &Saved, new: &Saved, tolerated: f64) -> Self {
+    pub(in crate::failure_modes) fn new(old: &Saved, new: &Saved, tolerated: f64) -> Self {
         let terms = Terms { old, new, tolerated };
 
         // The row of a critical site also goes if somebody only deletes the sites.

@@ -2,16 +2,17 @@
 
 use super::Batch;
 use crate::experiment::metric::{
-    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, MEAN_WAIT, TAIL_LATENCY,
+    BUSY, CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, MEAN_WAIT, TAIL_LATENCY,
     THROUGHPUT, TIME_WITH_SERVICE, WORST_GROUP,
 };
 use crate::experiment::{Metric, is_slower_than_outages};
 use crate::render::load::Load;
 use crate::render::page::{FAINT, Form, Grid, ODD, Page};
 use crate::render::text::effect_rows;
+use crate::render::text::inboxes::{busy_text, capacity_clause};
 use anstyle::Style;
 use squall_judges::report::format::{counted, percent};
-use squall_judges::report::{Cause, option_for, program_for, shell_word};
+use squall_judges::report::{Cause, arguments_for, option_for, program_for};
 
 /// The metrics of the table, the most telling first.
 const SHOWN: [Metric; 10] = [
@@ -76,7 +77,7 @@ impl Batch {
             let (program, option) = (program_for(self.implementation), option_for(self.implementation));
             page.copyable(
                 "worst run",
-                &format!("{program} run {} --seed {seed}{option}", shell_word(&self.file)),
+                &format!("{program} run {} --seed {seed}{option}", arguments_for(&self.file)),
             );
         }
     }
@@ -129,12 +130,19 @@ impl Batch {
         let mut rows = self.elections.rows(most > 1);
         rows.extend(self.main_causes().filter(|_| most > 1).map(|line| ("no leader", line)));
         rows.extend(effect_rows(&self.effects, most, most));
+        rows.extend(self.load_line().map(|line| ("load", line)));
         rows.push(("safety", self.safety()));
 
         let mut grid =
             Grid::with_head([format!("in {}", counted(self.total.runs, "run")), "together".into()]);
         rows.into_iter().for_each(|(label, text)| grid.faint_first(vec![label.into(), text]));
         grid
+    }
+
+    /// The utilisation and the capacity; none if messages cost nothing.
+    fn load_line(&self) -> Option<String> {
+        let busy = busy_text(self.busy.estimate(BUSY).mean?);
+        Some(format!("busiest node {busy} busy{}", capacity_clause(self.capacity)))
     }
 
     /// Whether the safety rules held.

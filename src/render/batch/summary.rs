@@ -11,7 +11,7 @@ use anstyle::Style;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
-use squall_judges::report::{ExtendedReport, RunVerdict, option_for, program_for, shell_word};
+use squall_judges::report::{ExtendedReport, RunVerdict, arguments_for, option_for, program_for};
 use std::ops::Range;
 
 /// The parts of the summary.
@@ -251,7 +251,7 @@ impl Batch {
         format!(
             "{} run {} --seeds {start}..{end}{}{}",
             program_for(self.implementation),
-            shell_word(&self.file),
+            arguments_for(&self.file),
             option_for(self.implementation),
             self.allowance.map_or(String::new(), Allowance::option)
         )

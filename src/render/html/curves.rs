@@ -76,7 +76,7 @@ fn draw(frame: Frame, by: &str, axes: Axes, all: &[Curve<'_>]) -> Drawing {
 }
 
 /// The CSS class of a line.
-fn class(place: usize) -> String {
+pub(super) fn class(place: usize) -> String {
     let dashes = if place % MOST < MOST / 2 { "" } else { " dashed" };
     format!("line c{}{dashes}", place % (MOST / 2))
 }

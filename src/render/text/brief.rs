@@ -2,6 +2,7 @@
 //! type next.
 
 use super::clients::{availability_line, group_line, latency_line, unserved_group, wait_line};
+use super::inboxes::load_line;
 use super::outages::{blamed_faults, failed_operations, lists_leaderless};
 use crate::render::elections::failover_line;
 use crate::render::figures::lagging;
@@ -125,6 +126,7 @@ impl Page<'_> {
         availability_line(&report.clients).into_iter().for_each(|line| row("clients", line));
         latency_line(&report.clients).into_iter().for_each(|line| row("latency", line));
         wait_line(&report.clients).into_iter().for_each(|line| row("wait", line));
+        load_line(report).into_iter().for_each(|line| row("load", line));
         leaderless_line(report).into_iter().for_each(|line| row("leader", line));
         failover_line(&report.election_record).into_iter().for_each(|line| row("failover", line));
         slow_line(report).into_iter().for_each(|line| row("slow", line));

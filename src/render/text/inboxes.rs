@@ -1,16 +1,19 @@
-//! The table of inboxes.
+//! The table of inboxes, and how busy the nodes were.
 
+use crate::experiment::metric::WHOLE;
 use crate::render::page::{FAINT, Grid, Page};
 use crate::render::times::short_ns;
+use anstyle::Style;
 use squall_core::ids::NodeId;
-use squall_judges::report::Report;
+use squall_judges::report::ExtendedReport;
 use squall_judges::report::format::count;
 
 impl Page<'_> {
     /// The queue at each node, if processing messages takes time.
-    pub(super) fn inboxes(&mut self, report: &Report) {
+    pub(super) fn inboxes(&mut self, report: &ExtendedReport) {
         let Some(inbox) = &report.inboxes else { return };
         self.heading("Inboxes", "");
+        load_line(report).iter().for_each(|line| self.paragraph(&format!("Load: {line}."), Style::new()));
         let names = ["node", "longest", "served", "mean wait", "dropped", "turned away", "left"];
         let mut grid = Grid::with_head(names).numbers(1..7);
         for of in &inbox.each {
@@ -30,4 +33,19 @@ impl Page<'_> {
             FAINT,
         );
     }
+}
+
+/// The utilisation and the capacity; none if messages cost nothing.
+pub(super) fn load_line(report: &ExtendedReport) -> Option<String> {
+    let busy = report.utilisation?;
+    let [mean, peak] = [busy.mean_ppb, busy.peak_ppb].map(|share| busy_text(share as f64));
+    Some(format!("busiest node {mean} busy, {peak} at its peak{}", capacity_clause(report.capacity)))
+}
+
+pub(in crate::render) fn busy_text(parts_per_billion: f64) -> String {
+    format!("{:.0} %", 100.0 * parts_per_billion / WHOLE)
+}
+
+pub(in crate::render) fn capacity_clause(capacity: Option<u64>) -> String {
+    capacity.map_or(String::new(), |rate| format!("; capacity about {} operations/s", count(rate)))
 }

@@ -129,7 +129,7 @@ fn stuck_clients_are_a_regression_with_the_same_figures_in_runs_and_studies() {
     assert_ne!(named(of_runs, "p99 latency")["ruling"], "better");
 
     let quantities = &of_study["study"]["quantities"].as_array().expect("a list")[1..];
-    let context = ["late after", "ends in an outage", "last trigger"];
+    let context = ["late after", "ends in an outage", "last trigger", "utilisation"];
     for quantity in quantities.iter().filter(|quantity| context.iter().all(|name| quantity["name"] != *name))
     {
         let name = quantity["name"].as_str().expect("a name");

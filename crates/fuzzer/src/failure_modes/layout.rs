@@ -16,7 +16,7 @@ pub struct Layout {
     witnesses: u32,
     learners: u32,
     /// Any this many voters may fail together.
-    pub(super) tolerated_failures: u32,
+    pub tolerated_failures: u32,
     /// The loss of any one of these stops the cluster.
     pub(super) critical_nodes: NodeSet,
     /// Empty if all nodes are at one site: such a cluster is not meant to survive its loss.

@@ -68,8 +68,20 @@ impl SideBySide {
         Some(Answer { baseline: &first.name, ranked, variants: variants.collect(), all: self })
     }
 
+    /// The title and the content of its page; none for a single scenario or a large suite.
+    pub(crate) fn blocks(&self) -> Option<(String, Vec<Block>)> {
+        match &self.sweep {
+            Some(sweep) => Some(self.page_of_values(sweep)),
+            None => self.answer().map(|answer| answer.blocks()),
+        }
+    }
+
     /// The comparison or the suite for a terminal, which leaves room for the `last_lines`.
     pub(crate) fn screen(&self, form: &Form<'_>, last_lines: &str) -> String {
+        if let Some(sweep) = &self.sweep {
+            return self.screen_of_values(sweep, form, last_lines);
+        }
+
         let answer = self.answer().filter(|answer| answer.ranked);
         Page::screen(form, last_lines, |page, most| {
             match &answer {
@@ -102,7 +114,7 @@ impl SideBySide {
     }
 
     /// The lost writes and the failures of at most `most` scenarios.
-    fn harm(&self, page: &mut Page<'_>, most: usize) {
+    pub(super) fn harm(&self, page: &mut Page<'_>, most: usize) {
         self.unsafe_runs(page, most);
         for row in self.rows.iter().filter(|row| row.has_failed).take(most) {
             row.failures.show(&format!(" of {}", row.name), 1, page);

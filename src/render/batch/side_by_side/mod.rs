@@ -1,12 +1,12 @@
 //! Several scenarios in one table, each with the same seeds: the answer to "does this setting help?".
 
 mod answer;
-
-pub(crate) use answer::Answer;
+mod varied;
 
 use super::failures::Failures;
 use super::intervals::Average;
 use super::series::Series;
+use super::sweep::Sweep;
 use super::{Allowance, Batch, Figures};
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, NOT_RECOVERED, SPLIT_ELECTIONS,
@@ -19,7 +19,7 @@ use squall_core::plan::{Action, Plan};
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_judges::report::Effect;
 use squall_judges::report::format::{count, counted, wrap};
-use squall_language::scenario::changes;
+use squall_language::scenario::{Assignment, changes};
 
 /// More scenarios than this are taken for a test suite. Only their service is shown, and they are not
 /// compared with the first one.
@@ -40,6 +40,10 @@ pub(crate) struct SideBySide {
     rows: Vec<Row>,
     /// How all rows are measured; none unless they are ranked.
     yardstick: Option<Yardstick>,
+    /// With `--vary`: the scenario as a command names it, the values of each row, and their summary.
+    scenario: String,
+    varied: Vec<Vec<Assignment>>,
+    pub(crate) sweep: Option<Sweep>,
 }
 
 /// The runs of one scenario.
@@ -59,6 +63,7 @@ struct Row {
     has_failed: bool,
     allowance: Option<Allowance>,
     safety: String,
+    capacity: Option<u64>,
 }
 
 impl Row {
@@ -125,6 +130,10 @@ impl Row {
 }
 
 impl SideBySide {
+    pub(crate) fn new(scenario: String, varied: Vec<Vec<Assignment>>) -> Self {
+        Self { scenario, varied, ..Self::default() }
+    }
+
     /// Adds the next run. Those of a scenario come together, and its name is that of no other scenario.
     pub(crate) fn add(&mut self, name: &str, run: &Figures) {
         if self.rows.last().is_none_or(|row| row.name != name) {
@@ -143,22 +152,24 @@ impl SideBySide {
             row.safety = batch.safety();
             row.has_failed = !batch.total.passes();
             row.allowance = batch.allowance;
+            row.capacity = batch.capacity;
             (row.effects, row.failures) = (batch.effects.clone(), batch.failures.clone());
         }
     }
 
     /// Measures scenarios that are ranked by one yardstick. Call it after the last run.
     pub(crate) fn finish(&mut self) {
-        if self.is_comparison() {
+        if self.is_comparison() || self.is_varied() {
             self.yardstick = Yardstick::for_sides(self.rows.iter().map(|row| &row.trials));
             for row in &mut self.rows {
                 row.trials = row.trials.measured_by(self.yardstick);
             }
         }
+        self.sweep = self.is_varied().then(|| self.summary_of_values());
     }
 
     fn are_few(&self) -> bool {
-        (2..=MOST_COMPARED).contains(&self.rows.len())
+        (2..=MOST_COMPARED).contains(&self.rows.len()) && !self.is_varied()
     }
 
     fn is_comparison(&self) -> bool {
@@ -178,7 +189,10 @@ impl SideBySide {
         }
 
         let mut page = Page::new(form);
-        if self.fewest_runs() < FEWEST_PAIRS {
+        if let Some(sweep) = &self.sweep {
+            sweep.fill(&mut page, usize::MAX);
+            page.yardstick(self.yardstick);
+        } else if self.fewest_runs() < FEWEST_PAIRS {
             page.paragraph(&format!("A comparison needs at least {FEWEST_PAIRS} seeds."), FAINT);
         } else if self.is_comparison() {
             for other in others {

@@ -1,0 +1,92 @@
+//! `squall fuzz SCENARIO --vary`: a table of failure modes for each value.
+
+use super::Arguments;
+use super::scenario::{refuse_unfit_options, refuse_untestable};
+use super::table_runs::TableRuns;
+use crate::cli::options::Form;
+use crate::cli::{Failure, Output, Status, answer};
+use crate::experiment::Runner;
+use crate::failure_modes::{Answer, Variants};
+use crate::files;
+use crate::files::kinds::Kind;
+use crate::files::uses::refuse_unwritable;
+use crate::render::json::versioned;
+use crate::render::page::Detail;
+use crate::render::{html, markdown};
+use crate::scenario_runs::Scenario;
+use squall_core::plan::Plan;
+use squall_fuzzer::failure_modes::Subject;
+use std::path::Path;
+
+/// The options that make sense only for one table.
+pub(super) const FOR_ONE_TABLE: [&str; 7] =
+    ["baseline", "save_baseline", "shard", "shards", "junit", "time", "max_failures"];
+
+/// More columns would not fit a screen.
+const MOST_TABLES: usize = 4;
+
+pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let file = Path::new(&arguments.profile);
+    let scenarios = arguments.vary.scenarios(file, arguments.whose.implementation, MOST_TABLES, output)?;
+    refuse_unfit_options(arguments)?;
+    let subjects = subjects(&scenarios, arguments)?;
+
+    let folder = arguments.out.join(scenarios[0].0.report_name());
+    let page = folder.join("values.html");
+    refuse_unwritable("--out", &arguments.out)?;
+    output.files.writes("--out", &page, Kind::Page)?;
+
+    files::report_when_interrupted();
+    let (mut variants, mut troubles) = (Variants::default(), Vec::new());
+    for (number, ((scenario, _), subject)) in (1..).zip(scenarios.iter().zip(&subjects)) {
+        if !arguments.quiet {
+            output.diagnose(&format!("table {number} of {}: {}", subjects.len(), scenario.values()));
+        }
+        let mut table = table(subject, arguments, output)?;
+        troubles.extend(table.write_rows(&folder.join(format!("value-{number}")), &output.files).err());
+        variants.add(scenario.values(), table);
+        if files::was_interrupted() {
+            break;
+        }
+    }
+
+    let of_work = if files::was_interrupted() { Status::Failed } else { Status::Held };
+    let status = Status::from(variants.verdict()).worst(of_work);
+    let (title, blocks) = variants.blocks();
+    troubles.extend(files::write_file(&page, &html::page_of(&title, &blocks)).err());
+
+    let text = match arguments.printed.form {
+        Form::Text => variants.text(&page, &output.form(), Detail::of_flags(arguments.quiet, arguments.full)),
+        Form::Markdown => markdown::page_of(&title, &blocks),
+        Form::Html => html::page_of(&title, &blocks),
+        Form::Json => answer::with_verdict(versioned(&variants), status) + "\n",
+    };
+    troubles.extend(output.print_as(arguments.printed.form, text).err());
+    Ok(output.settle(status, &troubles))
+}
+
+/// The clusters, all with the same faults. With their own, short timers would get shorter ones.
+fn subjects(scenarios: &[(Scenario, String)], arguments: &Arguments) -> Result<Vec<Subject>, Failure> {
+    let mut own = Vec::new();
+    for (scenario, text) in scenarios {
+        let plan = Plan { events: arguments.events, ..scenario.plan.clone() };
+        let mut subject = Subject::new(&plan, text, arguments.recover_within);
+        subject.only.clone_from(&arguments.only);
+        refuse_untestable(&subject, &scenario.name())?;
+        own.push(subject);
+    }
+    let covering =
+        |subject: &Subject| own.iter().fold(subject.clone(), |one, other| one.with_faults_covering(other));
+    Ok(own.iter().map(covering).collect())
+}
+
+fn table<'a>(subject: &'a Subject, arguments: &Arguments, output: &Output) -> Result<Answer<'a>, Failure> {
+    let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
+    let mut runs = TableRuns::new(subject, None, &runner, arguments, output)?;
+    runs.run(&arguments.chosen_seeds(subject.seeds_for_all())?)?;
+    runs.table.follow_up(subject, &runner);
+
+    let mut answer = Answer::new(subject, runs.table, &arguments.gate.accept, None, &runner);
+    answer.incomplete = files::was_interrupted().then_some("interrupted");
+    Ok(answer)
+}
