@@ -24,7 +24,7 @@ const MOST_STEPS: usize = 8;
 /// One step looks at this many failing rows, the worst first.
 const ROWS_OF_STEP: usize = 6;
 
-/// A row is a leftover if at most this share of its runs fail, and of all failures in the user's table.
+/// A row is a leftover if at most this share of its runs fail, and of the failures that are gone.
 const LEFTOVER: f64 = 0.1;
 
 /// The timers stay within this factor of the user's. Ever shorter ones would meet any goal, in a simulation.
@@ -83,7 +83,7 @@ impl Draft {
                 continue;
             }
 
-            let (failing, are_leftovers) = most_urgent(open, task);
+            let (failing, are_leftovers) = most_urgent(open, failures(task.rows) - failures(&rows));
             let degraded = Vec::from_iter(
                 rows.iter().filter(|row| task.minds_degraded(row) && !left_degraded.contains(&row.id)),
             );
@@ -215,16 +215,21 @@ impl Draft {
     }
 }
 
-/// The failing rows for the next step, and whether these are only leftovers.
-fn most_urgent<'a>(mut rows: Vec<&'a Row>, task: Task<'_>) -> (Vec<&'a Row>, bool) {
-    let at_first: f64 = task.failing().map(failing_share).sum();
+/// The sum of the rows' shares of failing runs.
+fn failures(rows: &[Row]) -> f64 {
+    rows.iter().filter(|row| row.fails_the_table()).map(failing_share).sum()
+}
+
+/// The failing rows for the next step after so many [`failures`] are `gone`, and whether these are only
+/// leftovers.
+fn most_urgent(mut rows: Vec<&Row>, gone: f64) -> (Vec<&Row>, bool) {
     let is_leftover = |row: &&Row| {
         // No looser goal excuses a cluster that does not recover.
         let misses_only_goal =
             row.failures.missed.iter().all(|missed| matches!(missed.demand, Demand::Goal(_)));
         row.verdict() == RunVerdict::Expectation
             && misses_only_goal
-            && failing_share(row) <= LEFTOVER * at_first.min(1.0)
+            && failing_share(row) <= LEFTOVER * gone.min(1.0)
     };
 
     let are_leftovers = rows.iter().all(is_leftover);

@@ -85,6 +85,14 @@ fn clients_of_a_system_without_sessions_stop_repeating_their_writes() {
 }
 
 #[test]
+fn a_row_that_nothing_helps_does_not_keep_timers_from_rarer_failures() {
+    let plan = &Cluster::case("consul-10s")
+        .planned(&["--only=leader-disk-stall,leader-flapping,leader-mute"])["plan"];
+    assert_eq!(plan["remaining"], serde_json::json!(["leader-disk-stall"]));
+    assert!(plan["diff"].as_str().unwrap().contains("raft_multiplier = 1"), "{}", plan["diff"]);
+}
+
+#[test]
 fn explain_ranks_the_safe_remedy_first() {
     for (case, safe) in [("mixed-multipliers", "the timers of the others for n3"), ("rejoin", "pre-vote")] {
         let explanation = parsed(&squall(["explain", &Cluster::case(case).file, "--json"]), 0);
