@@ -220,8 +220,8 @@ fn failures(rows: &[Row]) -> f64 {
     rows.iter().filter(|row| row.fails_the_table()).map(failing_share).sum()
 }
 
-/// The failing rows for the next step after so many [`failures`] are `gone`, and whether these are only
-/// leftovers.
+/// The failing rows for the next step, and whether they are only leftovers. `gone` is how much the plan has
+/// lowered the sum of [`failures`].
 fn most_urgent(mut rows: Vec<&Row>, gone: f64) -> (Vec<&Row>, bool) {
     let is_leftover = |row: &&Row| {
         // No looser goal excuses a cluster that does not recover.
