@@ -19,8 +19,8 @@ const MOST_FIELDS: usize = 2;
 #[derive(Debug, clap::Args)]
 pub(super) struct Set {
     /// Change a field of the scenario, as in voters=3, heartbeat=20ms, election_timeout=150ms..300ms,
-    /// default.latency=5ms, default.loss=0.01, clients.timeout=1s or 'faults[0].for=2s'. Any unambiguous end
-    /// of a field's path will do. May be repeated.
+    /// default.latency=5ms (between nodes), default.loss=0.01, clients.timeout=1s or 'faults[0].for=2s'. Any
+    /// unambiguous end of a field's path will do. May be repeated.
     #[arg(long, value_name = "FIELD=VALUE", value_parser = Assignment::parse)]
     set: Vec<Assignment>,
 }

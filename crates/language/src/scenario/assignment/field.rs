@@ -30,9 +30,14 @@ struct Known {
 impl Field {
     pub(super) fn named(name: &str) -> Result<Self, String> {
         let steps = parsed(name).ok_or_else(|| {
-            format!(
-                "`{name}` is no field\nhelp: write it like voters, cluster.raft.heartbeat or 'faults[0].at'"
-            )
+            // Options of a command line have hyphens, so users write them in fields too.
+            let underscored = name.replace('-', "_");
+            let help = if underscored != name && Self::named(&underscored).is_ok() {
+                format!("did you mean `{underscored}`?")
+            } else {
+                "write it like voters, cluster.raft.heartbeat or 'faults[0].at'".into()
+            };
+            format!("`{name}` is no field\nhelp: {help}")
         })?;
         let key = |step: &Step<'_>| match step {
             Step::Field(name) => Key::Field((*name).into()),

@@ -35,6 +35,7 @@ fn a_mistake_gets_a_suggestion() {
         ("votrs=3", "`cluster.voters`"),
         ("cluster.heartbeat=1s", "`cluster.raft.heartbeat`"),
         ("timeout=1s", "`cluster.rpc.timeout` or `clients.timeout`"),
+        ("pre-vote=true", "`pre_vote`"),
         ("rtt=70ms", "half the round trip"),
         ("faults[2].at=1s", "counting from [0]"),
         ("voters=3,5", "--vary"),
