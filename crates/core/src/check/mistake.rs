@@ -34,7 +34,9 @@ pub struct Mistake {
 }
 
 impl Mistake {
-    pub(super) const fn new((record, time): (RecordId, Time), what: Wrong) -> Self {
+    /// The mistake in this record.
+    #[doc(hidden)]
+    pub const fn new((record, time): (RecordId, Time), what: Wrong) -> Self {
         Self { what, record, time, step: record, evidence: Vec::new(), models: Vec::new() }
     }
 

@@ -1,5 +1,6 @@
 //! The chain of records behind each safety rule that a run broke.
 
+use super::ballots::Ballots;
 use crate::run::one::{Options, watch};
 use squall_core::check::mistake::{Mistake, ModelState, Wrong};
 use squall_core::check::{Inquiry, Verdict, Violation};
@@ -124,7 +125,7 @@ pub fn mistake_of(plan: &Plan, check: &str, violation: &Violation) -> Option<Mis
 
 /// Runs a plan again. Returns the shortest chain to a violation, and the [decisive step](Inquiry::decisive).
 fn examined(plan: &Plan, check: &str, violation: &Violation) -> Option<(Chain, Option<(Mistake, bool)>)> {
-    let Examiners { mut trail, mut judges, inquiry, .. } = Examiners::after_run(plan, violation);
+    let Examiners { mut trail, mut judges, inquiry, ballots, .. } = Examiners::after_run(plan, violation);
     let mistake = judges.checkers_mut().mistake(check);
 
     // Only a contract hands over its models with the violation itself.
@@ -132,10 +133,16 @@ fn examined(plan: &Plan, check: &str, violation: &Violation) -> Option<(Chain, O
     let history = models.iter().flat_map(|model| &model.history);
     trail.rest_on(&history.filter_map(|event| event.record).collect::<Vec<_>>());
 
-    let chain = trail.chain()?;
+    let mut chain = trail.chain()?;
     let mut step = inquiry.decisive(mistake.as_ref(), &chain.records);
     if let Some((step, _)) = step.as_mut().filter(|_| !models.is_empty()) {
         step.models = models.to_vec();
+    }
+
+    // Where the model has not found the wrong step, the votes may show it.
+    if let Some(mistake) = mistake.filter(|_| !matches!(step, Some((_, true)))) {
+        chain.records.extend(ballots.records(&mistake));
+        step = ballots.win_by_stale_votes(&mistake, plan).map(|win| (win, true)).or(step);
     }
     Some((chain, step))
 }
@@ -163,6 +170,7 @@ struct Examiners {
     trail: Trail,
     judges: Judges,
     inquiry: Inquiry,
+    ballots: Ballots,
     /// The record of the violation; `None` if the whole run counts.
     target: Option<RecordId>,
     is_done: bool,
@@ -173,7 +181,8 @@ impl Examiners {
         let mut judges = Judges::new(plan).without_causes();
         let inquiry = Inquiry::new(judges.checkers_mut());
         let (trail, target) = (Trail::of(violation.record), Some(violation.record));
-        let mut examiners = Self { trail, judges, inquiry, target, is_done: false };
+        let mut examiners =
+            Self { trail, judges, inquiry, ballots: Ballots::default(), target, is_done: false };
 
         // Where a replica panics, the records up to there are what counts.
         let _ = watch(plan, plan.seed, &mut examiners, &Options::default());
@@ -200,6 +209,7 @@ impl Observer for Examiners {
 
     fn observe(&mut self, record: &Record) {
         self.trail.observe(record);
+        self.ballots.observe(record);
         self.judges.keep_evidence(record);
         self.judges.observe(record);
         self.inquiry.follow(self.judges.checkers_mut(), record);
