@@ -159,3 +159,15 @@ fn operations_do_not_fail_only_because_the_run_ends() {
     ));
     assert!(plan.faults.len() <= 2 && report.service.unknown > 0, "{}", write(&plan));
 }
+
+#[test]
+fn an_option_that_a_demand_presumes_is_kept() {
+    let (smallest, ..) = shrunk(&scenario(
+        r#"duration: "3s", cluster: (voters: 3, first_leader: 1, raft: (check_quorum: true, quorum_timeout: "5s")),
+        faults: [(at: "1s", for: "1500ms", do: Partition(isolate: Node(1)))],
+        expect: [NoLeaderWithoutQuorum(within: "700ms")], demand: "a leader that hears no quorum has to step down""#,
+    ));
+
+    let repaired = plan(&write(&smallest).replace(r#", quorum_timeout: "5s""#, ""));
+    assert_eq!(find(&repaired).report.verdict, RunVerdict::Pass, "{}", write(&repaired));
+}

@@ -5,6 +5,9 @@
 //! - **With Squall's Raft and no planted bug.** If that meets the expectation, the software is to blame, and
 //!   it has to meet it in the smaller scenario too. Otherwise any Raft might fail there.
 //! - **Without faults.** If that meets the expectation, the faults are to blame, and have to remain so.
+//!
+//! If Squall's Raft misses a scenario's `demand` too, no control run can tell which options that demand
+//! presumes. Then the protocol keeps its features.
 
 use super::findings::judged_attempt;
 use super::judged::Run;
@@ -13,6 +16,7 @@ use crate::shrink::likeness::{Causes, Likeness, Probe};
 use crate::shrink::search::Trial;
 use crate::shrink::signature::Signature;
 use squall_core::plan::{Expectation, Implementation, Plan};
+use squall_core::replica::Reads;
 use squall_core::time::Time;
 use squall_judges::report::{Judgement, Judges, Report};
 
@@ -57,6 +61,33 @@ struct Original {
     reference_misses: u64,
     /// Whether the expectation fails without faults too.
     fails_calmly: bool,
+    /// The features that a smaller plan has to keep, if it has to.
+    presumed: Option<Features>,
+}
+
+/// The options of the protocol without which a correct Raft may miss a demand.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Features {
+    pre_vote: bool,
+    check_quorum: bool,
+    sticky: bool,
+    announce_commits: bool,
+    takes_snapshots: bool,
+    reads: Reads,
+}
+
+impl Features {
+    const fn of(plan: &Plan) -> Self {
+        let raft = &plan.cluster.raft;
+        Self {
+            pre_vote: raft.pre_vote,
+            check_quorum: raft.check_quorum,
+            sticky: raft.sticky,
+            announce_commits: raft.announce_commits,
+            takes_snapshots: raft.snapshot_every.is_some(),
+            reads: raft.reads,
+        }
+    }
 }
 
 impl Original {
@@ -74,9 +105,13 @@ impl Original {
         let is_reference = options.software.is_none()
             && cluster.implementation == Implementation::Squall
             && cluster.raft.bug.is_none();
+        let reference_misses =
+            if is_reference { CONTROL_SEEDS } else { runs.reference_misses(CONTROL_SEEDS) };
+        let has_unchecked_demand = script.extras.demand.is_some() && reference_misses == CONTROL_SEEDS;
         Some(Self {
+            presumed: has_unchecked_demand.then(|| Features::of(script)),
             causes: runs.causes(&likeness),
-            reference_misses: if is_reference { CONTROL_SEEDS } else { runs.reference_misses(CONTROL_SEEDS) },
+            reference_misses,
             fails_calmly: runs.fails_calmly(),
             signature,
             expectation,
@@ -86,6 +121,10 @@ impl Original {
 
     /// Runs a plan. The events of further runs are part of its cost.
     fn attempt(&self, plan: &Plan, options: &Options) -> Trial {
+        if self.presumed.is_some_and(|presumed| presumed != Features::of(plan)) {
+            return Trial { failed: None, events: 0 };
+        }
+
         let (Trial { failed, events }, report, judges) = judged_attempt(plan, options);
         let mut runs = Runs { plan, options, expectation: self.expectation, events };
         let failed = failed.filter(|(failure, _)| {
