@@ -13,6 +13,7 @@
 //! Whatever a duty takes for granted about the run is a *premise* in that scenario. If one does not hold,
 //! nothing is owed. What it takes for granted about other software, it first tries in a *control* run.
 
+mod allowance;
 mod conditions;
 mod hindered_changes;
 mod leaders;
@@ -33,6 +34,7 @@ use crate::run::cut_short;
 use crate::run::judged::Run;
 use crate::run::one::Options;
 use crate::shrink::signature::Failure;
+use allowance::Allowance;
 use conditions::Conditions;
 use rest::Ending;
 use script::{Demand, Script};
@@ -97,8 +99,8 @@ pub(crate) enum Outcome {
     Missed(Box<(Plan, Report)>),
 }
 
-/// Asks the software for one of the duties that a drawn plan implies. `None` if it owes none, or if a premise
-/// of the duty does not hold.
+/// Asks the software for one of the duties that a drawn plan implies. `None` if it owes none, if a premise
+/// of the duty does not hold, or if the seed's [`Allowance`] is too small to judge it.
 pub(crate) fn demand(
     drawn: &Plan,
     seed: u64,
@@ -110,7 +112,8 @@ pub(crate) fn demand(
     let conditions = Conditions::new(drawn, tested, software, &mut choices)?;
     let options = &conditions.options;
 
-    let (beginning, ending) = rest::wait_for(&conditions);
+    let allowance = Allowance::new(drawn, seed, software);
+    let (beginning, ending) = rest::wait_for(&conditions, allowance)?;
     let plan = match ending {
         Ending::Rest(rest) => {
             let demanding = |duty: Duty, patience| {
@@ -130,7 +133,8 @@ pub(crate) fn demand(
             if failure.signature.rule().is_some() {
                 Plan { expectations: Vec::new(), ..brief }
             } else {
-                demanding(duty, FULL_PATIENCE)?
+                let patient = demanding(duty, FULL_PATIENCE)?;
+                allowance.covers(patient.duration, rest.events, rest.since).then_some(patient)?
             }
         }
         Ending::NoRest if may_be_disturbed(&beginning) => return None,

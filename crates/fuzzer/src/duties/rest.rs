@@ -1,6 +1,7 @@
 //! Waits until a cluster is at rest after its faults: one leader, no election, and no member behind.
 
 use super::FULL_PATIENCE;
+use super::allowance::Allowance;
 use super::conditions::Conditions;
 use crate::demands::with_demand;
 use crate::liveness_bounds::event_limit::event_limit;
@@ -12,6 +13,7 @@ use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, MembersPart, Observer, Record};
 use squall_core::view::View;
+use std::num::NonZeroU64;
 
 /// A cluster is at rest once nothing has changed for this many of its longest election timeouts. Some
 /// implementations wait for two timeouts before they campaign.
@@ -42,20 +44,27 @@ pub(super) enum Ending {
     Panic,
 }
 
-/// Runs the plan until the cluster is at rest. Returns a scenario of that run, and how it ends.
-pub(super) fn wait_for(conditions: &Conditions) -> (Plan, Ending) {
+/// Runs the plan until the cluster is at rest. Returns a scenario of that run, and how it ends; `None` if
+/// the allowance ends first.
+pub(super) fn wait_for(conditions: &Conditions, allowance: Allowance) -> Option<(Plan, Ending)> {
     let end = conditions.calm_from() + conditions.timeouts(FULL_PATIENCE);
     let plan = Plan { duration: end.since(Time::ZERO), ..conditions.plan.clone() };
     let plan = Plan { events: event_limit(&plan), ..plan };
+    let events = plan.events.into_iter().chain(NonZeroU64::new(allowance.0)).min();
     let mut waiting = Waiting::new(conditions);
 
     // A script would lack the ends of the faults that a panic has cut short, and so fail any software.
-    let Ok(end) = watch_without_digest(&plan, &mut waiting, &conditions.options) else {
-        return (plan, Ending::Panic);
+    let Ok(end) = watch_without_digest(&Plan { events, ..plan.clone() }, &mut waiting, &conditions.options)
+    else {
+        return Some((plan, Ending::Panic));
     };
+    if end.events >= allowance.0 {
+        return None;
+    }
+
     let ending =
         waiting.rest.map_or(Ending::NoRest, |rest| Ending::Rest(Rest { events: end.events, ..rest }));
-    (waiting.faults.script(&plan, plan.seed), ending)
+    Some((waiting.faults.script(&plan, plan.seed), ending))
 }
 
 /// The script of a run that never came to rest, with the expectation that it does.

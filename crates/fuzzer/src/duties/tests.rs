@@ -15,7 +15,9 @@ fn scenario_of(drawn: &Plan, wanted: Option<Duty>) -> Option<Plan> {
     let tested = timeout_probe::tested(drawn.cluster.implementation, None);
     let mut choices = Stream::new(drawn.seed, "duty", 0, 0);
     let conditions = Conditions::new(drawn, tested, None, &mut choices)?;
-    let (beginning, Ending::Rest(rest)) = rest::wait_for(&conditions) else { return None };
+    let (beginning, Ending::Rest(rest)) = rest::wait_for(&conditions, super::Allowance(u64::MAX))? else {
+        return None;
+    };
 
     let (_, plan) = choose_duty(&conditions, drawn.seed, |chosen| {
         let mut script = Script::new(&beginning, &conditions, &rest, PATIENCE, choices.clone());
