@@ -60,6 +60,7 @@ const (
 	tagRemark
 	tagMatched
 	tagAcknowledges
+	tagUnsupported
 )
 
 func (out *Effects) u8(value uint8)   { out.bytes = append(out.bytes, value) }

@@ -151,7 +151,7 @@ type About struct {
 	// Goroutines says that it has goroutines of its own. A step then ends when all of them are blocked, and timers of package time wake
 	// them. Each of them may use the [Effects] that its server was booted with, at any time.
 	Goroutines bool
-	// Files gives each server the folder [Folder] for its snapshots. Each Sync there is a write, and blocks a goroutine of your own
+	// Files gives each server the folder [Folder]. Each Sync there, or Write with O_SYNC, is a write, and blocks a goroutine of your own
 	// until it is durable. In Step and in a boot it returns at once, and [Effects.Written] names the write.
 	Files FileSystem
 	// MoreChanges says that it takes [AddVoter], [Demote] and [SetVoters]. Without it, scenarios that ask for them are refused.
@@ -199,6 +199,8 @@ const (
 	TimeoutNow           Function = "TimeoutNow"
 	ReadIndex            Function = "ReadIndex"
 	ReadIndexReply       Function = "ReadIndexReply"
+	// Other is for a message that means nothing to Raft, such as one of its transport.
+	Other Function = "Other"
 )
 
 // Boot is what a server is started with.

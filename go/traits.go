@@ -107,5 +107,12 @@ func (out *Effects) Remark(text string) {
 	out.data([]byte(text))
 }
 
+// Unsupported ends the run without a verdict, because the software does something that its adapter can't
+// simulate. The text says what, as in "it opens a socket". Further lines may give help.
+func (out *Effects) Unsupported(what string) {
+	out.u8(tagUnsupported)
+	out.data([]byte(what))
+}
+
 // Settle lets all other goroutines run until they are blocked. Only Step and Settled may call it, with [About.Goroutines].
 func Settle() { settle() }

@@ -89,7 +89,7 @@ impl Again<'_> {
         let mut command = Command::new(program);
         command.arg("second-process");
         let name = self.plan.cluster.implementation.name();
-        if adapters::command_in(name).is_some() {
+        if adapters::needs_command_line(name) {
             command.args(["--implementation", name]);
         }
         if let Some(range) = range {

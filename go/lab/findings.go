@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"example.org/squall/go"
 )
 
 // What a survey has found out about a solution.
@@ -27,6 +29,8 @@ type findings struct {
 	hasOwnSnapshotAPI bool
 	// Whether no server has saved anything through elections and commands.
 	neverSaves bool
+	// In the trial of a package: the number of phases in which commands were applied.
+	reigns int
 	// The number of parts that are written.
 	written  int
 	absences map[stateField]absence
@@ -49,7 +53,7 @@ const (
 // Why a field is not found. If naming it would not help, unless is the condition under which it can be read.
 type absence struct{ why, unless string }
 
-// Returns the findings for Squall, each as name=value. crates/guests/src/lab/survey.rs reads them.
+// Returns the findings for Squall, each as name=value. crates/guests/src/go/findings.rs reads them.
 func (found *findings) lines() (lines []string) {
 	add := func(name, value string) {
 		if value != "" {
@@ -62,6 +66,8 @@ func (found *findings) lines() (lines []string) {
 	add("ownSnapshotAPI", fmt.Sprint(found.hasOwnSnapshotAPI))
 	add("neverSaves", fmt.Sprint(found.neverSaves))
 	add("written", fmt.Sprint(found.written))
+	add("reigns", fmt.Sprint(found.reigns))
+	add("role", found.Layout.Leads.Path.String())
 	add("unknown", string(found.misnamed))
 	add("fields", strings.Join(found.existingFields, " "))
 
@@ -73,6 +79,12 @@ func (found *findings) lines() (lines []string) {
 
 	for method, call := range found.Calls {
 		add("unread.call."+method, strings.Join(call.missingFields(), ", "))
+		if call.Function == squall.RequestVote {
+			add("grant", call.Agrees.Path.String())
+		}
+		if call.Function == squall.AppendEntries {
+			add("append", method)
+		}
 	}
 
 	slices.Sort(lines)

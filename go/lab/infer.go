@@ -33,9 +33,13 @@ var (
 
 // Whether the last part of a path is one of these names, in any case and with any underscores.
 func hasName(path string, names []string) bool {
+	return slices.Contains(names, strings.ToLower(strings.ReplaceAll(lastName(path), "_", "")))
+}
+
+// Returns the name of the field at the end of a path.
+func lastName(path string) string {
 	path = strings.TrimSuffix(path, atomicValue)
-	last := path[strings.LastIndex(path, ".")+1:]
-	return slices.Contains(names, strings.ToLower(strings.ReplaceAll(last, "_", "")))
+	return path[strings.LastIndex(path, ".")+1:]
 }
 
 // Returns the paths that have one of these names.

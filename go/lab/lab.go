@@ -30,6 +30,10 @@
 // The copy of the solution imports the packages labrpc, labgob, sync and deadlock from the folders here. Its
 // locks, loops and assignments call the package shim, whose hooks lead back to the server.
 //
+// # Other Rafts
+//
+// The files package*.go use the same inference for any Raft on net/rpc. package.go is their introduction.
+//
 // A module has one thread, and switches goroutines only where they block. So the harness needs no locks.
 package lab
 

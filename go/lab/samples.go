@@ -126,11 +126,13 @@ func holdsStructs(kind reflect.Type) bool {
 }
 
 // Samples only the numbers in an element of a list. An entry has no lists that matter, and an element of
-// another list may point back to the Raft.
+// another list may point back to the Raft. A package's command counts as its number.
 func newEntrySample(root reflect.Value) *sample {
 	taken := &sample{numbers: map[string]int{}, truths: map[truth]int{}}
 	walk(root, func(path string, value reflect.Value) {
-		if number, ok := leaf(value); ok {
+		if command, _ := findCommand(textIn(value)); command != 0 {
+			taken.addNumber(path, command)
+		} else if number, ok := leaf(value); ok {
 			taken.addNumber(path, number)
 		}
 	})

@@ -143,7 +143,7 @@ impl<'a> Findings<'a> {
             let mut file = shell_word(first);
             // A finding names its program, but can't start it. A user's own program ignores that name.
             let name = campaign.implementation.name();
-            if adapters::command_in(name).is_some() || adapters::usual().is_some_and(|usual| usual != name) {
+            if adapters::needs_command_line(name) || adapters::usual().is_some_and(|usual| usual != name) {
                 file += &option_for(campaign.implementation);
             }
             text += &format!("see its cause: {program} explain {file}\n");

@@ -14,6 +14,7 @@ pub(super) fn of_argument(name: &str) -> Result<Implementation, String> {
     match adapters::command_in(name) {
         Some("") => return Err("a command is missing; write it like 'exec:python3 node.py'".into()),
         Some(command) => _ = adapters::admit_process(name, process::start(command)),
+        None if adapters::go_package_in(name).is_some() => adapters::admit_go_package(name),
         None => {}
     }
     implementation(name)
@@ -38,7 +39,7 @@ pub(super) fn implementation(name: &str) -> Result<Implementation, String> {
 fn is_guest(name: &str) -> bool {
     name.ends_with(".wasm")
         || name.to_ascii_lowercase().starts_with("openraft")
-        || adapters::command_in(name).is_some()
+        || adapters::needs_command_line(name)
         || adapters::usual() == Some(name)
         || Path::new(name).is_file()
 }
@@ -58,14 +59,15 @@ fn unknown(name: &str) -> String {
         return format!("a name is missing; write one of {}", names.join(", "));
     }
     let meant = nearest(name, &names).map(|meant| format!("; did you mean `{meant}`?"));
-    let meant = meant.unwrap_or_else(|| ", OpenRaft, exec:COMMAND, or a file such as etcd.wasm".into());
+    let meant =
+        meant.unwrap_or_else(|| ", OpenRaft, go:PATH, exec:COMMAND, or a file such as etcd.wasm".into());
     format!("no implementation has this name; write one of {}{meant}", names.join(", "))
 }
 
 /// The option `--implementation`, for commands that run or check scenarios.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]
 pub(super) struct Whose {
-    /// The Raft to run: Squall, RaftRs, OmniPaxos, OpenRaft, a .wasm file or 'exec:COMMAND'.
+    /// The Raft to run: Squall, RaftRs, OmniPaxos, OpenRaft, go:PATH, a .wasm file or 'exec:COMMAND'.
     #[arg(long, value_name = "NAME", value_parser = of_argument, default_value = adapters::usual())]
     pub(super) implementation: Option<Implementation>,
 }

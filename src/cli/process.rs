@@ -37,6 +37,11 @@ pub(super) fn start(_command: &str) -> SharedSoftware {
 
 /// Ends the command because an adapter has reported an impossible effect.
 pub(super) fn refuse_adapter(message: &str) -> ! {
+    // An adapter that gives up knows best what helps.
+    if message.contains(squall_core::replica::EffectCheck::UNSUPPORTED) {
+        end(message, Status::BadInput);
+    }
+
     let help = "help: this is no verdict on the library. Check that the adapter reports each\n      \
                 write and each applied entry once and in order, with indexes from 1";
     end(&format!("{message}\n{help}"), Status::BadInput)

@@ -126,7 +126,7 @@ fn commands_and_their_flags_exist() {
 }
 
 /// Parts of commands that need Go, a kit, `squall-guests` or a browser.
-const NOT_RUN: &[&str] = &[".wasm", "exec:", "OpenRaft", "squall lab", "squall play"];
+const NOT_RUN: &[&str] = &[".wasm", "go:", "exec:", "OpenRaft", "squall lab", "squall play"];
 
 /// A folder with the files that a page expects its reader to have.
 fn home(page: &str) -> tempfile::TempDir {

@@ -8,8 +8,8 @@
 //! - **Forward jumps become direct.** Go wraps each function in a loop around a table of its blocks, and
 //!   jumps by way of that table. A loop without a remaining branch to it becomes a block, which needs no
 //!   check of the fuel.
-//! - **Go's `File.Sync` calls Squall's package**, where a goroutine can wait. A call to the host would stop
-//!   all goroutines.
+//! - **Go's syncs and writes call Squall's package**, where a goroutine can wait. A call to the host would
+//!   stop all goroutines.
 
 use crate::fuel;
 use crate::limits::MOST_STACK;
@@ -21,9 +21,13 @@ use wasmparser::{
 };
 use wasmtime::{Error, Result};
 
-/// The function of Go's library that syncs a file, and the one that replaces it. Both have the same
-/// signature.
-const SYNC: [&str; 2] = ["syscall.fd_sync", "example.org_squall_go.syncFile"];
+/// The functions of Go's library that may sync a file, each with the one that replaces it. Both have the
+/// same signature.
+const SYNCS: [[&str; 2]; 3] = [
+    ["syscall.fd_sync", "example.org_squall_go.syncFile"],
+    ["syscall.fd_write", "example.org_squall_go.writeFile"],
+    ["syscall.fd_pwrite", "example.org_squall_go.writeFileAt"],
+];
 
 /// The value of the stack's global after a call has found no room.
 pub(super) const STACK_IS_FULL: i32 = -1;
@@ -48,8 +52,8 @@ const BLOCK: u8 = 0x02;
 pub(super) struct Rewriter {
     /// The number of the global that holds the room on the stack.
     stack: u32,
-    /// The numbers of the functions in [`SYNC`].
-    sync: [Option<u32>; 2],
+    /// The numbers of the functions in [`SYNCS`].
+    syncs: [[Option<u32>; 2]; 3],
     /// Whether a function changes a table or a segment.
     pub(super) changes_tables: bool,
 }
@@ -77,25 +81,27 @@ struct Survey {
 impl Rewriter {
     /// `stack` is the number of the global that holds the room on the stack.
     pub(super) fn new(module: &[u8], stack: u32) -> Result<Self> {
-        let mut sync = [None; 2];
+        let mut syncs = [[None; 2]; 3];
         for payload in Parser::new(0).parse_all(module) {
             let Payload::CustomSection(section) = payload? else { continue };
             let KnownCustom::Name(names) = section.as_known() else { continue };
             for names in names {
                 let Name::Function(names) = names? else { continue };
                 for function in names.into_iter().map_while(Result::ok) {
-                    if let Some(at) = SYNC.iter().position(|name| *name == function.name) {
-                        sync[at] = Some(function.index);
+                    if let Some(at) = SYNCS.as_flattened().iter().position(|name| *name == function.name) {
+                        syncs.as_flattened_mut()[at] = Some(function.index);
                     }
                 }
             }
         }
-        Ok(Self { stack, sync, changes_tables: false })
+        Ok(Self { stack, syncs, changes_tables: false })
     }
 
-    /// Whether the module has Squall's Go package.
-    pub(super) fn is_go(&self) -> bool {
-        self.sync[1].is_some()
+    /// Whether the module can report the syncs of writes. Older versions of Squall's Go package report only
+    /// those by `File.Sync`.
+    pub(super) fn allows_synced_writes(&self) -> bool {
+        let [[_, sync], [_, write], _] = self.syncs;
+        sync.is_none() || write.is_some()
     }
 
     /// The new body of a function.
@@ -110,9 +116,7 @@ impl Rewriter {
     ) -> Result<Vec<u8>> {
         let survey = self.survey(body, validator)?;
         let mut out = Vec::with_capacity(body.range().len() * 9 / 8 + 64);
-        if let [Some(old), Some(new)] = self.sync
-            && validator.index() == old
-        {
+        if let Some(&[_, Some(new)]) = self.syncs.iter().find(|[old, _]| *old == Some(validator.index())) {
             out.push(0); // No locals. The arguments are on Go's own stack.
             InstructionSink::new(&mut out).local_get(0).call(new).end();
             return Ok(out);

@@ -1,8 +1,9 @@
 //! Why a module has ended: by a limit, by what it printed last, or by its trap.
 
+use crate::go::MODULE;
 use crate::limits::{MIB, MOST_STACK};
 use crate::wasi::{Host, is_go_panic};
-use wasmtime::Error;
+use wasmtime::{Error, WasmBacktrace};
 
 /// Says that the call stack is full.
 pub(super) fn too_deep() -> String {
@@ -12,13 +13,40 @@ pub(super) fn too_deep() -> String {
     )
 }
 
+/// The Go functions of the module's own code in which it has run out of fuel, as the end of a message; empty
+/// if none is known.
+pub(super) fn place_of_loop(error: &Error) -> String {
+    let frames = error.downcast_ref::<WasmBacktrace>().map_or(&[][..], WasmBacktrace::frames);
+    let names = frames.iter().filter_map(|frame| own_function(frame.func_name()?));
+    let names: Vec<String> = names.take(3).collect();
+    if names.is_empty() { String::new() } else { format!(", in {}", names.join(" < ")) }
+}
+
+/// The name of a function for people, unless it belongs to Go or to Squall. Go's linker writes `_` for each
+/// sign but the dot, as in `github.com_me_raft.__Node_.run`.
+fn own_function(name: &str) -> Option<String> {
+    let (first, rest) = name.split_once('.')?;
+    let has_host = ["com_", "org_", "io_", "net_", "dev_", "in_"]
+        .iter()
+        .any(|domain| name.contains(&format!(".{domain}")));
+    let shown = match first {
+        _ if name.starts_with("example.org_squall_go.") || name.starts_with("example.org_squall_go_") => {
+            return None;
+        }
+        _ if first.starts_with(MODULE) => rest,
+        _ if first == "main" || has_host => name,
+        _ => return None,
+    };
+    Some(shown.replace("__", "").replace("_.", "."))
+}
+
 /// What the module printed before it ended with this error, or else the error. If it has hit a limit of
 /// memory, that is named first.
 pub(super) fn last_words(host: &Host, error: &Error) -> String {
     let words = String::from_utf8_lossy(&host.words);
     let why = match words.lines().find(|line| is_go_panic(line.as_bytes())) {
         Some(message) => go_panic(message, &words),
-        None if words.trim().is_empty() => format!("{error:#}"),
+        None if words.trim().is_empty() => error.root_cause().to_string(),
         None => words.trim().to_owned(),
     };
     match &host.limits.exceeded {

@@ -7,7 +7,8 @@
 //! - `squall_buffer(length)`: room for an input.
 //! - `squall_step(length)`: reads the input from that room, and returns the effects (`input`, `output`).
 //!
-//! The Go package in `go/` provides these functions.
+//! The Go package in `go/` provides these functions. Squall can also build Go code into a module (`go`):
+//! a solution of the Raft lab (`lab`), or any Raft on `net/rpc` (`go_package`).
 //!
 //! - **Each server is an instance of its own**, so servers share nothing. An instance starts from an image:
 //!   the module is initialised once, and each instance begins with a copy of that memory (`image`).
@@ -25,6 +26,8 @@ mod content;
 mod exit_reason;
 mod file_system;
 mod fuel;
+mod go;
+mod go_package;
 mod image;
 mod input;
 mod lab;

@@ -8,6 +8,7 @@ use crate::fuel;
 use crate::limits::{MACHINE_STACK, MIB};
 use crate::prepare::Prepared;
 use crate::wasi::{Host, offer};
+use std::num::NonZeroUsize;
 use std::sync::{Arc, OnceLock};
 use wasmtime::{
     Cache, CacheConfig, Config, Enabled, Engine, Error, InstancePre, Linker, Module, OptLevel,
@@ -22,6 +23,9 @@ const KEPT: u64 = 32 * MIB;
 
 /// The most elements in the table of an instance in the pool. Go has one for each function.
 const ELEMENTS: usize = 1 << 17;
+
+/// The number of frames that a trap records, to name the place of an endless loop.
+const FRAMES: usize = 32;
 
 /// A compiled module.
 pub(super) struct MachineCode {
@@ -118,7 +122,7 @@ fn config(strategy: Strategy) -> Config {
     config.strategy(strategy);
     config.consume_fuel(true).operator_cost(fuel::instructions()).max_wasm_stack(MACHINE_STACK);
     config.cranelift_nan_canonicalization(true).relaxed_simd_deterministic(true);
-    config.wasm_backtrace_max_frames(None).generate_address_map(false);
+    config.wasm_backtrace_max_frames(NonZeroUsize::new(FRAMES)).generate_address_map(false);
     if strategy == Strategy::Winch {
         // Cranelift still makes a way into each function of a table, which in Go is every function.
         config
@@ -171,7 +175,8 @@ pub(super) mod tests {
 
     fn instance(code: &MachineCode) -> Result<(Store<Host>, Instance)> {
         code.instance(|code| {
-            let mut store = Store::new(code.module().engine(), Host::new(false, Arc::default()));
+            let mut store =
+                Store::new(code.module().engine(), Host::new(false, crate::module::Start::default()));
             store.set_fuel(u32::MAX.into())?;
             code.instantiate(&mut store).map(|instance| (store, instance))
         })

@@ -2,7 +2,7 @@
 
 use crate::code::STACK_IS_FULL;
 use crate::compiled::Compiled;
-use crate::exit_reason::{last_words, too_deep};
+use crate::exit_reason::{last_words, place_of_loop, too_deep};
 use crate::file_system::FileSystem;
 use crate::image::Image;
 use crate::limits::MOST_STACK;
@@ -21,15 +21,19 @@ const LONGEST_ABOUT: usize = 1 << 16;
 /// How a module is initialised.
 #[derive(Clone)]
 pub(super) struct Start {
+    /// Its command line, with the program's name first.
+    pub(super) arguments: Arc<[String]>,
     /// Its environment variables, each as `NAME=value`.
     pub(super) variables: Arc<[String]>,
     /// The fuel for each call of its initialisation.
     pub(super) fuel: u64,
+    /// The path of the folder that holds its files.
+    pub(super) folder: &'static str,
 }
 
 impl Default for Start {
     fn default() -> Self {
-        Self { variables: Arc::default(), fuel: MOST_FUEL }
+        Self { arguments: Arc::default(), variables: Arc::default(), fuel: MOST_FUEL, folder: "/data" }
     }
 }
 
@@ -56,7 +60,9 @@ pub(super) struct Parts {
 impl Parts {
     /// An instance as the module describes it. None of its code has run.
     fn new(compiled: &Compiled, start: &Start) -> Result<Self> {
-        compiled.code().instance(|code| Self::of(code, Host::new(compiled.is_go, start.variables.clone())))
+        compiled
+            .code()
+            .instance(|code| Self::of(code, Host::new(compiled.allows_synced_writes, start.clone())))
     }
 
     fn of(code: &InstancePre<Host>, host: Host) -> Result<Self> {
@@ -88,7 +94,7 @@ impl Parts {
     pub(super) fn why(&mut self, error: &Error, out_of_fuel: impl FnOnce() -> String) -> String {
         let is_full = self.stack.get(&mut self.store).i32() == Some(STACK_IS_FULL);
         match error.downcast_ref::<Trap>() {
-            Some(Trap::OutOfFuel) => out_of_fuel(),
+            Some(Trap::OutOfFuel) => out_of_fuel() + &place_of_loop(error),
             Some(Trap::StackOverflow) => too_deep(),
             _ if is_full => too_deep(),
             _ => last_words(self.store.data(), error),

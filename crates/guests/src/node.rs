@@ -5,6 +5,7 @@ use crate::file_system::FileSystem;
 use crate::fuel;
 use crate::input;
 use crate::module::{Loaded, Parts, at};
+use crate::out_of_fuel::EndlessStep;
 use crate::output::{Storage, Wrong, output};
 use crate::work_budget::Budget;
 use squall::ids::{Index, NodeId, WriteId};
@@ -16,6 +17,9 @@ use std::cell::RefCell;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
+
+const LESS_WORK: &str = "help: a node gets about one processor. Lower the load, as the profile `lean` does, or look \
+                         for a call that is repeated at once";
 
 /// A server.
 pub(super) struct Node {
@@ -79,6 +83,7 @@ impl Node {
                 Ok(node)
             }
             Err(Wrong::Impossible(why)) => EffectCheck::break_off(node.id, &why),
+            Err(Wrong::Unsupported(what)) => EffectCheck::give_up(node.id, &what),
             Ok(()) => Ok(node),
         }
     }
@@ -113,9 +118,7 @@ impl Node {
 
     /// Passes the encoded input to the guest, and reads its effects.
     fn take(&mut self, out: &mut Effects) -> std::result::Result<(), Wrong> {
-        let place = self
-            .call_unless_endless()
-            .map_err(|error| Wrong::Failed(self.parts.get_mut().why(&error, || self.budget.out_of_fuel())))?;
+        let place = self.call_unless_endless()?;
         let parts = self.parts.get_mut();
         let (memory, host) = parts.memory.data_and_store_mut(&mut parts.store);
         let outside = || Wrong::Failed("it pointed outside of its memory".into());
@@ -141,19 +144,25 @@ impl Node {
         }
     }
 
-    fn call_unless_endless(&mut self) -> Result<u64> {
+    /// Calls the guest. The error says why it has ended.
+    fn call_unless_endless(&mut self) -> std::result::Result<u64, String> {
         self.history = xxh3_64_with_seed(&self.input, self.history);
+
         // A step's output is not remembered, so the step has to run if output is captured.
-        if self.parts.get_mut().store.data().output.is_none() {
-            self.final_words = self.loaded.endless.get(self.history);
+        if self.parts.get_mut().store.data().output.is_none()
+            && let Some(EndlessStep { words_drawn, why }) = self.loaded.endless.get(self.history)
+        {
+            self.final_words = Some(words_drawn);
+            return Err(why);
         }
-        if self.final_words.is_some() {
-            return Err(Trap::OutOfFuel.into());
-        }
-        self.call().inspect_err(|error| {
+
+        self.call().map_err(|error| {
+            let why = self.parts.get_mut().why(&error, || self.budget.out_of_fuel());
             if error.downcast_ref::<Trap>() == Some(&Trap::OutOfFuel) {
-                self.loaded.endless.insert(self.history, self.words_drawn());
+                let step = EndlessStep { words_drawn: self.words_drawn(), why: why.clone() };
+                self.loaded.endless.insert(self.history, step);
             }
+            why
         })
     }
 
@@ -185,7 +194,11 @@ impl Node {
         self.is_dead = true;
         out.clear();
         out.deadline = None;
-        if message == self.budget.out_of_fuel() {
+        if let Some(place) = message.strip_prefix(&self.budget.out_of_fuel()) {
+            // On a real machine such code would only fall behind.
+            if self.loaded.about.is_unadapted && self.budget.was_low() {
+                EffectCheck::give_up(self.id, &format!("it computes without a pause{place}\n{LESS_WORK}"));
+            }
             out.note(Topic::Remark, crate::work_budget::OUT_OF_FUEL);
         }
         let message = out.bytes(message.as_bytes());
@@ -209,6 +222,7 @@ impl Replica for Node {
         match self.take(out) {
             Err(Wrong::Unrecoverable(what) | Wrong::Failed(what)) => self.end(&what, out),
             Err(Wrong::Impossible(why)) => EffectCheck::break_off(self.id, &why),
+            Err(Wrong::Unsupported(what)) => EffectCheck::give_up(self.id, &what),
             Ok(()) if input == Input::Wake && !shuts_down && is_due_again(now, out) => {
                 EffectCheck::break_off(self.id, EffectCheck::DUE_AGAIN)
             }

@@ -12,21 +12,28 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub(super) struct EndlessSteps {
     /// Avoids the lock while no step has run out of fuel.
     has_any: AtomicBool,
+    steps: RwLock<BTreeMap<u64, EndlessStep>>,
+}
+
+/// How such a step has ended.
+#[derive(Clone, Debug)]
+pub(super) struct EndlessStep {
     /// The number of random words that the server had drawn in the end.
-    words_drawn: RwLock<BTreeMap<u64, u64>>,
+    pub(super) words_drawn: u64,
+    pub(super) why: String,
 }
 
 impl EndlessSteps {
-    /// The number of random words drawn by the end of this step, if it is known to run out of fuel.
-    pub(super) fn get(&self, history: u64) -> Option<u64> {
+    /// The end of this step, if it is known to run out of fuel.
+    pub(super) fn get(&self, history: u64) -> Option<EndlessStep> {
         if !self.has_any.load(Ordering::Relaxed) {
             return None;
         }
-        self.words_drawn.read().expect("no holder panics").get(&history).copied()
+        self.steps.read().expect("no holder panics").get(&history).cloned()
     }
 
-    pub(super) fn insert(&self, history: u64, words_drawn: u64) {
-        self.words_drawn.write().expect("no holder panics").insert(history, words_drawn);
+    pub(super) fn insert(&self, history: u64, step: EndlessStep) {
+        self.steps.write().expect("no holder panics").insert(history, step);
         self.has_any.store(true, Ordering::Relaxed);
     }
 }

@@ -33,6 +33,9 @@ const REMARK: u8 = 23;
 const MATCHED: u8 = 24;
 const ACKNOWLEDGES: u8 = 25;
 
+/// The software does something that its adapter can't simulate.
+const UNSUPPORTED: u8 = 26;
+
 /// Where a guest keeps bytes of its own.
 pub(super) struct Storage<'a> {
     pub(super) files: Option<&'a mut FileSystem>,
@@ -49,6 +52,8 @@ pub(super) enum Wrong {
     Failed(String),
     /// No host could carry the output out. That is its adapter's mistake.
     Impossible(String),
+    /// The software does this, which is not simulated. That is nobody's mistake.
+    Unsupported(String),
 }
 
 impl From<String> for Wrong {
@@ -294,6 +299,7 @@ fn other(tag: u8, from: &mut Reader<'_>, out: &mut Effects) -> Read<Effect> {
             Effect::VoteRefused { candidate, pre_vote, why: from.one_of(&why)? }
         }
         READ_ROUND => Effect::ReadRound { round: from.u64()?, reads: from.u32()? },
+        UNSUPPORTED => return Err(Wrong::Unsupported(String::from_utf8_lossy(from.data()?).into_owned())),
         FAILED => return Err(Wrong::Unrecoverable(String::from_utf8_lossy(from.data()?).into_owned())),
         tag => {
             return Err(Wrong::Impossible(format!(

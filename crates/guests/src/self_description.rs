@@ -57,6 +57,9 @@ pub(super) struct About {
     /// The rules that it judges by itself, each with its demand.
     pub(super) rules: Vec<(String, String)>,
     pub(super) remarks: Vec<String>,
+    /// Whether its code was written without Squall in mind, and so need not keep to the rate of fuel. Only
+    /// Squall sets this, for a Go package.
+    pub(super) is_unadapted: bool,
 }
 
 /// A kind of message.
@@ -64,7 +67,8 @@ pub(super) struct About {
 pub(super) struct Kind {
     pub(super) number: u8,
     pub(super) name: String,
-    pub(super) function: Function,
+    /// `None` if it means nothing to Raft, which a module calls `Other`.
+    pub(super) function: Option<Function>,
     pub(super) call: Call,
     /// Whether sending it commits the sender to the term in it.
     pub(super) binds: bool,
@@ -117,10 +121,11 @@ impl About {
         if about.saves && about.files.is_some() {
             return Err("it asks for files and for one save; it can have only one of them".into());
         }
-        let answers = |asked: Function| about.kinds.iter().any(|kind| kind.function == asked);
+        let answers = |asked: Function| about.kinds.iter().any(|kind| kind.function == Some(asked));
         // Without a kind of reply, chunks of a snapshot are notices, not calls.
         if !answers(Function::InstallSnapshotReply) {
-            let snapshots = about.kinds.iter_mut().filter(|kind| kind.function == Function::InstallSnapshot);
+            let snapshots =
+                about.kinds.iter_mut().filter(|kind| kind.function == Some(Function::InstallSnapshot));
             snapshots.for_each(|kind| kind.call = Call::Notice);
         }
         Ok(about)
@@ -149,12 +154,16 @@ fn kind(text: &str) -> Option<Kind> {
     let mut words = text.splitn(4, ' ');
     let number: u8 = words.next()?.parse().ok().filter(|number| *number < 128)?;
     let name = words.next()?;
-    let function = Function::ALL.into_iter().find(|function| format!("{function:?}") == name)?;
     let binds = match words.next()? {
         "binds" => true,
         "free" => false,
         _ => return None,
     };
+    if name == "Other" {
+        return Some(Kind { number, name: words.next()?.into(), function: None, call: Call::Notice, binds });
+    }
+
+    let function = Function::ALL.into_iter().find(|function| format!("{function:?}") == name)?;
     let call = match function {
         Function::RequestVote
         | Function::PreVote
@@ -173,7 +182,7 @@ fn kind(text: &str) -> Option<Kind> {
         // A module can't declare the messages of clients and operators.
         _ => return None,
     };
-    Some(Kind { number, name: words.next()?.into(), function, call, binds })
+    Some(Kind { number, name: words.next()?.into(), function: Some(function), call, binds })
 }
 
 #[cfg(test)]
@@ -186,7 +195,7 @@ mod tests {
         let kind = Kind {
             number: 7,
             name: "Snap shot".into(),
-            function: Function::InstallSnapshot,
+            function: Some(Function::InstallSnapshot),
             call: Call::Notice,
             binds: false,
         };

@@ -77,6 +77,12 @@ impl Guest {
         Ok(Self { loaded: Arc::new(loaded), package, kinds, lacks, rules })
     }
 
+    /// The same software, with this text after its package in reports.
+    pub(super) fn with_remark(mut self, remark: &str) -> Self {
+        self.package += remark;
+        self
+    }
+
     /// The software in the file of this name.
     ///
     /// # Errors
@@ -126,7 +132,7 @@ impl Software for Guest {
             1 => true,
             _ => return None,
         };
-        Some(Class { call: kind.call, term, grants_vote, function: Some(kind.function) })
+        Some(Class { call: kind.call, term, grants_vote, function: kind.function })
     }
 
     fn content(&self, _kind: u8, payload: &[u8]) -> Option<Content> {
@@ -210,11 +216,20 @@ impl Software for Guest {
     }
 }
 
-/// Guests by the names of their files, and openraft.
+/// Guests by the names of their files, Go packages, and openraft.
 #[derive(Clone, Copy, Debug)]
 pub struct Files;
 
 impl Guests for Files {
+    fn build(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
+        let folder = squall::adapters::go_package_in(name).unwrap_or(name);
+        let guest = crate::go_package::build(Path::new(folder)).map_err(|error| {
+            let (problem, help) = error.rsplit_once("\nhelp: ").unwrap_or((&error, "see docs/guests.md"));
+            (problem.to_owned(), help.to_owned())
+        })?;
+        Ok(Box::leak(Box::new(guest)))
+    }
+
     fn find(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
         if let Some(solution) = crate::lab::loaded(name) {
             return Ok(solution);

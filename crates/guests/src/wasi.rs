@@ -1,6 +1,6 @@
 //! WASI preview 1: a simulated clock, random bytes from the seed, standard output, and simulated files.
 //!
-//! There are no arguments, sockets, signals or symbolic links, and variables only for the lab. Each call
+//! There are no sockets, signals or symbolic links, and arguments and variables only for a harness. Each call
 //! costs fuel for the work that it makes. A pointer outside of the module's memory is a trap, as the
 //! specification demands.
 
@@ -16,8 +16,8 @@ pub(super) use streams::{Capture, is_go_panic};
 use crate::file_system::{Errno, FileSystem};
 use crate::fuel;
 use crate::limits::Limits;
+use crate::module::Start;
 use squall::rng::Stream;
-use std::sync::Arc;
 use wasmtime::{Caller, Error, Extern, ExternType, Linker, Memory, Module, Result, Trap, Val};
 
 /// The module of imports.
@@ -38,34 +38,33 @@ pub(super) struct Host {
     pub(super) words: Vec<u8>,
     /// Where standard output goes, if it is captured.
     pub(super) output: Option<Capture>,
-    /// Its environment variables, each as `NAME=value`.
-    variables: Arc<[String]>,
+    start: Start,
     pub(super) limits: Limits,
     pub(super) descriptors: Descriptors,
     /// Its files; `None` if it has not asked for any, and while the module is initialised.
     pub(super) files: Option<FileSystem>,
     /// Whether all of the guest is blocked. The guest learns this from a file that becomes readable.
     is_idle: bool,
-    /// Whether Squall's Go package reports the module's syncs. It knows only those by `File.Sync`.
-    is_go: bool,
+    /// Whether a file may be opened so that each write is synced.
+    allows_synced_writes: bool,
     memory: Option<Memory>,
 }
 
 impl Host {
     /// The environment in which a module is initialised.
-    pub(super) fn new(is_go: bool, variables: Arc<[String]>) -> Self {
+    pub(super) fn new(allows_synced_writes: bool, start: Start) -> Self {
         Self {
             now: 0,
             chance: Stream::new(0, "image", 0, 0),
             timer: None,
             words: Vec::new(),
             output: None,
-            variables,
+            start,
             limits: Limits::default(),
             descriptors: Descriptors::default(),
             files: None,
             is_idle: false,
-            is_go,
+            allows_synced_writes,
             memory: None,
         }
     }
@@ -76,7 +75,7 @@ impl Host {
             chance: other.chance.clone(),
             words: other.words.clone(),
             output: other.output.clone(),
-            variables: other.variables.clone(),
+            start: other.start.clone(),
             limits: other.limits.clone(),
             descriptors: other.descriptors.clone(),
             files: other.files.clone(),
@@ -230,10 +229,10 @@ pub(super) fn offer(linker: &mut Linker<Host>, module: &Module) -> Result<()> {
         })?;
     }
     functions! { linker:
-        args_sizes_get(count: u32, bytes: u32) => |call| call.no_texts(count, bytes);
-        environ_sizes_get(count: u32, bytes: u32) => |call| call.variable_sizes(count, bytes);
-        args_get(_texts: u32, _bytes: u32) => |_| Ok(());
-        environ_get(texts: u32, bytes: u32) => |call| call.variables(texts, bytes);
+        args_sizes_get(count: u32, bytes: u32) => |call| call.text_sizes(&call.host.start.arguments.clone(), count, bytes);
+        environ_sizes_get(count: u32, bytes: u32) => |call| call.text_sizes(&call.host.start.variables.clone(), count, bytes);
+        args_get(places: u32, bytes: u32) => |call| call.texts(&call.host.start.arguments.clone(), places, bytes);
+        environ_get(places: u32, bytes: u32) => |call| call.texts(&call.host.start.variables.clone(), places, bytes);
         random_get(at: u32, length: u32) => |call| call.random(at, length);
         sched_yield() => |_| Ok(());
     }
@@ -247,25 +246,19 @@ pub(super) fn offer(linker: &mut Linker<Host>, module: &Module) -> Result<()> {
 }
 
 impl Call<'_> {
-    fn no_texts(&mut self, count: u32, bytes: u32) -> Outcome {
-        self.memory.put(count, &[0; 4])?;
-        self.memory.put(bytes, &[0; 4])
-    }
-
-    fn variable_sizes(&mut self, count: u32, bytes: u32) -> Outcome {
-        let variables = &self.host.variables;
-        let size: usize = variables.iter().map(|it| it.len() + 1).sum();
-        self.memory.put(count, &(variables.len() as u32).to_le_bytes())?;
+    fn text_sizes(&mut self, texts: &[String], count: u32, bytes: u32) -> Outcome {
+        let size: usize = texts.iter().map(|text| text.len() + 1).sum();
+        self.memory.put(count, &(texts.len() as u32).to_le_bytes())?;
         self.memory.put(bytes, &(size as u32).to_le_bytes())
     }
 
-    fn variables(&mut self, texts: u32, bytes: u32) -> Outcome {
+    fn texts(&mut self, texts: &[String], places: u32, bytes: u32) -> Outcome {
         let mut at = u64::from(bytes);
-        for (number, variable) in (0..).zip(self.host.variables.iter()) {
-            self.fuel.spend(fuel::BYTE * variable.len() as u64)?;
-            self.memory.put(u64::from(texts) + 4 * number, &(at as u32).to_le_bytes())?;
-            self.memory.put(at, &[variable.as_bytes(), &[0]].concat())?;
-            at += variable.len() as u64 + 1;
+        for (number, text) in (0..).zip(texts) {
+            self.fuel.spend(fuel::BYTE * text.len() as u64)?;
+            self.memory.put(u64::from(places) + 4 * number, &(at as u32).to_le_bytes())?;
+            self.memory.put(at, &[text.as_bytes(), &[0]].concat())?;
+            at += text.len() as u64 + 1;
         }
         Ok(())
     }

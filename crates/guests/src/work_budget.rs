@@ -198,10 +198,15 @@ impl Budget {
         if self.fuel == 0 { Err(self.out_of_fuel()) } else { Ok(()) }
     }
 
+    /// Whether earlier steps had used most of the fuel when the current one began.
+    pub(super) fn was_low(&self) -> bool {
+        self.fuel_before <= MOST_FUEL / 2
+    }
+
     /// Says that the fuel is gone, and whether this step or many have used it.
     #[cold]
     pub(super) fn out_of_fuel(&self) -> String {
-        if self.fuel_before > MOST_FUEL / 2 {
+        if !self.was_low() {
             return endless();
         }
         format!(

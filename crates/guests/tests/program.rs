@@ -4,6 +4,7 @@
 mod guests {
     mod builder;
     mod go;
+    mod go_packages;
     mod lab;
     mod lab_fields;
     mod lab_suspects;

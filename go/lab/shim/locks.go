@@ -109,6 +109,19 @@ func Here(skip int) (site Site) {
 	return site
 }
 
+// Caller names the innermost function of the solution that has led here; empty if there is none.
+func Caller() string {
+	const deepest = 64
+
+	for skip := range deepest {
+		site := Here(skip)
+		if calls := site.calls(); len(calls) > 0 {
+			return calls[0]
+		}
+	}
+	return ""
+}
+
 // The results of [Site.String], since it is slow to find the names of functions.
 var places = map[Site]string{}
 

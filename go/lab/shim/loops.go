@@ -17,8 +17,8 @@ type loop struct {
 	// The rounds since the clock was last checked, and what it showed then.
 	rounds  int
 	checked time.Time
-	// Whether the loop has ever spun.
-	spins bool
+	// Whether the loop has spun since it was entered, whether it ever has, and whether it was declared to.
+	spins, hasSpun, isDeclared bool
 	// The value of [Activity] when it last went to sleep in [Poll].
 	activity int
 }
@@ -50,8 +50,27 @@ func Round(number int) {
 
 	// No time has passed in all these rounds, so the loop waits for something without sleeping.
 	if isSameInstant {
-		loop.spins = true
-		time.Sleep(nap)
+		loop.spins, loop.hasSpun = true, true
+		Nap()
+	}
+}
+
+// Nap puts a loop that spins to sleep.
+var Nap = func() { time.Sleep(nap) }
+
+// Enter is called before such a loop, except in the lab. Under heavy load a short loop that is entered again
+// and again makes many rounds at one instant, but it does not spin.
+func Enter(number int) {
+	if entered := loopAt(number); !entered.isDeclared {
+		entered.rounds, entered.checked, entered.spins = 0, time.Time{}, false
+	}
+}
+
+// KeepAwake says that work was done. A loop that applies one entry in each round must not nap between them.
+func KeepAwake() {
+	Activity++
+	for number := range loops {
+		loops[number].rounds = 0
 	}
 }
 
@@ -88,7 +107,7 @@ func Begin() { Preempt(false) }
 // Spinning returns the numbers of the loops that spin.
 func Spinning() (numbers []int) {
 	for number, loop := range loops {
-		if loop.spins {
+		if loop.hasSpun {
 			numbers = append(numbers, number)
 		}
 	}
@@ -96,4 +115,7 @@ func Spinning() (numbers []int) {
 }
 
 // Spins declares that a loop spins, which saves the time to find that out.
-func Spins(number int) { loopAt(number).spins = true }
+func Spins(number int) {
+	loop := loopAt(number)
+	loop.spins, loop.isDeclared = true, true
+}

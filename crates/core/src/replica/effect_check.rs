@@ -24,6 +24,10 @@ impl EffectCheck {
     /// The first words of the message with which a run [breaks off](Self::break_off).
     pub const IMPOSSIBLE: &str = "an impossible effect";
 
+    /// The first words of the message with which a run is [given up](Self::give_up).
+    #[doc(hidden)]
+    pub const UNSUPPORTED: &str = "Squall does not simulate what";
+
     /// Why a deadline is impossible that has already passed after a wake.
     pub const DUE_AGAIN: &str =
         "it asks to be woken at once: after a wake its deadline has to lie beyond `now`";
@@ -60,6 +64,13 @@ impl EffectCheck {
     #[cold]
     pub fn break_off(node: NodeId, why: &str) -> ! {
         std::panic::resume_unwind(Box::new(format!("{} of {node}: {why}", Self::IMPOSSIBLE)))
+    }
+
+    /// Ends the run in the same way, because a node does what its adapter can't simulate.
+    #[cold]
+    #[doc(hidden)]
+    pub fn give_up(node: NodeId, what: &str) -> ! {
+        std::panic::resume_unwind(Box::new(format!("{} {node} does: {what}", Self::UNSUPPORTED)))
     }
 
     /// The size of the log's entries, in bytes.

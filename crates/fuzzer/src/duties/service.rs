@@ -7,6 +7,7 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Settle, Shape, Span, Target};
 use squall_core::replica::{Flow, ReadBy, Reads};
 use squall_core::time::Duration;
+use squall_language::adapters;
 use std::num::NonZeroU64;
 
 /// With more drift of the clocks, a lease may be too short for two reads.
@@ -122,6 +123,11 @@ pub(super) fn outlive_fault(script: &mut Script<'_>) -> Demand {
 pub(super) fn commit_under_load(script: &mut Script<'_>) -> Demand {
     const REQUESTS_PER_DELAY: u64 = 6;
     const DELAYS: u64 = 60;
+
+    // The harness of a Go package refuses commands while there is a backlog, so they would pause.
+    if adapters::go_package_in(script.plan.cluster.implementation.name()).is_some() {
+        return None;
+    }
 
     // Other software may collect commands until its next heartbeat.
     let delay = script.conditions.delay();

@@ -44,17 +44,15 @@ mod problems;
 mod progress;
 mod run;
 mod solution;
-mod source;
 mod storms;
 mod stuck;
 mod survey;
 mod text;
-mod tokens;
-mod toolchain;
 mod trials;
 
 pub(crate) use survey::loaded;
 
+use crate::go::toolchain::Go;
 use conclusion::{Conclusion, Outcome};
 use hunt::{Hunt, Seen, now};
 use parts::{PARTS, share_of_time};
@@ -67,7 +65,6 @@ use std::time::Instant;
 use storms::Storms;
 use survey::{Harness, Survey};
 use text::Text;
-use toolchain::Go;
 use trials::Trials;
 
 /// The real time of a hunt, unless the user names a time or seeds.
@@ -94,7 +91,7 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
 
     let go = Go::find()?;
     let solution = Solution::read(folder, &go).map_err(Trouble::BadInput)?;
-    let module = go.build(&solution)?;
+    let module = solution.build(&go)?;
     let survey = Survey::new(&module, &solution, &named_fields, planned_use(arguments))?;
 
     let mut lab = Lab { arguments, terminal, solution, survey };

@@ -5,8 +5,8 @@
 
 use super::event::Event;
 use super::run::Run;
-use super::solution::MODULE;
 use super::text::{TIME_WIDTH, plain, seconds, server};
+use crate::go::MODULE;
 use squall::ids::NodeId;
 use squall::time::Time;
 use std::collections::BTreeMap;

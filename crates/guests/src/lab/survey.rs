@@ -13,12 +13,12 @@ pub(crate) use software::loaded;
 use super::fields::Named;
 use super::parts::PARTS;
 use super::solution::{Solution, Year};
-use super::source::Source;
 use crate::compiled::Compiled;
+use crate::go::findings::{Findings, findings_of};
+use crate::go::source::Source;
 use crate::module::{Loaded, Start};
 use crate::work_budget::MOST_FUEL;
 use squall::cli::lab::{Part, Trouble};
-use std::collections::BTreeMap;
 use wasmtime::Result;
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -33,7 +33,7 @@ pub(super) struct Survey {
     compiled: Compiled,
     /// The hash of the module's bytes.
     hash: u64,
-    findings: BTreeMap<String, String>,
+    findings: Findings,
     /// The fields that the user has named, and `none` for those that were misread.
     pub(super) named: Named,
     /// The user's variables that the solution reads, each as `NAME=value`.
@@ -99,7 +99,7 @@ impl Survey {
 
             // An endless loop burns all the fuel, and may do so in several attempts.
             let fuel = if steps.is_none() { SURVEY_FUEL } else { MOST_FUEL };
-            Loaded::new(compiled.clone(), Start { variables: all_variables.into(), fuel })
+            Loaded::new(compiled.clone(), Start { variables: all_variables.into(), fuel, ..Start::default() })
         };
         let loaded = longest_survey(attempt).map_err(|error| {
             Trouble::BadInput(format!(
@@ -110,13 +110,7 @@ impl Survey {
             ))
         })?;
 
-        let mut findings = BTreeMap::new();
-        for remark in loaded.about.remarks.iter() {
-            if let Some((name, value)) = remark.split_once('=') {
-                findings.insert(name.to_owned(), value.to_owned());
-            }
-        }
-
+        let findings = findings_of(&loaded);
         let survey = Self { compiled, hash, findings, named: named.clone(), variables, year: solution.year };
         match survey.objection(solution) {
             Some(objection) => Err(Trouble::BadInput(objection)),
@@ -218,7 +212,7 @@ impl Survey {
 /// Those of the user's environment variables that the solution reads, each as `NAME=value`.
 fn variables_of_user(solution: &Solution) -> Vec<String> {
     let mut variables = Vec::new();
-    for name in &solution.variables {
+    for name in &solution.copy.variables {
         if let Some(value) = std::env::var_os(name)
             && let Some(value) = value.to_str()
         {
@@ -233,7 +227,7 @@ fn parts_to_survey(solution: &Solution) -> usize {
     // Skip snapshots if `Snapshot` is still the course's empty stub. The source shows that even for a
     // solution that never commits, in which the survey would not get to call it.
     let is_each_empty: Vec<bool> =
-        solution.files.iter().filter_map(|file| Source::new(&file.text).has_empty_snapshot()).collect();
+        solution.copy.files.iter().filter_map(|file| Source::new(&file.text).has_empty_snapshot()).collect();
     let has_only_empty_snapshots = is_each_empty.contains(&true) && !is_each_empty.contains(&false);
 
     if solution.year.has_snapshots() && !has_only_empty_snapshots { PARTS.len() } else { PARTS.len() - 1 }

@@ -10,9 +10,6 @@ const MOST_DESCRIPTORS: usize = 1024;
 /// The fuel that it takes to look whether a number is free.
 const SEARCH: u64 = 8;
 
-/// The path of the one folder that is open from the start.
-const FOLDER: &str = "/data";
-
 /// The rights of a descriptor, each named after the function that it allows.
 pub(super) mod right {
     pub(crate) const DATASYNC: u64 = 1 << 0;
@@ -183,14 +180,14 @@ pub(super) fn offer(linker: &mut Linker<Host>) -> Result<()> {
         };
         fd_prestat_get(file: u32, at: u32) => |call| {
             call.check_preopened(file)?;
-            call.memory.put_words(at, [(FOLDER.len() as u64) << 32])
+            call.memory.put_words(at, [(call.host.start.folder.len() as u64) << 32])
         };
         fd_prestat_dir_name(file: u32, at: u32, room: u32) => |call| {
             call.check_preopened(file)?;
-            if (room as usize) < FOLDER.len() {
+            if (room as usize) < call.host.start.folder.len() {
                 return Err(Errno::NameTooLong.into());
             }
-            call.memory.put(at, FOLDER.as_bytes())
+            call.memory.put(at, call.host.start.folder.as_bytes())
         };
         sock_accept(file: u32, _flags: u32, _at: u32) => |call| call.no_socket(file);
         sock_recv(file: u32, _buffers: u32, _count: u32, _flags: u32, _at: u32, _how: u32) => |call| call.no_socket(file);
@@ -205,7 +202,9 @@ impl Call<'_> {
     pub(super) fn check_flags(&self, flags: u32) -> Outcome {
         match flags {
             _ if flags & !flag::ALL != 0 => Err(Errno::Invalid.into()),
-            _ if flags & flag::SYNCS_WRITES != 0 && self.host.is_go => Err(Errno::NotSupported.into()),
+            _ if flags & flag::SYNCS_WRITES != 0 && !self.host.allows_synced_writes => {
+                Err(Errno::NotSupported.into())
+            }
             _ => Ok(()),
         }
     }

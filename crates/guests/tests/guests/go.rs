@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::OnceLock;
 
-fn root() -> PathBuf {
+pub(super) fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").canonicalize().expect("the repository")
 }
 
 /// The module that this folder of `go` makes with these flags.
-fn module(folder: &str, name: &str, flags: &[&str]) -> PathBuf {
+pub(super) fn module(folder: &str, name: &str, flags: &[&str]) -> PathBuf {
     let file = root().join("target/squall").join(name).with_extension("wasm");
     std::fs::create_dir_all(file.parent().expect("a folder")).expect("a folder");
     let mut go = Command::new("go");
@@ -224,9 +224,7 @@ fn explain_names_the_voters() {
 #[test]
 fn etcd_has_the_faults_that_the_docs_name() {
     let etcd = etcd();
-    let guide = include_str!("../../../../docs/guests.md");
-    let opening = guide.lines().find(|line| line.starts_with("Violation of")).expect("a finding");
-    assert_finds("go/etcd/vote-before-entries.ron", etcd, opening);
+    assert_finds("go/etcd/vote-before-entries.ron", etcd, "Violation of leader completeness");
     assert_finds("go/etcd/lone-voter-reads.ron", etcd, "Violation of linearizability");
     assert_finds("go/etcd/two-changes-behind.ron", etcd, "who have a quorum without these");
     assert_finds("raft-rs-lease-outlived", etcd, "Violation of linearizability");

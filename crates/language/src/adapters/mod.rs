@@ -23,8 +23,8 @@ pub(crate) use handed_in::handed_in;
 #[doc(hidden)]
 pub use registry::SharedSoftware as Own;
 pub use registry::{
-    Guests, SharedSoftware, admit_no_more_guests, admit_process, command_in, guest, invite, name_program,
-    program, usual,
+    Guests, SharedSoftware, admit_go_package, admit_no_more_guests, admit_process, command_in, go_package_in,
+    guest, invite, name_program, needs_command_line, program, usual,
 };
 
 use squall_core::plan::Implementation;

@@ -20,6 +20,15 @@ pub trait Guests: Sync {
     /// What is wrong, and what helps.
     fn find(&self, name: &str) -> Result<SharedSoftware, (String, String)>;
 
+    /// The software that has to be built for a name such as `go:./raft`. Only the command line asks for it.
+    ///
+    /// # Errors
+    /// What is wrong, and what helps.
+    #[doc(hidden)]
+    fn build(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
+        self.find(name)
+    }
+
     /// The implementation to run if the command line names none; `None` leaves it to the scenario.
     fn usual(&self) -> Option<&'static str> {
         None
@@ -71,6 +80,27 @@ pub fn command_in(name: &str) -> Option<&str> {
     name.strip_prefix("exec:")
 }
 
+/// The folder in the name of an implementation that is built from a Go package.
+#[doc(hidden)]
+pub fn go_package_in(name: &str) -> Option<&str> {
+    name.strip_prefix("go:")
+}
+
+/// Whether an implementation starts other programs, so that a file can name it but not ask for it.
+#[doc(hidden)]
+pub fn needs_command_line(name: &str) -> bool {
+    command_in(name).or(go_package_in(name)).is_some()
+}
+
+/// Builds a Go package that the command line names, unless that is done already.
+#[doc(hidden)]
+pub fn admit_go_package(name: &str) {
+    let is_known = FOUND.read().unwrap_or_else(PoisonError::into_inner).get(name).is_some();
+    if let Some(host) = HOST.get().filter(|_| !is_known) {
+        keep(name, host.build(name).and_then(|own| super::check_lacks(own).map(|()| own)), program());
+    }
+}
+
 /// Gives a process that the command line has started its name. [`guest`] never starts one, because it gets
 /// names from files and pages too.
 #[doc(hidden)]
@@ -90,6 +120,10 @@ pub fn guest(name: &str) -> &'static Guest {
         _ if command_in(name).is_some() => Err((
             format!("only the command line can start the program `{}`", name.escape_debug()),
             "if you trust this command, pass it with `--implementation`".to_owned(),
+        )),
+        _ if go_package_in(name).is_some() => Err((
+            format!("only the command line can build `{}`", name.escape_debug()),
+            "if you trust this package, pass it with `--implementation`".to_owned(),
         )),
         Some(host) => host.find(name).and_then(|own| super::check_lacks(own).map(|()| own)),
         None => Err((

@@ -1,8 +1,8 @@
 //! Finds the folder of a solution from the path that the user has given, which may be that of a repository.
 
-use super::files::{go_files, unreadable};
-use super::imports::course_prefix;
-use crate::lab::source::Source;
+use super::course::course_prefix;
+use crate::go::files::{go_files, unreadable};
+use crate::go::source::Source;
 use squall_core::collections::SharedSort;
 use std::fs;
 use std::path::{Path, PathBuf};

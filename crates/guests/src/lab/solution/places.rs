@@ -3,9 +3,9 @@
 //! A *place* is a function with a file and a line, as in `ticker (raft.go:12)`. Where callers are known they
 //! follow, as in `send (raft.go:30), from ticker (raft.go:12)`.
 
-use super::files::File;
+use crate::go::files::File;
+use crate::go::source::{Function, Source};
 use crate::lab::event::{CALLED_FROM, Event, function_of, parts_of};
-use crate::lab::source::{Function, Source};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Through how many calls an assignment is looked for. Deeper ones mostly belong to other goroutines.

@@ -1,8 +1,8 @@
 //! The year of the course for which a solution was written. The lab's API and its tests differ by year.
 
-use super::files::File;
-use super::imports::is_tester;
-use crate::lab::source::Source;
+use super::course::is_tester;
+use crate::go::files::File;
+use crate::go::source::Source;
 
 /// A year of the lab, as far as its files tell. Years with the same files count as the first of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

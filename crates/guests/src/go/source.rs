@@ -1,4 +1,4 @@
-//! One Go file of a solution: what it declares, imports and uses.
+//! One Go file: what it declares, imports and uses.
 //!
 //! Nothing here parses Go. Each question is answered by a pattern of a few tokens, which is enough for code
 //! that compiles. `assignments` finds the statements that set fields, and `copy` rewrites the file for the
@@ -7,71 +7,78 @@
 mod assignments;
 mod copy;
 
+pub(crate) use copy::{Edit, Replacement, Rewriting};
+
 use super::tokens::{Kind, Token, tokens};
 use std::ops::Range;
 
 /// The import path of the lab's Go packages.
-pub(super) const HARNESS: &str = "example.org/squall/go/lab";
+pub(crate) const HARNESS: &str = "example.org/squall/go/lab";
 
 /// The packages that only the course's tester may use.
 const TESTER_PACKAGES: [&str; 3] = ["testing", "labrpc", "tester"];
 
 /// A file of Go.
-pub(super) struct Source<'a> {
-    text: &'a str,
-    tokens: Vec<Token<'a>>,
-    pub(super) imports: Vec<Import<'a>>,
+pub(crate) struct Source<'a> {
+    pub(crate) text: &'a str,
+    pub(crate) tokens: Vec<Token<'a>>,
+    pub(crate) imports: Vec<Import<'a>>,
 }
 
 /// An imported package.
-pub(super) struct Import<'a> {
+pub(crate) struct Import<'a> {
     /// The name that the import gives it, or else the last element of its path.
-    pub(super) name: &'a str,
-    pub(super) path: &'a str,
+    pub(crate) name: &'a str,
+    pub(crate) path: &'a str,
     /// The bytes of the path in the file, with its quotes.
-    literal: Range<usize>,
+    pub(crate) literal: Range<usize>,
 }
 
 /// A declared function.
-pub(super) struct Function<'a> {
-    pub(super) name: &'a str,
-    pub(super) line: usize,
-    pub(super) is_method: bool,
+pub(crate) struct Function<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) line: usize,
+    pub(crate) is_method: bool,
 }
 
 /// A use of an imported package, as in `os.Getenv("HOME")`.
-struct Use<'a> {
+pub(crate) struct Use<'a> {
     /// The bytes of `os.Getenv` in the file.
-    span: Range<usize>,
+    pub(crate) span: Range<usize>,
     /// The name after the dot.
-    member: &'a str,
+    pub(crate) member: &'a str,
     /// The second token after that name, with which the arguments of a call begin.
     argument: Token<'a>,
 }
 
 impl<'a> Source<'a> {
-    pub(super) fn new(text: &'a str) -> Self {
+    pub(crate) fn new(text: &'a str) -> Self {
         let tokens = tokens(text);
         let imports = imports(&tokens);
         Self { text, tokens, imports }
     }
 
     /// The name in its clause `package`.
-    pub(super) fn package(&self) -> Option<&'a str> {
+    pub(crate) fn package(&self) -> Option<&'a str> {
         match &self.tokens[..] {
             [keyword, name, ..] if keyword.text == "package" => Some(name.text),
             _ => None,
         }
     }
 
+    /// The line of the byte at this offset, from 1.
+    pub(crate) fn line_at(&self, offset: usize) -> usize {
+        1 + self.text[..offset].matches('\n').count()
+    }
+
     /// Whether it has this word outside of comments and strings.
-    pub(super) fn has_word(&self, word: &str) -> bool {
+    pub(crate) fn has_word(&self, word: &str) -> bool {
         self.tokens.iter().any(|token| token.text == word)
     }
 
     /// Whether it has code that encodes, decodes or saves state. The course's skeleton has such code only in
     /// comments.
-    pub(super) fn has_persistence(&self) -> bool {
+    pub(crate) fn has_persistence(&self) -> bool {
         self.tokens.array_windows().any(|[receiver, dot, method]| {
             match [receiver.text, dot.text, method.text] {
                 ["labgob" | "gob", ".", "NewEncoder" | "NewDecoder"] => true,
@@ -84,25 +91,25 @@ impl<'a> Source<'a> {
     }
 
     /// Whether it declares a struct of this name.
-    pub(super) fn declares_type(&self, name: &str) -> bool {
+    pub(crate) fn declares_type(&self, name: &str) -> bool {
         self.tokens
             .array_windows()
             .any(|[declared, keyword]| declared.text == name && keyword.text == "struct")
     }
 
     /// Whether it declares the function `Make`, by which the lab starts a server.
-    pub(super) fn declares_make(&self) -> bool {
+    pub(crate) fn declares_make(&self) -> bool {
         self.functions().any(|function| function.name == "Make" && !function.is_method)
     }
 
     /// The functions and methods that it declares, in their order.
-    pub(super) fn functions(&self) -> impl Iterator<Item = Function<'a>> {
+    pub(crate) fn functions(&self) -> impl Iterator<Item = Function<'a>> {
         self.declarations().filter_map(declared_function)
     }
 
     /// Whether its method `Snapshot` uses none of its parameters, as in the course's skeleton; `None` if it
     /// declares no such method.
-    pub(super) fn has_empty_snapshot(&self) -> Option<bool> {
+    pub(crate) fn has_empty_snapshot(&self) -> Option<bool> {
         // Find `) Snapshot(` in `func (rf *Raft) Snapshot(index int, snapshot []byte)`. The parameters'
         // names, here `index` and `snapshot`, each follow a `(` or a comma.
         let is_head = |[receiver_end, name, opening]: &[Token<'_>; 3]| {
@@ -132,7 +139,7 @@ impl<'a> Source<'a> {
     /// Cuts a file of the course's tester down to what a solution may borrow: its constants, and the
     /// functions for which `is_wanted` holds. Declarations that use one of `TESTER_PACKAGES` are left out.
     /// Returns the text of the new file; `None` if nothing is left.
-    pub(super) fn helpers(&self, is_wanted: impl Fn(&str) -> bool) -> Option<String> {
+    pub(crate) fn helpers(&self, is_wanted: impl Fn(&str) -> bool) -> Option<String> {
         let mut kept = Vec::new();
         for declaration in self.declarations() {
             let is_helper = match declaration {
@@ -167,18 +174,18 @@ impl<'a> Source<'a> {
     }
 
     /// The names that it uses of a package: for `os`, `Getenv` if the file has `os.Getenv("HOME")`.
-    pub(super) fn selected(&self, package: &str) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn selected(&self, package: &str) -> impl Iterator<Item = &'a str> {
         self.uses(package).into_iter().map(|used| used.member)
     }
 
     /// The environment variables that it reads by a constant name.
-    pub(super) fn variables(&self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn variables(&self) -> impl Iterator<Item = &'a str> {
         let reads = self.uses("os").into_iter().filter(|used| matches!(used.member, "Getenv" | "LookupEnv"));
         reads.filter_map(|read| read.argument.unquoted())
     }
 
     /// The name of each function that is called.
-    pub(super) fn called_names(&self) -> Vec<Token<'a>> {
+    pub(crate) fn called_names(&self) -> Vec<Token<'a>> {
         let mut names = Vec::new();
         for [name, next] in self.tokens.array_windows() {
             // Outside of all brackets the same tokens would declare a function.
@@ -190,7 +197,7 @@ impl<'a> Source<'a> {
     }
 
     /// The names of the fields and parameters that it declares as channels of `ApplyMsg`.
-    pub(super) fn apply_channels(&self) -> Vec<&'a str> {
+    pub(crate) fn apply_channels(&self) -> Vec<&'a str> {
         let mut names = Vec::new();
         for line in self.tokens.chunk_by(|token, next| token.line == next.line) {
             for (position, [name, keyword]) in line.array_windows().enumerate() {
@@ -210,7 +217,7 @@ impl<'a> Source<'a> {
 
     /// The lines that send on one of these channels, or on one whose name suggests applyCh:
     /// `rf.applyCh <- msg`, but not `rf.applySignal <- true`.
-    pub(super) fn apply_lines(&self, channels: &[&str]) -> impl Iterator<Item = usize> {
+    pub(crate) fn apply_lines(&self, channels: &[&str]) -> impl Iterator<Item = usize> {
         self.tokens.array_windows().filter_map(move |[channel, less, minus, value]| {
             // An arrow at the beginning of the next line would receive from another channel.
             let is_send = less.text == "<" && minus.text == "-" && channel.line == less.line;
@@ -233,7 +240,7 @@ impl<'a> Source<'a> {
     }
 
     /// The uses of the package with this name.
-    fn uses(&self, package: &str) -> Vec<Use<'a>> {
+    pub(crate) fn uses(&self, package: &str) -> Vec<Use<'a>> {
         let mut uses = Vec::new();
         for [before, name, dot, member, _, argument] in self.tokens.array_windows() {
             // After a dot the same name is a field, as in `rf.log.Fatal`.
@@ -283,13 +290,30 @@ fn uses_package(tokens: &[Token<'_>], package: &str) -> bool {
 }
 
 /// The part of an import path after its last slash.
-pub(super) fn last_element(path: &str) -> &str {
+pub(crate) fn last_element(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    const PLAIN: Rewriting = Rewriting { stand_in: |_| None, edits: |_| Vec::new(), marks_entries: false };
+
+    #[test]
+    fn only_loops_that_may_wait_are_marked() {
+        for (header, marked) in [
+            ("for{", "for Enter(0);;{Round(0);"),
+            ("for a <= b {", "for Enter(0); a <= b ;{Round(0);"),
+            ("for end := f(); time.Until(end) > 0; {", "for end := f(); time.Until(end) > 0; {Round(0);"),
+            ("for i := 0; i < n; {", "for i := 0; i < n; {"),
+            ("for range []int{1} {", "for range []int{1} {"),
+        ] {
+            let file = format!("package raft\nfunc f() {{\n{header}\n}}\n}}");
+            let copy = Source::new(&file).copy(&Rewriting { marks_entries: true, ..PLAIN }, |_| None, &mut 0);
+            assert_eq!(copy.replace("squallshim.", "").lines().nth(2), Some(marked));
+        }
+    }
 
     #[test]
     fn only_the_targets_of_assignments_are_set() {
@@ -318,7 +342,9 @@ mod tests {
             "select {\ncase rf.a = <-c:\n}",
         ] {
             let file = format!("package raft\nfunc f() {{\n{}\n}}", body.replace('$', ""));
-            let copy = Source::new(&file).copy(|_| None, &mut 0).replace("; squallshim.Assigned(\"a\")", "$");
+            let copy = Source::new(&file)
+                .copy(&PLAIN, |_| None, &mut 0)
+                .replace("; squallshim.Assigned(\"a\")", "$");
             assert!(copy.ends_with(&format!("{body}\n}}")), "{copy}");
         }
     }
@@ -335,7 +361,7 @@ mod tests {
             "rf.\nc <- m",
         ] {
             let file = format!("package raft\nfunc f() {{\n{body}\n}}");
-            assert_eq!(Source::new(&file).copy(|_| None, &mut 0), file);
+            assert_eq!(Source::new(&file).copy(&PLAIN, |_| None, &mut 0), file);
         }
     }
 
@@ -351,7 +377,7 @@ mod tests {
             ("rf.tick <- true", false),
         ] {
             let file = format!("package raft\nfunc f() {{\nfor {{\n{statement}\ntime.Sleep(d)\n}}\n}}");
-            let copy = Source::new(&file).copy(|_| None, &mut 0);
+            let copy = Source::new(&file).copy(&PLAIN, |_| None, &mut 0);
             assert_eq!(copy.contains("squallshim.Poll(0, time.Sleep, d)"), is_poll, "{copy}");
         }
     }
@@ -389,8 +415,11 @@ mod tests {
     #[test]
     fn a_copy_keeps_its_lines() {
         let mut loops = 4;
-        let copy =
-            Source::new(FILE).copy(|import| (import.path == "sync").then(|| "other/sync".into()), &mut loops);
+        let copy = Source::new(FILE).copy(
+            &PLAIN,
+            |import| (import.path == "sync").then(|| "other/sync".into()),
+            &mut loops,
+        );
         let changed: Vec<&str> =
             copy.lines().zip(FILE.lines()).filter(|(new, old)| new != old).map(|(new, _)| new).collect();
         let expected = [

@@ -3,7 +3,7 @@
 
 /// The kind of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     /// A name, a keyword or a number.
     Word,
     /// A string or a character, with its quotes.
@@ -14,31 +14,31 @@ pub(super) enum Kind {
 
 /// A token, without comments and blanks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Token<'a> {
-    pub(super) kind: Kind,
-    pub(super) text: &'a str,
+pub(crate) struct Token<'a> {
+    pub(crate) kind: Kind,
+    pub(crate) text: &'a str,
     /// The offset of its first byte.
-    pub(super) start: usize,
+    pub(crate) start: usize,
     /// Its line, from 1.
-    pub(super) line: usize,
+    pub(crate) line: usize,
     /// The number of open brackets around it. A bracket does not count for itself.
-    pub(super) depth: usize,
+    pub(crate) depth: usize,
 }
 
 impl<'a> Token<'a> {
     /// The offset after its last byte.
-    pub(super) fn end(&self) -> usize {
+    pub(crate) fn end(&self) -> usize {
         self.start + self.text.len()
     }
 
     /// The text of a string, without quotes and with escapes as they are.
-    pub(super) fn unquoted(&self) -> Option<&'a str> {
+    pub(crate) fn unquoted(&self) -> Option<&'a str> {
         ['"', '`'].into_iter().find_map(|quote| self.text.strip_prefix(quote)?.strip_suffix(quote))
     }
 }
 
 /// The tokens of any text. Mistakes are left to the compiler.
-pub(super) fn tokens(source: &str) -> Vec<Token<'_>> {
+pub(crate) fn tokens(source: &str) -> Vec<Token<'_>> {
     let mut tokens = Vec::new();
     let mut start = 0;
     let mut line = 1;

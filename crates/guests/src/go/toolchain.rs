@@ -1,10 +1,10 @@
-//! Builds a WebAssembly module from the copy of a solution and the harness, with the user's Go.
+//! Builds a WebAssembly module from the copy of a package and a harness, with the user's Go.
 //!
 //! The build takes place in a temporary workspace of two Go modules: `squall`, whose sources are part of this
 //! program, and the copy. Versions of Go are held by their second number, such as 24 for Go 1.24.
 
-use super::solution::{MODULE, Method, Solution};
-use super::source::HARNESS;
+use super::module_copy::ModuleCopy;
+use super::{MODULE, SQUALL};
 use squall::cli::lab::Trouble;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -21,7 +21,7 @@ macro_rules! files {
     ($($name:literal)*) => { &[$(($name, include_str!(concat!("../../../../go/", $name)))),*] };
 }
 
-/// Squall's Go package and the harness.
+/// Squall's Go package and the harnesses.
 const SOURCES: &[(&str, &str)] = files! {
     "choices.go" "content.go" "effects.go" "exports_wasip1.go" "files_wasip1.go" "go.mod" "journal.go"
     "serve.go" "squall.go" "traits.go" "wire.go"
@@ -33,14 +33,32 @@ const SOURCES: &[(&str, &str)] = files! {
     "lab/network.go" "lab/node.go" "lab/rules.go" "lab/samples.go" "lab/service.go" "lab/shim/library.go"
     "lab/shim/locks.go" "lab/shim/loops.go" "lab/storage.go" "lab/story.go" "lab/survey.go" "lab/sync/sync.go"
     "lab/warm.go" "lab/confirm.go" "lab/course.go" "lab/infersaves.go" "lab/shim/sends.go"
+    "lab/package.go" "lab/packagecommands.go" "lab/packageinfer.go" "lab/packagelog.go" "lab/packagenode.go"
+    "lab/packagenaps.go" "lab/packagetrial.go"
+    "netrpc/netrpc.go" "netrpc/gob/gob.go" "netrpc/rpc/client.go" "netrpc/rpc/http.go" "netrpc/rpc/rpc.go"
+    "netrpc/rpc/server.go" "netrpc/tcp/conn.go" "netrpc/tcp/dial.go" "netrpc/tcp/host.go" "netrpc/tcp/http.go"
+    "netrpc/tcp/listen.go" "netrpc/tcp/segment.go" "netrpc/tcp/stream.go"
 };
 
+/// What a module is built from.
+pub(crate) struct Build<'a> {
+    /// The folder of the first package, as the user has named it.
+    pub(crate) folder: &'a Path,
+    pub(crate) copy: &'a ModuleCopy,
+    /// The text of the module's package `main`.
+    pub(crate) main: String,
+    /// The build tags that the harness needs.
+    pub(crate) tags: &'a [&'a str],
+    /// The page whose section "Limits" says what can't be built.
+    pub(crate) guide: &'a str,
+}
+
 /// The user's installation of Go.
-pub(super) struct Go {
+pub(crate) struct Go {
     /// The folder of its own packages.
-    pub(super) library: PathBuf,
+    pub(crate) library: PathBuf,
     /// The folders of its `GOPATH`.
-    pub(super) path: Vec<PathBuf>,
+    pub(crate) path: Vec<PathBuf>,
 }
 
 impl Go {
@@ -48,7 +66,7 @@ impl Go {
     ///
     /// # Errors
     /// If Go is missing or too old.
-    pub(super) fn find() -> Result<Self, Trouble> {
+    pub(crate) fn find() -> Result<Self, Trouble> {
         let help =
             format!("help: install Go 1.{HARNESS_GO} or later from go.dev, so that `go version` works");
 
@@ -78,78 +96,80 @@ impl Go {
     ///
     /// # Errors
     /// With the compiler's messages, in the user's own paths.
-    pub(super) fn build(&self, solution: &Solution) -> Result<Vec<u8>, Trouble> {
+    pub(crate) fn build(&self, build: &Build<'_>) -> Result<Vec<u8>, Trouble> {
         let failed =
-            |error: io::Error| Trouble::Failed(format!("the copy of the solution can't be built: {error}"));
+            |error: io::Error| Trouble::Failed(format!("the copy of your code can't be built: {error}"));
         let workspace = tempfile::tempdir().map_err(failed)?;
-        write_workspace(workspace.path(), solution).map_err(failed)?;
+        write_workspace(workspace.path(), build).map_err(failed)?;
 
-        // With the tag `appengine`, packages such as logrus do without system calls that a module lacks.
-        let mut go = go_in(workspace.path());
+        let mut go = go_in(workspace.path(), build);
         go.envs([("GOOS", "wasip1"), ("GOARCH", "wasm")]);
-        go.args(["build", "-tags=appengine", "-trimpath", "-buildmode=c-shared"]);
-        go.args(["-o", "lab.wasm", "./squall/main"]);
+        go.args(["build", "-trimpath", "-buildmode=c-shared"]);
+        go.args(["-o", "module.wasm", "./squall/main"]);
         let built = go.output().map_err(failed)?;
 
         if !built.status.success() {
             let messages = String::from_utf8_lossy(&built.stderr);
-            return Err(Trouble::BadInput(explain_failed_build(&messages, workspace.path(), solution)));
+            return Err(Trouble::BadInput(explain_failed_build(&messages, workspace.path(), build)));
         }
-        fs::read(workspace.path().join("lab.wasm")).map_err(failed)
+        fs::read(workspace.path().join("module.wasm")).map_err(failed)
     }
 }
 
-/// The compiler's messages about a solution, with help.
-fn explain_failed_build(messages: &str, workspace: &Path, solution: &Solution) -> String {
-    let folder = solution.folder.display();
-    let messages = in_own_paths(messages, solution);
+/// The compiler's messages about the user's code, with help.
+fn explain_failed_build(messages: &str, workspace: &Path, build: &Build<'_>) -> String {
+    let (folder, guide) = (build.folder.display(), build.guide);
+    let messages = in_own_paths(messages, build);
 
     // Code that compiles for the user's machine has no mistake, but needs something that a module lacks.
-    if compiles_natively(workspace) {
+    if compiles_natively(workspace, build) {
         format!(
             "{folder} does not compile for WebAssembly\n{messages}help: your code runs as a module, without \
-             cgo and most system calls; see \"Limits\" in docs/lab.md"
+             cgo and most system calls; see \"Limits\" in {guide}"
         )
     } else {
         format!(
             "{folder} does not compile\n{messages}help: correct these errors; if `go build` accepts your \
-             code, see \"Limits\" in docs/lab.md for the packages that Squall replaces"
+             code, see \"Limits\" in {guide} for the packages that Squall replaces"
         )
     }
 }
 
 /// The command `go` in the workspace of a copy.
-fn go_in(workspace: &Path) -> Command {
+fn go_in(workspace: &Path, build: &Build<'_>) -> Command {
     let mut go = Command::new("go");
     go.current_dir(workspace).env("GOWORK", workspace.join("go.work"));
-    go.envs([("GO111MODULE", "on"), ("GOFLAGS", "-buildvcs=false")]);
+
+    // With the tag `appengine`, packages such as logrus do without system calls that a module lacks.
+    let tags = [&["appengine"], build.tags].concat().join(",");
+    go.env("GO111MODULE", "on").env("GOFLAGS", format!("-buildvcs=false -tags={tags}"));
     go
 }
 
-/// Whether the copy of a solution compiles for the user's own machine.
-fn compiles_natively(workspace: &Path) -> bool {
-    let built = go_in(workspace).args(["build", &format!("./{MODULE}/0")]).output();
+/// Whether the copy compiles for the user's own machine.
+fn compiles_natively(workspace: &Path, build: &Build<'_>) -> bool {
+    let built = go_in(workspace, build).args(["build", "-o", "native", "./squall/main"]).output();
     built.is_ok_and(|built| built.status.success())
 }
 
 /// The second number of a version of Go, such as 24 in `go1.24.2`.
-fn minor(version: &str) -> Option<u32> {
+pub(super) fn minor(version: &str) -> Option<u32> {
     let (_, rest) = version.split_once("1.")?;
     rest.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
 }
 
-/// Writes a workspace of two modules. So the solution keeps its own version of the language and of the
+/// Writes a workspace of two modules. So the user's code keeps its own version of the language and of the
 /// library's behaviour.
-fn write_workspace(folder: &Path, solution: &Solution) -> io::Result<()> {
+fn write_workspace(folder: &Path, build: &Build<'_>) -> io::Result<()> {
     for (name, text) in SOURCES {
         write_file(&folder.join("squall").join(name), text)?;
     }
-    write_file(&folder.join("squall/main/main.go"), &main_package(&solution.places.methods))?;
+    write_file(&folder.join("squall/main/main.go"), &build.main)?;
 
-    for file in &solution.files {
+    for file in &build.copy.files {
         write_file(&folder.join(MODULE).join(&file.name), &file.text)?;
     }
-    write_file(&folder.join("go.work"), &go_work(&solution.go_version))
+    write_file(&folder.join("go.work"), &go_work(&build.copy.go_version))
 }
 
 /// Writes a file, and makes its folder if that is missing.
@@ -160,50 +180,28 @@ fn write_file(path: &Path, text: &str) -> io::Result<()> {
     fs::write(path, text)
 }
 
-/// The file `go.work` for a solution with this language version, such as `1.22` or `1.25.3`.
-fn go_work(solution_version: &str) -> String {
-    let solution_minor = minor(solution_version).unwrap_or(OLDEST_GO);
+/// The file `go.work` for code with this language version, such as `1.22` or `1.25.3`.
+fn go_work(own_version: &str) -> String {
+    let own_minor = minor(own_version).unwrap_or(OLDEST_GO);
 
     // A workspace needs a version that is at least that of each of its modules, down to the third number.
-    let has_third_number = solution_version.matches('.').count() > 1;
-    let version = if solution_minor >= HARNESS_GO && has_third_number {
-        solution_version.to_owned()
+    let has_third_number = own_version.matches('.').count() > 1;
+    let version = if own_minor >= HARNESS_GO && has_third_number {
+        own_version.to_owned()
     } else {
-        format!("1.{}.0", solution_minor.max(HARNESS_GO))
+        format!("1.{}.0", own_minor.max(HARNESS_GO))
     };
 
-    // The library behaves as in the solution's version. But `rand.Seed` has to work in any, for the harness.
-    let library_minor = solution_minor.max(OLDEST_GO);
+    // The library behaves as in the code's own version. But `rand.Seed` has to work in any, for the harness.
+    let library_minor = own_minor.max(OLDEST_GO);
     format!(
         "go {version}\nuse ./squall\nuse ./{MODULE}\ngodebug default=go1.{library_minor}\n\
          godebug randseednop=0\n"
     )
 }
 
-/// The module's package `main`, which hands the solution's `Make` and these methods to the harness.
-fn main_package(methods: &[Method]) -> String {
-    // Each method is looked up by a constant name, so that Go's linker keeps only methods of these names.
-    let mut list = String::new();
-    for Method { name, file_and_line } in methods {
-        let place = file_and_line.replace('`', "'");
-        let lookup = format!("func(it reflect.Value) reflect.Value {{ return it.MethodByName(\"{name}\") }}");
-        list += &format!("{{Name: \"{name}\", Place: `{place}`, Of: {lookup}}},\n");
-    }
-
-    // The variable uses the import of `reflect` if there is no method.
-    format!(
-        "package main\n\
-         import (\n\"reflect\"\n\"{HARNESS}\"\nraft \"{MODULE}/0\"\n)\n\
-         var _ reflect.Value\n\
-         func init() {{\n\
-         lab.Serve(lab.Solution{{Make: raft.Make, Methods: []lab.Method{{\n{list}}}}})\n\
-         }}\n\
-         func main() {{}}\n"
-    )
-}
-
 /// Go's messages with the user's folders in place of those of the copy.
-fn in_own_paths(messages: &str, solution: &Solution) -> String {
+fn in_own_paths(messages: &str, build: &Build<'_>) -> String {
     let mut text = String::new();
     for line in messages.lines() {
         if !HIDDEN_LINES.iter().any(|beginning| line.starts_with(beginning)) {
@@ -213,19 +211,12 @@ fn in_own_paths(messages: &str, solution: &Solution) -> String {
     }
 
     // The user knows the harness's packages by their short names, and Go's advice is about the copy.
-    text = text.replace(&format!("{HARNESS}/"), "");
+    for harness in ["lab", "netrpc"] {
+        text = text.replace(&format!("{SQUALL}/{harness}/"), "");
+    }
     text = text.replace("; to add it:", "; add it to your go.mod with `go get`");
 
-    // Package `n` is `solution/n` in the copy. Higher numbers go first, as `solution/10` begins like
-    // `solution/1`. The Raft, which is package 0, is shown as the user has named it.
-    let here = std::env::current_dir().and_then(|folder| folder.canonicalize()).unwrap_or_default();
-    for (number, folder) in solution.packages.iter().enumerate().rev() {
-        let shown = if number == 0 { &solution.folder } else { folder.strip_prefix(&here).unwrap_or(folder) };
-        for separator in ['/', '\\'] {
-            text = text.replace(&format!("{MODULE}{separator}{number}"), &shown.to_string_lossy());
-        }
-    }
-    text
+    build.copy.in_own_paths(text, build.folder)
 }
 
 #[cfg(test)]
@@ -235,7 +226,8 @@ mod tests {
     #[test]
     fn every_file_of_the_harness_is_taken_in() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../go");
-        for folder in ["", "lab/", "lab/deadlock/", "lab/labgob/", "lab/labrpc/", "lab/shim/", "lab/sync/"] {
+        let of_lab = ["lab/", "lab/deadlock/", "lab/labgob/", "lab/labrpc/", "lab/shim/", "lab/sync/"];
+        for folder in ["", "netrpc/", "netrpc/gob/", "netrpc/rpc/", "netrpc/tcp/"].into_iter().chain(of_lab) {
             for file in fs::read_dir(root.join(folder)).expect("a folder") {
                 let name = format!("{folder}{}", file.expect("a file").file_name().to_string_lossy());
                 let is_needed = name.ends_with(".go") && !name.ends_with("_test.go");

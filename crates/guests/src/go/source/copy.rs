@@ -1,4 +1,4 @@
-//! Rewrites a Go file of a solution, so that it runs in the harness.
+//! Rewrites a Go file, so that it runs in a harness.
 //!
 //! The copy calls the package `shim` of `go/lab`, which it imports as `squallshim`. No edit adds or removes a
 //! line. So the line numbers in the compiler's messages and in stacks are those of the user's own file.
@@ -6,58 +6,70 @@
 //! The `depth` of a token is the number of open brackets around it. A bracket does not count for itself.
 
 use super::{HARNESS, Import, Source};
-use crate::lab::tokens::{Kind, Token};
+use crate::go::tokens::{Kind, Token};
 use squall_core::collections::SharedSort;
 use std::ops::Range;
 
-/// Functions of Go's library that the package `shim` replaces: package, function, replacement.
-const REPLACED: [(&str, &str, &str); 15] = [
+/// A function of Go's library that the package `shim` replaces: package, function, replacement.
+pub(crate) type Replacement = (&'static str, &'static str, &'static str);
+
+/// Those that every harness replaces.
+const REPLACED: [Replacement; 8] = [
     ("log", "Fatal", "Fatal"),
     ("log", "Fatalln", "Fatal"),
     ("log", "Fatalf", "Fatalf"),
     ("math/rand", "Seed", "Seed"),
     ("math/rand", "NewSource", "NewSource"),
-    ("os", "OpenFile", "OpenFile"),
-    ("os", "Create", "Create"),
-    ("os", "Mkdir", "Mkdir"),
-    ("os", "MkdirAll", "Mkdir"),
-    ("os", "Remove", "Remove"),
-    ("os", "RemoveAll", "Remove"),
-    ("os", "Getwd", "Getwd"),
     ("time", "Now", "Now"),
     ("time", "Since", "Since"),
     ("time", "Until", "Until"),
 ];
 
+/// What one harness changes in a file, besides what all do.
+pub(crate) struct Rewriting {
+    /// The path of the package that takes the place of an imported one, if any does.
+    pub(crate) stand_in: fn(&Import<'_>) -> Option<String>,
+    pub(crate) edits: fn(&Source<'_>) -> Vec<Edit>,
+    /// Whether the harness is told when a loop is entered. It needs that if the load may be heavy.
+    pub(crate) marks_entries: bool,
+}
+
 /// A change of the file: these bytes are replaced by this text.
-struct Edit {
-    span: Range<usize>,
-    text: String,
+pub(crate) struct Edit {
+    pub(crate) span: Range<usize>,
+    pub(crate) text: String,
 }
 
 impl Edit {
-    const fn insertion(offset: usize, text: String) -> Self {
+    pub(crate) const fn insertion(offset: usize, text: String) -> Self {
         Self { span: offset..offset, text }
     }
+}
+
+/// A loop without `range` and without a statement after each round.
+struct PlainLoop {
+    /// The offset after `for`; `None` if an initial statement follows.
+    condition: Option<usize>,
+    /// The offset after the `{` of its body.
+    body: usize,
 }
 
 impl Source<'_> {
     /// The copy for a module. `redirect` gives the new path of an import, and `loops` counts the loops of all
     /// files.
-    pub(in crate::lab) fn copy(
+    pub(crate) fn copy(
         &self,
+        rewriting: &Rewriting,
         redirect: impl Fn(&Import<'_>) -> Option<String>,
         loops: &mut usize,
     ) -> String {
-        let mut edits = self.library_edits();
-        edits.extend(self.address_edits());
-        edits.extend(self.calls_of_harness(loops));
+        let mut edits = self.library_edits(&REPLACED);
+        edits.extend((rewriting.edits)(self));
+        edits.extend(self.calls_of_harness(loops, rewriting.marks_entries));
 
-        // Go rejects an import that is not used. This one goes on the line of the package's name.
-        let uses_shim = edits.iter().any(|edit| edit.text.contains("squallshim."));
-        if uses_shim && let Some(package_name) = self.tokens.get(1) {
-            edits
-                .push(Edit::insertion(package_name.end(), format!("; import squallshim \"{HARNESS}/shim\"")));
+        // Go rejects an import that is not used.
+        if edits.iter().any(|edit| edit.text.contains("squallshim.")) {
+            edits.extend(self.new_import("squallshim", &format!("{HARNESS}/shim")));
         }
 
         for import in &self.imports {
@@ -68,11 +80,16 @@ impl Source<'_> {
         apply(edits, self.text)
     }
 
-    /// Replaces the functions of [`REPLACED`]: `time.Now` becomes `squallshim.Now(time.Now)`. The original
+    /// Adds an import on the line of the package's name.
+    pub(crate) fn new_import(&self, name: &str, path: &str) -> Option<Edit> {
+        Some(Edit::insertion(self.tokens.get(1)?.end(), format!("; import {name} {path:?}")))
+    }
+
+    /// Replaces these functions: `time.Now` becomes `squallshim.Now(time.Now)`. The original
     /// stays as an argument, so that its import is still used.
-    fn library_edits(&self) -> Vec<Edit> {
+    pub(crate) fn library_edits(&self, replaced: &[Replacement]) -> Vec<Edit> {
         let mut edits = Vec::new();
-        for (package, function, replacement) in REPLACED {
+        for &(package, function, replacement) in replaced {
             for import in self.imports.iter().filter(|import| import.path == package) {
                 for used in self.uses(import.name).into_iter().filter(|used| used.member == function) {
                     let text = format!("squallshim.{replacement}({})", &self.text[used.span.clone()]);
@@ -83,27 +100,16 @@ impl Source<'_> {
         edits
     }
 
-    /// Replaces `localhost` by its address. Go gives a module a network of its own, in memory, but no names.
-    fn address_edits(&self) -> Vec<Edit> {
-        let uses_network = self.imports.iter().any(|import| matches!(import.path, "net" | "net/http"));
-        if !uses_network {
-            return Vec::new();
-        }
-
-        let mut edits = Vec::new();
-        for literal in self.tokens.iter().filter(|token| token.text.starts_with("\"localhost:")) {
-            let text = literal.text.replacen("localhost", "127.0.0.1", 1);
-            edits.push(Edit { span: literal.start..literal.end(), text });
-        }
-        edits
-    }
-
     /// Inserts the calls by which the harness follows the solution. Loops are numbered from `loops` on.
-    fn calls_of_harness(&self, loops: &mut usize) -> Vec<Edit> {
+    fn calls_of_harness(&self, loops: &mut usize, marks_entries: bool) -> Vec<Edit> {
         let mut edits = Vec::new();
 
         // Simulated time stands still while code runs, so a loop that waits has to be put to sleep.
-        for body in self.plain_loop_bodies() {
+        for PlainLoop { condition, body } in self.plain_loops() {
+            if marks_entries && let Some(condition) = condition {
+                edits.push(Edit::insertion(condition, format!(" squallshim.Enter({loops});")));
+                edits.push(Edit::insertion(body - 1, ";".to_owned()));
+            }
             edits.push(Edit::insertion(body, format!("squallshim.Round({loops});")));
             if let Some(span) = self.sleep_of_poll(body) {
                 edits.push(Edit { span, text: format!("squallshim.Poll({loops}, time.Sleep, ") });
@@ -181,24 +187,33 @@ impl Source<'_> {
         bodies
     }
 
-    /// The offset after the `{` of each loop like `for {` or `for !rf.killed() {`. Only such loops are used
-    /// to wait, so those with `range` or with three clauses are left out.
-    fn plain_loop_bodies(&self) -> Vec<usize> {
-        let mut bodies = Vec::new();
+    /// The loops like `for {`, `for !rf.killed() {` or `for end := later(); time.Now().Before(end); {`.
+    /// Only such loops are used to wait.
+    fn plain_loops(&self) -> Vec<PlainLoop> {
+        let mut loops = Vec::new();
         for (position, keyword) in self.tokens.iter().enumerate() {
             if keyword.text != "for" {
                 continue;
             }
 
-            // The loop is plain if its body comes before anything that a condition can't have.
-            let mut header = self.tokens[position + 1..].iter().filter(|token| token.depth <= keyword.depth);
-            if let Some(end) = header.find(|token| self.ends_condition(token))
-                && end.text == "{"
+            // The first brace may begin a literal, but then a sign such as `=` comes before it.
+            let outer = self.tokens[position + 1..].iter().filter(|token| token.depth <= keyword.depth);
+            let Some(brace) = outer.clone().find(|token| token.text == "{") else { continue };
+            let header: Vec<_> = outer.take_while(|token| token.text != "{").collect();
+
+            if !header.iter().any(|token| self.ends_condition(token)) {
+                loops.push(PlainLoop { condition: Some(keyword.end()), body: brace.end() });
+            } else if header.last().is_some_and(|token| token.text == ";") && self.reads_clock(keyword, brace)
             {
-                bodies.push(end.end());
+                loops.push(PlainLoop { condition: None, body: brace.end() });
             }
         }
-        bodies
+        loops
+    }
+
+    /// Whether the package `time` is used between two tokens.
+    fn reads_clock(&self, from: &Token<'_>, to: &Token<'_>) -> bool {
+        self.text[from.start..to.start].contains("time.")
     }
 
     /// The bytes of `time.Sleep(` in the loop whose body begins at this offset, if that sleep may last longer
@@ -234,7 +249,7 @@ impl Source<'_> {
     /// Whether a token in the header of a loop is no part of a simple condition.
     fn ends_condition(&self, token: &Token<'_>) -> bool {
         match token.text {
-            "{" | ";" | "range" | "func" => true,
+            ";" | "range" | "func" => true,
             // Each character of an operator is a token, so this may be a half of `==`, `!=`, `<=` or `>=`.
             "=" => {
                 let ends_comparison = self.text[..token.start].ends_with(['=', '!', '<', '>']);

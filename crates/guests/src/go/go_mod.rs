@@ -4,15 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// A file `go.mod`.
-pub(super) struct GoMod {
+pub(crate) struct GoMod {
     /// The folder that holds it, which is the root of its module.
-    pub(super) root: PathBuf,
+    pub(crate) root: PathBuf,
     text: String,
 }
 
 impl GoMod {
     /// The nearest one in or above a folder. Solutions of early years have none.
-    pub(super) fn above(folder: &Path) -> Option<Self> {
+    pub(crate) fn above(folder: &Path) -> Option<Self> {
         for root in folder.ancestors() {
             if let Ok(text) = fs::read_to_string(root.join("go.mod")) {
                 return Some(Self { root: root.to_owned(), text });
@@ -22,7 +22,7 @@ impl GoMod {
     }
 
     /// The value of a directive, such as `1.22` for `go` in the line `go 1.22`.
-    pub(super) fn directive(&self, name: &str) -> Option<&str> {
+    pub(crate) fn directive(&self, name: &str) -> Option<&str> {
         for line in self.text.lines() {
             let mut words = line.split_whitespace();
             if words.next() == Some(name)
@@ -35,7 +35,7 @@ impl GoMod {
     }
 
     /// The lines that name other modules, with paths that hold in any folder.
-    pub(super) fn requirements(&self) -> String {
+    pub(crate) fn requirements(&self) -> String {
         let mut requirements = String::new();
         for line in self.text.lines() {
             let is_about_itself =

@@ -5,7 +5,7 @@
 //! brackets around it, and a bracket does not count for itself.
 
 use super::Source;
-use crate::lab::tokens::{Kind, Token};
+use crate::go::tokens::{Kind, Token};
 
 /// The operators that change an index, a term or a log.
 const OPERATORS: [&str; 5] = ["=", "+=", "-=", "++", "--"];
@@ -22,7 +22,7 @@ pub(super) struct Assignment<'a> {
 
 impl<'a> Source<'a> {
     /// The name of each field that a statement sets.
-    pub(in crate::lab) fn assigned_fields(&self) -> Vec<Token<'a>> {
+    pub(crate) fn assigned_fields(&self) -> Vec<Token<'a>> {
         self.assignments().into_iter().map(|assignment| assignment.field).collect()
     }
 

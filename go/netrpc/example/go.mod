@@ -1,0 +1,3 @@
+module example.org/raft
+
+go 1.24

@@ -1,0 +1,190 @@
+package rpc
+
+import (
+	"errors"
+	"io"
+	"net"
+	"reflect"
+	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf8"
+
+	"example.org/squall/go"
+	"example.org/squall/go/lab"
+	"example.org/squall/go/lab/labgob"
+	"example.org/squall/go/netrpc/tcp"
+)
+
+// Server serves the methods of the values that are registered with it.
+type Server struct {
+	// The methods of each service, by their names.
+	services map[string]map[string]reflect.Value
+}
+
+// NewServer returns a server without services.
+func NewServer() *Server { return &Server{} }
+
+// DefaultServer is the server of the functions below.
+var DefaultServer = NewServer()
+
+// Register is [Server.Register] of the default server.
+func Register(receiver any) error { return DefaultServer.Register(receiver) }
+
+// RegisterName is [Server.RegisterName] of the default server.
+func RegisterName(name string, receiver any) error { return DefaultServer.RegisterName(name, receiver) }
+
+// Accept is [Server.Accept] of the default server.
+func Accept(listener net.Listener) { DefaultServer.Accept(listener) }
+
+// ServeConn is [Server.ServeConn] of the default server.
+func ServeConn(conn io.ReadWriteCloser) { DefaultServer.ServeConn(conn) }
+
+// Register serves the methods of a value under the name of its type.
+func (server *Server) Register(receiver any) error {
+	name := reflect.Indirect(reflect.ValueOf(receiver)).Type().Name()
+	if name != "" && !isExported(name) {
+		return errors.New("rpc.Register: type " + name + " is not exported")
+	}
+	return server.RegisterName(name, receiver)
+}
+
+// RegisterName serves the methods of a value under this name.
+func (server *Server) RegisterName(name string, receiver any) error {
+	value := reflect.ValueOf(receiver)
+	methods := map[string]reflect.Value{}
+	for index := range value.NumMethod() {
+		if method := value.Method(index); isHandler(method.Type()) {
+			methods[value.Type().Method(index).Name] = method
+		}
+	}
+
+	switch {
+	case name == "":
+		return errors.New("rpc.Register: no service name for type " + value.Type().String())
+	case len(methods) == 0:
+		return errors.New("rpc.Register: type " + name + " has no exported methods of suitable type")
+	case server.services[name] != nil:
+		return errors.New("rpc: service already defined: " + name)
+	}
+
+	if server.services == nil {
+		server.services = map[string]map[string]reflect.Value{}
+	}
+	server.services[name] = methods
+	return nil
+}
+
+// Whether a method takes arguments and a pointer to a reply, both of public types, and returns an error.
+func isHandler(method reflect.Type) bool {
+	if method.NumIn() != 2 || method.NumOut() != 1 || method.Out(0) != reflect.TypeFor[error]() {
+		return false
+	}
+	return isPublic(method.In(0)) && isPublic(method.In(1)) && method.In(1).Kind() == reflect.Pointer
+}
+
+func isPublic(kind reflect.Type) bool {
+	if kind.Kind() == reflect.Pointer {
+		return isPublic(kind.Elem())
+	}
+	return kind.PkgPath() == "" || isExported(kind.Name())
+}
+
+func isExported(name string) bool {
+	first, _ := utf8.DecodeRuneInString(name)
+	return unicode.IsUpper(first)
+}
+
+// Accept serves each connection of a listener, until that fails.
+func (server *Server) Accept(listener net.Listener) {
+	for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+		go server.ServeConn(conn)
+	}
+}
+
+// ServeConn serves a connection until it ends. Each request gets a goroutine of its own.
+func (server *Server) ServeConn(connection io.ReadWriteCloser) {
+	conn := tcp.Unwrapped(connection)
+	var handlers sync.WaitGroup
+	for {
+		message, err := conn.Receive()
+		request, isPacket := decode(message.Payload)
+		if err != nil || !isPacket {
+			break
+		}
+
+		handlers.Add(1)
+		go func() {
+			defer handlers.Done()
+			server.answer(conn, message.Label.Kind, request)
+		}()
+	}
+
+	handlers.Wait()
+	conn.Close()
+}
+
+// Handles a request of this kind, and sends its reply or its error.
+func (server *Server) answer(conn *tcp.TCPConn, kind uint8, request packet) {
+	call := &lab.IncomingCall{From: conn.Peer(), Kind: kind, Method: request.text}
+	label := squall.Message{Kind: lab.OtherCallKind}
+	err := server.prepare(call, request.body)
+	if err == nil {
+		label, err = watcher.Handle(call)
+	}
+
+	text, body := "", call.Reply
+	if err != nil && err.Error() != "" {
+		text, body = err.Error(), reflect.ValueOf(struct{}{})
+		label.Data = []byte("error: " + strings.ReplaceAll(text, "\n", " "))
+	}
+
+	// net/rpc closes a connection if it can't encode a reply.
+	if payload, err := encode(request.call, text, body); err != nil {
+		conn.Close()
+	} else {
+		conn.Send(tcp.Message{Label: label, Payload: payload})
+	}
+}
+
+// Gives a call its arguments, an empty reply and its handler.
+func (server *Server) prepare(call *lab.IncomingCall, body []byte) error {
+	handler, err := server.handlerOf(call.Method)
+	if err != nil {
+		return err
+	}
+
+	args := reflect.New(handler.Type().In(0))
+	if err := labgob.Read(body, args); err != nil {
+		return err
+	}
+
+	reply := reflect.New(handler.Type().In(1).Elem())
+	if reply.Elem().Kind() == reflect.Map {
+		reply.Elem().Set(reflect.MakeMap(reply.Elem().Type()))
+	}
+
+	call.Args, call.Reply = args.Elem(), reply
+	call.Run = func() error {
+		err, _ := handler.Call([]reflect.Value{call.Args, call.Reply})[0].Interface().(error)
+		return err
+	}
+	return nil
+}
+
+// Returns the method with a name such as "Raft.RequestVote".
+func (server *Server) handlerOf(name string) (handler reflect.Value, _ error) {
+	dot := strings.LastIndex(name, ".")
+	if dot < 0 {
+		return handler, errors.New("rpc: service/method request ill-formed: " + name)
+	}
+
+	methods := server.services[name[:dot]]
+	if methods == nil {
+		return handler, errors.New("rpc: can't find service " + name)
+	}
+	if handler = methods[name[dot+1:]]; !handler.IsValid() {
+		return handler, errors.New("rpc: can't find method " + name)
+	}
+	return handler, nil
+}
