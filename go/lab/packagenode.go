@@ -68,6 +68,8 @@ type packageNode struct {
 	term, termHeard int
 	// The last terms in which it has campaigned, led, and followed this leader.
 	campaignedIn, ledIn, followedIn, leader int
+	// When it has last heard from that leader.
+	followedAt time.Time
 	// Whether its field for the role has last said that it leads.
 	claimsToLead bool
 	// The last vote that others may rely on.
@@ -298,8 +300,8 @@ func (n *packageNode) noteRequest(layout *callLayout, args reflect.Value, term i
 		return squall.RequestVote
 	}
 
-	// Without a field for the role, a leader is a candidate that sends entries and has followed nobody.
-	if n.layout.Leads.Path == nil && term == n.term && term == n.campaignedIn && term != n.followedIn {
+	// Without a field for the role, a leader is a candidate that sends entries and follows nobody.
+	if n.layout.Leads.Path == nil && term == n.term && term == n.campaignedIn && !n.follows() {
 		n.ledIn = term
 	}
 	if n.leads() {
@@ -310,6 +312,12 @@ func (n *packageNode) noteRequest(layout *callLayout, args reflect.Value, term i
 		return squall.Heartbeat
 	}
 	return squall.AppendEntries
+}
+
+// Whether another node is sending it entries of its term. In a faulty Raft that may be a deposed leader, so a
+// few requests don't make the winner of this term a follower for good.
+func (n *packageNode) follows() bool {
+	return n.followedIn == n.term && time.Since(n.followedAt) < time.Second
 }
 
 // Whether a request has a bool that is set. In a request for a vote that may ask for a pre-vote.
@@ -345,7 +353,7 @@ func (n *packageNode) Handle(call *IncomingCall) (squall.Message, error) {
 		switch {
 		case err != nil:
 		case layout.isOfLeader() && term == n.term && call.From != n.me:
-			n.followedIn, n.leader = term, call.From
+			n.followedIn, n.leader, n.followedAt = term, call.From, time.Now()
 		case functions[call.Kind] != squall.RequestVote || layout.Agrees.Path == nil || term <= 0:
 		case layout.Agrees.holds(call.Reply):
 			label.GrantsVote, label.Term = true, uint64(term)
