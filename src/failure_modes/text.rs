@@ -161,7 +161,10 @@ impl Answer<'_> {
         }
         let modes = || self.rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
         let survived = modes().filter(|row| row.verdict() == RunVerdict::Pass).count();
-        let mut text = format!("survives {survived} of {}", counted(modes().count() as u64, "failure mode"));
+        let mut text = match modes().count() as u64 {
+            0 => "no failure mode has a verdict".into(),
+            tested => format!("survives {survived} of {}", counted(tested, "failure mode")),
+        };
 
         let regressions =
             self.baseline.as_ref().map_or(0, |baseline| baseline.difference.count_regressions());

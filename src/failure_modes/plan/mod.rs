@@ -1,8 +1,8 @@
 //! One set of changes to the user's file for all rows that fail or are degraded.
 //!
-//! It begins with an `undo` of any regression, and fixes a weak `layout` by counting quorums. The `search`
-//! then takes one `step` at a time, each with the `choice` of the safest `change` that helps, and drops the
-//! changes that later ones make needless.
+//! It begins with an `undo` of any regression, removes a planted bug, and fixes a weak `layout` by counting
+//! quorums. The `search` then takes one `step` at a time, each with the `choice` of the safest `change` that
+//! helps, and drops the changes that later ones make needless.
 //!
 //! **What is `tested` is the text that the user gets.** Each variant is the user's file with a patch, read
 //! again. The result gets an [`Assessment`] on fresh seeds, the table that `fuzz` would make of it, and the
@@ -116,6 +116,7 @@ impl<'a> Task<'a> {
     pub(super) fn has_work(self) -> bool {
         let is_degraded = self.rows.iter().any(|row| self.minds_degraded(row));
         self.rows.iter().any(|row| is_curable(row, self.subject))
+            || self.fails_with_planted_bug()
             || !self.rows.is_empty() && !undo::edits_to_undo(self).is_empty()
             || is_degraded
                 && self.failing().next().is_none()
@@ -164,6 +165,11 @@ impl<'a> Task<'a> {
 
     fn failing(self) -> impl Iterator<Item = &'a Row> {
         self.rows.iter().filter(|row| row.fails_the_table())
+    }
+
+    /// Whether the plan has to begin by removing a planted bug. Other settings could only hide it.
+    fn fails_with_planted_bug(self) -> bool {
+        self.subject.plan.cluster.raft.bug.is_some() && self.failing().next().is_some()
     }
 
     /// Whether a row is degraded, and the user has not put up with that. A baseline does so for all.

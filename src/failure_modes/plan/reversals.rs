@@ -63,6 +63,14 @@ pub(super) fn undoing(edits: &[Edit], subject: &Subject) -> Option<Candidate> {
     Change::of_text(edits, Kind::Undo, name, cost, subject).tried_on(subject)
 }
 
+/// Removes the bug that the file plants, if it does.
+pub(super) fn without_planted_bug(subject: &Subject) -> Option<Candidate> {
+    let removal = Edit::removals(&subject.text).into_iter().find(|edit| edit.field() == "cluster.bug")?;
+    let cost = Cost::new(Burden::Repair, "a version of the software without that bug");
+    Change::of_text(&[removal], Kind::Removal, "the planted bug removed".into(), cost, subject)
+        .tried_on(subject)
+}
+
 /// Removes each tuning and each defect that the file states.
 pub(super) fn to_defaults(subject: &Subject) -> Vec<Candidate> {
     let removals = Edit::removals(&subject.text);

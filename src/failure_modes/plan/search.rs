@@ -6,6 +6,7 @@ use super::Task;
 use super::change::{Candidate, Change, candidates};
 use super::choice::{Choice, failing_share};
 use super::layout::{Rebuilt, rebuilt};
+use super::reversals::without_planted_bug;
 use super::runs::Runs;
 use super::step::{Step, WORTHWHILE};
 use super::tested::Tested;
@@ -35,7 +36,7 @@ const TOO_GOOD_TO_DROP: f64 = 0.5;
 
 /// A plan while it is being made.
 pub(super) struct Draft {
-    /// The cluster without its regressions, and with a sound layout.
+    /// The cluster without its regressions and its planted bug, and with a sound layout.
     start: Rebuilt,
     changes: Vec<Proved>,
     /// The cluster with all changes.
@@ -54,6 +55,12 @@ impl Draft {
     fn new(task: Task<'_>, runs: &Runs<'_>) -> Self {
         let mut start = undone(task, runs.runner)
             .unwrap_or_else(|| Rebuilt { subject: task.subject.clone(), remedies: Vec::new() });
+        if let Some(Candidate { change, subject }) =
+            without_planted_bug(&start.subject).filter(|_| task.fails_with_planted_bug())
+        {
+            start.subject = subject;
+            start.remedies.push(change.remedy);
+        }
         if let Some(layout) = rebuilt(&start.subject, task.excuses) {
             start.subject = layout.subject;
             start.remedies.extend(layout.remedies);

@@ -32,6 +32,14 @@ fn a_lost_guarantee_and_a_worse_figure_are_undone_although_no_row_fails() {
 }
 
 #[test]
+fn a_planted_bug_is_removed_rather_than_hidden() {
+    let cluster = Cluster::new("voters: 3, bug: LocalRead, raft: (read: Index)", "");
+    let plan = &cluster.planned(&["--only=leader-suspended"])["plan"];
+    assert_eq!(plan["assessment"]["with"], "the planted bug removed");
+    assert_eq!(plan["cured"], serde_json::json!(["leader-suspended"]));
+}
+
+#[test]
 fn the_defences_come_before_timers() {
     let table = Cluster::case("plan-omits-pre-vote").planned(&["--only=follower-deaf,follower-isolated"]);
     assert_eq!(table["plan"]["assessment"]["with"], "pre-vote");
