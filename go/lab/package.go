@@ -42,6 +42,8 @@ type CallWatcher interface {
 	Request(method string, args reflect.Value) squall.Message
 	// Handle runs a handler, and labels its reply.
 	Handle(*IncomingCall) (squall.Message, error)
+	// Reply takes the reply to one of the node's own calls.
+	Reply(method string, reply reflect.Value)
 }
 
 // IncomingCall is a request that is ready to be handled.

@@ -55,6 +55,7 @@ type packageNode struct {
 	out    *squall.Effects
 	chance *rand.Rand
 	me     int
+	voters int
 
 	// Closed when SquallStart has returned. Until then submit is nil.
 	started chan struct{}
@@ -68,8 +69,7 @@ type packageNode struct {
 	term, termHeard int
 	// The last terms in which it has campaigned, led, and followed this leader.
 	campaignedIn, ledIn, followedIn, leader int
-	// When it has last heard from that leader.
-	followedAt time.Time
+	campaign                                campaign
 	// Whether its field for the role has last said that it leads.
 	claimsToLead bool
 	// The last vote that others may rely on.
@@ -85,6 +85,7 @@ func (shared *packageSetup) watch(boot squall.Boot, out *squall.Effects) Watcher
 		out:          out,
 		chance:       boot.Rand,
 		me:           labNumber(boot.ID),
+		voters:       len(boot.Voters),
 		started:      make(chan struct{}),
 		log:          newWatchedLog(boot),
 		campaignedIn: -1,
@@ -184,7 +185,7 @@ func (n *packageNode) look(how scrutiny) {
 		if term == n.term+1 && term > n.termHeard {
 			n.campaignedIn = term
 		}
-		n.term = term
+		n.term, n.campaign = term, campaign{}
 		clear(n.log.entering)
 	}
 
@@ -300,11 +301,13 @@ func (n *packageNode) noteRequest(layout *callLayout, args reflect.Value, term i
 		return squall.RequestVote
 	}
 
-	// Without a field for the role, a leader is a candidate that sends entries and follows nobody.
-	if n.layout.Leads.Path == nil && term == n.term && term == n.campaignedIn && !n.follows() {
+	isCandidate := term == n.term && term == n.campaignedIn
+	if n.layout.Leads.Path == nil && isCandidate && n.campaign.isWon(time.Now(), n.voters, n.showsGrants()) {
 		n.ledIn = term
 	}
-	if n.leads() {
+
+	// A leader has voted for itself, unless a faulty Raft lets it lead after a vote for another node.
+	if n.leads() && (n.promised.term < n.term || n.promised.candidate == nobody) {
 		n.promise(promise{n.term, n.me})
 	}
 
@@ -314,10 +317,21 @@ func (n *packageNode) noteRequest(layout *callLayout, args reflect.Value, term i
 	return squall.AppendEntries
 }
 
-// Whether another node is sending it entries of its term. In a faulty Raft that may be a deposed leader, so a
-// few requests don't make the winner of this term a follower for good.
-func (n *packageNode) follows() bool {
-	return n.followedIn == n.term && time.Since(n.followedAt) < time.Second
+// Reply implements [CallWatcher].
+func (n *packageNode) Reply(method string, reply reflect.Value) {
+	if layout := n.calls[method]; layout != nil && !layout.isOfLeader() && layout.Agrees.holds(reply) {
+		n.campaign.votes++
+	}
+}
+
+// Whether the replies to a candidate show which votes are granted.
+func (shared *packageSetup) showsGrants() bool {
+	for _, layout := range shared.calls {
+		if !layout.isOfLeader() && layout.Agrees.Path != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // Whether a request has a bool that is set. In a request for a vote that may ask for a pre-vote.
@@ -353,7 +367,7 @@ func (n *packageNode) Handle(call *IncomingCall) (squall.Message, error) {
 		switch {
 		case err != nil:
 		case layout.isOfLeader() && term == n.term && call.From != n.me:
-			n.followedIn, n.leader, n.followedAt = term, call.From, time.Now()
+			n.follow(call.From)
 		case functions[call.Kind] != squall.RequestVote || layout.Agrees.Path == nil || term <= 0:
 		case layout.Agrees.holds(call.Reply):
 			label.GrantsVote, label.Term = true, uint64(term)
@@ -365,6 +379,16 @@ func (n *packageNode) Handle(call *IncomingCall) (squall.Message, error) {
 
 	label.After = n.noted
 	return label, err
+}
+
+// Notes that another node has sent entries of its term.
+func (n *packageNode) follow(leader int) {
+	n.followedIn, n.leader, n.campaign.lastReceived = n.term, leader, time.Now()
+
+	// A leader may have stepped down for them. If no field tells, its next request shows that it has not.
+	if n.layout.Leads.Path == nil {
+		n.ledIn = -1
+	}
 }
 
 // Returns the likely reason for which the node has just refused its vote in a term.

@@ -89,6 +89,7 @@ func newTrialNode(boot squall.Boot, out *squall.Effects, length time.Duration) *
 
 func (*trialNode) Step(time.Duration, squall.Input, *squall.Effects) {}
 func (*trialNode) Settled(*squall.Effects)                           {}
+func (*trialNode) Reply(string, reflect.Value)                       {}
 
 func (n *trialNode) followSchedule() {
 	for phase, isolated := range isolatedIn {

@@ -190,6 +190,7 @@ func (client *Client) readReply() error {
 			call.finish(errors.New("reading body " + err.Error()))
 			return err
 		}
+		watcher.Reply(call.ServiceMethod, reflect.ValueOf(call.Reply))
 	}
 	call.finish(nil)
 	return nil

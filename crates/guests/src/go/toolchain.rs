@@ -34,7 +34,7 @@ const SOURCES: &[(&str, &str)] = files! {
     "lab/shim/locks.go" "lab/shim/loops.go" "lab/storage.go" "lab/story.go" "lab/survey.go" "lab/sync/sync.go"
     "lab/warm.go" "lab/confirm.go" "lab/course.go" "lab/infersaves.go" "lab/shim/sends.go"
     "lab/package.go" "lab/packagecommands.go" "lab/packageinfer.go" "lab/packagelog.go" "lab/packagenode.go"
-    "lab/packagenaps.go" "lab/packagetrial.go"
+    "lab/packagecampaign.go" "lab/packagenaps.go" "lab/packagetrial.go"
     "netrpc/netrpc.go" "netrpc/gob/gob.go" "netrpc/rpc/client.go" "netrpc/rpc/http.go" "netrpc/rpc/rpc.go"
     "netrpc/rpc/server.go" "netrpc/tcp/conn.go" "netrpc/tcp/dial.go" "netrpc/tcp/host.go" "netrpc/tcp/http.go"
     "netrpc/tcp/listen.go" "netrpc/tcp/segment.go" "netrpc/tcp/stream.go"
