@@ -1,6 +1,6 @@
 //! Runs variants of a cluster against the failures of some rows, with seeds that nothing else has had.
 //!
-//! **No variant gets milder faults than the user's cluster**, although its own table may have shorter ones.
+//! **No variant gets milder faults or an easier goal than the user's cluster**, although its own table may.
 
 use crate::experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
 use squall_core::time::Time;
@@ -18,8 +18,8 @@ const ROUNDS_OF_SAMPLE: u64 = 1 << 16;
 /// Makes the runs of a search. Its methods return `None` once the runner has stopped, or spent its budget.
 pub(super) struct Runs<'a> {
     pub(super) runner: &'a Runner,
-    /// The schedule of the user's own table.
-    schedule: Schedule,
+    /// The user's own cluster.
+    original: &'a Subject,
     next_round: Rc<Cell<u64>>,
 }
 
@@ -53,13 +53,13 @@ impl Sample<'_> {
 }
 
 impl<'a> Runs<'a> {
-    pub(super) fn new(subject: &Subject, runner: &'a Runner) -> Self {
-        Self { runner, schedule: subject.schedule, next_round: Rc::new(FIRST_ROUND.into()) }
+    pub(super) fn new(original: &'a Subject, runner: &'a Runner) -> Self {
+        Self { runner, original, next_round: Rc::new(FIRST_ROUND.into()) }
     }
 
     /// Further runs by another runner.
-    pub(super) fn with<'b>(&self, runner: &'b Runner) -> Runs<'b> {
-        Runs { runner, schedule: self.schedule, next_round: self.next_round.clone() }
+    pub(super) fn with<'b>(&'b self, runner: &'b Runner) -> Runs<'b> {
+        Runs { runner, original: self.original, next_round: self.next_round.clone() }
     }
 
     /// Fresh seeds for these rows.
@@ -98,7 +98,7 @@ impl<'a> Runs<'a> {
 
     /// The runs of a `variant` with these seeds of a subject's table, likewise.
     pub(super) fn of_seeds(&self, seeds: &[u64], subject: &Subject, variant: &Subject) -> Option<Trials> {
-        let schedule = self.schedule.covering(subject.schedule).covering(variant.schedule);
+        let schedule = self.original.schedule_for_variant(subject.schedule.covering(variant.schedule));
         let trials = self.trials(seeds, subject, variant, schedule, Time::ZERO)?;
         Some(trials.measured_by(Some(Yardstick { late_after_ns: Some(NOTICEABLE_WAIT.nanos()) })))
     }
@@ -111,7 +111,7 @@ impl<'a> Runs<'a> {
         numbers: Range<u64>,
     ) -> Option<[Trials; 2]> {
         let seeds = Vec::from_iter(numbers.map(|number| sample.seed(number)));
-        let schedule = sample.subject.schedule.covering(variant.schedule);
+        let schedule = sample.subject.schedule_for_variant(variant.schedule);
         let runs_of =
             |cluster| self.trials(&seeds, sample.subject, cluster, schedule, schedule.end_of_sample());
 

@@ -79,14 +79,15 @@ impl Tested {
         task.rows.iter().filter(is_unchanged).map(|row| row.id).collect()
     }
 
-    /// Its rows, after each that seems cured has met the user's load and faults, which may be longer than its
-    /// own.
+    /// Its rows, after each that seems cured has met the user's load, faults and goal, which may be harder
+    /// than its own.
     pub(super) fn rows_with_cures_checked(&self, task: Task<'_>, runner: &Runner) -> Option<Vec<Row>> {
         let rows = self.rows(task);
         let seems_cured = |row: &&Row| !row.is_weak() && task.failing().any(|before| before.id == row.id);
         let cured = Vec::from_iter(rows.iter().filter(seems_cured).map(|row| row.id));
 
         let mut checked = Self { subject: self.subject.with_faults_covering(task.subject), ..self.clone() };
+        checked.subject.schedule = task.subject.schedule_for_variant(self.subject.schedule);
         let has_same_faults = checked.subject.runs_like(&self.subject);
         checked.table.runs.retain(|(_, run)| !cured.contains(&run.row) || has_same_faults && !run.is_thin);
 

@@ -3,6 +3,7 @@
 use super::super::{exits, printed_until, squall, stderr, stdout};
 use super::{Cluster, GOAL, items, named, parsed};
 use serde_json::{Value, json};
+use squall_fuzzer::failure_modes::Subject;
 use std::fs;
 
 const TWO_ROUNDS: &[&str] = &["--seeds", "0..58"];
@@ -173,6 +174,21 @@ fn shorter_timers_cure_no_disk_and_their_cost_counts_the_lease() {
         .planned(&["--only=leader-slow-disk,leader-disk-stall,leader-crash"])["plan"];
     assert_eq!(json!([plan["cured"], plan["remaining"]]), json!([["leader-crash"], ["leader-disk-stall"]]));
     assert!(plan["assessment"]["cost"].to_string().contains("a pause of 500ms"), "{}", plan["assessment"]);
+}
+
+#[test]
+fn patient_clients_get_no_longer_run_to_meet_an_availability() {
+    let [original, patient] = ["3s", "12s"].map(|timeout| {
+        let text = format!(
+            r#"(format: 1, name: "s", duration: "10s", cluster: (voters: 3), expect: [Availability(at_least: 0.8)],
+                clients: (count: 1, arrival: OpenLoop(rate: 10), timeout: "{timeout}"))"#
+        );
+        Subject::new(&squall::scenario::read(&text).unwrap().0, &text, None)
+    });
+    let allowed = |schedule| original.goal.error_budget(schedule).unwrap().per_run_ns;
+
+    assert!(allowed(patient.schedule) > allowed(original.schedule));
+    assert_eq!(allowed(original.schedule_for_variant(patient.schedule)), allowed(original.schedule));
 }
 
 #[test]

@@ -131,6 +131,17 @@ impl Subject {
         Self { schedule: self.schedule.covering(other.schedule), assumed_cost, ..self.clone() }
     }
 
+    /// The schedule on which a variant with this `other` one has to meet this cluster's goal.
+    ///
+    /// It is as hard as both, unless that would ease the goal: a longer run spreads a loss over more time, so
+    /// a variant would reach a share merely by clients that wait longer.
+    pub fn schedule_for_variant(&self, other: Schedule) -> Schedule {
+        let covering = self.schedule.covering(other);
+        let [own, both] = [self.schedule, covering].map(|schedule| schedule.end.since(schedule.start));
+        let eases_goal = both > own && self.goal.length_for_shares > Duration::ZERO;
+        if eases_goal { self.schedule } else { covering }
+    }
+
     /// Whether each seed has the same run for the `other` one.
     pub fn runs_like(&self, other: &Self) -> bool {
         let Plan { name, about, seed, .. } = self.scenario.clone();

@@ -49,7 +49,10 @@ pub(super) fn summary(findings: &Findings) -> String {
     let mut text = format!("fields: {}\n", found.join(", "));
 
     for (what, consequence) in [
-        ("role", "no field shows the role, so a candidate counts as leader once it has its\n      votes and sends entries"),
+        (
+            "role",
+            "no field shows the role, so a candidate counts as leader once it has its\n      votes and sends entries",
+        ),
         ("vote", "no field shows the vote, so `saved vote` checks only the term"),
         ("log", "no slice of structs shows the log, so rules about logs are not checked"),
         ("grant", "no reply shows a granted vote, so `one vote` is not checked"),
