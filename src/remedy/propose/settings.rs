@@ -10,7 +10,7 @@ use super::proposals::Proposals;
 use super::suspects::{Culprit, Suspects};
 use super::{clients, overload};
 use crate::remedy::cost::{Burden, Cost};
-use squall_core::ids::NodeSet;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Breaker, Plan};
 use squall_core::replica::Flow;
 use squall_core::rng::{Distribution, Rate};
@@ -79,8 +79,13 @@ fn speed_up_disks(
 
     // Slow disks can fail an expectation without any outage. And a node that is not blamed may lead next.
     if report.failed() {
-        let is_slow = |flush: Distribution| flush.max() > FAST_FLUSH.saturating_mul(TENFOLD.get().into());
-        let slow = plan.machines().filter(|machine| is_slow(machine.flush));
+        let longest_flush = |node: NodeId, stated: Distribution| {
+            let has_own = plan.extras.nodes.get(&node).is_some_and(|own| own.flush.is_some());
+            let measured = plan.extras.measured_flushes.as_ref().filter(|_| !has_own);
+            measured.map_or(stated.max(), |measured| measured.histogram.max())
+        };
+        let limit = FAST_FLUSH.saturating_mul(TENFOLD.get().into());
+        let slow = plan.machines().filter(|machine| longest_flush(machine.id, machine.flush) > limit);
         nodes = nodes.union(slow.map(|machine| machine.id).collect());
     }
     if nodes.is_empty() {

@@ -192,6 +192,18 @@ fn patient_clients_get_no_longer_run_to_meet_an_availability() {
 }
 
 #[test]
+fn measured_disks_are_replaced_at_all_nodes_since_any_may_lead() {
+    let disk = r#"disk: (measured: (seconds: 100, buckets: [(count: 1000, up_to: "100ms")]))"#;
+    let goal = r#"expect: [Latency(percentile: 50, at_most: "30ms")]"#;
+    let plan = &Cluster::new(&format!("voters: 3, {disk}"), goal).planned(&["--only=no-fault"])["plan"];
+    assert!(
+        plan["assessment"]["with"].as_str().unwrap().contains("1ms for n1 n2 n3"),
+        "{}",
+        plan["assessment"]
+    );
+}
+
+#[test]
 fn the_limit_that_is_named_holds_with_other_seeds() {
     let only = "--only=leader-crash,leader-deaf";
     let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);
