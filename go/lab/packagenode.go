@@ -301,8 +301,7 @@ func (n *packageNode) noteRequest(layout *callLayout, args reflect.Value, term i
 		return squall.RequestVote
 	}
 
-	isCandidate := term == n.term && term == n.campaignedIn
-	if n.layout.Leads.Path == nil && isCandidate && n.campaign.isWon(time.Now(), n.voters, n.showsGrants()) {
+	if term == n.term && n.sendsAsLeader() {
 		n.ledIn = term
 	}
 
@@ -315,6 +314,15 @@ func (n *packageNode) noteRequest(layout *callLayout, args reflect.Value, term i
 		return squall.Heartbeat
 	}
 	return squall.AppendEntries
+}
+
+// Whether a node that sends entries of its present term leads that term. A faulty leader may take up a new
+// term and keep its role.
+func (n *packageNode) sendsAsLeader() bool {
+	if n.layout.Leads.Path != nil {
+		return n.claimsToLead
+	}
+	return n.campaignedIn == n.term && n.campaign.isWon(time.Now(), n.voters, n.showsGrants())
 }
 
 // Reply implements [CallWatcher].

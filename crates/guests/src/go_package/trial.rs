@@ -54,7 +54,10 @@ pub(super) fn summary(findings: &Findings) -> String {
             "no field shows the role, so a candidate counts as leader once it has its\n      votes and sends entries",
         ),
         ("vote", "no field shows the vote, so `saved vote` checks only the term"),
-        ("log", "no slice of structs shows the log, so rules about logs are not checked"),
+        (
+            "log",
+            "no slice of structs shows the log, so rules about logs are not checked,\n      and reports count the applied commands as entries of term 1",
+        ),
         ("grant", "no reply shows a granted vote, so `one vote` is not checked"),
     ] {
         if !findings.contains_key(what) {

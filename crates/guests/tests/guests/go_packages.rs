@@ -109,6 +109,27 @@ fn a_raft_that_hides_its_role_and_reads_its_program_name_runs() {
 }
 
 #[test]
+fn a_leader_that_keeps_its_role_in_a_term_that_it_has_not_won_is_a_second_leader() {
+    let isolated = r#"duration: "4s", cluster: (voters: 3),
+        faults: [(at: "1s", for: "1s", do: Partition(isolate: Leader))]"#;
+    let keeps_role = "if term > node.currentTerm && node.role == leader {
+            node.currentTerm = term
+            node.lead()
+        }
+        if term > node.currentTerm {";
+    let project = Project::example().edited("raft.go", "if term > node.currentTerm {", keeps_role).edited(
+        "replication.go",
+        "node.role = follower",
+        "if node.role == candidate { node.role = follower }",
+    );
+    assert_says(
+        &project.with_scenario(isolated).with_package("run s.ron"),
+        1,
+        &["Violation of election safety"],
+    );
+}
+
+#[test]
 fn errors_are_those_of_the_standard_library() {
     let project = Project::example()
         .with_file("raft/errors.go", include_str!("../../../../go/netrpc/testdata/errors/errors.go"))
