@@ -1,7 +1,7 @@
 //! Writes an imported cluster as a scenario, with the origin of each value above it.
 
 use super::members::Member;
-use super::recipe::{Recipe, stretch};
+use super::recipe::{Recipe, Stretch};
 use super::settings::{Settings, Value};
 use squall_core::collections::SharedSort;
 use squall_core::plan::System;
@@ -9,10 +9,12 @@ use squall_core::time::Duration;
 use squall_judges::report::format::wrap;
 use std::fmt::Display;
 
-/// In longest election timeouts: when the leader crashes, how long it is down, and how long the run is.
-const CRASH_AT: u64 = 3;
+/// In longest election timeouts: the time before and after the leader's crash, and how long it is down.
+const CALM_FOR: u64 = 3;
 const DOWN_FOR: u64 = 4;
-const RUN_FOR: u64 = 10;
+
+/// The goal for a failover, in the system's default election timeouts. It leaves room for two split votes.
+const FAILOVER_WITHIN: u64 = 7;
 
 /// The width of an item's text in the comment above the scenario.
 const ITEM_WIDTH: usize = 74;
@@ -27,6 +29,9 @@ pub(super) struct Server {
     pub(super) doubt_about_voters: Option<&'static str>,
     pub(super) heartbeat: Value<Duration>,
     pub(super) election_timeout: Value<(Duration, Duration)>,
+    /// The shortest election timeout that the system has by default. The goal and the clients follow from
+    /// it: a goal that grew with the imported timers could never show that they are too slow.
+    pub(super) default_timeout: Duration,
     pub(super) pre_vote: Value<bool>,
     /// Whether its release has no pre-vote, and so refuses the setting for it.
     pub(super) predates_pre_vote: bool,
@@ -68,6 +73,7 @@ impl Server {
     pub(super) const fn new(
         heartbeat: Value<Duration>,
         election_timeout: Value<(Duration, Duration)>,
+        default_timeout: Duration,
         pre_vote: Value<bool>,
     ) -> Self {
         Self {
@@ -75,6 +81,7 @@ impl Server {
             doubt_about_voters: None,
             heartbeat,
             election_timeout,
+            default_timeout,
             pre_vote,
             predates_pre_vote: false,
             lease: None,
@@ -128,14 +135,15 @@ pub(super) fn write(
     let voters = voters(servers, settings);
     let cluster = cluster(system, servers, voters, raft_fields(system, servers, usual), patterns, settings);
 
-    // All times follow from the election timeout, so that the example fits any timers.
-    let (shortest, longest) = usual.election_timeout.value;
-    let crash = longest.saturating_mul(CRASH_AT);
-    let down = longest.saturating_mul(DOWN_FOR);
-    let duration = longest.saturating_mul(RUN_FOR);
-    // That leaves room for two split votes.
-    let failover = Duration::from_nanos(down.nanos() - shortest.nanos());
-    let rate = example_rate(shortest);
+    let client_timeout = usual.default_timeout;
+    let failover = usual.default_timeout.saturating_mul(FAILOVER_WITHIN);
+    let rate = example_rate(usual.default_timeout);
+
+    // The crash has to outlast both an election and the goal, or waiting for the leader's return would pass.
+    let (_, longest) = usual.election_timeout.value;
+    let crash = longest.saturating_mul(CALM_FOR);
+    let down = longest.max(usual.default_timeout.saturating_mul(2)).saturating_mul(DOWN_FOR);
+    let duration = crash.saturating_add(down).saturating_add(crash);
     let mut faults = format!(r#"(id: "power cut", at: "{crash}", for: "{down}", do: Crash(Leader))"#);
     if let Some(lost) = lost_flushes(usual) {
         faults = format!("\n{}    ", prefixed("        ", &format!("{lost}{faults},")));
@@ -156,9 +164,9 @@ pub(super) fn write(
     cluster: (
 {}    ),
     network: (transport: Tcp),
-    clients: (count: 4, arrival: OpenLoop(rate: {rate}), timeout: "{shortest}"),
+    clients: (count: 4, arrival: OpenLoop(rate: {rate}), timeout: "{client_timeout}"),
     faults: [{faults}],
-    // The others take over before the leader is back.
+    // assumed: a goal that the default timers meet. Put in the downtime that you can accept.
     expect: [Downtime(of: Writes, at_most: "{failover}")],
 )
 "#,
@@ -196,15 +204,19 @@ pub(super) fn adapt(
     let mut cluster = cluster(system, servers, voters, raft, patterns, settings);
     cluster += &lines(recipe.roles().map(|text| Field { text, origin: origin.clone() }));
 
-    let factor = stretch(usual.shortest_timeout());
+    let stretch = Stretch::new(usual.default_timeout, usual.shortest_timeout());
     let mut rest = format!("Network, load, faults and expectations are {origin}, which is written for etcd.");
-    if factor > 1.0 {
-        rest += &format!(" To fit your election timeout, its times are {factor} times as long.");
+    if stretch.goal > 1.0 {
+        rest +=
+            &format!(" To fit your system, its clients and its goal allow {} times as long.", stretch.goal);
+    }
+    if stretch.faults > 1.0 {
+        rest += &format!(" To fit your election timeout, its faults are {} times as long.", stretch.faults);
     }
     let faults =
         lost_flushes(usual).map_or(String::new(), |lost| format!("\n{}", prefixed("        ", &lost)));
     prefixed("// ", &head(system, usual, &rest, settings))
-        + &recipe.adapted(&prefixed("        ", &cluster), &faults, factor)
+        + &recipe.adapted(&prefixed("        ", &cluster), &faults, stretch)
 }
 
 /// The fields of `cluster`.
@@ -264,8 +276,7 @@ fn raft_fields(system: System, servers: &[(Member, Server)], usual: &Server) -> 
     fields
 }
 
-/// The operations a second of the example load. The run is as long as twenty election timeouts, so longer
-/// timeouts get fewer. Then a run takes the same time to simulate whatever the timers are.
+/// The operations per second of the example load. Slower systems have longer runs, and so get fewer.
 fn example_rate(election_timeout: Duration) -> u64 {
     const IN_A_TIMEOUT: u64 = 50;
     let seconds = election_timeout.nanos() / Duration::from_secs(1).nanos();

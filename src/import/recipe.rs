@@ -9,9 +9,21 @@ use squall_language::scenario::shipped::{self, Shipped};
 /// The minimum election timeout for which recipes are written, which is the default of etcd.
 const USUAL_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The fields with times that depend on the election timeout. Latencies and flushes don't.
-const TIMES: [&str; 9] =
-    ["duration", "start", "timeout", "at", "after", "for", "bound", "at_least", "at_most"];
+/// The fields with the times of the faults. Latencies and flushes don't depend on any timer.
+const FAULT_TIMES: [&str; 4] = ["duration", "at", "after", "for"];
+
+/// The fields with the times of the clients and the expectations.
+const GOAL_TIMES: [&str; 5] = ["start", "timeout", "bound", "at_least", "at_most"];
+
+/// By how much the times of a recipe are multiplied. They are never shortened, since round trips and
+/// snapshots get no faster with shorter timers.
+#[derive(Clone, Copy)]
+pub(super) struct Stretch {
+    /// For the clients and the expectations. It depends on the system alone.
+    pub(super) goal: f64,
+    /// For the faults, which have to leave time for elections.
+    pub(super) faults: f64,
+}
 
 /// A scenario that rehearses an operation.
 #[derive(Clone, Copy, Debug)]
@@ -45,11 +57,12 @@ impl Recipe {
     }
 
     /// The recipe without its first comment, with other fields in `cluster`, and with further `faults` before
-    /// its own. Its times are multiplied by `factor`, and its load is divided by it.
-    pub(super) fn adapted(&self, cluster: &str, faults: &str, factor: f64) -> String {
+    /// its own. Its load shrinks as much as its goal is stretched.
+    pub(super) fn adapted(&self, cluster: &str, faults: &str, stretch: Stretch) -> String {
         let scenario = &self.text[self.text.find("(\n").expect("a scenario")..];
         let mut text = scenario.to_owned();
-        for field in TIMES {
+        let of_faults = FAULT_TIMES.map(|field| (field, stretch.faults));
+        for (field, factor) in of_faults.into_iter().chain(GOAL_TIMES.map(|field| (field, stretch.goal))) {
             text = with_values(&text, field, |value| {
                 let time: Duration =
                     value.trim_matches('"').parse().ok().filter(|_| value.starts_with('"'))?;
@@ -57,8 +70,9 @@ impl Recipe {
                 Some(format!("\"{}\"", Duration::from_millis(millis)))
             });
         }
-        text =
-            with_values(&text, "rate", |rate| Some((rate.parse::<f64>().ok()? / factor).ceil().to_string()));
+        text = with_values(&text, "rate", |rate| {
+            Some((rate.parse::<f64>().ok()? / stretch.goal).ceil().to_string())
+        });
 
         // The transport comes first in the recipe's own `network`, or else in a new one.
         let has_network = split_at_value(&text, "network").is_some();
@@ -79,10 +93,13 @@ impl Recipe {
     }
 }
 
-/// By how much a recipe is stretched for this minimum election timeout. It is never shortened, since round
-/// trips and snapshots get no faster with shorter timers.
-pub(super) fn stretch(timeout: Duration) -> f64 {
-    timeout.max(USUAL_TIMEOUT).nanos() as f64 / USUAL_TIMEOUT.nanos() as f64
+impl Stretch {
+    /// Takes the minimum election timeouts of the system's defaults and of the imported settings.
+    pub(super) fn new(default: Duration, imported: Duration) -> Self {
+        let factor =
+            |timeout: Duration| timeout.max(USUAL_TIMEOUT).nanos() as f64 / USUAL_TIMEOUT.nanos() as f64;
+        Self { goal: factor(default), faults: factor(default.max(imported)) }
+    }
 }
 
 /// The text in which each value of a field is replaced, unless `new` returns none for it.

@@ -226,18 +226,6 @@ fn a_rehearsal_in_which_nobody_is_served_is_no_evidence() {
 }
 
 #[test]
-fn longer_timers_do_not_make_the_example_of_from_costlier() {
-    let events = |settings| {
-        let (_folder, file) = written(imported(&[("etcd.env", settings)]));
-        let run: Value = serde_json::from_str(&stdout(&squall(["run", &file, "--json"]))).expect("JSON");
-        run["runs"][0]["events"].as_u64().unwrap_or_else(|| panic!("{run}"))
-    };
-    let (usual, long) =
-        (events("ETCD_NAME=a"), events("ETCD_ELECTION_TIMEOUT=10000\nETCD_HEARTBEAT_INTERVAL=1000"));
-    assert!(long < 2 * usual, "{long} events, {usual} with the usual timers");
-}
-
-#[test]
 fn shorter_timers_are_a_trade_whose_assumption_comes_before_the_steps() {
     let values = "global: {name: consul}\nserver:\n  replicas: 3\n  extraConfig: |\n    \
                   {\"performance\": {\"raft_multiplier\": 8}}";

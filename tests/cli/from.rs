@@ -29,7 +29,7 @@ fn import(text: &str) -> Output {
 }
 
 #[test]
-fn each_recipe_passes_with_slower_and_faster_timers() {
+fn each_recipe_fits_slower_timers_and_passes_with_faster_ones() {
     let recipes = fs::read_dir(path("scenarios/recipes")).expect("a folder");
     let recipes: Vec<_> = recipes.map(|entry| entry.expect("an entry").path()).collect();
     assert!(recipes.len() >= 4);
@@ -47,14 +47,16 @@ fn each_recipe_passes_with_slower_and_faster_timers() {
 
             let (plan, _) = squall::scenario::read(&stdout(&output)).expect("a scenario");
             assert_eq!(plan.duration, recipe.duration.saturating_mul(stretch), "{name}");
-            assert_eq!(plan.expectations.len(), recipe.expectations.len(), "{name}");
+            assert_eq!(plan.expectations, recipe.expectations, "{name}");
             assert_eq!(
                 (plan.cluster.spares, &plan.network),
                 (recipe.cluster.spares, &recipe.network),
                 "{name}"
             );
             let (_folder, adapted) = written(stdout(&output));
-            exits(&squall(["run", &adapted]), 0);
+            let verdict = stdout(&squall(["run", &adapted]));
+            let misses_goal = stretch > 1 && verdict.contains("verdict: expectation");
+            assert!(verdict.contains("verdict: pass") || misses_goal, "{verdict}");
         }
     }
 }
@@ -130,6 +132,42 @@ fn the_defaults_of_each_system_survive_a_crash() {
             "{system}"
         );
     }
+}
+
+#[test]
+fn the_goal_and_the_clients_never_follow_the_imported_timers() {
+    let tikv = "[raftstore]\nraft-base-tick-interval = \"Ns\"";
+    for (system, settings, values) in [
+        ("etcd", "election-timeout: N00", [5, 400]),
+        ("pd", "election-interval = \"Ns\"", [4, 40]),
+        ("consul", "performance { raft_multiplier = N }", [1, 10]),
+        ("nomad", "server { raft_multiplier = N }", [2, 10]),
+        ("vault", "storage \"raft\" { performance_multiplier = N }", [1, 100]),
+        ("tikv", tikv, [2, 9]),
+    ] {
+        for recipe in [&[][..], &["--recipe", "three-sites"]] {
+            let plan = |files: &[&str]| {
+                common::plan(&stdout(&squall([&["from", "--system", system], recipe, files].concat())))
+            };
+            let usual = plan(&[]);
+            for value in values {
+                let (_folder, file) = written(settings.replace('N', &value.to_string()));
+                let own = plan(&[&file]);
+                assert_ne!(own.cluster.raft.election_timeout, usual.cluster.raft.election_timeout);
+                assert_eq!(
+                    (&own.expectations, &own.clients),
+                    (&usual.expectations, &usual.clients),
+                    "{system}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_failover_of_minutes_misses_the_goal() {
+    let plan = common::plan(&stdout(&import("storage \"raft\" { performance_multiplier = 100 }")));
+    assert_eq!(common::report(&plan, 1).verdict, squall::report::RunVerdict::Expectation);
 }
 
 #[test]

@@ -45,11 +45,13 @@ pub(super) fn etcd(reading: &Reading, settings: &mut Settings) -> Result<Server,
         reading.tool.is_some_and(|tool| tool.name == K3S.name) || settings.all().any(Setting::is_of_k3s);
     let factor = if is_k3s { 5 } else { 1 };
     let heartbeat = settings.number("heartbeat-interval", 100 * factor, 1..=10_000)?;
-    let election = settings.number("election-timeout", 1000 * factor, 1..=50_000)?;
+    let default = 1000 * factor;
+    let election = settings.number("election-timeout", default, 1..=50_000)?;
 
     let is_old = release::is_before([3, 5, 0], System::Etcd, reading, settings);
     let pre_vote = settings.switch("pre-vote", !is_old)?;
-    let mut server = embedded(settings, millis(heartbeat), millis(election), pre_vote)?;
+    let mut server =
+        embedded(settings, millis(heartbeat), millis(election), Duration::from_millis(default), pre_vote)?;
     server.predates_pre_vote = release::is_before([3, 4, 0], System::Etcd, reading, settings);
 
     match &server.voters {
@@ -116,10 +118,11 @@ pub(super) fn pd(settings: &mut Settings) -> Result<Server, Mistake> {
     }
 
     let heartbeat = time(settings, "tick-interval", Duration::from_millis(500))?;
-    let election = time(settings, "election-interval", Duration::from_secs(3))?;
+    let default = Duration::from_secs(3);
+    let election = time(settings, "election-interval", default)?;
     let pre_vote = settings.switch("enable-prevote", true)?;
 
-    let mut server = embedded(settings, heartbeat, election, pre_vote)?;
+    let mut server = embedded(settings, heartbeat, election, default, pre_vote)?;
     server.voters = server.voters.or_else(|| settings.replicas(&["spec.pd.replicas"]));
     server
         .differences
@@ -132,6 +135,7 @@ fn embedded(
     settings: &mut Settings,
     heartbeat: Value<Duration>,
     election: Value<Duration>,
+    default_timeout: Duration,
     pre_vote: Value<bool>,
 ) -> Result<Server, Mistake> {
     if election.value < heartbeat.value.saturating_mul(FEWEST_HEARTBEATS) || election.value > LONGEST_TIMEOUT
@@ -150,7 +154,7 @@ fn embedded(
     // etcd counts whole heartbeat intervals.
     let shortest = heartbeat.value.saturating_mul(election.value.nanos() / heartbeat.value.nanos());
     let timeout = Value { value: (shortest, shortest.saturating_mul(2)), origin: election.origin };
-    Ok(Server { voters, ..Server::new(heartbeat, timeout, pre_vote) })
+    Ok(Server { voters, ..Server::new(heartbeat, timeout, default_timeout, pre_vote) })
 }
 
 /// The number of members in a list such as `a=URL,b=URL`; `None` if it is empty or has another form.

@@ -12,6 +12,10 @@ use squall_core::collections::SortedSet;
 use squall_core::plan::System;
 use squall_core::time::Duration;
 
+/// The default multiplier of Consul and Vault, and that of Nomad.
+const USUAL_MULTIPLIER: u64 = 5;
+const NOMAD_MULTIPLIER: u64 = 1;
+
 /// The first release of a system that has the pre-vote of hashicorp/raft 1.7.
 struct FirstWithPreVote {
     system: System,
@@ -42,7 +46,8 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
 
     // Consul's own key overrides a tool's.
     let own_key = "performance.raft_multiplier";
-    let (key, default) = reading.multiplier.filter(|_| !settings.has(own_key)).unwrap_or((own_key, 5));
+    let (key, default) =
+        reading.multiplier.filter(|_| !settings.has(own_key)).unwrap_or((own_key, USUAL_MULTIPLIER));
     let multiplier = settings.number(key, default, 1..=10)?;
     let disabled = settings.switch("raft_prevote_disabled", false)?;
     let voters =
@@ -64,7 +69,11 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
     }
 
     let pre_vote = Value { value: !disabled.value, ..disabled };
-    Ok(CONSUL.applied_to(Server { voters, ..scaled(multiplier, pre_vote) }, reading, settings))
+    Ok(CONSUL.applied_to(
+        Server { voters, ..scaled(multiplier, USUAL_MULTIPLIER, pre_vote) },
+        reading,
+        settings,
+    ))
 }
 
 /// Warns if the services of Compose have neither flags nor a configuration. Consul's image then starts a
@@ -91,12 +100,13 @@ fn warn_of_unknown_start(reading: &Reading, settings: &mut Settings) {
 /// By Nomad's `command/agent/agent.go`.
 pub(super) fn nomad(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Refused);
-    let mut multiplier = settings.number("server.raft_multiplier", 1, 0..=10)?;
+    let mut multiplier = settings.number("server.raft_multiplier", NOMAD_MULTIPLIER, 0..=10)?;
     if multiplier.value == 0 {
         multiplier = Value { value: 1, origin: multiplier.origin + ", which means 1" };
     }
     let voters = count(settings, "server.bootstrap_expect")?;
-    Ok(NOMAD.applied_to(Server { voters, ..scaled(multiplier, assumed_pre_vote()) }, reading, settings))
+    let server = Server { voters, ..scaled(multiplier, NOMAD_MULTIPLIER, assumed_pre_vote()) };
+    Ok(NOMAD.applied_to(server, reading, settings))
 }
 
 /// By Vault's `physical/raft/raft.go`.
@@ -106,10 +116,10 @@ pub(super) fn vault(reading: &Reading, settings: &mut Settings) -> Result<Server
     keep_last_storage(settings)?;
     refuse_other_storage(settings)?;
 
-    let multiplier = settings.number("raft.performance_multiplier", 5, 1..=100)?;
+    let multiplier = settings.number("raft.performance_multiplier", USUAL_MULTIPLIER, 1..=100)?;
     let voters = settings.replicas(&["server.ha.replicas", "server.replica-count", "spec.replicas"]);
-    let mut server =
-        VAULT.applied_to(Server { voters, ..scaled(multiplier, assumed_pre_vote()) }, reading, settings);
+    let server = Server { voters, ..scaled(multiplier, USUAL_MULTIPLIER, assumed_pre_vote()) };
+    let mut server = VAULT.applied_to(server, reading, settings);
     server.differences.push(
         "A new leader of Vault first loads its mounts. With many of them it serves later than in the scenario.",
     );
@@ -229,9 +239,9 @@ fn assumed_pre_vote() -> Value<bool> {
 }
 
 /// By `DefaultConfig` of hashicorp/raft: timeouts of a second, and ten heartbeats in that time.
-fn scaled(multiplier: Value<u64>, pre_vote: Value<bool>) -> Server {
+fn scaled(multiplier: Value<u64>, default_multiplier: u64, pre_vote: Value<bool>) -> Server {
     let scaled = |millis: u64| Duration::from_millis(millis * multiplier.value);
     let heartbeat = Value { value: scaled(100), origin: multiplier.origin.clone() };
     let timeout = Value { value: (scaled(1000), scaled(2000)), origin: multiplier.origin.clone() };
-    Server::new(heartbeat, timeout, pre_vote)
+    Server::new(heartbeat, timeout, Duration::from_secs(default_multiplier), pre_vote)
 }

@@ -13,6 +13,9 @@ use squall_core::time::Duration;
 /// The default of `raft-max-inflight-msgs`, which a scenario need not state.
 const DEFAULT_INFLIGHT: u64 = 256;
 
+const DEFAULT_TICK: Duration = Duration::from_secs(1);
+const DEFAULT_ELECTION_TICKS: u64 = 10;
+
 pub(super) fn tikv(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     for setting in settings.all_mut().filter(|setting| setting.entry.syntax != Syntax::Shell) {
         setting.if_misspelt = Misspelt::Ignored;
@@ -21,9 +24,10 @@ pub(super) fn tikv(reading: &Reading, settings: &mut Settings) -> Result<Server,
     // TiFlash has a TiKV of its own inside, with the same keys. It only learns.
     settings.remove(|setting| setting.name.split('.').any(|section| section.starts_with("tiflash")));
 
-    let tick = time(settings, "raftstore.raft-base-tick-interval", Duration::from_secs(1))?;
+    let tick = time(settings, "raftstore.raft-base-tick-interval", DEFAULT_TICK)?;
     let heartbeat = settings.number("raftstore.raft-heartbeat-ticks", 2, 1..=10_000)?;
-    let election = settings.number("raftstore.raft-election-timeout-ticks", 10, 1..=10_000)?;
+    let election =
+        settings.number("raftstore.raft-election-timeout-ticks", DEFAULT_ELECTION_TICKS, 1..=10_000)?;
     let Value { value: (least, most), origin } = election_ticks(settings, &heartbeat, &election)?;
     let lease = lease(settings, &tick, &election)?;
     settings.ignore("raftstore.unsafe-disable-check-quorum", "TiKV skips it when it reads its file")?;
@@ -32,6 +36,7 @@ pub(super) fn tikv(reading: &Reading, settings: &mut Settings) -> Result<Server,
     let mut server = Server::new(
         Value { value: ticks(heartbeat.value), origin: format!("{}\n{}", tick.origin, heartbeat.origin) },
         Value { value: (ticks(least), ticks(most)), origin },
+        DEFAULT_TICK.saturating_mul(DEFAULT_ELECTION_TICKS),
         settings.switch("raftstore.prevote", true)?,
     );
     server.lease = Some(lease);
