@@ -12,6 +12,7 @@ use crate::files::kinds::Kind;
 use crate::files::seal::{sealed, sealed_plan};
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
+use crate::import::spelling;
 use crate::render::batch::Total;
 use anyhow::Context;
 use serde::Serialize;
@@ -104,7 +105,7 @@ impl<'a> Answer<'a> {
             findings: findings(&rows, &Planning::default()),
             planning: Planning::default(),
             baseline: compared,
-            not_tested: subject.not_tested_in(&rows),
+            not_tested: not_tested(subject, &rows),
             rows,
             subject,
             total: table.total,
@@ -313,6 +314,14 @@ impl<'a> Answer<'a> {
         let file = shell_word(row.file.as_ref()?);
         Some(format!("{} {verb} {file}{}", program_for(implementation), option_for(implementation)))
     }
+}
+
+/// The failures that these rows say nothing about, and the parts of an imported cluster that no run has.
+fn not_tested(subject: &Subject, rows: &[Row]) -> Vec<NotTested> {
+    let unsimulated = spelling::unsimulated(&subject.scenario.extras.written_as);
+    let mut all = subject.not_tested_in(rows);
+    all.extend(unsimulated.map(|name| NotTested { name, needs: "a test on your real cluster".into() }));
+    all
 }
 
 /// The text of a row's worst run, for the subject of its table or for a variant of that.

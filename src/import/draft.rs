@@ -1,9 +1,9 @@
 //! Writes an imported cluster as a scenario, with the origin of each value above it.
 
+use super::layout::{ASSUMED, Layout};
 use super::members::Member;
 use super::recipe::{Recipe, Stretch};
 use super::settings::{Settings, Value};
-use squall_core::collections::SharedSort;
 use squall_core::plan::System;
 use squall_core::time::Duration;
 use squall_judges::report::format::wrap;
@@ -19,14 +19,15 @@ const FAILOVER_WITHIN: u64 = 7;
 /// The width of an item's text in the comment above the scenario.
 const ITEM_WIDTH: usize = 74;
 
-/// The origin of a value that the settings leave open.
-const ASSUMED: &str = "assumed: the settings don't say";
-
 /// What the settings of one server say.
 pub(super) struct Server {
     pub(super) voters: Option<Value<u64>>,
     /// Why there may be more voters than that.
     pub(super) doubt_about_voters: Option<&'static str>,
+    /// Whether `voters` counts a list of members, which further servers don't join by themselves.
+    pub(super) lists_members: bool,
+    /// Whether its settings let it vote.
+    pub(super) votes: bool,
     pub(super) heartbeat: Value<Duration>,
     pub(super) election_timeout: Value<(Duration, Duration)>,
     /// The shortest election timeout that the system has by default. The goal and the clients follow from
@@ -79,6 +80,8 @@ impl Server {
         Self {
             voters: None,
             doubt_about_voters: None,
+            lists_members: false,
+            votes: true,
             heartbeat,
             election_timeout,
             default_timeout,
@@ -113,7 +116,7 @@ impl Server {
     }
 
     /// Whether two servers agree in all fields in which nodes can differ.
-    fn is_like(&self, other: &Self) -> bool {
+    pub(super) fn is_like(&self, other: &Self) -> bool {
         self.heartbeat.value == other.heartbeat.value
             && self.election_timeout.value == other.election_timeout.value
             && self.pre_vote.value == other.pre_vote.value
@@ -128,12 +131,16 @@ impl Server {
 pub(super) fn write(
     system: System,
     servers: &[(Member, Server)],
+    layout: &Layout,
     patterns: &[String],
     settings: &mut Settings,
 ) -> String {
     let usual = most_common(servers);
-    let voters = voters(servers, settings);
-    let cluster = cluster(system, servers, voters, raft_fields(system, servers, usual), patterns, settings);
+    let network = match &layout.sites {
+        Some(sites) => format!("\n        transport: Tcp,\n{}    ", prefixed("        ", &sites.fields())),
+        None => "transport: Tcp".into(),
+    };
+    let cluster = cluster(system, servers, layout, raft_fields(system, servers, usual), patterns, settings);
 
     let client_timeout = usual.default_timeout;
     let failover = usual.default_timeout.saturating_mul(FAILOVER_WITHIN);
@@ -163,7 +170,7 @@ pub(super) fn write(
     duration: "{duration}",
     cluster: (
 {}    ),
-    network: (transport: Tcp),
+    network: ({network}),
     clients: (count: 4, arrival: OpenLoop(rate: {rate}), timeout: "{client_timeout}"),
     faults: [{faults}],
     // assumed: a goal that the default timers meet. Put in the downtime that you can accept.
@@ -180,6 +187,7 @@ pub(super) fn adapt(
     recipe: Recipe,
     system: System,
     servers: &[(Member, Server)],
+    mut layout: Layout,
     patterns: &[String],
     settings: &mut Settings,
 ) -> String {
@@ -187,7 +195,7 @@ pub(super) fn adapt(
     let origin = format!("from the recipe {}", recipe.name);
 
     // The recipe's faults name nodes and wait for snapshots, so its voters and options prevail.
-    let own_voters = voters(servers, settings);
+    let own_voters = &layout.voters;
     if own_voters.value != recipe.voters() && own_voters.origin != ASSUMED {
         settings.warn(format!(
             "the recipe has {} voters, and your cluster {}",
@@ -195,13 +203,22 @@ pub(super) fn adapt(
             own_voters.value
         ));
     }
+    if layout.sites.is_some() || layout.learners.is_some() {
+        settings.warn(
+            "the recipe has its own nodes and network, so your zones and non-voting servers are left out. To \
+             keep them, import without --recipe"
+                .into(),
+        );
+    }
     let mut raft = raft_fields(system, servers, usual);
     for option in recipe.options() {
         raft.retain(|field| field.text.split(':').next() != option.split(':').next());
         raft.push(Field { text: option.into(), origin: origin.clone() });
     }
-    let voters = Value { value: recipe.voters(), origin: origin.clone() };
-    let mut cluster = cluster(system, servers, voters, raft, patterns, settings);
+    layout.members.truncate(layout.voters.value.min(recipe.voters()) as usize);
+    layout.voters = Value { value: recipe.voters(), origin: origin.clone() };
+    layout.learners = None;
+    let mut cluster = cluster(system, servers, &layout, raft, patterns, settings);
     cluster += &lines(recipe.roles().map(|text| Field { text, origin: origin.clone() }));
 
     let stretch = Stretch::new(usual.default_timeout, usual.shortest_timeout());
@@ -223,15 +240,16 @@ pub(super) fn adapt(
 fn cluster(
     system: System,
     servers: &[(Member, Server)],
-    voters: Value<u64>,
+    layout: &Layout,
     raft: Vec<Field>,
     patterns: &[String],
     settings: &mut Settings,
 ) -> String {
     let usual = most_common(servers);
-    let nodes = nodes(servers, usual, voters.value, settings);
+    let nodes = nodes(servers, usual, layout, settings);
 
-    let mut cluster = format!("like: {system:?},\n{}", lines([Field::new("voters", voters)]));
+    let mut cluster = format!("like: {system:?},\n{}", lines([Field::new("voters", layout.voters.clone())]));
+    cluster += &lines(layout.learners.clone().map(|learners| Field::new("learners", learners)));
     cluster += &format!("raft: (\n{}),\n{nodes}", prefixed("    ", &lines(raft)));
     cluster += &written_as(patterns);
     cluster += &lines(usual.blocking_disk.clone());
@@ -248,7 +266,7 @@ fn lost_flushes(server: &Server) -> Option<String> {
 }
 
 /// The first of the servers whose timers and pre-vote are the most common.
-fn most_common(servers: &[(Member, Server)]) -> &Server {
+pub(super) fn most_common(servers: &[(Member, Server)]) -> &Server {
     let count_alike = |server: &&Server| servers.iter().filter(|(_, other)| other.is_like(server)).count();
 
     // In a tie `max_by_key` takes the last, so the list is reversed.
@@ -289,44 +307,19 @@ fn written_as(patterns: &[String]) -> String {
         return String::new();
     }
     let items: String = patterns.iter().map(|pattern| format!("    {pattern:?},\n")).collect();
-    format!("// where and how you write your settings, for `squall advise`\nwritten_as: [\n{items}],\n")
-}
-
-/// The most voters that a server knows of; else the number of servers, or three.
-fn voters(servers: &[(Member, Server)], settings: &mut Settings) -> Value<u64> {
-    let known =
-        servers.iter().filter_map(|(_, server)| Some((server.voters.clone()?, server.doubt_about_voters)));
-    let count = servers.iter().filter(|(member, _)| member.is_voter).count() as u64;
-    match known.max_by_key(|(voters, _)| voters.value) {
-        Some((voters, doubt)) => {
-            if let Some(doubt) = doubt {
-                settings.warn(doubt.into());
-            }
-            voters
-        }
-        None if count > 1 => Value { value: count, origin: "the servers that the settings describe".into() },
-        None => Value { value: 3, origin: ASSUMED.into() },
-    }
+    format!(
+        "// how you write and run your servers, for `squall advise` and `squall fuzz`\nwritten_as: [\n{items}],\n"
+    )
 }
 
 /// The field `nodes`, if some servers differ from the usual one.
 ///
 /// `usual` is the server whose settings the whole cluster gets. If only the second server lacks pre-vote, the
 /// list has one item, with `node: 2` and `pre_vote: false`.
-fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &mut Settings) -> String {
-    // If not every server gets a node, leave out those that are like the usual one.
-    let mut servers: Vec<&(Member, Server)> = servers.iter().collect();
-    if servers.len() as u64 > voters && servers.iter().any(|(_, server)| !server.is_like(usual)) {
-        settings.warn(format!(
-            "{} servers differ in their settings, and the scenario has {voters} of them, the unusual ones \
-             first",
-            servers.len()
-        ));
-        servers.sort_shared_by_key(|(_, server)| server.is_like(usual));
-    }
-
+fn nodes(servers: &[(Member, Server)], usual: &Server, layout: &Layout, settings: &mut Settings) -> String {
     let mut items = String::new();
-    for (node, (Member { place, .. }, server)) in (1..=voters).zip(servers) {
+    for (&member, node) in layout.members.iter().zip(1..) {
+        let (Member { place, .. }, server) = &servers[member];
         if texts(&server.options) != texts(&usual.options) || server.without_fsync != usual.without_fsync {
             settings.warn(format!(
                 "{place}: only timers and pre-vote can differ between nodes, so this server's other settings \

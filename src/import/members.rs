@@ -2,17 +2,18 @@
 //!
 //! A *part* is a file, a document of YAML, a service of Compose, a host of TiUP, or a command in a script.
 //! Parts that give the same name to a server are one member, and so are a service and the files that it
-//! mounts. The other parts are shared by all.
+//! mounts. Where names tell no servers apart, workloads or zones do. The other parts are shared by all.
 
 use super::Mistake;
-use super::mounts;
+use super::labels::{self, Force};
 use super::settings::{Setting, Settings};
 use super::syntax::Form;
+use super::{mounts, workloads};
 use squall_core::plan::System;
 use std::collections::BTreeSet;
 
 /// More servers than a scenario can have.
-const MOST_MEMBERS: usize = 1_000;
+pub(super) const MOST_MEMBERS: usize = 1_000;
 
 /// A server with settings of its own.
 #[derive(Default)]
@@ -38,6 +39,9 @@ pub(super) struct Part {
 pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Member>, Mistake> {
     settings.keep_only(system);
     let mut members = group_parts(settings, system)?;
+    if members.len() <= 1 {
+        members = without_names(settings, system, &members).unwrap_or(members);
+    }
     join_mounted_files(&mut members, settings, system);
 
     // Consul and Nomad run the same program on their clients. Only a switch tells a server from a client.
@@ -64,6 +68,7 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
     }
 
     settings.reserve(members.iter().flat_map(|member| member.parts.clone()).collect());
+    keep_first_cluster(&mut members, settings, system);
     if members.is_empty() {
         members.push(Member::default());
     }
@@ -110,6 +115,54 @@ fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mista
     Ok(members)
 }
 
+/// A member for each workload, or else for each part that states a zone of its own, if there are several.
+fn without_names(settings: &Settings, system: System, named: &[Member]) -> Option<Vec<Member>> {
+    let member = |place, parts| Member { name: None, place, parts, is_voter: true };
+    let workloads = workloads::all(system, settings);
+    if workloads.len() > 1 {
+        return Some(workloads.into_iter().map(|workload| member(workload.place, workload.parts)).collect());
+    }
+
+    let mut stated: Vec<_> = settings.all().flat_map(|setting| labels::in_setting(system, setting)).collect();
+    stated.retain(|it| it.force == Force::Own && !it.is_for_replicas && labels::rank(&it.label).is_some());
+    let first = |label: &str| stated.iter().find(|other| other.label == label);
+    let differ = stated.iter().any(|it| first(&it.label).is_some_and(|first| first.zone != it.zone));
+    stated.dedup_by_key(|statement| statement.part);
+
+    let are_servers = differ && stated.len() > 1 && named.is_empty() && workloads.is_empty();
+    are_servers.then(|| stated.into_iter().map(|it| member(it.place, vec![it.part])).collect())
+}
+
+/// Each datacenter of Consul and each region of Nomad has a Raft of its own. Keeps only the first one.
+fn keep_first_cluster(members: &mut Vec<Member>, settings: &mut Settings, system: System) {
+    let (key, default) = match system {
+        System::Consul => ("datacenter", "dc1"),
+        System::Nomad => ("region", "global"),
+        _ => return,
+    };
+    let cluster = |member: &Member| {
+        let own = settings.of_member(&member.parts).into_iter();
+        let names = own.filter(|setting| setting.local == key || setting.last() == "consul-datacenter");
+        let name = names.max_by_key(|setting| member.parts.contains(&setting.part));
+        name.map_or(default.into(), |setting| setting.entry.value.to_lowercase())
+    };
+    let Some(first) = members.first().map(cluster) else { return };
+
+    let others: Vec<Member> = members.extract_if(.., |member| cluster(member) != first).collect();
+    let Some(other) = others.first() else { return };
+    let warning = format!(
+        "{}: the {key} {:?} has a Raft of its own. The scenario has only the servers of {first:?}, so import \
+         each {key} apart",
+        other.place,
+        cluster(other)
+    );
+    settings.warn(warning);
+
+    let mut parts: BTreeSet<Part> = others.into_iter().flat_map(|other| other.parts).collect();
+    parts.retain(|part| members.iter().all(|member| !member.parts.contains(part)));
+    settings.remove_parts(&parts);
+}
+
 /// Gives each service the imported files that it mounts, which are then no members of their own.
 fn join_mounted_files(members: &mut Vec<Member>, settings: &Settings, system: System) {
     let mut mounted: Vec<Part> = Vec::new();
@@ -142,7 +195,10 @@ fn is_name(system: System, setting: &Setting) -> bool {
     let local = setting.local.as_str();
     !setting.entry.value.is_empty()
         && match system {
-            System::Etcd => (local == "name" && !setting.is_variable()) || setting.last() == "etcd-name",
+            System::Etcd => {
+                (["name", "node-name"].contains(&local) && !setting.is_variable())
+                    || setting.last() == "etcd-name"
+            }
             System::Pd => local == "name" && !setting.is_variable(),
             System::Consul => ["node-name", "node"].contains(&local),
             System::Nomad => ["name", "node"].contains(&local) && !setting.is_variable(),

@@ -2,10 +2,11 @@
 //!
 //! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system, `tools`
 //! what reaches the servers, and `members` who they are. For each server a function of `systems` takes what
-//! Squall can simulate, with the defaults of its `release`. `draft` writes the scenario or adapts a `recipe`,
-//! with the `places` and `patterns` for advice in these files or their `mounts`, and a note on unknown
-//! `images`. Only values that were taken and the names of files are ever printed: configurations hold
-//! secrets.
+//! Squall can simulate, with the defaults of its `release`, and `supervision` names what it can't. `layout`
+//! makes nodes and sites of the servers, by their `workloads` and `labels`. `draft` writes the scenario or
+//! adapts a `recipe`, with the `places` and `patterns` for advice in these files or their `mounts`, and a
+//! note on unknown `images`. Only values that were taken and the names of files are ever printed:
+//! configurations hold secrets.
 //!
 //! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
 //! refuses is refused.
@@ -13,21 +14,27 @@
 mod detect;
 mod draft;
 mod images;
+mod labels;
+mod layout;
 mod members;
 mod mounts;
 mod patterns;
 mod places;
 mod recipe;
 mod release;
+mod sections;
 mod settings;
 pub(crate) mod spelling;
+mod supervision;
 mod syntax;
 mod systems;
 mod tools;
+mod workloads;
 
 pub(crate) use recipe::Recipe;
 pub(crate) use tools::Tool;
 
+use layout::{Layout, Survey};
 use members::Member;
 use settings::{Setting, Settings};
 use squall_core::plan::System;
@@ -68,6 +75,7 @@ pub(crate) fn scenario(
     let mut settings = Settings::read(files)?;
     let system = system.map_or_else(|| detect::system(&mut settings), Ok)?;
 
+    let survey = Survey::new(system, &settings);
     let reading = tools::read(system, &mut settings)?;
     let members = members::members(&mut settings, system)?;
 
@@ -77,6 +85,7 @@ pub(crate) fn scenario(
         settings.choose(&member.parts);
         has_own_image |= images::is_own(system, settings.of_member(&member.parts));
         servers.push(systems::server(system, &reading, &mut settings)?);
+        supervision::warn(system, &member.parts, &mut settings);
     }
     let mut written_as = places::written_as(system, &reading, &members, &settings);
     if servers.iter().any(|server| server.predates_pre_vote) {
@@ -87,11 +96,13 @@ pub(crate) fn scenario(
     }
     warn_of_other_files(&mut settings, files, system, &members);
     let servers = Vec::from_iter(members.into_iter().zip(servers));
+    let layout = Layout::new(system, &servers, &survey, &mut settings);
+    written_as.splice(..0, settings.unsimulated.iter().map(|name| spelling::not_simulated(name)));
 
     // Squall has limits of its own, which show when the scenario is read back.
     let text = match recipe {
-        Some(recipe) => draft::adapt(recipe, system, &servers, &written_as, &mut settings),
-        None => draft::write(system, &servers, &written_as, &mut settings),
+        Some(recipe) => draft::adapt(recipe, system, &servers, layout, &written_as, &mut settings),
+        None => draft::write(system, &servers, &layout, &written_as, &mut settings),
     };
     match squall_language::scenario::read(&text) {
         Ok(_) => Ok((text, settings.warnings)),

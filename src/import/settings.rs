@@ -5,6 +5,7 @@
 //! `switch` and the like. Taking marks a setting as used, so that `left_over` can list the others.
 
 use super::Mistake;
+use super::labels::REDUNDANCY_ZONE;
 use super::members::Part;
 use super::syntax::{self, Entry, Form, Style, Syntax};
 use squall_core::collections::SharedSort;
@@ -44,6 +45,8 @@ pub(super) struct Settings {
     reserved: BTreeSet<Part>,
     chosen: Vec<Part>,
     pub(super) warnings: Vec<String>,
+    /// The names of the things that affect availability and are not simulated.
+    pub(super) unsimulated: Vec<&'static str>,
 }
 
 /// An entry of a file, and what the system makes of it.
@@ -336,7 +339,14 @@ impl Settings {
         }
 
         let files = files.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
-        Ok(Self { all, files, reserved: BTreeSet::new(), chosen: Vec::new(), warnings })
+        Ok(Self {
+            all,
+            files,
+            reserved: BTreeSet::new(),
+            chosen: Vec::new(),
+            warnings,
+            unsimulated: Vec::new(),
+        })
     }
 
     /// A mistake that is in no single line.
@@ -348,6 +358,13 @@ impl Settings {
         if !self.warnings.contains(&warning) {
             self.warnings.push(warning);
         }
+    }
+
+    /// Notes something that is not simulated, and returns whether it is new.
+    pub(super) fn note_unsimulated(&mut self, name: &'static str) -> bool {
+        let is_new = !self.unsimulated.contains(&name);
+        self.unsimulated.extend(is_new.then_some(name));
+        is_new
     }
 
     /// Everything in the files, also sections, programs and the settings of other members.
@@ -462,12 +479,13 @@ impl Settings {
 
     /// Warns if the chosen member has a setting that changes what is simulated. `effect` says what it does.
     /// A key such as `force-new-cluster=false` names the value with which it changes nothing.
-    pub(super) fn warn_of_unsimulated(&mut self, key: &str, effect: &str) {
+    pub(super) fn warn_of_unsimulated(&mut self, key: &'static str, effect: &str) {
         let (key, harmless) = key.split_once('=').unwrap_or((key, ""));
         let name = normalised(key);
         let found = self.own().filter(|setting| setting.is_named(&name) && setting.ignored.is_none()).last();
         let found = found.filter(|setting| !setting.entry.value.eq_ignore_ascii_case(harmless));
         if let Some(place) = found.map(Setting::place) {
+            self.note_unsimulated(key);
             self.warn(format!("{place}: {key} is not simulated. It {effect}"));
         }
     }
@@ -481,7 +499,7 @@ impl Settings {
     /// The keys of the settings that may bear on Raft and were not taken, in alphabetical order.
     pub(super) fn left_over(&self) -> BTreeSet<&str> {
         let left = self.own().filter(|setting| !setting.is_taken && setting.may_bear_on_raft());
-        left.map(Setting::written_key).collect()
+        left.filter(|setting| !setting.last().ends_with(REDUNDANCY_ZONE)).map(Setting::written_key).collect()
     }
 
     /// The number of servers that a chart or an operator starts, by the first of these whole keys that has

@@ -6,7 +6,8 @@
 //!
 //! There a pattern may begin with a line that names its place, such as `# in compose.yml:4`. An item such as
 //! `# read by Compose` names the [`Tool`], [`NO_PRE_VOTE`] rules that setting out, and [`OWN_IMAGE`] says
-//! that the files may not have all settings.
+//! that the files may not have all settings. `# not simulated: the liveness probe` names a part of the real
+//! cluster that no run tests.
 
 use super::Tool;
 use serde::Serialize;
@@ -18,6 +19,7 @@ const WIDEST_FLAGS: usize = 60;
 
 const PLACE_MARK: &str = "# in ";
 const TOOL_MARK: &str = "# read by ";
+const UNSIMULATED_MARK: &str = "# not simulated: ";
 
 /// The item of `written_as` for a release that has no pre-vote.
 pub(super) const NO_PRE_VOTE: &str = "# a release without pre-vote";
@@ -150,6 +152,16 @@ pub(super) fn mention(tool: &Tool) -> String {
 /// The tool that a scenario's patterns name.
 pub(crate) fn tool(patterns: &[String]) -> Option<&'static Tool> {
     patterns.iter().find_map(|pattern| Tool::named(pattern.strip_prefix(TOOL_MARK)?))
+}
+
+/// The item of `written_as` for something that affects availability and is not simulated.
+pub(super) fn not_simulated(name: &str) -> String {
+    format!("{UNSIMULATED_MARK}{name}")
+}
+
+/// The things that a scenario's patterns name as not simulated.
+pub(crate) fn unsimulated(patterns: &[String]) -> impl Iterator<Item = String> {
+    patterns.iter().filter_map(|pattern| pattern.strip_prefix(UNSIMULATED_MARK)).map(squall_logs::printable)
 }
 
 /// Whether a scenario's patterns say that its release has no pre-vote.

@@ -273,7 +273,7 @@ fn tikv_is_read_by_its_version_and_apart_from_tiflash() {
 fn a_setting_that_matters_and_is_not_simulated_gets_a_warning() {
     for (settings, key) in [
         ("server = true\nautopilot { cleanup_dead_servers = false }", "autopilot.cleanup_dead_servers"),
-        ("server { enabled = true\nnon_voting_server = true }", "server.non_voting_server"),
+        ("server { enabled = true\nraft_trailing_logs = 9 }", "server.raft_trailing_logs"),
         ("storage \"raft\" {\ntrailing_logs = 100 }", "raft.trailing_logs"),
     ] {
         let (_folder, file) = written(settings);

@@ -410,7 +410,8 @@ fn nothing_that_changes_a_timer_is_passed_over_in_silence() {
         "{}",
         stderr(&alone)
     );
-    let both = from(&[("etcd.service", unit), ("etcd.env", "ARGS=\"--election-timeout=4000\"")]);
+    let variables = "ARGS=\"--election-timeout=4000 --initial-cluster=a=http://a,b=http://b,c=http://c\"";
+    let both = from(&[("etcd.service", unit), ("etcd.env", variables)]);
     assert_eq!((cluster(&both), stderr(&both)), ("3 200ms 4s..8s true".into(), String::new()));
     let drop_in = "[Service]\nExecStart=\nExecStart=/usr/bin/etcd --election-timeout=3000\n";
     assert_eq!(cluster(&from(&[("etcd.service", unit), ("override.conf", drop_in)])), "3 100ms 3s..6s true");

@@ -19,6 +19,7 @@ mod explain_scene;
 mod failure_modes;
 mod files;
 mod from;
+mod from_layouts;
 mod from_tools;
 mod fuzz;
 mod gallery;

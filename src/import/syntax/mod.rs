@@ -155,9 +155,11 @@ impl Syntax {
         let names_server = first.rsplit('/').next().and_then(system_of).is_some();
         let is_command = names_server && words().nth(1) != Some("{");
 
+        let begins_list = first == "-" && words().nth(1).is_some_and(|key| key.ends_with(':'));
+
         if first.starts_with('{') {
             Self::Hcl
-        } else if first == "---" || first.ends_with(':') {
+        } else if first == "---" || first.ends_with(':') || begins_list {
             Self::Yaml
         } else if is_command || lines().any(|line| line == "[Service]") || words().any(is_flag_or_variable) {
             Self::Shell

@@ -123,7 +123,8 @@ pub(super) fn pd(settings: &mut Settings) -> Result<Server, Mistake> {
     let pre_vote = settings.switch("enable-prevote", true)?;
 
     let mut server = embedded(settings, heartbeat, election, default, pre_vote)?;
-    server.voters = server.voters.or_else(|| settings.replicas(&["spec.pd.replicas"]));
+    server.voters = server.voters.or_else(|| settings.replicas(&["spec.pd.replicas", "pd.replicas"]));
+    settings.note_unsimulated("the lease of PD's own leader");
     server
         .differences
         .push("PD serves again only after its own leader's lease has also run out, which is not simulated.");
@@ -154,7 +155,11 @@ fn embedded(
     // etcd counts whole heartbeat intervals.
     let shortest = heartbeat.value.saturating_mul(election.value.nanos() / heartbeat.value.nanos());
     let timeout = Value { value: (shortest, shortest.saturating_mul(2)), origin: election.origin };
-    Ok(Server { voters, ..Server::new(heartbeat, timeout, default_timeout, pre_vote) })
+    Ok(Server {
+        lists_members: voters.is_some(),
+        voters,
+        ..Server::new(heartbeat, timeout, default_timeout, pre_vote)
+    })
 }
 
 /// The number of members in a list such as `a=URL,b=URL`; `None` if it is empty or has another form.

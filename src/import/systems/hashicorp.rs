@@ -64,6 +64,7 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
     warn_of_unknown_start(reading, settings);
     let development = settings.own().find(|setting| setting.entry.form.is_flag() && setting.name == "dev");
     if let Some(place) = development.map(Setting::place) {
+        settings.note_unsimulated("-dev");
         settings
             .warn(format!("{place}: -dev is not simulated. It starts a single server, for development only"));
     }
@@ -117,12 +118,24 @@ pub(super) fn vault(reading: &Reading, settings: &mut Settings) -> Result<Server
     refuse_other_storage(settings)?;
 
     let multiplier = settings.number("raft.performance_multiplier", USUAL_MULTIPLIER, 1..=100)?;
-    let voters = settings.replicas(&["server.ha.replicas", "server.replica-count", "spec.replicas"]);
+    let voters =
+        settings.replicas(&["server.ha.replicas", "server.replica-count", "spec.replicas", "spec.size"]);
     let server = Server { voters, ..scaled(multiplier, USUAL_MULTIPLIER, assumed_pre_vote()) };
     let mut server = VAULT.applied_to(server, reading, settings);
     server.differences.push(
         "A new leader of Vault first loads its mounts. With many of them it serves later than in the scenario.",
     );
+
+    let unseals = |setting: &Setting| {
+        let names_seal = setting.local.split('.').any(|section| section == "seal");
+        (names_seal && !setting.local.contains("shamir")) || setting.last() == "vault-seal-type"
+    };
+    if !settings.all().any(unseals) {
+        settings.note_unsimulated("unsealing after a restart");
+        server
+            .differences
+            .push("Without auto-unseal a server stays sealed after a restart, and does not vote.");
+    }
     Ok(server)
 }
 

@@ -23,10 +23,25 @@ pub(super) fn server(system: System, reading: &Reading, settings: &mut Settings)
     }?;
     server.voters = reading.servers.clone().or(server.voters);
 
+    for key in keys_against_voting(system) {
+        settings.skip_templates(key);
+        server.votes &= settings.text(key)? != Some("true");
+    }
+
     for (key, effect) in unsimulated(system) {
         settings.warn_of_unsimulated(key, effect);
     }
     Ok(server)
+}
+
+/// The switches that keep a server from voting.
+const fn keys_against_voting(system: System) -> &'static [&'static str] {
+    match system {
+        System::Consul => &["read_replica", "non_voting_server"],
+        System::Nomad => &["server.non_voting_server"],
+        System::Vault => &["raft.retry_join_as_non_voter"],
+        _ => &[],
+    }
 }
 
 /// The settings that change how a cluster fares and are not simulated, each with what it does. A value
@@ -37,7 +52,6 @@ const fn unsimulated(system: System) -> &'static [(&'static str, &'static str)] 
     const MIN_QUORUM: (&str, &str) = ("autopilot.min_quorum", "limits how many failed servers are removed");
     const LEAVES: (&str, &str) =
         ("leave_on_terminate=false", "decides whether a server that is stopped leaves the cluster");
-    const NO_VOTE: &str = "keeps this server from voting";
     const INTERRUPTED: &str = "decides whether a server that gets SIGINT leaves the cluster";
     const TRAILING: &str = "decides how far a follower may lag before it needs a snapshot";
 
@@ -45,6 +59,7 @@ const fn unsimulated(system: System) -> &'static [(&'static str, &'static str)] 
         System::Etcd => &[
             ("initial-election-tick-advance=false", "decides how soon a member campaigns after its start"),
             ("force-new-cluster=false", "makes this member the only one at each start"),
+            ("quota-backend-bytes", "stops all writes once the database has this size"),
             ("snapshot-catchup-entries", TRAILING),
             ("experimental-snapshot-catchup-entries", TRAILING),
         ],
@@ -54,8 +69,6 @@ const fn unsimulated(system: System) -> &'static [(&'static str, &'static str)] 
             MIN_QUORUM,
             LEAVES,
             ("skip_leave_on_interrupt=true", INTERRUPTED),
-            ("read_replica=false", NO_VOTE),
-            ("non_voting_server=false", NO_VOTE),
             ("raft_trailing_logs", TRAILING),
             ("performance.rpc_hold_timeout", "decides how long requests wait for a new leader"),
         ],
@@ -64,10 +77,9 @@ const fn unsimulated(system: System) -> &'static [(&'static str, &'static str)] 
             MIN_QUORUM,
             LEAVES,
             ("leave_on_interrupt=false", INTERRUPTED),
-            ("server.non_voting_server=false", NO_VOTE),
             ("server.raft_trailing_logs", TRAILING),
         ],
-        System::Vault => &[("raft.retry_join_as_non_voter=false", NO_VOTE), ("raft.trailing_logs", TRAILING)],
+        System::Vault => &[("raft.trailing_logs", TRAILING)],
         System::Tikv => &[
             (
                 "raftstore.hibernate-regions=false",
@@ -77,6 +89,9 @@ const fn unsimulated(system: System) -> &'static [(&'static str, &'static str)] 
                 "raftstore.max-apply-unpersisted-log-limit",
                 "limits how long a leader serves while its disk hangs",
             ),
+            ("reject-leader.key", "moves leaders away from the stores with this label"),
+            ("replication-mode=majority", "makes writes wait for a second data centre"),
+            ("max-store-down-time", "decides when the replicas of a failed store are replaced"),
             ("server.graceful-shutdown-timeout", "limits the time to hand leaders over at a stop"),
         ],
         _ => &[],

@@ -51,6 +51,9 @@ pub(super) fn tikv(reading: &Reading, settings: &mut Settings) -> Result<Server,
     let usual = Value { value: 3, origin: "replication.max-replicas = 3 (default)".into() };
     server.voters = count(settings, "replication.max-replicas")?.or(Some(usual));
 
+    if settings.text("raftstore.hibernate-regions")? != Some("false") {
+        settings.note_unsimulated("regions that hibernate");
+    }
     server.differences.push("The scenario is one region, which never hibernates. No real TiKV was measured.");
     server.differences.push(
         "The defaults are those of TiKV 8.5.5. Before that a store hands no leaders over when it is stopped, \

@@ -3,7 +3,8 @@
 //! To check the steps for a chart, render it with the old and the new values. `helm upgrade` restarts pods
 //! only if their template differs, and the strategy is not `OnDelete`.
 
-use super::Rule::{Home, Multiplier, NoRaft, Servers, Unread, Warning};
+use super::super::supervision::{LIVENESS_PROBE, LIVENESS_RISK};
+use super::Rule::{Home, Multiplier, NoRaft, Servers, Unread, Unsimulated, Warning};
 use super::{Shape, Tool};
 use squall_core::plan::System;
 
@@ -54,6 +55,7 @@ const KUBEADM: Tool = Tool {
     signs: &["kind=ClusterConfiguration"],
     rules: &[
         ("etcd.external", NoRaft("its etcd is external")),
+        ("", Unsimulated(LIVENESS_PROBE, LIVENESS_RISK)),
         ("apiVersion=v1beta1|v1beta2|v1beta3", Home("etcd.local.extraArgs", Shape::Arguments)),
         ("", Home("etcd.local.extraArgs", Shape::ArgumentPairs)),
     ],
@@ -131,9 +133,10 @@ const CONSUL_CHART: Tool = Tool {
         ),
         (
             "!server.extraConfig.leave_on_terminate",
-            Warning(
-                "since version 1.4 the chart sets leave_on_terminate, which is not simulated. A server that \
-                 is stopped leaves the cluster, and so changes the quorum",
+            Unsimulated(
+                "leave_on_terminate",
+                "makes a server that is stopped leave the cluster, and so changes the quorum. Charts before \
+                 version 1.4 don't set it",
             ),
         ),
         ("", Home("server.extraConfig", Shape::Json)),
@@ -208,6 +211,7 @@ const BITNAMI_ETCD_CHART: Tool = Tool {
         ("enabled=false", NoRaft("its etcd is not enabled")),
         ("auth.rbac !replicaCount !statefulset.replicaCount", Servers(1)),
         ("existingConfigmap", Warning(UNREAD_MAP)),
+        ("!livenessProbe", Unsimulated(LIVENESS_PROBE, LIVENESS_RISK)),
         ("extraEnvVarsCM", Warning(UNREAD_MAP)),
         (
             "configuration !extraEnvVars.ETCD_CONFIG_FILE !command !args",
@@ -232,6 +236,7 @@ const BITNAMI_CONSUL_CHART: Tool = Tool {
     weak_signs: &["image.repository=bitnami"],
     rules: &[
         ("!replicaCount", Servers(3)),
+        ("!livenessProbe", Unsimulated(LIVENESS_PROBE, LIVENESS_RISK)),
         ("existingConfigmap", Warning(UNREAD_MAP)),
         ("configuration", Home("configuration", Shape::Json)),
         ("", Multiplier("raftMultiplier", 1)),

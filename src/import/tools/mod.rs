@@ -51,6 +51,8 @@ enum Rule {
     /// It starts no Raft, for this reason.
     NoRaft(&'static str),
     Warning(&'static str),
+    /// It adds something that is not simulated, with this name and effect.
+    Unsimulated(&'static str, &'static str),
     /// The settings at this path never reach the servers, for this reason.
     Unread(&'static str, &'static str),
     /// It starts this many servers.
@@ -215,6 +217,10 @@ impl Tool {
                     ));
                 }
                 Rule::Warning(text) => settings.warn(text.into()),
+                Rule::Unsimulated(name, effect) => {
+                    settings.note_unsimulated(name);
+                    settings.warn(format!("{} adds {name}, which is not simulated. It {effect}", self.name));
+                }
                 Rule::Unread(path, why) => {
                     settings.warn(format!("{path} is ignored: {why}"));
                     settings.remove(|setting| setting.name_within(path).is_some());

@@ -1,0 +1,203 @@
+//! Reads what settings say about where servers run.
+//!
+//! A *label* is a kind of place, such as `zone` or `rack`, and a *zone* is one of its values. A server may
+//! state its own zone, or a *rule* may tell Kubernetes or a swarm in which zones to start it.
+
+use super::members::Part;
+use super::sections::{self, Section};
+use super::settings::{Setting, normalised};
+use super::syntax::TEMPLATE;
+use squall_core::plan::System;
+
+/// The label of Nomad's `redundancy_zone` and Vault's `autopilot_redundancy_zone`.
+pub(super) const REDUNDANCY_ZONE: &str = "redundancy-zone";
+
+/// Vault's chart replaces this word with the zone of each pod.
+const PLACEHOLDER: &str = "VAULT_REDUNDANCY_ZONE";
+
+/// The usual names of labels, from the largest places to the smallest.
+const LABELS: [&str; 13] = [
+    "region",
+    "city",
+    "datacenter",
+    "data-center",
+    "dc",
+    "idc",
+    "site",
+    "zone",
+    "az",
+    "failure-domain",
+    "fault-domain",
+    "room",
+    "rack",
+];
+
+/// The keys that hold labels, as a section or as a text such as `zone=a,rack=1`.
+const HOLDERS: [&str; 7] =
+    ["labels", "label", "node-label", "node-labels", "node-meta", "node-selector", "constraints"];
+
+/// One thing that the settings say about a label.
+#[derive(Clone)]
+pub(super) struct Statement {
+    pub(super) label: String,
+    /// `None` for a rule that spreads the servers over whichever zones there are.
+    pub(super) zone: Option<String>,
+    pub(super) force: Force,
+    pub(super) place: String,
+    pub(super) part: Part,
+    /// Whether it is a rule or stands in a chart's text, and so holds for all replicas.
+    pub(super) is_for_replicas: bool,
+}
+
+/// How a statement decides the zone. The later kinds override the earlier ones.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Force {
+    /// The server states it.
+    Own,
+    /// A rule that the scheduler may break.
+    Preferred,
+    Required,
+    /// A rule that allows only one server in each zone.
+    Exclusive,
+}
+
+/// All statements in these settings, also on labels that are no places.
+pub(super) fn statements(system: System, settings: &[&Setting]) -> Vec<Statement> {
+    let mut all: Vec<Statement> = settings.iter().flat_map(|setting| in_setting(system, setting)).collect();
+    for section in sections::all(settings) {
+        all.extend(allowed_zones(&section));
+        all.extend(spread(&section));
+    }
+    all
+}
+
+/// The label in a key or a value: `zone` for `topology.kubernetes.io/zone` and `node.labels.zone`.
+pub(super) fn name(key: &str) -> String {
+    normalised(key.trim().rsplit(['.', '/']).next().unwrap_or_default())
+}
+
+/// The position of a label among the usual ones, the largest place first; `None` if it seems to be no place.
+pub(super) fn rank(label: &str) -> Option<usize> {
+    let is_zone =
+        label.ends_with("zone") && !["time", "dns", "hosted"].iter().any(|word| label.contains(word));
+    LABELS.iter().position(|usual| *usual == if is_zone { "zone" } else { label })
+}
+
+/// Whether a setting seems to be about zones, in whatever form.
+pub(super) fn mentions_zone(system: System, setting: &Setting) -> bool {
+    let value = setting.entry.value.as_str();
+
+    // Regions are mostly those of a bucket or a key, and a datacenter of Consul is a whole cluster.
+    let is_place = |label: &str| {
+        let is_cluster = system != System::Nomad && label == "datacenter";
+        rank(label).is_some() && label != "region" && !is_cluster
+    };
+    let is_in_key =
+        !value.is_empty() && value != "false" && is_place(name(&setting.name).trim_end_matches('s'));
+    let is_in_value =
+        ["kubernetes.io/zone", "kubernetes.io/region"].iter().any(|label| value.contains(label))
+            && setting.last() != "description";
+    let is_in_label = in_setting(system, setting).iter().any(|statement| rank(&statement.label).is_some());
+    is_in_key || is_in_value || is_in_label || names_members_by_zone(system, setting)
+}
+
+/// Whether members have names or addresses such as `etcd-az1` or `etcd.eu-west-1a`.
+fn names_members_by_zone(system: System, setting: &Setting) -> bool {
+    let is_service = setting.is_yaml_section() && setting.name == format!("services.{}", setting.last());
+    let names = match setting.last() {
+        name if is_service && name.contains(&system.name().to_lowercase()) => name,
+        name if name.ends_with("initial-cluster") => &setting.entry.value,
+        "host" | "node-name" | "node-id" | "leader-api-addr" => &setting.entry.value,
+        _ => return false,
+    };
+
+    // A datacenter of Consul is a whole cluster.
+    let starts = if system == System::Consul { &["az", "zone"][..] } else { &["az", "zone", "dc"] };
+    let is_zone = |word: &str| {
+        let is_numbered = |start: &&str| word.strip_prefix(start).is_some_and(|rest| rest.len() == 1);
+        starts.iter().any(is_numbered) || ["zone", "east", "west"].contains(&word)
+    };
+    names.split(|c: char| !c.is_alphanumeric()).any(is_zone)
+}
+
+impl Statement {
+    fn new(label: &str, zone: Option<&str>, force: Force, setting: &Setting) -> Self {
+        Self {
+            label: name(label),
+            zone: zone.map(|zone| zone.trim().trim_matches(['"', '\'']).into()),
+            force,
+            place: setting.place(),
+            part: setting.part,
+            is_for_replicas: force != Force::Own || setting.entry.outer > 0,
+        }
+    }
+
+    /// Whether a variable or a template stands for its zone.
+    pub(super) fn is_unrendered(&self) -> bool {
+        self.zone.as_ref().is_some_and(|zone| zone.contains(['$', '{', '<']) || zone.ends_with(TEMPLATE))
+    }
+}
+
+/// The statements that need no other setting, such as `server.labels.zone = "a"` or `-node-meta zone:a`.
+pub(super) fn in_setting(system: System, setting: &Setting) -> Vec<Statement> {
+    let value = setting.entry.value.as_str();
+    let stated = |label: &str, zone: &str| {
+        let is_rule = setting.name.contains("node-selector") || setting.last() == "constraints";
+        let force = if is_rule { Force::Required } else { Force::Own };
+        (!["", PLACEHOLDER].contains(&zone.trim())).then(|| Statement::new(label, Some(zone), force, setting))
+    };
+
+    let own_label = match (system, setting.local.as_str()) {
+        (System::Nomad, "datacenter" | "dc") => Some("datacenter"),
+        _ if setting.last().ends_with(REDUNDANCY_ZONE) => Some(REDUNDANCY_ZONE),
+        _ => None,
+    };
+    if let Some(label) = own_label {
+        Vec::from_iter(stated(label, value))
+    } else if setting.name.ends_with("placement.preferences.spread") {
+        vec![Statement::new(value, None, Force::Preferred, setting)]
+    } else if HOLDERS.contains(&setting.last()) {
+        let pairs = value.split(',').filter_map(|pair| pair.split_once("==").or(pair.split_once(['=', ':'])));
+        pairs.filter_map(|(label, zone)| stated(label, zone)).collect()
+    } else if setting.name.split('.').any(|section| HOLDERS.contains(&section)) {
+        Vec::from_iter(stated(&setting.name, value))
+    } else {
+        Vec::new()
+    }
+}
+
+/// The zones in an expression of a pod's node affinity, or in the preset of Bitnami's charts.
+fn allowed_zones(section: &Section<'_>) -> Vec<Statement> {
+    let name = section.head.name.as_str();
+    let is_affinity = name.contains("node-affinity.") && section.value("operator") == Some("In");
+    let force = match section.value("type").filter(|_| name.ends_with("node-affinity-preset")) {
+        Some("hard") => Force::Required,
+        Some("soft") => Force::Preferred,
+        _ if is_affinity && name.contains(".required-during") => Force::Required,
+        _ if is_affinity && name.contains(".preferred-during") => Force::Preferred,
+        _ => return Vec::new(),
+    };
+
+    let label = section.value("key").unwrap_or_default();
+    let zones = section.fields("values").filter(|zone| !zone.entry.value.is_empty());
+    zones.map(|zone| Statement::new(label, Some(&zone.entry.value), force, zone)).collect()
+}
+
+/// The rule in a topology spread constraint or a pod's anti-affinity.
+fn spread(section: &Section<'_>) -> Option<Statement> {
+    let key = section.fields("topology-key").next()?;
+    let name = section.head.name.as_str();
+    let is_even = section.value("when-unsatisfiable") != Some("ScheduleAnyway")
+        && section.value("max-skew").is_none_or(|skew| skew == "1");
+
+    let force = if name.contains("pod-affinity.") {
+        return None;
+    } else if name.contains("pod-anti-affinity.required-during") {
+        Force::Exclusive
+    } else if name.ends_with("topology-spread-constraints") && is_even {
+        Force::Required
+    } else {
+        Force::Preferred
+    };
+    Some(Statement::new(&key.entry.value, None, force, key))
+}

@@ -1,0 +1,132 @@
+//! Counts the servers and the voters.
+
+use super::super::draft::Server;
+use super::super::members::Member;
+use super::super::settings::{Setting, Settings, Value};
+use super::super::syntax::Form;
+use super::super::{COMMAND_LINE, workloads};
+use squall_core::plan::System;
+use std::collections::BTreeSet;
+
+/// The origin of a value that the settings leave open.
+pub(in crate::import) const ASSUMED: &str = "assumed: the settings don't say";
+
+/// The number of voters if nothing shows it.
+const USUAL_VOTERS: u64 = 3;
+
+/// The number of processes of each member, where a workload or a service states it.
+pub(super) fn replicas(
+    system: System,
+    servers: &[(Member, Server)],
+    settings: &Settings,
+) -> Vec<Option<u64>> {
+    let workloads = workloads::all(system, settings);
+    let of_member = |member: &Member| {
+        let is_own = |workload: &&workloads::Workload| {
+            servers.len() == 1 || workload.parts.iter().any(|part| member.parts.contains(part))
+        };
+        if let Some(workload) = workloads.iter().find(is_own) {
+            return workload.replicas;
+        }
+
+        let states_replicas = |setting: &&Setting| match setting.name.ends_with(".deploy.replicas") {
+            true => member.parts.contains(&setting.part),
+            false => {
+                system == System::Tikv && ["tikv.replicas", "spec.tikv.replicas"].contains(&&*setting.name)
+            }
+        };
+        settings.all().filter(states_replicas).last()?.entry.value.parse().ok()
+    };
+    servers.iter().map(|(member, _)| of_member(member)).collect()
+}
+
+/// The most voters that a server knows of, or that the settings describe.
+pub(super) fn voters(
+    system: System,
+    servers: &[(Member, Server)],
+    replicas: &[Option<u64>],
+    settings: &mut Settings,
+) -> Value<u64> {
+    let voting = servers.iter().zip(replicas).filter(|((member, server), replicas)| {
+        // An agent of Consul or Nomad may be a client, but clients have no number of replicas.
+        server.votes && (member.is_voter || replicas.is_some_and(|replicas| replicas > 1))
+    });
+    let count = voting.map(|(_, replicas)| replicas.unwrap_or(1)).fold(0, u64::saturating_add);
+    let described = Value { value: count, origin: "the servers that the settings describe".into() };
+    let addresses = addresses_to_join(settings);
+
+    let known = servers.iter().filter_map(|(_, server)| Some((server.voters.clone()?, server)));
+    let Some((known, server)) = known.max_by_key(|(voters, _)| voters.value) else {
+        return if count > 1 && count >= addresses { described } else { guessed(addresses, settings) };
+    };
+    if let Some(doubt) = server.doubt_about_voters {
+        settings.warn(doubt.into());
+    }
+
+    let (voters, origin) = (known.value, &known.origin);
+    if system == System::Tikv {
+        let lists_stores =
+            replicas.iter().any(Option::is_some) || settings.all().any(|it| it.entry.form == Form::Server);
+        let stores = replicas.iter().map(|replicas| replicas.unwrap_or(1)).fold(0, u64::saturating_add);
+        if lists_stores && stores < voters {
+            settings.warn(format!(
+                "a region has {voters} replicas, but the settings have stores for only {stores}. If there are no \
+                 more, change `voters`"
+            ));
+        }
+    } else if count > voters && server.lists_members {
+        settings.warn(format!(
+            "the settings describe {count} servers, but the scenario has only {origin}. If the others have \
+             joined, change `voters`"
+        ));
+    } else if count > voters {
+        return described;
+    } else if addresses > voters {
+        settings.warn(format!(
+            "retry_join has {addresses} addresses, but the scenario follows {origin}. If all are servers, change \
+             `voters`"
+        ));
+    }
+    known
+}
+
+/// The number of different addresses in `retry_join` of Consul, Nomad or Vault.
+fn addresses_to_join(settings: &Settings) -> u64 {
+    let addresses = settings.all().filter(|setting| is_address_to_join(setting));
+    BTreeSet::from_iter(addresses.map(|setting| &setting.entry.value)).len() as u64
+}
+
+fn is_address_to_join(setting: &Setting) -> bool {
+    let is_key =
+        ["retry-join", "leader-api-addr"].contains(&setting.last()) && !setting.local.starts_with("consul.");
+
+    // `provider=aws ..` finds any number of servers.
+    is_key && !setting.entry.value.is_empty() && !setting.entry.value.contains('=')
+}
+
+/// The voters of a cluster whose settings neither state nor describe them.
+fn guessed(addresses: u64, settings: &mut Settings) -> Value<u64> {
+    let own_names =
+        settings.own().filter(|setting| ["api-addr", "node-id", "node-name"].contains(&setting.last()));
+    let own_names: Vec<&str> = own_names.map(|setting| setting.entry.value.as_str()).collect();
+    let is_own = |address: &Setting| own_names.iter().any(|name| address.entry.value.contains(name));
+    let lists_itself = settings.all().any(|setting| is_address_to_join(setting) && is_own(setting));
+
+    // A single address may be a load balancer. Clusters are odd, so an even list probably lacks this server.
+    if addresses > 1 {
+        return match lists_itself || addresses % 2 == 1 {
+            true => Value { value: addresses, origin: "the addresses in retry_join".into() },
+            false => {
+                Value { value: addresses + 1, origin: "assumed: this server and those in retry_join".into() }
+            }
+        };
+    }
+
+    if settings.all().any(|setting| setting.file != COMMAND_LINE) {
+        settings.warn(format!(
+            "the settings don't count the servers, so the scenario has {USUAL_VOTERS}. Import the files of \
+             every server, or check `voters`"
+        ));
+    }
+    Value { value: USUAL_VOTERS, origin: ASSUMED.into() }
+}

@@ -1,0 +1,96 @@
+//! Names the probes, limits and volumes around a server. They affect availability and are not simulated.
+
+use super::members::Part;
+use super::sections::{self, Section};
+use super::settings::{Setting, Settings};
+use squall_core::plan::System;
+
+/// The name of something that is not simulated, and its risk.
+type Risk = (&'static str, String);
+
+/// Kubernetes' defaults for `periodSeconds` and `failureThreshold`.
+const PROBE_PERIOD: u32 = 10;
+const PROBE_FAILURES: u32 = 3;
+
+pub(super) const LIVENESS_PROBE: &str = "the liveness probe";
+pub(super) const LIVENESS_RISK: &str = "restarts a server that fails it. If it needs a leader, it restarts \
+    healthy servers during an outage, which prolongs the outage";
+
+const LOST_DATA: (&str, &str) =
+    ("the temporary data volume", "is empty once a pod is replaced, so the server loses its log");
+
+/// Warns of what surrounds the member with these parts, once for each kind.
+pub(super) fn warn(system: System, parts: &[Part], settings: &mut Settings) {
+    let own = sections::of_server(system, settings.of_member(parts));
+    let of_sections =
+        sections::all(&own).filter_map(|it| Some((it.head.place(), risk_of_section(system, &it)?)));
+    let of_values = own.iter().filter_map(|setting| Some((setting.place(), risk_of_value(setting)?)));
+
+    let risks: Vec<(String, Risk)> = of_sections.chain(of_values).collect();
+    for (place, (name, effect)) in risks {
+        if settings.note_unsimulated(name) {
+            settings.warn(format!("{place}: {name} is not simulated. It {effect}"));
+        }
+    }
+}
+
+fn risk_of_section(system: System, section: &Section<'_>) -> Option<Risk> {
+    if section.is_empty()
+        || section.value("enabled") == Some("false")
+        || section.value("disable") == Some("true")
+    {
+        return None;
+    }
+
+    let holds_data = section.value("name").is_some_and(|name| name.contains("data"));
+    let (name, effect) = match section.head.last().trim_start_matches("custom-") {
+        "liveness-probe" => return Some((LIVENESS_PROBE, liveness_risk(system, section))),
+        "startup-probe" => {
+            ("the startup probe", "restarts a server that takes too long to start or to catch up")
+        }
+        "readiness-probe" => {
+            ("the readiness probe", "keeps clients from a server that fails it, also after a failover")
+        }
+        "healthcheck" => {
+            ("the health check", "restarts a server that fails it, if the service runs in a swarm")
+        }
+        "volumes" if holds_data && section.value("empty-dir").is_some() => LOST_DATA,
+        _ => return None,
+    };
+    Some((name, effect.into()))
+}
+
+/// etcd's `/health` and `/readyz` fail without a leader, unless the first has `serializable=true`. By its
+/// `etcdhttp/health.go`.
+fn liveness_risk(system: System, probe: &Section<'_>) -> String {
+    let path = probe.value("http-get.path").unwrap_or_default();
+    let needs_leader =
+        path == "/readyz" || (path.starts_with("/health") && !path.contains("serializable=true"));
+    if system != System::Etcd || !needs_leader {
+        return LIVENESS_RISK.into();
+    }
+
+    let number = |key, default| probe.value(key).and_then(|text| text.parse::<u32>().ok()).unwrap_or(default);
+    let seconds =
+        number("period-seconds", PROBE_PERIOD).saturating_mul(number("failure-threshold", PROBE_FAILURES));
+    format!(
+        "fails without a leader, so it restarts healthy members after about {seconds} s of an outage, which \
+         prolongs the outage. If your etcd has /livez or /health?serializable=true, probe that"
+    )
+}
+
+fn risk_of_value(setting: &Setting) -> Option<Risk> {
+    let value = setting.entry.value.as_str();
+    let is_any = |keys: &[&str]| !value.is_empty() && keys.iter().any(|key| setting.name.ends_with(key));
+
+    let (name, effect) = if is_any(&["limits.memory", "mem-limit", "memory-max"]) {
+        ("the memory limit", "kills a server that exceeds it, and all servers hold about the same data")
+    } else if is_any(&["limits.cpu", "limits.cpus", ".cpus", "cpuquota"]) {
+        ("the CPU limit", "pauses a busy server, which delays its heartbeats")
+    } else if is_any(&["persistence.enabled", "data-storage.enabled"]) && value == "false" {
+        LOST_DATA
+    } else {
+        return None;
+    };
+    Some((name, effect.into()))
+}

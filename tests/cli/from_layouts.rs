@@ -1,0 +1,72 @@
+//! `squall from` and the layout of a cluster: its members, their zones, and what is not simulated.
+
+use super::{common, exits, path, squall, stderr, stdout, written};
+use std::fs;
+
+const TABLE: &str = "tests/cli/from_layouts.txt";
+
+/// What `squall from` makes of a case: its messages, its nodes and sites, and what it names as not simulated.
+///
+/// A line such as `-- a.hcl` begins a file. The lines before the first one are arguments.
+fn outcome(case: &str) -> String {
+    let folder = tempfile::tempdir().expect("a folder");
+    let case = format!("\n{case}");
+    let mut pieces = case.split("\n-- ");
+    let mut arguments: Vec<String> =
+        pieces.next().expect("a piece").split_whitespace().map(Into::into).collect();
+    for (name, text) in pieces.map(|file| file.split_once('\n').expect("a name and a text")) {
+        fs::write(folder.path().join(name), text).expect("written");
+        arguments.push(folder.path().join(name).display().to_string());
+    }
+    let output = squall(["from".to_owned()].into_iter().chain(arguments));
+    exits(&output, 0);
+
+    let text = stdout(&output);
+    let (plan, warnings) = squall::scenario::read(&text).expect("a scenario");
+    assert_eq!(warnings, []);
+
+    let messages = stderr(&output).split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut lines: Vec<String> = messages.split("warning: ").skip(1).map(|it| it.trim().into()).collect();
+    lines.push(format!("voters {}, learners {}", plan.cluster.voters, plan.cluster.learners));
+    let is_shown = |line: &&str| ["(name: ", "node: ", "\"# not"].iter().any(|start| line.starts_with(start));
+    lines.extend(text.lines().map(str::trim).filter(is_shown).map(|line| line.trim_end_matches(',').into()));
+    lines.join("\n").replace(&format!("{}/", folder.path().display()), "")
+}
+
+/// Each case of the table has a claim after `== `, its files, and the outcome after `=>`.
+#[test]
+fn each_deployment_gets_its_layout_or_a_warning() {
+    let table = format!("\n{}", fs::read_to_string(path(TABLE)).expect("the table"));
+    let mut actual = String::new();
+    for case in table.split("\n== ").skip(1) {
+        let (claim, rest) = case.split_once('\n').expect("a claim");
+        let (files, _) = rest.split_once("=>").expect("an outcome");
+        actual += &format!("== {claim}\n{files}=>\n{}\n\n", outcome(files));
+    }
+    common::generated(TABLE, &actual);
+}
+
+/// The text of the table for one row of the cluster with these settings.
+fn table(settings: &str, row: &str, exit_code: i32) -> String {
+    let (_folder, file) = written(settings);
+    let (folder, scenario) = written(stdout(&squall(["from", &file])));
+    let out = folder.path().join("out").display().to_string();
+    let output = squall(["fuzz", &scenario, "--trials", "0", "--only", row, "--out", &out]);
+    exits(&output, exit_code);
+    stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_cluster_in_two_zones_has_a_critical_site() {
+    let store = |zone| format!("- config: {{server.labels: {{zone: {zone}}}}}\n");
+    let settings = format!("tikv_servers:\n{}", ["left", "right", "left"].map(store).concat());
+    let text = table(&settings, "critical-site", 3);
+    assert!(text.contains("The loss of site left stops the cluster"), "{text}");
+}
+
+#[test]
+fn the_table_repeats_what_is_not_simulated() {
+    let settings = "containers:\n- image: etcd\n  livenessProbe: {httpGet: {path: /health}}";
+    let text = table(settings, "follower-crash", 0);
+    assert!(text.contains("the liveness probe (needs a test on your real cluster)"), "{text}");
+}
