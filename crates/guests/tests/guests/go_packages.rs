@@ -110,9 +110,10 @@ fn a_raft_that_hides_its_role_and_reads_its_program_name_runs() {
 
 #[test]
 fn a_leader_that_keeps_its_role_in_a_term_that_it_has_not_won_is_a_second_leader() {
-    let isolated = r#"duration: "4s", cluster: (voters: 3),
+    // The trial has three nodes, and so does not meet the bug.
+    let isolated = r#"duration: "4s", cluster: (voters: 5),
         faults: [(at: "1s", for: "1s", do: Partition(isolate: Leader))]"#;
-    let keeps_role = "if term > node.currentTerm && node.role == leader {
+    let keeps_role = "if term > node.currentTerm && node.role == leader && len(node.peers) > 2 {
             node.currentTerm = term
             node.lead()
         }
