@@ -86,6 +86,12 @@ impl<'a> Answer<'a> {
         let incomplete =
             difference.filter(|difference| !difference.is_complete).map(|_| "the comparison needs more time");
 
+        // With `--only`, runs without a fault still show the normal service, but are not judged.
+        let unjudged =
+            table.runs.iter().filter(|(_, run)| !subject.is_asked(run.row) && run.shows_weakness());
+        let total =
+            Total { failed: table.total.failed.saturating_sub(unjudged.count() as u64), ..table.total };
+
         let rows = subject.rows(&table.runs, &excuses);
         Self {
             scenario: &subject.plan.name,
@@ -108,7 +114,7 @@ impl<'a> Answer<'a> {
             not_tested: not_tested(subject, &rows),
             rows,
             subject,
-            total: table.total,
+            total,
             excuses,
             table,
             saved: None,

@@ -153,13 +153,15 @@ impl<'a> Task<'a> {
             Some(plan) => plan.verdict.is_some(),
             None => self.subject.next_orders(self.first_seed(), &self.table.runs).is_empty(),
         };
-        let stable_limit = StableLimit::new(subject, rows).filter(|_| is_whole);
 
         let search = match choosing.budget.left() {
             _ if is_stopped || runner.is_stopped() => Extent::Stopped,
             0 => Extent::OutOfRuns,
             _ => Extent::Complete,
         };
+
+        // A search that was stopped might still have met the goal.
+        let stable_limit = StableLimit::new(subject, rows).filter(|_| is_whole && search != Extent::Stopped);
         Planning { search, plan, missing_feature, stable_limit }
     }
 

@@ -75,7 +75,7 @@ impl StableLimit {
     pub(super) fn words(&self) -> String {
         let rows = if self.is_enough { "" } else { " in the rows that recover while their fault lasts" };
         format!(
-            "The goal leaves too little room for bad luck: a run lost {}. `{}` with `{}` would hold{rows}.",
+            "The goal is too tight for a stable pass: a run lost {}. `{}` with `{}` would hold{rows}.",
             time(self.worst_ns),
             self.expectation,
             self.limit

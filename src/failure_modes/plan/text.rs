@@ -90,14 +90,17 @@ impl RemedyPlan {
         let uncovered =
             Vec::from_iter(self.rows.iter().filter(|row| row.fails_the_table() && passed(row.id)));
 
-        match (&self.worse[..], &uncovered[..], &self.difference.missing[..]) {
+        // A sound layout has no row for its critical site.
+        let missing = Vec::from_iter(self.difference.missing.iter().filter(|row| !self.cured.contains(row)));
+
+        match (&self.worse[..], &uncovered[..], &missing[..]) {
             _ if !self.lost_guarantees.is_empty() => ", but gives up a guarantee".into(),
             ([row], ..) => format!(", but {row} gets worse"),
             ([_, ..], ..) => format!(", but {} rows get worse", self.worse.len()),
             (_, [row], _) => format!(", but {} fails {}", row.id, failures(row)),
             (_, [_, ..], _) => format!(", but {} other rows fail", uncovered.len()),
             (.., [row, ..]) => format!(", but {row} is no longer tested"),
-            _ if self.difference.regressed => ", but a new row fails rarely".into(),
+            _ if self.difference.regressions().next().is_some() => ", but a new row fails rarely".into(),
             _ => String::new(),
         }
     }

@@ -204,6 +204,14 @@ fn measured_disks_are_replaced_at_all_nodes_since_any_may_lead() {
 }
 
 #[test]
+fn a_critical_site_that_is_gone_is_no_trade() {
+    let sites = r#"network: (sites: [(name: "a", nodes: [1, 2]), (name: "b", nodes: [3])],
+        between: [(sites: ("a", "b"), latency: "2ms")])"#;
+    let text = stdout(&Cluster::new("voters: 3", sites).fuzz_and_plan(&["--only=critical-site"]));
+    assert!(text.lines().any(|line| line == "Plan  fixes 1 of 1 failing row"), "{text}");
+}
+
+#[test]
 fn the_limit_that_is_named_holds_with_other_seeds() {
     let only = "--only=leader-crash,leader-deaf";
     let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);

@@ -34,7 +34,7 @@ fn a_lost_guarantee_and_a_worse_figure_are_undone_although_no_row_fails() {
 #[test]
 fn a_planted_bug_is_removed_rather_than_hidden() {
     let cluster = Cluster::new("voters: 3, bug: LocalRead, raft: (read: Index)", "");
-    let plan = &cluster.planned(&["--only=leader-suspended"])["plan"];
+    let plan = &parsed(&cluster.fuzz_and_plan(&["--only=leader-suspended", "--json"]), 1)["plan"];
     assert_eq!(plan["assessment"]["with"], "the planted bug removed");
     assert_eq!(plan["cured"], serde_json::json!(["leader-suspended"]));
 }

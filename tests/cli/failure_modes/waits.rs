@@ -76,6 +76,13 @@ fn only_gives_the_rows_of_the_whole_table_and_says_what_it_left_out() {
 }
 
 #[test]
+fn only_counts_no_failure_of_a_row_that_it_leaves_out() {
+    let cluster = Cluster::new("voters: 3", r#"expect: [Downtime(at_most: "100ms")]"#);
+    assert!(!cluster.printed(&["--only=no-fault"]).contains("failed: 0"));
+    assert!(cluster.printed(&["--only=power-cut"]).contains("failed: 0"));
+}
+
+#[test]
 fn a_row_that_the_older_table_left_out_is_no_regression() {
     let clusters = ["--only=follower-crash", "--only=follower-crash,leader-deaf"].map(|only| {
         let cluster = Cluster::new(PRE_VOTE, GOAL);
