@@ -2,23 +2,27 @@
 //!
 //! A *part* is a file, a document of YAML, a service of Compose, a host of TiUP, or a command in a script.
 //! Parts that give the same name to a server are one member, and so are a service and the files that it
-//! mounts. Where names tell no servers apart, workloads or zones do. The other parts are shared by all.
+//! mounts. Where names tell no servers apart, workloads, whole files or zones do. The other parts are
+//! shared by all.
 
 use super::Mistake;
 use super::labels::{self, Force};
 use super::settings::{Setting, Settings};
-use super::syntax::Form;
-use super::{mounts, workloads};
+use super::syntax::{Form, Syntax};
+use super::{clusters, mounts, workloads};
 use squall_core::plan::System;
 use std::collections::BTreeSet;
 
 /// More servers than a scenario can have.
 pub(super) const MOST_MEMBERS: usize = 1_000;
 
+/// The keys that a server's main file has, and that a file which overrides it has no reason to repeat.
+const OF_WHOLE_FILE: [&str; 3] = ["data-dir", "datacenter", "region"];
+
 /// A server with settings of its own.
 #[derive(Default)]
 pub(super) struct Member {
-    name: Option<String>,
+    pub(super) name: Option<String>,
     /// Where its settings begin.
     pub(super) place: String,
     pub(super) parts: Vec<Part>,
@@ -68,8 +72,9 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
     }
 
     settings.reserve(members.iter().flat_map(|member| member.parts.clone()).collect());
-    keep_first_cluster(&mut members, settings, system);
+    clusters::keep_first(&mut members, settings, system);
     if members.is_empty() {
+        warn_of_merged_files(settings, system);
         members.push(Member::default());
     }
     Ok(members)
@@ -115,12 +120,20 @@ fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mista
     Ok(members)
 }
 
-/// A member for each workload, or else for each part that states a zone of its own, if there are several.
+/// A member for each workload, or else each whole file, or else each part with its own zone, if there are
+/// several.
 fn without_names(settings: &Settings, system: System, named: &[Member]) -> Option<Vec<Member>> {
     let member = |place, parts| Member { name: None, place, parts, is_voter: true };
     let workloads = workloads::all(system, settings);
     if workloads.len() > 1 {
         return Some(workloads.into_iter().map(|workload| member(workload.place, workload.parts)).collect());
+    }
+
+    if let Some(files) = whole_files(settings, system).filter(|_| workloads.is_empty()) {
+        let is_whole = |part: &Part| files.iter().any(|file| file.part == *part);
+        if named.iter().flat_map(|member| &member.parts).all(is_whole) {
+            return Some(files.into_iter().map(|file| member(file.place(), vec![file.part])).collect());
+        }
     }
 
     let mut stated: Vec<_> = settings.all().flat_map(|setting| labels::in_setting(system, setting)).collect();
@@ -133,34 +146,52 @@ fn without_names(settings: &Settings, system: System, named: &[Member]) -> Optio
     are_servers.then(|| stated.into_iter().map(|it| member(it.place, vec![it.part])).collect())
 }
 
-/// Each datacenter of Consul and each region of Nomad has a Raft of its own. Keeps only the first one.
-fn keep_first_cluster(members: &mut Vec<Member>, settings: &mut Settings, system: System) {
-    let (key, default) = match system {
-        System::Consul => ("datacenter", "dc1"),
-        System::Nomad => ("region", "global"),
-        _ => return,
+/// A setting from each file of Consul or Nomad that configures a whole agent, if there are several servers.
+fn whole_files(settings: &Settings, system: System) -> Option<Vec<&Setting>> {
+    clusters::key(system)?;
+    let value = |file: &Setting, key: &str| {
+        let found = settings.all().find(|setting| setting.part == file.part && setting.local == key);
+        found.map(|setting| &setting.entry.value)
     };
-    let cluster = |member: &Member| {
-        let own = settings.of_member(&member.parts).into_iter();
-        let names = own.filter(|setting| setting.local == key || setting.last() == "consul-datacenter");
-        let name = names.max_by_key(|setting| member.parts.contains(&setting.part));
-        name.map_or(default.into(), |setting| setting.entry.value.to_lowercase())
+    let servers = files_with(settings, turns_server_on);
+    let key = OF_WHOLE_FILE.into_iter().find(|key| servers.iter().all(|file| value(file, key).is_some()))?;
+
+    // Two files for the same place are more likely a base and its override than a cluster.
+    let place = |file: &Setting| ["datacenter", "region"].map(|key| value(file, key));
+    let are_several = servers.len() > 2 || servers.iter().any(|file| place(file) != place(servers[0]));
+
+    // Clients become members too, so that the servers don't share their settings.
+    let shows_role = |setting: &Setting| {
+        let is_client = [("server", "false"), ("client.enabled", "true")]
+            .contains(&(setting.local.as_str(), setting.entry.value.as_str()));
+        turns_server_on(setting) || (is_client && value(setting, key).is_some())
     };
-    let Some(first) = members.first().map(cluster) else { return };
+    are_several.then(|| files_with(settings, shows_role))
+}
 
-    let others: Vec<Member> = members.extract_if(.., |member| cluster(member) != first).collect();
-    let Some(other) = others.first() else { return };
-    let warning = format!(
-        "{}: the {key} {:?} has a Raft of its own. The scenario has only the servers of {first:?}, so import \
-         each {key} apart",
-        other.place,
-        cluster(other)
-    );
-    settings.warn(warning);
+/// Warns if files without names, which count as one server, may be those of several.
+fn warn_of_merged_files(settings: &mut Settings, system: System) {
+    let Some((key, _)) = clusters::key(system) else { return };
+    let clusters = files_with(settings, |setting| setting.local == key);
+    let other_cluster = clusters.iter().find(|other| other.entry.value != clusters[0].entry.value);
+    let servers = files_with(settings, turns_server_on);
+    let Some(second) = servers.get(1).or(other_cluster) else { return };
 
-    let mut parts: BTreeSet<Part> = others.into_iter().flat_map(|other| other.parts).collect();
-    parts.retain(|part| members.iter().all(|member| !member.parts.contains(part)));
-    settings.remove_parts(&parts);
+    let name = if system == System::Consul { "node_name" } else { "name" };
+    settings.warn(format!(
+        "{}: Squall took the files for one server, because they name none. Later files override earlier ones. \
+         If they are for several servers, give each a `{name}`",
+        second.place()
+    ));
+}
+
+/// The first such setting in each file of HCL or JSON.
+fn files_with(settings: &Settings, is_wanted: impl Fn(&Setting) -> bool) -> Vec<&Setting> {
+    let own =
+        settings.all().filter(|setting| setting.entry.syntax == Syntax::Hcl && setting.entry.outer == 0);
+    let mut found: Vec<&Setting> = own.filter(|setting| is_wanted(setting)).collect();
+    found.dedup_by_key(|setting| setting.part.file);
+    found
 }
 
 /// Gives each service the imported files that it mounts, which are then no members of their own.

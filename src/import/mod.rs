@@ -1,16 +1,17 @@
 //! Turns the settings of a real cluster into a scenario.
 //!
 //! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system, `tools`
-//! what reaches the servers, and `members` who they are. For each server a function of `systems` takes what
-//! Squall can simulate, with the defaults of its `release`, and `supervision` names what it can't. `layout`
-//! makes nodes and sites of the servers, by their `workloads` and `labels`. `draft` writes the scenario or
-//! adapts a `recipe`, with the `places` and `patterns` for advice in these files or their `mounts`, and a
-//! note on unknown `images`. Only values that were taken and the names of files are ever printed:
-//! configurations hold secrets.
+//! what reaches the servers, `members` who they are, and `clusters` which belong together. For each server a
+//! function of `systems` takes what Squall can simulate, with the defaults of its `release`, and
+//! `supervision` names what it can't. `layout` makes nodes and sites of the servers, by their `workloads` and
+//! `labels`. `draft` writes the scenario or adapts a `recipe`, with the `places` and `patterns` for advice in
+//! these files or their `mounts`, and a note on unknown `images`. Only values that were taken and the names
+//! of files are ever printed: configurations hold secrets.
 //!
 //! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
 //! refuses is refused.
 
+mod clusters;
 mod detect;
 mod draft;
 mod images;

@@ -1,5 +1,6 @@
 //! Counts the servers and the voters.
 
+use super::super::clusters::address_to_join;
 use super::super::draft::Server;
 use super::super::members::Member;
 use super::super::settings::{Setting, Settings, Value};
@@ -80,11 +81,18 @@ pub(super) fn voters(
              joined, change `voters`"
         ));
     } else if count > voters {
+        // Only Consul and Nomad state how many servers they expect. Elsewhere the number is one workload's.
+        if matches!(system, System::Consul | System::Nomad) {
+            settings.warn(format!(
+                "the settings describe {count} servers, more than {origin}. Assumed: all join one cluster. If they \
+                 form several, import each apart"
+            ));
+        }
         return described;
     } else if addresses > voters {
         settings.warn(format!(
-            "retry_join has {addresses} addresses, but the scenario follows {origin}. If all are servers, change \
-             `voters`"
+            "retry_join has {addresses} addresses, but the scenario follows {origin}. If all are servers of \
+             this cluster, change `voters`"
         ));
     }
     known
@@ -92,16 +100,7 @@ pub(super) fn voters(
 
 /// The number of different addresses in `retry_join` of Consul, Nomad or Vault.
 fn addresses_to_join(settings: &Settings) -> u64 {
-    let addresses = settings.all().filter(|setting| is_address_to_join(setting));
-    BTreeSet::from_iter(addresses.map(|setting| &setting.entry.value)).len() as u64
-}
-
-fn is_address_to_join(setting: &Setting) -> bool {
-    let is_key =
-        ["retry-join", "leader-api-addr"].contains(&setting.last()) && !setting.local.starts_with("consul.");
-
-    // `provider=aws ..` finds any number of servers.
-    is_key && !setting.entry.value.is_empty() && !setting.entry.value.contains('=')
+    BTreeSet::from_iter(settings.all().filter_map(address_to_join)).len() as u64
 }
 
 /// The voters of a cluster whose settings neither state nor describe them.
@@ -110,7 +109,7 @@ fn guessed(addresses: u64, settings: &mut Settings) -> Value<u64> {
         settings.own().filter(|setting| ["api-addr", "node-id", "node-name"].contains(&setting.last()));
     let own_names: Vec<&str> = own_names.map(|setting| setting.entry.value.as_str()).collect();
     let is_own = |address: &Setting| own_names.iter().any(|name| address.entry.value.contains(name));
-    let lists_itself = settings.all().any(|setting| is_address_to_join(setting) && is_own(setting));
+    let lists_itself = settings.all().any(|setting| address_to_join(setting).is_some() && is_own(setting));
 
     // A single address may be a load balancer. Clusters are odd, so an even list probably lacks this server.
     if addresses > 1 {
