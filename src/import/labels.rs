@@ -8,6 +8,7 @@ use super::sections::{self, Section};
 use super::settings::{Setting, normalised};
 use super::syntax::TEMPLATE;
 use squall_core::plan::System;
+use std::collections::BTreeSet;
 
 /// The label of Nomad's `redundancy_zone` and Vault's `autopilot_redundancy_zone`.
 pub(super) const REDUNDANCY_ZONE: &str = "redundancy-zone";
@@ -67,6 +68,7 @@ pub(super) fn statements(system: System, settings: &[&Setting]) -> Vec<Statement
     for section in sections::all(settings) {
         all.extend(allowed_zones(&section));
         all.extend(spread(&section));
+        all.extend(even_spread(&section));
     }
     all
 }
@@ -181,6 +183,24 @@ fn allowed_zones(section: &Section<'_>) -> Vec<Statement> {
     let label = section.value("key").unwrap_or_default();
     let zones = section.fields("values").filter(|zone| !zone.entry.value.is_empty());
     zones.map(|zone| Statement::new(label, Some(&zone.entry.value), force, zone)).collect()
+}
+
+/// The zones in TiDB Operator's policy `EvenlySpread`, and its rule. Empty if their shares may be unequal.
+fn even_spread(section: &Section<'_>) -> Vec<Statement> {
+    if section.head.last() != "evenly-spread" || section.value("topologies.weight").is_some() {
+        return Vec::new();
+    }
+
+    let mut seen = BTreeSet::new();
+    let mut statements = Vec::new();
+    for label in section.below("topologies.topology") {
+        if !seen.insert((&label.name, &label.entry.value)) {
+            return Vec::new();
+        }
+        let zones = [Some(label.entry.value.as_str()), None];
+        statements.extend(zones.map(|zone| Statement::new(&label.name, zone, Force::Required, label)));
+    }
+    statements
 }
 
 /// The rule in a topology spread constraint or a pod's anti-affinity.

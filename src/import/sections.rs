@@ -87,6 +87,12 @@ impl<'a> Section<'a> {
         self.content.iter().copied().filter(move |setting| setting.name_within(&self.head.name) == Some(key))
     }
 
+    /// The settings below this key, at any depth.
+    pub(super) fn below(&self, key: &str) -> impl Iterator<Item = &'a Setting> {
+        let path = format!("{}.{key}.", self.head.name);
+        self.content.iter().copied().filter(move |setting| setting.name.starts_with(&path))
+    }
+
     pub(super) fn value(&self, key: &str) -> Option<&'a str> {
         self.fields(key).next().map(|setting| setting.entry.value.as_str())
     }

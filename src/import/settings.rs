@@ -208,9 +208,18 @@ impl Setting {
         is_program || self.name.starts_with("etcd-arg.") || self.name == "cluster-init"
     }
 
-    /// The system that it names as an image or a command.
+    /// The system that it names as an image, a command or an operator's resource.
     pub(super) fn program(&self) -> Option<System> {
-        syntax::system_of(&self.entry.value).filter(|_| self.entry.form == Form::Program)
+        syntax::system_of(&self.program_name()?)
+    }
+
+    /// The program that it names. TiDB Operator 2 has a kind of resource for each, such as `PDGroup`.
+    fn program_name(&self) -> Option<String> {
+        match self.name.as_str() {
+            _ if self.entry.form == Form::Program => Some(self.entry.value.clone()),
+            "kind" => self.entry.value.strip_suffix("Group").map(str::to_lowercase),
+            _ => None,
+        }
     }
 
     /// Whether it has this normalised name, in whichever section, or is etcd's environment variable for it.
@@ -394,7 +403,7 @@ impl Settings {
         }
 
         // A part that runs no program may hold shared settings, so it stays.
-        let programs = self.all().filter(|setting| setting.entry.form == Form::Program);
+        let programs = self.all().filter(|setting| setting.program_name().is_some());
         let with_program: BTreeSet<Part> = programs.map(|setting| setting.part).collect();
         self.remove_parts(&(&with_program - &own));
     }

@@ -5,8 +5,11 @@ use super::settings::{Setting, Settings};
 use squall_core::plan::System;
 
 /// Only the first row that occurs counts. Beside a StatefulSet, the same image runs as a client or a test.
-const KINDS: [&[&str]; 3] =
-    [&["StatefulSet", "TidbCluster"], &["Deployment", "ReplicaSet", "ReplicationController"], &["Pod"]];
+const KINDS: [&[&str]; 3] = [
+    &["StatefulSet", "TidbCluster", "PDGroup", "TiKVGroup"],
+    &["Deployment", "ReplicaSet", "ReplicationController"],
+    &["Pod"],
+];
 
 /// A resource whose pods are servers.
 pub(super) struct Workload {

@@ -2,9 +2,10 @@
 
 use super::super::draft::Server;
 use super::super::labels::{self, Force, REDUNDANCY_ZONE, Statement};
-use super::super::members::{MOST_MEMBERS, Member};
+use super::super::members::{MOST_MEMBERS, Member, Part};
 use super::super::sections;
 use super::super::settings::{Setting, Settings};
+use super::super::syntax::Syntax;
 use super::{Host, listed};
 use squall_core::collections::SharedSort;
 use squall_core::plan::System;
@@ -18,10 +19,12 @@ const MACHINES: [&str; 4] = ["host", "hostname", "node", "instance"];
 
 /// What whole files say about zones, before the parts about other programs are removed.
 pub(in crate::import) struct Survey {
-    /// The place of the first setting that seems to be about zones.
+    /// The place of the first setting that seems to be about zones, if possible in a part of this system.
     mention: Option<String>,
     /// The labels of TiUP's hosts. PD mostly has none, but may share its machine with a store.
     by_host: Vec<(String, Statement)>,
+    /// The parts that run only PD if the system is TiKV, and the reverse. Their rules place no server.
+    of_partner: BTreeSet<Part>,
 }
 
 /// The label whose zones the hosts have.
@@ -50,19 +53,40 @@ impl Survey {
             let stated = own.flat_map(|setting| labels::in_setting(system, setting));
             by_host.extend(stated.map(|statement| (host.entry.value.clone(), statement)));
         }
-        let mention = settings.all().find(|setting| labels::mentions_zone(system, setting));
-        Self { mention: mention.map(Setting::place), by_host }
+
+        let own = settings.parts_running(system);
+        let mentions = settings.all().filter(|setting| labels::mentions_zone(system, setting));
+        let mention = mentions.min_by_key(|setting| !own.contains(&setting.part));
+        let of_partner = match system {
+            System::Tikv => &settings.parts_running(System::Pd) - &own,
+            System::Pd => &settings.parts_running(System::Tikv) - &own,
+            _ => BTreeSet::new(),
+        };
+        Self { mention: mention.map(Setting::place), by_host, of_partner }
     }
 
     fn statements(&self, system: System, member: &Member, settings: &Settings) -> Vec<Statement> {
-        let own = sections::of_server(system, settings.of_member(&member.parts));
+        let mut own = sections::of_server(system, settings.of_member(&member.parts));
+        own.retain(|setting| !self.of_partner.contains(&setting.part));
         let mut statements = labels::statements(system, &own);
         if let Some(host) = own.iter().find(|setting| is_host(setting) && statements.is_empty()) {
             let beside = self.by_host.iter().filter(|(other, _)| *other == host.entry.value);
             statements.extend(beside.map(|(_, statement)| statement.clone()));
         }
+        if system == System::Nomad && statements.iter().all(|statement| statement.label != "datacenter") {
+            statements.extend(default_datacenter(member, settings));
+        }
         statements
     }
+}
+
+/// The datacenter of a Nomad server whose file states none. It counts only if another server states one.
+fn default_datacenter(member: &Member, settings: &Settings) -> Option<Statement> {
+    let is_in_file = |it: &&Setting| it.entry.syntax == Syntax::Hcl && member.parts.contains(&it.part);
+    let part = settings.all().find(is_in_file)?.part;
+    let mut stated = settings.all().flat_map(|setting| labels::in_setting(System::Nomad, setting));
+    let other = stated.find(|statement| statement.label == "datacenter" && statement.force == Force::Own)?;
+    Some(Statement { zone: Some("dc1".into()), part, ..other })
 }
 
 fn is_host(setting: &Setting) -> bool {
@@ -112,7 +136,21 @@ pub(super) fn hosts(
         }
     }
     placements.retain(|placement| placement.zones.iter().any(Option::is_some));
-    let Some(Placement { label, place, zones, .. }) = largest_that_differs(placements, settings) else {
+    let chosen = largest_that_differs(placements, settings);
+
+    // Only the label of the sites can choose voters.
+    let unused = of_autopilot.as_ref().filter(|label| chosen.as_ref().is_none_or(|it| it.label != **label));
+    let mut stated = members.iter().flat_map(|(_, statements, _)| statements);
+    if let Some(statement) = stated.find(|statement| Some(&statement.label) == unused) {
+        settings.note_unsimulated("promotions in redundancy zones");
+        settings.warn(format!(
+            "{}: Squall can't tell the servers' redundancy zones apart, so all servers vote in the scenario. In \
+             the Enterprise edition only one votes in each redundancy zone, so check `voters` and `learners`",
+            statement.place
+        ));
+    }
+
+    let Some(Placement { label, place, zones, .. }) = chosen else {
         if let Some(place) = survey.mention.as_ref().filter(|_| gap.is_none()) {
             let warning = format!(
                 "{place}: this seems to be about zones, but Squall can't tell in which zone each {} server runs. \
