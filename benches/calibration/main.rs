@@ -30,7 +30,7 @@ fn main() {
         Some("loads") => loads::measure(first.unwrap_or(15_000), count.unwrap_or(5)),
         Some("capacity") => capacity::measure(first.unwrap_or(20_000), count.unwrap_or(20)),
         Some("sound") => sound::measure(first.unwrap_or(11_000), count.unwrap_or(40)),
-        Some("plans") => plans::measure(first.unwrap_or(7_000), count.unwrap_or(30)),
+        Some("plans") => plans::measure(first.unwrap_or(41_000), count.unwrap_or(30)),
         Some("harms") => {
             gate::measure_harms(first.unwrap_or(128), count.unwrap_or(mutations::MUTATIONS.len() as u64))
         }
