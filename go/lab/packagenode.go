@@ -380,6 +380,8 @@ func (n *packageNode) Handle(call *IncomingCall) (squall.Message, error) {
 		case layout.Agrees.holds(call.Reply):
 			label.GrantsVote, label.Term = true, uint64(term)
 			n.promise(promise{term, call.From})
+		case term > n.term && n.followedIn != n.term && !n.leads():
+			// Only a leader would be a reason to ignore a new term, so this one is unknown.
 		default:
 			n.out.VoteRefused(squallID(call.From), false, n.whyRefused(term))
 		}

@@ -60,6 +60,10 @@ fn go_panic(message: &str, words: &str) -> String {
     let is_blocked = message.ends_with("deadlock!");
     let hint =
         if is_blocked { " (a boot, `Step` and `Settled` must not wait, not even for a lock)" } else { "" };
+
+    // The module may have logged the calls of an earlier panic, from which it recovered.
+    let words = &words[words.rfind(message).unwrap_or(0)..];
+
     // Go names the functions from the innermost on, each with its place in the next line after a tab.
     let calls = words.lines().zip(words.lines().skip(1));
     let calls = calls.filter_map(|(function, place)| Some((function, place.strip_prefix('\t')?)));
@@ -74,4 +78,15 @@ fn go_panic(message: &str, words: &str) -> String {
 /// Whether a place is in this folder of Go's library. With `-trimpath` its path begins with the folder.
 fn is_in(place: &str, folder: &str) -> bool {
     place.starts_with(folder) || place.contains(&format!("/{folder}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_calls_of_a_recovered_panic_are_left_out() {
+        let words = "main.handler()\n\tsrc/old.go:1\npanic: no\n\nmain.step()\n\tsrc/new.go:2 +0x1\n";
+        assert_eq!(go_panic("panic: no", words), "panic: no, at new.go:2");
+    }
 }
