@@ -152,7 +152,8 @@ The answer is a table of failure modes, and a plan: the changes to your file tha
 With a profile, the scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails is a finding too. \
 One that passes with a digest other than that in its `found` field is reported as stale.
 
-After an interrupt the report covers the runs made so far. The exit code is then 6 unless a run failed or nothing was tested; for an unfinished shard it is always 6. \
+After an interrupt the report covers the runs made so far. The exit code is then 6, unless a run failed or the verdict is vacuous. \
+An unfinished shard always exits with 6. \
 The `replay` line repeats a failing run. `squall run` shows its file in --out, `squall shrink` makes it smaller, and `squall resolve` \
 writes it out as a script.";
 
