@@ -134,7 +134,8 @@ impl JoinGroups {
         for (at, member) in members.iter().enumerate() {
             for setting in settings.of_member(&member.parts).into_iter().filter(joins) {
                 let address = host(&setting.entry.value);
-                let mut peers = Vec::from_iter((0..members.len()).filter(|it| names[*it].contains(&address)));
+                let mut peers =
+                    Vec::from_iter((0..members.len()).filter(|peer| names[*peer].contains(&address)));
                 if peers.is_empty() {
                     peers.push(*first_to_join_unknown.entry(address).or_insert(at));
                 }

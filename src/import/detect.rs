@@ -55,7 +55,8 @@ fn is_shown(system: System, settings: &Settings) -> bool {
     let parts_of_pd = settings.parts_running(System::Pd);
 
     // Nor are the variables of another system's container, or those beside it that lack etcd's prefix.
-    let others = settings.all().filter(|it| it.program().is_some_and(|program| program != System::Etcd));
+    let others =
+        settings.all().filter(|setting| setting.program().is_some_and(|program| program != System::Etcd));
     let parts_of_others: BTreeSet<_> = others.map(|setting| setting.part).collect();
     let is_foreign_variable = |setting: &Setting| {
         let key = last(&setting.entry.key);

@@ -134,8 +134,9 @@ fn remove_foreign_here_documents(settings: &mut Settings, system: System) {
         written.filter(|setting| is_wanted(setting)).map(|setting| setting.part).collect()
     };
     let own = parts_with(&|setting| is_typical(system, setting));
-    let of_any_program =
-        parts_with(&|it| it.local == "name" || SYSTEMS.iter().any(|(_, any)| is_typical(*any, it)));
+    let of_any_program = parts_with(&|setting| {
+        setting.local == "name" || SYSTEMS.iter().any(|(_, any)| is_typical(*any, setting))
+    });
     settings.remove_parts(&(&of_any_program - &own));
 }
 
@@ -226,13 +227,15 @@ fn without_names(settings: &Settings, system: System, named: &[Member]) -> Optio
     }
 
     let mut stated: Vec<_> = settings.all().flat_map(|setting| labels::in_setting(system, setting)).collect();
-    stated.retain(|it| it.force == Force::Own && !it.is_for_replicas && labels::rank(&it.label).is_some());
+    stated.retain(|stated| {
+        stated.force == Force::Own && !stated.is_for_replicas && labels::rank(&stated.label).is_some()
+    });
     let first = |label: &str| stated.iter().find(|other| other.label == label);
-    let differ = stated.iter().any(|it| first(&it.label).is_some_and(|first| first.zone != it.zone));
+    let differ = stated.iter().any(|other| first(&other.label).is_some_and(|first| first.zone != other.zone));
     stated.dedup_by_key(|statement| statement.part);
 
     let are_servers = differ && stated.len() > 1 && named.is_empty() && workloads.is_empty();
-    are_servers.then(|| stated.into_iter().map(|it| member(it.place, vec![it.part])).collect())
+    are_servers.then(|| stated.into_iter().map(|stated| member(stated.place, vec![stated.part])).collect())
 }
 
 /// A setting from each file of Consul or Nomad that configures a whole agent, if there are several servers.
@@ -278,14 +281,16 @@ fn warn_of_merged_files(settings: &mut Settings, system: System) {
 fn warn_of_nameless_servers(members: &[Member], settings: &mut Settings, system: System) {
     let own: Vec<&Setting> = settings.all().filter(|setting| setting.entry.outer == 0).collect();
     let each_has = |is_wanted: &dyn Fn(&Setting) -> bool| {
-        let parts: BTreeSet<Part> = own.iter().filter(|it| is_wanted(it)).map(|it| it.part).collect();
+        let parts: BTreeSet<Part> =
+            own.iter().filter(|setting| is_wanted(setting)).map(|setting| setting.part).collect();
         members.iter().all(|member| member.parts.iter().any(|part| parts.contains(part)))
     };
     let key = |setting: &Setting| setting.local.trim_start_matches("etcd-").to_owned();
 
     // If each server has its own switch, an agent without one is a client.
     let needs_switch = matches!(system, System::Consul | System::Nomad) && each_has(&turns_server_on);
-    let is_client = |part| needs_switch && !own.iter().any(|it| it.part == part && turns_server_on(it));
+    let is_client =
+        |part| needs_switch && !own.iter().any(|setting| setting.part == part && turns_server_on(setting));
 
     let shows_server = |setting: &&Setting| {
         let (name, value) = (key(setting), &setting.entry.value);

@@ -147,8 +147,10 @@ fn warn_of_other_files(
         Some(format!("{}: {warning}", setting.place()))
     };
 
-    let first =
-        settings.all().filter(|it| !it.entry.value.is_empty() && names_unread_file(it)).find_map(warning_of);
+    let first = settings
+        .all()
+        .filter(|setting| !setting.entry.value.is_empty() && names_unread_file(setting))
+        .find_map(warning_of);
     if let Some(warning) = first {
         settings.warn(warning);
     }

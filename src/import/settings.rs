@@ -601,7 +601,8 @@ impl Settings {
         let is_unknown = |setting: &Setting| setting.is_named(&name) && setting.entry.value.contains('$');
 
         // `--name=$NAME` stands for the variable, if that is among the settings.
-        if self.own().any(|it| it.is_named(&name) && it.is_variable() && !is_unknown(it)) {
+        if self.own().any(|setting| setting.is_named(&name) && setting.is_variable() && !is_unknown(setting))
+        {
             return;
         }
         let place = self.own().find(|setting| is_unknown(setting)).map(Setting::place);

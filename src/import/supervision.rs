@@ -22,8 +22,8 @@ const LOST_DATA: (&str, &str) =
 /// Warns of what surrounds the member with these parts, once for each kind.
 pub(super) fn warn(system: System, parts: &[Part], settings: &mut Settings) {
     let own = sections::of_server(system, settings.of_member(parts));
-    let of_sections =
-        sections::all(&own).filter_map(|it| Some((it.head.place(), risk_of_section(system, &it)?)));
+    let of_sections = sections::all(&own)
+        .filter_map(|section| Some((section.head.place(), risk_of_section(system, &section)?)));
     let of_values = own.iter().filter_map(|setting| Some((setting.place(), risk_of_value(setting)?)));
 
     let risks: Vec<(String, Risk)> = of_sections.chain(of_values).collect();

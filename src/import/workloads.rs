@@ -85,14 +85,18 @@ pub(super) fn counts(system: System, settings: &Settings) -> Vec<Count> {
 
         // Beside other workloads a pod is mostly a client or a test.
         let workload = workloads.iter().find(|workload| workload.parts.contains(&part));
-        let has_peers = own.iter().any(|it| turns_server_on(it) || it.last().ends_with("peer-urls"));
+        let has_peers =
+            own.iter().any(|setting| turns_server_on(setting) || setting.last().ends_with("peer-urls"));
         let is_workload = value(&own, "kind").is_some_and(|kind| match kind {
             "Pod" => workload.is_some() || has_peers,
             _ => KINDS.concat().contains(&kind),
         });
 
         // The innermost number is that of a subchart.
-        let stated = own.iter().filter(|it| states_count(system, it)).max_by_key(|it| it.name.len());
+        let stated = own
+            .iter()
+            .filter(|setting| states_count(system, setting))
+            .max_by_key(|setting| setting.name.len());
         let (place, replicas) = match stated {
             Some(setting) => (setting.place(), setting.entry.value.parse().ok()),
             None if runs_system && is_workload => (own[0].place(), Some(1)),

@@ -430,7 +430,11 @@ fn each_system_reads_its_advice_back() {
         let output = squall(["from", &file, "--system", system]);
         let warnings = stderr(&output);
         let mut warnings = warnings.split("warning: ").skip(1);
-        assert!(warnings.all(|it| it.contains("count the servers")), "{system}: {}", stderr(&output));
+        assert!(
+            warnings.all(|warning| warning.contains("count the servers")),
+            "{system}: {}",
+            stderr(&output)
+        );
         let raft = crate::common::plan(&stdout(&output)).cluster.raft;
         let times =
             [raft.heartbeat, raft.election_timeout.0, raft.election_timeout.1].map(|it| it.nanos() as f64);

@@ -26,7 +26,8 @@ fn outcome(case: &str) -> String {
     assert_eq!(warnings, []);
 
     let messages = stderr(&output).split_whitespace().collect::<Vec<_>>().join(" ");
-    let mut lines: Vec<String> = messages.split("warning: ").skip(1).map(|it| it.trim().into()).collect();
+    let mut lines: Vec<String> =
+        messages.split("warning: ").skip(1).map(|warning| warning.trim().into()).collect();
     lines.push(format!("voters {}, learners {}", plan.cluster.voters, plan.cluster.learners));
     let is_shown = |line: &&str| ["(name: ", "node: ", "\"# not"].iter().any(|start| line.starts_with(start));
     lines.extend(text.lines().map(str::trim).filter(is_shown).map(|line| line.trim_end_matches(',').into()));

@@ -66,8 +66,8 @@ pub(super) fn voters(
 
     let (voters, origin) = (known.value, &known.origin);
     if system == System::Tikv {
-        let lists_stores =
-            replicas.iter().any(Option::is_some) || settings.all().any(|it| it.entry.form == Form::Server);
+        let lists_stores = replicas.iter().any(Option::is_some)
+            || settings.all().any(|setting| setting.entry.form == Form::Server);
         let stores = replicas.iter().map(|replicas| replicas.unwrap_or(1)).fold(0, u64::saturating_add);
         if lists_stores && stores < voters {
             settings.warn(format!(

@@ -150,7 +150,8 @@ pub(super) fn hosts(
     let chosen = largest_that_differs(placements, settings);
 
     // Only the label of the sites can choose voters.
-    let unused = of_autopilot.as_ref().filter(|label| chosen.as_ref().is_none_or(|it| it.label != **label));
+    let unused =
+        of_autopilot.as_ref().filter(|label| chosen.as_ref().is_none_or(|chosen| chosen.label != **label));
     let mut stated = members.iter().flat_map(|(_, statements, _)| statements);
     if let Some(statement) = stated.find(|statement| Some(&statement.label) == unused) {
         settings.note_unsimulated("promotions in redundancy zones");

@@ -131,7 +131,9 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
-        let Some(forwarding) = self.forwarding.as_mut().filter(|it| it.hears_refusals) else { return };
+        let Some(forwarding) = self.forwarding.as_mut().filter(|forwarding| forwarding.hears_refusals) else {
+            return;
+        };
         if let Some(&OpenCall { asker, is_copied: false }) = forwarding.open.get(&call) {
             forwarding.open.remove(&call);
             self.answer(asker, &Reply::NotLeader { hint: None }, setup, wire);

@@ -266,7 +266,7 @@ impl<O: Observer> World<'_, O> {
         }
         if let Some(client) = from.as_client().filter(|it| it.slot() < self.clients.len()) {
             self.with_client(client.slot(), |client, wire| client.connection_refused(node, call, wire));
-        } else if let Some(caller) = from.as_node().filter(|it| is_call && it.slot() < self.hosts.len()) {
+        } else if let Some(caller) = from.as_node().filter(|node| is_call && node.slot() < self.hosts.len()) {
             self.with_host(caller.slot(), |host, setup, wire| match kind {
                 FORWARDED_REQUEST => host.forwarding_refused((node, call), setup, wire),
                 _ => host.connection_refused((node, call, kind), setup, wire),

@@ -98,7 +98,9 @@ impl<O: Observer> World<'_, O> {
                     Withheld::Data => is_data,
                     Withheld::DataWhileLoading => is_data && self.hosts[node.slot()].is_loading(),
                     Withheld::Calls => needs_dial,
-                    Withheld::CallsFrom(nodes) => needs_dial && sender.is_some_and(|it| nodes.contains(it)),
+                    Withheld::CallsFrom(nodes) => {
+                        needs_dial && sender.is_some_and(|node| nodes.contains(node))
+                    }
                     Withheld::CallsDuringBackoff => self.is_backing_off(slot),
                     Withheld::AllButHeartbeats => {
                         !matches!(kind, Some(Traffic::Heartbeats | Traffic::Answers))

@@ -27,9 +27,12 @@ impl Entry {
     /// If it has none.
     pub(super) fn of(folder: &Path, files: &[File]) -> Result<Self, String> {
         let sources: Vec<Source<'_>> = files.iter().map(|file| Source::new(&file.text)).collect();
-        let is_declared = |option: &&str| sources.iter().any(|it| it.has_word(&format!("Squall{option}")));
+        let is_declared =
+            |option: &&str| sources.iter().any(|source| source.has_word(&format!("Squall{option}")));
         for (file, source) in files.iter().zip(&sources) {
-            if let Some(start) = source.functions().find(|it| it.name == START && !it.is_method) {
+            if let Some(start) =
+                source.functions().find(|function| function.name == START && !function.is_method)
+            {
                 let place = format!("{}:{}", file.name, start.line);
                 return Ok(Self::Start { place, options: OPTIONS.into_iter().filter(is_declared).collect() });
             }

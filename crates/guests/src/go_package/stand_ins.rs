@@ -184,9 +184,11 @@ fn use_of_codec(source: &Source<'_>, import: &Import<'_>) -> Option<usize> {
     let is_for_codecs = |name: &str| name.ends_with("Codec") || name == "ServeRequest";
     match import.path {
         "net/rpc/jsonrpc" => Some(import.literal.start),
-        "net/rpc" => {
-            source.uses(import.name).iter().find(|it| is_for_codecs(it.member)).map(|it| it.span.start)
-        }
+        "net/rpc" => source
+            .uses(import.name)
+            .iter()
+            .find(|used| is_for_codecs(used.member))
+            .map(|used| used.span.start),
         _ => None,
     }
 }
