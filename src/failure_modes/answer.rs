@@ -179,7 +179,12 @@ impl<'a> Answer<'a> {
     /// Notes that `--for` has ended the table before each mode had a run. It then gives no pass.
     pub(crate) fn run_out_of_time(&mut self) {
         self.verdict = self.verdict.max(RunVerdict::Vacuous);
-        self.incomplete = Some("the time did not last for each mode");
+        self.stop_early("the time did not last for each mode");
+    }
+
+    /// Notes why the table has ended before its seeds did.
+    pub(crate) fn stop_early(&mut self, why: &'static str) {
+        self.incomplete = Some(why);
         for lacking in self.not_tested.iter_mut().filter(|one| one.needs == NotTested::MORE_SEEDS) {
             lacking.needs = "more time".into();
         }

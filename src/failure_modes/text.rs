@@ -162,6 +162,9 @@ impl Answer<'_> {
         let modes = || self.rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
         let survived = modes().filter(|row| row.verdict() == RunVerdict::Pass).count();
         let mut text = match modes().count() as u64 {
+            0 if self.verdict == RunVerdict::Pass && self.subject.only.contains(&RowId::NoFault) => {
+                return "meets its goal without any fault; no failure mode has a verdict".into();
+            }
             0 => "no failure mode has a verdict".into(),
             tested => format!("survives {survived} of {}", counted(tested, "failure mode")),
         };
@@ -179,7 +182,11 @@ impl Answer<'_> {
         }
         let accepted = self.rows.iter().filter(|row| row.is_accepted()).count();
         if accepted > 0 {
-            let excuse = if self.baseline.is_some() { "tolerated" } else { "accepted" };
+            let excuse = match &self.baseline {
+                Some(baseline) if baseline.difference.is_complete => "tolerated",
+                Some(_) => "not fully compared",
+                None => "accepted",
+            };
             text += &format!("; {} {excuse}", counted(accepted as u64, "failing row"));
         }
         if self.rows.iter().any(|row| row.fails_by_cold_start()) {

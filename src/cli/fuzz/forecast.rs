@@ -1,6 +1,7 @@
 //! Announces a long wait on standard error, also in a pipe, where no progress shows.
 
 use crate::stopwatch::Stopwatch;
+use squall_fuzzer::failure_modes::Subject;
 use squall_fuzzer::runner::Progress;
 use std::io::Write;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -20,7 +21,12 @@ pub(in crate::cli) struct Pace(f64);
 impl Pace {
     /// Calls `work`, which makes about this many `runs` for a table and counts them. Announces the wait as
     /// soon as it seems long, even if the first run has not ended.
-    pub(super) fn of_table(runs: u64, progress: &Progress, work: impl FnOnce(&AtomicU64)) -> Self {
+    pub(super) fn of_table(
+        runs: u64,
+        help: &str,
+        progress: &Progress,
+        work: impl FnOnce(&AtomicU64),
+    ) -> Self {
         let (watch, done) = (Stopwatch::start(), AtomicU64::new(0));
         let made = || done.load(Ordering::Relaxed);
         let pace = || Self(watch.nanos() as f64 / 1e9 / made().max(1) as f64);
@@ -29,7 +35,6 @@ impl Pace {
         std::thread::scope(|scope| {
             scope.spawn(move || {
                 while ended.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                    let help = "shorten it with `--only MODES` or `--for 1m`, or with a lighter load";
                     if let Some(note) = pace().note("the table", runs.max(made()), help) {
                         // An error means that nobody reads the output.
                         let _ = progress.suspend(|| writeln!(std::io::stderr(), "{note}"));
@@ -53,6 +58,12 @@ impl Pace {
         };
         Some(format!("note: {work} may take about {time}\nhelp: {help}"))
     }
+}
+
+/// The ways to a quicker answer that the user has not yet taken.
+pub(super) fn how_to_shorten(subject: &Subject) -> String {
+    let rows = if subject.only.is_empty() { "`--only MODES` or " } else { "" };
+    format!("shorten it with {rows}`--for TIME`, or with a lighter load")
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! `squall fuzz SCENARIO`: draws faults for the user's own cluster.
 
 use super::Arguments;
+use super::forecast::how_to_shorten;
 use super::table::Report;
 use super::table_runs::TableRuns;
 use crate::campaign::Header;
@@ -68,7 +69,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let has_seeds_left = arguments.is_shard() && table.total.runs < seeds.count();
 
     if baseline.as_ref().is_some_and(|baseline| baseline.needs_runs_for(&subject)) {
-        let note = pace.note("the comparison", subject.usual_runs(), "shorten it with `--only MODES`");
+        let note = pace.note("the comparison", subject.usual_runs(), &how_to_shorten(&subject));
         note.iter().for_each(|note| output.diagnose(note));
     }
     let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
@@ -77,7 +78,8 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     if has_seeds_left {
         answer.incomplete = Some("the shard has seeds left");
     } else if files::was_interrupted() {
-        (answer.incomplete, status) = (Some("interrupted"), Status::Failed);
+        answer.stop_early("interrupted");
+        status = Status::Failed;
     } else if lacks_time {
         answer.run_out_of_time();
     }

@@ -1,7 +1,7 @@
 //! Makes the runs of the user's own table, and reports on them while they are made.
 
 use super::Arguments;
-use super::forecast::Pace;
+use super::forecast::{Pace, how_to_shorten};
 use crate::campaign::{Sample, Seeds};
 use crate::cli::{Failure, Output};
 use crate::experiment::Runner;
@@ -96,7 +96,14 @@ impl<'a> TableRuns<'a> {
         // Whoever sets a time knows the wait.
         let mut pace = Pace::default();
         match progress.as_ref().filter(|_| arguments.time.is_none()) {
-            Some(progress) => pace = Pace::of_table(planned.unwrap_or(subject.usual_runs()), progress, work),
+            Some(progress) => {
+                pace = Pace::of_table(
+                    planned.unwrap_or(subject.usual_runs()),
+                    &how_to_shorten(subject),
+                    progress,
+                    work,
+                )
+            }
             None => work(&AtomicU64::new(0)),
         }
         std::mem::replace(&mut self.written, Ok(()))?;

@@ -124,7 +124,13 @@ impl RemedyPlan {
             let compared = self.difference.changes.iter().find(|change| change.new.id == *id);
             let measured = compared.map_or(counted, |change| [change.old.as_ref(), Some(&change.new)]);
 
-            let figures = [counted.map(|row| row.map(failures)), measured.map(|row| mean_outage(row?))];
+            let mut failed = counted.map(|row| row.map(failures));
+            if self.cured.contains(id) {
+                // A sound layout has no row for its critical site.
+                failed[1].get_or_insert_with(|| "can't occur".into());
+            }
+
+            let figures = [failed, measured.map(|row| mean_outage(row?))];
             let cells = figures.into_iter().flatten().map(|cell| cell.unwrap_or_else(|| "-".into()));
             let style = if self.remaining.contains(id) { BAD } else { GOOD };
             grid.push_styled([id.to_string()].into_iter().chain(cells).collect(), [(2, style)]);

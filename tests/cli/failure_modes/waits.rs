@@ -28,7 +28,7 @@ fn a_long_wait_is_announced_in_a_pipe_and_an_interrupt_ends_its_first_run() {
     let cluster = endless();
     let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
         .args(["fuzz", &cluster.file, "--jobs=1", "--out", &cluster.path("out")])
-        .stdout(Stdio::null())
+        .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
@@ -36,7 +36,9 @@ fn a_long_wait_is_announced_in_a_pipe_and_an_interrupt_ends_its_first_run() {
     let is_announced = lines.any(|line| line.contains("the table may take"));
 
     Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
-    assert_eq!((is_announced, child.wait().unwrap().code()), (true, Some(4)));
+    let output = child.wait_with_output().unwrap();
+    assert_eq!((is_announced, output.status.code()), (true, Some(4)));
+    assert!(Vec::from_iter(stdout(&output).split_whitespace()).join(" ").contains("(needs more time)"));
 }
 
 #[test]
@@ -69,6 +71,8 @@ fn only_gives_the_rows_of_the_whole_table_and_says_what_it_left_out() {
     assert_eq!(part["failure_modes"], json!([named(&whole["failure_modes"], "leader-crash")]));
     assert!(items(&part["not_tested"]).iter().any(|row| row["name"] == "leader-deaf"));
     assert!(cluster.printed(&flags).contains("Not tested: all rows that `--only` leaves out"));
+
+    assert!(cluster.printed(&["--only=no-fault"]).contains("meets its goal without any fault"));
 
     exits(&cluster.fuzz(&["--only=leader-isolated,leader-deaf", "--seeds=0..10"]), 4);
     exits(&cluster.fuzz(&["--only=site-isolated"]), 2);
