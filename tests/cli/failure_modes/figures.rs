@@ -58,6 +58,19 @@ fn a_goal_of_availability_gets_its_budget_and_each_row_its_cost() {
 }
 
 #[test]
+fn a_fault_is_not_charged_with_the_loss_that_misses_the_goal_anyway() {
+    // Two operations in a hundred fail all the time.
+    let rest = r#"network: (clients: (loss: 0.01)), expect: [Availability(at_least: 0.99)]"#;
+    let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", rest).edited("20s", "5m");
+    let table = cluster.table(&["--only=no-fault,link-cut", &cluster.rounds(8)], 3);
+    let [calm, cut] = ["no-fault", "link-cut"].map(|row| named(&table["failure_modes"], row));
+
+    assert_eq!([&calm["missed"][0]["runs"], &calm["missed"][1]["runs"]], [8, 8]);
+    assert_eq!(cut["standing"], "fails_without_fault");
+    assert!(number(&cut["impact"]["cost_ns"]) < 1e9, "{cut}");
+}
+
+#[test]
 fn a_slow_cold_start_is_named_and_hides_no_row() {
     let (table, page) = table("cold", "0..11");
     assert!(page.contains("its cold start misses the goal"));

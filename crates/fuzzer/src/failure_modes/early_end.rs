@@ -128,9 +128,11 @@ impl Drawn {
             _ => !matches!(one.verdict, Judgement::Held | Judgement::Failed),
         };
 
-        // A run that has had all its time to recover need not wait for further ways to fail.
+        // A cluster that has not recovered in all its time need not wait for further ways to fail. Any other
+        // does, since a known weakness excuses only its own demand.
         let mut results = zip(&self.demands, &expected);
-        let is_lost = is_overdue && results.clone().any(|result| has_failed(result.1) && !is_open(result));
+        let mut missed = results.clone().filter(|result| has_failed(result.1) && !is_open(*result));
+        let is_lost = is_overdue && missed.any(|(demand, _)| demand.is_of_recovery() || !is_normal);
         (is_lost || is_normal && !results.any(is_open)).then_some(expected)
     }
 

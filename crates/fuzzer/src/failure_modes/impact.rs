@@ -30,6 +30,9 @@ pub(super) struct Impact {
     /// The time after the warm-up, and the service that the clients of the goal lost in it.
     pub(super) observed_ns: u64,
     pub(super) lost_ns: u64,
+    /// Their availability after the warm-up, even where the other figures show a cold start. None in results
+    /// of version 0.1.12.
+    pub(super) warm_served_ppb: Option<u64>,
     /// The time of the faults; none in results of version 0.1.12.
     pub(super) fault_ns: Option<u64>,
     pub(super) margin: Margin,
@@ -127,6 +130,7 @@ impl Finished<'_> {
             is_lasting: self.drawn.leaves_damage(),
             observed_ns: self.end().since(start).nanos(),
             lost_ns,
+            warm_served_ppb: Some(self.of_goal(self.drawn.schedule.start).served_ppb),
             fault_ns: Some(during.length().nanos()),
             margin,
             used_ppb,

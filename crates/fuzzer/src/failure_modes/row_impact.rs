@@ -105,8 +105,13 @@ impl Normal {
             })
         };
         let impacts: Vec<&Impact> = calm().filter_map(|run| run.impact.as_ref()).collect();
-        let served: Vec<u64> =
-            calm().filter(|run| !run.failed()).map(|run| run.of_all_clients.served_ppb).collect();
+
+        // In older results, the figure of a failed run may include its cold start.
+        let served_of = |run: &Observation| {
+            let warm = run.impact.as_ref().and_then(|impact| impact.warm_served_ppb);
+            warm.or((!run.failed()).then_some(run.of_all_clients.served_ppb))
+        };
+        let served: Vec<u64> = calm().filter_map(served_of).collect();
         Self {
             lowest_served_ppb: impacts.iter().map(|run| run.at_last.served_ppb).fold(WHOLE, u64::min),
             longest_mean_wait_ns: impacts.iter().map(|run| run.at_last.mean_wait_ns).fold(0, u64::max),
