@@ -55,7 +55,7 @@ impl Answer<'_> {
     pub(super) fn allowance(&self) -> Option<String> {
         let budget = self.error_budget?;
         Some(format!(
-            "The goal of {} allows {} of outage in a run of {}, and {} in 30 days. \"in 30d\" is how many such failures fit into that, or how much time with the fault.",
+            "The goal of {} allows {} of outage in {}, and {} in 30 days. \"in 30d\" is how many such failures fit into that, or how much time with the fault.",
             exact_percent(budget.availability),
             time(budget.per_run_ns),
             time(budget.judged_ns),
@@ -90,11 +90,14 @@ impl Answer<'_> {
 
     /// What to write instead, if the goal allows less in a whole run than any failover took.
     pub(super) fn goal_without_failover(&self) -> Option<String> {
-        let budget = self.error_budget?;
+        // If an election fits into the budget, the outage may be the clients' own wait, which has a cure.
+        let election = self.subject.schedule.shortest_timeout.nanos();
+        let budget = self.error_budget.filter(|budget| budget.per_run_ns < election)?;
         let crash = self
             .row(RowId::LEADER_CRASH)
             .filter(|row| row.fails_the_table() && row.impact.course == Course::ByItself)?;
-        let quickest = *crash.of_all_clients.outages_ns.iter().min().filter(|it| **it > budget.per_run_ns)?;
+        let quickest =
+            *crash.of_all_clients.outages_ns.iter().min().filter(|outage| **outage > budget.per_run_ns)?;
 
         // Other seeds have longer outages than the worst of these.
         let passing =

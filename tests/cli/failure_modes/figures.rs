@@ -49,12 +49,72 @@ fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
 #[test]
 fn a_goal_of_availability_gets_its_budget_and_each_row_its_cost() {
     let (table, page) = table("slo", "0..11");
-    assert!(page.contains("allows 30.0ms of outage in a run of 30.0s, and 43.2 minutes in 30 days"));
+    assert!(page.contains("allows 30.0ms of outage in 30.0s, and 43.2 minutes in 30 days"));
 
     let crash = impact(&table, "leader-crash");
     let cost = number(&crash["cost_ns"]);
     assert!((cost / number(&crash["worst_outage_ns"]) - 1.0).abs() < 0.01, "{crash}");
     assert_eq!(number(&crash["allowed_in_30_days"]), (2_592e9 / cost).floor());
+}
+
+/// Three voters with 20 s to show a share, and with election timeouts from this many seconds on.
+fn cluster_with_timers(seconds: u64, client_timeout: &str, goal: &str) -> Cluster {
+    Cluster::of(&format!(
+        r#"cluster: (voters: 3, raft: (heartbeat: "100ms", election_timeout: ("{seconds}s", "{}s"))),
+        clients: (count: 2, arrival: OpenLoop(rate: 10), timeout: "{client_timeout}"), expect: [{goal}]"#,
+        2 * seconds
+    ))
+}
+
+#[test]
+fn no_timer_raises_the_loss_that_an_availability_allows() {
+    for (seconds, client_timeout) in [(1, "1s"), (1, "12s"), (5, "1s"), (30, "40s")] {
+        let subject = cluster_with_timers(seconds, client_timeout, "Availability(at_least: 0.8)").subject();
+        assert_eq!(subject.goal.error_budget(subject.schedule).unwrap().per_run_ns, 4_000_000_000);
+    }
+}
+
+#[test]
+fn slow_timers_miss_a_share_although_their_runs_are_longer() {
+    // A failover takes 5 s and more, which is a quarter of the scenario and a twentieth of a drawn run.
+    for goal in ["Availability(at_least: 0.8)", r#"Latency(percentile: 80, at_most: "200ms")"#] {
+        let [quick, slow] = [1, 5].map(|seconds| cluster_with_timers(seconds, "1s", goal));
+        assert_eq!(
+            [quick.row("leader-crash", 1).failed, slow.row("leader-crash", 1).failed],
+            [0, 1],
+            "{goal}"
+        );
+        assert_eq!([quick.row("no-fault", 4).failed, slow.row("no-fault", 4).failed], [0, 4], "{goal}");
+        assert_eq!(slow.row("follower-crash", 8).failed, 0, "{goal}");
+    }
+}
+
+#[test]
+fn a_loss_at_the_end_of_a_long_fault_counts_against_the_scenarios_own_length() {
+    // Without pre-vote, a follower that returns deposes the leader.
+    let cluster = cluster_with_timers(5, "1s", "Availability(at_least: 0.8)");
+    assert!(cluster.row("follower-isolated", 8).failed > 0);
+    assert_eq!(cluster.edited("raft: (", "raft: (pre_vote: true, ").row("follower-isolated", 8).failed, 0);
+}
+
+#[test]
+fn a_share_of_a_fault_is_judged_over_the_scenarios_own_fault_with_any_timers() {
+    // Clients lose 3 s by their timeout, or more by a failover.
+    for (length, fails) in [("10s", true), ("40s", false)] {
+        for timers in [r#""150ms", "300ms""#, r#""1s", "2s""#, r#""3s", "6s""#] {
+            let cluster = Cluster::of(&format!(
+                r#"cluster: (voters: 3, raft: (election_timeout: ({timers}))),
+                clients: (count: 4, arrival: ClosedLoop(think: "100ms"), timeout: "3s", start: "10s"),
+                faults: [(id: "crash", at: "15s", for: "{length}", do: Crash(Leader))],
+                expect: [Availability(at_least: 0.75, during: Fault("crash"))]"#
+            ));
+            assert_eq!(
+                cluster.edited("20s", "60s").row("leader-crash", 1).failed == 1,
+                fails,
+                "{length}, {timers}"
+            );
+        }
+    }
 }
 
 #[test]
@@ -117,6 +177,16 @@ fn a_goal_that_no_failover_meets_is_named_with_one_that_failovers_do_meet() {
 
     let advised = cluster.edited("Availability(at_least: 0.999)", advice.split('`').nth(1).unwrap());
     assert_eq!(advised.row("leader-crash", 20).failed, 0);
+}
+
+#[test]
+fn the_goal_is_not_blamed_for_clients_that_wait_too_long() {
+    let cluster = Cluster::of(
+        r#"cluster: (voters: 3), clients: (count: 4, arrival: ClosedLoop(think: "100ms"), timeout: "5s"),
+        expect: [Availability(at_least: 0.9)]"#,
+    );
+    let text = cluster.printed(&["--only=leader-crash"]);
+    assert!(text.contains("Weakness leader-crash") && !text.contains("No failover meets"), "{text}");
 }
 
 #[test]

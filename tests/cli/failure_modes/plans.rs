@@ -182,10 +182,8 @@ fn patient_clients_get_no_longer_run_to_meet_an_availability() {
         );
         Subject::new(&squall::scenario::read(&text).unwrap().0, &text, None)
     });
-    let allowed = |schedule| original.goal.error_budget(schedule).unwrap().per_run_ns;
-
-    assert!(allowed(patient.schedule) > allowed(original.schedule));
-    assert_eq!(allowed(original.schedule_for_variant(patient.schedule)), allowed(original.schedule));
+    assert!(patient.plan.duration > original.plan.duration);
+    assert_eq!(original.schedule_for_variant(patient.schedule), original.schedule);
 }
 
 #[test]
@@ -206,6 +204,10 @@ fn a_critical_site_that_is_gone_is_no_trade() {
         between: [(sites: ("a", "b"), latency: "2ms")])"#;
     let text = stdout(&Cluster::new("voters: 3", sites).fuzz_and_plan(&["--only=critical-site"]));
     assert!(text.lines().any(|line| line == "Plan  fixes 1 of 1 failing row"), "{text}");
+    assert!(
+        text.lines().any(|line| line.contains("critical-site") && line.contains("can't occur")),
+        "{text}"
+    );
 }
 
 #[test]

@@ -46,9 +46,9 @@ impl CalmRest<'_> {
         };
 
         let holds = *verdict == Judgement::Held;
-        let is_final = match (*expectation, self.start_of_open_span(*expectation)) {
-            (Availability { at_least, .. } | AvailabilityFor { at_least, .. }, Some(from)) => {
-                return self.of_availability(at_least?.as_f64(), from, expectation.group());
+        let is_final = match (*expectation, self.open_span(*expectation)) {
+            (Availability { at_least, .. } | AvailabilityFor { at_least, .. }, Some(span)) => {
+                return self.of_availability(at_least?.as_f64(), span, expectation.group());
             }
             (Latency { .. }, Some(_)) => {
                 holds && (self.sample().is_some() || self.has_first_leader && !self.loses_messages())
@@ -60,20 +60,22 @@ impl CalmRest<'_> {
         is_final.then_some(*verdict)
     }
 
-    fn start_of_open_span(&self, mut expectation: Expectation) -> Option<Time> {
+    /// The time that an expectation is about, unless that is over.
+    fn open_span(&self, mut expectation: Expectation) -> Option<Window> {
         match *expectation.span_mut()? {
-            Span::Run => Some(Time::ZERO),
-            Span::Between(from, to) if to > self.now => Some(from),
+            Span::Run => Some(Window { from: Time::ZERO, to: self.run.schedule.end }),
+            Span::Between(from, to) if to > self.now => Some(Window { from, to }),
             _ => None,
         }
     }
 
     /// Compares the seconds of service that are lost with those that an availability allows.
-    fn of_availability(&self, demanded: f64, from: Time, group: Option<GroupName>) -> Option<Judgement> {
+    fn of_availability(&self, demanded: f64, span: Window, group: Option<GroupName>) -> Option<Judgement> {
+        let Window { from, to } = span;
         let account = self.judges.metrics().account(self.now);
         let service = self.service(&account, from, group)?;
         let (past, rest) =
-            (service.observed.as_secs_f64(), self.run.schedule.end.since(self.now).as_secs_f64());
+            (service.observed.as_secs_f64(), to.min(self.run.schedule.end).since(self.now).as_secs_f64());
         let allowed = (1.0 - demanded) * (past + rest);
         if seconds_lost(&service, -DEVIATIONS) > allowed {
             return Some(Judgement::Failed);

@@ -3,6 +3,7 @@
 //! - One about the whole run is about the time after the warm-up. Only runs without a fault also judge the
 //!   cold start, which would otherwise hide what each fault does.
 //! - One about a fault, or about the time after `settle`, is about the drawn fault.
+//! - A share also has to hold in the `share_periods`.
 //! - A limit to elections holds only where the leader can stay in office.
 //! - One that was written for the times or the results of the scenario's own faults is left out.
 //!
@@ -10,6 +11,7 @@
 
 use super::draw::{Drawn, Stage};
 use super::schedule::Schedule;
+use super::share_periods::{SharePeriods, during};
 use super::sizes::SLOW_WRITE;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::{Expectation, Mix, Moment, Plan, Span, Start};
@@ -31,7 +33,7 @@ const THIRTY_DAYS: Duration = Duration::from_secs(30 * 24 * 3_600);
 #[derive(Clone, Copy, Debug, Serialize)]
 pub struct ErrorBudget {
     pub availability: f64,
-    /// The part of a run that is judged, and what the goal allows in it.
+    /// The length of the periods that are judged, and what the goal allows in each.
     pub judged_ns: u64,
     pub per_run_ns: u64,
     pub per_30_days_ns: u64,
@@ -50,6 +52,7 @@ pub struct Goal {
     pub(super) has_few_writes: bool,
     /// The time that the scenario measures its shares over; zero if it limits no share.
     pub(super) length_for_shares: Duration,
+    pub(super) share_periods: SharePeriods,
 }
 
 /// What an expectation of a drawn run stands for. Unlike that expectation, it is the same in all runs.
@@ -131,7 +134,8 @@ impl Goal {
             Some(Span::Between(from, to)) => to.since(*from),
             _ => (Time::ZERO + plan.duration).since(plan.extras.clients_start),
         };
-        let length_for_shares = shares.map(length).max().unwrap_or_default();
+        let length_for_shares = shares.clone().map(length).max().unwrap_or_default();
+        let share_periods = SharePeriods::stated(shares, plan);
         Self {
             kept: texts(&expectations),
             left_out: texts(&others),
@@ -141,6 +145,7 @@ impl Goal {
             has_readers: writes.is_some_and(|share| share < 1.0),
             has_few_writes: has_load && writes < Some(FEW_WRITES),
             length_for_shares,
+            share_periods,
         }
     }
 
@@ -172,7 +177,7 @@ impl Goal {
         });
         let availability = demanded.map(Rate::as_f64).reduce(f64::max)?;
         let allowed = |time: Duration| (time.nanos() as f64 * (1.0 - availability)).round() as u64;
-        let judged = schedule.end.since(schedule.start);
+        let judged = schedule.end.since(schedule.start).min(schedule.share_periods.of_run);
         Some(ErrorBudget {
             availability,
             judged_ns: judged.nanos(),
@@ -203,8 +208,19 @@ impl Goal {
     pub(super) fn of_run(&self, run: &Drawn) -> Vec<(Demand, Expectation)> {
         let Schedule { healed, recovered, .. } = run.schedule;
         let own = || self.kept.iter().cloned().zip(self.expectations.iter().copied());
-        let mut all: Vec<_> =
-            own().filter_map(|(text, one)| Some((Demand::Goal(text), adapted(one, run)?))).collect();
+        let mut all = Vec::new();
+        for (text, stated) in own() {
+            let Some(whole) = adapted(stated, run) else { continue };
+
+            // A part of the time may have none of the scripted requests.
+            let has_parts = limits_share(whole) && self.has_load && !run.is_overload();
+            let parts = if has_parts {
+                run.in_parts(whole, run.schedule.share_periods.of(stated))
+            } else {
+                Vec::new()
+            };
+            all.extend(parts.into_iter().chain([whole]).map(|one| (Demand::Goal(text.clone()), one)));
+        }
 
         // However little the goal asks, a cluster without a quorum misses this.
         if run.test.row().is_about_layout() {
@@ -213,7 +229,7 @@ impl Goal {
         }
         if run.modes.is_empty() {
             let from_start = own().filter(|(_, one)| covers_cold_start(*one));
-            all.extend(from_start.map(|(text, one)| (Demand::ColdStart(text), up_to_end(one, run.schedule))));
+            all.extend(from_start.map(|(text, one)| (Demand::ColdStart(text), of_cold_start(one, run))));
         }
 
         // Clients that are tied to a damaged node can't recover, and no cluster could help them.
@@ -248,6 +264,7 @@ fn share_of_writes(plan: &Plan) -> Option<f64> {
 /// What an expectation of the scenario means after the warm-up of a run; none if it does not apply.
 fn adapted(mut expectation: Expectation, run: &Drawn) -> Option<Expectation> {
     let Schedule { start, healed, recovered, end, .. } = run.schedule;
+    let share_period = run.schedule.share_periods.of(expectation);
     let last_fault =
         if run.needs_snapshot() { Some(0) } else { (run.plan.faults.len() as u32).checked_sub(1) };
     let has_short_faults = run.stage != Stage::Long || run.plan.faults.len() > run.modes.len();
@@ -280,28 +297,30 @@ fn adapted(mut expectation: Expectation, run: &Drawn) -> Option<Expectation> {
         Span::Fault(_) if has_short_faults => Span::Between(start, healed),
         Span::Fault(_) => Span::Fault(last_fault?),
     };
-    Some(if run.slows_all() { without_speed(expectation, run.schedule) } else { expectation })
+    Some(if run.slows_all() { without_speed(expectation, run.schedule, share_period) } else { expectation })
 }
 
-/// An expectation about the whole run, without the time that only samples the recovery.
-fn up_to_end(mut expectation: Expectation, schedule: Schedule) -> Expectation {
-    if let Some(span @ Span::Run) = expectation.span_mut().filter(|_| schedule.end < schedule.end_of_sample())
-    {
-        *span = Span::Between(Time::ZERO, schedule.end);
-    }
-    expectation
+/// An expectation about the whole run, without the time that only samples the recovery. A share covers one
+/// period from the start of the clients.
+fn of_cold_start(expectation: Expectation, Drawn { schedule, plan, .. }: &Drawn) -> Expectation {
+    let end = match limits_share(expectation) {
+        true => schedule.end.min(plan.extras.clients_start + schedule.share_periods.of_run),
+        false if schedule.end < schedule.end_of_sample() => schedule.end,
+        false => return expectation,
+    };
+    during(Span::Between(Time::ZERO, end), expectation)
 }
 
 /// What is left of an expectation if every operation is slow. Each wait then counts as a short outage, so no
 /// Raft keeps its availability. But it need not have one long outage that takes all the time which that
 /// allows.
-fn without_speed(expectation: Expectation, schedule: Schedule) -> Expectation {
+fn without_speed(expectation: Expectation, schedule: Schedule, share_period: Duration) -> Expectation {
     let (clients, limit, during) = match expectation {
         Expectation::Downtime { clients, at_most: Some(limit), during, .. } => (clients, limit, during),
         Expectation::Availability { at_least: Some(share), during, .. }
         | Expectation::AvailabilityFor { at_least: Some(share), during, .. } => {
             let length = if let Span::Between(from, to) = during { to.since(from) } else { schedule.long() };
-            let millis = length.as_secs_f64() * 1e3 * (1.0 - share.as_f64());
+            let millis = length.min(share_period).as_secs_f64() * 1e3 * (1.0 - share.as_f64());
             (expectation.group(), Duration::from_millis(millis.round() as u64), during)
         }
         _ => return expectation,

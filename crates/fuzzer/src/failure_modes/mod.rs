@@ -34,6 +34,7 @@ mod row_id;
 mod row_impact;
 mod schedule;
 mod sequential;
+mod share_periods;
 mod sizes;
 mod stale_reads;
 mod standing;

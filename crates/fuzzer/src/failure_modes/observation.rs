@@ -100,7 +100,7 @@ impl RunResult {
         let missed = judged.filter(|(_, expected)| expected.verdict == Judgement::Failed);
         let mut missed: Vec<Demand> = missed.map(|(demand, _)| demand.clone()).collect();
 
-        // A scenario may state an expectation twice.
+        // Several expectations may stand for one demand.
         missed.sort_unstable();
         missed.dedup();
         Self { verdict: report.verdict, reason: report.reason(), missed }

@@ -7,6 +7,7 @@
 use super::capacity::highest_cost;
 use super::catch_up::{CatchUp, highest_loss};
 use super::goal::Goal;
+use super::share_periods::SharePeriods;
 use squall_core::plan::{Arrival, Clients, Plan};
 use squall_core::time::{Duration, Time};
 
@@ -40,7 +41,7 @@ pub struct Schedule {
     /// The longest election timeout of any node.
     pub(super) timeout: Duration,
     /// The shortest one.
-    pub(super) shortest_timeout: Duration,
+    pub shortest_timeout: Duration,
     /// A fault begins at any point of a period of this length.
     pub(super) heartbeat: Duration,
     /// The time that a message takes to handle. The rate of a flood follows from it.
@@ -53,6 +54,7 @@ pub struct Schedule {
     pub(super) end: Time,
     /// A period of this length shows whether the cluster serves.
     pub(super) judged: Duration,
+    pub(super) share_periods: SharePeriods,
     /// In a shorter period, a few lost messages could look like a cluster that has not recovered.
     sample_with_loss: Duration,
     pub(super) catch_up: CatchUp,
@@ -68,8 +70,9 @@ impl Schedule {
 
         // A long fault outlasts every wait that the clients and the goal allow. Otherwise a cluster would
         // pass that only waits for its end.
+        let share_periods = periods_without_timers(goal, clients.sample);
         let long =
-            period(LONG_FAULT).max(limit.max(clients.wait_for_node).saturating_mul(2)).max(clients.sample);
+            period(LONG_FAULT).max(clients.wait_for_node.saturating_mul(2)).max(share_periods.of_fault);
         let recovery = period(RECOVERY).max(limit).saturating_add(clients.longest_absence);
         let recovery = recovery.saturating_add(plan.longest_tcp_backoff(long));
 
@@ -95,6 +98,7 @@ impl Schedule {
             recovered,
             end,
             judged,
+            share_periods,
             sample_with_loss,
             catch_up,
         }
@@ -119,6 +123,7 @@ impl Schedule {
             recovered,
             end: (recovered + judged).max(start + longer(|schedule| schedule.end.since(schedule.start))),
             judged,
+            share_periods: self.share_periods.covering(other.share_periods),
             sample_with_loss: self.sample_with_loss.max(other.sample_with_loss),
             catch_up: self.catch_up.covering(other.catch_up),
         }
@@ -220,6 +225,15 @@ impl Habits {
             ),
         }
     }
+}
+
+/// The periods that a run would have if no timer lengthened them, but only its goal and the time for a
+/// `sample` of operations.
+fn periods_without_timers(goal: &Goal, sample: Duration) -> SharePeriods {
+    let (stated, limit) = (goal.share_periods, goal.longest_limit());
+    let of_fault = LONG_FAULT.0.max(limit.saturating_mul(2)).max(sample).max(stated.of_fault);
+    let after_faults = RECOVERY.0.max(limit).saturating_add(JUDGED.0.max(sample));
+    stated.covering(SharePeriods { of_run: of_fault.saturating_add(after_faults), of_fault, after_faults })
 }
 
 /// Whether messages are lost without any fault.

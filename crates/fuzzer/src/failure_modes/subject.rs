@@ -138,8 +138,8 @@ impl Subject {
 
     /// The schedule on which a variant with this `other` one has to meet this cluster's goal.
     ///
-    /// It is as hard as both, unless that would ease the goal: a longer run spreads a loss over more time, so
-    /// a variant would reach a share merely by clients that wait longer.
+    /// It is as hard as both, unless that would ease the goal: a longer run spreads a loss over more time,
+    /// and its shorter periods may each have only a part of that loss.
     pub fn schedule_for_variant(&self, other: Schedule) -> Schedule {
         let covering = self.schedule.covering(other);
         let [own, both] = [self.schedule, covering].map(|schedule| schedule.end.since(schedule.start));
