@@ -7,7 +7,9 @@ use super::draw::Drawn;
 use super::schedule::{CALM_SAMPLE, has_background_loss};
 use squall_core::plan::{Expectation, GroupName, Span};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{Account, Expected, Judgement, Judges, NOTICEABLE_WAIT, ServiceFigures, Window};
+use squall_judges::report::{
+    Account, Expected, Judgement, Judges, NOTICEABLE_WAIT, PATIENCE, ServiceFigures, Window,
+};
 use std::iter::zip;
 
 /// Luck changes a count by at most this many times its square root.
@@ -32,15 +34,19 @@ impl CalmRest<'_> {
     /// The final result of each expectation; vacuous for a part of the goal that is still open.
     pub(super) fn expected(&self) -> Vec<Expected> {
         let mut all = self.judges.expected(self.now, &self.judges.verdicts());
-        for (demand, one) in zip(&self.run.demands, &mut all) {
+        for (place, (demand, one)) in zip(&self.run.demands, &mut all).enumerate() {
             if !demand.is_of_recovery() && matches!(one.verdict, Judgement::Held | Judgement::Failed) {
-                one.verdict = self.final_verdict(one).unwrap_or(Judgement::Vacuous);
+                one.verdict = self.final_verdict(place, one).unwrap_or(Judgement::Vacuous);
             }
         }
         all
     }
 
-    fn final_verdict(&self, Expected { expectation, verdict, .. }: &Expected) -> Option<Judgement> {
+    fn final_verdict(
+        &self,
+        place: usize,
+        Expected { expectation, verdict, .. }: &Expected,
+    ) -> Option<Judgement> {
         use Expectation::{
             Availability, AvailabilityFor, Downtime, Latency, LeaderChanges, LeaderWithin, TermAtMost,
         };
@@ -53,11 +59,21 @@ impl CalmRest<'_> {
             (Latency { .. }, Some(_)) => {
                 holds && (self.sample().is_some() || self.has_first_leader && !self.loses_messages())
             }
-            (Availability { .. } | AvailabilityFor { .. } | Latency { .. }, None) => true,
-            (Downtime { .. } | LeaderChanges { .. } | LeaderWithin { .. } | TermAtMost(_), _) => true,
+            (Availability { .. } | AvailabilityFor { .. }, None) | (Downtime { .. }, _) => {
+                self.sample().is_some() || self.is_independent_of_medians(place, *verdict)
+            }
+            (Latency { .. }, None) | (LeaderChanges { .. } | LeaderWithin { .. } | TermAtMost(_), _) => true,
             _ => holds || expectation.holds().is_some(),
         };
         is_final.then_some(*verdict)
+    }
+
+    /// Whether the expectation at this `place` keeps its verdict whatever the clients get used to. The rest
+    /// of the run shifts their median latencies, which decide whether a past operation was late.
+    fn is_independent_of_medians(&self, place: usize, verdict: Judgement) -> bool {
+        let least_favourable = if verdict == Judgement::Held { NOTICEABLE_WAIT } else { PATIENCE };
+        let account = self.judges.metrics().account(self.now).late_after(least_favourable);
+        self.judges.expected_by(&account, &[])[place].verdict == verdict
     }
 
     /// The time that an expectation is about, unless that is over.

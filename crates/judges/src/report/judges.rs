@@ -5,6 +5,7 @@ use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, S
 use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::metrics::Metrics;
+use crate::measure::service::Account;
 use squall_core::check::mistake::{ModelState, Wrong};
 use squall_core::check::{Check, Checkers, Property};
 use squall_core::collections::SortedSet;
@@ -182,7 +183,13 @@ impl Judges {
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
     #[doc(hidden)]
     pub fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
-        let judged = |it: &Expectations| it.judged(end, self.view(), &self.metrics, checks);
+        self.expected_by(&self.metrics.account(end), checks)
+    }
+
+    /// The same by this account of the run's service.
+    #[doc(hidden)]
+    pub fn expected_by(&self, account: &Account<'_>, checks: &[Check]) -> Vec<Expected> {
+        let judged = |all: &Expectations| all.judged(account, self.view(), &self.metrics, checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
     }
 

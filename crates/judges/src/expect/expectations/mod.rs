@@ -254,11 +254,11 @@ impl Expectations {
         })
     }
 
-    /// The result of each expectation in a run that ended at `end`, given its measurements and the
+    /// The result of each expectation in a run that ended with this `account`, given its measurements and the
     /// checkers' verdicts.
     pub(crate) fn judged(
         &self,
-        end: Time,
+        account: &Account<'_>,
         view: &View,
         metrics: &Metrics,
         checks: &[Check],
@@ -266,7 +266,7 @@ impl Expectations {
         let mut settled = self.clone();
         settled.settle();
         let (election_timeout, moments) = (self.election_timeout, &settled.moments);
-        let (account, reigns) = (&metrics.account(end), &metrics.settled().reigns);
+        let (end, reigns) = (account.end(), &metrics.settled().reigns);
         let judged = |(expectation, text, subject, watch): &(Expectation, String, Subject, Watch)| {
             let run = Run { end, view, election_timeout, moments, account, reigns, checks, subject };
             let (verdict, why) = match self.judge(*expectation, watch, &run) {

@@ -82,6 +82,10 @@ impl<'a> Account<'a> {
         Self { log, end, medians: OnceCell::new(), patience: OnceCell::new(), late_after: None }
     }
 
+    pub(crate) const fn end(&self) -> Time {
+        self.end
+    }
+
     /// The length of a period, without the time in which the scenario keeps clients from asking.
     pub(crate) fn time_to_ask(&self, period: Window) -> Duration {
         let quiet = self.log.quiet.and_then(|quiet| quiet.within(period)).map(|quiet| quiet.length());
