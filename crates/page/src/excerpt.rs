@@ -90,9 +90,12 @@ impl Pending {
         false
     }
 
-    fn drain(&mut self) -> impl Iterator<Item = (RecordId, Record)> {
+    fn drain(&mut self) -> impl Iterator<Item = (RecordId, Box<Record>)> {
         let unflushed = self.unflushed.drain(..).map(|(_, record)| record);
-        std::mem::take(&mut self.latest).into_values().chain(unflushed).map(|record| (record.id, record))
+        std::mem::take(&mut self.latest)
+            .into_values()
+            .chain(unflushed)
+            .map(|record| (record.id, Box::new(record)))
     }
 }
 
@@ -131,7 +134,8 @@ pub(super) struct Excerpt {
     periods: Vec<(u64, u64)>,
     /// The records that lead to broken rules.
     wanted: SortedSet<RecordId>,
-    kept: BTreeMap<RecordId, Record>,
+    /// Boxed, since a tree that grows at its end leaves half of its places empty.
+    kept: BTreeMap<RecordId, Box<Record>>,
     pending: SortedMap<Address, Pending>,
     /// By the next period and the part of the run.
     tallies: SortedMap<(usize, u64), Tally>,
@@ -201,7 +205,7 @@ impl Excerpt {
         for record in self.kept.into_values() {
             let id = extent.number(record.id).expect("it was kept");
             let cause = record.cause.and_then(|cause| extent.number(cause));
-            self.recorder.observe(&Record { id, cause, ..record });
+            self.recorder.observe(&Record { id, cause, ..*record });
         }
         self.recorder.gauges = self.gauges;
         self.recorder.facts = self.facts;
@@ -285,7 +289,7 @@ impl Observer for Excerpt {
         } else if !self.outline(record, next) {
             return;
         }
-        self.kept.insert(record.id, *record);
+        self.kept.insert(record.id, Box::new(*record));
         if self.is_done() {
             self.end = time;
         }

@@ -236,6 +236,8 @@ impl Sheet {
         let (end, proofs) = (report.simulated.nanos(), &proofs(plan, report));
         let (recorder, extent) = if recorder.has_overflowed() {
             let mut excerpt = Excerpt::new(&recorder, report, proofs);
+            drop(recorder);
+
             let until = Some(Time::ZERO + plan.duration.min(report.simulated + Duration::from_nanos(1)));
             // Where the world panics, the records up to there are what counts.
             let _ = runner::watch(plan, plan.seed, &mut excerpt, &Options { until, ..Options::default() });
