@@ -170,6 +170,14 @@ impl Saved {
         }
     }
 
+    /// Whether the runs of another table had to meet shares in the same way. Version 0.1.12 asked less.
+    pub(super) fn judges_shares_like(&self, other: &Self) -> bool {
+        let has_periods = |table: &Self| {
+            table.has_fixed_sizes() && table.subject.as_ref().is_some_and(Subject::has_share_periods)
+        };
+        has_periods(self) == has_periods(other)
+    }
+
     /// Whether another table has the same faults, as far as both tell.
     pub(super) fn has_faults_of(&self, other: &Self) -> bool {
         self.long_fault_ns == other.long_fault_ns

@@ -337,6 +337,28 @@ fn a_baseline_passes_its_own_cluster_and_its_plan_and_fails_a_slower_cluster() {
 }
 
 #[test]
+fn a_stricter_share_is_no_regression_of_an_unchanged_cluster() {
+    let release = releases().into_iter().find(|release| release.commit == "8bf8d842").expect("released");
+    let old = release.read("share-baseline.json");
+    let new = stdout(&release.squall("fuzz share.ron --trials 0 --out gate --json"));
+    let failed_crashes = |table: &str| {
+        let rows = parsed(table)["failure_modes"].take();
+        let crash = rows.as_array().expect("rows").iter().find(|row| row["name"] == "leader-crash");
+        crash.expect("a row")["failed"].as_u64().expect("a number")
+    };
+    assert!(failed_crashes(&old) == 0 && failed_crashes(&new) > 10);
+
+    // Only the first of these can run again.
+    for implementation in ["Squall", "mine"] {
+        for (file, mut table) in [("old.json", parsed(&old)), ("new.json", parsed(&new))] {
+            table["implementation"] = implementation.into();
+            release.write(file, &table.to_string());
+        }
+        exits(&release.squall("diff old.json new.json"), 0);
+    }
+}
+
+#[test]
 fn merged_results_name_the_version_that_made_them() {
     for release in earlier() {
         let (output, version) = (release.squall("merge passed --out merged --json"), release.version());

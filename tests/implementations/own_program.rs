@@ -63,6 +63,7 @@ fn main() -> ExitCode {
         printed_commands_lead_from_a_failure_to_its_fix();
         printed_commands_keep_squalls_raft();
         compares_with_squall();
+        a_released_baseline_fails_only_a_slower_cluster();
         the_workflow_tests_this_program_and_keeps_pages();
         a_hunt_names_what_it_has_not_tested();
         a_stuck_follower_is_explained();
@@ -178,6 +179,38 @@ fn compares_with_squall() {
     let (code, compared) = program(&["compare", SCENARIO, "--seeds", "0..3"]);
     let has_both = compared.contains("primary-with-backups") && compared.contains("Squall");
     assert!(code == Some(0) && has_both, "{code:?}: {compared}");
+}
+
+/// The release judged its `Availability` more mildly. This software is as good as the one that it ran.
+fn a_released_baseline_fails_only_a_slower_cluster() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = |name: &str| folder.path().join(name).display().to_string();
+    let copy_edited = |name: &str, old: &str, new: &str| {
+        let text = std::fs::read_to_string(format!("tests/released/8bf8d842/{name}")).expect(name);
+        std::fs::write(path(name), text.replace(old, new)).expect("written");
+        path(name)
+    };
+
+    let baseline = copy_edited(
+        "share-baseline.json",
+        r#""implementation": "Squall""#,
+        r#""implementation": "negligent""#,
+    );
+    for (timeouts, expected) in [(r#""3s", "6s""#, 0), (r#""9s", "18s""#, 3)] {
+        let scenario = copy_edited("share.ron", r#""3s", "6s""#, timeouts);
+        let arguments = [
+            "fuzz",
+            &scenario,
+            "--only=leader-crash",
+            "--trials=0",
+            "--baseline",
+            &baseline,
+            "--out",
+            &path("out"),
+        ];
+        let (code, text) = program_with(&arguments, Some((NEGLIGENT, "Never")));
+        assert_eq!(code, Some(expected), "{text}");
+    }
 }
 
 /// Runs the steps of the workflow for users, with this program as theirs. Its protocol survives a crash, but

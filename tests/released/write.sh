@@ -112,6 +112,10 @@ if has fuzz --baseline; then
     squall fuzz cluster.ron --trials 0 --out gate --json >baseline.json
     rm -r gate
     sed 's/pre_vote: true/&, election_timeout: ("900ms", "1800ms")/' cluster.ron >slower-cluster.ron
+
+    sed 's/900ms/3s/; s/1800ms/6s/; s/Downtime(.*)]/Availability(at_least: 0.8)]/' slower-cluster.ron >share.ron
+    squall fuzz share.ron --trials 0 --out gate --json >share-baseline.json
+    rm -r gate
 fi
 # Squall reads none of these again.
 find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete

@@ -75,6 +75,12 @@ impl Baseline {
         if table.repeatable().is_none() && mostly_have_few_runs(&table.rows) {
             return Err("it has too few runs".into());
         }
+
+        // Saved runs can be compared only with runs that are judged in the same way.
+        if table.repeatable().is_none() && !table.has_fixed_sizes() {
+            table.subject = table.subject.map(Subject::as_released);
+        }
+
         table.rows.retain(|row| subject.is_asked(row.id));
         Ok(Self { file, command, table })
     }

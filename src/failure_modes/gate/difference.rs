@@ -83,7 +83,7 @@ impl Difference {
             lost_guarantees: guarantees::lost(old, new),
             missing,
             resolved,
-            goal_changed: !old.has_goal_of(new),
+            goal_changed: !terms.have_same_goal(),
             changes: new.rows.iter().map(|row| terms.change(row)).collect(),
             is_complete: true,
             has_same_faults: old.has_faults_of(new),

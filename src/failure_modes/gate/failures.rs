@@ -24,7 +24,7 @@ impl Terms<'_> {
     pub(super) fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
         let may_be_old = self.old.is_older() && !self.new.is_older() || !self.draw_alike(new.id);
-        let is_by_goal = !new.failures.missed.iter().any(|missed| self.old.demands(&missed.demand, self.new));
+        let is_by_goal = !new.failures.missed.iter().any(|missed| self.both_demand(&missed.demand));
         let is_excused = new.verdict() == RunVerdict::Expectation && (may_be_old || is_by_goal);
         let words = match new.verdict() {
             RunVerdict::Expectation => format!("a new row that fails {}", failures(new)),
@@ -39,7 +39,7 @@ impl Terms<'_> {
             return vec![Shift { is_worse: true, is_clear: true, words: new.failure() }];
         }
 
-        let has_same_goal = self.old.has_goal_of(self.new);
+        let has_same_goal = self.have_same_goal();
         let of_all = of_count("fails", (old, old.failed), (new, new.failed)).filter(|_| has_same_goal);
         let mut shifts = Vec::from_iter(of_all);
         if shifts.iter().any(|shift| shift.is_worse && shift.is_clear) {
@@ -47,7 +47,7 @@ impl Terms<'_> {
         }
 
         // A row that always misses one demand can't fail more often, but it can begin to miss another.
-        for missed in new.failures.missed.iter().filter(|missed| self.old.demands(&missed.demand, self.new)) {
+        for missed in new.failures.missed.iter().filter(|missed| self.both_demand(&missed.demand)) {
             let before = runs_missing(old, &missed.demand);
             let is_clear_overall = missed.runs > before && self.rises_in_all_rows(&missed.demand);
             if is_clear_overall || !has_same_goal || (before, missed.runs) != (old.failed, new.failed) {
@@ -59,6 +59,16 @@ impl Terms<'_> {
             }
         }
         shifts
+    }
+
+    pub(super) fn have_same_goal(&self) -> bool {
+        self.old.has_goal_of(self.new) && self.old.judges_shares_like(self.new)
+    }
+
+    /// Whether a demand of the new table means the same in the old one.
+    fn both_demand(&self, demand: &Demand) -> bool {
+        self.old.demands(demand, self.new)
+            && (self.old.judges_shares_like(self.new) || !demand.may_be_of_share())
     }
 
     /// Whether a rare failure has clearly become twice as frequent. No single row may have enough runs for

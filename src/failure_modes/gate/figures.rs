@@ -18,6 +18,14 @@ const WHOLE: f64 = 1e9;
 impl Terms<'_> {
     pub(super) fn of_figures(&self, old: &Row, new: &Row) -> Vec<Shift> {
         let is_measured = !old.measurements.is_empty() && !new.measurements.is_empty();
+
+        // Without measurements, the figures of a run include its cold start if that missed the goal.
+        let has_cold_start =
+            |row: &Row| row.failures.missed.iter().any(|missed| missed.demand.is_of_cold_start());
+        if !is_measured && has_cold_start(old) != has_cold_start(new) {
+            return Vec::new();
+        }
+
         let [before, after] = [old, new].map(|row| match is_measured {
             true => row.measurements.clone(),
             false => released_figures(row, old.impact.is_estimated || new.impact.is_estimated),

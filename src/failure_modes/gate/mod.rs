@@ -59,7 +59,8 @@ impl Gate<'_> {
             row.is_weak() && old.row(row.id).is_none() && !old_subject.tests_of(row.id).is_empty()
         };
         let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
-        if has_rows && (old_subject.runs_like(new_subject) || is_fair && is_decided) {
+        let is_unchanged = old_subject.runs_like(new_subject) && old.judges_shares_like(new);
+        if has_rows && (is_unchanged || is_fair && is_decided) {
             return difference;
         }
 

@@ -88,6 +88,17 @@ impl Demand {
         matches!(self, Self::Goal(text) if text.starts_with(kind))
     }
 
+    /// Whether it may limit a share, as an `Availability` does.
+    pub fn may_be_of_share(&self) -> bool {
+        match self {
+            Self::Goal(text) | Self::ColdStart(text) => {
+                text.starts_with("Availability") || text.starts_with("Latency")
+            }
+            Self::Unnamed | Self::UnnamedColdStart => true,
+            Self::Quorum | Self::Recovery | Self::CatchUp => false,
+        }
+    }
+
     /// Whether it is the `other` one, or may stand for it.
     pub fn includes(&self, other: &Self) -> bool {
         match self {

@@ -104,6 +104,13 @@ impl Schedule {
         }
     }
 
+    /// The schedule of version 0.1.12, which judged a share only over the whole of its time.
+    pub(super) fn without_share_periods(plan: &Plan, recover_within: Option<Duration>) -> Self {
+        let mut goal = Goal::new(plan);
+        goal.share_periods = SharePeriods::default();
+        Self { share_periods: SharePeriods::ENDLESS, ..Self::new(plan, &goal, recover_within) }
+    }
+
     /// A schedule that is as hard as both, so that two clusters can meet the same faults. On their own
     /// schedules, shorter timers would seem to gain only because they get shorter faults.
     #[must_use]

@@ -22,6 +22,12 @@ pub(super) struct SharePeriods {
 }
 
 impl SharePeriods {
+    /// No time is longer, so none is judged in parts.
+    pub(super) const ENDLESS: Self = {
+        let endless = Duration::from_nanos(u64::MAX);
+        Self { of_run: endless, of_fault: endless, after_faults: endless }
+    };
+
     /// The lengths that these `shares` have in their own scenario.
     pub(super) fn stated(shares: impl Iterator<Item = Expectation>, plan: &Plan) -> Self {
         let end = Time::ZERO + plan.duration;

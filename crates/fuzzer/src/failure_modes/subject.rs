@@ -9,6 +9,7 @@ use super::modes::{CRITICAL_NODE, CRITICAL_SITE, MODES};
 use super::row::Row;
 use super::row_id::RowId;
 use super::schedule::Schedule;
+use super::share_periods::SharePeriods;
 use super::stale_reads::may_be_stale;
 use serde::{Deserialize, Serialize};
 use squall_core::ids::NodeSet;
@@ -134,6 +135,20 @@ impl Subject {
     pub fn with_faults_covering(&self, other: &Self) -> Self {
         let assumed_cost = self.assumed_cost.map(|own| own.min(other.assumed_cost.unwrap_or(own)));
         Self { schedule: self.schedule.covering(other.schedule), assumed_cost, ..self.clone() }
+    }
+
+    /// Whether its goal limits a share, which also has to hold in parts of a run.
+    pub fn has_share_periods(&self) -> bool {
+        self.goal.length_for_shares > Duration::ZERO && self.schedule.share_periods != SharePeriods::ENDLESS
+    }
+
+    /// This cluster with the schedule that version 0.1.12 gave it.
+    #[must_use]
+    pub fn as_released(self) -> Self {
+        if !self.has_share_periods() {
+            return self;
+        }
+        Self { schedule: Schedule::without_share_periods(&self.scenario, self.recover_within), ..self }
     }
 
     /// The schedule on which a variant with this `other` one has to meet this cluster's goal.
