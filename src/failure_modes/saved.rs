@@ -172,10 +172,12 @@ impl Saved {
 
     /// Whether the runs of another table had to meet shares in the same way. Version 0.1.12 asked less.
     pub(super) fn judges_shares_like(&self, other: &Self) -> bool {
+        // A comparison that is stopped early may leave a table without any run that has a fault.
+        let lacks_faults = |table: &Self| table.rows.iter().all(|row| row.id == RowId::NoFault);
         let has_periods = |table: &Self| {
             table.has_fixed_sizes() && table.subject.as_ref().is_some_and(Subject::has_share_periods)
         };
-        has_periods(self) == has_periods(other)
+        lacks_faults(self) || lacks_faults(other) || has_periods(self) == has_periods(other)
     }
 
     /// Whether another table has the same faults, as far as both tell.

@@ -20,6 +20,27 @@ fn the_time_limit_ends_a_run_and_gives_no_pass() {
 }
 
 #[test]
+fn a_table_that_has_no_fault_yet_has_no_other_goal() {
+    let clusters = ["--only=no-fault", "--only=no-fault,follower-crash"].map(|only| {
+        let cluster = Cluster::new(PRE_VOTE, "expect: [Availability(at_least: 0.9)]");
+        cluster.fuzz(&[only, &cluster.rounds(1)]);
+        cluster
+    });
+
+    // Nothing can add runs to the table of other software.
+    let [old, new] = clusters.each_ref().map(|cluster| {
+        let file = cluster.path("out/scenario/table.json");
+        let mut table: serde_json::Value = serde_json::from_str(&fs::read_to_string(&file).unwrap()).unwrap();
+        table["implementation"] = "mine".into();
+        fs::write(&file, table.to_string()).unwrap();
+        file
+    });
+    let output = squall(["diff", &old, &new]);
+    exits(&output, 0);
+    assert!(!stdout(&output).contains("goals differ"), "{output:?}");
+}
+
+#[test]
 #[cfg(unix)]
 fn a_long_wait_is_announced_in_a_pipe_and_an_interrupt_ends_its_first_run() {
     use std::io::{BufRead, BufReader};
