@@ -64,7 +64,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         .with_time_limit(arguments.time.map(Duration::nanos));
     let mut runs = TableRuns::new(&subject, results, &runner, arguments, output)?;
     let pace = runs.run(&seeds)?;
-    let (lacks_time, mut table) = (runs.lacks_time(&seeds), runs.table);
+    let (lacks_time, mut table) = (runs.lacks_time(), runs.table);
     table.follow_up(&subject, &runner);
     let has_seeds_left = arguments.is_shard() && table.total.runs < seeds.count();
 

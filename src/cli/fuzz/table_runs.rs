@@ -32,6 +32,10 @@ pub(super) struct TableRuns<'a> {
     since_last_run: Stopwatch,
     /// The row of each look for a weakness, and whether that found one.
     looks: Vec<(RowId, bool)>,
+    /// The number of runs that give each test one.
+    first_round: usize,
+    /// Whether a run has failed with modes that the user does not accept.
+    needs_plan: bool,
     pub(super) table: Table,
 }
 
@@ -63,6 +67,8 @@ impl<'a> TableRuns<'a> {
             watch,
             since_last_run: watch,
             looks: Vec::new(),
+            first_round: 0,
+            needs_plan: false,
             table,
         })
     }
@@ -76,6 +82,9 @@ impl<'a> TableRuns<'a> {
         let is_adaptive = arguments.has_end() && arguments.chosen.range()?.is_none();
         let planned = (arguments.has_end() && !is_adaptive).then_some(left);
         let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned));
+
+        let first_round = (0..seeds.count().min(subject.seeds_per_round())).map(|number| seeds.nth(number));
+        self.first_round = first_round.filter(|seed| subject.has_use_for(*seed, first)).count();
 
         let mut work = |made: &AtomicU64| {
             if !is_adaptive {
@@ -111,12 +120,13 @@ impl<'a> TableRuns<'a> {
     }
 
     /// Whether `--for` ended it before each test had a run, or a run that was given up took most of the time.
-    pub(super) fn lacks_time(&self, seeds: &Seeds) -> bool {
-        let first_round =
-            (0..seeds.count().min(self.subject.seeds_per_round())).map(|number| seeds.nth(number));
-        let needed = first_round.filter(|seed| self.subject.has_use_for(*seed, seeds.range.start)).count();
+    pub(super) fn lacks_time(&self) -> bool {
         let is_stuck = self.runner.has_given_up() && self.since_last_run.nanos() > self.watch.nanos() / 2;
-        self.arguments.time.is_some() && (self.table.runs.len() < needed || is_stuck)
+        self.arguments.time.is_some() && (!self.has_run_each_test() || is_stuck)
+    }
+
+    const fn has_run_each_test(&self) -> bool {
+        self.table.runs.len() >= self.first_round
     }
 
     /// Adds the runs that `nth` gives for the numbers below `count`, and counts all but thin ones as `made`.
@@ -140,6 +150,13 @@ impl<'a> TableRuns<'a> {
                 if let Some(results) = &mut self.results {
                     self.written = results.write(&(sample.line_with(&observation) + "\n"));
                 }
+                let is_accepted = observation
+                    .modes
+                    .iter()
+                    .chain([&observation.row])
+                    .any(|mode| self.arguments.gate.accept.contains(mode));
+                self.needs_plan |= observation.shows_weakness() && !is_accepted;
+
                 self.table.add(&sample, observation);
                 self.since_last_run = Stopwatch::start();
                 progress.iter().for_each(|progress| self.tell_weakness(progress));
@@ -177,9 +194,10 @@ impl<'a> TableRuns<'a> {
     fn is_over(&self) -> bool {
         let (arguments, failed) = (self.arguments, self.table.total.failed);
 
-        // A baseline and a plan need time of their own.
-        let wants_plan = failed > 0 && arguments.gate.trials != Some(0) && !arguments.is_shard();
-        let leaves_time = !arguments.has_end() && (wants_plan || arguments.gate.has_baseline());
+        // A baseline and a plan need time of their own, but an untested row needs it more.
+        let wants_plan = self.needs_plan && arguments.gate.trials != Some(0) && !arguments.is_shard();
+        let leaves_time =
+            !arguments.has_end() && self.has_run_each_test() && (wants_plan || arguments.gate.has_baseline());
         let left = |time: Duration| {
             if leaves_time { MOST_TIME_AFTER_TABLE.nanos().min(time.nanos() / 2) } else { 0 }
         };

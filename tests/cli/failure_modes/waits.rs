@@ -20,6 +20,14 @@ fn the_time_limit_ends_a_run_and_gives_no_pass() {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "a busy machine only makes it take longer")]
+fn a_table_leaves_no_time_for_the_plan_of_accepted_rows() {
+    let (cluster, start) = (Cluster::new(PRE_VOTE, GOAL), std::time::Instant::now());
+    cluster.fuzz_and_plan(&["--for=2s", "--jobs=1", "--only=leader-deaf", "--accept=leader-deaf"]);
+    assert!(start.elapsed().as_secs() >= 2);
+}
+
+#[test]
 fn a_table_that_has_no_fault_yet_has_no_other_goal() {
     let clusters = ["--only=no-fault", "--only=no-fault,follower-crash"].map(|only| {
         let cluster = Cluster::new(PRE_VOTE, "expect: [Availability(at_least: 0.9)]");
