@@ -2,6 +2,7 @@
 
 use super::Answer;
 use super::text::time;
+use crate::experiment::FEWEST;
 use crate::render::page::listed;
 use squall_core::plan::Expectation;
 use squall_fuzzer::failure_modes::{Course, Row, RowId, StaleReads, Standing};
@@ -130,6 +131,11 @@ impl Answer<'_> {
             "* Assumes that a node handles {} messages a second, so it does not decide the verdict. Set `cluster.host.cost_per_frame` to make it count.",
             count(1_000_000_000 / cost.nanos())
         ))
+    }
+
+    /// Whether most rows have had fewer runs than any row of a default table, as after a short `--for`.
+    pub(super) fn has_few_runs(&self) -> bool {
+        self.rows.iter().filter(|row| row.runs < FEWEST as u64).count() > self.rows.len() / 2
     }
 
     /// How rare a failure the passing rows could have missed.

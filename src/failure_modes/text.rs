@@ -315,7 +315,7 @@ impl Answer<'_> {
         if !self.not_tested.is_empty() {
             page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
         }
-        if detail == Detail::Full || self.verdict == RunVerdict::Pass {
+        if detail == Detail::Full || self.verdict == RunVerdict::Pass || self.has_few_runs() {
             self.confidence().iter().for_each(|confidence| page.paragraph(confidence, FAINT));
         }
     }

@@ -28,6 +28,16 @@ fn a_table_leaves_no_time_for_the_plan_of_accepted_rows() {
 }
 
 #[test]
+fn a_failed_table_with_few_runs_says_how_little_its_passes_prove() {
+    let cluster = Cluster::new(PRE_VOTE, GOAL);
+    for (rounds, is_said) in [(2, true), (12, false)] {
+        let text = cluster.printed(&["--only=leader-deaf,leader-crash", &cluster.rounds(rounds)]);
+        assert!(text.contains("verdict: expectation failed"), "{text}");
+        assert_eq!(text.contains("A row that passes may still fail"), is_said, "{text}");
+    }
+}
+
+#[test]
 fn a_table_that_has_no_fault_yet_has_no_other_goal() {
     let clusters = ["--only=no-fault", "--only=no-fault,follower-crash"].map(|only| {
         let cluster = Cluster::new(PRE_VOTE, "expect: [Availability(at_least: 0.9)]");
