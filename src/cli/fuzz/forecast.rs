@@ -8,8 +8,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
 
-/// A wait of more seconds than this is announced.
-const LONG_WAIT: f64 = 30.0;
+/// A wait that is estimated at more seconds than this is announced. The estimate may fall short, so it takes
+/// less than half a minute to announce the waits of that length in time.
+const LONG_WAIT: f64 = 24.0;
 
 /// The pace of a table is looked at this often.
 const INTERVAL: Duration = Duration::from_secs(3);
@@ -52,6 +53,7 @@ impl Pace {
     pub(super) fn note(self, work: &str, runs: u64, help: &str) -> Option<String> {
         let time = match self.0 * runs as f64 {
             ..=LONG_WAIT => return None,
+            ..45.0 => "half a minute".into(),
             ..90.0 => "a minute".into(),
             seconds @ ..7_200.0 => format!("{:.0} minutes", seconds / 60.0),
             seconds => format!("{:.0} hours", seconds / 3_600.0),
@@ -71,10 +73,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_wait_of_over_half_a_minute_is_announced() {
+    fn only_a_wait_that_may_reach_half_a_minute_is_announced() {
         let note = |runs| Pace(0.1).note("it", runs, "wait");
-        assert_eq!(note(290), None);
-        assert_eq!(note(310).unwrap(), "note: it may take about a minute\nhelp: wait");
+        assert_eq!(note(230), None);
+        assert_eq!(note(290).unwrap(), "note: it may take about half a minute\nhelp: wait");
         assert!(note(3_600).unwrap().contains("6 minutes"));
     }
 }
