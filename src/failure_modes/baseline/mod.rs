@@ -122,9 +122,12 @@ impl Compared {
         match own.filter(|own| own.fails_the_table() && own.verdict() >= compared.verdict()) {
             Some(own) => format!("{} --seed {} --trials 0", self.command, own.seeds[0]),
             // A run that meets its goal is only worse beside the old one.
-            None => {
-                format!("{} --seed {} --baseline {}", self.command, compared.seeds[0], shell_word(&self.file))
-            }
+            None => format!(
+                "{} --seed {} --trials 0 --baseline {}",
+                self.command,
+                compared.seeds[0],
+                shell_word(&self.file)
+            ),
         }
     }
 

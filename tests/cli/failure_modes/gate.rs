@@ -132,6 +132,7 @@ fn a_red_gate_opens_with_the_settings_and_its_replay_needs_no_results() {
     let again = squall(replay.split(' ').chain(["--out", &cluster.path("checkout")]));
     exits(&again, 3);
     assert!(stdout(&again).contains("mean wait"));
+    assert!(!stdout(&again).lines().any(|line| line.starts_with("Plan")), "{again:?}");
 }
 
 #[test]
