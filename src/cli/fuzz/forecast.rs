@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
 
-/// A wait that is estimated at more seconds than this is announced. The estimate may fall short, so it takes
-/// less than half a minute to announce the waits of that length in time.
+/// A wait that is estimated at more seconds than this is announced. It is less than half a minute, because
+/// the estimate may fall short.
 const LONG_WAIT: f64 = 24.0;
 
 /// The pace of a table is looked at this often.

@@ -10,8 +10,9 @@ use crate::files;
 use crate::files::results::{ResultsFile, ResultsReader};
 use crate::stopwatch::Stopwatch;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Excuses, Order, RowId, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Observation, Order, RowId, Subject};
 use squall_fuzzer::runner::{FileError, Progress};
+use squall_judges::report::RunVerdict;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// With `--for`, a table leaves half of the time for the work after it, but no more than this.
@@ -34,7 +35,7 @@ pub(super) struct TableRuns<'a> {
     looks: Vec<(RowId, bool)>,
     /// The number of runs that give each test one.
     first_round: usize,
-    /// Whether a run has failed with modes that the user does not accept.
+    /// Whether a run has failed in a way that the user does not accept.
     needs_plan: bool,
     pub(super) table: Table,
 }
@@ -150,13 +151,7 @@ impl<'a> TableRuns<'a> {
                 if let Some(results) = &mut self.results {
                     self.written = results.write(&(sample.line_with(&observation) + "\n"));
                 }
-                let is_accepted = observation
-                    .modes
-                    .iter()
-                    .chain([&observation.row])
-                    .any(|mode| self.arguments.gate.accept.contains(mode));
-                self.needs_plan |= observation.shows_weakness() && !is_accepted;
-
+                self.needs_plan |= observation.shows_weakness() && !self.accepts(&observation);
                 self.table.add(&sample, observation);
                 self.since_last_run = Stopwatch::start();
                 progress.iter().for_each(|progress| self.tell_weakness(progress));
@@ -164,6 +159,13 @@ impl<'a> TableRuns<'a> {
             progress.iter().for_each(|progress| progress.step());
             files::go_on_unless(self.is_over() || self.written.is_err())
         });
+    }
+
+    /// Whether `--accept` excuses the failure of a run. A pair does not count if one of its modes is weak.
+    fn accepts(&self, run: &Observation) -> bool {
+        let is_accepted = |row| self.arguments.gate.accept.contains(row);
+        run.result.verdict <= RunVerdict::Expectation
+            && (is_accepted(&run.row) || run.modes.iter().any(is_accepted))
     }
 
     /// Names the row of the last run, if that is the first to fail it. Only the gate knows what is news since
