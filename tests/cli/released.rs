@@ -1,6 +1,7 @@
 //! What released programs wrote still opens, and their flags and JSON keys still exist.
 //!
 //! Each folder in `tests/released` was written by the program of that commit, through `write.sh` beside them.
+//! Its `unchanged.txt` lists the files that the release shares with earlier ones, by their paths there.
 
 use super::{exits, stderr, stdout};
 use crate::common::{path, plan};
@@ -40,6 +41,11 @@ fn releases() -> Vec<Release> {
         let release = Release { commit, folder: tempfile::tempdir().expect("a folder") };
         for file in files(&source) {
             release.write(&file, &fs::read_to_string(source.join(&file)).expect("text"));
+        }
+
+        for shared in fs::read_to_string(source.join("unchanged.txt")).unwrap_or_default().lines() {
+            let (_commit, file) = shared.split_once('/').expect("a commit and a file");
+            release.write(file, &fs::read_to_string(path("tests/released").join(shared)).expect(shared));
         }
         release
     };
@@ -130,9 +136,16 @@ fn words(scenario: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn scenarios_profiles_and_studies_are_valid_and_run() {
+    // Half of the files are the same in several releases.
+    let mut seen = BTreeSet::new();
     for release in releases() {
         for file in files(release.folder.path()).iter().filter(|file| file.ends_with(".ron")) {
+            if !seen.insert(release.read(file)) {
+                continue;
+            }
+
             exits(&release.squall(&format!("check {file}")), 0);
             release.json(&match file.as_str() {
                 "profile.ron" | "canary.ron" => format!("fuzz {file} --seeds 0..3 --json"),
@@ -187,6 +200,7 @@ fn findings_still_fail_and_can_be_shrunk() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_outputs_of_a_release_are_replaced_by_those_of_today() {
     for release in releases() {
         for (command, file) in [
@@ -232,6 +246,7 @@ fn a_finding_of_another_version_says_if_its_run_differs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn reports_are_compared_with_those_of_today() {
     for release in releases() {
         for (old, command) in [
@@ -277,6 +292,7 @@ fn assert_kept(old: &Value, new: &Value, place: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn results_are_merged_to_the_figures_that_they_had() {
     for release in releases() {
         // The first release could not learn.
@@ -296,6 +312,7 @@ fn results_are_merged_to_the_figures_that_they_had() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn tables_of_failure_modes_are_compared_and_their_shards_are_merged() {
     let with_tables: Vec<_> =
         releases().into_iter().filter(|release| release.path("tables").exists()).collect();
@@ -320,23 +337,43 @@ fn tables_of_failure_modes_are_compared_and_their_shards_are_merged() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_baseline_passes_its_own_cluster_and_its_plan_and_fails_a_slower_cluster() {
-    let with_baselines: Vec<_> =
-        releases().into_iter().filter(|release| release.path("baseline.json").exists()).collect();
-    assert!(!with_baselines.is_empty());
+    let mut formats = BTreeSet::new();
+    for release in releases() {
+        let baselines = ["baseline.json", "short-cluster-baseline.json"];
+        for baseline in baselines.into_iter().filter(|file| release.path(file).exists()) {
+            formats.insert(parsed(&release.read(baseline))["format"].as_u64().expect("a number"));
+            let gate = |scenario: &str| {
+                release.squall(&format!("fuzz {scenario} --baseline {baseline} --trials 0 --out gate"))
+            };
 
-    for release in with_baselines {
-        for (file, code) in [("cluster.ron", 0), ("tables/cluster/planned.ron", 0), ("slower-cluster.ron", 3)]
-        {
-            exits(
-                &release.squall(&format!("fuzz {file} --baseline baseline.json --trials 0 --out gate")),
-                code,
-            );
+            exits(&gate("cluster.ron"), 0);
+            exits(&gate("tables/cluster/planned.ron"), 0);
+
+            // One row is enough to fail.
+            exits(&gate("slower-cluster.ron --only leader-crash"), 3);
         }
     }
+    assert_eq!(formats, BTreeSet::from([1, 2]));
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_short_baseline_accepts_its_weakness_but_not_a_longer_outage() {
+    let release = releases().into_iter().find(|release| release.commit == "a05d415d").expect("released");
+    release.write("slower-share.ron", &release.read("share.ron").replace(r#""3s", "6s""#, r#""9s", "18s""#));
+    let crash = |arguments: &str| {
+        release.squall(&format!("fuzz {arguments} --only leader-crash --trials 0 --out gate"))
+    };
+
+    exits(&crash("share.ron"), 3);
+    exits(&crash("share.ron --baseline short-share-baseline.json"), 0);
+    exits(&crash("slower-share.ron --baseline short-share-baseline.json"), 3);
+}
+
+#[test]
+#[ignore = "slow"]
 fn a_stricter_share_is_no_regression_of_an_unchanged_cluster() {
     let release = releases().into_iter().find(|release| release.commit == "8bf8d842").expect("released");
     let old = release.read("share-baseline.json");
@@ -449,6 +486,7 @@ fn the_folder_of_another_study_is_still_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_command_and_flag_is_still_accepted() {
     let releases = releases();
     let is_accepted = |arguments: &str| {

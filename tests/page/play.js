@@ -230,7 +230,15 @@ test('the links that releases made open whole, at their lesson and their moment'
   const today = spawnSync(SQUALL, ['--version'], { encoding: 'utf8' }).stdout.trim();
 
   for (const folder of folders) {
-    const read = (file) => JSON.parse(readFileSync(join(folder, file), 'utf8'));
+    // A file that a release shares with an earlier one lies in the folder of that one.
+    const list = join(folder, 'unchanged.txt');
+    const shared = existsSync(list) ? readFileSync(list, 'utf8').split('\n') : [];
+    const pathOf = (file) => {
+      const earlier = shared.find((line) => line.replace(/^\w+\//, '') === file);
+      return earlier ? join(released, earlier) : join(folder, file);
+    };
+
+    const read = (file) => JSON.parse(readFileSync(pathOf(file), 'utf8'));
     const isSameVersion = today === `squall ${read('report.json').version}`;
 
     for (const { link, file, ...then } of read('links.json')) {
@@ -248,7 +256,7 @@ test('the links that releases made open whole, at their lesson and their moment'
         const kept = wordsOf(await save(user));
         const isKept = (word) => kept.splice(0, kept.indexOf(word) + 1).length > 0;
         assert.equal(
-          wordsOf(join(folder, file)).find((word) => !isKept(word)),
+          wordsOf(pathOf(file)).find((word) => !isKept(word)),
           undefined,
           file,
         );

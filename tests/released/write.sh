@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Lets a released program write the files that `tests/cli/released.rs` reads. Never edit those by hand.
+# A file that an earlier release has already is not kept again, but named in `unchanged.txt`.
 #
 # usage: tests/released/write.sh SQUALL COMMIT        the program with all features, and its commit; needs jq,
 #                                                     and for the live page Chromium and `npm ci` in tests/page
@@ -117,11 +118,18 @@ if has fuzz --baseline; then
     squall fuzz share.ron --trials 0 --out gate --json >share-baseline.json
     rm -r gate
 fi
+if has fuzz --save-baseline; then
+    for name in cluster share; do
+        squall fuzz "$name.ron" --trials 0 --out gate --save-baseline "short-$name-baseline.json" >/dev/null
+        rm -r gate
+    done
+fi
 # Squall reads none of these again.
 find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete
 
 # Every command with its flags, and their values where they are listed.
 for command in $(squall -h | sed -n -e '1,/^Options:/s/^  \([a-z-]\+\) .*/\1/p' -e 's/^About Squall itself://p' | tr -d , | grep -vx help); do
+    # shellcheck disable=SC2046 # Splitting puts the flags on one line.
     echo "$command" $(squall "$command" --help | awk '
         /^  (-[a-z], |    )--[a-z]/ { if ($1 ~ /,$/) { print substr($1, 1, 2); flag = $2 } else flag = $1; print flag }
         /^          - [a-z-]+:/ && flag { print flag "=" substr($2, 1, length($2) - 1) }
@@ -225,4 +233,24 @@ keys_of_refusal() {
         keys fuzz cluster.ron --out new-plan --json
         keys fuzz slower-cluster.ron --baseline baseline.json --trials 0 --out new-gate --json
     fi
+    if has fuzz --save-baseline; then
+        keys_of_file new-baseline.json fuzz cluster.ron --seeds 0..60 --trials 0 --out new-short --save-baseline new-baseline.json
+        keys fuzz slower-cluster.ron --baseline short-cluster-baseline.json --only leader-crash --trials 0 --out short-gate --json
+        keys fuzz cluster.ron --vary voters=3,5 --only leader-crash --out varied --json
+        keys run cluster.ron --vary voters=3,5 --seeds 0..10 --json
+        keys run cluster.ron --set cost_per_frame=1ms --json
+    fi
 } >keys.txt
+
+# Lists the files that other releases have too, by their paths in tests/released, and removes them here.
+find . -type f | LC_ALL=C sort | while read -r file; do
+    for earlier in ../*/; do
+        if [ "$earlier" != "../$2/" ] && cmp -s "$file" "$earlier$file"; then
+            echo "${earlier#../}${file#./}"
+            rm "$file"
+            break
+        fi
+    done
+done >"$scratch/unchanged.txt"
+mv "$scratch/unchanged.txt" .
+find . -type d -empty -delete
