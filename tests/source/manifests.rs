@@ -17,9 +17,7 @@ fn sibling_crates_pin_each_others_version() {
     let pin = concat!("version = \"=", env!("CARGO_PKG_VERSION"), "\"");
     let mut siblings = 0;
     for (folder, manifest) in manifests() {
-        // The tests' dependency on their own crate has no version, so that Cargo leaves it out of a package.
-        let is_own = |line: &str| line.contains(r#"{ path = ".", features"#);
-        for line in manifest.lines().filter(|line| line.contains("{ path = ") && !is_own(line)) {
+        for line in manifest.lines().filter(|line| line.contains("{ path = ")) {
             assert!(line.contains(pin), "{folder}: {line}");
             siblings += 1;
         }

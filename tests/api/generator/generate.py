@@ -22,8 +22,8 @@ FEATURES = {"none": ["--no-default-features"], "defaults": [], "all": ["--all-fe
 # These take long to build, or come only with a feature. They are checked with all features alone.
 ADAPTERS = {"squall-guests", "squall-omnipaxos", "squall-openraft", "squall-raft-rs"}
 
-# It only unifies features, which a check without features must not get.
-WITHOUT_API = "squall-workspace-hack"
+# They only unify features, which a check without features must not get.
+WITHOUT_API = {"squall-workspace-adapters", "squall-workspace-hack"}
 
 
 def output(*command: str, folder: Path = ROOT) -> bytes:
@@ -40,7 +40,7 @@ def export(commit: str, source: Path) -> list[Json]:
         source.mkdir(parents=True)
         subprocess.run(["tar", "-x"], cwd=source, check=True, input=output("git", "archive", commit))
     metadata = json.loads(output("cargo", "metadata", "--no-deps", "--format-version=1", folder=source))
-    return [it for it in metadata["packages"] if is_library(it) and it["name"] != WITHOUT_API]
+    return [it for it in metadata["packages"] if is_library(it) and it["name"] not in WITHOUT_API]
 
 
 def document(source: Path, packages: list[Json], features: str) -> list[Path]:
