@@ -1,13 +1,8 @@
 //! All integration tests as one program, so that their shared code is built only once. `cargo test NAME::`
 //! runs the tests of one folder or file. `tests/README.md` is the map.
 //!
-//! A test should take a second or two. First look for a sharper form: a shorter scenario, a run that ends
-//! with its answer, or the one seed that matters. If the test needs volume, take its seeds from `some_of`, or
-//! else give it `#[ignore = "slow"]`. `.ci/run` takes all seeds and runs the slow tests, too:
-//!
-//! ```console
-//! ALL_SEEDS=1 cargo test --release -- --include-ignored
-//! ```
+//! A test takes under two seconds. If it needs more, first look for a cheaper form: fewer rows, a lighter
+//! load, or a run that ends with its answer. `tests/README.md` says what to do if there is none.
 
 mod common;
 #[path = "common/hunt.rs"]

@@ -4,8 +4,13 @@ on:
   push:
     branches: [main]
   pull_request:
-  # The workflow for a release calls this one.
+  # The nightly workflow and the one for a release call this one.
   workflow_call:
+    inputs:
+      parts:
+        description: the argument of .ci/run
+        type: string
+        required: true
 permissions:
   contents: read
 defaults:
@@ -14,7 +19,7 @@ defaults:
 jobs:
   all:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.parts == 'all' && 180 || 90 }}
     # The checks install Debian's packages as root. Slurm runs in namespaces of its own, which takes privileges.
     container:
       image: rust:1.95.0-bookworm
@@ -41,13 +46,7 @@ jobs:
             /usr/local/cargo/registry
             ~/.cache/squall/builds-*.tar
           key: checks-1.95.0-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml') }}
-      # .ci/periphery notes its passes there. A cache is never updated, so each run saves a new one.
-      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
-        with:
-          path: ~/.cache/squall/passed
-          key: passed-${{ github.run_id }}
-          restore-keys: passed-
-      - run: .ci/run ${{ github.ref_type == 'tag' && 'all' || '' }}
+      - run: .ci/run ${{ inputs.parts }}
   # A scenario and a seed must give the same run on every system.
   digests:
     strategy:

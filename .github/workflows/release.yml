@@ -15,6 +15,8 @@ defaults:
 jobs:
   checks:
     uses: ./.github/workflows/checks.yml
+    with:
+      parts: all
   draft:
     needs: checks
     runs-on: ubuntu-24.04

@@ -146,8 +146,7 @@ def build(texts: dict[Path, str], is_for_few_runs: bool) -> None:
         if copy.suffix == ".rs" and not (ROOT / copy.relative_to(COPY)).exists():
             copy.unlink()
 
-    # The rewritten code is not fit for lints.
-    environment = {**os.environ, "RUSTC_WORKSPACE_WRAPPER": "", "CARGO_TARGET_DIR": str(COPY / "target")}
+    environment = {**os.environ, "CARGO_TARGET_DIR": str(COPY / "target")}
     command = ["cargo", "build", "--release", "--locked", "--quiet", "-p", "squall-mutants"]
 
     # Full optimisation would take longer than the runs that it shortens.

@@ -16,7 +16,7 @@ fn number(value: &Value) -> f64 {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_costly_search_gets_only_its_first_seeds_and_says_so() {
     for cluster in ["voters: 5", r#"voters: 3, like: Etcd, raft: (heartbeat: "400us")"#] {
         let (_folder, file) = written(format!(
@@ -130,7 +130,7 @@ const PAUSES: &str = r#"(
 )"#;
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn what_is_advised_holds_in_the_scenario_as_it_stands() {
     let advise = |scenario: &str| {
         let (_folder, file) = written(scenario);
@@ -316,7 +316,7 @@ fn shorter_timeouts_have_to_stand_the_stalls_of_real_machines() {
 /// Clients wait for their own timeout either way. With longer timers, little of that is left after the
 /// election.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn longer_timeouts_are_no_cure_for_clients_that_wait_for_a_dead_leader() {
     let output = squall(["advise", "leader-crash", "--seeds", "0..20", "--quiet"]);
     assert!(stdout(&output).contains("Keep the present settings"), "{}", stdout(&output));
@@ -324,7 +324,7 @@ fn longer_timeouts_are_no_cure_for_clients_that_wait_for_a_dead_leader() {
 
 /// With timeouts of 750ms a report would not list a stall of 500ms. Clients would wait all the same.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn longer_timeouts_are_no_cure_for_stalled_disks() {
     let stalls = r#"(format: 1, name: "stalls", duration: "2s", cluster: (voters: 3, first_leader: 1), clients: (count: 2),
         faults: [(at: "1s", for: "500ms", do: DiskStall(All))])"#;
@@ -381,7 +381,7 @@ fn choice<'a>(deployment: &'a Value, mark: &str) -> &'a Value {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_stock_etcd_keeps_its_timers_unless_its_machines_stall_more() {
     let usual = deployment("etcd", None, &[]);
     assert_eq!(lines(&usual), "--heartbeat-interval=100 --election-timeout=1000");
@@ -393,7 +393,7 @@ fn a_stock_etcd_keeps_its_timers_unless_its_machines_stall_more() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_faults_of_the_scenario_can_call_for_pre_vote_or_rule_timers_out() {
     let cut = r#"faults: [(at: "6s", for: "4s", do: Partition(isolate: Follower(1)))],"#;
     assert!(lines(&deployment("etcd --pre-vote=false", Some(cut), &[])).ends_with("\n--pre-vote=true"));
@@ -413,7 +413,7 @@ fn advice_says_what_it_does_not_cure() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn each_system_reads_its_advice_back() {
     for (settings, system, before) in [
         ("etcd --heartbeat-interval 20 --election-timeout 200", "etcd", "etcd "),

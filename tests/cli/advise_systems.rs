@@ -75,7 +75,7 @@ fn applied(name: &str, settings: &str) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn each_sample_of_settings_gets_the_advised_timers_by_its_advice() {
     let mut count = 0;
     for file in fs::read_dir(path("tests/fixtures/settings")).expect("a folder") {
@@ -158,7 +158,7 @@ fn a_scenario_keeps_the_form_of_its_settings() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn advice_in_each_form_gives_the_advised_timers() {
     for (name, settings, _) in FORMS {
         applied(name, settings);

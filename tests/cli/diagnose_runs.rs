@@ -51,7 +51,7 @@ fn forecast(scrape: &str) -> [f64; 3] {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_advice_is_the_one_in_the_guide() {
     let (folder, _) = written("");
     let out = folder.path().join("incident.ron");
@@ -208,7 +208,7 @@ fn one_sync_in_ten_million_is_forecast_and_none_gives_only_a_limit() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_forecast_is_what_long_runs_of_the_same_disks_show() {
     // Ten syncs a second, as the clients below cause.
     let scrape = scrape(864_000, [2_000, 800, 200]);
@@ -228,7 +228,7 @@ fn the_forecast_is_what_long_runs_of_the_same_disks_show() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn advice_takes_measured_stalls_in_place_of_assumed_ones() {
     let advice = |slow, more: &[&str]| {
         let (_folder, file) = written(scrape(1_000_000, slow));

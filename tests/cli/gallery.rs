@@ -59,7 +59,7 @@ fn the_gallery_is_one_document() {
     assert_eq!(bug["median_seeds"].as_u64(), least, "of two the lower one");
 }
 
-/// One seed for each. `.ci/run` uses twenty, and compares the result with the table in the guide.
+/// One seed for each. `.ci/run hunts` uses twenty.
 #[test]
 fn the_cause_of_nearly_every_outage_is_named() {
     let output = squall(["gallery", "--outages", "--seeds", "1..2", "--json"]);

@@ -138,7 +138,7 @@ fn row(Incident { name, symptoms, cause, cure, cured, source, address }: &Incide
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn each_cure_removes_its_symptom_as_the_table_says() {
     let mut rows: Vec<String> = search("").iter().map(row).collect();
     rows.sort();

@@ -10,7 +10,7 @@ const TINY: &str = r#"(format: 1, name: "tiny", duration: "2s", settle: "1s",
     storm: [(likely: 0.5, every: ("500ms", "5s"), for: ("30ms", "300ms"), do: Crash(Random))])"#;
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn threads_shards_and_resuming_give_the_same_findings_and_these_replay() {
     let (folder, profile) = written(TINY);
     let out = folder.path().join("out").display().to_string();

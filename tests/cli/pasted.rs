@@ -50,7 +50,7 @@ fn paste(folder: &Path, command: &str) -> Output {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn printed_commands_work_when_pasted() {
     for name in NAMES {
         let folder = tempfile::tempdir().expect("a folder");

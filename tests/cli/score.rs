@@ -34,7 +34,7 @@ fn runs_without_enough_faults_get_no_score() {
 /// A short form of the figures in reports/results/blame.md. The bounds leave room for the luck of so few
 /// runs.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_needed_faults_are_named_and_few_others() {
     let document: serde_json::Value =
         serde_json::from_str(&stdout(&squall(["score", "--seeds", "0..200", "--json"]))).expect("JSON");

@@ -82,7 +82,7 @@ fn each_default_output_fits_a_screen_and_begins_with_its_answer() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_report_of_each_incident_fits_a_screen() {
     for file in fs::read_dir(path("scenarios/incidents")).unwrap() {
         if let Some(name) = file.unwrap().file_name().to_str().unwrap().strip_suffix(".ron") {
@@ -173,7 +173,7 @@ fn a_fuzz_run_has_a_page_with_the_replay_of_each_finding() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_picture_in_the_readme_is_up_to_date() {
     let folder = Folder::new();
     folder.squall("run cures/overload cures/overload-cured --seeds 0..20 --out .");

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-/// The first tenth of these seeds or cases, and at least two. With `ALL_SEEDS=1`, as in CI, all of them.
+/// The first tenth of these seeds or cases, and at least two. With `ALL_SEEDS=1`, all of them.
 ///
 /// It is for a claim about each single seed. A claim about all of them together, such as a rate, would
 /// change with their number.

@@ -26,7 +26,7 @@ fn assert_has_lines(text: &str, excerpt: &str) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn each_command_prints_the_lines_that_follow_it() {
     let (block, folder) = (Regex::new(r"(?s)```console\n\$ (.*?)```").unwrap(), tempfile::tempdir().unwrap());
     for page in ["README.md", "docs/failures.md"].map(read) {
@@ -73,7 +73,7 @@ fn the_workflow_passes_with_a_cure_and_fails_without_it() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_workflow_fails_only_for_a_regression_and_opens_its_summary_with_it() {
     let workflow = read("examples/ci/scenarios.yml");
     let mut steps = workflow.lines().filter_map(|line| line.trim().strip_prefix("run: ~/.squall/bin/"));

@@ -96,7 +96,7 @@ fn ci_runs_the_test_command_of_the_readme() {
     let readme = read(&path("README.md"));
     let line = readme.lines().find(|line| line.starts_with("cargo test")).expect("the command");
     let command = line.split('#').next().expect("a command").trim();
-    assert!(read(&path(".ci/run")).lines().any(|line| line.trim() == command), "{command}");
+    assert!(read(&path(".ci/parts")).lines().any(|line| line.trim() == command), "{command}");
 }
 
 #[test]
@@ -161,7 +161,7 @@ fn shortened(command: &str) -> String {
 /// Runs the commands in the blocks of each page in their order. A comment names the exit code if that is not
 /// 0.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn commands_work_outside_the_clone() {
     let (block, code) = (pattern(r"(?s)```sh\n(.*?)```"), pattern(r"exits with (\d)"));
     let programs = Path::new(SQUALL).parent().expect("a folder");

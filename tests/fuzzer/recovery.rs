@@ -197,7 +197,7 @@ fn rafts_with_their_own_timers_pass() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn every_deadlock_is_caught_with_all_timers() {
     for (timers, pre_vote) in TIMERS.into_iter().flat_map(|timers| [(timers, false), (timers, true)]) {
         for deadlock in DEADLOCKS {
@@ -279,7 +279,7 @@ fn a_load_above_what_a_small_window_carries_owes_progress_and_no_service() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_user_names_the_bound() {
     let slow = Storm::over(software(Timers::Fixed(5_000), false, None)).jobs(1);
     let found = slow.recover_within(std::time::Duration::from_millis(20)).hunt("equal-timers", 0..1);
@@ -344,7 +344,7 @@ fn a_pass_says_whether_liveness_was_judged() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
     let profile = shipped("compaction");
     let (wrong, right) = (Some(Deadlock::UntilNextSnapshot), None);

@@ -79,7 +79,7 @@ fn just_settled(plan: &Plan, seed: u64) -> View {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn within_the_core_nothing_stays_wrong_and_elsewhere_it_does() {
     let plan = settling("", &everything(), "Random", "");
     let (mut down, mut cut, mut cores) = (0, 0, BTreeSet::new());

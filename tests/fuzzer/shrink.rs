@@ -86,7 +86,7 @@ fn the_same_finding_shrinks_to_the_same_scenario_and_that_to_no_larger_one() {
 
 /// Failures found in large, loaded clusters with dozens of faults shrink to small scenarios.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn planted_bugs_shrink_to_a_few_faults() {
     let starts = [
         (Bug::AckBeforeFlush, 40_000),
@@ -180,7 +180,7 @@ fn a_late_failure_is_found_again_sooner_with_other_luck() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn an_interrupted_shrink_goes_on_from_what_it_kept() {
     let (script, failure) = finding(&stormy("LongerLogWins"));
     let mut keep = |_: &Plan| ();

@@ -147,7 +147,7 @@ fn a_follower_that_deposes_the_leader_does_not_become_a_leader_that_is_cut_off()
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn operations_do_not_fail_only_because_the_run_ends() {
     let (plan, _, report) = shrunk(&scenario(
         r#"duration: "30s", cluster: (voters: 5), clients: (count: 4, start: "1s", arrival: OpenLoop(rate: 80.0)),

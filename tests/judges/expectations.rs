@@ -92,7 +92,7 @@ fn storm(seed: u64) -> Plan {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_naive_twin_judges_alike() {
     let mut verdicts = twin::Verdicts::new();
     let differences: Vec<String> =

@@ -132,7 +132,7 @@ fn there_is_something_to_take_away_against_every_cause() {
 
 /// Of random runs: a leader appears without the cause in 95 of 100 spans, and hardly any span has none.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn without_its_cause_a_span_has_a_leader() {
     let text =
         std::fs::read_to_string(common::path("scenarios/profiles/default.ron")).expect("it is shipped");

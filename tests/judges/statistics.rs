@@ -75,7 +75,7 @@ fn held(all: &[Ran], count: usize, of: impl Fn(&[Ran]) -> Option<bool>) -> f64 {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn intervals_hold_what_real_runs_have_from_the_least_number_of_seeds_on() {
     type Figure = (&'static str, fn(&Ran) -> (u64, u64));
     // Where all wholes are the same the ratio is a mean.
@@ -149,7 +149,7 @@ fn regressions(old: &[Ran], new: &[Ran], seeds: usize) -> f64 {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn luck_is_seldom_taken_for_a_regression_and_a_worse_cluster_is_found() {
     let usual = runs(&crash(r#""150ms", "300ms""#), 1_000);
     let storm = runs(&storm(), 1_000);

@@ -50,7 +50,7 @@ fn assert_none_is_accused(plans: &[Plan]) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn no_shipped_scenario_accuses_a_correct_raft() {
     let read = |file| plan(&std::fs::read_to_string(file).expect("a scenario"));
     assert_none_is_accused(&scenarios().iter().map(read).collect::<Vec<_>>());

@@ -253,7 +253,7 @@ fn holds_table(beginning: &str, table: &str) {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn each_median_is_near_the_real_one() {
     let mut table = String::from(
         "| Trial | Version | Real trials | Real | Squall | Medians differ by |\n|---|---|--:|--:|--:|--:|\n",

@@ -133,7 +133,7 @@ fn read_by(plan: &mut Plan, by: ReadBy) {
 
 /// Each expectation must be able to fail: it does in at least one of these altered runs.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn every_expectation_could_fail() {
     let mut idle = Vec::new();
     for (name, plan) in shipped() {

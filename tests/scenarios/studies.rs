@@ -105,7 +105,7 @@ fn split_formula_is_the_tables() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn first_timeouts_and_split_votes_follow_their_formulas() {
     let study = study("split-votes");
     let with_one_latency = || study.cells.iter().filter(|cell| cell.values[1].parse::<f64>().is_ok());
@@ -143,7 +143,7 @@ fn variable_latency_splits_votes_as_the_thesis_says() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn times_and_terms_are_near_their_approximations() {
     let study = study("split-votes");
     for (label, l) in [
@@ -214,7 +214,7 @@ fn a_leader_that_is_deposed_at_once_is_the_first_but_not_one_that_stays() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn elections_of_far_nodes_take_as_long_as_the_thesis_says() {
     let study = study("wan-elections");
     for (failed, wanted) in [("0 of 5", 430.0), ("1 of 5", 469.0), ("2 of 5", 632.0)] {

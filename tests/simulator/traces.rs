@@ -68,7 +68,7 @@ fn dominates(one: &Clock, other: &Clock) -> bool {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn vector_clocks_follow_the_causes() {
     let mut crossed = 0;
     for plan in storms() {
@@ -158,7 +158,7 @@ impl Viewer {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn trace_events_are_whole_nested_and_in_order() {
     for plan in storms() {
         let records: Vec<Record> = common::records(&plan, plan.seed);

@@ -409,7 +409,7 @@ mod tests {
     /// Skewed times, shares near 1, counts that are mostly 0, many ties, and many values, from the minimum
     /// number of samples on.
     #[test]
-    #[ignore = "slow"]
+    #[ignore = "volume"]
     fn intervals_of_means_are_right_as_often_as_claimed() {
         type Draw = fn(&mut Stream) -> f64;
         let draws: [(&str, f64, Draw); 7] = [
@@ -438,7 +438,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "slow"]
+    #[ignore = "volume"]
     fn intervals_of_medians_are_right_for_any_distribution() {
         type Draw = fn(&mut Stream) -> f64;
         let draws: [(&str, f64, Draw); 3] = [
@@ -477,7 +477,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "slow"]
+    #[ignore = "volume"]
     fn intervals_of_shares_and_ratios_are_right_as_often_as_claimed() {
         for count in [FEWEST, 400] {
             // A quarter of wholes of different sizes; and the mean length of 1 to 4 skewed spans in each run.
@@ -541,7 +541,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "slow"]
+    #[ignore = "volume"]
     fn intervals_of_percentiles_are_right_as_often_as_claimed() {
         for runs in [FEWEST_RUNS, 300] {
             let held = |tenths: u64| {

@@ -82,7 +82,7 @@ impl Fates {
 /// Every corrupted message is either rejected or recorded as believed. Of those that are long enough to have
 /// a checksum, one in 256 passes it by chance. Whatever passes ends no process.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn corrupted_messages_that_pass_a_short_checksum_end_no_process() {
     let mut believed = 0;
     for (kind, keeps_checksum) in [

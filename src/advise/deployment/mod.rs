@@ -358,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "slow"]
+    #[ignore = "volume"]
     fn advice_for_a_crash_on_lossy_links_agrees_with_all_runs() {
         agrees_with_all_runs(System::Etcd, "default: (loss: 0.05)", "do: Crash(Leader)");
     }

@@ -87,7 +87,7 @@ fn every_comparison_finds_a_longer_blackout_worse() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn other_seeds_are_seldom_taken_for_a_regression() {
     let seeds = asked_seeds().unwrap_or(0..40);
     let regresses = |seed: &u64| {
@@ -177,7 +177,7 @@ fn a_remedy_that_keeps_the_fault_tolerance_comes_first() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn explain_and_advise_give_the_same_cost_of_timers() {
     for (name, seed) in [("failover-price", "1"), ("opposite-timers", "2")] {
         let explanation = printed(&["explain", &case(name), "--seed", seed]);
@@ -193,7 +193,7 @@ fn explain_and_advise_give_the_same_cost_of_timers() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_written_remedy_passes_the_check_without_a_warning() {
     for name in ["leader-crash", "outages/leader-flooded", "cures/overload"] {
         let folder = tempfile::tempdir().expect("a folder");

@@ -207,7 +207,7 @@ fn each_setting_has_a_harmful_value_or_a_reason() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_sample_of_the_harmful_settings_is_proved_and_fails_the_gate() {
     for setting in ["cluster.raft.snapshot_transfer", "network.links[..].latency", "clients.most_sessions"] {
         let mutation = MUTATIONS.iter().find(|mutation| mutation.setting == setting).expect(setting);

@@ -147,7 +147,7 @@ fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_follower_that_wakes_sets_off_retries_and_the_plan_ends_them() {
     let cluster = Cluster::of(&format!(
         r#"cluster: (voters: 3, host: (cost_per_frame: "1ms")), {GOAL},

@@ -82,7 +82,7 @@ fn patient_clients_get_a_shorter_timeout() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn all_commands_give_the_same_costs_and_rollout_for_the_same_timers() {
     let cluster = Cluster::case("consul-goal");
     let answer = |command: &str| parsed(&squall([command, &cluster.file, "--json"]), 0);

@@ -24,7 +24,7 @@ fn failing_seed(profile: &Profile, bug: Bug, known: Option<u64>, limit: u64) -> 
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn every_planted_bug_is_caught_by_the_default_profile_and_by_a_narrower_one() {
     let report = fs::read_to_string(path(REPORT)).expect("the report");
     let (before, rest) = report.split_once(HEAD).expect("the table");

@@ -134,7 +134,7 @@ fn a_kind_of_fault_that_never_begins_is_named_as_untested() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_flood_of_messages_is_a_livelock_that_replays() {
     let RandomRun { plan, report, .. } =
         first_failure("handovers", &Negligent::Floods, 1).expect("a finding");
@@ -143,7 +143,7 @@ fn a_flood_of_messages_is_a_livelock_that_replays() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_calm_beginning_does_not_put_off_the_finding_of_a_flood() {
     let profile = profile(
         r#"(format: 1, name: "calm", duration: "60s", settle: "40s",

@@ -173,7 +173,7 @@ impl Extremes {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn profiles_at_their_limits_are_refused_or_draw_valid_plans() {
     let mut extremes = Extremes(Stream::new(1, "extremes", 0, 0));
     let (mut taken, mut with_all) = (0, 0);

@@ -62,7 +62,7 @@ fn learned_plans_stay_within_the_profile() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn learning_catches_bugs_of_safety_and_liveness_with_fewer_events() {
     let (profile, starts) = (shipped("default"), [0, SERIES, 2 * SERIES]);
     for bug in [Bug::LongerLogWins, Bug::QuorumNeverExpires] {

@@ -45,7 +45,7 @@ fn campaign(profile: &Profile, seeds: Range<u64>, jobs: usize) -> Campaign {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn every_plan_drawn_is_a_scenario() {
     for name in SHIPPED {
         let profile = shipped(name);
@@ -230,13 +230,13 @@ fn each_kind_of_fault_is_left_out_of_a_fair_share_of_runs() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_campaign_without_a_failure_says_how_much_that_proves() {
     let all = campaign(&shipped("quick"), 0..300, 2);
     assert_eq!(all.statement(), "no failure in 300 seeds: at most 1 % of seeds fail (95 % confidence)");
 }
 
-/// `.ci/program` makes thousands of these runs.
+/// `.ci/run hunts` makes thousands of these runs.
 #[test]
 fn correct_raft_passes_whatever_the_number_of_jobs() {
     let profile = shipped("default");

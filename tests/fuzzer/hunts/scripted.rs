@@ -36,7 +36,7 @@ fn scripted(profile: &squall::plan::Profile, seed: u64) -> Result<Vec<Drawn>, St
 /// near the delays, a hundred faults and more in a run. No run is cut short, since a small early difference
 /// may show only at the end.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn whatever_is_drawn_can_be_scripted() {
     let all: [(&str, Range<u64>); 3] = [("quick", 0..500), ("default", 500..800), ("cruel", 800..1_000)];
     let mut drawn: BTreeMap<Drawn, u64> = BTreeMap::new();

@@ -32,7 +32,7 @@ fn the_plain_raft_passes_without_a_mistake() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_missing_check_of_the_role_is_found() {
     static MISTAKEN: [PlainRaft; 3] = [
         PlainRaft(Some(Mistake::PreVoteAsVote)),

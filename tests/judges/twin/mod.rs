@@ -423,7 +423,7 @@ fn expectations(plan: &Plan) -> Vec<Expectation> {
 const RUNS: u64 = 6;
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn the_report_judges_and_measures_random_runs_as_its_twin_does() {
     let runs = std::env::var_os("SQUALL_TWIN_RUNS")
         .map_or(RUNS, |runs| runs.to_string_lossy().parse().expect("a number of runs"));

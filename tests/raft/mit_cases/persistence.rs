@@ -170,7 +170,7 @@ fn figure_8_cut_off(lab: &mut Lab<'_>) {
 /// These cases do detect the bug of figure 8: if leaders commit old entries by counting, those entries get
 /// lost.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn figure_8_goes_wrong_where_old_entries_are_committed_by_counting() {
     let bug = Some(Bug::CommitOldTermByCount);
     let correct = Setting { network: UNRELIABLE, raft: ONE_BY_ONE, ..Setting::of(5) };

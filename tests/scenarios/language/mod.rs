@@ -189,7 +189,7 @@ fn explained(folder: &str, read: impl Fn(&str) -> Result<Vec<Warning>, Errors>) 
 /// One mistake causes no follow-up errors: breaking one name of an action, an event or a time in a valid
 /// scenario reports only that.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_mistake_of_form_makes_no_others() {
     let mut broken = 0;
     for file in common::scenarios() {

@@ -162,7 +162,7 @@ fn anything(seed: u64) -> Plan {
 /// Storms and targets drawn and bound in a run, written down as scripted faults, give the same run to the
 /// last record.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn whatever_happens_can_be_scripted() {
     let (mut faults, mut nodes, mut links) = (0, 0, 0);
     for seed in 0..400 {

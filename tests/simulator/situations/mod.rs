@@ -334,7 +334,7 @@ fn only_a_leader_with_a_quorum_of_its_own_is_a_rival() {
 
 /// Storms of all these faults together, under every combination of five options.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn storms_break_no_rule_that_is_owed() {
     let honest = [
         "ApplyStall(Random)",

@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    #[ignore = "slow"]
+    #[ignore = "volume"]
     fn checksums_find_all_of_a_million_corrupted_frames() {
         assert_eq!(believed(&Integrity::Crc32c, 1_000_000).1, 0);
         assert_eq!(believed(&Integrity::keyed("storm"), 100_000).1, 0);

@@ -226,7 +226,7 @@ fn circle(count: usize) -> String {
 /// Texts of the greatest size, made to take long. Each took well under a second when this was written; a
 /// quadratic pass over a mebibyte would take an hour.
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn a_hostile_text_is_refused_at_once() {
     let head = r#"(format: 1, name: "x", duration: "10s", cluster: (voters: 3), "#;
     let fill = |unit: &str| unit.repeat((MAX_BYTES - 200) / unit.len());

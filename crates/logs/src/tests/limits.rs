@@ -20,7 +20,7 @@ fn a_long_line_is_passed_over_and_an_endless_one_refused() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn gzip_without_end_is_refused_and_a_torn_one_is_read_as_far_as_it_goes() {
     let packed = gzip((" ".repeat(60_000) + "\n").repeat(20).as_bytes()).repeat(200);
     let error = Logs::default().read("log", &packed[..]).unwrap_err();
@@ -34,7 +34,7 @@ fn gzip_without_end_is_refused_and_a_torn_one_is_read_as_far_as_it_goes() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn an_incident_survives_a_flood_of_other_lines() {
     let mut lines = killed();
     let flood = |at: u32| format!("\n{} {} request stats", 100 + at / 3, ["A", "B", "C"][at as usize % 3]);
@@ -48,7 +48,7 @@ fn an_incident_survives_a_flood_of_other_lines() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn last_words_survive_a_flood_of_different_complaints() {
     let word = |number: u32| {
         number.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect::<String>()
@@ -81,7 +81,7 @@ fn a_talkative_log_loses_no_election() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn of_too_many_elections_the_latest_are_judged_and_the_report_says_so() {
     let story: String =
         (2..30_000).map(|term| format!("\n{term} A $A became leader at term {term}")).collect();

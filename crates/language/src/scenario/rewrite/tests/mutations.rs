@@ -257,7 +257,7 @@ fn mutated_studies_are_restored() {
 }
 
 #[test]
-#[ignore = "slow"]
+#[ignore = "volume"]
 fn many_mutated_files_are_restored() {
     assert!(mend_mutations(Language::Scenario, 300) > 6_000);
     assert!(mend_mutations(Language::Profile, 30) > 450);
