@@ -1,6 +1,6 @@
 //! What CI shows of random runs and of scenarios.
 
-use super::{exits, path, squall, stderr, stdout};
+use super::{exits, path, squall, stderr, stdout, without_regressions};
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -13,7 +13,7 @@ fn text(path: &Path) -> &str {
 fn each_way_of_failing_is_a_case_with_the_line_that_makes_it_again() {
     let folder = tempfile::tempdir().expect("a folder");
     let (junit, out) = (folder.path().join("cases.xml"), folder.path().join("out"));
-    let output = squall([
+    let output = without_regressions([
         "fuzz",
         "canary",
         "--seeds",
@@ -29,10 +29,11 @@ fn each_way_of_failing_is_a_case_with_the_line_that_makes_it_again() {
     assert!(cases.contains(r#"<testcase name="durable commit" classname="canary" time="#), "{cases}");
     let replay = cases.lines().find_map(|line| line.strip_prefix("replay: squall ")).expect("a command");
     let replay: Vec<&str> = replay.split(' ').collect();
-    exits(&squall([replay.as_slice(), &["--out", text(&out), "--quiet"]].concat()), 1);
+    exits(&without_regressions([replay.as_slice(), &["--out", text(&out), "--quiet"]].concat()), 1);
     assert!(cases.contains(&format!("with squall {}", env!("CARGO_PKG_VERSION"))), "{cases}");
 
-    let output = squall(["fuzz", "quick", "--seeds", "0..3", "--quiet", "--junit", text(&junit)]);
+    let output =
+        without_regressions(["fuzz", "quick", "--seeds", "0..3", "--quiet", "--junit", text(&junit)]);
     exits(&output, 0);
     let cases = fs::read_to_string(&junit).expect("cases");
     assert!(cases.contains(r#"<testcase name="3 of seeds 0..3" classname="quick" time="#), "{cases}");
@@ -50,7 +51,10 @@ fn each_scenario_is_a_case() {
     fs::write(&bad, scenario.replace("bound: \"2s\"", "bound: \"1ms\"")).expect("written");
     let run = |files: &[&Path], seeds: &[&str]| {
         let files: Vec<&str> = files.iter().map(|file| text(file)).collect();
-        let output = squall([&["run", "--quiet", "--junit", text(&junit)], files.as_slice(), seeds].concat());
+        let output = squall(
+            [&["run", "--quiet", "--set", "rate=5", "--junit", text(&junit)], files.as_slice(), seeds]
+                .concat(),
+        );
         exits(&output, 3);
         fs::read_to_string(&junit).expect("cases")
     };
@@ -96,8 +100,17 @@ fn a_job_on_github_gets_annotations_and_a_summary() {
 fn a_run_may_take_so_many_events() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().join("out");
-    let output =
-        squall(["fuzz", "quick", "--seeds", "0..2", "--events", "500", "--quiet", "--out", text(&out)]);
+    let output = without_regressions([
+        "fuzz",
+        "quick",
+        "--seeds",
+        "0..2",
+        "--events",
+        "500",
+        "--quiet",
+        "--out",
+        text(&out),
+    ]);
     exits(&output, 3);
     let told = stdout(&output);
     assert!(told.contains("replay: squall fuzz quick --seeds 0..1 --events 500\n"), "{told}");
@@ -116,7 +129,8 @@ fn a_run_may_take_so_many_events() {
 
 #[test]
 fn each_commit_has_seeds_of_its_own() {
-    let run = |hash: &str| squall(["fuzz", "quick", "--seeds", "1..3", "--quiet", "--commit", hash]);
+    let run =
+        |hash: &str| without_regressions(["fuzz", "quick", "--seeds", "1..3", "--quiet", "--commit", hash]);
     let output = run("0000000fA9");
     exits(&output, 0);
     assert!(stderr(&output).starts_with("squall "), "{}", stderr(&output));

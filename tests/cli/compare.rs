@@ -1,6 +1,6 @@
 //! Implementations side by side, as a user asks for it.
 
-use super::{exits, squall, stderr, stdout, written};
+use super::{OUTLIVED_LEASE, exits, squall, stderr, stdout, written};
 use serde_json::Value;
 
 const FILE: &str = "scenarios/leader-crash.ron";
@@ -101,17 +101,17 @@ fn what_cannot_be_expressed_is_said_in_its_cell() {
 }
 
 const PANICS: &str = "scenarios/findings/raft-rs-pre-vote-in-term-0.ron";
-const OUTLIVED: &str = "scenarios/findings/raft-rs-lease-outlived.ron";
 
 #[test]
 fn what_failed_is_told_with_its_seeds_and_how_to_see_it() {
-    let arguments = [OUTLIVED, "--seeds", "0..2", "--implementations", "Squall,RaftRs"];
+    let (_folder, outlived) = written(OUTLIVED_LEASE);
+    let arguments = [&outlived, "--seeds", "0..2", "--implementations", "Squall,RaftRs"];
     let text = compared(&arguments);
     assert!(
         text.contains("RaftRs: safety violated with 2 seeds, 0, 1; with 0: linearizability at "),
         "{text}"
     );
-    let replay = format!("squall run {OUTLIVED} --seed 0 --implementation RaftRs");
+    let replay = format!("squall run {outlived} --seed 0 --implementation RaftRs");
     assert!(text.contains(&format!("\n  replay: {replay}\n")), "{text}");
     let json = parsed(&arguments);
     let came = &json["scenarios"][0]["cells"][1]["runs"]["verdicts"][0];

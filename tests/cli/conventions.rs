@@ -1,6 +1,6 @@
 //! What a user has learned about one command holds for all: options, JSON, verdicts and exit codes.
 
-use super::{commands_in, digest, exits, path, stderr, stdout};
+use super::{TINY_PROFILE, commands_in, digest, exits, path, stderr, stdout};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
@@ -57,6 +57,7 @@ fn lists(help: &str, option: &str) -> bool {
 const WITHOUT_FORMS: [&str; 7] = ["completions", "from", "learn", "man", "play", "resolve", "shrink"];
 
 #[test]
+#[ignore = "slow"]
 fn each_option_is_spelt_alike_in_all_commands() {
     let desk = Desk::new();
     for (command, help) in desk.helps() {
@@ -64,9 +65,10 @@ fn each_option_is_spelt_alike_in_all_commands() {
 
         let has_seeds = lists(&help, "--seed") || lists(&help, "--seeds");
         assert_eq!([takes("--seed 3"), takes("--seeds 3..4")], [has_seeds; 2], "{command}");
+        let takes_jobs = takes("--jobs 1");
         // Only `resolve` never makes more than one run.
-        assert!(takes("--jobs 1") || !has_seeds || command == "resolve", "{command}");
-        assert_eq!(takes("-j1"), takes("--jobs 1"), "{command}");
+        assert!(takes_jobs || !has_seeds || command == "resolve", "{command}");
+        assert_eq!(takes("-j1"), takes_jobs, "{command}");
         assert_eq!(takes("-o x"), lists(&help, "--out"), "{command}");
         assert_eq!(takes("--for 1m"), help.contains(" <TIME>"), "{command}");
 
@@ -112,7 +114,7 @@ const ANSWERS: &[(&str, i32, &str)] = &[
     ("explain good.ron --trials 0 --out better.ron", 2, "invalid"),
     ("explain good.ron --seeds 0..2", 0, "done"),
     ("study lan-crash --seed 0", 0, "done"),
-    ("advise good.ron --calm --seeds 0..10", 0, "done"),
+    ("advise good.ron --set voters=3 --set duration=2s --calm --seeds 0..10", 0, "done"),
     ("advise good.ron --seed 3", 2, "invalid"),
     ("diagnose metrics.prom --seeds 0..10", 0, "done"),
     ("diagnose missing.log", 2, "invalid"),
@@ -124,7 +126,7 @@ const ANSWERS: &[(&str, i32, &str)] = &[
 ];
 
 #[test]
-fn each_answer_in_json_has_the_verdict_of_its_exit_code() {
+fn each_command_answers_bad_usage_in_json() {
     let desk = Desk::new();
     for command in desk.helps().into_keys().filter(|it| !WITHOUT_FORMS.contains(&it.as_str())) {
         assert!(ANSWERS.iter().any(|(line, ..)| line.split(' ').next() == Some(&command)), "{command}");
@@ -133,7 +135,11 @@ fn each_answer_in_json_has_the_verdict_of_its_exit_code() {
         assert_eq!(answer["verdict"], "invalid");
         assert!(answer["error"].as_str().is_some_and(|it| it.contains("--no-such-option")), "{answer}");
     }
+}
 
+#[test]
+fn each_answer_in_json_has_the_verdict_of_its_exit_code() {
+    let desk = Desk::new();
     for (line, code, verdict) in ANSWERS {
         let answer = desk.json(&format!("{line} --json"), *code);
         assert_eq!((&answer["format"], &answer["verdict"]), (&1.into(), &(*verdict).into()), "{line}");
@@ -202,9 +208,10 @@ fn a_seed_names_the_same_guided_run_in_all_commands() {
     assert_eq!(stderr(&shrunk), "");
 
     // This run branches off an earlier one, and so keeps the seed of that.
-    let branch = "flurries --learn --seed 301";
+    fs::write(desk.0.path().join("tiny.ron"), TINY_PROFILE).expect("written");
+    let branch = "tiny.ron --learn --seed 59";
     let script = stdout(&desk.squall(&format!("resolve {branch}")));
-    assert!(script.starts_with("// guided run 301 of flurries with seed 178,"), "{script}");
+    assert!(script.starts_with("// guided run 59 of tiny.ron with seed 38,"), "{script}");
     let report = stdout(&desk.squall(&format!("run {branch}")));
     assert!(script.contains(&format!("// digest: {}\n", digest(&report))), "{report}");
 

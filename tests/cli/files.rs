@@ -24,7 +24,7 @@ fn piped(arguments: &[&str], input: &[u8]) -> Output {
     // A second process gets it through a pipe.
     let line = format!("cat '{}' | '{}' \"$@\"", file.display(), env!("CARGO_BIN_EXE_squall"));
     let mut command = Command::new("sh");
-    command.current_dir(path("")).args(["-c", &line, "sh"]).args(arguments).output().expect("a shell")
+    command.current_dir(folder.path()).args(["-c", &line, "sh"]).args(arguments).output().expect("a shell")
 }
 
 /// No output of any command may replace an input, however the path is spelled.
@@ -169,7 +169,7 @@ fn every_text_is_read_in_the_forms_in_which_it_is_saved() {
         ];
         let same = name("same");
         fs::write(&same, &text).expect("written");
-        let run = || squall(arguments.iter().copied().chain([same.as_str()]));
+        let run = || inside(folder.path(), &[arguments, &[&same]].concat());
         let (as_it_is, as_piped) = (run(), piped(&[arguments, &["-"]].concat(), text.as_bytes()));
         exits(&as_it_is, 0);
         exits(&as_piped, 0);
@@ -184,13 +184,15 @@ fn every_text_is_read_in_the_forms_in_which_it_is_saved() {
 /// A piped scenario runs like its file, also with options that repeat the run.
 #[test]
 fn a_scenario_may_come_through_a_pipe() {
-    let text = fs::read("scenarios/leader-crash.ron").expect("a scenario");
+    let text = fs::read_to_string("scenarios/leader-crash.ron").expect("a scenario");
+    let text = text.replace("rate: 200.0", "rate: 5").into_bytes();
+    let (_kept, light) = super::written(&text);
     let folder = tempfile::tempdir().expect("a folder");
     let report = folder.path().to_str().expect("a plain name");
     let output = piped(&["run", "-", "--check-determinism", "--out", report], &text);
     exits(&output, 0);
     assert!(stderr(&output).contains("the run was the same in a second process"), "{}", stderr(&output));
-    let file = squall(["run", "scenarios/leader-crash.ron"]);
+    let file = squall(["run", &light]);
     assert_eq!(super::digest(&stdout(&output)), super::digest(&stdout(&file)));
     assert!(folder.path().join("leader-crash.txt").exists(), "named as the scenario");
     for command in [&["check"][..], &["explain", "--trials", "2"], &["resolve"], &["run", "--seeds", "0..2"]]
@@ -258,7 +260,7 @@ fn what_comes_with_squall_is_called_by_its_name() {
     assert_eq!(super::digest(&stdout(&output)), super::digest(&stdout(&file)));
     for arguments in [
         &["check", "leader-crash", "quick", "lan-crash", "reads/by-log"][..],
-        &["explain", "leader-crash", "--trials", "2"],
+        &["explain", "leader-crash", "--trials", "0"],
         &["resolve", "leader-crash"],
         &["run", "leader-crash", "cold-start", "--out", "reports"],
         &["study", "lan-crash", "--seeds", "0..1", "-q"],

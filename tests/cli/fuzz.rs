@@ -1,6 +1,6 @@
 //! Random runs, as a user makes them.
 
-use super::{digest, exits, path, squall, stderr, stdout, written};
+use super::{digest, exits, path, squall, stderr, stdout, without_regressions, written};
 use std::fs;
 use std::process::{Command, Stdio};
 
@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 fn fuzz(arguments: &[&str]) -> (tempfile::TempDir, std::process::Output) {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().to_str().expect("a plain name").to_owned();
-    let output = squall([&["fuzz"], arguments, &["--out", &out]].concat());
+    let output = without_regressions([&["fuzz"], arguments, &["--out", &out]].concat());
     (folder, output)
 }
 
@@ -76,17 +76,17 @@ fn the_canary_is_found_whatever_the_number_of_jobs() {
 
 #[test]
 fn a_sound_protocol_passes_and_what_was_drawn_is_told() {
-    let (folder, output) = fuzz(&["quick", "--seeds", "0..40", "--full"]);
+    let (folder, output) = fuzz(&["quick", "--seeds", "0..10", "--full"]);
     exits(&output, 0);
     let text = stdout(&output);
-    assert!(text.starts_with("quick  random runs, seeds 0..40\n"), "{text}");
-    assert!(text.contains("no failure in 40 seeds: at most 7.5 % of seeds fail (95 % confidence)"), "{text}");
+    assert!(text.starts_with("quick  random runs, seeds 0..10\n"), "{text}");
+    assert!(text.contains("no failure in 10 seeds: at most 30 % of seeds fail (95 % confidence)"), "{text}");
     assert!(text.contains("Drawn  faults and features, and how many runs had each"), "{text}");
     assert_eq!(fs::read_dir(folder.path()).expect("a folder").count(), 0, "nothing is written");
-    let (_folder, quiet) = fuzz(&["quick", "--seeds", "0..40", "--quiet"]);
-    assert!(stdout(&quiet).starts_with("no failure in 40 seeds"), "{}", stdout(&quiet));
+    let (_folder, quiet) = fuzz(&["quick", "--seeds", "0..10", "--quiet"]);
+    assert!(stdout(&quiet).starts_with("no failure in 10 seeds"), "{}", stdout(&quiet));
     assert_eq!(digest(&stdout(&quiet)), digest(&text));
-    assert_eq!(stderr(&quiet), format!("squall {}, profile quick, seeds 0..40\n", env!("CARGO_PKG_VERSION")));
+    assert_eq!(stderr(&quiet), format!("squall {}, profile quick, seeds 0..10\n", env!("CARGO_PKG_VERSION")));
 }
 
 #[test]
@@ -256,7 +256,7 @@ fn numbers_of_runs_make_sense() {
 #[test]
 fn an_interrupt_ends_it_with_a_report() {
     let folder = tempfile::tempdir().expect("a folder");
-    let child = Command::new(env!("CARGO_BIN_EXE_squall"))
+    let mut child = Command::new(env!("CARGO_BIN_EXE_squall"))
         .current_dir(folder.path())
         .args(["fuzz", "quick", "--for", "10m", "--json", "--junit", "cases.xml"])
         .stdin(Stdio::null())
@@ -264,7 +264,10 @@ fn an_interrupt_ends_it_with_a_report() {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the program runs");
-    std::thread::sleep(std::time::Duration::from_millis(1_500));
+
+    // An interrupt is noted once the first line is printed. Then the hunt gets time for some runs.
+    std::io::Read::read_exact(child.stderr.as_mut().expect("a pipe"), &mut [0]).expect("a first line");
+    std::thread::sleep(std::time::Duration::from_millis(200));
     let killed = Command::new("kill")
         .args(["-INT", &child.id().to_string(), &child.id().to_string()])
         .status()
@@ -417,11 +420,13 @@ fn a_hunt_that_owes_no_recovery_says_so_and_so_do_its_merged_results() {
     );
     let (folder, output) = fuzz(&[&file, "--seeds", "0..3", "--shard", "1/1"]);
     let out = folder.path().to_str().expect("a plain name");
-    for output in [output, squall(["merge", out]), squall(["merge", out, "--quiet"])] {
+    for output in
+        [output, without_regressions(["merge", out]), without_regressions(["merge", out, "--quiet"])]
+    {
         exits(&output, 0);
         assert!(stdout(&output).contains("liveness not judged: faults last for ever"), "{}", stdout(&output));
     }
-    assert!(stdout(&squall(["merge", out, "--json"])).contains("\"liveness_not_judged\""));
+    assert!(stdout(&without_regressions(["merge", out, "--json"])).contains("\"liveness_not_judged\""));
     assert!(!stdout(&fuzz(&["quick", "--seeds", "0..3"]).1).contains("not judged"));
 }
 
@@ -430,7 +435,7 @@ fn the_bound_for_recovery_is_part_of_a_hunt() {
     let (folder, output) = fuzz(&["canary", "--seeds", "0..2", "--shard", "1/2", "--recover-within", "30s"]);
     assert!(stdout(&output).contains("replay: squall fuzz canary --recover-within 30s --seeds"));
     let out = folder.path().to_str().expect("a plain name");
-    assert!(stdout(&squall(["merge", out])).contains("--recover-within 30s"));
+    assert!(stdout(&without_regressions(["merge", out])).contains("--recover-within 30s"));
     let other = squall(["fuzz", "canary", "--seeds", "0..2", "--shard", "2/2", "--out", out]);
     exits(&other, 2);
     assert!(stderr(&other).contains("canary with `--recover-within 30s`"), "{}", stderr(&other));

@@ -1,6 +1,6 @@
 //! `squall fuzz --learn` and `squall gallery --race`.
 
-use super::{digest, exits, squall, stderr, stdout, written};
+use super::{digest, exits, squall, stderr, stdout, without_regressions, written};
 use serde_json::Value;
 use std::fs;
 
@@ -46,7 +46,7 @@ fn threads_shards_and_resuming_give_the_same_findings_and_these_replay() {
 
 #[test]
 fn runs_that_depend_on_each_other_claim_no_confidence() {
-    let output = squall(["fuzz", "equal-timers", "--learn", "--seeds", "0..20"]);
+    let output = without_regressions(["fuzz", "equal-timers", "--learn", "--seeds", "0..20"]);
     exits(&output, 0);
     assert!(stdout(&output).contains("no failure in 20 seeds\n"), "{}", stdout(&output));
 }

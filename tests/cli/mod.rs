@@ -58,8 +58,18 @@ use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
 fn squall<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
+    squall_in(&path(""), arguments)
+}
+
+/// Runs the program in an empty folder. In the repository, `fuzz` and `merge` would first run all of
+/// `scenarios/regressions`, which takes longer than a short hunt.
+fn without_regressions<I: AsRef<OsStr>>(arguments: impl IntoIterator<Item = I>) -> Output {
+    squall_in(tempfile::tempdir().expect("a folder").path(), arguments)
+}
+
+fn squall_in<I: AsRef<OsStr>>(folder: &Path, arguments: impl IntoIterator<Item = I>) -> Output {
     Command::new(env!("CARGO_BIN_EXE_squall"))
-        .current_dir(path(""))
+        .current_dir(folder)
         .args(arguments)
         .stdin(Stdio::null())
         .output()
@@ -106,6 +116,18 @@ fn written(text: impl AsRef<[u8]>) -> (tempfile::TempDir, String) {
     let name = file.to_str().expect("a plain name").to_owned();
     (folder, name)
 }
+
+/// A profile whose runs take less than a millisecond, for tests that need many of them.
+const TINY_PROFILE: &str = r#"(format: 1, name: "tiny", duration: "2s", settle: "1s", cluster: (voters: [(3, 1)]),
+    storm: [(likely: 1, every: ("100ms", "1s"), for: ("30ms", "300ms"), do: Crash(Random))])"#;
+
+/// A short form of `findings/raft-rs-lease-outlived`. With any seed, Squall's Raft passes and raft-rs answers
+/// stale reads.
+const OUTLIVED_LEASE: &str = r#"(format: 1, name: "outlived", seed: 2, duration: "3s",
+    cluster: (voters: 3, first_leader: 1,
+        raft: (election_timeout: ("500ms", "550ms"), check_quorum: true, sticky: true, read: Lease)),
+    clients: (count: 8, arrival: OpenLoop(rate: 200), mix: (put: 0.4, get: 0.6), keys: 1, timeout: "100ms"),
+    faults: [(at: "1100ms", do: Partition(isolate: Leader))], expect: [Linearizable])"#;
 
 /// The commands that the help of the program lists or names.
 fn commands_in(overview: &str) -> Vec<&str> {
@@ -297,7 +319,7 @@ fn files_that_cannot_be_written_exit_with_6_and_are_named() {
             "run cold-start --seeds 0..2 --junit /dev/full",
             "fuzz quick --seed 1 --junit /dev/full",
         ] {
-            let output = squall(line.split(' '));
+            let output = without_regressions(line.split(' '));
             exits(&output, 6);
             let text = stdout(&output);
             assert!(

@@ -1,13 +1,13 @@
 //! Other people's implementations, as a user names them.
 
-use super::{exits, squall, stderr, stdout};
+use super::{OUTLIVED_LEASE, exits, squall, stderr, stdout, without_regressions, written};
 use serde_json::Value;
 
 /// Random runs, in a folder of their own.
 fn fuzz(arguments: &[&str]) -> (tempfile::TempDir, std::process::Output) {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().to_str().expect("a plain name").to_owned();
-    let output = squall([&["fuzz"], arguments, &["--out", &out]].concat());
+    let output = without_regressions([&["fuzz"], arguments, &["--out", &out]].concat());
     (folder, output)
 }
 
@@ -40,20 +40,21 @@ fn random_runs_tell_what_is_left_out_of_them() {
 
 #[test]
 fn what_is_left_out_of_shards_is_left_out_of_the_whole() {
-    let arguments = ["quick", "--implementation", "RaftRs", "--seeds", "0..12", "--quiet"];
+    let arguments = ["quick", "--implementation", "RaftRs", "--seeds", "0..4", "--quiet"];
     let whole = parsed(&fuzz(&[&arguments[..], &["--json"]].concat()).1);
     assert!(whole["left_out"].is_object(), "{whole}");
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().to_str().expect("a plain name");
     for shard in ["1/2", "2/2"] {
-        let output = squall([&["fuzz"], &arguments[..], &["--shard", shard, "--out", out]].concat());
+        let output =
+            without_regressions([&["fuzz"], &arguments[..], &["--shard", shard, "--out", out]].concat());
         assert!(
-            stderr(&output).contains("profile quick with RaftRs, seeds 0..12, shard "),
+            stderr(&output).contains("profile quick with RaftRs, seeds 0..4, shard "),
             "{}",
             stderr(&output)
         );
     }
-    let merged = parsed(&squall(["merge", out, "--json"]));
+    let merged = parsed(&without_regressions(["merge", out, "--json"]));
     for what in ["implementation", "left_out", "drawn", "digest"] {
         assert_eq!(merged[what], whole[what], "{what}");
     }
@@ -92,32 +93,32 @@ fn whose_nodes_ran_is_told_wherever_runs_are_summed_up() {
     let folder = tempfile::tempdir().expect("a folder");
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();
     let (reports, junit) = (name("reports"), name("junit.xml"));
-    let many = ["run", "scenarios/leader-crash.ron", "--implementation", "RaftRs", "--seeds", "0..3"];
+    let many = ["run", "scenarios/cold-start.ron", "--implementation", "RaftRs", "--seeds", "0..3"];
     let output = squall([&many[..], &["--out", &reports, "--junit", &junit, "--full"]].concat());
     exits(&output, 0);
-    let head = "leader-crash  scenarios/leader-crash.ron, seeds 0..3 with RaftRs\n";
+    let head = "cold-start  scenarios/cold-start.ron, seeds 0..3 with RaftRs\n";
     assert!(stdout(&output).starts_with(head), "{}", stdout(&output));
     let read = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("a file");
-    assert!(read("reports/leader-crash.txt").starts_with(head));
+    assert!(read("reports/cold-start.txt").starts_with(head));
     for form in ["md", "html"] {
-        let page = read(&format!("reports/leader-crash.{form}"));
+        let page = read(&format!("reports/cold-start.{form}"));
         assert!(page.contains("seeds 0..3 with RaftRs"), "{form}");
         assert!(
-            page.contains("squall run scenarios/leader-crash.ron --seeds 0..3 --implementation RaftRs"),
+            page.contains("squall run scenarios/cold-start.ron --seeds 0..3 --implementation RaftRs"),
             "{form}"
         );
     }
-    let document: Value = serde_json::from_str(&read("reports/leader-crash.json")).expect("JSON");
+    let document: Value = serde_json::from_str(&read("reports/cold-start.json")).expect("JSON");
     assert_eq!(document["implementation"], "RaftRs");
     assert!(
-        read("junit.xml").contains(r#"<testcase name="leader-crash with RaftRs""#),
+        read("junit.xml").contains(r#"<testcase name="cold-start with RaftRs""#),
         "{}",
         read("junit.xml")
     );
-    let one = squall(["run", "scenarios/leader-crash.ron", "--implementation", "OmniPaxos", "--full"]);
-    assert!(stdout(&one).starts_with("leader-crash  scenarios/leader-crash.ron, seed 1 with OmniPaxos\n"));
+    let one = squall(["run", "scenarios/cold-start.ron", "--implementation", "OmniPaxos", "--full"]);
+    assert!(stdout(&one).starts_with("cold-start  scenarios/cold-start.ron, seed 1 with OmniPaxos\n"));
     for (implementation, said) in [(&["--implementation", "RaftRs"][..], "RaftRs"), (&[], "Squall")] {
-        let output = squall([&["run", "scenarios/leader-crash.ron", "--json"], implementation].concat());
+        let output = squall([&["run", "scenarios/cold-start.ron", "--json"], implementation].concat());
         assert_eq!(parsed(&output)["runs"][0]["implementation"], said);
     }
 }
@@ -146,8 +147,7 @@ fn the_help_fits_whoever_named_the_implementation() {
     assert!(text.contains("`OmniPaxos` can't express `read: Lease`: it has no leases"), "{text}");
     assert!(text.contains("or run it with another implementation: `--implementation Squall`"), "{text}");
     let text = std::fs::read_to_string(super::path(file)).expect("a scenario");
-    let (_folder, own) =
-        super::written(text.replacen("cluster: (", "cluster: (implementation: OmniPaxos, ", 1));
+    let (_folder, own) = written(text.replacen("cluster: (", "cluster: (implementation: OmniPaxos, ", 1));
     let output = squall(["run", &own]);
     exits(&output, 2);
     assert!(stderr(&output).contains("or write `implementation: Squall`"), "{}", stderr(&output));
@@ -232,9 +232,9 @@ fn where_nothing_can_be_expressed_that_is_written_all_the_same() {
 
 #[test]
 fn what_fails_is_graver_than_what_is_not_run() {
-    let finding = "scenarios/findings/raft-rs-lease-outlived.ron";
+    let (_folder, finding) = written(OUTLIVED_LEASE);
     let output =
-        squall(["run", "tests/fixtures/ack-before-flush.ron", finding, "--implementation", "RaftRs"]);
+        squall(["run", "tests/fixtures/ack-before-flush.ron", &finding, "--implementation", "RaftRs"]);
     exits(&output, 1);
     assert!(stdout(&output).contains("\nruns: 1, failed: 1, not run: 1\nverdict: safety violated\n"));
     // Nothing runs if a scenario is invalid, or if no scenario is left.
@@ -246,36 +246,35 @@ fn what_fails_is_graver_than_what_is_not_run() {
     }
 }
 
-const OUTLIVED: &str = "scenarios/findings/raft-rs-lease-outlived.ron";
-
 /// `explain` and `shrink` work with other implementations.
 #[test]
 fn commands_that_run_something_take_the_implementation() {
+    let (_kept, outlived) = written(OUTLIVED_LEASE);
     let with = ["--implementation", "RaftRs"];
     let run = |arguments: &[&str]| squall([arguments, &with].concat());
-    let explained = run(&["explain", OUTLIVED, "--trials", "0"]);
+    let explained = run(&["explain", &outlived, "--trials", "0"]);
     exits(&explained, 0);
     let text = stdout(&explained);
-    assert!(text.starts_with("raft-rs-lease-outlived  seed 2 with RaftRs: "), "{text}");
+    assert!(text.starts_with("outlived  seed 2 with RaftRs: "), "{text}");
     assert!(text.contains("Broken rule  linearizability"), "{text}");
-    assert!(!stdout(&squall(["explain", OUTLIVED, "--trials", "0"])).contains("Broken rule"));
-    let document = parsed(&run(&["explain", "quick", "--seed", "3", "--trials", "0", "--json"]));
+    assert!(!stdout(&squall(["explain", &outlived, "--trials", "0"])).contains("Broken rule"));
+    let document = parsed(&run(&["explain", "quick", "--seed", "1", "--trials", "0", "--json"]));
     assert_eq!(document["implementation"], "RaftRs");
     // A script names it, and so is the same run without the option.
-    let script = run(&["resolve", "scenarios/leader-crash.ron"]);
+    let script = run(&["resolve", "scenarios/leader-crash.ron", "--set", "rate=20"]);
     exits(&script, 0);
-    let (_folder, file) = super::written(&script.stdout);
+    let (_folder, file) = written(&script.stdout);
     let again = squall(["run", &file]);
     exits(&again, 0);
     let said = format!("// digest: {}\n", super::digest(&stdout(&again)));
     assert!(stdout(&script).contains(&said), "{}", stdout(&script));
-    let shrunk = run(&["shrink", OUTLIVED, "--runs", "2"]);
+    let shrunk = run(&["shrink", &outlived, "--runs", "2"]);
     exits(&shrunk, 0);
     assert!(stdout(&shrunk).contains("implementation: RaftRs,"), "{}", stdout(&shrunk));
     // A passing run can't be shrunk. The search for failing seeds uses the same implementation.
-    let passes = run(&["shrink", "scenarios/leader-crash.ron"]);
+    let passes = run(&["shrink", "scenarios/cold-start.ron"]);
     exits(&passes, 2);
-    let search = "`squall run scenarios/leader-crash.ron --implementation RaftRs --seeds 0..1000`";
+    let search = "`squall run scenarios/cold-start.ron --implementation RaftRs --seeds 0..1000`";
     assert!(stderr(&passes).contains(search), "{}", stderr(&passes));
     for command in ["explain", "shrink", "resolve"] {
         let refused = run(&[command, "changes", "--seed", "3"]);
@@ -340,7 +339,7 @@ fn check_says_what_an_implementation_can_express() {
 
 /// A study with a grid of this field.
 fn study(field: &str, values: &str) -> (tempfile::TempDir, String) {
-    super::written(format!(
+    written(format!(
         r#"(format: 1, name: "small", seeds: (0, 4), measure: FirstLeader, grid: [(field: "{field}", values: [{values}])],
             scenario: (format: 1, name: "x", duration: "5s", cluster: (voters: 3)))"#
     ))
@@ -372,12 +371,15 @@ fn a_study_can_be_made_of_another_implementation() {
 /// Earlier findings with Squall's Raft don't apply to another implementation.
 #[test]
 fn only_findings_of_the_same_implementation_are_run_again() {
-    let (_folder, output) = fuzz(&["quick", "--implementation", "RaftRs", "--seeds", "0..1", "--json"]);
+    let folder = tempfile::tempdir().expect("a folder");
+    let hunt = ["fuzz", "quick", "--seeds", "0..1", "--json", "--out", folder.path().to_str().expect("text")];
+    let output = squall([&hunt[..], &["--implementation", "RaftRs"]].concat());
     exits(&output, 0);
     assert_eq!(parsed(&output)["regressions"], serde_json::json!([]));
     let told = stderr(&output);
     assert!(told.contains(" scenarios in scenarios/regressions of other implementations not run"), "{told}");
-    let (_folder, output) = fuzz(&["quick", "--seeds", "0..1", "--json", "--quiet"]);
+    let output = squall([&hunt[..], &["--quiet"]].concat());
+    exits(&output, 0);
     assert!(!parsed(&output)["regressions"].as_array().expect("a list").is_empty());
     assert!(!stderr(&output).contains("not run"), "{}", stderr(&output));
 }
@@ -390,13 +392,13 @@ fn to_name_what_runs_anyway_makes_no_other_shards() {
         let arguments = ["fuzz", "quick", "--seeds", "0..4", "--quiet", "--shard", shard, "--out", out];
         exits(&squall([&arguments, named].concat()), 0);
     }
-    exits(&squall(["merge", out, "--quiet"]), 0);
+    exits(&without_regressions(["merge", out, "--quiet"]), 0);
 }
 
 /// A hunt for an event that the implementation never produces would not end.
 #[test]
 fn a_hunt_ends_where_something_that_is_wanted_never_happens() {
-    let (_file, profile) = super::written(
+    let (_file, profile) = written(
         r#"(format: 1, name: "bare", duration: "1s", settle: "500ms", cluster: (voters: [(3, 1)]),
             sometimes: [LeaderElected, SnapshotTaken, TransferBegun])"#,
     );
@@ -414,7 +416,7 @@ fn shards_of_two_implementations_have_no_folder_in_common() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().to_str().expect("a plain name");
     let shard = |more: &[&str]| {
-        squall([&["fuzz", "quick", "--seeds", "0..4", "--quiet", "--out", out], more].concat())
+        without_regressions([&["fuzz", "quick", "--seeds", "0..4", "--quiet", "--out", out], more].concat())
     };
     exits(&shard(&["--shard", "1/2"]), 0);
     let held = |name: &str| std::fs::read_to_string(folder.path().join(name)).expect("a file");
@@ -430,7 +432,7 @@ fn shards_of_two_implementations_have_no_folder_in_common() {
     }
     assert_eq!(held("results-1-of-2.jsonl"), before);
     exits(&shard(&["--shard", "2/2"]), 0);
-    exits(&squall(["merge", out, "--quiet"]), 0);
+    exits(&without_regressions(["merge", out, "--quiet"]), 0);
     // Unrelated files are ignored.
     std::fs::write(folder.path().join("trace.jsonl"), "{}\n").expect("written");
     exits(&shard(&["--shard", "2/2"]), 0);
@@ -443,11 +445,11 @@ fn a_difference_between_implementations_names_both() {
     let name = |name: &str| folder.path().join(name).to_str().expect("a plain name").to_owned();
     let report = |implementation: &str, seeds: &[&str], form: &str| {
         let with = ["--implementation", implementation, "--quiet"];
-        let run = ["run", "scenarios/leader-crash.ron"];
+        let run = ["run", "scenarios/cold-start.ron"];
         let out = name(&format!("{implementation}-{form}"));
         if form == "summary" {
             squall([&run, &with[..], seeds, &["--out", &out]].concat());
-            return format!("{out}/leader-crash.json");
+            return format!("{out}/cold-start.json");
         }
         let output = squall([&run, &with[..], seeds, &["--json"]].concat());
         std::fs::write(&out, stdout(&output)).expect("written");

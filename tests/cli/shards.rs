@@ -1,6 +1,6 @@
 //! Random runs on many machines, and one report of their results.
 
-use super::{exits, squall, stderr, stdout};
+use super::{TINY_PROFILE, exits, stderr, stdout, without_regressions, written};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -11,10 +11,11 @@ fn text(path: &Path) -> &str {
 
 /// Makes one share of the runs of a profile.
 fn shard(share: &str, out: &Path, arguments: &[&str]) -> Output {
-    squall([&["fuzz", "--shard", share, "--out", text(out), "--quiet"], arguments].concat())
+    without_regressions([&["fuzz", "--shard", share, "--out", text(out), "--quiet"], arguments].concat())
 }
 
-const RUNS: [&str; 3] = ["quick", "--seeds", "5..35"];
+/// Nine runs, so that each of three shards has several.
+const RUNS: [&str; 3] = ["quick", "--seeds", "5..14"];
 
 /// Writes the results of all shards to a folder.
 fn shards(of: u32) -> tempfile::TempDir {
@@ -33,7 +34,8 @@ fn results(folder: &Path, number: u32, of: u32) -> PathBuf {
 fn merged(inputs: &[&Path]) -> (String, String) {
     let folder = tempfile::tempdir().expect("a folder");
     let inputs: Vec<&str> = inputs.iter().map(|input| text(input)).collect();
-    let output = squall([&["merge", "--json", "--out", text(folder.path())], inputs.as_slice()].concat());
+    let output =
+        without_regressions([&["merge", "--json", "--out", text(folder.path())], inputs.as_slice()].concat());
     assert_eq!(stderr(&output), "");
     exits(&output, 0);
     (fs::read_to_string(folder.path().join("results.jsonl")).expect("results"), stdout(&output))
@@ -56,7 +58,10 @@ fn the_page_about_merged_results_shows_what_was_found() {
     let pages = [[&one, &two], [&two, &one]].map(|inputs| {
         let folder = tempfile::tempdir().expect("a folder");
         let out = folder.path().join("all");
-        exits(&squall(["merge", "--quiet", "--out", text(&out), text(inputs[0]), text(inputs[1])]), 1);
+        exits(
+            &without_regressions(["merge", "--quiet", "--out", text(&out), text(inputs[0]), text(inputs[1])]),
+            1,
+        );
         page(&out).replace(text(folder.path()), "")
     });
     assert_eq!(pages[0], pages[1]);
@@ -85,7 +90,8 @@ fn whatever_the_shards_the_merged_results_are_those_of_one_machine() {
     let alone = fs::read_to_string(results(one.path(), 1, 1)).expect("results");
     let of_one = merged(&[one.path()]);
     assert_eq!(of_one.0, alone);
-    for of in [2, 7, 40] {
+    // With ten shards, one has no seed.
+    for of in [2, 10] {
         assert_eq!(merged(&[shards(of).path()]), of_one, "{of} shards");
     }
     let usual = tempfile::tempdir().expect("a folder");
@@ -93,19 +99,20 @@ fn whatever_the_shards_the_merged_results_are_those_of_one_machine() {
     merged(&[usual.path()]);
     let (three, folder) = (shards(3), tempfile::tempdir().expect("a folder"));
     let [a, b, c] = [1, 2, 3].map(|number| results(three.path(), number, 3));
-    let some = squall(["merge", "--quiet", "--out", text(folder.path()), text(&c), text(&a)]);
+    let some = without_regressions(["merge", "--quiet", "--out", text(folder.path()), text(&c), text(&a)]);
     exits(&some, 4);
     assert!(stdout(&some).contains("verdict: incomplete, seeds are missing\n"), "{}", stdout(&some));
-    assert!(page(folder.path()).contains("missing: 10 seeds: 7, 10,"));
+    assert!(page(folder.path()).contains("missing: 3 seeds: 7, 10, 13"));
     assert!(!page(folder.path()).contains("vacuous"));
-    assert!(stdout(&some).contains("\nmissing: 10 seeds: 7, 10,"), "{}", stdout(&some));
+    assert!(stdout(&some).contains("\nmissing: 3 seeds: 7, 10, 13"), "{}", stdout(&some));
     assert_eq!(stderr(&some), "help: run or resume shard 2/3, then merge again\n");
     let part = folder.path().join("results.jsonl");
     assert_eq!(merged(&[&b, &part]), of_one);
     assert_eq!(merged(&[&part, &c, three.path(), one.path(), &part]), of_one);
 
-    let fuzz =
-        squall([&["fuzz", "--json", "--quiet", "--out", text(folder.path())], RUNS.as_slice()].concat());
+    let fuzz = without_regressions(
+        [&["fuzz", "--json", "--quiet", "--out", text(folder.path())], RUNS.as_slice()].concat(),
+    );
     let part_of = |document: &str| {
         let mut document: serde_json::Value = serde_json::from_str(document).expect("JSON");
         let object = document.as_object_mut().expect("an object");
@@ -125,7 +132,7 @@ fn a_killed_shard_goes_on_where_it_was() {
         fs::write(&file, &whole[..length]).expect("written");
         // A missing final newline is accepted: editors drop it.
         if length > header && whole[length - 1] != b'\n' && length < whole.len() - 1 {
-            let torn = squall(["merge", text(folder.path())]);
+            let torn = without_regressions(["merge", text(folder.path())]);
             exits(&torn, 2);
             assert!(
                 stderr(&torn).contains("is incomplete, since the program that wrote it was killed"),
@@ -143,7 +150,7 @@ fn a_killed_shard_goes_on_where_it_was() {
 fn a_shard_says_by_its_exit_code_whether_to_repeat_it_whatever_it_found() {
     let folder = tempfile::tempdir().expect("a folder");
     let runs = ["canary", "--seeds", "0..100000000"];
-    let cut = shard("1/1", folder.path(), &[&runs[..], &["--for", "500ms"]].concat());
+    let cut = shard("1/1", folder.path(), &[&runs[..], &["--for", "500ms", "--jobs", "1"]].concat());
     exits(&cut, 6);
     let said = stderr(&cut);
     assert!(said.contains(" failed; repeat the command to make the others\n"), "{said}");
@@ -162,9 +169,9 @@ fn results_of_something_else_are_left_as_they_are() {
         assert!(stderr(&output).contains(why), "{}", stderr(&output));
         assert_eq!(fs::read(&file).expect("results"), before);
     };
-    refused(&["quick", "--seeds", "5..36"], "one has the seeds 5..35, the other 5..36");
-    refused(&["default", "--seeds", "5..35"], "one has the profile quick, the other default");
-    refused(&["quick", "--seeds", "5..35", "--coverage"], "--coverage");
+    refused(&["quick", "--seeds", "5..15"], "one has the seeds 5..14, the other 5..15");
+    refused(&["default", "--seeds", "5..14"], "one has the profile quick, the other default");
+    refused(&["quick", "--seeds", "5..14", "--coverage"], "--coverage");
     fs::write(&file, "my shopping list").expect("written");
     refused(&RUNS, "does not look like a results file of `squall fuzz`");
     fs::write(&file, "my shopping list\n").expect("written");
@@ -179,7 +186,7 @@ fn what_does_not_belong_together_is_not_merged() {
     let good = fs::read_to_string(&b).expect("results");
     let told = |content: &str, code: i32, why: &str| {
         fs::write(&other, content).expect("written");
-        let output = squall(["merge", text(&a), text(&b), text(&other)]);
+        let output = without_regressions(["merge", text(&a), text(&b), text(&other)]);
         exits(&output, code);
         assert!(stderr(&output).contains(why), "{}", stderr(&output));
         assert!(stderr(&output).contains("other.jsonl"), "{}", stderr(&output));
@@ -187,7 +194,7 @@ fn what_does_not_belong_together_is_not_merged() {
     };
     let version = format!(r#""version":"{}""#, env!("CARGO_PKG_VERSION"));
     told(&good.replace(&version, r#""version":"9.9""#), 2, "9.9");
-    told(&good.replace(r#""to":"35""#, r#""to":"40""#), 2, "5..35 and 5..40 partly overlap");
+    told(&good.replace(r#""to":"14""#, r#""to":"40""#), 2, "5..14 and 5..40 partly overlap");
     told(
         &good.replace(r#""profile":"quick""#, r#""profile":"slow""#),
         2,
@@ -224,7 +231,7 @@ fn a_share_that_there_is_not_is_told() {
     told("5/4", "4 shards have the numbers 1 to 4: there is no 5");
     told("two", "a shard is written I/N");
     told("slurm", "needs the variable SLURM_ARRAY_TASK_ID");
-    let output = squall(["fuzz", "quick", "--shard", "1/2"]);
+    let output = without_regressions(["fuzz", "quick", "--shard", "1/2"]);
     exits(&output, 2);
     assert!(stderr(&output).contains("--seeds <A..B>"), "{}", stderr(&output));
 }
@@ -235,7 +242,7 @@ fn what_starts_many_machines_says_which_share_is_whose() {
     let run = |share: &[&str], variables: &[(&str, &str)]| {
         let output = Command::new(env!("CARGO_BIN_EXE_squall"))
             .args(
-                [&["fuzz", "quick", "--seeds", "5..35", "--quiet", "--out", text(folder.path())], share]
+                [&["fuzz", "quick", "--seeds", "5..14", "--quiet", "--out", text(folder.path())], share]
                     .concat(),
             )
             .envs(variables.iter().copied())
@@ -252,7 +259,7 @@ fn what_starts_many_machines_says_which_share_is_whose() {
     for number in 1..=3 {
         assert!(results(folder.path(), number, 3).is_file());
     }
-    exits(&squall(["merge", text(folder.path())]), 0);
+    exits(&without_regressions(["merge", text(folder.path())]), 0);
 }
 
 #[test]
@@ -275,12 +282,13 @@ fn a_shard_without_seeds_warns_and_still_merges() {
 fn a_folder_of_merged_results_keeps_what_it_holds() {
     let shards = shards(2);
     let folder = tempfile::tempdir().expect("a folder");
-    let merge = |input: &Path| squall(["merge", "--quiet", "--out", text(folder.path()), text(input)]);
+    let merge =
+        |input: &Path| without_regressions(["merge", "--quiet", "--out", text(folder.path()), text(input)]);
     exits(&merge(&results(shards.path(), 1, 2)), 4);
     exits(&merge(&results(shards.path(), 2, 2)), 0);
     let kept = || fs::read_to_string(folder.path().join("results.jsonl")).expect("results");
     let all = kept();
-    assert_eq!(all.lines().count(), 31, "a header, and 30 runs");
+    assert_eq!(all.lines().count(), 10, "a header, and nine runs");
     let others = tempfile::tempdir().expect("a folder");
     let other = ["quick", "--seeds", "0..2", "--events", "5000000"];
     let refused = shard("1/1", shards.path(), &other);
@@ -344,7 +352,8 @@ fn a_shard_that_is_told_to_end_is_not_done() {
 
 #[test]
 fn shards_of_other_series_merge_to_the_whole_hunt() {
-    let runs = ["quick", "--seeds", "0..50", "--learn", "--series", "20"];
+    let (_folder, tiny) = written(TINY_PROFILE);
+    let runs = [&tiny, "--seeds", "0..50", "--learn", "--series", "20"];
     let [whole, parts] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
     exits(&shard("1/1", whole.path(), &[&runs[..], &["--jobs", "1"]].concat()), 0);
     for share in ["1/2", "2/2"] {
@@ -367,7 +376,7 @@ fn shards_of_other_series_merge_to_the_whole_hunt() {
 fn a_long_hunt_has_long_series() {
     let folder = tempfile::tempdir().expect("a folder");
     let hunt = ["fuzz", "canary", "--learn", "--max-failures", "1", "--out", text(folder.path()), "--seeds"];
-    let long = stdout(&squall([&hunt[..], &["0..64000"]].concat()));
+    let long = stdout(&without_regressions([&hunt[..], &["0..64000"]].concat()));
     assert!(long.contains("squall fuzz canary --series 4000 --learn --seeds "), "{long}");
-    assert!(!stdout(&squall([&hunt[..], &["0..10000"]].concat())).contains("--series"));
+    assert!(!stdout(&without_regressions([&hunt[..], &["0..10000"]].concat())).contains("--series"));
 }

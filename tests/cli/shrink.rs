@@ -1,6 +1,6 @@
 //! `squall resolve` and `squall shrink`.
 
-use super::{digest, exits, squall, stderr, stdout, without_checksum, written};
+use super::{digest, exits, squall, stderr, stdout, without_checksum, without_regressions, written};
 use std::fs;
 
 const STORMY: &str = r#"(format: 1, name: "stormy", seed: 3, duration: "8s", cluster: (voters: 5),
@@ -96,7 +96,7 @@ fn a_drawn_run_is_resolved_and_shrunk_by_its_profile_and_seed() {
     let profile = "scenarios/profiles/default.ron";
     for seed in [3_u64, 4, 7] {
         let (number, seeds) = (seed.to_string(), format!("{seed}..{}", seed + 1));
-        let drawn = squall(["fuzz", "default", "--seeds", &seeds, "--json"]);
+        let drawn = without_regressions(["fuzz", "default", "--seeds", &seeds, "--json"]);
         let drawn: serde_json::Value = serde_json::from_str(&stdout(&drawn)).expect("JSON");
         exits(&squall(["resolve", "default", "--seed", &number, "--out", &script]), 0);
         let text = fs::read_to_string(&script).expect("written");

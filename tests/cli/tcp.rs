@@ -1,6 +1,6 @@
 //! TCP in the commands: imported scenarios, explanations, and random runs with their findings.
 
-use super::{squall, stdout, written};
+use super::{squall, stdout, without_regressions, written};
 use crate::common::plan;
 use squall::plan::Transport;
 
@@ -46,7 +46,7 @@ fn an_outage_that_outlasts_its_cut_names_the_connection() {
 fn random_runs_over_tcp_accuse_no_correct_raft() {
     let (folder, file) = written(over_tcp("default"));
     let out = folder.path().to_str().expect("text");
-    let output = squall(["fuzz", &file, "--learn", "--seeds", "0..100", "--out", out]);
+    let output = without_regressions(["fuzz", &file, "--learn", "--seeds", "0..100", "--out", out]);
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
 }
 
@@ -54,7 +54,7 @@ fn random_runs_over_tcp_accuse_no_correct_raft() {
 fn a_finding_keeps_the_transport_of_its_profile() {
     let (folder, file) = written(over_tcp("canary"));
     let out = folder.path().join("findings");
-    squall(["fuzz", &file, "--seeds", "0..4", "--out", out.to_str().expect("text")]);
+    without_regressions(["fuzz", &file, "--seeds", "0..4", "--out", out.to_str().expect("text")]);
 
     let mut saved = std::fs::read_dir(out).expect("a folder").map(|entry| entry.expect("a file").path());
     let finding = saved.find(|path| path.extension().is_some_and(|it| it == "ron")).expect("a finding");
