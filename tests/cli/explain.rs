@@ -65,7 +65,7 @@ fn programs_get_the_evidence_and_the_counterfactual() {
 #[test]
 fn what_would_have_helped_is_tried_over_the_same_seeds() {
     let of = |scenario: &str| -> serde_json::Value {
-        let arguments = ["explain", scenario, "--trials", "10", "--json"];
+        let arguments = ["explain", scenario, "--set", "rate=20", "--trials", "10", "--json"];
         serde_json::from_str::<serde_json::Value>(&stdout(&squall(arguments))).expect("JSON")["help"].clone()
     };
     let help = of(REJOINING);
@@ -172,9 +172,9 @@ fn what_failed_is_printed_before_the_proofs() {
 #[test]
 fn a_curve_that_the_budget_leaves_out_is_named_with_its_flag() {
     let (_folder, file) = super::written(
-        r#"(format: 1, name: "late", duration: "60s", cluster: (voters: 3, first_leader: 1),
+        r#"(format: 1, name: "late", duration: "30s", cluster: (voters: 3, first_leader: 1),
             clients: (count: 4, arrival: OpenLoop(rate: 200)), expect: [Linearizable],
-            faults: [(at: "58s", for: "100ms", do: Amnesia(All))])"#,
+            faults: [(at: "28s", for: "100ms", do: Amnesia(All))])"#,
     );
     let text = stdout(&squall(["explain", &file, "--trials", "0"]));
     assert!(text.contains("Broken rule") && !text.contains("Decided  "), "{text}");

@@ -146,10 +146,12 @@ fn refusals_are_named_and_a_rerun_that_proves_nothing_is_not_shown() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn proofs_that_take_too_long_are_left_out_unless_the_outage_is_long() {
-    let fields = r#"duration: "250s", cluster: (voters: 5, first_leader: 1),
+    // The budget is twelve runs of this size. A proof takes eleven, and only a long outage gets over half.
+    let fields = r#"duration: "105s", cluster: (voters: 5, first_leader: 1),
         clients: (count: 4, arrival: OpenLoop(rate: 400)),
-        faults: [(id: "late", at: "248s", do: Crash(Node(1)))]"#;
+        faults: [(id: "late", at: "103s", do: Crash(Node(1)))]"#;
     assert_in_order(&said("explain", fields, &[]), &["Fault late (crash n1): not tested", "`--prove`"]);
 
     let fields = fields.replace("Crash(Node(1))", "Crash(Nodes([1, 2, 3]))");

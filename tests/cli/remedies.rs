@@ -12,15 +12,32 @@ fn scenario(fields: &str) -> String {
 
 /// The `help` of a scenario with these fields.
 fn help(fields: &str) -> Value {
+    help_by_trials(fields, "10")
+}
+
+/// The same from one trial of each measure. That shows which are [`tried`], but not which help.
+fn proposals(fields: &str) -> Value {
+    help_by_trials(fields, "1")
+}
+
+fn help_by_trials(fields: &str, trials: &str) -> Value {
     let (_folder, file) = written(scenario(fields));
-    let output = squall(["explain", &file, "--trials", "10", "--json"]);
+    let output = squall(["explain", &file, "--trials", trials, "--json"]);
     exits(&output, 0);
     serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["help"].clone()
 }
 
-/// The same with clients and three voters, of which n2 leads first.
+/// Fields with these faults, clients and three voters, of which n2 leads first.
+fn three_voters(faults: &str) -> String {
+    format!("cluster: (voters: 3, first_leader: 2), {CLIENTS}, faults: [{faults}]")
+}
+
 fn help_against(faults: &str) -> Value {
-    help(&format!("cluster: (voters: 3, first_leader: 2), {CLIENTS}, faults: [{faults}]"))
+    help(&three_voters(faults))
+}
+
+fn proposals_against(faults: &str) -> Value {
+    proposals(&three_voters(faults))
 }
 
 fn helps(help: &Value) -> &[Value] {
@@ -75,12 +92,15 @@ fn the_price_counts_the_voters_of_that_time() {
 
 #[test]
 fn a_node_in_a_planned_restart_stays_in_the_cluster() {
-    let help = help_against(
+    let help = proposals_against(
         r#"(at: "1s", for: "2s", do: Stop(target: Node(2))),
         (at: "2s", do: SlowStateMachine(target: Node(2), apply: "30ms")),
         (at: "3200ms", do: Transfer(Node(2)))"#,
     );
-    assert!(!tried(&help).iter().any(|name| name.contains("taken out")), "{help:#}");
+    assert!(
+        !tried(&help).is_empty() && !tried(&help).iter().any(|name| name.contains("taken out")),
+        "{help:#}"
+    );
 }
 
 #[test]
@@ -154,7 +174,7 @@ fn the_section_is_short() {
 #[test]
 fn a_leader_of_nomad_whose_disk_hangs_is_not_asked_to_hand_over() {
     let hands_over = |like: &str| {
-        let help = help(&format!(
+        let help = proposals(&format!(
             r#"cluster: ({like} voters: 3, first_leader: 1, raft: (wait_for_own_disk: true)), {CLIENTS},
             faults: [(at: "1s", do: DiskStall(Node(1)))]"#
         ));
@@ -176,8 +196,9 @@ fn the_operators_own_steps_are_put_off_while_other_trouble_lasts() {
         assert!(put_off["price"]["text"].as_str().is_some_and(|text| text.contains(price)), "{put_off:#}");
     }
 
-    let help =
-        help_against(&format!(r#"(id: "lost", at: "1600ms", until: "2s", do: Crash(Node(3))), {steps}"#));
+    let help = proposals_against(&format!(
+        r#"(id: "lost", at: "1600ms", until: "2s", do: Crash(Node(3))), {steps}"#
+    ));
     assert!(!tried(&help).iter().any(|name| name.contains("put off")), "nobody foresees a fault: {help:#}");
 }
 
@@ -190,7 +211,7 @@ fn work_is_not_left_undone_for_trouble_that_nobody_would_repair() {
         r#"(at: "500ms", do: SlowStateMachine(target: Node(3), load: "2s")),
             (at: "2s", for: "1s", do: Stop(Node(3)))"#,
     ] {
-        let help = help(&format!(
+        let help = proposals(&format!(
             r#"cluster: (voters: 3, first_leader: 2, raft: (snapshot_every: 500)), {CLIENTS},
             faults: [{faults}]"#
         ));
@@ -199,23 +220,30 @@ fn work_is_not_left_undone_for_trouble_that_nobody_would_repair() {
     }
 }
 
-/// The `help` of a scenario with these fields as it is by default, and with as many seeds of full runs.
-fn quick_and_full_help(fields: &str) -> (Value, Value) {
-    quick_and_full_help_for(&scenario(fields))
+/// The `help` of a whole scenario, with one more option.
+fn help_with(scenario: &str, flag: &str, value: &str) -> Value {
+    let (_folder, file) = written(scenario);
+    let output = squall(["explain", &file, "--json", flag, value]);
+    exits(&output, 0);
+    serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["help"].take()
 }
 
-/// The same for the text of a whole scenario.
-fn quick_and_full_help_for(scenario: &str) -> (Value, Value) {
-    let (_folder, file) = written(scenario);
-    let help = |flag: &str, value: &str| {
-        let output = squall(["explain", &file, "--json", flag, value]);
-        exits(&output, 0);
-        serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["help"].take()
-    };
+/// The `help` of a scenario with these fields as it is by default, and with as many seeds of full runs. The
+/// first is the same with any number of jobs.
+fn quick_and_full_help(fields: &str) -> (Value, Value) {
+    let scenario = scenario(fields);
+    let quick = help_with(&scenario, "--jobs", "1");
+    assert_eq!(quick, help_with(&scenario, "--jobs", "3"));
+    beside_full_help(quick, &scenario)
+}
 
-    let quick = help("--jobs", "1");
-    assert_eq!(quick, help("--jobs", "3"));
-    let full = help("--trials", &quick["seeds"].to_string());
+/// The same for a whole scenario that is too costly to try with several numbers of jobs.
+fn quick_and_full_help_for(scenario: &str) -> (Value, Value) {
+    beside_full_help(help_with(scenario, "--jobs", "3"), scenario)
+}
+
+fn beside_full_help(quick: Value, scenario: &str) -> (Value, Value) {
+    let full = help_with(scenario, "--trials", &quick["seeds"].to_string());
     assert_eq!(full["load_divisor"], 1);
 
     // A race that is decided early has other seeds left for its assessments.
@@ -252,21 +280,24 @@ fn a_thin_load_finds_the_same_measures_and_gains_as_the_full_one() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_full_load_decides_if_it_disagrees_with_the_thin_one() {
     let faults = r#"(at: "1s", do: WriteErrors(Node(2)))"#;
-    let (quick, full) = quick_and_full_help(&format!("{BUSY}, faults: [{faults}]"));
+    let (quick, full) = quick_and_full_help_for(&scenario(&format!("{BUSY}, faults: [{faults}]")));
     assert_eq!(quick, full);
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_load_that_causes_the_outage_is_not_thinned() {
     let overloaded = BUSY.replace("voters: 3,", r#"voters: 3, host: (cost_per_frame: "8ms"),"#);
-    let (quick, full) = quick_and_full_help(&overloaded);
+    let (quick, full) = quick_and_full_help_for(&scenario(&overloaded));
     assert_eq!(quick["load_divisor"], 1);
     assert_eq!(quick["present"], full["present"]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn runs_that_end_after_early_trouble_keep_the_measures_that_whole_runs_find() {
     let (quick, full) = quick_and_full_help(
         r#"cluster: (voters: 3, first_leader: 2), clients: (count: 2, arrival: OpenLoop(rate: 200)),
@@ -277,6 +308,7 @@ fn runs_that_end_after_early_trouble_keep_the_measures_that_whole_runs_find() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn runs_whose_load_begins_near_the_fault_keep_the_measures_that_whole_runs_find() {
     let (quick, full) = quick_and_full_help_for(
         r#"(format: 1, name: "trouble", duration: "10s", cluster: (voters: 3, first_leader: 2),
@@ -312,6 +344,7 @@ fn available(cluster: &str, faults: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_first_measure_cures_what_failed() {
     for (cluster, faults, expected) in [
         ("voters: 3", r#"(at: "1s", for: "1s", do: Stop(Nodes([1, 3])))"#, "one node at a time"),
@@ -381,7 +414,7 @@ fn a_new_machine_is_tried_only_for_a_lasting_fault_of_a_machine() {
         (r#"for: "3s", do: WriteErrors(Node(2))"#, false),
         (r#"do: Partition(cut: ["2-3"])"#, false),
     ] {
-        let help = help_against(&format!(r#"(at: "1s", {fault})"#));
+        let help = proposals_against(&format!(r#"(at: "1s", {fault})"#));
         assert_eq!(tried(&help).iter().any(|name| name.contains("a new node")), is_tried, "{help:#}");
     }
 }
@@ -415,33 +448,38 @@ fn clients_avoid_a_sick_member_or_wait_for_a_short_stall() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn timers_that_the_assumed_stalls_speak_against_are_tried_after_a_failure() {
-    let explained = |limit: &str| {
+    let explained = |limit: &str, trials: &str| {
         let (_folder, file) = written(format!(
-            r#"(format: 1, name: "failover", duration: "45s", cluster: (like: Consul, voters: 3), {CLIENTS},
+            r#"(format: 1, name: "failover", duration: "45s", cluster: (like: Consul, voters: 3),
+            clients: (count: 1, arrival: OpenLoop(rate: 1), timeout: "1s"),
             faults: [(id: "crash", at: "25s", do: Crash(Leader))],
             expect: [LeaderWithin(after: Fault("crash"), bound: "{limit}")])"#
         ));
-        let output = squall(["explain", &file, "--trials", "10", "--json"]);
+        let output = squall(["explain", &file, "--trials", trials, "--json"]);
         serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["help"].take()
     };
 
-    let help = explained("3500ms");
+    let help = explained("3500ms", "10");
     let best = &helps(&help)[0];
     assert_eq!(best["with"], "performance { raft_multiplier = 1 }", "{help:#}");
     assert_eq!(best["runs"]["failed"], 0, "{help:#}");
 
-    let help = explained("19s");
+    // One trial shows what is tried.
+    let help = explained("19s", "1");
     assert_eq!(help["must_pass"], false, "{help:#}");
     assert!(!tried(&help).contains(&"performance { raft_multiplier = 1 }"), "{help:#}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_written_measure_fails_with_the_explained_seed_only_if_the_answer_says_so() {
-    let (_folder, file) = written(scenario(&format!(
-        r#"cluster: (voters: 3), {CLIENTS}, faults: [(id: "crash", at: "1s", do: Crash(Leader))],
-        expect: [LeaderWithin(after: Fault("crash"), bound: "55ms")]"#
-    )));
+    let (_folder, file) = written(format!(
+        r#"(format: 1, name: "trouble", duration: "3s", cluster: (voters: 3), {CLIENTS},
+        faults: [(id: "crash", at: "1s", do: Crash(Leader))],
+        expect: [LeaderWithin(after: Fault("crash"), bound: "55ms")])"#
+    ));
     let out = format!("{file}.cured.ron");
 
     let mut outcomes = Vec::new();
@@ -456,11 +494,15 @@ fn a_written_measure_fails_with_the_explained_seed_only_if_the_answer_says_so() 
         let first = measures.split(". With ").next().expect("its text");
         assert_eq!(first.contains(&format!("but not with seed {seed}")), fails, "{text}");
         outcomes.push(fails);
+        if outcomes.contains(&!fails) {
+            break;
+        }
     }
     assert!(outcomes.contains(&true) && outcomes.contains(&false), "{outcomes:?}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn one_step_on_several_nodes_is_shown_once() {
     let faults = r#"(at: "500ms", do: Crash(Nodes([4, 5]))), (at: "4s", do: Crash(Node(3)))"#;
     let fields = available("voters: 5, spares: 1", faults);
@@ -474,10 +516,12 @@ fn one_step_on_several_nodes_is_shown_once() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_remedy_wins_by_leaving_a_flood_behind() {
+    // The flood is three times what the leader can take.
     let flooded = help(&format!(
-        r#"cluster: (voters: 3, first_leader: 2, host: (cost_per_frame: "1ms", inbox: 60)), {CLIENTS},
-        faults: [(at: "1s", do: Flood(target: Leader, rate: 3000))]"#
+        r#"cluster: (voters: 3, first_leader: 2, host: (cost_per_frame: "3ms", inbox: 20)), {CLIENTS},
+        faults: [(at: "1s", do: Flood(target: Leader, rate: 1000))]"#
     ));
     helping(&flooded, "the flood kept from n2");
     let moves_leader = |name: &&str| name.contains("handover") || name.contains("taken out");

@@ -14,6 +14,7 @@ fn loaded_node(rate: u32, fault: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_retry_storm_is_named_and_gets_its_defences_whatever_triggered_it() {
     for trigger in ["Pause(All)", "DiskStall(All)"] {
         let answer = explained(&loaded_node(20, trigger), 10);

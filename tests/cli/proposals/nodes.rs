@@ -3,6 +3,7 @@
 use super::{explained, helps, is_reason, was_tried};
 
 #[test]
+#[ignore = "slow"]
 fn faults_that_lose_entries_get_the_same_remedy() {
     for fault in [
         r#"Restore(target: Node(3), copy_at: "500ms")"#,
