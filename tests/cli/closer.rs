@@ -6,6 +6,9 @@ use std::fs;
 
 const CRASH: &str = "scenarios/leader-crash.ron";
 
+/// Runs it until the crash and both elections are over.
+const UNTIL_FAILOVER: [&str; 4] = ["run", CRASH, "--until", "6s"];
+
 #[test]
 fn a_run_can_end_early() {
     let output = squall(["run", CRASH, "--until", "6.5s", "--full"]);
@@ -63,10 +66,10 @@ fn every_node_is_shown_at_a_time() {
 
 #[test]
 fn records_of_interest_are_printed_before_the_report() {
-    let plain = stdout(&squall(["run", CRASH]));
+    let plain = stdout(&squall(UNTIL_FAILOVER));
     let records = |focus: &[&str]| -> Vec<String> {
         let options = focus.iter().flat_map(|focus| ["--focus", focus]);
-        let output = squall(["run", CRASH].into_iter().chain(options));
+        let output = squall(UNTIL_FAILOVER.into_iter().chain(options));
         exits(&output, 0);
         let text = stdout(&output);
         let lines = text.strip_suffix(&plain).expect("the report follows");
@@ -119,8 +122,8 @@ fn a_trace_can_be_text_and_of_some_records_only() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("trace.txt");
     let run = |options: &[&str]| {
-        let arguments = [OsStr::new("run"), CRASH.as_ref(), "--trace".as_ref(), file.as_ref()];
-        let output = squall(arguments.into_iter().chain(options.iter().map(OsStr::new)));
+        let arguments = ["--trace", file.to_str().expect("plain")];
+        let output = squall([&UNTIL_FAILOVER[..], &arguments, options].concat());
         exits(&output, 0);
         assert!(stdout(&output).starts_with("leader-crash"), "records go to the file");
         fs::read_to_string(&file).expect("a trace")

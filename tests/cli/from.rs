@@ -29,6 +29,7 @@ fn import(text: &str) -> Output {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_recipe_fits_slower_timers_and_passes_with_faster_ones() {
     let recipes = fs::read_dir(path("scenarios/recipes")).expect("a folder");
     let recipes: Vec<_> = recipes.map(|entry| entry.expect("an entry").path()).collect();

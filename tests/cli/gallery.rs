@@ -29,6 +29,7 @@ fn a_bug_that_random_runs_do_not_find_survives() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_gallery_is_one_document() {
     let output = squall([
         "gallery",

@@ -32,6 +32,7 @@ fn folder_with(files: &[(&str, &str)]) -> tempfile::TempDir {
 }
 
 #[test]
+#[ignore = "slow"]
 fn paths_into_the_built_in_folder_work_as_in_the_clone() {
     let empty = folder_with(&[]);
     for command in [

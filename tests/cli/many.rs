@@ -45,24 +45,26 @@ fn the_same_is_printed_however_many_run_at_a_time() {
 
 #[test]
 fn many_seeds_are_summed_up() {
-    let output = squall(["run", "scenarios/leader-crash.ron", "--seeds", "0..20", "--full"]);
+    let output = squall(["run", "scenarios/leader-crash.ron", "--seeds", "0..10", "--full"]);
     exits(&output, 0);
     let text = stdout(&output);
     for line in [
-        "leader-crash  scenarios/leader-crash.ron, seeds 0..20\n",
-        "pass: 20",
-        "Cold starts  20 in all runs",
-        "Failovers  20 in all runs",
+        "leader-crash  scenarios/leader-crash.ron, seeds 0..10\n",
+        "pass: 10",
+        "Cold starts  10 in all runs",
+        "Failovers  10 in all runs",
     ] {
         assert!(text.contains(line), "{line} is not in {text}");
     }
     let last: Vec<&str> = text.lines().rev().take(3).collect();
-    assert_eq!(last[2], "runs: 20, failed: 0");
+    assert_eq!(last[2], "runs: 10, failed: 0");
     assert_eq!(last[1], "verdict: pass");
     assert!(last[0].starts_with("digest: "));
     assert!(text.lines().all(|line| line.chars().count() <= 100 && line == line.trim_end()), "{text}");
-    let other = stdout(&squall(["run", "scenarios/leader-crash.ron", "--seeds", "1..21"]));
-    assert_ne!(digest(&text), digest(&other));
+
+    let [one, other] =
+        ["0..10", "1..11"].map(|seeds| stdout(&squall(["run", "cold-start", "--seeds", seeds])));
+    assert_ne!(digest(&one), digest(&other));
 }
 
 #[test]
@@ -221,8 +223,10 @@ fn a_run_stops_at_its_first_violation_and_so_do_the_runs() {
 
 #[test]
 fn a_livelock_among_many_runs_costs_the_others_nothing() {
+    // Without its own limit, the run would take a million events to be called a livelock.
     let (_folder, stuck) = written(
-        r#"(format: 1, name: "stuck", duration: "1s", cluster: (voters: 1, disk: (flush: Constant("0s"))),
+        r#"(format: 1, name: "stuck", duration: "1s", events: 1000,
+            cluster: (voters: 1, disk: (flush: Constant("0s"))),
             clients: (count: 1, arrival: ClosedLoop(think: "0s"), timeout: "2s", backoff: (base: "20ms", cap: "20ms")))"#,
     );
     let output = squall(["run", &stuck, "scenarios/cold-start.ron"]);

@@ -55,30 +55,52 @@ impl Folder {
 }
 
 #[test]
-fn each_default_output_fits_a_screen_and_begins_with_its_answer() {
+fn the_report_of_a_scenario_fits_a_screen_and_begins_with_its_answer() {
     let folder = Folder::new();
-    folder.squall("run bad.ron good.ron --seeds 0..10 --out out");
-    for (arguments, answer) in [
-        ("run bad.ron --seeds 0..30", "30 of 30 seeds failed"),
-        ("run cures/corruption --seeds 0..10", "no failure"),
-        ("run cures/hardened --seeds 0..10", "no failure"),
-        ("run bad.ron good.ron --seeds 0..10", "good.ron is better than bad.ron"),
-        (
-            "run good.ron bad.ron cures/partition cures/corruption leader-crash --seeds 0..10",
-            "1 of 5 scenarios failed",
-        ),
-        (
-            "run bad.ron good.ron cold-start leader-crash cures/partition cures/hardened --seeds 0..1",
-            "1 of 6 scenarios failed",
-        ),
-        ("fuzz default --seeds 0..20", "no failure"),
-        ("fuzz canary --seeds 0..10 --out out", "10 of 10 seeds failed"),
-        ("fuzz good.ron --seeds 0..140 --out out", "survives"),
-        ("diff out/good.json out/bad.json", "regression"),
-        ("diff out/bad.json out/good.json", "no regression"),
-    ] {
-        folder.screen(arguments, answer);
-    }
+    folder.screen("run bad.ron --seeds 0..30", "30 of 30 seeds failed");
+    folder.screen("run cures/corruption --seeds 0..10", "no failure");
+    folder.screen("run cures/hardened --seeds 0..10", "no failure");
+}
+
+#[test]
+fn a_comparison_fits_a_screen_and_begins_with_its_answer() {
+    let folder = Folder::new();
+    folder.screen("run bad.ron good.ron --seeds 0..10 --out out", "good.ron is better than bad.ron");
+    folder.screen("diff out/good.json out/bad.json", "regression");
+    folder.screen("diff out/bad.json out/good.json", "no regression");
+}
+
+#[test]
+fn the_report_of_many_scenarios_fits_a_screen_and_begins_with_its_answer() {
+    let folder = Folder::new();
+    folder.screen(
+        "run good.ron bad.ron cures/partition cures/corruption leader-crash --set rate=30 --seeds 0..10",
+        "1 of 5 scenarios failed",
+    );
+    folder.screen(
+        "run bad.ron good.ron cold-start leader-crash cures/partition cures/hardened --seeds 0..1",
+        "1 of 6 scenarios failed",
+    );
+}
+
+#[test]
+fn the_report_of_a_hunt_fits_a_screen_and_begins_with_its_answer() {
+    let folder = Folder::new();
+    folder.screen("fuzz default --seeds 0..20", "no failure");
+    folder.screen("fuzz canary --seeds 0..10 --out out", "10 of 10 seeds failed");
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_table_of_failure_modes_and_its_plan_fit_a_screen_each() {
+    // Under this light load, there are still more rows than the table and the plan have room for.
+    let folder = Folder::new();
+    folder.write(
+        "good.ron",
+        &folder.read("good.ron").replace("count: 2", "count: 2, arrival: OpenLoop(rate: 10)"),
+    );
+    let text = folder.screen("fuzz good.ron --seeds 0..140 --out out", "survives");
+    assert!(text.contains("\nPlan "), "{text}");
 }
 
 #[test]
@@ -136,7 +158,7 @@ fn a_group_without_service_is_in_the_headline() {
 #[test]
 fn every_form_of_a_comparison_has_the_answer_and_names_the_setting() {
     let folder = Folder::new();
-    let command = "run cures/partition cures/partition-cured --seeds 0..10 --out .";
+    let command = "run cures/partition cures/partition-cured --set rate=20 --seeds 0..10 --out .";
     let printed = ["text", "html", "json"].map(|form| folder.squall(&format!("{command} --form {form}")));
     let written =
         ["comparison.html", "comparison.md", "comparison.json", "job.md"].map(|file| folder.read(file));

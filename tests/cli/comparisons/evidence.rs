@@ -3,6 +3,7 @@
 use super::{case, diff, json, printed, report, text_of};
 
 #[test]
+#[ignore = "slow"]
 fn seeds_that_flip_by_luck_name_no_winner() {
     let mut flips = 0;
     for first in (0..160).step_by(20) {

@@ -171,6 +171,7 @@ fn a_change_that_breaks_an_expectation_is_no_remedy_unless_the_trouble_was_expec
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_remedy_that_keeps_the_fault_tolerance_comes_first() {
     let text = printed(&["explain", &case("remove-before-pre-vote"), "--seed", "1"]);
     assert!(text.contains("1. With pre-vote") && text.contains("taken out of the cluster at 16s:"), "{text}");

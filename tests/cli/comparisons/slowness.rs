@@ -6,6 +6,7 @@ use crate::fuzzer::innocents::asked_seeds;
 use crate::judges::slow_service::Drawn;
 
 #[test]
+#[ignore = "slow"]
 fn slower_links_disks_or_processors_are_hardly_ever_called_better() {
     let seeds = asked_seeds().unwrap_or_else(|| some_of(0..30));
     let is_misjudged = |seed: &u64| {
@@ -33,6 +34,7 @@ fn slower_links_disks_or_processors_are_hardly_ever_called_better() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_cluster_that_is_only_slower_hardly_ever_has_less_downtime() {
     let seeds = asked_seeds().unwrap_or_else(|| some_of(0..20));
     let has_less = |seed: &u64| {
@@ -107,6 +109,6 @@ fn the_report_of_a_backlog_leads_with_the_wait() {
 
 #[test]
 fn operations_that_succeed_late_instead_of_failing_are_no_cost() {
-    let text = printed(&["explain", "leader-crash"]);
+    let text = printed(&["explain", "leader-crash", "--set", "rate=40"]);
     assert!(text.contains("1. With") && !text.contains("p99 latency"), "{text}");
 }

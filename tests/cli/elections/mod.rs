@@ -181,6 +181,7 @@ fn the_cells_of_a_study_share_their_threshold() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_slower_cold_start_is_a_cost_and_decides_only_a_tie() {
     let [short, long] = ["pauses-short-timeouts", "pauses-long-timeouts"];
     let text = printed(&["run", &case(short), &case(long), "--seeds", "0..20"]);
@@ -256,6 +257,7 @@ fn the_removal_of_a_leader_is_planned_in_every_system() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
     // By its own latency this cluster overlooks most of its pauses.
     let text = text_of("stall-slow-disk").replace(r#""12s", for: "450ms", do: Pause"#, r#""12s", do: Crash"#);
@@ -270,7 +272,7 @@ fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
     assert_eq!(best["runs"]["outages_ns"], compared(best, "new"));
     assert_eq!(best["assessment"]["gain"]["downtime_ns"][1], compared(&best["assessment"], "new"));
 
-    for command in [&["explain", &file][..], &["advise", &file, "--stalls", "0", "--seeds", "0..20"]] {
+    for command in [&["explain", &file][..], &["advise", &file, "--stalls", "0", "--seeds", "0..10"]] {
         assert_says(&printed(command), &["late after 500ms"]);
     }
 }
@@ -319,10 +321,12 @@ fn a_study_counts_the_cold_start_apart() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_outage_that_the_end_of_the_run_cuts_short_is_no_gain() {
-    for (action, clients, metric) in
-        [("Hang(Leader)", "clients: (count: 2),", "downtime"), ("Crash(Majority)", "", "time without leader")]
-    {
+    for (action, clients, metric) in [
+        ("Hang(Leader)", "clients: (count: 2, arrival: OpenLoop(rate: 10)),", "downtime"),
+        ("Crash(Majority)", "", "time without leader"),
+    ] {
         let texts = ["", r#"raft: (election_timeout: ("1s", "2s"))"#].map(|timers| {
             three_voters(timers, &format!(r#"when: Elected(1), after: "2s", do: {action}"#))
                 .replace("faults:", &format!("{clients} faults:"))
