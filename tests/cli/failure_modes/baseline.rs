@@ -1,7 +1,7 @@
 //! `--baseline` and `diff` fail only if a table got worse.
 
 use super::super::{exits, squall, stderr, stdout};
-use super::{CHECK_QUORUM, Cluster, FEW_ROUNDS, GOAL, PRE_VOTE, items, parsed};
+use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, parsed};
 use serde_json::{Value, json};
 use std::fs;
 
@@ -29,8 +29,9 @@ pub(super) fn ruled<'a>(difference: &'a Value, ruling: &str) -> Vec<&'a str> {
 
 #[test]
 fn a_known_weakness_passes_until_it_gets_worse_even_if_it_is_accepted() {
-    let [before, after] = ["accept-before", "accept-after"].map(Cluster::case);
-    let (baseline, junit) = (before.baseline(FEW_ROUNDS), before.path("junit.xml"));
+    let [before, after] =
+        ["accept-before", "accept-after"].map(|name| Cluster::case(name).edited("rate: 30", "rate: 10"));
+    let (baseline, junit) = (before.baseline(&[&before.rounds(1)]), before.path("junit.xml"));
     let flags = ["--seeds", "0..116", "--commit", "2f22765", "--baseline", &baseline, "--junit", &junit];
     assert_eq!(before.table(&flags, 0)["baseline"]["regressed"], false);
 
@@ -47,12 +48,13 @@ fn a_known_weakness_passes_until_it_gets_worse_even_if_it_is_accepted() {
 fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvement() {
     let [before, after] =
         ["served-before", "served-after"].map(|name| Cluster::case(name).edited("rate: 100", "rate: 20"));
-    let [old, new] = [&before, &after].map(|cluster| cluster.baseline(&[]));
+    let only = "--only=no-fault,follower-pause";
+    let [old, new] = [&before, &after].map(|cluster| cluster.baseline(&[only]));
     let difference = parsed(&squall(["diff", &old, &new, "--json"]), 3);
     assert!(ruled(&difference, "worse").contains(&"follower-pause"), "{:?}", ruled(&difference, "worse"));
     assert!(!ruled(&difference, "worse").contains(&"no-fault"));
 
-    let improved = before.fuzz(&["--baseline", &new]);
+    let improved = before.fuzz(&[only, "--baseline", &new]);
     exits(&improved, 0);
     let text = stdout(&improved);
     assert!(text.contains("better") && text.contains("to update the baseline: squall fuzz "), "{text}");
@@ -60,25 +62,36 @@ fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvem
 
 #[test]
 fn rare_failures_that_differ_between_commits_are_no_regression() {
+    // The first two rows fail now and then. The figures of `no-fault` have the tightest limits.
+    let only = "--only=leader-deaf,two-faults,no-fault";
     let clusters = ["lucky-pass"; 2].map(Cluster::case);
-    let (old, new) =
-        (clusters[0].baseline(&["--commit", "2f22765d"]), clusters[1].baseline(&["--commit", "6b1f5330"]));
-    exits(&squall(["diff", &old, &new]), 0);
-    exits(&squall(["diff", &new, &old]), 0);
+    let [old, new] = [(0, "2f22765d"), (1, "6b1f5330")]
+        .map(|(side, commit)| clusters[side].baseline(&[only, "--commit", commit]));
+
+    for (from, to) in [(&old, &new), (&new, &old)] {
+        let difference = parsed(&squall(["diff", from, to, "--json"]), 0);
+        let begins_to_fail = |change: &Value| change["old"]["failed"] == 0 && change["new"]["failed"] != 0;
+        assert!(items(&difference["changes"]).iter().any(begins_to_fail), "{difference}");
+    }
 }
 
 #[test]
 fn a_row_that_is_no_longer_tested_fails() {
     let sites = r#"network: (sites: [(name: "a", nodes: [1, 2, 3])])"#;
     let cluster = Cluster::new(CHECK_QUORUM, sites);
-    let flags = ["--seeds", "0..35", "--baseline", &cluster.baseline(&["--seeds", "0..35"])];
+
+    // The first seeds have the critical site, and a row with a fault that both clusters pass.
+    let flags = ["--seeds", "0..3", "--baseline", &cluster.baseline(&["--seeds", "0..3"])];
     assert_eq!(cluster.edited(sites, "").table(&flags, 4)["baseline"]["missing"], json!(["critical-site"]));
 }
 
 #[test]
 fn no_baseline_excuses_a_safety_violation() {
     let cluster = Cluster::new("voters: 3, bug: TruncateAlways", "");
-    exits(&cluster.fuzz(&["--seeds", "0..30", "--baseline", &cluster.baseline(&["--seeds", "0..30"])]), 1);
+
+    // With all rows, the gate makes no runs for an unchanged cluster. `safety` tests it with a part of them.
+    let round = cluster.rounds(1);
+    exits(&cluster.fuzz(&[&round, "--baseline", &cluster.baseline(&[&round])]), 1);
 }
 
 #[test]
@@ -112,7 +125,8 @@ fn a_baseline_that_does_not_fit_is_refused_with_the_reason() {
 fn a_known_slow_cold_start_excuses_no_failure_after_the_warm_up() {
     let lossy = Cluster::case("background-loss").edited(r#", start: "4s""#, "");
     let sound = Cluster::case("background-loss").edited(r#", start: "4s""#, "").edited("0.002", "0.0");
-    let flags = ["--seeds", "0..700", "--baseline", &sound.baseline(FEW_ROUNDS)];
+    let only = "--only=no-fault";
+    let flags = [only, "--seeds", "0..700", "--baseline", &sound.baseline(&[only, "--seeds", "0..160"])];
     assert!(ruled(&lossy.table(&flags, 3)["baseline"], "worse").contains(&"no-fault"));
 }
 
@@ -134,8 +148,9 @@ fn a_baseline_has_a_line_for_each_row_and_changes_only_with_its_scenario() {
     // No table replaces it that is partial, fails the comparison, is unsafe, or is of another scenario.
     let cluster = cluster.edited("voters: 5", "voters: 3");
     exits(&cluster.fuzz(&["--seed", "0", "--save-baseline", &file]), 4);
+    let cluster = cluster.edited("voters: 3", "voters: 2"); // Leaves few rows to compare.
     exits(&cluster.fuzz(&[&cluster.rounds(1), "--baseline", &file, "--save-baseline", &file]), 3);
-    let cluster = cluster.edited("voters: 3", "voters: 3, bug: TruncateAlways");
+    let cluster = cluster.edited("voters: 2", "voters: 3, bug: TruncateAlways");
     exits(&cluster.fuzz(&[&cluster.rounds(1), "--save-baseline", &file]), 1);
     let cluster = cluster.edited("<mine>", "other");
     exits(&cluster.fuzz(&["--save-baseline", &file]), 2);

@@ -28,7 +28,8 @@ fn runs_go_where_the_verdict_is_in_doubt_for_any_jobs_and_in_the_library() {
 
 #[test]
 fn the_default_finds_a_weakness_that_four_runs_miss() {
-    let table = Cluster::case("lucky-pass").table(&[&Cluster::accepting_all()], 0);
+    // About one pair of faults in 50 makes it miss its goal.
+    let table = Cluster::case("lucky-pass").table(&["--only=two-faults", "--accept=two-faults"], 0);
     assert!(items(&table["failure_modes"]).iter().any(|row| row["failed"] != 0 && row["assumed"] == false));
 }
 
@@ -49,15 +50,16 @@ fn what_is_not_tested_shows_in_quiet_output_and_junit() {
 
 #[test]
 fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
-    for (host, code) in [("", 0), (r#"host: (cost_per_frame: "555us")"#, 3)] {
-        let cluster = Cluster::new(&format!("{CHECK_QUORUM}, {host}"), "");
+    // The stated capacity is the one that is assumed for this load.
+    for (host, code) in [("", 0), (r#"host: (cost_per_frame: "1ms")"#, 3)] {
+        let cluster = Cluster::new(&format!("{CHECK_QUORUM}, {host}"), "").edited("voters: 5", "voters: 3");
 
         // Clients that keep repeating their requests sustain the overload.
-        let retries = r#"rate: 20), timeout: "5s", retry_after: "20ms", sessions: true,
+        let retries = r#"rate: 20), timeout: "5s", retry_after: "50ms", sessions: true,
             backoff: (base: "1ms", cap: "1ms")"#;
         fs::write(&cluster.file, fs::read_to_string(&cluster.file).unwrap().replace("rate: 10)", retries))
             .unwrap();
-        let table = cluster.table(&[&cluster.rounds(2), "--only=leader-flood,follower-crash"], code);
+        let table = cluster.table(&[&cluster.rounds(1), "--only=leader-flood,follower-crash"], code);
         assert_ne!(named(&table["failure_modes"], "leader-flood")["failed"], 0);
     }
 }
@@ -101,7 +103,7 @@ fn each_run_has_its_fault_even_if_clients_only_read() {
 
 #[test]
 fn runs_that_fail_without_their_fault_stay_in_their_own_rows() {
-    let table = Cluster::case("background-loss").table(&[], 3);
+    let table = Cluster::case("background-loss").table(&["--only=no-fault,follower-isolated"], 3);
     let calm = named(&table["failure_modes"], "no-fault");
     assert_eq!(calm["runs"], 20);
     assert!((2..=12).contains(&calm["failed"].as_u64().unwrap()), "`run` fails a third of its seeds: {calm}");

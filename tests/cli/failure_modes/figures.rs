@@ -3,10 +3,10 @@
 use super::{Cluster, named};
 use serde_json::Value;
 
-/// The table of a case with these seeds, and its page.
-fn table(case: &str, seeds: &str) -> (Value, String) {
+/// The table of a case with these flags, and its page.
+fn table(case: &str, flags: &[&str]) -> (Value, String) {
     let cluster = Cluster::case(case);
-    let table = cluster.table(&["--seeds", seeds, &Cluster::accepting_all()], 0);
+    let table = cluster.table(&[flags, &[&Cluster::accepting_all()]].concat(), 0);
     (table, std::fs::read_to_string(cluster.path("out/scenario/table.html")).unwrap())
 }
 
@@ -20,7 +20,7 @@ fn number(value: &Value) -> f64 {
 
 #[test]
 fn elections_that_go_on_are_no_recovery() {
-    let (table, page) = table("plain", "0..29");
+    let (table, page) = table("plain", &["--seeds=0..29", "--only=follower-deaf,leader-crash"]);
     assert_eq!(impact(&table, "follower-deaf")["course"], "degraded");
     assert_eq!(impact(&table, "follower-deaf")["repeats_elections"], true);
     assert_eq!(impact(&table, "leader-crash")["course"], "by_itself");
@@ -29,7 +29,7 @@ fn elections_that_go_on_are_no_recovery() {
 
 #[test]
 fn a_member_that_swallows_its_requests_degrades_etcd_and_stops_a_sequential_caller() {
-    let (table, _) = table("etcd-defaults", "0..11");
+    let (table, _) = table("etcd-defaults", &["--seeds=0..11", "--only=follower-isolated,follower-crash"]);
     let isolated = impact(&table, "follower-isolated");
     assert_eq!(isolated["course"], "degraded");
     assert!((0.6..0.75).contains(&number(&isolated["served"])), "{isolated}");
@@ -39,7 +39,7 @@ fn a_member_that_swallows_its_requests_degrades_etcd_and_stops_a_sequential_call
 
 #[test]
 fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
-    let (table, page) = table("pinned-group", "0..200");
+    let (table, page) = table("pinned-group", &["--seeds=0..200", "--only=follower-crash"]);
     let crash = impact(&table, "follower-crash");
     assert_eq!([&crash["worst_group"], &crash["course"]], ["app", "down"]);
     assert!(number(&crash["worst_outage_ns"]) > 13e9, "{crash}");
@@ -48,7 +48,7 @@ fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
 
 #[test]
 fn a_goal_of_availability_gets_its_budget_and_each_row_its_cost() {
-    let (table, page) = table("slo", "0..11");
+    let (table, page) = table("slo", &["--seeds=0..11", "--only=leader-crash"]);
     assert!(page.contains("allows 30.0ms of outage in 30.0s, and 43.2 minutes in 30 days"));
 
     let crash = impact(&table, "leader-crash");
@@ -132,7 +132,7 @@ fn a_fault_is_not_charged_with_the_loss_that_misses_the_goal_anyway() {
 
 #[test]
 fn a_slow_cold_start_is_named_and_hides_no_row() {
-    let (table, page) = table("cold", "0..11");
+    let (table, page) = table("cold", &["--seeds=0..11"]);
     assert!(page.contains("its cold start misses the goal"));
     let failed = ["no-fault", "leader-crash", "follower-crash"]
         .map(|row| &named(&table["failure_modes"], row)["failed"]);

@@ -33,9 +33,9 @@ fn a_lax_goal_does_not_excuse_the_loss_of_the_quorum() {
 #[test]
 fn each_site_is_lost_and_a_weaker_layout_is_a_regression() {
     let [sound, weak] = ["three-zones", "two-plus-one"].map(Cluster::case);
-    let table = sound.table(&["--seeds", "0..14"], 0);
+    let table = sound.table(&["--seeds", "0..14", "--only=site-isolated"], 0);
     assert_eq!(items(&named(&table["failure_modes"], "site-isolated")["sites"]).len(), 3);
-    weak.table(&["--seeds", "0..13"], 3);
+    weak.table(&["--seeds", "0..13", "--only=site-isolated,critical-site"], 3);
 
     let [sound, weak] = [&sound, &weak].map(|cluster| cluster.path("out/scenario/table.json"));
     assert_eq!(

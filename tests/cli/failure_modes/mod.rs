@@ -26,6 +26,9 @@ const GOAL: &str = r#"expect: [Downtime(of: Writes, at_most: "2s")]"#;
 /// Enough seeds for each stage of each mode, at a fraction of the cost of a default table.
 const FEW_ROUNDS: &[&str] = &["--seeds", "0..160"];
 
+/// A row that [`PRE_VOTE`] fails, and one that it passes.
+const DEAF_AND_CRASH: &str = "--only=leader-deaf,leader-crash";
+
 /// A scenario in a folder that also takes the results.
 struct Cluster {
     folder: tempfile::TempDir,
@@ -210,7 +213,7 @@ fn a_cluster_that_tolerates_no_fault_gets_no_pass() {
 fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
     let own = r#"faults: [(id: "all", at: "5s", for: "5s", do: Crash(All))],
         expect: [Downtime(at_least: "4s"), Progress(during: Fault("all"))]"#;
-    let table = Cluster::new(PRE_VOTE, own).table(FEW_ROUNDS, 3);
+    let table = Cluster::new(PRE_VOTE, own).table(&[FEW_ROUNDS, &[DEAF_AND_CRASH]].concat(), 3);
     assert_eq!(table["faults_left_out"], 1);
     assert_eq!(items(&table["expectations_left_out"]).len(), 1);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
@@ -219,16 +222,18 @@ fn own_faults_are_replaced_and_expectations_of_their_harm_are_left_out() {
 
 #[test]
 fn a_limit_to_elections_accuses_only_those_that_were_needless() {
-    let table =
-        Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]").table(&["--seeds", "0..33"], 3);
+    let cluster = Cluster::new("voters: 5", "expect: [LeaderChanges(at_most: 0)]");
+    let table = cluster.table(&["--seeds", "0..33", "--only=leader-crash,follower-isolated"], 3);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["failed"], 0);
     assert_eq!(named(&table["failure_modes"], "follower-isolated")["failed"], 1);
 }
 
 #[test]
 fn a_timeout_that_only_outlasts_the_faults_is_no_remedy() {
+    // In these rows a follower deposes the leader, unless its timeout is longer than the fault.
+    let only = "--only=follower-deaf,follower-flapping,follower-moved,follower-isolated";
     let table =
-        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").planned(&["--seeds", "0..29"]);
+        Cluster::new("voters: 3", "expect: [LeaderChanges(at_most: 1)]").planned(&["--seeds", "0..29", only]);
     let remedy = table["plan"]["assessment"]["with"].to_string();
     assert!(remedy.contains("pre-vote") && !remedy.contains("election timeouts"), "{remedy}");
 }
@@ -253,15 +258,16 @@ fn the_figures_are_those_of_the_group_that_the_goal_names() {
         r#"cluster: (voters: 3, first_leader: 1, rpc: (forward: true)), expect: [Downtime(clients: "app", at_most: "2s")],
         clients: (count: 4, arrival: OpenLoop(rate: 40), groups: [(name: "app", nodes: [1])])"#,
     );
-    let table = cluster.table(&["--seeds", "0..29"], 3);
+    let table = cluster.table(&["--seeds", "0..29", "--only=leader-crash"], 3);
     assert_eq!(named(&table["failure_modes"], "leader-crash")["recovery"], "when_fault_ended");
 }
 
 #[test]
 fn dropping_the_goal_hides_no_outage_and_is_no_gain() {
     let [strict, lax] = [GOAL, ""].map(|goal| Cluster::new(PRE_VOTE, goal));
-    strict.fuzz(&["--seeds", "0..33"]);
-    let text = stdout(&lax.fuzz(&["--seeds", "0..33"]));
+    let flags = ["--seeds", "0..33", DEAF_AND_CRASH];
+    strict.fuzz(&flags);
+    let text = stdout(&lax.fuzz(&flags));
     assert!(text.contains(" of them degraded") && text.contains("after the fault"), "{text}");
 
     let [old, new] = [&strict, &lax].map(|cluster| cluster.path("out/scenario/table.json"));
@@ -273,8 +279,9 @@ fn dropping_the_goal_hides_no_outage_and_is_no_gain() {
 fn only_weaknesses_that_are_not_accepted_fail_a_job() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let junit = cluster.path("junit.xml");
+    let only = "--only=leader-deaf,bare-quorum,leader-crash";
     for (accepted, code, failures) in [("bare-quorum", 3, 1), ("bare-quorum,leader-deaf", 0, 0)] {
-        exits(&cluster.fuzz(&["--seeds", "0..33", "--accept", accepted, "--junit", &junit]), code);
+        exits(&cluster.fuzz(&["--seeds", "0..33", only, "--accept", accepted, "--junit", &junit]), code);
         assert_eq!(fs::read_to_string(&junit).unwrap().matches("<failure").count(), failures);
     }
 
@@ -302,7 +309,7 @@ fn jobs_and_shards_do_not_change_the_table() {
 fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
     let clusters = [PRE_VOTE, CHECK_QUORUM].map(|settings| Cluster::new(settings, GOAL));
     let [weak, cured] = clusters.each_ref().map(|cluster| {
-        cluster.fuzz(FEW_ROUNDS);
+        cluster.fuzz(&[FEW_ROUNDS, &[DEAF_AND_CRASH]].concat());
         cluster.path("out/scenario/table.json")
     });
 
@@ -318,7 +325,8 @@ fn diff_shows_what_a_setting_gained_and_fails_on_its_loss() {
 #[test]
 fn pages_have_the_table_and_keep_names_as_text() {
     for form in ["markdown", "html"] {
-        let page = stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..33", "--form", form]));
+        let page =
+            stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..33", DEAF_AND_CRASH, "--form", form]));
         assert!(page.contains("after the fault") && page.contains("leader-deaf"), "{page}");
         assert!(page.contains("mine") && !page.replace("\\<", "").contains("<mine>"), "{page}");
     }
@@ -328,11 +336,12 @@ fn pages_have_the_table_and_keep_names_as_text() {
 fn an_edited_finding_is_kept() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let file = cluster.path("out/scenario/leader-deaf.ron");
-    cluster.fuzz(&["--seeds", "0..33"]);
+    let flags = ["--seeds", "0..33", "--only=leader-deaf"];
+    cluster.fuzz(&flags);
     let edited = fs::read_to_string(&file).unwrap().replace("voters: 5", "voters: 7");
     fs::write(&file, &edited).unwrap();
 
-    exits(&cluster.fuzz(&["--seeds", "0..33"]), 3);
+    exits(&cluster.fuzz(&flags), 3);
     assert_eq!(fs::read_to_string(&file).unwrap(), edited);
 }
 

@@ -15,21 +15,23 @@ fn saved(plan: &Value) -> String {
 
 #[test]
 fn plain_raft_gets_both_options_in_its_own_file_and_then_passes() {
-    let cluster = Cluster::case("plain").edited("rate: 100", "rate: 20");
+    let cluster = Cluster::case("plain").edited("rate: 100", "rate: 10");
     let original = fs::read_to_string(&cluster.file).unwrap();
     let table = cluster.planned(&["--seeds", "0..58", "--jobs", "3"]);
     let plan = &table["plan"];
     assert_eq!(plan["assessment"]["with"], "pre-vote + check-quorum");
     assert_eq!(plan["assessment"]["gain"]["fresh"], true);
     assert_eq!(plan["assessment"]["not_checked"], json!([]));
+    assert_eq!(plan["verdict"], "pass");
 
     assert_eq!(fs::read_to_string(&cluster.file).unwrap(), original);
     assert_eq!(saved(plan).replace(", check_quorum: true, pre_vote: true", ""), original);
     assert_eq!(plan["diff"].as_str().unwrap().lines().count(), 3);
 
     // With any number of jobs, the saved file has the runs that the plan reports.
-    let again =
-        ["fuzz", plan["file"].as_str().unwrap(), "--json", "--jobs=1", "--out", &cluster.path("again")];
+    let (file, only) =
+        (plan["file"].as_str().unwrap(), "--only=no-fault,leader-crash,leader-deaf,follower-deaf");
+    let again = ["fuzz", file, only, "--json", "--jobs=1", "--out", &cluster.path("again")];
     let again = parsed(&squall(again), 0);
     let [own, reported] = [&again, plan].map(|table| named(&table["failure_modes"], "leader-crash"));
     assert_eq!(own["impact"], reported["impact"]);
@@ -134,7 +136,8 @@ fn the_search_can_be_skipped_and_obeys_the_time_limit() {
 #[test]
 fn a_saved_plan_stays_until_its_scenario_changes() {
     let cluster = Cluster::of("\r\ncluster: (voters: 2)").edited("2))", "2))\r\n");
-    let file = cluster.planned(&["--seeds", "0..3"])["plan"]["file"].as_str().unwrap().to_owned();
+    let table = cluster.planned(&["--seeds", "0..3", "--only=critical-node"]);
+    let file = table["plan"]["file"].as_str().unwrap().to_owned();
 
     cluster.fuzz(&["--seeds", "0..3"]);
     assert!(fs::read_to_string(&file).unwrap().split_inclusive('\n').all(|line| line.ends_with("\r\n")));
@@ -152,8 +155,9 @@ fn an_import_does_not_replace_a_file_to_which_a_plan_was_applied() {
     let import = || squall(["from", "--system", "etcd", "--out", &file]);
     exits(&import(), 0);
 
-    let cluster = cluster.edited("voters: 3", "voters: 2");
-    fs::copy(cluster.planned(&["--only=critical-node"])["plan"]["file"].as_str().unwrap(), &file).unwrap();
+    let cluster = cluster.edited("voters: 3", "voters: 2").edited("rate: 50", "rate: 5");
+    let table = cluster.planned(&["--seeds", "0..3", "--only=critical-node"]);
+    fs::copy(table["plan"]["file"].as_str().unwrap(), &file).unwrap();
     exits(&import(), 2);
 }
 

@@ -1,7 +1,7 @@
 //! Safe changes come first, in plans and in the remedies of `explain`.
 
 use super::super::{exits, squall, stdout};
-use super::{CHECK_QUORUM, Cluster, GOAL, parsed};
+use super::{CHECK_QUORUM, Cluster, GOAL, named, parsed};
 
 #[test]
 fn a_change_since_the_baseline_is_undone_before_anything_else_is_tried() {
@@ -41,7 +41,7 @@ fn a_planted_bug_is_removed_rather_than_hidden() {
 
 #[test]
 fn the_defences_come_before_timers() {
-    let table = Cluster::case("plan-omits-pre-vote").planned(&["--only=follower-deaf,follower-isolated"]);
+    let table = Cluster::case("plan-omits-pre-vote").planned(&["--only=follower-deaf"]);
     assert_eq!(table["plan"]["assessment"]["with"], "pre-vote");
 }
 
@@ -94,8 +94,18 @@ fn clients_of_a_system_without_sessions_stop_repeating_their_writes() {
 
 #[test]
 fn a_row_that_nothing_helps_does_not_keep_timers_from_rarer_failures() {
-    let plan = &Cluster::case("consul-10s")
-        .planned(&["--only=leader-disk-stall,leader-flapping,leader-mute"])["plan"];
+    let cluster = Cluster::case("consul-10s").edited("voters: 5", "voters: 3").edited("rate: 16", "rate: 4");
+    let table = cluster.planned(&["--only=leader-disk-stall,leader-flapping,leader-mute"]);
+
+    // Each other row fails at most a tenth as often as the stalled disk.
+    let share = |name| {
+        let row = named(&table["failure_modes"], name);
+        row["failed"].as_f64().unwrap() / row["runs"].as_f64().unwrap()
+    };
+    let rare = share("leader-flapping").max(share("leader-mute"));
+    assert!(rare > 0.0 && rare <= share("leader-disk-stall") / 10.0, "{rare}");
+
+    let plan = &table["plan"];
     assert_eq!(plan["remaining"], serde_json::json!(["leader-disk-stall"]));
     assert!(plan["diff"].as_str().unwrap().contains("raft_multiplier = 1"), "{}", plan["diff"]);
 }

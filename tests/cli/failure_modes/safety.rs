@@ -16,12 +16,13 @@ fn lost_data_is_unsafe_whatever_allows_it_and_nothing_excuses_that() {
     ] {
         exits(&squall(["run", &cluster.file]), 0);
 
-        let rounds = cluster.rounds(3);
-        let flags = [&rounds, &Cluster::accepting_all(), "--baseline", &cluster.baseline(&[&rounds])];
+        let (rounds, only) = (cluster.rounds(3), format!("--only={row}"));
+        let baseline = cluster.baseline(&[&rounds, &only]);
+        let flags = [&rounds, &only, &Cluster::accepting_all(), "--baseline", &baseline];
         let table = cluster.table(&flags, 1);
         exits(&squall(["run", named(&table["failure_modes"], row)["file"].as_str().unwrap()]), 1);
 
-        let text = cluster.printed(&[&rounds]);
+        let text = cluster.printed(&[&rounds, &only]);
         assert!(text.contains(" unsafe; ") && text.contains(defence), "{text}");
     }
 }
@@ -29,7 +30,8 @@ fn lost_data_is_unsafe_whatever_allows_it_and_nothing_excuses_that() {
 #[test]
 fn the_plan_adds_the_missing_checksum() {
     let cluster = Cluster::case("no-checksum");
-    let table = parsed(&cluster.fuzz_and_plan(&[&cluster.rounds(1), "--json", &Cluster::accepting_all()]), 1);
+    let flags = [&cluster.rounds(1), "--only=corruption", "--json", &Cluster::accepting_all()];
+    let table = parsed(&cluster.fuzz_and_plan(&flags), 1);
     assert_eq!(table["plan"]["assessment"]["with"], "checksums on messages");
 }
 
@@ -39,6 +41,8 @@ fn stale_reads_stand_in_the_headline_and_fail_only_if_the_goal_forbids_them() {
     let local_group = Cluster::new("voters: 3", "expect: []")
         .edited("count: 4", r#"count: 4, groups: [(name: "exact"), (name: "cache", local_reads: true)]"#);
 
+    // In these rows a leader is replaced without knowing it.
+    let only = "--only=leader-suspended,leader-slow-clock,leader-isolated,leader-pause";
     for (cluster, why) in [
         (
             Cluster::new("voters: 3, raft: (read: Local)", "expect: []")
@@ -51,12 +55,12 @@ fn stale_reads_stand_in_the_headline_and_fail_only_if_the_goal_forbids_them() {
         (leases(r#"nodes: [(node: 1, election_timeout: ("200ms", "300ms"))]"#), "timeouts that differ"),
     ] {
         let rounds = cluster.rounds(3);
-        let text = cluster.printed(&[&rounds]);
+        let text = cluster.printed(&[&rounds, only]);
         assert!(text.contains("; reads were stale") && text.contains(why), "{text}");
         assert!(text.contains("verdict: pass"), "{text}");
 
         let strict = cluster.edited("expect: []", "expect: [Linearizable]");
-        assert!(matches!(strict.fuzz(&[&rounds]).status.code(), Some(1 | 3)), "{why}");
+        assert!(matches!(strict.fuzz(&[&rounds, only]).status.code(), Some(1 | 3)), "{why}");
     }
 }
 

@@ -3,7 +3,8 @@
 use super::super::{exits, squall, stderr, stdout};
 use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, named};
 use serde_json::json;
-use squall::report::RunVerdict;
+use squall::plan::Plan;
+use squall::report::{Judgement, RunVerdict};
 use std::fs;
 
 /// A cluster whose first run takes far longer than any test.
@@ -138,13 +139,27 @@ fn a_row_that_the_older_table_left_out_is_no_regression() {
 
 #[test]
 fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
-    let (mut passed, mut failed, mut seconds) = (0, 0, 0.0);
-    for share in ["0.999", "0.993", "0.98"] {
+    let subjects = ["0.999", "0.993", "0.98"].map(|share| {
         let cluster = Cluster::case("ten-minute-goal").edited("rate: 100", "rate: 10").edited("10m", "5m");
-        let subject = cluster.edited("0.999", share).subject();
-        for run in (0..subject.seeds_per_round()).map(|seed| subject.run(seed)) {
-            let fails = squall::Run::new(&run.plan).judge().bare_report().verdict >= RunVerdict::Expectation;
-            assert_eq!(run.observation.failed(), fails, "{share}, seed {}", run.seed);
+        cluster.edited("0.999", share).subject()
+    });
+
+    let (mut passed, mut failed, mut seconds) = (0, 0, 0.0);
+    for seed in 0..subjects[0].seeds_per_round() {
+        let runs = subjects.each_ref().map(|subject| subject.run(seed));
+
+        // The runs differ only in their expectations, so one whole run judges them all.
+        let expectations = runs.iter().flat_map(|run| run.plan.expectations.clone()).collect();
+        let plan = Plan { expectations, ..runs[0].plan.clone() };
+        let whole = squall::Run::new(&plan).judge().bare_report();
+        assert!(whole.verdict <= RunVerdict::Expectation, "seed {seed}");
+
+        for (run, results) in runs.iter().zip(whole.expectations.chunks(runs[0].plan.expectations.len())) {
+            let expectations = results.iter().map(|result| result.expectation).collect();
+            assert_eq!(run.plan, Plan { expectations, ..plan.clone() });
+
+            let fails = results.iter().any(|result| result.verdict == Judgement::Failed);
+            assert_eq!(run.observation.failed(), fails, "seed {seed}: {results:?}");
             *(if fails { &mut failed } else { &mut passed }) += 1;
             seconds += run.report.simulated.as_secs_f64();
         }
@@ -182,7 +197,8 @@ fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
 
 #[test]
 fn thin_runs_only_add_to_a_pass() {
-    let cluster = Cluster::new(PRE_VOTE, &GOAL.replace("2s", "3s")).edited("rate: 10", "rate: 200");
+    // Thin runs get a quarter of this load.
+    let cluster = Cluster::new(PRE_VOTE, &GOAL.replace("2s", "3s")).edited("rate: 10", "rate: 100");
     let only = "--only=leader-crash,leader-deaf";
     let full = cluster.table(&[only, &cluster.rounds(8)], 3);
     let rows = &cluster.table(&[only], 3)["failure_modes"];
