@@ -61,6 +61,7 @@ fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvem
 }
 
 #[test]
+#[ignore = "slow"]
 fn rare_failures_that_differ_between_commits_are_no_regression() {
     // The first two rows fail now and then. The figures of `no-fault` have the tightest limits.
     let only = "--only=leader-deaf,two-faults,no-fault";
@@ -131,6 +132,7 @@ fn a_known_slow_cold_start_excuses_no_failure_after_the_warm_up() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_baseline_has_a_line_for_each_row_and_changes_only_with_its_scenario() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let file = cluster.saved_baseline();

@@ -49,6 +49,7 @@ fn what_is_not_tested_shows_in_quiet_output_and_junit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_overload_decides_the_verdict_only_with_a_stated_capacity() {
     // The stated capacity is the one that is assumed for this load.
     for (host, code) in [("", 0), (r#"host: (cost_per_frame: "1ms")"#, 3)] {

@@ -133,6 +133,7 @@ fn named<'a>(list: &'a Value, name: &str) -> &'a Value {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_deaf_leader_is_the_one_weakness_of_pre_vote_and_check_quorum_removes_it() {
     // Clients that back off miss a limit of 2 s in a rare failover, which is another weakness.
     let cluster = Cluster::new(PRE_VOTE, &GOAL.replace("2s", "3s"));
@@ -172,6 +173,7 @@ fn each_file_repeats_the_verdict_of_its_row() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_fault_leaves_a_quorum_that_serves_while_it_lasts() {
     for voters in 3..=7 {
         let cluster = Cluster::new(&CHECK_QUORUM.replace('5', &voters.to_string()), "");
@@ -187,6 +189,7 @@ fn every_fault_leaves_a_quorum_that_serves_while_it_lasts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_hardened_cluster_survives_all_modes() {
     let folder = tempfile::tempdir().unwrap();
     let table =

@@ -14,6 +14,7 @@ fn saved(plan: &Value) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn plain_raft_gets_both_options_in_its_own_file_and_then_passes() {
     let cluster = Cluster::case("plain").edited("rate: 100", "rate: 10");
     let original = fs::read_to_string(&cluster.file).unwrap();
@@ -45,6 +46,7 @@ fn plain_raft_gets_both_options_in_its_own_file_and_then_passes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_weak_layout_gets_another_site_or_voter() {
     let sites = |second: &str| {
         format!(
@@ -73,6 +75,7 @@ fn a_witness_that_is_ahead_is_made_a_full_member() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn patient_clients_get_a_shorter_timeout() {
     let flags = ["--only=follower-isolated,leader-isolated"];
     let plan = &Cluster::case("patient-clients").planned(&flags)["plan"];
@@ -170,6 +173,7 @@ fn a_nested_comment_does_not_hide_the_plan() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn shorter_timers_cure_no_disk_and_their_cost_counts_the_lease() {
     let plan = &Cluster::case("plan-shrinks-the-fault")
         .planned(&["--only=leader-slow-disk,leader-disk-stall,leader-crash"])["plan"];

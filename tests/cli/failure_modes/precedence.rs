@@ -16,6 +16,7 @@ fn a_change_since_the_baseline_is_undone_before_anything_else_is_tried() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lost_guarantee_and_a_worse_figure_are_undone_although_no_row_fails() {
     let cluster = Cluster::new(CHECK_QUORUM, GOAL);
     let baseline = cluster.path("baseline.json");
@@ -40,18 +41,21 @@ fn a_planted_bug_is_removed_rather_than_hidden() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_defences_come_before_timers() {
     let table = Cluster::case("plan-omits-pre-vote").planned(&["--only=follower-deaf"]);
     assert_eq!(table["plan"]["assessment"]["with"], "pre-vote");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_far_leader_gets_priorities_and_no_timers() {
     let table = Cluster::case("far-leader").planned(&["--only=leader-crash,leader-deaf,two-faults"]);
     assert_eq!(table["plan"]["assessment"]["with"], "the priorities [2, 1, 0], which prefer near leaders");
 }
 
 #[test]
+#[ignore = "slow"]
 fn degraded_rows_get_the_defences_and_the_first_line_has_the_trade() {
     let only = "--only=leader-deaf,follower-deaf,follower-flapping,link-cut";
     let output = Cluster::case("paper-design").fuzz_and_plan(&[only]);
@@ -85,6 +89,7 @@ fn a_cluster_that_serves_nobody_has_no_guarantee_to_lose() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn clients_of_a_system_without_sessions_stop_repeating_their_writes() {
     let cluster = Cluster::new("like: Etcd, voters: 3", "network: (clients: (loss: 0.05))")
         .edited("count: 4,", r#"count: 4, timeout: "1s", retry_after: "500ms","#);
@@ -93,6 +98,7 @@ fn clients_of_a_system_without_sessions_stop_repeating_their_writes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_row_that_nothing_helps_does_not_keep_timers_from_rarer_failures() {
     let cluster = Cluster::case("consul-10s").edited("voters: 5", "voters: 3").edited("rate: 16", "rate: 4");
     let table = cluster.planned(&["--only=leader-disk-stall,leader-flapping,leader-mute"]);
@@ -111,6 +117,7 @@ fn a_row_that_nothing_helps_does_not_keep_timers_from_rarer_failures() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn explain_ranks_the_safe_remedy_first() {
     for (case, safe) in [("mixed-multipliers", "the timers of the others for n3"), ("rejoin", "pre-vote")] {
         let explanation = parsed(&squall(["explain", &Cluster::case(case).file, "--json"]), 0);

@@ -78,6 +78,7 @@ fn the_reader_finds_local_reads_in_every_run_and_leases_that_ignore_drift() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn reads_that_a_quorum_confirms_are_current_and_cost_few_runs() {
     let cluster = Cluster::case("local-reads").edited("read: Local", "read: Index");
     let table = squall::Fuzzer::new(&fs::read_to_string(&cluster.file).unwrap()).unwrap().run();

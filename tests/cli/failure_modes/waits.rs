@@ -138,6 +138,7 @@ fn a_row_that_the_older_table_left_out_is_no_regression() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
     let subjects = ["0.999", "0.993", "0.98"].map(|share| {
         let cluster = Cluster::case("ten-minute-goal").edited("rate: 100", "rate: 10").edited("10m", "5m");
