@@ -1,15 +1,14 @@
 //! A run is a function of scenario and seed, and each random stream has one purpose.
 //!
-//! `version.rs` is a test program of its own.
+//! `scenarios/shipped.rs` checks `digests.txt`, in the runs that it judges. `version.rs` is a test program of
+//! its own.
 
 use crate::common;
-use common::{loaded, path, plan, records, run, scenarios};
+use common::{loaded, records, run};
 use squall::ids::{Address, NodeId};
 use squall::replica::Role;
 use squall::trace::{Body, FaultSource, JsonLines, Record, TraceWriter};
 use std::collections::BTreeMap;
-use std::fmt::Write;
-use std::fs;
 
 #[test]
 fn the_same_seed_gives_the_same_run_whatever_ran_between() {
@@ -105,23 +104,4 @@ fn the_loss_of_one_link_leaves_the_delays_of_all_others_alone() {
     assert!(compared > 1_000, "only {compared} frames compared");
     let lost = |link: &Link| lossy[link].iter().filter(|delay| delay.is_none()).count();
     assert!(touched.iter().map(lost).sum::<usize>() > 10, "the lossy link loses");
-}
-
-/// The digests of all shipped scenarios. A change of simulated behaviour shows here; it needs its reason in
-/// the commit that makes it. With `UPDATE=1` the test rewrites the file.
-#[test]
-fn the_digests_of_the_shipped_scenarios_are_golden() {
-    let mut digests = String::new();
-    for file in scenarios() {
-        let text = fs::read_to_string(&file).expect("a scenario");
-        let plan = plan(&text);
-        let name = file.strip_prefix(path("")).expect("in the repository").display().to_string();
-        writeln!(digests, "{}  {name}", run(&plan, plan.seed, &mut ()).digest).expect("a string takes all");
-    }
-    let golden = path("tests/determinism/digests.txt");
-    if std::env::var_os("UPDATE").is_some() {
-        fs::write(&golden, &digests).expect("written");
-    }
-    let expected = fs::read_to_string(&golden).expect("the golden digests");
-    assert_eq!(digests, expected, "simulated behaviour has changed");
 }

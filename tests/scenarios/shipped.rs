@@ -1,4 +1,5 @@
-//! Each shipped scenario meets its expectations, and would fail them if something else happened.
+//! Each shipped scenario has its golden digest and meets its expectations. It would fail them if something
+//! else happened.
 
 use crate::common;
 use crate::hunt::report;
@@ -10,6 +11,7 @@ use squall::report::{FaultSpan, RunVerdict};
 use squall::scenario::{read, write};
 use squall::time::{Duration, Time};
 use squall::trace::FaultSource;
+use std::fmt::Write;
 use std::path::Path;
 
 /// All that are shipped, with their paths in the repository.
@@ -48,7 +50,7 @@ fn each_event_that_can_be_expected_is_expected_of_some_scenario() {
 }
 
 #[test]
-fn every_scenario_explains_itself_and_holds_what_it_expects() {
+fn every_scenario_explains_itself_and_reads_back() {
     let all = shipped();
     assert!(all.len() >= 25, "{} scenarios", all.len());
     for (name, plan) in &all {
@@ -58,7 +60,18 @@ fn every_scenario_explains_itself_and_holds_what_it_expects() {
         assert!(!plan.expectations.is_empty(), "{name} expects nothing");
         let again = read(&write(plan)).map(|(plan, _)| plan);
         assert_eq!(again.as_ref(), Ok(plan), "{name} written and read again");
-        let report = report(plan);
+    }
+}
+
+/// One run of each scenario serves both claims. A change of simulated behaviour shows in the digests; it
+/// needs its reason in the commit that makes it. With `UPDATE=1` the test rewrites their file.
+#[test]
+fn every_scenario_holds_what_it_expects_and_its_digest_is_golden() {
+    let mut digests = String::new();
+    for (name, plan) in shipped() {
+        let report = report(&plan);
+        writeln!(digests, "{}  {name}", report.digest).expect("a string takes all");
+
         assert_eq!(report.verdict, RunVerdict::Pass, "{name}: {:#?}", report.expectations);
         let forgets_nothing = report.mistakes.iter().all(|it| it.contains("refused to start"));
         assert!(forgets_nothing, "{name}: {:?}", report.mistakes);
@@ -66,6 +79,13 @@ fn every_scenario_explains_itself_and_holds_what_it_expects() {
         let happened = report.faults.iter().all(|fault| fault.from_ns.is_some() || is_drawn(fault));
         assert!(happened, "{name}: {:?}", report.faults);
     }
+
+    let golden = path("tests/determinism/digests.txt");
+    if std::env::var_os("UPDATE").is_some() {
+        std::fs::write(&golden, &digests).expect("written");
+    }
+    let expected = std::fs::read_to_string(&golden).expect("the golden digests");
+    assert_eq!(digests, expected, "simulated behaviour has changed");
 }
 
 /// Makes all faults harmless.
