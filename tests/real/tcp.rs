@@ -1,7 +1,7 @@
 //! Compares the model of TCP with real clusters whose packets were lost or corrupted.
 
 use super::{Figure, SEEDS, holds_table, percentile, real_samples, sorted};
-use crate::common::{plan, run};
+use crate::common::{generated, plan, run};
 use squall::ids::ClientId;
 use squall::plan::Plan;
 use squall::trace::{Body, Observer, Outcome, Record};
@@ -67,7 +67,7 @@ impl Observer for Rejoin {
 }
 
 /// The gaps and the times to rejoin of a trial's runs, each sorted.
-fn simulated(system: &str, fault: &str, number: u32) -> [Vec<f64>; 2] {
+fn simulated(system: &str, fault: &str, number: u32, seeds: u64) -> [Vec<f64>; 2] {
     let rate = f64::from(number) / 100.0;
     let (action, seconds, victim) = match fault {
         "loss" => (format!("Lose(links: Leader, rate: {rate})"), LOSS_LENGTH, 1),
@@ -80,7 +80,7 @@ fn simulated(system: &str, fault: &str, number: u32) -> [Vec<f64>; 2] {
     let plan = cluster(system, &action, seconds);
 
     let (mut gaps, mut rejoins) = (Vec::new(), Vec::new());
-    for seed in 0..SEEDS {
+    for seed in 0..seeds {
         let mut watch = Rejoin { victim: ClientId(victim), records: Vec::new(), healed: None, seconds: None };
         run(&plan, seed, &mut watch);
         gaps.push(Figure::Gap(seconds.into()).measure(&watch.records));
@@ -89,8 +89,8 @@ fn simulated(system: &str, fault: &str, number: u32) -> [Vec<f64>; 2] {
     [sorted(gaps), sorted(rejoins)]
 }
 
-#[test]
-fn ten_of_twelve_trials_with_lost_packets_agree() {
+/// The table of all trials with this many seeds. At least ten trials have to agree with the real ones.
+fn agreeing_table(seeds: u64) -> String {
     let mut table = String::from(
         "| Packets | Real gap | Squall | Real rejoin | Squall | Agree |\n|---|--:|--:|--:|--:|---|\n",
     );
@@ -100,7 +100,7 @@ fn ten_of_twelve_trials_with_lost_packets_agree() {
         table += &format!("| `{name}` |");
 
         let mut agrees = true;
-        for (figure, samples) in ["gap", "rejoin"].into_iter().zip(simulated(system, fault, number)) {
+        for (figure, samples) in ["gap", "rejoin"].into_iter().zip(simulated(system, fault, number, seeds)) {
             let real = percentile(&real_samples(&format!("{name}-{figure}")).1, 50);
             let [low, median, high] = [10, 50, 90].map(|percent| percentile(&samples, percent));
             agrees &= (real - median).abs() <= f64::max(0.25 * median, 0.5) || (low..=high).contains(&real);
@@ -110,6 +110,19 @@ fn ten_of_twelve_trials_with_lost_packets_agree() {
         agreeing += usize::from(agrees);
     }
 
-    holds_table("| Packets |", &table);
     assert!(agreeing >= 10, "{table}");
+    table
+}
+
+#[test]
+#[ignore = "volume"]
+fn ten_of_twelve_trials_with_lost_packets_agree() {
+    holds_table("| Packets |", &agreeing_table(SEEDS));
+}
+
+/// Twenty seeds leave runs on both sides of each percentile. Their table is kept, so that a change
+/// of the model shows even if the trials still agree.
+#[test]
+fn ten_of_twelve_trials_with_lost_packets_agree_in_the_first_seeds() {
+    generated("tests/real/tcp-first-seeds.txt", &agreeing_table(20));
 }
