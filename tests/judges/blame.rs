@@ -275,8 +275,8 @@ fn a_fault_that_always_brings_an_outage_is_confirmed_although_it_sometimes_comes
         ));
         proofs(&plan)[0] == Proof::Confirmed
     };
-    let count = (0..20).filter(confirmed).count();
-    assert!(count >= 15, "{count}");
+    let count = (0..20).filter(confirmed).take(15).count();
+    assert_eq!(count, 15, "of 20 seeds");
 }
 
 #[test]
@@ -300,7 +300,7 @@ fn each_outage_of_the_gallery_is_worded_as_its_scenario_says() {
     for situation in runner::gallery::Situation::all().expect("valid scenarios") {
         let is_worded =
             |seed: &u64| situation.tell(*seed).outage.is_some_and(|it| it.why.contains(situation.cause));
-        assert!((0..3).filter(is_worded).count() >= 2, "{}: {:?}", situation.name, situation.tell(0));
+        assert!((0..3).filter(is_worded).nth(1).is_some(), "{}: {:?}", situation.name, situation.tell(0));
     }
 }
 

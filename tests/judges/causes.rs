@@ -231,7 +231,9 @@ fn a_new_voter_lags_while_all_commits_wait_for_its_snapshot() {
 fn clients_that_wait_at_a_node_without_a_leader_are_hindered() {
     let faults = r#"(id: "cut", at: "10s", for: "20s", do: Partition(oneway: (from: [1, 2], to: 3)))"#;
     for seed in 0..10 {
-        let report = runner::extended_report(&scenario("like: Etcd", faults, seed));
+        // The run ends ten seconds after the cut.
+        let plan = Plan { duration: Duration::from_secs(40), ..scenario("like: Etcd", faults, seed) };
+        let report = runner::extended_report(&plan);
         let [period, ..] = &report.slow_periods[..] else { panic!("seed {seed} is not slow") };
         assert_eq!(period.blame.faults().count(), 1, "seed {seed}: {}", period.why);
     }

@@ -8,7 +8,7 @@ use squall::plan::Expectation;
 use squall::replica::Bug;
 use squall::report::{Judges, Outcome, Report};
 use squall::runner::gallery::{Breaks, Exhibit, Found, GALLERY};
-use squall::runner::{Options, judge, watch};
+use squall::runner::{Options, judge};
 use std::fs;
 
 #[test]
@@ -55,10 +55,8 @@ fn the_checkers_do_not_see_which_bug_was_planted() {
         let plan = exhibit.plan().expect("a scenario");
         let mut tame = plan.clone();
         tame.cluster.raft.bug = None;
-        let mut knowing = Judges::new(&plan);
-        let outcome = judge(&plan, &mut knowing, &mut [], &Options::default());
-        let mut blind = Judges::new(&tame);
-        watch(&plan, plan.seed, &mut blind, &Options::default()).expect("no panic");
+        let (mut knowing, mut blind) = (Judges::new(&plan), Judges::new(&tame));
+        let outcome = judge(&plan, &mut knowing, &mut [&mut blind], &Options::default());
         let verdicts =
             |report: Report| report.checks.into_iter().map(|check| check.verdict).collect::<Vec<Verdict>>();
         let (knowing, blind) = (

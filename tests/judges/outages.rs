@@ -9,9 +9,14 @@ use squall::time::Duration;
 const SEEDS: std::ops::Range<u64> = 0..20;
 
 /// The run of three voters of which n1 leads first, with this in its cluster, these faults and expectations.
+/// Faults that end are over after three seconds, which leaves time for an election and for retries.
 fn run(cluster: &str, faults: &str, expect: &str, seed: u64) -> Report {
+    run_for("4500ms", cluster, faults, expect, seed)
+}
+
+fn run_for(duration: &str, cluster: &str, faults: &str, expect: &str, seed: u64) -> Report {
     let text = format!(
-        r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),
+        r#"(format: 1, name: "test", duration: "{duration}", cluster: (voters: 3, first_leader: 1, {cluster}),
             clients: (count: 4), faults: [{faults}], expect: [{expect}])"#
     );
     report(&plan(&text), seed)
@@ -35,37 +40,37 @@ fn assert_cause(has_leader: bool, (cluster, faults): (&str, &str), why: &str, fa
 #[test]
 fn the_fault_behind_an_outage_is_named() {
     for (cluster, faults, why, fault) in [
-        ("", r#"(id: "f", at: "5s", for: "2s", do: Crash(Leader))"#, "n1 crashed", "f"),
-        ("", r#"(id: "f", at: "5s", for: "2s", do: Pause(Leader))"#, "n1 was paused", "f"),
-        ("", r#"(id: "f", at: "5s", for: "2s", do: Partition(isolate: Leader))"#, "n1 was cut off", "f"),
+        ("", r#"(id: "f", at: "1s", for: "2s", do: Crash(Leader))"#, "n1 crashed", "f"),
+        ("", r#"(id: "f", at: "1s", for: "2s", do: Pause(Leader))"#, "n1 was paused", "f"),
+        ("", r#"(id: "f", at: "1s", for: "2s", do: Partition(isolate: Leader))"#, "n1 was cut off", "f"),
         // A healthy leader is deposed by a server that could not hear it.
         (
             "",
-            r#"(id: "f", at: "5s", for: "400ms", do: Partition(cut: ["1>3"]))"#,
+            r#"(id: "f", at: "1s", for: "400ms", do: Partition(cut: ["1>3"]))"#,
             "n3 deposed n1: the link n1>n3 was cut",
             "f",
         ),
         (
             "disk: (blocking: true)",
-            r#"(id: "f", at: "5s", for: "400ms", do: DiskStall(Node(3)))"#,
+            r#"(id: "f", at: "1s", for: "400ms", do: DiskStall(Node(3)))"#,
             "n3 deposed n1: n3 waited for its stalled disk",
             "f",
         ),
         (
             "disk: (blocking: true)",
-            r#"(id: "f", at: "5s", for: "2s", do: DiskStall(Leader))"#,
+            r#"(id: "f", at: "1s", for: "2s", do: DiskStall(Leader))"#,
             "n1 was frozen by its disk",
             "f",
         ),
         // An innocent fault at the same time.
         (
             "",
-            r#"(id: "other", at: "4900ms", for: "3s", do: Delay(links: Node(2), by: Constant("1ms"))),
-               (id: "f", at: "5s", for: "400ms", do: Partition(cut: ["1>3"]))"#,
+            r#"(id: "other", at: "900ms", for: "2100ms", do: Delay(links: Node(2), by: Constant("1ms"))),
+               (id: "f", at: "1s", for: "400ms", do: Partition(cut: ["1>3"]))"#,
             "n3 deposed n1: the link n1>n3 was cut",
             "f",
         ),
-        ("", r#"(id: "f", at: "5s", for: "2s", do: Crash(Nodes([2, 3])))"#, "too few voters", "f"),
+        ("", r#"(id: "f", at: "1s", for: "2s", do: Crash(Nodes([2, 3])))"#, "too few voters", "f"),
     ] {
         assert_cause(false, (cluster, faults), why, fault);
     }
@@ -73,7 +78,7 @@ fn the_fault_behind_an_outage_is_named() {
 
 #[test]
 fn a_leader_under_which_nothing_is_done_has_a_cause_too() {
-    let faults = r#"(id: "f", at: "5s", for: "2s", do: Starve(kind: Requests, to: Leader))"#;
+    let faults = r#"(id: "f", at: "1s", for: "2s", do: Starve(kind: Requests, to: Leader))"#;
     assert_cause(true, ("", faults), "n1 received no requests", "f");
     let report = run("", faults, "", 1);
     let longest = report.outages.iter().max_by_key(|outage| outage.length).expect("an outage");
@@ -103,11 +108,11 @@ fn a_lag_at_the_end_is_reported_and_can_be_forbidden() {
     let lost =
         r#"(at: "1s", until: "5s", do: LoseFlush(Node(3))), (at: "4s", for: "1s", do: Crash(Node(3)))"#;
     let expect = r#"NoLaggards(within: "2s")"#;
-    let sound = run("", "", expect, 1);
+    let sound = run_for("10s", "", "", expect, 1);
     assert!(sound.laggards.is_empty(), "{:?}", sound.laggards);
     assert_eq!(sound.expectations[0].verdict, Judgement::Held);
     for faults in [lost, r#"(at: "4s", do: Crash(Node(3)))"#] {
-        let report = run("", faults, expect, 1);
+        let report = run_for("10s", "", faults, expect, 1);
         let [laggard] = &report.laggards[..] else { panic!("{:?}", report.laggards) };
         assert!(laggard.node == NodeId(3) && laggard.entries > 100, "{laggard:?}");
         let Judgement::Failed = report.expectations[0].verdict else { panic!("{:?}", report.expectations) };
@@ -117,12 +122,14 @@ fn a_lag_at_the_end_is_reported_and_can_be_forbidden() {
 
 #[test]
 fn a_lag_that_ends_is_reported_with_its_snapshots() {
+    // The faults end after five seconds, and catching up takes a fraction of the sixth.
+    let run = |cluster, faults, seed| run_for("6s", cluster, faults, "", seed);
     for seed in SEEDS {
-        assert_eq!(run("", "", "", seed).lags, []);
+        assert_eq!(run("", "", seed).lags, []);
         let all_pause = r#"(at: "2s", for: "3s", do: Pause(All))"#;
-        assert_eq!(run("", all_pause, "", seed).lags, [], "nobody lags while nothing is committed");
+        assert_eq!(run("", all_pause, seed).lags, [], "nobody lags while nothing is committed");
         let report =
-            run("raft: (snapshot_every: 2000)", r#"(at: "2s", for: "3s", do: Crash(Node(3)))"#, "", seed);
+            run("raft: (snapshot_every: 2000)", r#"(at: "2s", for: "3s", do: Crash(Node(3)))"#, seed);
         let [lag] = &report.lags[..] else { panic!("{:?}", report.lags) };
         let [from, to] = [lag.from, lag.to.expect("it catches up")].map(|time| time.nanos() / 1_000_000);
         assert!((1_950..2_200).contains(&from) && (5_000..5_200).contains(&to), "{lag:?}");
@@ -142,7 +149,7 @@ fn after_effects_are_put_down_to_their_fault() {
         "Starve(kind: Entries, to: All)",
     ] {
         for seed in SEEDS {
-            let report = run("", &format!(r#"(id: "f", at: "2s", for: "2s", do: {action})"#), "", seed);
+            let report = run("", &format!(r#"(id: "f", at: "1s", for: "2s", do: {action})"#), "", seed);
             let later = &report.outages[1..];
             assert!(
                 !later.is_empty() && later.iter().all(|it| it.fault.is_some()),
@@ -154,7 +161,7 @@ fn after_effects_are_put_down_to_their_fault() {
 
 #[test]
 fn a_refused_candidacy_ends_with_its_last_answer() {
-    let report = run("", r#"(at: "5s", for: "400ms", do: Partition(isolate: Node(3)))"#, "", 1);
+    let report = run("", r#"(at: "1s", for: "400ms", do: Partition(isolate: Node(3)))"#, "", 1);
     let why = &report.elections[1].why;
     let refused = why.shares.iter().filter(|(cause, _)| *cause == Cause::LogsBehind);
     assert!(refused.map(|(_, time)| *time).all(|time| time < Duration::from_millis(30)), "{why:?}");
@@ -176,7 +183,7 @@ fn a_leader_that_follows_without_a_gap_is_reported() {
 
 #[test]
 fn both_faults_that_cost_the_quorum_are_described() {
-    let faults = r#"(at: "2s", until: "7s", do: Crash(Node(3))), (id: "f", at: "4s", do: Partition(isolate: Node(2)))"#;
+    let faults = r#"(at: "500ms", until: "3s", do: Crash(Node(3))), (id: "f", at: "1500ms", do: Partition(isolate: Node(2)))"#;
     assert_cause(false, ("", faults), "n3 was down, and n2 was cut off", "f");
 }
 

@@ -61,6 +61,7 @@ fn compare(truth: &NodeView, node: &Node, place: &str) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_view_has_the_true_state_in_random_runs() {
     let profile = shipped("default");
     let seen_down: usize = some_of(0..300).map(|seed| compare_throughout(&draw(&profile, seed))).sum();

@@ -7,7 +7,8 @@ use common::{path, run, some_of};
 use squall::ids::{Index, NodeId, Term};
 use squall::plan::{Implementation, Plan};
 use squall::replica::Role;
-use squall::report::Judgement;
+use squall::report::{Judgement, Judges, Report};
+use squall::runner::{Options, judge};
 use squall::time::{Duration, Time};
 use squall::trace::{Body, Observer, Record};
 
@@ -132,23 +133,24 @@ fn plan_for(implementation: Implementation, topology: &str, variant: &str) -> Pl
     squall::scenario::read_for(&text, Some(implementation)).expect("a sound scenario").0
 }
 
-/// The outcomes that differ from this table.
-fn differing(
-    implementation: Implementation,
-    table: [(&str, [Cell; 5]); 3],
-    seeds: std::ops::Range<u64>,
-) -> Vec<String> {
+/// The outcomes that differ from this table. The scenarios' expectations are those of Squall's Raft, and have
+/// to hold for all its seeds.
+fn differing(implementation: Implementation, table: [(&str, [Cell; 5]); 3]) -> Vec<String> {
     let mut wrong = Vec::new();
     for (topology, cells) in table {
-        for (variant, cell) in VARIANTS.into_iter().zip(cells) {
+        for ((variant, cell), column) in VARIANTS.into_iter().zip(cells).zip(0..) {
             // TiKV's servers are sticky exactly if leaders check their quorum.
             if implementation == Implementation::RaftRs && variant == "sticky" {
                 continue;
             }
             let plan = plan_for(implementation, topology, variant);
-            for seed in some_of(seeds.clone()) {
+            for seed in seeds(implementation, column) {
                 let mut seen = Seen::new(&plan);
-                run(&plan, seed, &mut seen);
+                if implementation == Implementation::Squall {
+                    run_as_expected(&plan, seed, &mut seen);
+                } else {
+                    run(&plan, seed, &mut seen);
+                }
                 if !seen.holds(cell) {
                     wrong.push(format!("{topology}, {variant}, seed {seed}: not {cell:?} but {seen:?}"));
                 }
@@ -158,16 +160,36 @@ fn differing(
     wrong
 }
 
+/// The seeds of a column. The other implementations are slower, so they take half as many, and other ones in
+/// each column.
+fn seeds(implementation: Implementation, column: u64) -> std::ops::Range<u64> {
+    match implementation {
+        Implementation::Squall => some_of(SEEDS),
+        _ => column..column + some_of(SEEDS).end / 2,
+    }
+}
+
+fn run_as_expected(plan: &Plan, seed: u64, seen: &mut Seen) {
+    let plan = Plan { seed, ..plan.clone() };
+    let mut judges = Judges::new(&plan);
+    let outcome = judge(&plan, &mut judges, &mut [seen], &Options::default());
+    assert_eq!(outcome.panicked, None);
+
+    let expectations = Report::new(&plan, &judges, outcome).expectations;
+    assert!(!expectations.is_empty(), "{} expects nothing", plan.name);
+    assert!(expectations.iter().all(|it| it.verdict == Judgement::Held), "{}, seed {seed}", plan.name);
+}
+
 #[test]
 fn the_table_of_outcomes() {
-    let wrong = differing(Implementation::Squall, TABLE, SEEDS);
+    let wrong = differing(Implementation::Squall, TABLE);
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 /// TiKV's Raft, made after etcd's, has the same table, except for the column that it can't express.
 #[test]
 fn the_table_of_outcomes_of_raft_rs() {
-    let wrong = differing(Implementation::RaftRs, TABLE, 0..5);
+    let wrong = differing(Implementation::RaftRs, TABLE);
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
@@ -179,7 +201,7 @@ fn the_table_of_outcomes_of_omni_paxos() {
         ("constrained", [Recovers(1, 1); 5]),
         ("chained", [Recovers(0, 1); 5]),
     ];
-    let wrong = differing(Implementation::OmniPaxos, table, 0..5);
+    let wrong = differing(Implementation::OmniPaxos, table);
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
@@ -195,22 +217,6 @@ fn the_hub_is_behind_when_the_constrained_cut_is_complete() {
             let hub = seen.logs[0];
             assert_eq!(seen.leaders[0], NodeId(3), "{variant}, seed {seed}: n3 is the one that leads");
             assert!(seen.logs[1..].iter().all(|log| *log > hub), "{variant}, seed {seed}: {:?}", seen.logs);
-        }
-    }
-}
-
-/// The scenarios' expectations hold for all these seeds, not only for their own.
-#[test]
-fn the_scenarios_of_the_table_hold_what_they_expect() {
-    for (topology, variant) in
-        TABLE.iter().flat_map(|(topology, _)| VARIANTS.map(|variant| (topology, variant)))
-    {
-        let plan = plan(topology, variant);
-        for seed in some_of(SEEDS) {
-            let report = common::report(&plan, seed);
-            let held = |expected: &squall::report::Expected| expected.verdict == Judgement::Held;
-            assert!(!report.expectations.is_empty(), "{topology}-{variant} expects nothing");
-            assert!(report.expectations.iter().all(held), "{topology}-{variant}, seed {seed}");
         }
     }
 }

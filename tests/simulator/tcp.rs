@@ -105,8 +105,10 @@ fn light_loss_and_corruption_fail_hardly_any_operation() {
     for action in
         ["Lose(links: Leader, rate: 0.05)", "Corrupt(links: Leader, rate: 0.1, kind: BitFlip(1, 3))"]
     {
-        assert!(passes_in_ten(&etcd("Tcp", action, served)) >= 9, "{action}");
-        assert!(passes_in_ten(&etcd("Datagrams", action, served)) <= 1, "{action}");
+        // The last operation that counts times out after 21 s.
+        let short = |transport| Plan { duration: Duration::from_secs(22), ..etcd(transport, action, served) };
+        assert!(passes_in_ten(&short("Tcp")) >= 9, "{action}");
+        assert!(passes_in_ten(&short("Datagrams")) <= 1, "{action}");
     }
 }
 

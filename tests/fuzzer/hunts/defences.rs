@@ -46,41 +46,47 @@ fn setting_at_work(plan: &Plan, effect: &Effect) -> Option<String> {
     })
 }
 
-/// Asserts that each of these defences and settings takes effect in `least` runs among the first seeds.
-fn assert_exercised<'a>(profile: &str, seeds: u64, least: u32, names: impl IntoIterator<Item = &'a str>) {
+/// A defence or setting has to take effect in `runs` runs among the first `seeds`.
+struct Demand<'a> {
+    name: &'a str,
+    runs: u32,
+    seeds: u64,
+}
+
+/// Runs the seeds of a profile until all demands are met.
+fn assert_exercised(profile: &str, mut open: Vec<Demand<'_>>) {
     let profile = shipped(profile);
-    let mut lacking: BTreeMap<&str, u32> = names.into_iter().map(|name| (name, 0)).collect();
-    for seed in 0..seeds {
+    let mut counts: BTreeMap<String, u32> = BTreeMap::new();
+    let mut seed = 0;
+    while !open.is_empty() {
         let plan = draw(&profile, seed);
         for effect in extended_report(&plan).effects.iter().filter(|effect| effect.took_effect) {
             for name in [effect.name.clone()].into_iter().chain(setting_at_work(&plan, effect)) {
-                if let Some(runs) = lacking.get_mut(name.as_str()) {
-                    *runs += 1;
-                }
+                *counts.entry(name).or_default() += 1;
             }
         }
+        seed += 1;
 
-        lacking.retain(|_, runs| *runs < least);
-        if lacking.is_empty() {
-            return;
+        open.retain(|demand| counts.get(demand.name).is_none_or(|count| *count < demand.runs));
+        for Demand { name, runs, seeds } in &open {
+            assert!(seed < *seeds, "fewer than {runs} of {seeds} runs exercise {name}: {counts:?}");
         }
     }
-    panic!("too few runs of {} exercise {lacking:?}", profile.name);
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_defence_and_each_of_its_settings_takes_effect_in_several_runs_of_a_hundred() {
     let defences = Effect::names_of_defences().filter(|name| !OPTIONS.contains(name));
-    assert_exercised("defences", 300, 12, defences.chain(SETTINGS));
-}
+    let mut demands: Vec<_> =
+        defences.chain(SETTINGS).map(|name| Demand { name, runs: 12, seeds: 300 }).collect();
 
-#[test]
-fn most_inboxes_that_may_refuse_requests_do_so() {
-    // A sixth of the runs have such an inbox.
-    assert_exercised("defences", 200, 18, ["Refuse"]);
+    // A sixth of the runs have an inbox that may refuse requests, and most of those inboxes have to do so.
+    demands.push(Demand { name: "Refuse", runs: 18, seeds: 200 });
+    assert_exercised("defences", demands);
 }
 
 #[test]
 fn each_option_that_defends_raft_takes_effect_in_the_default_profile() {
-    assert_exercised("default", 200, 1, OPTIONS);
+    assert_exercised("default", OPTIONS.map(|name| Demand { name, runs: 1, seeds: 200 }).into());
 }

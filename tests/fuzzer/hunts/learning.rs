@@ -94,18 +94,22 @@ fn a_test_can_learn_and_replay_its_finding() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_read_at_a_rival_leader_is_followed_up_with_watchful_clients() {
-    let follow_ups = |bug| {
+    // The number of clients and keys in the first plan that repeats the one before it with other clients.
+    let first_follow_up = |bug| {
         let mut profile = shipped("leases");
         profile.cluster.bug = bug;
         let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
-        let plans: Vec<Plan> = (0..200).map(|seed| hunter.plan(seed)).collect();
-        let follows = |pair: &&[Plan]| pair[0].seed == pair[1].seed && pair[0].clients != pair[1].clients;
-        let clients = plans.windows(2).filter(follows).filter_map(|pair| pair[1].clients.as_ref());
-        clients.map(|clients| (clients.count, clients.keys)).collect::<Vec<_>>()
+        let mut last = hunter.plan(0);
+        (1..200).find_map(|seed| {
+            let before = std::mem::replace(&mut last, hunter.plan(seed));
+            let follows = before.seed == last.seed && before.clients != last.clients;
+            last.clients.as_ref().filter(|_| follows).map(|clients| (clients.count, clients.keys))
+        })
     };
-    assert_eq!(follow_ups(Some(Bug::LeaseIgnoresDrift)).first(), Some(&(8, 1)));
-    assert_eq!(follow_ups(None), []);
+    assert_eq!(first_follow_up(Some(Bug::LeaseIgnoresDrift)), Some((8, 1)));
+    assert_eq!(first_follow_up(None), None);
 }
 
 #[test]

@@ -273,7 +273,7 @@ fn a_fault_may_end_with_the_run() {
 
 #[test]
 fn a_spread_fault_begins_somewhere_within_its_spread() {
-    let mut plan = loaded("", "");
+    let mut plan = Plan { clients: None, ..loaded("", "") };
     let action = Action::Pause(n(1));
     let (start, spread, end) = (Start::At(at(1_000)), ms(800), End::Until(at(2_000)));
     plan.faults = vec![Fault { id: None, start, spread, end, action }];
@@ -377,7 +377,8 @@ fn flapping_links_are_cut_and_healed_in_turn() {
 
 #[test]
 fn the_first_leader_is_the_one_that_was_chosen() {
-    let mut plan = loaded("", "");
+    // Even a second election would be over by then.
+    let mut plan = Plan { duration: ms(700), ..loaded("", "") };
     for chosen in 1..=5 {
         plan.cluster.first_leader = Some(NodeId(chosen));
         for seed in 0..20 {
