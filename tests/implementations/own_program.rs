@@ -38,7 +38,10 @@ fn main() -> ExitCode {
                 Storm::squall().jobs(1).within(Duration::from_millis(50)).fuzz("quick", 0..1 << 40)
             }
             Some("unjudged-storm") => Storm::squall().fuzz("tests/judges/lying-disks.ron", 0..5),
-            Some("failing-storm") => example::STORM.fuzz("partitions", 0..1000),
+            // The example's own test shrinks this failure to the end.
+            Some("failing-storm") => {
+                example::STORM.shrink_within(Duration::from_millis(100)).fuzz("partitions", 0..1000)
+            }
             _ => return example::main(),
         }
         return ExitCode::SUCCESS;
@@ -116,7 +119,8 @@ fn runs_what_it_was_handed() {
 fn finds_and_replays() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().to_str().expect("a name");
-    let (code, found) = program(&["fuzz", "partitions", "--seeds", "0..20", "--out", out]);
+    let (code, found) =
+        program(&["fuzz", "partitions", "--seeds", "0..20", "--max-failures", "1", "--out", out]);
     assert!(code == Some(1) && found.contains("leader completeness"), "{code:?}: {found}");
     let kept = std::fs::read_dir(folder.path()).expect("a folder").flatten();
     let text = kept.filter_map(|file| std::fs::read_to_string(file.path()).ok());
