@@ -139,30 +139,32 @@ fn much_hit(name: &str, source: FaultSource, number: u64) -> Vec<squall_judges::
         .collect()
 }
 
+/// Each kind of event comes at least five times as often as the page draws it. The limit of the size leaves
+/// room for about ten bytes per election or fault.
 #[test]
-fn a_hundred_thousand_events_make_a_page_of_bounded_size_that_says_what_it_leaves_out() {
+fn a_flood_of_events_makes_a_page_of_bounded_size_that_says_what_it_leaves_out() {
     let mut s = Script::of(3);
-    for millis in 1..50_000 {
+    for millis in 1..10_000 {
         s.ms(millis).wakes(1).event(NodeId(1), Body::Paused).event(NodeId(2), Body::Paused);
         s.ms(millis).wakes(1).event(NodeId(2), Body::Resumed);
         s.event(NodeId(1), if millis % 2 == 0 { Body::Resumed } else { Body::Paused });
     }
-    let timeline = Some(s.play(Timeline::new(&plan(3))).all(at(50_000)));
+    let timeline = Some(s.play(Timeline::new(&plan(3))).all(at(10_000)));
     let small = report(&leader_lost(), 3, at(2000));
     let election = &small.elections[1];
     let later = |it: u64| Election { from: at(it), ..election.clone() };
-    let simulated = ms(50_000);
-    let elections: Vec<Election> = (0..100_000).map(later).collect();
-    let faults = much_hit("flood", FaultSource::Fault(0), 100_000);
+    let simulated = ms(10_000);
+    let elections: Vec<Election> = (0..20_000).map(later).collect();
+    let faults = much_hit("flood", FaultSource::Fault(0), 20_000);
     let report = Report { timeline, elections, faults, simulated, ..small };
     let page = html::render(&report, &name);
     is_well_formed(&page);
-    assert!(page.len() < 2_000_000, "{} bytes", page.len());
+    assert!(page.len() < 900_000, "{} bytes", page.len());
     for left_out in ["short role changes", "short periods", "short faults"] {
         assert!(page.contains(left_out), "{left_out}");
     }
     let lane = &report.timeline.as_ref().expect("drawn").lanes[0];
-    assert_eq!((lane.stretches.len(), lane.left_out > 40_000), (2_000, true));
+    assert_eq!((lane.stretches.len(), lane.left_out > 7_000), (2_000, true));
     assert!(lane.stretches.windows(2).all(|two| two[0].to == two[1].from), "without gaps");
     assert_eq!(lane.times.iter().fold(Duration::ZERO, |sum, time| sum + *time), simulated);
 }

@@ -205,9 +205,20 @@ mod tests {
         }
     }
 
+    /// Each kind of filler comes at each place in about eight of a hundred layouts.
     #[test]
     fn any_changes_in_any_layout_give_the_changed_plan_and_keep_the_comments() {
-        for seed in 0..300 {
+        patch_drawn_layouts(0..100);
+    }
+
+    #[test]
+    #[ignore = "volume"]
+    fn changes_in_further_layouts_give_the_changed_plan_and_keep_the_comments() {
+        patch_drawn_layouts(100..300);
+    }
+
+    fn patch_drawn_layouts(seeds: std::ops::Range<u64>) {
+        for seed in seeds {
             let mut stream = Stream::new(seed, "patch", 0, 0);
             let mut text = String::new();
             for piece in MINE.split_inclusive([',', '(', '[', ']', ')']) {

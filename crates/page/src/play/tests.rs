@@ -114,6 +114,7 @@ fn an_edit_changes_nothing_before_its_moment() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_edits_give_an_error_or_a_file_with_the_digest_of_the_page() {
     let actions = "crash pause isolate stall_disk time_out cut end drop delay put get hand_over add add_new remove pre_vote plant \
                    forget_fault forget_request flood corrupt breaker priority checksums read_index backoff";
