@@ -216,7 +216,8 @@ impl Saved {
 
     /// Whether a version after 0.1.12 made its runs.
     pub(super) fn has_fixed_sizes(&self) -> bool {
-        self.rows.iter().any(|row| row.size.is_some())
+        // `no-fault` has no size, and may be the only row. Measurements came with the same version.
+        self.rows.iter().any(|row| row.size.is_some()) || self.has_measurements()
     }
 
     pub(super) fn row(&self, id: RowId) -> Option<&Row> {

@@ -105,8 +105,8 @@ fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
             let cluster = Cluster::case("store").edited(setting, old);
             let baseline = cluster.baseline(&["--seed", "0"]);
 
-            // The gate compares reads only if the old side has a row with a fault.
-            let flags = ["--seed", "0", "--only=no-fault,follower-crash", "--baseline", &baseline, "--json"];
+            // A guarantee is lost even if no row has a fault.
+            let flags = ["--seed", "0", "--only=no-fault", "--baseline", &baseline, "--json"];
             let output = cluster.edited(old, new).fuzz(&flags);
             serde_json::from_str::<Value>(&stdout(&output)).unwrap()["baseline"].take()
         };
