@@ -216,9 +216,7 @@ impl ElectionAfterFault {
             _ => {}
         }
 
-        // Members may hear a leader that gets none of their answers. That takes a while to show.
-        let patience = self.plan.cluster.raft.election_timeout.1.saturating_mul(2);
-        if self.resumed.is_some_and(|resumed| record.time > resumed + patience) {
+        if self.resumed.is_some_and(|resumed| self.is_return_decided(resumed, record.time)) {
             if self.election(record.time).is_none() {
                 return true;
             }
@@ -237,6 +235,15 @@ impl ElectionAfterFault {
                 false
             }
         }
+    }
+
+    /// Whether it is known if the leader that was heard again at `resumed` has survived the fault.
+    ///
+    /// Once a quorum has answered it, any later loss is not due to the fault. But members may hear a leader
+    /// that gets none of their answers, and that takes a while to show.
+    fn is_return_decided(&self, resumed: Time, now: Time) -> bool {
+        let patience = self.plan.cluster.raft.election_timeout.1.saturating_mul(2);
+        now > resumed + patience || self.metrics.is_followed_since(resumed, now)
     }
 
     /// The election that the fault led to, in a run that ends at this time.

@@ -220,6 +220,7 @@ fn with_writes_and_no_slow_flushes(plan: &Plan) -> Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use squall_core::plan::Start;
 
     /// A leader that is deposed by exactly the stalls of over a second.
     fn sharp() -> Fragility {
@@ -230,6 +231,27 @@ mod tests {
     fn the_bands_reach_from_a_quarter_of_the_timeout_to_four_times_it() {
         let beginnings = [0.0, 1.0, 2.0, 3.0, 4.0].map(|position| sharp().seconds_at(position));
         assert_eq!(beginnings, [0.25, 0.5, 1.0, 2.0, 4.0]);
+    }
+
+    /// Many trials of a search are like this one, so a wait after the pause would slow down all advice.
+    #[test]
+    fn a_trial_ends_once_a_quorum_answers_the_leader_that_was_paused() {
+        let text = r#"(format: 1, name: "etcd", duration: "1s", cluster: (like: Etcd, voters: 3))"#;
+        let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
+        let mut cell = usual_trial(&plan);
+
+        let (start, length) = (Time::ZERO + Duration::from_secs(10), Duration::from_millis(500));
+        let pause = &mut cell.plan.faults[0];
+        (pause.start, pause.spread, pause.end) = (Start::At(start), Duration::ZERO, End::For(length));
+        cell.plan.duration = Duration::from_secs(20);
+
+        // The members hear one heartbeat, and answer the next.
+        let latest_end = start + length + plan.cluster.raft.heartbeat.saturating_mul(3);
+        for seed in 0..10 {
+            let (watch, end) = squall_fuzzer::runner::watched_trial(&cell, seed).expect("no panic");
+            assert!(!had_election(&watch.trial(end)), "seed {seed}");
+            assert!((start + length..latest_end).contains(&end), "seed {seed} ends at {end}");
+        }
     }
 
     #[test]

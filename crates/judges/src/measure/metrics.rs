@@ -157,6 +157,12 @@ impl Metrics {
         self.read_elections(plan, end, |observed| observed.succession_after(fault))
     }
 
+    /// Whether the last leader has exchanged messages with a quorum between these two times.
+    #[doc(hidden)]
+    pub fn is_followed_since(&self, time: Time, now: Time) -> bool {
+        self.tenures.last_followed(now) >= Some(time)
+    }
+
     fn read_elections<T>(&self, plan: &Plan, end: Time, read: impl FnOnce(Observed<'_>) -> T) -> T {
         let mut tenures = self.tenures.clone();
         if let Some(at) = self.unsettled {

@@ -223,6 +223,12 @@ impl Tenures {
         });
     }
 
+    /// The latest time since which the last leader is known to have been in contact with a quorum.
+    pub(super) fn last_followed(&self, now: Time) -> Option<Time> {
+        let last = self.all.last()?;
+        Some(self.contacts.with_quorum(last.leader, &last.members, now).max(last.last_followed))
+    }
+
     /// The tenures of a run that ended at `end`.
     pub(super) fn finish(mut self, end: Time) -> Vec<Tenure> {
         self.accept_pending();
