@@ -228,9 +228,10 @@ impl ElectionAfterFault {
             return false;
         }
         match self.election(record.time) {
-            Some(election) => !election.is_unfinished() && election.to <= announced.led,
-            // The old leader is back. It has survived the fault unless that goes on.
-            None => {
+            Some(election) if !election.is_unfinished() => election.to <= announced.led,
+            // The old leader is back, and may have survived a fault that is over. Until the answers of a
+            // quorum reach it, its absence still looks like an unfinished election.
+            _ => {
                 self.resumed = self.resumed.or(self.has_ended.then_some(record.time));
                 false
             }
