@@ -2,7 +2,8 @@
 # Counts instructions of fixed runs, by valgrind's callgrind: for each delivered message, and for each cold start until there is
 # a leader. Unlike times, these repeat. The difference of a long and a short run leaves out what starting the program takes;
 # that to a bare run is what judging takes. The program itself is counted for each operation of `whole.ron`, and for each seed of
-# a hunt, and whole for `--page`, `explain` and `advise` of `short-crash.ron`.
+# a hunt, and whole for `--page`, `explain` and `advise` of `short-crash.ron`, for `advise` of an imported etcd, and for
+# `diagnose --out` of `short-incident.log`.
 #
 #   benches/instructions.sh            of the program in the release archive
 #   benches/instructions.sh --check    of the build with `--release`, against the figures in
@@ -37,7 +38,7 @@ fi
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-cp benches/whole.ron benches/short-crash.ron "$folder"
+cp benches/whole.ron benches/short-crash.ron benches/short-incident.log "$folder"
 
 instructions() { # COMMAND..
     (cd "$folder" && valgrind --tool=callgrind --callgrind-out-file=/dev/null --log-file=log "$@" >output) &&
@@ -84,6 +85,11 @@ counted() {
     whole "squall run --page" "$squall" run short-crash.ron --page page.html
     whole "squall explain" "$squall" explain short-crash.ron --jobs 1
     whole "squall advise" "$squall" advise short-crash.ron --seeds 0..20 --jobs 1 --quiet
+
+    # Timers near one needless election a day get ten times the trials. The stalls of both cases keep all timers far from that.
+    "$squall" from --out "$folder/etcd.ron" -- etcd --heartbeat-interval 2000 --election-timeout 20000 2>/dev/null
+    whole "squall advise for etcd" "$squall" advise etcd.ron --calm --stalls 86400 --seeds 0..10 --jobs 1 --quiet
+    whole "squall diagnose --out" "$squall" diagnose short-incident.log --out incident.ron --seeds 0..10 --jobs 1 --quiet
 }
 
 case $mode in
