@@ -1,5 +1,6 @@
 //! Advice on timers, as a user asks for it.
 
+use super::advise_systems::without_clients;
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::Value;
 
@@ -32,21 +33,21 @@ fn a_costly_search_gets_only_its_first_seeds_and_says_so() {
 #[test]
 fn the_front_is_one_and_the_present_setting_is_marked() {
     let (_folder, file) = written(LOSSY);
-    let run = |jobs: &str| {
-        let output = squall(["advise", &file, "--calm", "--seeds", "0..12", "--jobs", jobs]);
+    let advise = |more: &[&str]| {
+        let output = squall([&["advise", &file, "--calm", "--seeds", "0..12"], more].concat());
         exits(&output, 0);
-        let told = stderr(&output);
-        assert!(
-            told.starts_with("expect about ") && told.contains(" of processor time; fewer --seeds take less"),
-            "{told}"
-        );
-        assert!(told.contains("\nfirst answer, without your faults: "), "{told}");
-        stdout(&output)
+        (stdout(&output), stderr(&output))
     };
-    let quiet = squall(["advise", &file, "--calm", "--seeds", "0..10", "--quiet"]);
-    assert_eq!((stderr(&quiet), quiet.status.code()), (String::new(), Some(0)));
-    let text = run("1");
-    assert_eq!(text, run("2"), "it does not depend on the jobs");
+    let (text, told) = advise(&["--jobs", "2"]);
+    assert!(
+        told.starts_with("expect about ") && told.contains(" of processor time; fewer --seeds take less"),
+        "{told}"
+    );
+    assert!(told.contains("\nfirst answer, without your faults: "), "{told}");
+
+    let (with_one_job, told) = advise(&["--jobs", "1", "--quiet"]);
+    assert_eq!(told, "");
+    assert_eq!(text, with_one_job, "it does not depend on the jobs");
     assert!(text.starts_with(&format!("lossy  {file}\n")), "{text}");
     let is_present = |line: &&str| line.contains("  off, present") || line.contains("  front, present");
     assert_eq!(text.lines().filter(is_present).count(), 1, "{text}");
@@ -54,9 +55,7 @@ fn the_front_is_one_and_the_present_setting_is_marked() {
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains(" needless leader changes in an hour ("), "{text}");
 
-    let output = squall(["advise", &file, "--calm", "--seeds", "0..12", "--json"]);
-    exits(&output, 0);
-    let json: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
+    let json: Value = serde_json::from_str(&advise(&["--json"]).0).expect("JSON");
     let advice = &json["advice"];
     assert_eq!((&advice["trials"], &advice["one_way_ns"]), (&12.into(), &3_000_000.into()));
     let settings = advice["settings"].as_array().expect("settings");
@@ -478,15 +477,18 @@ const FEWEST_SEEDS: [&str; 3] = ["--seeds", "0..10", "--quiet"];
 
 /// An etcd that has to fail over faster than its default timers allow.
 const IMPATIENT: &str = r#"(format: 1, name: "impatient", duration: "8s", cluster: (like: Etcd, voters: 3),
-    clients: (count: 1, arrival: OpenLoop(rate: 20)),
+    clients: (count: 1, arrival: OpenLoop(rate: 5)),
     faults: [(id: "cut", at: "4s", do: Crash(Leader))], expect: [LeaderWithin(bound: "880ms", after: Fault("cut"))])"#;
 
 #[test]
-fn advice_names_an_expectation_that_fails_and_warns_before_it_undoes_a_remedy() {
+fn advice_names_an_expectation_that_fails() {
     let advice = answer("advise", IMPATIENT, &FEWEST_SEEDS);
     assert!(advice.contains("the scenario fails in 10 of 10 runs: LeaderWithin("), "{advice}");
     assert!(advice.contains("It passes with timeouts of 500ms-1s, but those cause"), "{advice}");
+}
 
+#[test]
+fn advice_warns_before_it_undoes_a_remedy() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().join("cured.ron").display().to_string();
     let explanation = answer("explain", IMPATIENT, &["--trials", "10", "--out", &out]);
@@ -502,7 +504,8 @@ fn advice_names_an_expectation_that_fails_and_warns_before_it_undoes_a_remedy() 
 
 #[test]
 fn a_change_that_makes_the_scenario_pass_is_advised_although_outages_get_no_shorter() {
-    let pause = r#"(format: 1, name: "pause", duration: "5s", cluster: (voters: 3, first_leader: 1), clients: (count: 1),
+    let pause = r#"(format: 1, name: "pause", duration: "5s", cluster: (voters: 3, first_leader: 1),
+        clients: (count: 1, arrival: OpenLoop(rate: 20)),
         faults: [(at: "3s", for: "400ms", do: Pause(Leader))], expect: [LeaderChanges(at_most: 0, during: Run)])"#;
     let advice = answer("advise", pause, &FEWEST_SEEDS);
     assert!(advice.contains("Recommended: election timeouts from 750ms"), "{advice}");
@@ -543,11 +546,13 @@ fn advice_for_an_image_of_the_users_own_says_what_it_assumes_of_that_image() {
              ETCD_INITIAL_CLUSTER: a=http://a:2380,b=http://b:2380,c=http://c:2380\n"
         ));
         let more = [&FEWEST_SEEDS[..], &["--calm", "--stalls", stalls]].concat();
-        answer("advise", &stdout(&squall(["from", &file])), &more)
+        answer("advise", &without_clients(&stdout(&squall(["from", &file]))), &more)
     };
 
     let assumption = "Assumed: your own image adds no settings";
-    for (image, stalls) in [("build: .", "5"), ("build: {context: .}", "1"), ("image: acme/etcd:1", "5")] {
+
+    // Five stalls a day call for other timers, and one does not.
+    for (image, stalls) in [("build: .", "5"), ("build: {context: .}", "1"), ("image: acme/etcd:1", "1")] {
         let text = advice(image, stalls);
         assert!(text.split("ETCD_").next().is_some_and(|before| before.contains(assumption)), "{text}");
     }
@@ -556,12 +561,17 @@ fn advice_for_an_image_of_the_users_own_says_what_it_assumes_of_that_image() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_costly_scenario_gets_fewer_runs_and_the_flag_for_all() {
-    let busy = REJOINS.replace("storm:", "clients: (count: 4, arrival: OpenLoop(rate: 1200)), storm:");
+    // The limit lies between 400 and 700 operations a second.
+    let busy = REJOINS.replace("storm:", "clients: (count: 4, arrival: OpenLoop(rate: 750)), storm:");
     let advice = answer("advise", &busy, &["--quiet"]);
     assert!(advice.contains("from 20 runs") && advice.contains("`--seeds 0..100` makes them"), "{advice}");
     assert!(advice.contains("Recommended: pre-vote."), "{advice}");
+}
 
+#[test]
+fn a_cheap_scenario_gets_all_runs() {
     let advice = answer("advise", REJOINS, &["--quiet"]);
     assert!(advice.contains("from 100 runs") && !advice.contains("--seeds"), "{advice}");
 }

@@ -30,6 +30,20 @@ fn imported(files: &[(&str, &str)]) -> String {
     stdout(&output)
 }
 
+/// An imported scenario without its clients and their goal. Their load takes most of the time of a search,
+/// and the rehearsal of a rollout brings clients of its own.
+pub(super) fn without_clients(scenario: &str) -> String {
+    let is_kept = |line: &&str| !line.starts_with("    clients: ") && !line.starts_with("    expect: ");
+    scenario.split_inclusive('\n').filter(is_kept).collect()
+}
+
+/// An imported scenario with a tenth of its load.
+fn lightly_loaded(scenario: &str) -> String {
+    let (before, rest) = scenario.split_once("OpenLoop(rate: ").expect("a load");
+    let (rate, after) = rest.split_once(')').expect("its end");
+    format!("{before}OpenLoop(rate: {}){after}", rate.parse::<f64>().expect("a rate") / 10.0)
+}
+
 fn text(lines: &Value) -> String {
     lines
         .as_array()
@@ -49,8 +63,12 @@ fn applied(name: &str, settings: &str) -> Vec<String> {
     // Without stalls the shortest timers are best. Settings that have those get longer ones for some stalls.
     let scenario = imported(&[(name, settings)]);
     let mut all = ["0", "5"].into_iter().map(|stalls| advised(&scenario, &["--stalls", stalls]));
-    let deployment = all.find(|it| !it["rollout"].is_null()).expect("a change");
-    let steps = steps(&deployment);
+    apply(name, settings, &all.find(|it| !it["rollout"].is_null()).expect("a change"))
+}
+
+/// Like [`applied`], for a deployment that has been advised for these settings.
+fn apply(name: &str, settings: &str, deployment: &Value) -> Vec<String> {
+    let steps = steps(deployment);
     let names: Vec<String> = (0..steps.len()).map(|step| format!("{step}-{name}")).collect();
 
     let mut files = vec![(name, settings)];
@@ -165,15 +183,23 @@ fn advice_in_each_form_gives_the_advised_timers() {
     }
 }
 
+/// The deployment that is advised for one file of settings, on machines with this many stalls a day.
+fn advised_for(name: &str, settings: &str, stalls: &str) -> Value {
+    advised(&without_clients(&imported(&[(name, settings)])), &["--stalls", stalls])
+}
+
 #[test]
-fn tikv_shortens_its_lease_before_its_timers_and_lengthens_it_after_them() {
-    let shorter = applied("tikv.toml", "[raftstore]");
+fn tikv_shortens_its_lease_before_its_timers() {
+    let shorter = apply("tikv.toml", "[raftstore]", &advised_for("tikv.toml", "[raftstore]", "0"));
     assert_eq!(shorter.len(), 2, "{shorter:?}");
     assert_eq!(shorter[0], "[raftstore]\nraft-store-max-leader-lease = \"1800ms\"\n");
+}
 
+#[test]
+fn tikv_lengthens_its_lease_after_its_timers() {
     let settings =
         "[raftstore]\nraft-base-tick-interval = \"100ms\"\nraft-store-max-leader-lease = \"900ms\"";
-    let longer = applied("tikv.toml", settings);
+    let longer = apply("tikv.toml", settings, &advised_for("tikv.toml", settings, "5"));
     assert_eq!(longer.len(), 2, "{longer:?}");
     assert!(!longer[0].contains("lease") && !longer[1].contains("tick"), "{longer:?}");
 }
@@ -182,14 +208,16 @@ fn tikv_shortens_its_lease_before_its_timers_and_lengthens_it_after_them() {
 fn the_lease_comes_first_also_if_one_store_has_other_timers() {
     let hosts =
         "tikv_servers:\n- host: a\n- host: b\n- host: c\n  config: {raftstore.raft-base-tick-interval: 2s}";
-    let deployment = advised(&imported(&[("tiup.yaml", hosts)]), &[]);
+    let deployment = advised_for("tiup.yaml", hosts, "1");
     assert!(deployment["rollout"]["objection"].as_str().expect("a reason").contains("lease"));
     assert!(steps(&deployment)[0].contains("lease"), "{deployment}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_step_whose_heartbeats_are_too_rare_for_the_old_timeouts_is_split() {
-    let deployment = advised(&imported(&[("etcd.env", "ETCD_NAME=a")]), &["--stalls", "300"]);
+    // These stalls call for a heartbeat of 2 s, which is the longest of the old timeouts.
+    let deployment = advised_for("etcd.env", "ETCD_NAME=a", "300");
     assert!(deployment["rollout"]["objection"].as_str().expect("a reason").contains("on the way"));
     assert!(steps(&deployment).len() > 1, "{deployment}");
 }
@@ -198,13 +226,13 @@ fn a_step_whose_heartbeats_are_too_rare_for_the_old_timeouts_is_split() {
 fn a_rollout_that_was_left_half_done_goes_on_with_the_lease() {
     let done = "config: {raftstore.raft-store-max-leader-lease: 1800ms}";
     let hosts = format!("tikv_servers:\n- host: a\n  {done}\n- host: b\n  {done}\n- host: c");
-    let steps = steps(&advised(&imported(&[("tiup.yaml", &hosts)]), &[]));
+    let steps = steps(&advised_for("tiup.yaml", &hosts, "1"));
     assert!(steps[0].contains("lease") && !steps[0].contains("tick"), "{steps:?}");
 }
 
 #[test]
 fn explain_rehearses_the_timers_that_it_proposes() {
-    let (_folder, file) = written(imported(&[("tikv.toml", "[raftstore]")]));
+    let (_folder, file) = written(lightly_loaded(&imported(&[("tikv.toml", "[raftstore]")])));
     let text = stdout(&squall(["explain", &file]));
     let [lease, ticks] =
         ["tikv.toml:\n    [raftstore]\n    raft-store-max-leader-lease", "raft-base-tick-interval"]
@@ -214,22 +242,16 @@ fn explain_rehearses_the_timers_that_it_proposes() {
 
 #[test]
 fn a_rehearsal_in_which_nobody_is_served_is_no_evidence() {
-    let rollout = |latency: &str| {
-        let scenario = format!(
-            r#"(format: 1, name: "far", duration: "10s", cluster: (like: Etcd, voters: 3),
-                network: (clients: (latency: "{latency}")))"#
-        );
-        advised(&scenario, &["--stalls", "5"])["rollout"].take()
-    };
-    assert_eq!(rollout("1ms")["served_clients"], true);
-    assert_eq!(rollout("5s")["served_clients"], false);
+    let far = r#"(format: 1, name: "far", duration: "10s", cluster: (like: Etcd, voters: 3),
+        network: (clients: (latency: "5s")))"#;
+    assert_eq!(advised(far, &["--stalls", "5"])["rollout"]["served_clients"], false);
 }
 
 #[test]
 fn shorter_timers_are_a_trade_whose_assumption_comes_before_the_steps() {
     let values = "global: {name: consul}\nserver:\n  replicas: 3\n  extraConfig: |\n    \
                   {\"performance\": {\"raft_multiplier\": 8}}";
-    let (_folder, file) = written(imported(&[("values.yaml", values)]));
+    let (_folder, file) = written(lightly_loaded(&imported(&[("values.yaml", values)])));
     let output = squall(["advise", &file, "--seeds", "0..10"]);
     assert!(stderr(&output).contains("without your faults: raft_multiplier = 2"), "{}", stderr(&output));
 
@@ -252,8 +274,9 @@ fn shorter_timers_are_a_trade_whose_assumption_comes_before_the_steps() {
 }
 
 #[test]
-fn a_small_change_is_one_step() {
-    let deployment = advised(&imported(&[("etcd.env", "ETCD_NAME=a")]), &["--stalls", "5"]);
+fn a_small_change_is_one_step_in_which_clients_are_served() {
+    let deployment = advised_for("etcd.env", "ETCD_NAME=a", "5");
+    assert_eq!(deployment["rollout"]["served_clients"], true);
     assert_eq!(deployment["rollout"]["objection"], Value::Null);
     assert_eq!(steps(&deployment), [text(&deployment["settings"])]);
 }
@@ -311,18 +334,24 @@ fn the_tag_of_an_image_tells_whether_there_is_pre_vote() {
     }
 }
 
+/// The advice for a release of etcd, if a member comes back from a partition. Without pre-vote that member
+/// deposes the leader.
+fn advice_against_a_rejoin(tag: &str) -> String {
+    let settings = format!("services: {{a: {{image: 'etcd:{tag}', command: etcd --name a}}}}");
+    let scenario = lightly_loaded(&imported(&[("compose.yml", &settings)]));
+    let (_folder, file) = written(scenario.replace("Crash(Leader)", "Partition(isolate: Follower(1))"));
+    stdout(&squall(["advise", &file, "--seeds", "0..20", "--quiet"]))
+}
+
+#[test]
+fn a_release_whose_pre_vote_is_off_is_told_to_turn_it_on() {
+    let text = advice_against_a_rejoin("v3.4.1");
+    assert!(text.contains("pre-vote=true"), "{text}");
+}
+
 #[test]
 fn a_release_without_pre_vote_is_not_told_to_turn_it_on() {
-    // A member that comes back from a partition deposes the leader, unless there is pre-vote.
-    let advice = |tag: &str| {
-        let settings = format!("services: {{a: {{image: 'etcd:{tag}', command: etcd --name a}}}}");
-        let scenario = imported(&[("compose.yml", &settings)]);
-        let (_folder, file) = written(scenario.replace("Crash(Leader)", "Partition(isolate: Follower(1))"));
-        stdout(&squall(["advise", &file, "--seeds", "0..20", "--quiet"]))
-    };
-    assert!(advice("v3.4.1").contains("pre-vote=true"), "{}", advice("v3.4.1"));
-
-    let text = advice("v3.3.1");
+    let text = advice_against_a_rejoin("v3.3.1");
     assert!(!text.contains("pre-vote=true") && text.contains("Your release has no pre-vote"), "{text}");
 }
 

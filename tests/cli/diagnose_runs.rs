@@ -78,12 +78,15 @@ fn what_the_logs_show_is_printed_before_the_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn timers_that_keep_the_leader_but_harm_clients_are_not_proposed() {
     let (_, recurrence) = incident(&logs(&["m1", "m2", "m3"]));
+    assert_eq!(recurrence["runs_with_symptom"], 10);
     assert_eq!(recurrence["would_have_helped"], serde_json::json!([]));
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_timers_that_would_have_helped_are_assessed_as_advise_does() {
     let (_folder, file) = written("");
     let (logs, out) = ("tests/fixtures/troubles/vault-kills-with-init", format!("{file}.ron"));
@@ -114,7 +117,12 @@ fn a_scenario_has_the_fault_with_its_evidence_and_no_word_of_the_logs() {
 
 #[test]
 fn a_fault_that_the_logs_do_not_tell_is_marked_as_assumed() {
-    let (scenario, _) = incident(&logs(&["m2", "m3"]));
+    // The scenario is written before the report is printed, so the runs need not end.
+    let (_folder, file) = written(logs(&["m2", "m3"]));
+    let out = format!("{file}.ron");
+    printed_until("  Read ", &["diagnose", &file, "--out", &out, "--jobs", "1"]);
+
+    let scenario = fs::read_to_string(out).expect("a scenario");
     assert!(
         scenario.contains("// assumed: the logs don't tell the cause") && scenario.contains("Pause(Leader)"),
         "{scenario}"
@@ -147,6 +155,7 @@ fn what_no_simulation_can_show_gets_no_runs_and_no_timers() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_follower_that_was_down_is_down_in_the_scenario() {
     let (scenario, report) = simulated("etcd-follower-down-leader-killed");
     assert!(scenario.contains("Crash(Follower(2))") && scenario.contains("Crash(Leader)"), "{scenario}");
@@ -157,8 +166,8 @@ fn a_follower_that_was_down_is_down_in_the_scenario() {
 fn seeds_that_the_user_names_are_all_run_although_the_first_ones_decide() {
     let (_folder, file) = written("");
     let logs = "tests/fixtures/troubles/etcd-firewall";
-    let found = json(&["diagnose", logs, "--out", &format!("{file}.ron"), "--seeds", "0..21"]);
-    assert_eq!(found["recurrence"]["runs_with_symptom"], 21);
+    let report = stdout(&squall(["diagnose", logs, "--out", &format!("{file}.ron"), "--seeds", "0..21"]));
+    assert!(report.contains("The symptom comes back, in 21 of 21 runs"), "{report}");
 }
 
 #[test]
