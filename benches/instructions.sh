@@ -23,7 +23,7 @@ if ! get_from_debian valgrind valgrind; then
     exit
 fi
 build=(--profile bench)
-[ -z "$mode" ] || build=(--release --all-features)
+[ -z "$mode" ] || build=(--release)
 
 executable() { sed -n 's/.*"executable":"\([^"]*\/'"$1"'[^"\/]*\)".*/\1/p'; }
 bench() { # NAME: Cargo's messages. A benchmark has a copy of the world of its own, so it is optimised in any profile.
