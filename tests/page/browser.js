@@ -8,6 +8,7 @@ import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { checkCaptions, traceOf } from './captions.js';
 import { addressOf, launch } from './driver.js';
+import { nightly } from './nightly.js';
 
 const { SQUALL, FOLDER } = process.env;
 const scenarios = join(import.meta.dirname, '../../scenarios');
@@ -130,7 +131,7 @@ test('a broken rule is what one sees first', async () => {
   await page.close();
 });
 
-test('a split brain has two leaders', async () => {
+nightly('a split brain has two leaders', async () => {
   const faults = '(at: "2s", do: Partition(isolate: Node(3))), (at: "3s", do: ForceVoters(Node(3)))';
   const page = await open(
     pageOf(
@@ -142,7 +143,7 @@ test('a split brain has two leaders', async () => {
   await page.close();
 });
 
-test('a split brain is no time without a leader', async () => {
+nightly('a split brain is no time without a leader', async () => {
   const page = await open(pageOf('bugs/vote-not-persisted', 'rival'));
   assert.match(
     await textOf(page, '.reigns'),
@@ -151,7 +152,7 @@ test('a split brain is no time without a leader', async () => {
   await page.close();
 });
 
-test('captions say what the records say', async () => {
+nightly('captions say what the records say', async () => {
   const follower = scenarioOf(
     'follower',
     'duration: "2s", cluster: (voters: 3, first_leader: 1), faults: [(at: "1s", do: Crash(Node(2)))]',
@@ -180,7 +181,7 @@ test('captions say what the records say', async () => {
   }
 });
 
-test('a vote is called split only if it had several candidates', async () => {
+nightly('a vote is called split only if it had several candidates', async () => {
   const cluster = 'voters: 3, nodes: [(node: 1, election_timeout: ("70ms", "80ms"))]';
   const cuts = '(at: "1ms", until: "80ms", do: Lose(links: All, rate: 1.0))';
   for (const candidates of ['All', 'Node(1)']) {
@@ -194,7 +195,7 @@ test('a vote is called split only if it had several candidates', async () => {
   }
 });
 
-test('no label is on a link or another label, and each row of the timeline has its name', async () => {
+nightly('no label is on a link or another label, and each row of the timeline has its name', async () => {
   const split =
     'duration: "4s", faults: [(at: "1s", do: Partition(groups: [[Leader, Follower(1)], [Rest]]))]';
   const sized = [3, 5, 7, 9, 31].map((voters) =>
@@ -246,7 +247,7 @@ test('names in scenarios stay text', async () => {
   await page.close();
 });
 
-test('it fits on a telephone, and the keyboard is enough', async () => {
+nightly('it fits on a telephone, and the keyboard is enough', async () => {
   const page = await open(join(FOLDER, 'crash.html'), { width: 400 });
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= 400));
   await page.focus('.track');
@@ -266,7 +267,7 @@ test('it fits on a telephone, and the keyboard is enough', async () => {
   await page.close();
 });
 
-test('a click tells what a cut link or an entry is', async () => {
+nightly('a click tells what a cut link or an entry is', async () => {
   const page = await open(join(FOLDER, 'bug.html'), { hash: '#t=0.3s' });
   const clickLink = async (name) => {
     const box = await (await page.$(`.link[aria-label*="${name}"]`)).boundingBox();
@@ -295,7 +296,7 @@ test('a click tells what a cut link or an entry is', async () => {
   await page.close();
 });
 
-test('the timeline explains faults and outages, and zooms', async () => {
+nightly('the timeline explains faults and outages, and zooms', async () => {
   const page = await open(join(FOLDER, 'crash.html'));
   await clickTimeline(page, 10, 48);
   assert.match(
@@ -317,7 +318,7 @@ test('the timeline explains faults and outages, and zooms', async () => {
   await page.close();
 });
 
-test('a corrupted message looks so, and leads to its fault', async () => {
+nightly('a corrupted message looks so, and leads to its fault', async () => {
   const page = await open(pageOf('corruption/mangled', 'mangled'));
   await page.evaluate(() => {
     const flight = player.film.flights.all.find((it) => it.isAltered);
@@ -328,7 +329,7 @@ test('a corrupted message looks so, and leads to its fault', async () => {
   await page.close();
 });
 
-test('in a storm, each election but the first leads back to a fault', async () => {
+nightly('in a storm, each election but the first leads back to a fault', async () => {
   const page = await open(pageOf('storms/leaders-only', 'storm'));
   const origins = await page.evaluate(async () => {
     const { say } = await import('words.js');
@@ -346,7 +347,7 @@ test('in a storm, each election but the first leads back to a fault', async () =
   await page.close();
 });
 
-test('each lesson starts at its beginning, tells its story, and has no label on top of another', async () => {
+nightly('each lesson starts at its beginning, tells its story, and has no label on another', async () => {
   const file = join(FOLDER, 'learn.html');
   execFileSync(SQUALL, ['learn', '--out', file]);
   const stories = [
@@ -384,7 +385,7 @@ test('each lesson starts at its beginning, tells its story, and has no label on 
   await page.close();
 });
 
-test('a long run is there to its end, and its excerpt agrees with the full records', async () => {
+nightly('a long run is there to its end, and its excerpt agrees with the full records', async () => {
   const scenario = scenarioOf(
     'long',
     `duration: "120s", cluster: (voters: 5), clients: (count: 4),
@@ -424,7 +425,7 @@ test('a long run is there to its end, and its excerpt agrees with the full recor
   await Promise.all([page.close(), whole.close()]);
 });
 
-test('ten minutes with many restarts are there to their end', async () => {
+nightly('ten minutes with many restarts are there to their end', async () => {
   const scenario = scenarioOf(
     'restarts',
     `duration: "10m", cluster: (voters: 5), clients: (count: 2, arrival: OpenLoop(rate: 50)),
@@ -435,7 +436,7 @@ test('ten minutes with many restarts are there to their end', async () => {
   await page.close();
 });
 
-test('a rule that breaks late in a long run opens with its chain', async () => {
+nightly('a rule that breaks late in a long run opens with its chain', async () => {
   const scenario = scenarioOf(
     'late',
     `duration: "250s", cluster: (voters: 5, raft: (read: Local)),
@@ -449,7 +450,7 @@ test('a rule that breaks late in a long run opens with its chain', async () => {
   await page.close();
 });
 
-test('reports link to the page and the picture, whatever their name', async () => {
+nightly('reports link to the page and the picture, whatever their name', async () => {
   const name = 'a (b) #1?';
   execFileSync(SQUALL, ['run', scenarioOf(name, 'duration: "1s", cluster: (voters: 3)'), '--out', FOLDER]);
   const links = [...readFileSync(join(FOLDER, `${name}.md`), 'utf8').matchAll(/\]\(([^ )]+)\)/g)];
@@ -463,7 +464,7 @@ test('reports link to the page and the picture, whatever their name', async () =
   await page.close();
 });
 
-test('no sample report scrolls sideways, cuts a chart or shrinks its text', async () => {
+nightly('no sample report scrolls sideways, cuts a chart or shrinks its text', async () => {
   const samples = join(import.meta.dirname, '../../reports');
   for (const name of readdirSync(samples).filter((file) => file.endsWith('.html'))) {
     const page = await open(join(samples, name));

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Checks the types and style of the page's code, and tests the page, the static site and the HTML reports in a real browser.
 #
-# usage: tests/page/check.sh [SQUALL]        SITE=DIR names a static site that is built already; WITHOUT_SITE=1 leaves it out
+# usage: tests/page/check.sh [SQUALL]                a few tests of each kind of page, and all tests of released links
+#        ALL_TESTS=1 tests/page/check.sh [SQUALL]    also the tests that are declared with `nightly`, and the static site
 #
+# SITE=DIR names a static site that is built already.
 # The pages of the lab come from the example `lab-pages`, which `cargo test --release` builds. LAB_PAGES=FILE names another build.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -25,7 +27,7 @@ fi
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-if [ -z "${SITE:-}" ] && [ -z "${WITHOUT_SITE:-}" ]; then
+if [ -n "${ALL_TESTS:-}" ] && [ -z "${SITE:-}" ]; then
     if get_rust_for wasm32-unknown-unknown; then
         export SITE=$folder/site
         cargo run --locked --quiet --manifest-path ../../site/Cargo.toml "$SITE"

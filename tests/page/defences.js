@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { checkCaptions, traceOf } from './captions.js';
 import { Driver, launch } from './driver.js';
 import { flawsOfLabels } from './layout.js';
+import { nightly } from './nightly.js';
 
 let browser;
 
@@ -47,7 +48,7 @@ async function messagesIn(user, selector) {
 const boxesOf = (user, selector) =>
   user.page.$$eval(selector, (all) => all.map((element) => element.getBoundingClientRect().toJSON()));
 
-test('the list has each outage and each opening, and the stage each breaker of the clients', async () => {
+nightly('the list has each outage and each opening, and the stage each breaker of the clients', async () => {
   const { user, trace, all } =
     await run(`duration: "5s", cluster: (voters: 3, host: (cost_per_frame: "500us")),
     clients: (count: 8, arrival: OpenLoop(rate: 300), retry_after: "50ms", sessions: true,
@@ -132,7 +133,7 @@ test('an inbox holds what has arrived and is neither served nor shed, until a cr
   await user.page.close();
 });
 
-test('rejected messages are counted, and a click on one tells why', async () => {
+nightly('rejected messages are counted, and a click on one tells why', async () => {
   const { user, all } = await run(`duration: "1s", cluster: (voters: 5, first_leader: 1),
     faults: [(at: "100ms", for: "800ms", do: Corrupt(links: All, rate: 0.2, kind: BitFlip(1, 8)))]`);
   const { time_ns } = all('rejected').find(({ why }) => why === 'checksum');
@@ -146,7 +147,7 @@ test('rejected messages are counted, and a click on one tells why', async () => 
   await user.page.close();
 });
 
-test('a server starts with the members and the log that its disk has', async () => {
+nightly('a server starts with the members and the log that its disk has', async () => {
   // The promotion of n4 reaches no disk. n3 comes back with entries that no record has given it.
   const { user, all } = await run(`duration: "3s", cluster: (voters: 3, learners: 1, first_leader: 1),
     clients: (count: 1, arrival: OpenLoop(rate: 20.0)),
@@ -165,7 +166,7 @@ test('a server starts with the members and the log that its disk has', async () 
   await user.page.close();
 });
 
-test('the page has the totals of the terminal, and shows backoff as a defence', async () => {
+nightly('the page has the totals of the terminal, and shows backoff as a defence', async () => {
   const file = join(process.env.FOLDER, 'cured.html');
   const { stdout } = spawnSync(process.env.SQUALL, ['run', 'cures/overload-cured', '--page', file]);
   const terminal = String(stdout).replace(/\s+/g, ' ');
@@ -186,7 +187,7 @@ test('the page has the totals of the terminal, and shows backoff as a defence', 
   await user.page.close();
 });
 
-test('piles count all waiting requests, and tell retries from first attempts', async () => {
+nightly('piles count all waiting requests, and tell retries from first attempts', async () => {
   for (const backsOff of [false, true]) {
     const { user, all } = await run(`duration: "2s", cluster: (voters: 1, first_leader: 1),
       clients: (count: 2, start: "200ms", arrival: OpenLoop(rate: 100), mix: (get: 1), retry_after: "50ms",
@@ -201,7 +202,7 @@ test('piles count all waiting requests, and tell retries from first attempts', a
   }
 });
 
-test('entries that wait at a frozen node lie beyond the open breaker', async () => {
+nightly('entries that wait at a frozen node lie beyond the open breaker', async () => {
   const { user } = await run(`duration: "2s", clients: (count: 4),
     cluster: (voters: 5, first_leader: 1, rpc: (breaker: (window: 10, cool_down: "1s"))),
     faults: [(at: "500ms", do: Pause(Node(2)))]`);
@@ -213,7 +214,7 @@ test('entries that wait at a frozen node lie beyond the open breaker', async () 
   await user.page.close();
 });
 
-test('a node that is down is not marked as lagging', async () => {
+nightly('a node that is down is not marked as lagging', async () => {
   const { user } = await run(`duration: "5s", cluster: (voters: 5, first_leader: 1), clients: (count: 1),
     faults: [(at: "1s", do: Crash(Node(2))), (at: "1s", do: Pause(Node(3)))]`);
   const labels = await user.page.evaluate(() => player.timeline.labels.map(({ text }) => text));
@@ -222,7 +223,7 @@ test('a node that is down is not marked as lagging', async () => {
   await user.page.close();
 });
 
-test('on a phone the stage has a legend, and labels that one can read', async () => {
+nightly('on a phone the stage has a legend, and labels that one can read', async () => {
   for (const voters of [1, 2, 3, 4, 5, 6, 7, 8, 9]) {
     const { user } = await run(`duration: "300ms", clients: (count: 2),
       cluster: (voters: ${voters}, first_leader: 1, host: (cost_per_frame: "100us"))`);
@@ -235,7 +236,7 @@ test('on a phone the stage has a legend, and labels that one can read', async ()
   }
 });
 
-test('the keyboard reaches messages, on the stage and in the diagram', async () => {
+nightly('the keyboard reaches messages, on the stage and in the diagram', async () => {
   const { user, all } = await run(`duration: "1s", cluster: (voters: 3, first_leader: 1)`);
   const { keyboard } = user.page;
   const tabTo = async (selector) => {

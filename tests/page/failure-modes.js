@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { launch } from './driver.js';
+import { nightly } from './nightly.js';
 
 const NAME = '<i>shop</i> ~~a~~ `b`';
 const SCENARIO = `(
@@ -66,7 +67,7 @@ test('the top says what fails, for how long, and what to change', async () => {
   assert.match((await texts(page, '#plan ins')).join(), /check_quorum/);
 });
 
-test('rows are grouped, and the failing ones come first', async () => {
+nightly('rows are grouped, and the failing ones come first', async () => {
   const page = await open(table);
   assert.match(
     (await texts(page, '.family h2')).join(),
@@ -84,7 +85,7 @@ test('a drawing has the nodes and links that were hit', async () => {
   assert.deepEqual([await hit('follower-crash', '.down'), await hit('follower-crash', '.leads')], [1, 0]);
 });
 
-test('the chart has the same fault twice, and a shorter outage with the plan', async () => {
+nightly('the chart has the same fault twice, and a shorter outage with the plan', async () => {
   const page = await open(table);
   const widths = (part) =>
     page.$$eval(`#leader-deaf .wide ${part}`, (all) => all.map((it) => it.getBBox().width));
@@ -104,20 +105,20 @@ test("a weakness leads to its worst run, which replaces no user's file", async (
   assert.equal(readFileSync(notes, 'utf8'), 'my notes');
 });
 
-test('a link to a folded row unfolds it', async () => {
+nightly('a link to a folded row unfolds it', async () => {
   const page = await open(table);
   await page.evaluate(() => (location.hash = 'link-cut'));
   await page.waitForSelector('[open] > #link-cut');
 });
 
-test('the printed page links only to its own rows', async () => {
+nightly('the printed page links only to its own rows', async () => {
   const page = await open(printed);
   const links = await page.$$eval('a', (all) => all.map((link) => link.getAttribute('href')));
   assert.ok(links.length > 0);
   for (const link of links) assert.ok(link.startsWith('#') && (await page.$(link)), link);
 });
 
-test('nothing is too wide or too small on a laptop or a phone', async () => {
+nightly('nothing is too wide or too small on a laptop or a phone', async () => {
   for (const width of [1366, 390]) {
     const page = await open(table, width);
     const flaws = await page.evaluate(() => {
@@ -135,7 +136,7 @@ test('nothing is too wide or too small on a laptop or a phone', async () => {
   }
 });
 
-test('the number of jobs does not change the page', () => {
+nightly('the number of jobs does not change the page', () => {
   const first = readFileSync(table, 'utf8');
   fuzz('1');
   assert.ok(readFileSync(table, 'utf8') === first);

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { Driver, serveWith, launch } from './driver.js';
+import { nightly } from './nightly.js';
 
 const { SQUALL, LAB_PAGES, FOLDER } = process.env;
 
@@ -130,7 +131,7 @@ test('the page says S0, and nothing about timers, disks and keys', async () => {
   assert.deepEqual(rings, Array(3).fill('0.0 100'));
 });
 
-test('the arrow keys pass over the workings of the simulator', async () => {
+nightly('the arrow keys pass over the workings of the simulator', async () => {
   const user = await open(scenarioOf(EVENTFUL));
   const lines = [];
   await user.page.keyboard.down('Shift');
@@ -158,7 +159,7 @@ test('an old vote that makes a second leader is told with its delay', async () =
   assert.match(story, /S2 leads term 2: No vote for term 2 reached it; it needs one besides its own\./);
 });
 
-test('only the rules of the lab are shown, and without hashes', async () => {
+nightly('only the rules of the lab are shown, and without hashes', async () => {
   for (const [bug, expected] of [
     ['prev-term-unchecked', /^log matching: S1 has an entry 4 of term \d, as another log had, but [a-z ]*$/m],
     ['commit-beyond-matched', /^state machine safety: S\d \w+ entry \d+, but other entries [a-z ]*$/],
@@ -171,7 +172,7 @@ test('only the rules of the lab are shown, and without hashes', async () => {
   }
 });
 
-test('a long run has the same words, and names no command that could not repeat it', async () => {
+nightly('a long run has the same words, and names no command that could not repeat it', async () => {
   const user = await open(scenarioOf(EVENTFUL.replace('"4s"', '"30s"').replace('rate: 20', 'rate: 900')));
   const { periods, texts } = await user.page.evaluate(() => player.head);
   assert.deepEqual(foreignIn(texts).filter(Boolean), []);

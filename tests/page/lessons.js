@@ -1,4 +1,4 @@
-// Takes every step of every lesson in a browser.
+// Takes every step of a lesson in a browser, and with `ALL_TESTS=1` of every lesson.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -6,6 +6,10 @@ import { after, before, test } from 'node:test';
 import { checkCaptions, traceOf } from './captions.js';
 import { Driver, addressOf, launch, serve } from './driver.js';
 import { SIZES, flawsOf } from './layout.js';
+import { ALL_TESTS, nightly } from './nightly.js';
+
+/** The lesson that is taken at each commit. It is short, and has a question, a fault and an election. */
+const SAMPLE_LESSON = 2;
 
 let browser;
 let server;
@@ -56,7 +60,8 @@ test('each lesson is solved by its steps and no sooner, and each step fits each 
   assert.equal(scripts.length, titles.length);
 
   for (const [place, { steps }] of scripts.entries()) {
-    await context.test(titles[place], async () => {
+    const skip = !ALL_TESTS && place + 1 !== SAMPLE_LESSON;
+    await context.test(titles[place], { skip }, async () => {
       assert.ok(steps.some((step) => step.ask));
       for (const { say, result = '', ask, actions } of steps) {
         for (const text of [say, result]) assert.ok(text.split('. ').length <= 2, text);
@@ -102,7 +107,7 @@ test('each lesson is solved by its steps and no sooner, and each step fits each 
   await user.page.close();
 });
 
-test('a step plays by itself, pauses at its point, and only then tells the answer', async () => {
+nightly('a step plays by itself, pauses at its point, and only then tells the answer', async () => {
   const user = await newcomer('lesson=3');
   await user.press('It changes its x');
   assert.doesNotMatch(await user.text('.lesson'), /Not quite|adds the command/);
@@ -123,7 +128,7 @@ test('a step plays by itself, pauses at its point, and only then tells the answe
   await user.page.close();
 });
 
-test('ticks and work are still there after another lesson and a reload', async () => {
+nightly('ticks and work are still there after another lesson and a reload', async () => {
   const user = await newcomer('lesson=5');
   await user.type('c');
   await user.visit('lesson=5&step=2');
@@ -152,7 +157,7 @@ test('ticks and work are still there after another lesson and a reload', async (
   await user.page.close();
 });
 
-test('a solved lesson stays after a reload, and begins anew when it is chosen again', async () => {
+nightly('a solved lesson stays after a reload, and begins anew when it is chosen again', async () => {
   const user = await newcomer('lesson=5');
   await user.type('c');
   await user.visit('lesson=5&step=3');
@@ -173,7 +178,7 @@ test('a solved lesson stays after a reload, and begins anew when it is chosen ag
   await user.page.close();
 });
 
-test('a wrong answer earns no tick, and neither does none', async () => {
+nightly('a wrong answer earns no tick, and neither does none', async () => {
   const user = await newcomer('lesson=5&step=3');
   for (const answer of ['a', 'c']) {
     assert.match(await user.text('.lesson'), /1 right answer missing/);
@@ -187,7 +192,7 @@ test('a wrong answer earns no tick, and neither does none', async () => {
   await user.page.close();
 });
 
-test('the lessons on defences show them at work', async () => {
+nightly('the lessons on defences show them at work', async () => {
   const user = await newcomer();
   const endOf = async (lesson, step) => {
     await user.visit(`lesson=${lesson}&step=${step + 1}`);
@@ -215,7 +220,7 @@ test('the lessons on defences show them at work', async () => {
   await user.page.close();
 });
 
-test('the lessons on breakers and backoff end with numbers that bear their texts out', async () => {
+nightly('the lessons on breakers and backoff end with numbers that bear their texts out', async () => {
   const user = await newcomer();
   const tableOf = async (address) => {
     await user.visit(address);
@@ -238,7 +243,7 @@ test('the lessons on breakers and backoff end with numbers that bear their texts
   await user.page.close();
 });
 
-test('on a projector no answer hides its question, and the timeline shrinks no cluster', async () => {
+nightly('on a projector no answer hides its question, and the timeline shrinks no cluster', async () => {
   const user = await newcomer('lesson=8&step=3&taken=3&guess=0');
   await user.watch();
   assert.deepEqual(await flawsOf(user.page, SIZES[1]), []);
@@ -253,14 +258,14 @@ test('on a projector no answer hides its question, and the timeline shrinks no c
   await user.page.close();
 });
 
-test('the causes of an election tell a heartbeat from an election timer', async () => {
+nightly('the causes of an election tell a heartbeat from an election timer', async () => {
   const user = await newcomer('lesson=14&step=2');
   await user.press('Why?');
   assert.match(await user.text('.for-panel'), /n1's next heartbeat.*inbox is full.*n3 has heard nothing/);
   await user.page.close();
 });
 
-test('a node is called removed once the leader has removed it', async () => {
+nightly('a node is called removed once the leader has removed it', async () => {
   const user = await newcomer('lesson=11&step=3');
   assert.doesNotMatch(await user.server(1), /removed/);
   await user.type('Enter');

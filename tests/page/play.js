@@ -12,6 +12,7 @@ import { after, before, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import { SIZES, flawsOf } from './layout.js';
 import { Driver, addressOf, serve, launch } from './driver.js';
+import { nightly } from './nightly.js';
 
 const { SQUALL, FOLDER, SITE } = process.env;
 
@@ -75,7 +76,7 @@ test('servers crash, pause and lose their links, and come back', async () => {
   await user.page.close();
 });
 
-test('a link is cut one way or both, and repaired', async () => {
+nightly('a link is cut one way or both, and repaired', async () => {
   const { user } = await settled();
   const box = await (await user.page.$('.link[aria-label*="n1 and n2"]')).boundingBox();
   await user.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
@@ -127,7 +128,7 @@ test('the client writes and reads, and stalled disks hold a write up', async () 
   await user.page.close();
 });
 
-test('a message shows its fields, and is dropped or delayed alone', async () => {
+nightly('a message shows its fields, and is dropped or delayed alone', async () => {
   const { user, others } = await settled();
   await user.at(others[0], 'Time out');
   assert.match(await user.server(others[0]), /candidate, term 2/);
@@ -157,7 +158,7 @@ test('a message shows its fields, and is dropped or delayed alone', async () => 
   await user.page.close();
 });
 
-test('leadership and members change, pre-vote is switched, and a planted bug breaks a rule', async () => {
+nightly('leadership and members change, pre-vote is switched, and a planted bug breaks a rule', async () => {
   const { user, leader, others } = await settled();
   await user.at(others[0], 'Hand over');
   await user.until(new RegExp(`n${others[0]} leads term 2`));
@@ -180,7 +181,7 @@ test('leadership and members change, pre-vote is switched, and a planted bug bre
   await user.page.close();
 });
 
-test('one acts while it plays, changes the past, undoes, and shares a link', async () => {
+nightly('one acts while it plays, changes the past, undoes, and shares a link', async () => {
   const { user, leader, others } = await settled();
   const digests = [await user.digest()];
   await user.press('▶ Play');
@@ -289,7 +290,7 @@ test('the text in a link stays text, and a bad link says what is wrong', async (
   await user.page.close();
 });
 
-test('no panel of free play is cut off or covered', async () => {
+nightly('no panel of free play is cut off or covered', async () => {
   const { user, leader } = await settled();
   await user.at(leader, 'Set x');
   await user.goTo(1);
@@ -319,7 +320,7 @@ async function everything(user) {
   return [...seen, await user.page.evaluate(read)];
 }
 
-test('two runs that differ only in their future look the same, in every panel', async () => {
+nightly('two runs that differ only in their future look the same, in every panel', async () => {
   const scenario = (faults, requests) => `(format: 1, name: "test", duration: "3s",
     cluster: (voters: 3, first_leader: 1, raft: (read: Local)), faults: [${faults}],
     network: (default: (latency: Constant("10ms"))),
@@ -348,7 +349,7 @@ test('two runs that differ only in their future look the same, in every panel', 
   assert.match(views[1].late, /1 broken rule[^]*leads term 2[^]*n3 loses power/);
 });
 
-test('an action shows before its run is there, the cluster runs on, and Space never acts', async () => {
+nightly('an action shows before its run is there, the cluster runs on, and Space never acts', async () => {
   const user = await Driver.open(browser, `${server.address}#t=0.6s`);
   await user.page.evaluate(() => {
     const { fetch } = window;
@@ -375,7 +376,7 @@ test('an action shows before its run is there, the cluster runs on, and Space ne
   await user.page.close();
 });
 
-test('each of the four failures does its harm, unless its cure is on', async () => {
+nightly('each of the four failures does its harm, unless its cure is on', async () => {
   const { user, leader } = await settled();
   const story = async (seconds) => {
     await user.goTo(seconds);
@@ -399,7 +400,7 @@ test('each of the four failures does its harm, unless its cure is on', async () 
   await user.page.close();
 });
 
-test('each of the four failures can be ended under another leader', async () => {
+nightly('each of the four failures can be ended under another leader', async () => {
   const { user, others } = await settled();
   const endings = { Isolate: 'Reconnect', Freeze: 'Wake', Flood: 'Stop flooding', Corrupt: 'End corruption' };
   for (const [failure, ending] of Object.entries(endings)) {
@@ -414,7 +415,7 @@ test('each of the four failures can be ended under another leader', async () => 
   await user.page.close();
 });
 
-test('the panel of failures sets x, and ends a retry storm with backoff', async () => {
+nightly('the panel of failures sets x, and ends a retry storm with backoff', async () => {
   const { user } = await settled();
   await user.inPanel('Failures', 'Set x');
   await user.until(/Set x = 1: done/);
@@ -431,7 +432,7 @@ test('the panel of failures sets x, and ends a retry storm with backoff', async 
   await user.page.close();
 });
 
-test('a rejected message does not count as heard', async () => {
+nightly('a rejected message does not count as heard', async () => {
   const { user } = await settled();
   await user.inPanel('Failures', 'Corrupt');
   await user.until(/candidate for term 2/);
@@ -451,7 +452,7 @@ test('a link with nothing but a moment shows the free play of release 49f94ac6',
   await user.page.close();
 });
 
-test('the x on show is the one that reads find, through retries, crashes and snapshots', async () => {
+nightly('the x on show is the one that reads find, through retries, crashes and snapshots', async () => {
   const user = await Driver.open(
     browser,
     linkTo(`(format: 1, name: "test", duration: "6s",
@@ -494,7 +495,7 @@ test('the x on show is the one that reads find, through retries, crashes and sna
   await user.page.close();
 });
 
-test('it works through a tunnel, with a query and without the final slash', async (context) => {
+nightly('it works through a tunnel, with a query and without the final slash', async (context) => {
   const { port, pathname } = new URL(server.address);
   const tunnel = createTcpServer((near) => {
     const far = connect(Number(port), '127.0.0.1');
