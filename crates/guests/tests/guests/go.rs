@@ -7,10 +7,18 @@ use squall::time::LocalTime;
 use squall_guests::Guest;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock};
 
 pub(super) fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").canonicalize().expect("the repository")
+}
+
+/// Runs a build when no other is under way. Go's cache holds only finished packages, so builds that run side
+/// by side would each compile the standard library.
+pub(super) fn in_turn<T>(build: impl FnOnce() -> T) -> T {
+    static TURN: Mutex<()> = Mutex::new(());
+    let _turn = TURN.lock();
+    build()
 }
 
 /// The module that this folder of `go` makes with these flags.
@@ -24,27 +32,31 @@ pub(super) fn module(folder: &str, name: &str, flags: &[&str]) -> PathBuf {
         .arg(&file)
         .args(flags)
         .arg(".");
-    let Output { status, stderr, .. } = go.output().expect("these tests need Go on the PATH");
+    let Output { status, stderr, .. } = in_turn(|| go.output()).expect("these tests need Go on the PATH");
     assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
+    file
+}
 
-    // Fills the cache, or tests that share the module would each compile it.
+/// The module of this folder, with its machine code in the cache. Otherwise each test would compile it.
+fn shared_module(folder: &str) -> PathBuf {
+    let file = module(folder, folder, &[]);
     squall(&["check", "leader-crash"], &file);
     file
 }
 
 fn example() -> &'static Path {
     static FILE: OnceLock<PathBuf> = OnceLock::new();
-    FILE.get_or_init(|| module("example", "example", &[]))
+    FILE.get_or_init(|| shared_module("example"))
 }
 
 fn etcd() -> &'static Path {
     static FILE: OnceLock<PathBuf> = OnceLock::new();
-    FILE.get_or_init(|| module("etcd", "etcd", &[]))
+    FILE.get_or_init(|| shared_module("etcd"))
 }
 
 fn hashicorp() -> &'static Path {
     static FILE: OnceLock<PathBuf> = OnceLock::new();
-    FILE.get_or_init(|| module("hashicorp", "hashicorp", &[]))
+    FILE.get_or_init(|| shared_module("hashicorp"))
 }
 
 /// Runs a scenario, which has to fail with these words.
@@ -166,23 +178,31 @@ fn lead(node: &mut dyn Replica, (now, out): (&mut LocalTime, &mut Effects), step
 }
 
 #[test]
+fn a_copy_of_a_node_goes_on_as_the_original() {
+    assert_copy_goes_on(etcd());
+}
+
+#[test]
 fn a_copy_of_a_node_goes_on_as_the_original_also_with_goroutines() {
+    assert_copy_goes_on(hashicorp());
+}
+
+/// Asserts that a copy of a leader has the same effects as the leader itself.
+fn assert_copy_goes_on(module: &Path) {
     let (plan, _) = squall::scenario::read(r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 1))"#)
         .expect("a scenario");
-    for module in [etcd(), hashicorp()] {
-        let software = Guest::read(module.to_str().expect("a name")).expect("a module");
-        let recovered = &Recovered { genesis: Some(Members::of_voters([NodeId(1)])), ..Recovered::default() };
-        let (options, stream, mut now) = (&plan.cluster.raft, Stream::new(1, "test", 0, 0), LocalTime::ZERO);
-        let boot = Boot { id: NodeId(1), options, recovered, stream, now, is_first: false, priority: 0 };
-        let mut out = Effects::default();
-        let mut node = software.boot(boot, &mut out).expect("it starts");
-        lead(&mut *node, (&mut now, &mut out), 50);
-        let mut copy = node.copy().expect("a copy");
-        let [ours, theirs] =
-            [&mut node, &mut copy].map(|it| lead(&mut **it, (&mut { now }, &mut out.clone()), 200));
-        assert!(ours.iter().any(|effects| effects.contains("Apply")), "{ours:?}");
-        assert!(ours == theirs && node.words_drawn() == copy.words_drawn(), "{}", module.display());
-    }
+    let software = Guest::read(module.to_str().expect("a name")).expect("a module");
+    let recovered = &Recovered { genesis: Some(Members::of_voters([NodeId(1)])), ..Recovered::default() };
+    let (options, stream, mut now) = (&plan.cluster.raft, Stream::new(1, "test", 0, 0), LocalTime::ZERO);
+    let boot = Boot { id: NodeId(1), options, recovered, stream, now, is_first: false, priority: 0 };
+    let mut out = Effects::default();
+    let mut node = software.boot(boot, &mut out).expect("it starts");
+    lead(&mut *node, (&mut now, &mut out), 50);
+    let mut copy = node.copy().expect("a copy");
+    let [ours, theirs] =
+        [&mut node, &mut copy].map(|it| lead(&mut **it, (&mut { now }, &mut out.clone()), 200));
+    assert!(ours.iter().any(|effects| effects.contains("Apply")), "{ours:?}");
+    assert!(ours == theirs && node.words_drawn() == copy.words_drawn(), "{}", module.display());
 }
 
 #[test]
@@ -329,14 +349,16 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
 #[test]
 fn unusual_settings_show_faults_that_the_usual_ones_do_not() {
     let (etcd, hashicorp) = (etcd(), hashicorp());
-    for (library, usual, name, words) in [
-        ("etcd", etcd, "zero-message-size", "applying entry size"),
-        ("hashicorp", hashicorp, "members-forgotten", "Violation of committed chain"),
-        ("hashicorp", hashicorp, "restore-blocks", "all goroutines are asleep"),
+    let [unusual_etcd, unusual_hashicorp] = ["etcd", "hashicorp"].map(|library| {
+        module(library, &format!("{library}-unusual"), &["-ldflags=-X=main.settings=unusual"])
+    });
+    for (usual, unusual, name, words) in [
+        (etcd, &unusual_etcd, "etcd/zero-message-size", "applying entry size"),
+        (hashicorp, &unusual_hashicorp, "hashicorp/members-forgotten", "Violation of committed chain"),
+        (hashicorp, &unusual_hashicorp, "hashicorp/restore-blocks", "all goroutines are asleep"),
     ] {
-        let unusual = module(library, &format!("{library}-unusual"), &["-ldflags=-X=main.settings=unusual"]);
-        let scenario = format!("go/{library}/{name}.ron");
-        assert_finds(&scenario, &unusual, words);
+        let scenario = format!("go/{name}.ron");
+        assert_finds(&scenario, unusual, words);
         let (code, text) = squall(&["run", &scenario], usual);
         assert_eq!(code, Some(0), "{text}");
     }

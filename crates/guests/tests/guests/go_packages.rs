@@ -1,10 +1,11 @@
 //! `--implementation go:PATH`: the example on `net/rpc`, edited copies of it, and packages with an adapter.
 
-use super::go::{module, root};
+use super::go::{in_turn, module, root};
 use super::lab::assert_says;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+use std::sync::OnceLock;
 use tempfile::TempDir;
 
 const CALM: &str = r#"duration: "1s", cluster: (voters: 3)"#;
@@ -76,6 +77,11 @@ impl Project {
 
     /// Runs a command with the package.
     fn with_package(&self, arguments: &str) -> Answer {
+        // Fills the caches, or tests that run side by side would each compile the harness and the example.
+        static BUILT: OnceLock<Answer> = OnceLock::new();
+        BUILT.get_or_init(|| {
+            in_turn(|| Self::example().squall("check leader-crash --implementation go:raft"))
+        });
         self.squall(&format!("{arguments} --implementation go:raft"))
     }
 }
@@ -88,8 +94,13 @@ fn a_correct_raft_runs_unchanged_and_is_not_accused() {
     let fields = "fields: term `currentTerm`, role `role`, vote `votedFor`, log `log`";
     let run = project.with_package("run leader-crash --set rate=20 --check-determinism");
     assert_says(&run, 0, &[fields, "13 of 16 rules held"]);
-    assert_says(&project.with_package("fuzz lean --seeds 0..1000"), 0, &["runs: 1000, failed: 0"]);
+    assert_says(&project.with_package("fuzz lean --seeds 0..20"), 0, &["runs: 20, failed: 0"]);
     assert_eq!(project.files(), files);
+}
+
+#[test]
+fn a_correct_raft_is_not_accused_in_a_thousand_runs() {
+    assert_says(&Project::example().with_package("fuzz lean --seeds 0..1000"), 0, &["runs: 1000, failed: 0"]);
 }
 
 #[test]
@@ -178,9 +189,13 @@ fn what_is_not_simulated_is_refused_with_its_place() {
     let without_rpc = |project: Project, file| project.edited(file, r#""net/rpc""#, "");
     let over_grpc = ["raft.go", "peer.go"].into_iter().fold(importing("google.golang.org/grpc"), without_rpc);
     assert_says(&refusal(over_grpc), 2, &["raft/a.go:2: google.golang.org/grpc without net/rpc"]);
+}
 
+#[test]
+fn raw_bytes_on_a_connection_are_refused_with_their_place() {
     let raw = Project::example().edited("peer.go", "client := rpc.New", "conn.Write(nil)\nclient := rpc.New");
-    assert_says(&refusal(raw), 2, &["it writes raw bytes to a connection", "peer.go:56"]);
+    let refusal = raw.with_scenario(CALM).with_package("run s.ron");
+    assert_says(&refusal, 2, &["it writes raw bytes to a connection", "peer.go:56"]);
 }
 
 #[test]
@@ -195,10 +210,13 @@ fn a_node_that_computes_too_much_gets_no_verdict() {
 }
 
 #[test]
-fn a_mistake_in_the_package_gets_its_place_and_help() {
+fn a_package_without_its_start_gets_help() {
     let unnamed = Project::example().edited("squall.go", "func SquallStart", "func start");
     assert_says(&unnamed.with_package("run leader-crash"), 2, &["declares the function SquallStart"]);
+}
 
+#[test]
+fn a_mistake_in_the_package_gets_its_place_and_help() {
     let mistyped = Project::example().edited("squall.go", "raft any", "raft *Node");
     assert_says(&mistyped.with_package("run leader-crash"), 2, &["does not compile", "raft/squall.go:4"]);
 }

@@ -1,6 +1,7 @@
 //! `squall-guests lab` on etcd's library in the lab's shape, and on a skeleton. Each plants its mistakes by
 //! an environment variable.
 
+use super::go::in_turn;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
@@ -39,7 +40,7 @@ pub(super) fn assert_says((code, text): &(Option<i32>, String), expected: i32, w
 pub(super) fn etcd(mistake: &str, arguments: &str) -> (Option<i32>, String) {
     // Fills the caches, or tests that share the module would each compile it.
     static BUILT: OnceLock<()> = OnceLock::new();
-    BUILT.get_or_init(|| _ = lab(&data(), "etcd --part a --seed 0", ("MISTAKE", "")));
+    BUILT.get_or_init(|| _ = in_turn(|| lab(&data(), "etcd --part a --seed 0", ("MISTAKE", ""))));
     lab(&data(), &format!("etcd {arguments}"), ("MISTAKE", mistake))
 }
 
@@ -372,12 +373,18 @@ fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
 }
 
 #[test]
-fn what_is_no_lab_or_does_not_compile_is_told() {
+fn what_is_no_lab_is_told() {
     let folder = tempfile::tempdir().expect("a folder");
     let here = folder.path();
     assert_says(&lab(here, "missing", ("A", "")), 2, &["missing can't be read", "help:"]);
     assert_says(&lab(here, ".", ("A", "")), 2, &["holds no solution of the Raft lab"]);
     assert_says(&lab(here, ". --field role=x", ("A", "")), 2, &["WHAT is one of term, vote"]);
+}
+
+#[test]
+fn a_solution_that_cannot_be_built_is_told() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let here = folder.path();
     let source = std::fs::read_to_string(data().join("skeleton/raft/raft.go")).expect("a file");
     // As an editor on Windows saves it.
     let faulty =
