@@ -1,5 +1,9 @@
 //! Tests of the program `squall-guests`. All names begin with `guests::`, so that they can be run apart from
 //! those of `squall`.
+//!
+//! Each distinct Go module takes seconds to build and to compile, and each call of `lab` links its module
+//! again. A module that is used for more than three seconds may also be optimised, which takes up to half a
+//! minute. So the tests of each commit share a few modules and use them briefly. The others are `volume`.
 
 mod guests {
     mod builder;

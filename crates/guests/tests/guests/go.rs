@@ -79,11 +79,13 @@ fn the_example_stands_a_crash_and_no_partition() {
     assert_eq!(code, Some(0), "{text}");
     let folder = root().join("target/squall/guests");
     let out = folder.to_str().expect("a name");
-    let (code, text) = squall(&["fuzz", "partitions", "--seeds", "0..50", "--out", out], example);
+    let hunt = ["fuzz", "partitions", "--seeds", "0..50", "--max-failures", "1", "--out", out];
+    let (code, text) = squall(&hunt, example);
     assert!(code == Some(1) && text.contains("leader completeness"), "{code:?}: {text}");
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_late_pre_vote_that_is_counted_as_a_vote_is_found() {
     let right = module("testdata/raft", "raft", &[]);
     let wrong = module("testdata/raft", "raft-wrong", &["-ldflags=-X=main.mistake=preVoteAsVote"]);
@@ -179,11 +181,14 @@ fn lead(node: &mut dyn Replica, (now, out): (&mut LocalTime, &mut Effects), step
 
 #[test]
 fn a_copy_of_a_node_goes_on_as_the_original() {
-    assert_copy_goes_on(etcd());
+    // The module is loaded into this process, which lives long enough to optimise it. So it is a small one.
+    assert_copy_goes_on(example());
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_copy_of_a_node_goes_on_as_the_original_also_with_goroutines() {
+    assert_copy_goes_on(etcd());
     assert_copy_goes_on(hashicorp());
 }
 
@@ -215,6 +220,7 @@ fn etcd_changes_its_members() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn only_modules_that_offer_them_get_more_changes() {
     let (etcd, hashicorp, example) = (etcd(), hashicorp(), example());
     let joint = "crates/guests/tests/more-changes.ron";
@@ -228,6 +234,7 @@ fn only_modules_that_offer_them_get_more_changes() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn explain_names_the_voters() {
     let openraft = cfg!(feature = "openraft").then_some(Path::new("OpenRaft"));
     for implementation in [etcd(), hashicorp()].into_iter().chain(openraft) {
@@ -251,6 +258,7 @@ fn etcd_has_the_faults_that_the_docs_name() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn etcd_3_5_has_the_faults_that_3_7_has_not() {
     let (old, new) = (module("etcd35", "etcd35", &[]), etcd());
     let (code, text) =
@@ -270,6 +278,7 @@ fn etcd_3_5_has_the_faults_that_3_7_has_not() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn etcd_traces_its_events_for_its_model() {
     let (plain, traced) = (etcd(), module("etcd", "etcd-tla", &["-tags=with_tla"]));
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/trace.ndjson");
@@ -287,6 +296,7 @@ fn etcd_traces_its_events_for_its_model() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn hashicorp_passes_and_two_processes_agree() {
     let hashicorp = hashicorp();
     for arguments in [
@@ -300,6 +310,7 @@ fn hashicorp_passes_and_two_processes_agree() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn hashicorp_shuts_down_before_its_process_ends() {
     let hashicorp = hashicorp();
     for (time, state) in [("999ms", "n1 up leader"), ("1005ms", "n1 up follower"), ("1011ms", "n1 down")] {
@@ -309,6 +320,7 @@ fn hashicorp_shuts_down_before_its_process_ends() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn hashicorp_has_the_faults_that_the_docs_name() {
     let hashicorp = hashicorp();
     assert_finds("go/hashicorp/term-goes-back.ron", hashicorp, "the term of n3 went back from 2 to 1");
@@ -347,6 +359,7 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn unusual_settings_show_faults_that_the_usual_ones_do_not() {
     let (etcd, hashicorp) = (etcd(), hashicorp());
     let [unusual_etcd, unusual_hashicorp] = ["etcd", "hashicorp"].map(|library| {
@@ -393,6 +406,7 @@ fn failover(system: &str, implementation: &Path) -> f64 {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_system_fails_over_as_fast_as_its_own_library() {
     let (etcd, hashicorp) = (etcd(), hashicorp());
     for (system, module) in [("Etcd", etcd), ("Nomad", hashicorp)] {

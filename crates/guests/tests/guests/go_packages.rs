@@ -99,6 +99,7 @@ fn a_correct_raft_runs_unchanged_and_is_not_accused() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_correct_raft_is_not_accused_in_a_thousand_runs() {
     assert_says(&Project::example().with_package("fuzz lean --seeds 0..1000"), 0, &["runs: 1000, failed: 0"]);
 }
@@ -111,6 +112,7 @@ fn the_guide_shows_the_start_of_the_example() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_raft_that_hides_its_role_and_reads_its_program_name_runs() {
     let project = Project::example()
         .edited("raft.go", "type role int", "type role float64\nvar program = os.Args[0]")
@@ -120,6 +122,7 @@ fn a_raft_that_hides_its_role_and_reads_its_program_name_runs() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_leader_that_keeps_its_role_in_a_term_that_it_has_not_won_is_a_second_leader() {
     // The trial has three nodes, and so does not meet the bug.
     let isolated = r#"duration: "4s", cluster: (voters: 5),
@@ -142,6 +145,7 @@ fn a_leader_that_keeps_its_role_in_a_term_that_it_has_not_won_is_a_second_leader
 }
 
 #[test]
+#[ignore = "volume"]
 fn errors_are_those_of_the_standard_library() {
     let project = Project::example()
         .with_file("raft/errors.go", include_str!("../../../../go/netrpc/testdata/errors/errors.go"))
@@ -151,6 +155,7 @@ fn errors_are_those_of_the_standard_library() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_stale_vote_is_found_and_explained_and_its_finding_builds_nothing() {
     let project = Project::example().edited(
         "election.go",
@@ -192,6 +197,7 @@ fn what_is_not_simulated_is_refused_with_its_place() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn raw_bytes_on_a_connection_are_refused_with_their_place() {
     let raw = Project::example().edited("peer.go", "client := rpc.New", "conn.Write(nil)\nclient := rpc.New");
     let refusal = raw.with_scenario(CALM).with_package("run s.ron");
@@ -199,6 +205,7 @@ fn raw_bytes_on_a_connection_are_refused_with_their_place() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_node_that_computes_too_much_gets_no_verdict() {
     let work =
         r#"go func() { for range time.Tick(time.Millisecond) { for range 10_000_000 { me += 0 } } }()"#;
@@ -216,18 +223,21 @@ fn a_package_without_its_start_gets_help() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_mistake_in_the_package_gets_its_place_and_help() {
     let mistyped = Project::example().edited("squall.go", "raft any", "raft *Node");
     assert_says(&mistyped.with_package("run leader-crash"), 2, &["does not compile", "raft/squall.go:4"]);
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_write_with_o_sync_is_a_sync() {
     let project = Project::of("testdata/o_sync").with_scenario(CALM);
     assert_says(&project.with_package("run s.ron --focus node=1"), 4, &["synced files"]);
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_loop_that_spins_runs_if_squall_builds_it_and_is_named_otherwise() {
     let project = Project::of("testdata/spins").with_scenario(CALM);
     assert_says(&project.with_package("run s.ron"), 4, &["no node ever led"]);
@@ -238,6 +248,7 @@ fn a_loop_that_spins_runs_if_squall_builds_it_and_is_named_otherwise() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn votes_that_are_counted_at_a_later_tick_are_shown_for_both_leaders() {
     let project = Project::of("testdata/counts_on_tick").with_scenario(LATE_VOTES);
     let votes = ["to n2, term 17: grants its vote", "to n1, term 18: grants its vote"];

@@ -8,6 +8,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 
+/// Where the Raft on etcd's library keeps its state.
+const ALL_FIELDS: &str = "term=oath.epoch vote=oath.backed log=book.Pages base=book.Torn commit=settled";
+
 /// The folder for the output of this test. Reports are named by part and seed, so tests can't share one.
 fn out() -> String {
     let test = std::thread::current().name().unwrap_or_default().replace("::", "-");
@@ -52,11 +55,24 @@ fn place(file: &str, text: &str) -> String {
 }
 
 #[test]
+fn a_sound_raft_is_accused_in_no_part() {
+    let result = etcd("", "--seeds 0..3");
+    let parts = ["elections", "persistence", "snapshots"].map(|part| format!("{part} no failure in 3 runs"));
+    assert_says(&result, 3, &[ALL_FIELDS, &parts[0], &parts[1], &parts[2], "no other failure in 3 runs"]);
+    assert!(!result.1.contains("Warnings"), "{}", result.1);
+
+    // The first eight seeds are drills. The storms of the last part have the most kinds of fault.
+    let storms = etcd("", "--part snapshots --seeds 8..12");
+    assert_says(&storms, 0, &["no failure in 4 runs"]);
+    assert!(!storms.1.contains("Warnings"), "{}", storms.1);
+}
+
+#[test]
+#[ignore = "volume"]
 fn a_sound_raft_holds_and_its_state_is_found_under_any_name() {
     let result = etcd("", "--seeds 0..20");
-    let fields = "term=oath.epoch vote=oath.backed log=book.Pages base=book.Torn commit=settled";
     let holds = ["elections", "persistence", "snapshots"].map(|part| format!("{part} holds in 20 runs"));
-    assert_says(&result, 3, &["the lab of 2023 or 2024", fields, &holds[0], &holds[1], &holds[2]]);
+    assert_says(&result, 3, &["the lab of 2023 or 2024", ALL_FIELDS, &holds[0], &holds[1], &holds[2]]);
     assert!(!result.1.contains("Warnings"), "{}", result.1);
 
     // The library's empty entries are good Raft, but the course's tests fail them.
@@ -68,6 +84,7 @@ fn a_sound_raft_holds_and_its_state_is_found_under_any_name() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_black_box_is_not_accused_and_still_shows_harm() {
     let blind = "--field log=none --field vote=none --no-shrink --part";
     let sound = etcd("", &format!("{blind} snapshots --seeds 0..12"));
@@ -82,6 +99,7 @@ fn a_black_box_is_not_accused_and_still_shows_harm() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn each_mistake_is_told_with_its_rule_and_place() {
     let (raft, calls) = ("etcd/raft/raft.go", "etcd/raft/calls.go");
     for (mistake, part, code, words) in [
@@ -118,6 +136,7 @@ fn missing_progress_is_told_with_the_indexes_and_the_lines_that_set_them() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_panic_is_told_with_its_callers_and_the_indexes_of_its_last_moment() {
     let raft = "etcd/raft/raft.go";
     let result = etcd("next index too high", "--part log --seed 2 --no-shrink");
@@ -161,6 +180,7 @@ fn a_chase_brings_about_the_harm_of_a_vote_from_an_earlier_term() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_second_vote_is_not_explained_by_the_lost_votes_of_other_servers() {
     let arguments = "--part elections --seed 2 --no-shrink";
     let lost = "Figure 2, votedFor";
@@ -176,6 +196,7 @@ fn a_second_vote_is_not_explained_by_the_lost_votes_of_other_servers() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_snapshot_on_apply_ch_is_judged_only_in_its_own_part() {
     let in_part = |part| etcd("empty snapshot sent", &format!("--part {part} --seed 0 --no-shrink"));
     assert_says(&in_part("persistence"), 0, &["no failure in 1 run"]);
@@ -189,6 +210,7 @@ fn a_command_has_to_be_applied_without_the_help_of_a_second() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn the_limit_on_work_is_not_told_as_a_rule_of_raft() {
     let result = etcd("too much work", "--part log --seed 2 --no-shrink");
     assert_says(&result, 1, &["fails: too much work", "a limit of Squall", "look first at: Copy ("]);
@@ -196,6 +218,7 @@ fn the_limit_on_work_is_not_told_as_a_rule_of_raft() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn saves_are_told_as_they_happened() {
     let arguments = "--part persistence --seeds 0..40 --no-shrink";
     let last_save = format!("): persist ({})", place("etcd/raft/raft.go", "The same bytes again"));
@@ -216,6 +239,7 @@ fn saves_are_told_as_they_happened() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_follower_that_spoils_its_log_is_named_and_not_its_leader() {
     for (mistake, part, rule, suspect) in [
         ("appended twice", "log", "append only the entries that are not already in the log", "Copy"),
@@ -228,12 +252,14 @@ fn a_follower_that_spoils_its_log_is_named_and_not_its_leader() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn servers_that_call_each_other_with_their_locks_are_deadlocked() {
     let result = etcd("calls with lock", "--part elections --seeds 8..40 --no-shrink");
     assert_says(&result, 1, &["fails: deadlock", "waiting for a reply in call", "look first at: call ("]);
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_departure_without_harm_is_a_warning_and_fails_a_strict_test() {
     let rule = "a vote stays for the rest of its term";
     let warned = etcd("vote forgotten", "--part elections --seeds 0..5");
@@ -257,6 +283,7 @@ fn a_departure_without_harm_is_a_warning_and_fails_a_strict_test() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_majority_owes_a_leader_and_agreement_while_others_are_away() {
     for (mistake, part, words) in [
         ("needs everyone", "a", ["fails: no leader", "as long as any majority"]),
@@ -270,6 +297,7 @@ fn a_majority_owes_a_leader_and_agreement_while_others_are_away() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_server_that_ignores_a_later_term_is_named_and_not_its_leader() {
     let result = etcd("later leaders ignored", "--part elections --seeds 0..8 --no-shrink");
     let words = ["no leader that all follow", "Before that", "but stays in term", "look first at: Beat ("];
@@ -277,6 +305,7 @@ fn a_server_that_ignores_a_later_term_is_named_and_not_its_leader() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn the_demands_of_the_course_are_named_as_such() {
     for (mistake, part, title) in [
         ("heartbeats too rare", "a", "needless elections"),
@@ -309,7 +338,9 @@ fn a_part_holds_only_after_enough_runs_however_short_the_time() {
 #[test]
 fn the_result_can_be_read_as_json() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-    command.current_dir(data()).args(["lab", "skeleton", "--seeds", "0..20", "--json", "--out", &out()]);
+    // `json_has_the_answer_about_the_course` has a failure that is shrunk.
+    command.current_dir(data()).args(["lab", "skeleton", "--seeds", "0..20", "--no-shrink"]);
+    command.args(["--json", "--out", &out()]);
     let output = command.output().expect("it runs");
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
 
@@ -331,6 +362,7 @@ fn the_result_can_be_read_as_json() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
     let skeleton =
         |variant, arguments: &str| lab(&data(), &format!("skeleton {arguments}"), ("SKELETON", variant));
@@ -382,6 +414,7 @@ fn what_is_no_lab_is_told() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_solution_that_cannot_be_built_is_told() {
     let folder = tempfile::tempdir().expect("a folder");
     let here = folder.path();
@@ -432,6 +465,7 @@ fn a_solution_can_be_played_with() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
     let seen = etcd("lock held", "--part snapshots --seed 0");
     assert_says(&seen, 1, &["see it? Yes: in Squall's imitation, `SnapshotBasic` fails in 10 of 10"]);
@@ -443,6 +477,7 @@ fn a_failure_says_whether_the_tests_of_the_course_would_see_it() {
 
 #[test]
 #[cfg(unix)]
+#[ignore = "volume"]
 fn the_failure_is_printed_before_the_tests_of_the_course_are_played() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
     command.current_dir(data()).args(["lab", "etcd", "--part", "d", "--seeds", "0..200", "--out", &out()]);
@@ -472,6 +507,7 @@ fn json_has_the_answer_about_the_course() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_chase_brings_a_rival_to_a_server_that_has_erased_its_vote() {
     let result = etcd("forgotten vote given again", "--part elections --seed 19 --no-shrink");
     assert_says(&result, 1, &["two votes", "some messages held back", "look first at: Beat ("]);
@@ -482,6 +518,7 @@ fn a_chase_brings_a_rival_to_a_server_that_has_erased_its_vote() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_chase_brings_a_new_leader_to_entries_that_were_kept_after_a_snapshot() {
     let arguments = "--part snapshots --seed 3 --no-shrink";
     let rule = "keep the entries after a snapshot only if the log has its last entry";

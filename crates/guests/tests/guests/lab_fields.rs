@@ -10,6 +10,7 @@ const ONE_RUN: &str = "--seed 0 --no-shrink";
 const UP_TO_THE_LOG: &str = "term=oath.epoch vote=oath.backed log=book.Pages";
 
 #[test]
+#[ignore = "volume"]
 fn a_field_is_found_although_a_mistake_breaks_its_laws() {
     for (mistake, part, rest) in [
         ("vote erased at once", "elections", "base=book.Torn commit=settled"),
@@ -25,6 +26,7 @@ fn a_field_is_found_although_a_mistake_breaks_its_laws() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn what_is_not_read_is_said_with_its_loss_and_its_remedy() {
     let (_, uncounted) = etcd("empty entries not counted", &format!("--part log {ONE_RUN}"));
     let line = "Not found: log, since book.Pages has entries that the indexes of Start do not count. So your \
@@ -41,6 +43,7 @@ fn what_is_not_read_is_said_with_its_loss_and_its_remedy() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_named_field_is_used_or_refused_with_the_reason() {
     // The log is within `book`, and no snapshot shows the base of a solution that applies nothing.
     let named = format!("--field log=book --field base=rf.book.Torn --part log {ONE_RUN}");
@@ -76,6 +79,7 @@ fn edited(replacements: &[(&str, &str)]) -> tempfile::TempDir {
 }
 
 #[test]
+#[ignore = "volume"]
 fn snapshots_that_need_another_tester_are_not_tested() {
     let method =
         "func (rf *Raft) CondInstallSnapshot(a, b, c int, d []byte) bool { return true }\nfunc must(";
@@ -86,6 +90,7 @@ fn snapshots_that_need_another_tester_are_not_tested() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_saved_snapshot_may_be_wrapped_in_2021() {
     let folder = edited(&[
         ("Save(", "SaveStateAndSnapshot("),
@@ -99,6 +104,7 @@ fn a_saved_snapshot_may_be_wrapped_in_2021() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn an_empty_snapshot_is_not_written_even_if_nothing_is_applied() {
     let folder = edited(&[(") Snapshot(", ") Snapshot(at int, image []byte) {}\nfunc (rf *Raft) cut(")]);
 
@@ -107,6 +113,7 @@ fn an_empty_snapshot_is_not_written_even_if_nothing_is_applied() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn only_an_error_that_webassembly_causes_is_blamed_on_it() {
     let folder = tempfile::tempdir().expect("a folder");
     let source = fs::read_to_string(data().join("skeleton/raft/raft.go")).expect("a file");
@@ -131,6 +138,7 @@ fn a_log_that_ends_before_its_slice_is_not_read() {
 }
 
 #[test]
+#[ignore = "volume"]
 fn a_field_that_disagrees_with_its_server_in_a_run_is_given_up_with_its_warnings() {
     let result = etcd("settled wraps", "--part log --seed 2 --no-shrink");
     let line = "Not read: commit=settled, since a server applied index";
