@@ -29,6 +29,7 @@ executable() { sed -n 's/.*"executable":"\([^"]*\/'"$1"'[^"\/]*\)".*/\1/p'; }
 bench() { # NAME: Cargo's messages. A benchmark has a copy of the world of its own, so it is optimised in any profile.
     cargo rustc --bench "$1" --locked --quiet --message-format json-render-diagnostics "${build[@]}" -- -C opt-level=3 -C codegen-units=1
 }
+# shellcheck disable=SC2034 # The lines of `runs` name these variables.
 if [ -z "${GUESTS:-}" ]; then
     [ -n "${SQUALL:-}" ] && [ -n "${CLUSTER:-}" ] || built=$(bench cluster)
     cluster=${CLUSTER:-$(executable cluster <<<"$built")}

@@ -7,7 +7,7 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 home=$(mktemp -d)
 trap 'rm -rf "$home"' EXIT
 "$root/.ci/release" "$home/downloads" "$1"
-(cd "$root/go/example" && GOOS=wasip1 GOARCH=wasm go build -buildmode=c-shared -o "$home/downloads/node.wasm" .)
+(cd "$root/go/example" && GOOS=wasip1 GOARCH=wasm go build -trimpath -buildmode=c-shared -o "$home/downloads/node.wasm" .)
 
 cd "$home/downloads"
 export HOME=$home PATH=/usr/bin:/bin
