@@ -104,7 +104,7 @@ fn renew(file: &str, text: &str) {
 
 #[test]
 fn the_version_rises_with_any_golden_digest() {
-    // Slow tests write some of the golden files. Without them their old digests would be sealed as new.
+    // Marked tests write some of the golden files. Without them their old digests would be sealed as new.
     let has_slow_tests = std::env::args().any(|argument| argument == "--include-ignored");
     assert!(has_slow_tests || !is_update(), "nothing was sealed: run `{UPDATE_ALL}`");
 
