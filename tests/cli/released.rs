@@ -69,13 +69,13 @@ impl Release {
         fs::write(self.path(file), text).expect("written");
     }
 
-    /// The texts of the files and folders that a command names, except for its output.
-    fn inputs(&self, command: &str) -> Vec<String> {
+    /// The texts of the files and folders that a command names, except for its scenarios and its output.
+    fn data(&self, command: &str) -> Vec<String> {
         let mut texts = Vec::new();
         for word in command.split(' ').take_while(|word| *word != "--out") {
             if self.path(word).is_dir() {
                 texts.extend(files(&self.path(word)).iter().map(|file| self.read(&format!("{word}/{file}"))));
-            } else if self.path(word).is_file() {
+            } else if self.path(word).is_file() && !word.ends_with(".ron") {
                 texts.push(self.read(word));
             }
         }
@@ -534,32 +534,39 @@ fn has_key(all: &BTreeSet<String>, key: &str) -> bool {
     all.contains(key) || key.match_indices(['.', '[', ' ']).any(is_null)
 }
 
+/// The commands in a release's `keys.txt`, each with the keys that it wrote.
+fn keys_by_command(listed: &str) -> Vec<(&str, Vec<&str>)> {
+    let mut commands: Vec<(&str, Vec<&str>)> = Vec::new();
+    for line in listed.lines() {
+        match line.strip_prefix("  ") {
+            Some(key) => commands.last_mut().expect("a command").1.push(key),
+            None => commands.push((line, Vec::new())),
+        }
+    }
+    commands
+}
+
 #[test]
 #[ignore = "slow"]
 fn every_json_key_is_still_written_with_its_type() {
     let mut lost = Vec::new();
 
-    // Many releases have the same command with the same files.
-    let mut known = BTreeMap::new();
+    // Many releases have the same command. It runs again only if it reads other results or logs, or if their
+    // scenario brings out further keys. Another test runs each released scenario.
+    let mut known: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
     for release in releases() {
-        let (mut command, mut today, listed) = ("", BTreeSet::new(), release.read("keys.txt"));
+        let listed = release.read("keys.txt");
         assert!(listed.lines().count() > 500);
-        for line in listed.lines() {
-            match line.strip_prefix("  ") {
-                Some(key) if has_key(&today, key) => {}
-                Some(key) => lost.push(format!("{}: squall {command}: {key}", release.commit)),
-                None => {
-                    command = line;
-                    today = known
-                        .entry((command.to_owned(), release.inputs(command)))
-                        .or_insert_with(|| {
-                            let mut written = BTreeSet::new();
-                            keys(&release.document(command), "", &mut written);
-                            written
-                        })
-                        .clone();
-                }
+
+        for (command, released) in keys_by_command(&listed) {
+            let today = known.entry((command.to_owned(), release.data(command))).or_default();
+            if today.is_empty() || !released.iter().all(|key| has_key(today, key)) {
+                today.clear();
+                keys(&release.document(command), "", today);
             }
+
+            let missing = released.iter().filter(|key| !has_key(today, key));
+            lost.extend(missing.map(|key| format!("{}: squall {command}: {key}", release.commit)));
         }
     }
     assert!(lost.is_empty(), "released, but not written: {lost:#?}");
