@@ -114,63 +114,23 @@
 //! ARCHITECTURE.md in the repository has the map of the crates behind these paths.
 
 #[cfg(feature = "program")]
-#[doc(hidden)]
-#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall advise`"))]
-pub mod advise;
-#[cfg(feature = "program")]
-mod campaign;
-#[cfg(feature = "program")]
-mod catalogue;
-#[cfg(feature = "program")]
-mod check_history;
-#[cfg(feature = "program")]
-mod ci;
-#[cfg(feature = "program")]
 pub mod cli;
 #[cfg(feature = "program")]
 #[doc(hidden)]
-#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall compare`"))]
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod compare;
-#[cfg(feature = "program")]
-#[doc(hidden)]
-#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall diff`"))]
-pub mod diff;
 #[cfg(feature = "program")]
 mod experiment;
 #[cfg(feature = "program")]
 mod explain;
-#[cfg(feature = "program")]
-mod failure_modes;
-#[cfg(feature = "program")]
-mod files;
-#[cfg(feature = "program")]
-mod gallery;
+pub mod fuzz;
 #[cfg(feature = "program")]
 mod import;
 #[cfg(feature = "program")]
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod incident;
-#[cfg(feature = "program")]
-mod play_server;
-#[cfg(feature = "program")]
-mod remedy;
-#[cfg(feature = "program")]
 mod render;
 #[cfg(feature = "program")]
-mod scenario_runs;
+mod run;
 #[cfg(feature = "program")]
-mod scene;
-#[cfg(feature = "program")]
-mod score;
-#[cfg(feature = "program")]
-mod scripts;
-#[cfg(feature = "program")]
-mod second_process;
-#[cfg(feature = "program")]
-mod stopwatch;
-#[cfg(feature = "program")]
-mod study_results;
+mod system;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
 /// Internals that keep working for programs that use them.
@@ -182,19 +142,29 @@ pub use squall_fuzzer::testing;
 pub use squall_fuzzer::{FailureMode, FuzzReport, Fuzzer};
 pub use squall_language::{adapters, scenario};
 
-// Each of the following public modules lists names from two crates. Code of Squall imports them from their
-// homes.
+// The following modules keep the released paths of names from several crates and folders. Code of Squall
+// imports the names from their homes.
 
-/// Random runs: drawing them, making failures small, and summing up many of them.
-pub mod fuzz {
-    #[cfg(feature = "program")]
-    pub use crate::campaign::{
-        Campaign, Covered, Empty, Group, Header, Mismatch, Missing, Reached, Regression, Sample, Seeds,
-        Shard, Smallest,
+/// Internals of `squall advise`, which keep working for programs that use them.
+#[cfg(feature = "program")]
+#[doc(hidden)]
+#[allow(deprecated, reason = "programs that use them get the warning")]
+pub mod advise {
+    pub use crate::explain::advise::{
+        Advice, AsItStands, Change, FIRST, Means, Measure, OfSetting, Recommendation, Rehearsal, RuledOut,
+        Runs, SEARCH_SEEDS, Setting, Tried, Versus, better, crash, grid, horizon, measures, one_way,
+        other_options, other_timers, promising, quiet, thesis_rule,
     };
-    pub use squall_fuzzer::fuzz::{
-        Drawn, Failure, Resolver, SERIES, Shrink, Shrunk, Signature, Strategy, Trial, always_left_out, draw,
-        left_out, slug_of,
+}
+
+/// Internals of `squall diff`, which keep working for programs that use them.
+#[cfg(feature = "program")]
+#[doc(hidden)]
+#[allow(deprecated, reason = "programs that use them get the warning")]
+pub mod diff {
+    pub use crate::compare::diff::{
+        Change, Columns, Counted, Difference, Document, FEWEST, Figure, Measured, OfCell, OfQuantity, OfRun,
+        OfScenario, OfStudy, Parameter, Ruling, Runs, Study, Turn, Values, Wish,
     };
 }
 
@@ -230,13 +200,13 @@ pub mod report {
 pub mod runner {
     #[cfg(feature = "program")]
     #[allow(deprecated, reason = "only its module is deprecated")]
-    pub use crate::advise::released::paired_runs;
+    pub use crate::explain::advise::released::paired_runs;
     #[cfg(feature = "program")]
-    pub use crate::files::{
+    pub use crate::fuzz::campaign::results_file::{ResultsFile, ResultsReader};
+    #[cfg(feature = "program")]
+    pub use crate::system::files::{
         LONGEST_REPORT, NewFile, is_stream, read_history, read_report, read_scenario,
-        remove_unfinished_when_interrupted, report_when_interrupted,
-        results::{ResultsFile, ResultsReader},
-        together::write_together,
+        remove_unfinished_when_interrupted, report_when_interrupted, together::write_together,
         was_interrupted, writable_folder,
     };
     pub use squall_fuzzer::runner::{
@@ -254,7 +224,7 @@ pub mod runner {
     /// Planted bugs and outages with a known cause, which test the checkers and the blame.
     #[cfg(feature = "program")]
     pub mod gallery {
-        pub use crate::gallery::{
+        pub use crate::fuzz::gallery::{
             Breaks, Exhibit, Found, GALLERY, Medians, Shown, Situation, Told, Verdict, hunt, race,
         };
     }
@@ -263,7 +233,7 @@ pub mod runner {
 /// Studies: measurements of a scenario over many seeds and a grid of parameters.
 #[cfg(feature = "program")]
 pub mod study {
-    pub use crate::study_results::{
+    pub use crate::compare::study::{
         CellResult, Figures, Kind, PERCENTILES, Quantity, Results, Samples, csv, html, json, key, key_with,
         markdown, picture, quantities, render,
     };

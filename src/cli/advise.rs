@@ -1,21 +1,21 @@
 //! `squall advise`: finds protocol options and timers that suit a scenario.
 //!
-//! The search itself is in [`crate::advise`]. This file checks the arguments, and prints the result.
+//! The search itself is in [`crate::explain::advise`]. This file checks the arguments, and prints the result.
 
 use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
-use crate::advise::{Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search};
 use crate::experiment::{Runner, run_trial};
-use crate::files;
-use crate::files::create_folder;
-use crate::files::uses::refuse_unwritable;
-use crate::remedy::rollout::deployable::in_terms_of_system;
-use crate::remedy::{Setting, Stalls, USUAL_STALLS};
+use crate::explain::advise::{Advice, Conditions, Deployment, FIRST, NoAdvice, Request, Scope, Search};
+use crate::explain::remedy::rollout::deployable::in_terms_of_system;
+use crate::explain::remedy::{Setting, Stalls, USUAL_STALLS};
 use crate::render::json::versioned;
 use crate::render::text;
-use crate::stopwatch::{Stopwatch, timed};
+use crate::system::files;
+use crate::system::files::create_folder;
+use crate::system::files::uses::refuse_unwritable;
+use crate::system::stopwatch::{Stopwatch, timed};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::plan::System;

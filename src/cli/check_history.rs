@@ -3,9 +3,9 @@
 use super::numbers::whole;
 use super::options::Printed;
 use super::{Failure, Output, Status, answer};
-use crate::check_history::{Keys, Otherwise, Stated, word};
 use crate::render::json::versioned;
 use crate::render::problems;
+use crate::run::check_history::{Keys, Otherwise, Stated, word};
 use serde::Serialize;
 use squall_core::history::assumptions::{Assumptions, FailedCas, NilRead};
 use squall_core::history::ruling::Rules;

@@ -5,11 +5,11 @@ use super::inputs::Scenario;
 use super::options::{Chosen, Form, Jobs, Printed, noting};
 use super::what_if::Set;
 use super::{Failure, Output, Status, answer};
-use crate::compare::{self, Work};
-use crate::files;
-use crate::files::create_folder;
+use crate::compare::implementations::{self, Work};
 use crate::render::json::{versioned, with_key};
 use crate::render::{html, markdown, text};
+use crate::system::files;
+use crate::system::files::create_folder;
 use squall_core::plan::Implementation;
 use squall_judges::report::{program_for, shell_word};
 use squall_language::adapters;
@@ -69,8 +69,10 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     files::report_when_interrupted();
     arguments.out.as_deref().map_or(Ok(()), create_folder)?;
 
-    let scenarios: Vec<_> =
-        scenarios.iter().map(|read| compare::Scenario { file: read.name(), plan: &read.plan }).collect();
+    let scenarios: Vec<_> = scenarios
+        .iter()
+        .map(|read| implementations::Scenario { file: read.name(), plan: &read.plan })
+        .collect();
     let work = Work::new(&scenarios, &implementations, seeds.clone());
     let (ran, verdicts) = work.carry_out(arguments.jobs.threads(), arguments.quiet);
     let comparison = work.comparison(&ran, command(arguments, &implementations, seeds));

@@ -3,14 +3,14 @@
 
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
-use crate::advise::{FIRST, Scope};
 use crate::experiment::Runner;
-use crate::files::kinds::Kind;
-use crate::files::logs::{files_below, read};
-use crate::files::{is_same_file, write_file};
-use crate::incident::{Incident, Simulated};
+use crate::explain::advise::{FIRST, Scope};
+use crate::explain::incident::{Incident, Simulated};
 use crate::render::page::Page;
 use crate::render::{diagnosis, html};
+use crate::system::files::kinds::Kind;
+use crate::system::files::logs::{files_below, read};
+use crate::system::files::{is_same_file, write_file};
 use serde::Serialize;
 use squall_fuzzer::runner::is_standard_input;
 use squall_judges::report::shell_word;

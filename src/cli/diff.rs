@@ -3,13 +3,13 @@
 use super::numbers::percentage;
 use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status, answer};
-use crate::diff::{Difference, Document, Metrics};
+use crate::compare::diff::{Difference, Document, Metrics};
 use crate::experiment::{Runner, Yardstick};
-use crate::failure_modes::{Gate, Saved};
-use crate::files;
+use crate::fuzz::failure_modes::{Gate, Saved};
 use crate::render::json::versioned;
 use crate::render::page::{NO_KINDS, Page, blocks};
 use crate::render::{html, markdown};
+use crate::system::files;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

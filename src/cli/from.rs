@@ -1,8 +1,8 @@
 //! `squall from`: a scenario with the settings of a real cluster.
 
 use super::{Failure, Output, Status};
-use crate::files::kinds::Kind;
 use crate::import::{self, Recipe, SYSTEMS};
+use crate::system::files::kinds::Kind;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use squall_core::plan::System;
 use squall_judges::report::format::wrap;

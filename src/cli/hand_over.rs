@@ -1,7 +1,7 @@
 //! Hands a command over to the program `squall-guests`, which runs WebAssembly modules, openraft and the lab.
 
 use super::Status;
-use crate::files::uses::has_read_pipe;
+use crate::system::files::uses::has_read_pipe;
 use squall_language::adapters::{self, Guests, SharedSoftware};
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
@@ -74,8 +74,8 @@ fn continue_as(command: &mut Command) -> io::Error {
         Err(error) => return error,
     };
     // An interrupt reaches both processes, and the other one still has a report to print.
-    crate::files::remove_unfinished_when_interrupted();
-    crate::files::report_when_interrupted();
+    crate::system::files::remove_unfinished_when_interrupted();
+    crate::system::files::report_when_interrupted();
     let code = child.wait().ok().and_then(|status| status.code());
     std::process::exit(code.unwrap_or(Status::Failed.code().into()))
 }

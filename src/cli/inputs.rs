@@ -3,12 +3,12 @@
 use super::implementation::Whose;
 use super::options::Drawing;
 use super::{Failure, Output};
-use crate::campaign::name_after_profile;
-use crate::catalogue::built_in;
-use crate::catalogue::names::{ANY, Unread, called, unknown, with_ending};
-use crate::catalogue::patterns::paths_for;
-use crate::ci::Invalid;
+use crate::fuzz::campaign::name_after_profile;
 use crate::render::batch::{NotRun, lacking};
+use crate::render::ci::Invalid;
+use crate::run::catalogue::built_in;
+use crate::run::catalogue::names::{ANY, Unread, called, unknown, with_ending};
+use crate::run::catalogue::patterns::paths_for;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_fuzzer::fuzz::Strategy;
 use squall_fuzzer::runner::{Hunt, is_standard_input};
@@ -21,7 +21,7 @@ use std::num::NonZeroU64;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Once};
 
-pub(super) use crate::scenario_runs::Scenario;
+pub(super) use crate::run::scenario_runs::Scenario;
 
 /// The scenarios that a command names.
 #[derive(Debug, Default)]

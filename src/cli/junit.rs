@@ -1,10 +1,10 @@
 //! The option `--junit`.
 
 use super::{Failure, Output};
-use crate::ci::{Annotations, Cases};
-use crate::files;
-use crate::files::kinds::Kind;
-use crate::files::uses::Files;
+use crate::render::ci::{Annotations, Cases};
+use crate::system::files;
+use crate::system::files::kinds::Kind;
+use crate::system::files::uses::Files;
 use std::path::{Path, PathBuf};
 
 /// Fails if the JUnit file can't be written. To be called before the first run.

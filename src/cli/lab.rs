@@ -4,10 +4,10 @@ use super::hand_over::hand_over;
 use super::numbers::{seed, seeds};
 use super::options::{Jobs, Printed};
 use super::{Failure, Output, Status, answer, play};
-use crate::files::kinds::Kind;
-use crate::files::uses::refuse_other_kind;
-use crate::files::{create_folder, files_in, write_file};
 use crate::render::run_page;
+use crate::system::files::kinds::Kind;
+use crate::system::files::uses::refuse_other_kind;
+use crate::system::files::{create_folder, files_in, write_file};
 use clap::ValueEnum;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
@@ -248,5 +248,5 @@ fn kind_of(file: &Path) -> Kind {
 /// Calls `work`, which makes runs. Returns `None` if they are still under way a second after an interrupt.
 #[doc(hidden)]
 pub fn unless_interrupted<T>(work: impl FnOnce() -> T) -> Option<T> {
-    crate::files::unless_interrupted(work)
+    crate::system::files::unless_interrupted(work)
 }

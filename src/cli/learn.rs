@@ -1,9 +1,9 @@
 //! `squall learn`: one page that teaches Raft by recorded runs.
 
 use super::{Failure, Output, Status};
-use crate::catalogue::lessons;
-use crate::files::kinds::Kind;
-use crate::files::page::PageFile;
+use crate::run::catalogue::lessons;
+use crate::system::files::kinds::Kind;
+use crate::system::files::page::PageFile;
 use std::path::PathBuf;
 
 /// Arguments of `squall learn`.

@@ -2,9 +2,9 @@
 
 use super::options::Printed;
 use super::{Failure, Output, Status, answer};
-use crate::catalogue::incidents::{self, Incident};
-use crate::catalogue::names::{self, ANY};
-use crate::catalogue::{self, topics};
+use crate::run::catalogue::incidents::{self, Incident};
+use crate::run::catalogue::names::{self, ANY};
+use crate::run::catalogue::{self, topics};
 use serde::Serialize;
 use squall_fuzzer::failure_modes::{Description, RowId};
 use squall_judges::report::format::wrap;

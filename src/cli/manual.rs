@@ -1,8 +1,8 @@
 //! `squall completions` and `squall man`: shell completions and manual pages.
 
 use super::{Arguments, Failure, Output, Status};
-use crate::files::kinds::Kind;
-use crate::files::{create_folder, write_file};
+use crate::system::files::kinds::Kind;
+use crate::system::files::{create_folder, write_file};
 use anyhow::Context;
 use clap::CommandFactory;
 use clap_complete::Shell;

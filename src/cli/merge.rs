@@ -8,16 +8,16 @@ use super::implementation::{implementation, of_argument};
 use super::inputs::Scenario;
 use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status};
-use crate::campaign::{
+use crate::experiment::Runner;
+use crate::fuzz::campaign::results_file::ResultsReader;
+use crate::fuzz::campaign::{
     Campaign, Findings, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
-use crate::experiment::Runner;
-use crate::failure_modes::{Answer, Table};
-use crate::files::kinds::Kind;
-use crate::files::results::ResultsReader;
-use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
+use crate::fuzz::failure_modes::{Answer, Table};
 use crate::render::page::Detail;
+use crate::system::files::kinds::Kind;
+use crate::system::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
 use squall_fuzzer::failure_modes::Subject;

@@ -46,8 +46,8 @@ mod shrink;
 mod study;
 mod what_if;
 
-use crate::ci::{Invalid, as_text};
-use crate::files::uses::Refusal;
+use crate::render::ci::{Invalid, as_text};
+use crate::system::files::uses::Refusal;
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use output::Output;
@@ -312,7 +312,7 @@ pub fn main() -> ExitCode {
         Ok(read) => read,
         Err(error) => return explain(error),
     };
-    crate::files::remove_unfinished_when_interrupted();
+    crate::system::files::remove_unfinished_when_interrupted();
     junit::withdraw_older_results();
 
     // Other commands repeat a run to see whether it is the same.
@@ -361,7 +361,8 @@ fn explain(mut error: clap::Error) -> ExitCode {
     let name = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let runs = |name: &String| {
         let shipped = squall_language::scenario::shipped::find(name);
-        crate::catalogue::names::is_file(name) || shipped.iter().any(|it| it.language == Language::Scenario)
+        crate::run::catalogue::names::is_file(name)
+            || shipped.iter().any(|it| it.language == Language::Scenario)
     };
     let meant = match name {
         Some(name) if runs(&name) => Some(format!("did you mean `squall run {}`?", shell_word(&name))),

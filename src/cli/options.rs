@@ -2,9 +2,9 @@
 
 use super::Failure;
 use super::numbers::{positive, seed, seeds};
-use crate::files::together;
 use crate::render::page::FILED;
 use crate::render::text;
+use crate::system::files::together;
 use clap::{Arg, Args, ValueEnum};
 use squall_core::time::Duration;
 use squall_fuzzer::runner::FileError;

@@ -3,11 +3,11 @@
 use super::options::Form as Printed;
 use super::what_if::Set;
 use super::{Color, Failure, Status, answer};
-use crate::ci::{Annotations, as_text};
-use crate::files::seal::sealed;
-use crate::files::uses::Files;
-use crate::files::write_file;
+use crate::render::ci::{Annotations, as_text};
 use crate::render::page::{Form, PIPED_WIDTH, Page, kind_name};
+use crate::system::files::seal::sealed;
+use crate::system::files::uses::Files;
+use crate::system::files::write_file;
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
 use squall_fuzzer::runner::Progress;

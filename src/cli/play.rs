@@ -4,7 +4,7 @@ use super::implementation::Whose;
 use super::inputs::Scenario;
 use super::what_if::Set;
 use super::{Failure, Output, Status};
-use crate::play_server::Server;
+use crate::system::play_server::Server;
 use anyhow::Context;
 use squall_core::plan::Implementation;
 use squall_language::adapters;

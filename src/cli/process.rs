@@ -1,7 +1,7 @@
 //! Starts the program of `--implementation exec:COMMAND`, and ends a command whose adapter has failed.
 
 use super::{Status, answer, junit};
-use crate::ci::as_text;
+use crate::render::ci::as_text;
 use squall_judges::report::format::wrap;
 use squall_language::adapters::SharedSoftware;
 use std::io::Write;
@@ -58,6 +58,6 @@ fn end(message: &str, status: Status) -> ! {
     answer::note_error(&text);
     let _ = answer::conclude(status);
 
-    crate::files::remove_unfinished();
+    crate::system::files::remove_unfinished();
     std::process::exit(status.code().into())
 }

@@ -2,7 +2,7 @@
 
 use super::implementation::of_argument;
 use super::{Failure, Output, Status};
-use crate::second_process::Again;
+use crate::system::second_process::Again;
 use anyhow::{Context, anyhow};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;

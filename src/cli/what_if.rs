@@ -4,7 +4,7 @@
 
 use super::inputs::{Scenario, text_of};
 use super::{Failure, Output};
-use crate::catalogue::names::Unread;
+use crate::run::catalogue::names::Unread;
 use clap::ArgMatches;
 use squall_core::plan::Implementation;
 use squall_judges::report::{arguments_for, note_edited, shell_word};

@@ -1,16 +1,14 @@
-//! The same scenarios and seeds with several implementations, side by side.
+//! The commands that set results side by side: `squall diff` for two reports, `squall compare` for
+//! `implementations`, and `squall study` for a grid of parameters.
 //!
-//! [`Ran`] is one run, [`Comparison`] the result of all, with paired differences from the first
-//! implementation. `work` makes the runs; the rest uses no files, threads or clocks.
-//!
-//! **All implementations run the same plan with the same seeds.** What an implementation can't express is
-//! marked in its cell. A comparison has no exit code of its own, since a scenario may expect the behaviour of
-//! one implementation.
+//! All of them leave the question which side is better to `experiment`.
 
-mod comparison;
-mod text;
-mod work;
+#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall diff`"))]
+pub(crate) mod diff;
+#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall compare`"))]
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
+pub(crate) mod implementations;
+pub(crate) mod study;
 
-pub(crate) use comparison::Verdict;
-pub use comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfRuns, OfScenario, Ran};
-pub(crate) use work::{Scenario, Work};
+#[allow(deprecated, reason = "programs that use them get the warning")]
+pub use implementations::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfRuns, OfScenario, Ran};

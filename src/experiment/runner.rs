@@ -3,8 +3,8 @@
 //! Results are taken and paid in order, so the number of threads changes nothing.
 
 use super::{Budget, Trial, Trials, Yardstick, cost};
-use crate::files::{go_on_unless, is_interrupt_overdue, was_interrupted};
-use crate::stopwatch::Stopwatch;
+use crate::system::files::{go_on_unless, is_interrupt_overdue, was_interrupted};
+use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
 use squall_fuzzer::runner::{self, Progress, Run, abandoning_when, in_order};
 use squall_fuzzer::study;

@@ -3,6 +3,7 @@
 pub(crate) mod access;
 pub mod batch;
 pub(crate) mod blame_json;
+pub(crate) mod ci;
 pub(crate) mod cluster_state;
 pub(crate) mod code_spans;
 mod comparison;
@@ -19,6 +20,7 @@ mod over_time;
 mod over_time_json;
 pub(crate) mod page;
 pub(crate) mod problems;
+pub(crate) mod report_files;
 pub(crate) mod run_page;
 pub(crate) mod service_json;
 mod strip;

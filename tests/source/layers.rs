@@ -1,5 +1,5 @@
-//! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in `crates/judges`,
-//! and that the map shows the tree. Cargo checks the order of the crates.
+//! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in `crates/judges`
+//! and in the program, and that the map shows the tree. Cargo checks the order of the crates.
 //!
 //! Every path that the sources name counts, in `use` lines and inline.
 
@@ -260,44 +260,55 @@ fn the_contracts_share_no_code_with_the_defences() {
     }
 }
 
-#[test]
-fn no_module_of_the_program_imports_the_commands() {
-    let src = path("src");
-    for file in sources(&src) {
-        let (name, depth) = place(&src, &file);
-        if !["cli", "lib", "main"].contains(&name.as_str()) {
-            let source = fs::read_to_string(&file).expect("a source");
-            assert!(!named(&source, "crate::", depth).contains("cli"), "{} imports `cli`", file.display());
+/// Returns the imports below `folder` that run against the order of its `layers`, of which each may use those
+/// before it. The modules of `folder` have the path `root`.
+fn upward_imports(folder: &Path, root: &str, layers: &[&str]) -> Vec<String> {
+    let mut wrong = Vec::new();
+    for file in sources(folder) {
+        let (name, depth) = place(folder, &file);
+        if ["lib", "main", "mod"].contains(&name.as_str()) {
+            continue;
         }
+
+        let layer = layers.iter().position(|layer| *layer == name);
+        let layer = layer.unwrap_or_else(|| panic!("{} belongs to none of {layers:?}", file.display()));
+        let imports = named(&fs::read_to_string(&file).expect("a source"), root, depth);
+        let higher = layers[layer + 1..].iter().filter(|higher| imports.contains(**higher));
+        wrong.extend(higher.map(|higher| format!("{} imports `{higher}`", file.display())));
     }
+    wrong
+}
+
+const PROGRAM: [&str; 9] =
+    ["system", "import", "experiment", "render", "run", "explain", "fuzz", "compare", "cli"];
+
+#[test]
+fn a_folder_of_the_program_imports_only_those_before_it() {
+    assert_eq!(upward_imports(&path("src"), "crate::", &PROGRAM), [""; 0]);
 }
 
 #[test]
-fn experiments_import_no_renderer_and_nothing_of_a_command() {
-    let src = path("src");
-    for file in sources(&src.join("experiment")) {
-        let source = fs::read_to_string(&file).expect("a source");
-        let imports = named(&source, "crate::", place(&src, &file).1);
-        for name in imports {
-            assert!(
-                ["experiment", "files", "stopwatch"].contains(&name.as_str()),
-                "{} imports `{name}`; let the caller pass in what an experiment needs from there",
-                file.display()
-            );
-        }
-    }
+fn the_map_lists_the_folders_of_the_program_in_that_order() {
+    let below_src = MAP.split("\nsrc ").nth(1).expect("the program").lines().skip(1);
+    let folders: Vec<&str> =
+        below_src.map_while(|line| Some(line.strip_prefix("  ")?.split_once("/ ")?.0)).collect();
+    assert_eq!(folders, PROGRAM);
 }
 
 #[test]
 fn remedies_import_no_command() {
-    let src = path("src");
-    for file in sources(&src.join("remedy")) {
-        let source = fs::read_to_string(&file).expect("a source");
-        let imports = named(&source, "crate::", place(&src, &file).1);
-        for command in ["advise", "explain", "failure_modes", "incident"] {
-            assert!(!imports.contains(command), "{} imports `{command}`", file.display());
-        }
+    let layers = ["remedy", "scene", "advise", "incident", "explanation"];
+    assert_eq!(upward_imports(&path("src/explain"), "crate::explain::", &layers), [""; 0]);
+}
+
+#[test]
+fn an_upward_import_is_found() {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (file, source) in [("low.rs", "use super::high::High;"), ("high.rs", "use crate::low::Low;")] {
+        fs::write(folder.path().join(file), source).expect("written");
     }
+    let found = upward_imports(folder.path(), "crate::", &["low", "high"]);
+    assert!(matches!(&found[..], [only] if only.ends_with("low.rs imports `high`")), "{found:?}");
 }
 
 #[test]
@@ -312,11 +323,11 @@ fn a_circle_of_imports_is_found() {
 }
 
 #[test]
-fn only_the_library_root_merges_crates_and_does_so_by_name() {
+fn only_the_released_paths_merge_crates_and_do_so_by_name() {
     for file in sources(&path("src")) {
         let code = code_only(&fs::read_to_string(&file).expect("a source"));
         let mut exports = code.split("pub use ").skip(1).filter_map(|rest| rest.split(';').next());
-        let is_root = file == path("src/lib.rs");
+        let is_root = file == path("src/lib.rs") || file == path("src/fuzz/mod.rs");
         let wrong = exports.find(|it| it.contains('*') || it.starts_with("squall_") && !is_root);
         assert_eq!(wrong, None, "{}", file.display());
     }

@@ -1,6 +1,6 @@
 //! Announces a long wait on standard error, also in a pipe, where no progress shows.
 
-use crate::stopwatch::Stopwatch;
+use crate::system::stopwatch::Stopwatch;
 use squall_fuzzer::failure_modes::Subject;
 use squall_fuzzer::runner::Progress;
 use std::io::Write;

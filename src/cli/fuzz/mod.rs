@@ -13,18 +13,18 @@ use super::options::{Chosen, Form, Jobs, Printed, bound, noting};
 use super::output::AN_ERROR;
 use super::what_if::{Set, Vary};
 use super::{Failure, Output, Status, junit};
-use crate::campaign::scheduler::{self, Share};
-use crate::campaign::{
+use crate::fuzz::campaign::results_file::ResultsFile;
+use crate::fuzz::campaign::scheduler::{self, Share};
+use crate::fuzz::campaign::{
     Campaign, Covered, Findings, Header, Limits, Runs, Sample, Search, Searched, Seeds, Shard,
-    first_seed_of_commit, keep_scenarios, long_series,
+    first_seed_of_commit, keep_scenarios, long_series, test_cases,
 };
-use crate::ci::{Cases, Invalid};
-use crate::files;
-use crate::files::create_folder;
-use crate::files::kinds::Kind;
-use crate::files::results::ResultsFile;
-use crate::files::uses::refuse_unwritable;
+use crate::render::ci::Invalid;
 use crate::render::page::Detail;
+use crate::system::files;
+use crate::system::files::create_folder;
+use crate::system::files::kinds::Kind;
+use crate::system::files::uses::refuse_unwritable;
 use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::RowId;
@@ -431,7 +431,7 @@ fn tell_ci(
     output: &Output,
 ) -> Vec<anyhow::Error> {
     let campaign = &searched.campaign;
-    let mut cases = Cases::new(campaign, &arguments.profile, &searched.times);
+    let mut cases = test_cases(campaign, &arguments.profile, &searched.times);
     cases.annotate(&output.annotations);
 
     invalid.iter().for_each(|input| cases.add_invalid(input));

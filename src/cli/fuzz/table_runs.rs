@@ -2,13 +2,13 @@
 
 use super::Arguments;
 use super::forecast::{Pace, how_to_shorten};
-use crate::campaign::{Sample, Seeds};
 use crate::cli::{Failure, Output};
 use crate::experiment::Runner;
-use crate::failure_modes::{Table, condensed};
-use crate::files;
-use crate::files::results::{ResultsFile, ResultsReader};
-use crate::stopwatch::Stopwatch;
+use crate::fuzz::campaign::results_file::{ResultsFile, ResultsReader};
+use crate::fuzz::campaign::{Sample, Seeds};
+use crate::fuzz::failure_modes::{Table, condensed};
+use crate::system::files;
+use crate::system::stopwatch::Stopwatch;
 use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{Excuses, Observation, Order, RowId, Subject};
 use squall_fuzzer::runner::{FileError, Progress};

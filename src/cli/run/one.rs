@@ -1,20 +1,20 @@
 //! A single run.
 
 use super::{Arguments, begin_report, focus};
-use crate::ci::Cases;
 use crate::cli::options::Form;
 use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status};
-use crate::explain::likelihood;
-use crate::files::page::PageFile;
-use crate::files::reports::write_run_report;
-use crate::files::trace::{Format, NoTrace, TraceFile};
+use crate::explain::explanation::likelihood;
 use crate::render::batch::Figures;
+use crate::render::ci::Cases;
 use crate::render::links::Links;
 use crate::render::page::{ODD, Page, kind_name};
+use crate::render::report_files::write_run_report;
 use crate::render::{html, json, markdown, run_page, text, verdict_words};
-use crate::scenario_runs::{CheckedRun, Reported, Scenario};
-use crate::stopwatch::timed;
+use crate::run::scenario_runs::{CheckedRun, Reported, Scenario};
+use crate::system::files::page::PageFile;
+use crate::system::files::trace::{Format, NoTrace, TraceFile};
+use crate::system::stopwatch::timed;
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
 use squall_fuzzer::runner::{Options, Progress, Run};

@@ -3,7 +3,7 @@
 use super::{Arguments, many, note_outputs};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::offered_rate;
-use crate::scenario_runs::{Scenario, Work};
+use crate::run::scenario_runs::{Scenario, Work};
 use squall_core::statistics::FEWEST;
 
 /// More rows would not fit a screen.

@@ -1,0 +1,126 @@
+//! Reads the report of a study.
+
+use crate::compare::diff::read::{IMPLEMENTATION, squall};
+use crate::compare::study::Kind;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The values of each quantity, by seed; none where a run did not show it.
+pub type Columns = Vec<Vec<Option<u64>>>;
+
+/// The report of a study.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Study {
+    /// The study's name.
+    pub name: String,
+    /// The first seed of each cell.
+    pub first_seed: u64,
+    /// Number of seeds with values.
+    pub seeds: u64,
+    /// The names of the axes.
+    pub axes: Vec<String>,
+    /// The scenario's parameters; empty in reports of older versions.
+    pub parameters: BTreeMap<String, String>,
+    /// The scenario's text; empty in reports of older versions.
+    pub scenario: String,
+    /// The quantities that were measured.
+    pub quantities: Vec<Measured>,
+    /// The cells, in the order of the grid: values on the axes, and columns.
+    pub cells: Vec<(Vec<String>, Columns)>,
+    /// For each cell the number of trials with a panic, and of all trials.
+    pub panicked: Vec<[u64; 2]>,
+}
+
+/// A quantity that was measured.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Measured {
+    /// Its name.
+    pub name: String,
+    /// What kind of number it is.
+    pub kind: Kind,
+    /// Its definition.
+    pub meaning: String,
+}
+
+#[derive(Deserialize)]
+struct Whole {
+    study: OfStudy,
+    each: Option<Each>,
+}
+
+#[derive(Deserialize)]
+struct OfStudy {
+    name: String,
+    first_seed: String,
+    axes: Vec<String>,
+    #[serde(default)]
+    parameters: BTreeMap<String, String>,
+    #[serde(default)]
+    scenario: String,
+    cells: Vec<OfCell>,
+}
+
+#[derive(Deserialize)]
+struct OfCell {
+    values: Vec<String>,
+    trials: u64,
+    /// Older versions did not report panics.
+    #[serde(default)]
+    panicked: u64,
+    figures: Vec<Measured>,
+}
+
+#[derive(Deserialize)]
+struct Each {
+    seeds: u64,
+    cells: Vec<Columns>,
+}
+
+impl Study {
+    /// Reads the report of a study.
+    ///
+    /// # Errors
+    /// If something is missing or wrong; with a remedy.
+    pub(in crate::compare::diff) fn parse(text: &str) -> Result<Self, String> {
+        const HELP: &str = "help: repeat it with `squall study FILE`";
+        let damaged = |why: &str| format!("this report of a study is damaged: {why}\n{HELP}");
+
+        let Whole { study, each } =
+            serde_json::from_str(text).map_err(|error| damaged(&error.to_string()))?;
+        let Each { seeds, cells: values } = each.ok_or_else(|| {
+            format!(
+                "this report was made by an older version of Squall and lacks the values of single seeds\n{HELP}"
+            )
+        })?;
+        let first_seed =
+            study.first_seed.parse().map_err(|_| damaged(&format!("`{}` is no seed", study.first_seed)))?;
+
+        // A comparison looks values up by cell, quantity and seed, so none of them may be missing.
+        let quantities = study.cells.first().map(|cell| cell.figures.clone());
+        let quantities = quantities.ok_or_else(|| format!("no cell of this study is finished\n{HELP}"))?;
+        if quantities.is_empty() {
+            return Err(damaged("its first cell has no figures"));
+        }
+
+        let is_alike = |cell: &OfCell| cell.figures == quantities && cell.values.len() == study.axes.len();
+        let is_whole = |columns: &Columns| {
+            columns.len() == quantities.len() && columns.iter().all(|column| column.len() as u64 == seeds)
+        };
+        if values.len() != study.cells.len()
+            || !study.cells.iter().all(is_alike)
+            || !values.iter().all(is_whole)
+        {
+            return Err(damaged("some cells lack values"));
+        }
+
+        let cells = study.cells.iter().map(|cell| cell.values.clone()).zip(values).collect();
+        let panicked = study.cells.iter().map(|cell| [cell.panicked, cell.trials]).collect();
+        let OfStudy { name, axes, mut parameters, scenario, .. } = study;
+
+        // Parameters that name no implementation are of Squall's own Raft.
+        if !parameters.is_empty() {
+            parameters.entry(IMPLEMENTATION.into()).or_insert_with(squall);
+        }
+        Ok(Self { name, first_seed, seeds, axes, parameters, scenario, quantities, cells, panicked })
+    }
+}

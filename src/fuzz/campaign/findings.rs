@@ -1,0 +1,358 @@
+//! The files written for the findings of a campaign: for each way of failing, the scenario of its smallest
+//! run with a report.
+
+use super::{Campaign, Group, Smallest};
+use crate::render::page::{Detail, FAINT, FILED, Form, NO_KINDS, Page, blocks};
+use crate::render::{json, markdown, run_page, text};
+use crate::system::files::kinds::Kind;
+use crate::system::files::seal::{sealed, sealed_report};
+use crate::system::files::uses::Files;
+use crate::system::files::{create_folder, unless_interrupted, write_file};
+use anyhow::Context;
+use squall_core::check::Verdict;
+use squall_core::collections::SortedSet;
+use squall_core::plan::{Found, Plan, Profile};
+use squall_fuzzer::fuzz::{Failure, Signature, Strategy};
+use squall_fuzzer::runner;
+use squall_judges::report::format::counted;
+use squall_judges::report::{ExtendedReport, Host, Report, option_for, program_for, shell_word};
+use squall_language::{adapters, scenario};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// The plans of the smallest runs, by seed.
+pub(crate) type Plans = BTreeMap<u64, Plan>;
+
+/// The smallest run of each way of failing.
+pub(crate) struct Findings<'a> {
+    campaign: &'a Campaign,
+    plans: Plans,
+    /// The report of the first finding that was written, so that printing it takes no further run.
+    first_report: Option<ExtendedReport>,
+    /// The scenarios that were written.
+    files: BTreeMap<Signature, String>,
+}
+
+impl<'a> Findings<'a> {
+    /// Makes the plans that are not `known` again, which takes a while if they were learned. Of another
+    /// version's runs it keeps only those that this version repeats.
+    pub(crate) fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
+        let _progress = runner::Progress::of_wait("drawing the failed runs again");
+        let mut hunter = campaign.hunt(profile).hunter();
+        for seed in campaign.groups.values().map(|group| group.seed).collect::<SortedSet<_>>() {
+            if campaign.hanging != Some(seed) {
+                known.entry(seed).or_insert_with(|| hunter.plan(seed));
+            }
+        }
+
+        if campaign.made_by.is_some() {
+            for (signature, group) in &campaign.groups {
+                known.retain(|seed, plan| *seed != group.seed || is_repeated(plan, signature, group));
+            }
+        }
+        Self { campaign, plans: known, first_report: None, files: BTreeMap::new() }
+    }
+
+    /// The note on runs that another version made.
+    pub(crate) fn note_on_other_version(&self) -> Option<String> {
+        let then = self.campaign.made_by.as_ref()?;
+        let now = env!("CARGO_PKG_VERSION");
+        let mut note = format!("note: Squall {then} made these runs; in {now} a seed may give another run");
+
+        let lost =
+            self.campaign.groups.values().filter(|group| !self.plans.contains_key(&group.seed)).count();
+        if lost > 0 {
+            let lost = counted(lost as u64, "finding");
+            note += &format!("\nnote: {now} can't repeat {lost}, and writes no scenario for such a finding");
+            note += &format!("\nhelp: for its scenario, run its `replay` command with Squall {then}");
+        }
+        Some(note)
+    }
+
+    /// The campaign's result as JSON.
+    pub(crate) fn document(&self, host: &Host) -> String {
+        self.campaign.document(&self.files, host) + "\n"
+    }
+
+    /// The campaign's result as text.
+    pub(crate) fn text(&self, form: &Form<'_>, detail: Detail) -> String {
+        let campaign = self.campaign;
+        if detail == Detail::Quiet {
+            return self.files_and_commands(usize::MAX) + &campaign.render(form, true);
+        }
+
+        let first = campaign.groups.values().next().and_then(|group| self.plans.get_key_value(&group.seed));
+        let report = first.and_then(|(_, plan)| {
+            self.first_report.clone().or_else(|| unless_interrupted(|| runner::extended_report(plan)))
+        });
+
+        // Whoever asks for coverage wants its tables.
+        if detail == Detail::Screen && campaign.covered.is_none() {
+            return self.screen(form, report.as_ref());
+        }
+
+        let mut text = String::new();
+        if let Some(((seed, plan), report)) = first.zip(report) {
+            text += &format!("{}, seed {seed}: the smallest run of the first finding\n", campaign.profile);
+            text.extend(note_on_own_seed(plan, *seed).map(|note| note + "\n"));
+            text += &text::render_brief_among_others(&report, form);
+            text += &format!("replay: {}\n\n", campaign.replay(*seed));
+        }
+
+        text + &self.files_and_commands(usize::MAX) + &campaign.render(form, false)
+    }
+
+    /// The result on one screen. The evidence in the `first` finding is the first thing to give way.
+    fn screen(&self, form: &Form<'_>, first: Option<&ExtendedReport>) -> String {
+        let last_lines = self.campaign.conclusion(&form.of_screen(), !self.campaign.groups.is_empty());
+        let text = Page::screen(form, &last_lines, |page, most| {
+            self.campaign.overview(page, most);
+            if let Some(report) = first.filter(|_| most > self.campaign.groups.len()) {
+                page.broken(report);
+            }
+            page.gap();
+            page.text += &self.files_and_commands(most);
+        });
+        text + &last_lines
+    }
+
+    /// The campaign's result as Markdown.
+    pub(crate) fn markdown(&self) -> String {
+        let campaign = self.campaign;
+        let blocks = blocks(NO_KINDS, |page| {
+            let verdict = campaign.incompleteness().unwrap_or_else(|| campaign.verdict().to_string());
+            page.paragraph(&format!("Verdict: {verdict}."), FAINT);
+            page.legend(&campaign.caveats(false));
+            campaign.overview(page, usize::MAX);
+        });
+        markdown::page_of(&campaign.statement_with_origin(), &blocks)
+    }
+
+    /// At most `most` of the files that were written, and what to do with them.
+    fn files_and_commands(&self, most: usize) -> String {
+        let Self { campaign, files, .. } = self;
+        let mut text = String::from_iter(files.values().take(most).map(|file| format!("written: {file}\n")));
+        if let Some(first) = files.values().next() {
+            // `--out-limit` may have left the page out.
+            let page = Path::new(first).with_extension(run_page::FORM);
+            if page.exists() {
+                text += &format!("watch it in a browser: {}\n", page.display());
+            }
+
+            let program = program_for(campaign.implementation);
+            let mut file = shell_word(first);
+            // A finding names its program, but can't start it. A user's own program ignores that name.
+            let name = campaign.implementation.name();
+            if adapters::needs_command_line(name) || adapters::usual().is_some_and(|usual| usual != name) {
+                file += &option_for(campaign.implementation);
+            }
+            text += &format!("see its cause: {program} explain {file}\n");
+            text += &format!("shrink it: {program} shrink {file} --out small.ron\n");
+            if files.len() > 1 {
+                text += "these commands work for each written file\n";
+            }
+            text += "\n";
+        }
+        text
+    }
+
+    /// The HTML page about the campaign, with the scenarios that were written.
+    pub(crate) fn page(&self) -> anyhow::Result<String> {
+        let mut smallest = Smallest::new();
+        for (signature, file) in &self.files {
+            let text =
+                std::fs::read_to_string(file).with_context(|| format!("{file} can't be read again"))?;
+            smallest.insert(signature.clone(), (file.clone(), text));
+        }
+        Ok(self.campaign.page(&smallest, self.campaign.missing_seeds().as_deref()))
+    }
+
+    /// Writes each run's scenario, its report as text and JSON, and the page to move through it. Returns how
+    /// many reports were left out because `limit` bytes were reached.
+    pub(crate) fn write(&mut self, folder: &Path, known: &Files, limit: u64) -> anyhow::Result<u64> {
+        let _progress = runner::Progress::of_wait("writing the findings");
+        let campaign = self.campaign;
+        let mut files = BTreeMap::new();
+        let mut bytes = 0;
+        let mut left_out = 0;
+
+        for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
+            let Some(plan) = self.plans.get(&group.seed).cloned() else { continue };
+            create_folder(folder)?;
+            let file = path(folder, &name, "ron").display().to_string();
+
+            let Some(contents) = unless_interrupted(|| self.contents(plan.clone(), signature, group, &file))
+            else {
+                keep_scenario(campaign, plan, (signature, group), folder, &name)?;
+                files.insert(signature.clone(), file);
+                continue;
+            };
+
+            // The scenario is written even beyond the limit: all else can be made from it.
+            for (form, content) in FORMS.into_iter().zip(contents) {
+                if form != "ron" && bytes > limit {
+                    left_out += u64::from(form == "txt");
+                    continue;
+                }
+                bytes += content.len() as u64;
+                write_file(&path(folder, &name, form), &content)?;
+            }
+            files.insert(signature.clone(), file);
+        }
+
+        self.files = files;
+        Ok(left_out)
+    }
+
+    /// Runs the plan of a finding whose scenario goes to `file`. Returns a text for each of the [`FORMS`].
+    fn contents(&mut self, mut plan: Plan, signature: &Signature, group: &Group, file: &str) -> [String; 4] {
+        name_after_profile(&mut plan, &self.campaign.profile, self.campaign.strategy, group.seed);
+        let (mut report, recorder) = run_page::recorded(&plan);
+        self.first_report.get_or_insert_with(|| report.clone());
+        report.report.file = Some(file.to_owned());
+
+        let version = self.campaign.implementation.version();
+        plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
+        [
+            scenario_text(&plan, self.campaign, signature, group, Some(&report.report)),
+            sealed_report("txt", text::full(&report, None, &FILED)),
+            json::document_of_run(&report, &Host::default()) + "\n",
+            run_page::of_run(&plan, &report, recorder),
+        ]
+    }
+}
+
+/// Writes the scenarios of a campaign that is under way, so that they outlast a kill. This takes no run, and
+/// so does not hold up the hunt. [`Findings::write`] replaces them at the end, and adds their reports.
+pub(crate) fn keep_scenarios(
+    campaign: &Campaign,
+    plans: &Plans,
+    folder: &Path,
+    known: &Files,
+) -> anyhow::Result<()> {
+    create_folder(folder)?;
+    for ((signature, group), name) in campaign.groups.iter().zip(names(campaign, folder, known)) {
+        if let Some(plan) = plans.get(&group.seed) {
+            keep_scenario(campaign, plan.clone(), (signature, group), folder, &name)?;
+        }
+    }
+    Ok(())
+}
+
+/// Writes the scenario of a finding, without its reports.
+fn keep_scenario(
+    campaign: &Campaign,
+    mut plan: Plan,
+    (signature, group): (&Signature, &Group),
+    folder: &Path,
+    name: &str,
+) -> anyhow::Result<()> {
+    name_after_profile(&mut plan, &campaign.profile, campaign.strategy, group.seed);
+    let version = campaign.implementation.version();
+    plan.found = Some(Found { version, seed: group.seed, digest: group.digest });
+    let text = scenario_text(&plan, campaign, signature, group, None);
+    write_file(&path(folder, name, "ron"), &text)?;
+
+    // The reports of an earlier hunt would show another run. There may be none.
+    for form in FORMS.into_iter().filter(|form| *form != "ron") {
+        let _ = std::fs::remove_file(path(folder, name, form));
+    }
+    Ok(())
+}
+
+/// The extensions of a finding's files.
+const FORMS: [&str; 4] = ["ron", "txt", "json", run_page::FORM];
+
+fn path(folder: &Path, name: &str, form: &str) -> PathBuf {
+    folder.join(name).with_added_extension(form)
+}
+
+/// The name of each finding's files, in the order of the campaign's groups.
+///
+/// A name that is taken gets a number. Two panic messages may begin alike, and a file of that name may be an
+/// input or have content of another kind. Refusing such a file would lose the finding.
+fn names(campaign: &Campaign, folder: &Path, known: &Files) -> Vec<String> {
+    let is_free =
+        |name: &str| FORMS.iter().all(|form| known.is_free(&path(folder, name, form), Kind::of_form(form)));
+
+    let mut names = Vec::new();
+    for signature in campaign.groups.keys() {
+        let base = base_name(campaign, signature);
+        let mut name = base.clone();
+        let mut number = 1;
+        while names.contains(&name) || !is_free(&name) {
+            number += 1;
+            name = format!("{base}-{number}");
+        }
+        names.push(name);
+    }
+    names
+}
+
+/// The name of a finding's files. It contains the shard, since all shards may share a folder.
+fn base_name(campaign: &Campaign, signature: &Signature) -> String {
+    let shard = if campaign.shard.is_whole() { String::new() } else { format!("-{}", campaign.shard.slug()) };
+    format!("{}-{}{shard}", Group::slug_of(&campaign.profile), Group::slug(signature))
+}
+
+/// Whether a plan gives the smallest run of a group, and fails in the same way.
+fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
+    let report = runner::report(plan);
+    report.digest.value() == group.digest
+        && Failure::of(&report).is_some_and(|failure| failure.signature == signature.in_present_form())
+}
+
+/// Gives a plan the profile that the user has named. A mixture draws it from another one, whose name would
+/// lead to another run with this seed.
+pub(crate) fn name_after_profile(plan: &mut Plan, profile: &str, strategy: Strategy, seed: u64) {
+    let made = if strategy == Strategy::Learning { "Learned" } else { "Drawn" };
+    plan.name = profile.into();
+    plan.about = format!("{made} from the profile {profile} with seed {seed}.");
+}
+
+/// Why the scenario of a finding has another seed than the hunt gave its run; none if both are the same.
+fn note_on_own_seed(plan: &Plan, seed: u64) -> Option<String> {
+    let own = plan.seed;
+    (own != seed)
+        .then(|| format!("It varies an earlier run of the campaign, so its scenario has the seed {own}."))
+}
+
+/// The file of a scenario that was found. With the report of its run, its comment also says what broke.
+fn scenario_text(
+    plan: &Plan,
+    campaign: &Campaign,
+    signature: &Signature,
+    group: &Group,
+    report: Option<&Report>,
+) -> String {
+    let mut lines = vec![plan.description()];
+    lines.extend(note_on_own_seed(plan, group.seed));
+    lines.push(format!("It fails by: {signature}."));
+    for check in report.iter().flat_map(|report| &report.checks) {
+        if let Verdict::Violated(violation) = &check.verdict
+            && check.name == signature.to_string()
+        {
+            lines.push(format!("At {}: {}.", violation.time, violation.message));
+        }
+    }
+    lines.push(format!("found by: {}", campaign.replay(group.seed)));
+    lines.push("To replay it with the digest below, give this file to `squall run`.".into());
+    lines.push(format!("digest: {:032x}", report.map_or(group.digest, |report| report.digest.value())));
+
+    let head: String =
+        lines.iter().flat_map(|text| text.lines()).map(|line| format!("// {line}\n")).collect();
+    sealed(&(head + &scenario::write(plan)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_second_seed_is_explained() {
+        let text = r#"(format: 1, name: "x", seed: 284, duration: "1s", cluster: (voters: 3))"#;
+        let (plan, _) = scenario::read(text).expect("a scenario");
+        assert_eq!(note_on_own_seed(&plan, 284), None);
+        assert!(note_on_own_seed(&plan, 301).is_some_and(|note| note.ends_with("has the seed 284.")));
+    }
+}

@@ -1,0 +1,107 @@
+//! Compares what all clients, and each group of them, got in a row.
+
+use super::difference::{Shift, Terms, has_few_runs};
+use crate::experiment::Samples;
+use crate::fuzz::failure_modes::text::time;
+use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};
+use squall_judges::report::format::percent;
+
+/// The probability that luck makes one figure of one row clearly worse. A table has hundreds of figures, but
+/// few of them vary enough for a material change.
+const ERROR: f64 = 0.000_3;
+
+/// A change deserves more runs if luck would cause it with at most this probability.
+const SUSPICION: f64 = 0.25;
+
+const WHOLE: f64 = 1e9;
+
+impl Terms<'_> {
+    pub(super) fn of_figures(&self, old: &Row, new: &Row) -> Vec<Shift> {
+        let is_measured = !old.measurements.is_empty() && !new.measurements.is_empty();
+
+        // Without measurements, the figures of a run include its cold start if that missed the goal.
+        let has_cold_start =
+            |row: &Row| row.failures.missed.iter().any(|missed| missed.demand.is_of_cold_start());
+        if !is_measured && has_cold_start(old) != has_cold_start(new) {
+            return Vec::new();
+        }
+
+        let [before, after] = [old, new].map(|row| match is_measured {
+            true => row.measurements.clone(),
+            false => released_figures(row, old.impact.is_estimated || new.impact.is_estimated),
+        });
+        let is_fair = is_measured && self.old.has_faults_of(self.new) && self.old.has_load_of(self.new);
+
+        let mut shifts: Vec<(Figure, Shift)> = Vec::new();
+        for after in after.iter().filter(|after| self.can_compare(after.figure, old, new)) {
+            let Some(before) = before.iter().find(|before| before.is_like(after)) else { continue };
+            let Some(shift) = self.of_figure(&before.value, after, [old, new]) else { continue };
+
+            // All clients come first, and a group that fares like them adds nothing.
+            let is_known = shifts.iter().any(|(figure, known)| {
+                *figure == after.figure
+                    && known.is_worse == shift.is_worse
+                    && known.is_clear >= shift.is_clear
+            });
+            if !is_known && (is_fair || shift.is_worse) {
+                shifts.push((after.figure, shift));
+            }
+        }
+        shifts.into_iter().map(|(_, shift)| shift).collect()
+    }
+
+    fn can_compare(&self, figure: Figure, old: &Row, new: &Row) -> bool {
+        let has_equal_lengths = self.old.long_fault_ns == self.new.long_fault_ns;
+        match figure {
+            // An outage that ends only with its fault is as long as that fault was drawn.
+            Figure::Outage => has_equal_lengths || old.impact.course.min(new.impact.course) < Course::Down,
+            Figure::Throughput if !self.old.has_load_of(self.new) => false,
+            // The same failover takes a greater share of a shorter fault.
+            _ => has_equal_lengths || new.is_calm(),
+        }
+    }
+
+    fn of_figure(&self, old: &[u64], new: &Measurement<Vec<u64>>, rows: [&Row; 2]) -> Option<Shift> {
+        let Measurement { figure, clients, value: new } = new;
+        let [before, after] = Samples { old, new }.means()?;
+        let is_rise = after > before;
+        let rising = if is_rise { Samples { old, new } } else { Samples { old: new, new: old } };
+        if !self.is_material(*figure, rising, rows[0].is_calm()) {
+            return None;
+        }
+
+        let whose = clients.as_ref().map_or(String::new(), |clients| format!(" for {clients}"));
+        (rows.into_iter().any(has_few_runs) || rising.rose(SUSPICION)).then(|| Shift {
+            is_worse: is_rise != figure.is_better_when_higher(),
+            is_clear: rising.rose(ERROR),
+            words: words(*figure, before, after) + &whose,
+        })
+    }
+
+    /// Whether a team would act on the difference between the lower and the higher values of a figure.
+    fn is_material(&self, figure: Figure, rising: Samples<'_>, is_calm: bool) -> bool {
+        let [low, high] = [rising.old, rising.new].map(|values| figure.mean(values));
+        let tolerated = self.tolerated * if figure == Figure::Served { WHOLE } else { low };
+        high - low > figure.material_difference(low, is_calm).max(tolerated)
+    }
+}
+
+/// The figures that version 0.1.12 kept of a row, or version 0.1.11 if one side `is_estimated`.
+fn released_figures(row: &Row, is_estimated: bool) -> Vec<Measurement<Vec<u64>>> {
+    let outages = if is_estimated { &row.of_all_clients.outages_ns } else { &row.impact.outages_ns };
+    let figures = [(Figure::Outage, outages), (Figure::Served, &row.impact.served_ppb)];
+    figures.map(|(figure, values)| Measurement { figure, clients: None, value: values.clone() }).into()
+}
+
+fn words(figure: Figure, before: f64, after: f64) -> String {
+    let times = || format!("{} instead of {}", time(after as u64), time(before as u64));
+    match figure {
+        Figure::Outage => format!("mean outage {}", times()),
+        Figure::Served => {
+            format!("{} succeed instead of {}", percent(after / WHOLE), percent(before / WHOLE))
+        }
+        Figure::MeanWait => format!("mean wait {}", times()),
+        Figure::Throughput => format!("throughput {:.1}/s instead of {:.1}/s", after / 1e3, before / 1e3),
+        Figure::CatchUp => format!("members catch up in {}", times()),
+    }
+}

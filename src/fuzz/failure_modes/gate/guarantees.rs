@@ -1,0 +1,46 @@
+//! What a cluster promised before, and no longer does. No figure needs to show that.
+
+use crate::fuzz::failure_modes::Saved;
+use squall_core::plan::{Integrity, Plan};
+use squall_fuzzer::failure_modes::{Course, Row, RowId};
+
+/// Each guarantee that the `new` cluster has lost, as a sentence without its full stop.
+pub(super) fn lost(old: &Saved, new: &Saved) -> Vec<String> {
+    let mut lost = Vec::from_iter(of_reads(old, new));
+    let Some((old, new)) = old.subject.as_ref().zip(new.subject.as_ref()) else { return lost };
+    lost.extend(new.layout.losses_since(&old.layout));
+
+    let [old, new] = [&old.plan, &new.plan];
+    if may_apply_twice(new) && !may_apply_twice(old) {
+        lost.push("A write may now take effect twice: clients retry without `sessions`".into());
+    }
+    match (&old.cluster.integrity, &new.cluster.integrity) {
+        (Integrity::Unchecked, _) | (Integrity::Crc32c, Integrity::Crc32c) => {}
+        (_, Integrity::Unchecked) => lost.push("Nodes now believe corrupted messages".into()),
+        (_, Integrity::Crc32c) => lost.push("Nodes now believe forged messages".into()),
+        _ => {}
+    }
+    lost
+}
+
+/// Leases already allow stale reads under some faults, so each row is compared by itself.
+fn of_reads(old: &Saved, new: &Saved) -> Option<String> {
+    // A cluster that serves nobody has no stale reads either.
+    if old.row(RowId::NoFault).is_some_and(|calm| calm.impact.course >= Course::Down) {
+        return None;
+    }
+
+    let was_current = |row: &&Row| old.row(row.id).is_some_and(|old| old.stale_reads.is_none());
+    let rows = new.rows.iter().filter(|row| !row.is_of_pairs() && old.has_fixed_sizes()).filter(was_current);
+    let reads = rows.filter_map(|row| row.stale_reads.as_ref()).max()?;
+    Some(format!("Reads may now be stale: {}", reads.why))
+}
+
+fn may_apply_twice(plan: &Plan) -> bool {
+    plan.clients.as_ref().is_some_and(|clients| {
+        let mut mixes = plan.extras.groups.iter().filter_map(|group| group.mix).chain([clients.mix]);
+        mixes.any(|mix| mix.put > 0 || mix.cas > 0)
+            && clients.retry_after.is_some_and(|wait| wait < clients.timeout)
+            && clients.sessions.is_none()
+    })
+}

@@ -1,0 +1,107 @@
+//! Repeats the worst run of each row, without and with the plan, and keeps what the page shows of it.
+
+use super::Content;
+use super::sketch::sketches;
+use crate::experiment::Runner;
+use crate::render::html::Service;
+use crate::render::run_page;
+use crate::system::files::was_interrupted;
+use maud::Markup;
+use squall_core::plan::{Expectation, Plan};
+use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_fuzzer::runner::{Progress, Run};
+use squall_judges::report::{ExtendedReport, Judgement, RunVerdict};
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+/// Once the pages of runs have this many bytes together, further rows get none. One has up to about 3 MB.
+const MOST_BYTES: usize = 20_000_000;
+
+/// The default has no runs, for a table whose runs can't be repeated.
+#[derive(Default)]
+pub(crate) struct WorstRuns(pub(super) Vec<WorstRun>);
+
+pub(super) struct WorstRun {
+    pub(super) row: RowId,
+    pub(super) sketches: Markup,
+    pub(super) before: Service,
+    pub(super) after: Option<Service>,
+    pub(super) misses_latency: bool,
+    /// The page to step through it, and the time at which that should open.
+    pub(super) page: Option<String>,
+    pub(super) opens_at_ns: Option<u64>,
+}
+
+impl WorstRuns {
+    /// Makes the runs, as far as the time lasts. `with_pages` records those of weak rows for their pages.
+    pub(crate) fn repeat(content: &Content<'_>, runner: &Runner, with_pages: bool) -> Self {
+        if was_interrupted() {
+            return Self::default();
+        }
+
+        let bytes = AtomicUsize::new(0);
+        let has_room = || bytes.load(Ordering::Relaxed) < MOST_BYTES;
+        let repeat = |index: u64| {
+            let row = &content.rows[index as usize];
+            WorstRun::repeat(content, row, with_pages && row.is_weak() && has_room())
+        };
+
+        let mut runs = Vec::new();
+        let bar = |rows| Progress::of_stage("drawing the page", rows);
+        runner.for_runs_like(&content.subject.plan).each(
+            content.rows.len() as u64,
+            bar,
+            repeat,
+            |_, mut run| {
+                // A thread may have been ahead of the count. Checking again in order keeps the result the
+                // same.
+                run.page = run.page.filter(|_| has_room());
+                bytes.fetch_add(run.page.as_ref().map_or(0, String::len), Ordering::Relaxed);
+                runs.push(run);
+            },
+        );
+        Self(runs)
+    }
+
+    pub(super) fn of_row(&self, row: &Row) -> Option<&WorstRun> {
+        self.0.iter().find(|run| run.row == row.id)
+    }
+}
+
+impl WorstRun {
+    fn repeat(content: &Content<'_>, row: &Row, with_page: bool) -> Self {
+        let subject = content.subject;
+        let about = format!("The worst run with {}.", row.id);
+        let before = Plan { about, ..row.beginning_of_worst_run(subject, subject) };
+        let after = content.planned.map(|(planned, _)| row.beginning_of_worst_run(subject, planned));
+
+        let (report, page) = if with_page {
+            let (report, recorder) = run_page::recorded(&before);
+            let page = run_page::of_run(&before, &report, recorder);
+            (report, Some(page))
+        } else {
+            (report_for_pictures(&before), None)
+        };
+
+        // The page of a run finds a broken rule by itself.
+        let first_fault = report.faults.iter().find_map(|fault| fault.from_ns);
+        let opens_at_ns = first_fault.filter(|_| row.verdict() == RunVerdict::Expectation);
+
+        let mut missed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
+        Self {
+            row: row.id,
+            sketches: sketches(subject, &report),
+            before: Service::of_run(&report),
+            after: after.map(|plan| Service::of_run(&report_for_pictures(&plan))),
+            misses_latency: missed
+                .any(|expected| matches!(expected.expectation, Expectation::Latency { .. })),
+            page,
+            opens_at_ns,
+        }
+    }
+}
+
+/// A report without evidence and lost writes, each of which may cost another run.
+fn report_for_pictures(plan: &Plan) -> ExtendedReport {
+    let run = Run::new(plan).without_digest().judge();
+    ExtendedReport::new(run.bare_report(), plan, &run.judges, None)
+}

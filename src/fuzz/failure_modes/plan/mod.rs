@@ -1,0 +1,365 @@
+//! One set of changes to the user's file for all rows that fail or are degraded.
+//!
+//! It begins with an `undo` of any regression, removes a planted bug, and fixes a weak `layout` by counting
+//! quorums. The `search` then takes one `step` at a time, each with the `choice` of the safest `change` that
+//! helps, and drops the changes that later ones make needless.
+//!
+//! **What is `tested` is the text that the user gets.** Each variant is the user's file with a patch, read
+//! again. The result gets an [`Assessment`] on fresh seeds, the table that `fuzz` would make of it, and the
+//! ruling of the gate.
+
+mod change;
+mod choice;
+mod comments;
+mod layout;
+mod reversals;
+mod runs;
+mod search;
+mod stable_limit;
+mod step;
+mod tested;
+mod text;
+mod undo;
+
+use super::baseline::Compared;
+use super::gate::Effort;
+use super::{Difference, Table};
+use crate::experiment::{Budget, Ruling, Runner};
+use crate::explain::remedy::propose::options_and_timers::missing_features;
+use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
+use change::{Change, candidates};
+use comments::with_current_comments;
+use runs::{Runs, Sample};
+use search::{Draft, is_curable};
+use serde::Serialize;
+use squall_core::plan::Implementation;
+use squall_core::statistics::mean;
+use squall_fuzzer::failure_modes::{Demand, Excuses, Row, RowId, Subject};
+use squall_judges::report::RunVerdict;
+use stable_limit::StableLimit;
+use step::{Aim, Race};
+use tested::Tested;
+
+/// Choosing the changes may take this many events, about a minute of one processor, but always between
+/// these numbers of runs.
+const EVENTS: u64 = 80_000_000;
+const FEWEST_RUNS_OF_SEARCH: u64 = 400;
+const MOST_RUNS_OF_SEARCH: u64 = 12_000;
+
+/// The scenario's own faults are not run if it is this many times as long as a drawn run.
+const LONGEST_OWN_RUN: u64 = 20;
+
+/// What the search for a plan has found.
+#[derive(Default, Serialize)]
+pub(super) struct Planning {
+    pub(super) search: Extent,
+    pub(super) plan: Option<RemedyPlan>,
+    /// A remedy for the remaining rows that needs a feature which the implementation lacks.
+    missing_feature: Option<Assessment>,
+    /// For the cluster with the plan, if there is one.
+    stable_limit: Option<StableLimit>,
+}
+
+/// How far the search went.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Extent {
+    #[default]
+    Skipped,
+    Complete,
+    OutOfRuns,
+    /// An interrupt or the time limit ended it.
+    Stopped,
+}
+
+/// The user's file with all changes.
+#[derive(Serialize)]
+pub(super) struct RemedyPlan {
+    pub(super) assessment: Assessment,
+    /// The hunks of a unified diff.
+    diff: String,
+    pub(super) file: Option<String>,
+    /// Whether it should pass with other seeds too: its failures are gone, and no run came near a limit.
+    passes: bool,
+    /// The verdict of its table; none if that is not complete.
+    pub(super) verdict: Option<RunVerdict>,
+    /// The rows that fail with it, and those that are clearly worse than without it.
+    pub(super) remaining: Vec<RowId>,
+    pub(super) worse: Vec<RowId>,
+    #[serde(rename = "failure_modes")]
+    pub(super) rows: Vec<Row>,
+    /// The same, but with the user's rows where it changes nothing. These have more runs, and so worse ones.
+    #[serde(skip)]
+    best_known_rows: Vec<Row>,
+    #[serde(skip)]
+    pub(super) subject: Subject,
+    #[serde(skip)]
+    difference: Difference,
+    #[serde(skip)]
+    undoes_regressions: bool,
+    /// The rows that failed, and pass with it under the same faults. Empty if its table is not complete.
+    pub(super) cured: Vec<RowId>,
+    lost_guarantees: Vec<String>,
+}
+
+/// The table that a plan is for.
+#[derive(Clone, Copy)]
+pub(super) struct Task<'a> {
+    pub(super) subject: &'a Subject,
+    pub(super) table: &'a Table,
+    pub(super) rows: &'a [Row],
+    pub(super) excuses: &'a Excuses,
+    pub(super) baseline: Option<&'a Compared>,
+    /// The number of fresh seeds that the user has asked for. That also lifts the budget.
+    pub(super) trials: Option<u64>,
+}
+
+impl<'a> Task<'a> {
+    /// Whether any row may gain by a plan.
+    pub(super) fn has_work(self) -> bool {
+        let is_degraded = self.rows.iter().any(|row| self.minds_degraded(row));
+        self.rows.iter().any(|row| is_curable(row, self.subject))
+            || self.fails_with_planted_bug()
+            || !self.rows.is_empty() && !undo::edits_to_undo(self).is_empty()
+            || is_degraded
+                && self.failing().next().is_none()
+                && !candidates(&[], &[], self.subject).is_empty()
+    }
+
+    /// About as many runs with the full load as take the time of its plan: a table, a comparison and a
+    /// search.
+    pub(super) fn usual_runs(self) -> u64 {
+        let search = if self.failing().next().is_some() { FEWEST_RUNS_OF_SEARCH } else { 0 };
+        2 * self.subject.usual_runs() + search
+    }
+
+    pub(super) fn plan(self, runner: &Runner) -> Planning {
+        let runner = runner.searching("searching for a plan");
+        let planning = runner.unless_given_up(|| self.search(&runner));
+        planning.unwrap_or_else(|| Planning { search: Extent::Stopped, ..Planning::default() })
+    }
+
+    fn search(self, runner: &Runner) -> Planning {
+        // A change without an assessment is of no use, so the search leaves time for that.
+        let choosing = runner.within(self.budget()).for_time(runner.time_left().map(|time| time / 2));
+        let runs = Runs::new(self.subject, &choosing);
+        let draft = Draft::search(self, &runs);
+        let is_stopped = choosing.is_stopped();
+
+        let plan = draft.and_then(|draft| self.finish(draft, &runs.with(runner)));
+        let (subject, rows) =
+            plan.as_ref().map_or((self.subject, self.rows), |plan| (&plan.subject, &plan.best_known_rows));
+        let missing_feature = self.missing_feature(subject, rows, &runs.with(runner));
+
+        // A part of a table does not show how bad runs get.
+        let is_whole = match &plan {
+            Some(plan) => plan.verdict.is_some(),
+            None => self.subject.next_orders(self.first_seed(), &self.table.runs).is_empty(),
+        };
+
+        let search = match choosing.budget.left() {
+            _ if is_stopped || runner.is_stopped() => Extent::Stopped,
+            0 => Extent::OutOfRuns,
+            _ => Extent::Complete,
+        };
+
+        // A search that was stopped might still have met the goal.
+        let stable_limit = StableLimit::new(subject, rows).filter(|_| is_whole && search != Extent::Stopped);
+        Planning { search, plan, missing_feature, stable_limit }
+    }
+
+    fn failing(self) -> impl Iterator<Item = &'a Row> {
+        self.rows.iter().filter(|row| row.fails_the_table())
+    }
+
+    /// Whether the plan has to begin by removing a planted bug. Other settings could only hide it.
+    fn fails_with_planted_bug(self) -> bool {
+        self.subject.plan.cluster.raft.bug.is_some() && self.failing().next().is_some()
+    }
+
+    /// Whether a row is degraded, and the user has not put up with that. A baseline does so for all.
+    fn minds_degraded(self, row: &Row) -> bool {
+        row.is_degraded()
+            && !row.only_informs()
+            && self.baseline.is_none()
+            && !self.excuses.accepted.contains(&row.id)
+    }
+
+    fn original(self) -> Tested {
+        Tested { subject: self.subject.clone(), table: self.table.clone() }
+    }
+
+    /// The user's first seed, unless that lies so near the end of all numbers that a default table has no
+    /// room.
+    fn first_seed(self) -> u64 {
+        self.table.runs.first().map_or(0, |(seed, _)| *seed).min(u64::MAX - u64::from(u32::MAX))
+    }
+
+    fn budget(self) -> Budget {
+        let run = self.table.cost() / self.table.total.runs.max(1);
+        if self.trials.is_some() {
+            return Budget::unlimited(run);
+        }
+
+        // Most runs of a search fail, and in a retry storm those cost many times the usual.
+        let failed = self.table.runs.iter().filter(|(_, run)| run.shows_weakness());
+        let failed_run = mean(&Vec::from_iter(failed.map(|(_, run)| run.cost))).unwrap_or(0.0) as u64;
+        let least = run.max(failed_run).saturating_mul(FEWEST_RUNS_OF_SEARCH);
+        Budget::new(EVENTS.min(run.saturating_mul(MOST_RUNS_OF_SEARCH)).max(least), run)
+    }
+
+    /// Assesses a draft and completes its table. `None` unless it proves to help.
+    fn finish(self, draft: Draft, runs: &Runs<'_>) -> Option<RemedyPlan> {
+        let mut remedy = draft.remedy();
+        let has_own_faults_checked = self.check_own_faults(&mut remedy, runs.runner).is_some();
+        let (helped, undoes_regressions) = (self.helped_by(&draft), draft.undoes_regressions());
+        let mut cluster = draft.cluster;
+        let mut assessment = self
+            .assess(&remedy, &runs.sample(self.subject, &helped), &cluster.subject, runs)
+            .filter(|assessment| undoes_regressions || !assessment.harms())?;
+        assessment.not_checked.extend((!has_own_faults_checked).then_some(Check::OwnFaults));
+
+        while cluster.extend(self, runs.runner) == Some(true) {}
+        let checked = cluster.rows_with_cures_checked(self, runs.runner);
+        let is_complete = checked.is_some() && cluster.next_orders(self).is_empty();
+        let rows = checked.unwrap_or_else(|| cluster.rows(self));
+
+        let remaining = Vec::from_iter(rows.iter().filter(|row| row.fails_the_table()).map(|row| row.id));
+        let cured = if is_complete { self.cured_in(&rows) } else { Vec::new() };
+        assessment.meets_goal = assessment.meets_goal.map(|meets| meets && remaining.is_empty());
+
+        let unchanged = cluster.unchanged_rows(self);
+        let of_user =
+            |row: &Row| self.rows.iter().find(|own| own.id == row.id && unchanged.contains(&own.id));
+        let best_known_rows = Vec::from_iter(rows.iter().map(|row| of_user(row).unwrap_or(row).clone()));
+
+        let effort = Effort::Full { unchanged: &unchanged };
+        let difference = cluster.since(&self.original(), effort, self, runs.runner);
+        let is_whole = is_complete && difference.is_complete && self.subject.only.is_empty();
+        assessment.not_checked.extend((!is_whole).then_some(Check::WholeTable));
+
+        // No gain makes up for a safety rule that held before.
+        let mut subject = cluster.subject;
+        let gravest = subject.verdict(&rows, self.excuses);
+        let tolerated = self.subject.verdict(self.rows, self.excuses).max(RunVerdict::Expectation);
+        let fails_less = assessment.passes_more() || !cured.is_empty();
+        let is_net_gain =
+            !difference.regressed || improved_rows(&difference).count() > difference.regressions().count();
+        if gravest.max(difference.verdict()) > tolerated
+            || !(undoes_regressions || fails_less || assessment.helps() && is_net_gain)
+        {
+            return None;
+        }
+
+        // A failure that was too rare to see it go may still be there. And any witness may get ahead.
+        let may_fail_rarely =
+            !assessment.passes_more() || subject.plan.extras.nodes.values().any(|node| node.witness);
+
+        subject.text = with_current_comments(&subject.text, &self.subject.scenario, &subject.scenario);
+        let verdict = is_complete.then_some(gravest);
+        Some(RemedyPlan {
+            diff: text::diff(&self.subject.text, &subject.text),
+            file: None,
+            passes: verdict == Some(RunVerdict::Pass)
+                && assessment.meets_goal == Some(true)
+                && !best_known_rows.iter().any(is_near_limit)
+                && !may_fail_rarely,
+            assessment,
+            verdict,
+            remaining,
+            cured,
+            worse: difference.regressions().filter_map(|change| Some(change.old.as_ref()?.id)).collect(),
+            lost_guarantees: difference.lost_guarantees.clone(),
+            difference,
+            undoes_regressions,
+            rows,
+            best_known_rows,
+            subject,
+        })
+    }
+
+    /// The rows in which a draft should gain; all if it is for the whole cluster, as a guarantee is.
+    fn helped_by(self, draft: &Draft) -> Vec<&'a Row> {
+        let helped =
+            Vec::from_iter(self.rows.iter().filter(|row| row.fails_the_table() || draft.is_for(row.id)));
+        if helped.is_empty() { self.rows.iter().collect() } else { helped }
+    }
+
+    /// The failing rows that pass among these rows of a plan.
+    fn cured_in(self, rows: &[Row]) -> Vec<RowId> {
+        // A run with a fault ends after one good period, which even a cluster that hardly serves may have.
+        let mut missed_anyway = rows.iter().filter(|row| row.is_calm()).flat_map(|row| &row.failures.missed);
+        let serves = missed_anyway.all(|missed| missed.demand != Demand::Recovery);
+
+        let is_cured = |id: &RowId| match rows.iter().find(|row| row.id == *id) {
+            Some(row) => serves && row.verdict() == RunVerdict::Pass,
+            None => id.is_about_layout(),
+        };
+        self.failing().map(|row| row.id).filter(is_cured).collect()
+    }
+
+    /// Takes the gain from a sample. `None` if its runs were stopped.
+    fn assess(
+        self,
+        remedy: &Remedy,
+        sample: &Sample<'_>,
+        variant: &Subject,
+        runs: &Runs<'_>,
+    ) -> Option<Assessment> {
+        let first = self.trials.unwrap_or(sample.size(2 * FRESH_SEEDS));
+        let evidence = Evidence::of_one(Goal::PASS, first.max(step::RUNS_OF_PROOF), first, |numbers| {
+            runs.whole_pairs(sample, variant, numbers)
+        })?;
+
+        let original = &sample.subject.scenario;
+        let mut assessment =
+            Assessor::new(original, Stalls::of(original, None), runs.runner).assess(remedy, Some(&evidence));
+        assessment.not_checked.retain(|check| *check != Check::OtherFaults);
+        Some(assessment)
+    }
+
+    /// Adds to a remedy's cost what the user's file then misses with its own faults. `None` if that is
+    /// unknown.
+    fn check_own_faults(self, remedy: &mut Remedy, runner: &Runner) -> Option<()> {
+        let Subject { scenario, schedule, own_faults, .. } = self.subject;
+        if *own_faults > 0 {
+            let is_affordable =
+                scenario.duration.nanos() / LONGEST_OWN_RUN <= schedule.end_of_sample().nanos();
+            let seeds = is_affordable.then_some(scenario.seed..scenario.seed.wrapping_add(FRESH_SEEDS))?;
+            let runs = runner.runs(scenario, &[scenario, &remedy.measure.plan], seeds)?;
+            remedy.cost = remedy.cost.clone().and_failures_in(&runs[0], &runs[1]);
+        }
+        Some(())
+    }
+
+    /// The feature that the implementation lacks, if Squall's Raft needs it for the same rows.
+    fn missing_feature(self, subject: &Subject, rows: &[Row], runs: &Runs<'_>) -> Option<Assessment> {
+        let (from, features) = missing_features(&subject.scenario);
+        let weak: Vec<&Row> = rows.iter().filter(|row| is_curable(row, subject)).collect();
+        if features.is_empty() || weak.is_empty() {
+            return None;
+        }
+
+        let stand_in = subject.variant(&subject.text, Implementation::Squall)?;
+        let candidates =
+            features.into_iter().filter_map(|remedy| Change::new(&from, remedy).tried_on(&stand_in));
+        let race = Race::new(&Vec::from_iter(candidates), &stand_in, &weak, runs)?;
+        let step = race.finalists.iter().find_map(|finalist| race.proved(finalist, Aim::Goal, runs))?;
+
+        let sample = runs.sample_of_tests(&stand_in, step.tests);
+        let mut assessment =
+            self.assess(&step.candidate.change.remedy, &sample, &step.candidate.subject, runs)?;
+        assessment.not_checked.extend([Check::WholeTable, Check::OwnImplementation]);
+        assessment.helps().then_some(assessment)
+    }
+}
+
+fn improved_rows(difference: &Difference) -> impl Iterator<Item = RowId> {
+    let better = difference.changes.iter().filter(|change| change.ruling == Ruling::Better);
+    better.filter(|change| !change.new.only_informs()).map(|change| change.new.id)
+}
+
+/// Whether a row passes, but may well fail with other seeds.
+fn is_near_limit(row: &Row) -> bool {
+    row.near_limit && !row.is_weak() && !row.only_informs()
+}

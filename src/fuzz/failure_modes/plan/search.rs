@@ -1,0 +1,266 @@
+//! Adds one change after the other, for as long as rows fail or are degraded, and something helps them.
+//!
+//! After each change the table begins again. It grows only until a row fails, so just the last one is whole.
+
+use super::Task;
+use super::change::{Candidate, Change, candidates};
+use super::choice::{Choice, failing_share};
+use super::layout::{Rebuilt, rebuilt};
+use super::reversals::without_planted_bug;
+use super::runs::Runs;
+use super::step::{Step, WORTHWHILE, is_too_rare_to_race};
+use super::tested::Tested;
+use super::undo::{edits_to_undo, undone};
+use crate::experiment::{ERROR, Trial};
+use crate::explain::remedy::propose::measures::Kind;
+use crate::explain::remedy::propose::options_and_timers::single_changes;
+use crate::explain::remedy::{Remedy, Setting};
+use squall_core::plan::Implementation;
+use squall_core::time::Duration;
+use squall_fuzzer::failure_modes::{Demand, Row, RowId, Subject, without_fsync};
+use squall_judges::report::RunVerdict;
+
+const MOST_STEPS: usize = 8;
+
+/// One step looks at this many failing rows, the worst first.
+const ROWS_OF_STEP: usize = 6;
+
+/// A row is a leftover if at most this share of its runs fail, and of the failures that are gone.
+const LEFTOVER: f64 = 0.1;
+
+/// The timers stay within this factor of the user's. Ever shorter ones would meet any goal, in a simulation.
+const REACH_OF_TIMERS: u64 = 5;
+
+/// A change that the goal does not need stays only if it saves clients this share of their loss.
+const TOO_GOOD_TO_DROP: f64 = 0.5;
+
+/// A plan while it is being made.
+pub(super) struct Draft {
+    /// The cluster without its regressions and its planted bug, and with a sound layout.
+    start: Rebuilt,
+    changes: Vec<Proved>,
+    /// The cluster with all changes.
+    pub(super) cluster: Tested,
+}
+
+/// A change, with the tests and the number of runs that have shown its gain for some cluster.
+struct Proved {
+    change: Change,
+    subject: Subject,
+    tests: Vec<u64>,
+    runs: u64,
+}
+
+impl Draft {
+    fn new(task: Task<'_>, runs: &Runs<'_>) -> Self {
+        let mut start = undone(task, runs.runner)
+            .unwrap_or_else(|| Rebuilt { subject: task.subject.clone(), remedies: Vec::new() });
+        if let Some(Candidate { change, subject }) =
+            without_planted_bug(&start.subject).filter(|_| task.fails_with_planted_bug())
+        {
+            start.subject = subject;
+            start.remedies.push(change.remedy);
+        }
+        if let Some(layout) = rebuilt(&start.subject, task.excuses) {
+            start.subject = layout.subject;
+            start.remedies.extend(layout.remedies);
+        }
+
+        let cluster =
+            if start.remedies.is_empty() { task.original() } else { Tested::new(start.subject.clone()) };
+        Self { start, changes: Vec::new(), cluster }
+    }
+
+    /// `None` if no change helps.
+    pub(super) fn search(task: Task<'_>, runs: &Runs<'_>) -> Option<Self> {
+        let mut draft = Self::new(task, runs);
+
+        // The rows for which nothing was found. A failing one gets another try after each step.
+        let (mut hopeless, mut left_degraded) = (Vec::new(), Vec::new());
+        let (mut refused, mut steps) = (Vec::new(), 0);
+        while steps < MOST_STEPS && runs.runner.budget.left() > 0 && !runs.runner.is_stopped() {
+            let rows = draft.cluster.rows(task);
+            let is_open = |row: &&Row| {
+                is_curable(row, &draft.cluster.subject)
+                    && !row.id.is_about_layout()
+                    && !hopeless.contains(&row.id)
+            };
+            let open = Vec::from_iter(rows.iter().filter(is_open));
+            if !draft.is_empty() && draft.cluster.clarify(&open, task, runs.runner) == Some(true) {
+                continue;
+            }
+
+            let (failing, are_leftovers) = most_urgent(open, failures(task.rows) - failures(&rows));
+            let is_too_rare = |row: &&&Row| is_too_rare_to_race(row, &draft.cluster.subject, runs);
+            if are_leftovers && let Some(rare) = failing.iter().find(is_too_rare) {
+                hopeless.push(rare.id);
+                continue;
+            }
+
+            let degraded = Vec::from_iter(
+                rows.iter().filter(|row| task.minds_degraded(row) && !left_degraded.contains(&row.id)),
+            );
+
+            if failing.is_empty() && degraded.is_empty() {
+                if draft.is_empty() || draft.cluster.extend(task, runs.runner) != Some(true) {
+                    break;
+                }
+                continue;
+            }
+
+            let mut candidates = candidates(&failing, &edits_to_undo(task), &draft.cluster.subject);
+            candidates.retain(|candidate| draft.is_consistent_with(candidate));
+            let choice = Choice { task, runs, present: &draft.cluster, are_leftovers, refused: &mut refused };
+            left_degraded.extend(degraded.iter().map(|row| row.id));
+
+            if let Some((step, cluster)) = choice.safest(candidates, &failing, &degraded) {
+                draft.take(step, cluster, runs);
+                steps += 1;
+                hopeless.clear();
+            } else {
+                hopeless.extend(failing.iter().map(|row| row.id));
+            }
+        }
+        (!draft.is_empty()).then_some(draft)
+    }
+
+    /// All changes as one remedy. Timers may have changed twice, so options and timers are named by their
+    /// final values.
+    pub(super) fn remedy(&self) -> Remedy {
+        let changes = self.changes.iter().map(|proved| &proved.change);
+        let others = changes.filter(|change| change.remedy.kind.is_other_setting());
+        let with_others = self.with(others.clone()).unwrap_or_else(|| self.start.subject.clone());
+
+        let planned = &self.cluster.subject.scenario;
+        let of_raft = single_changes(&with_others.scenario, planned);
+        let mut remedies = Vec::from_iter(of_raft.iter().chain(others.map(|change| &change.remedy)));
+        remedies.sort_by_key(|remedy| remedy.precedence());
+        Remedy::of_all(self.start.remedies.iter().chain(remedies), planned.clone())
+    }
+
+    /// Whether any of its changes was made for this row.
+    pub(super) fn is_for(&self, row: RowId) -> bool {
+        let helps =
+            |Proved { subject, tests, .. }: &Proved| tests.iter().any(|test| subject.row_of(*test) == row);
+        self.changes.iter().any(helps) || row.is_about_layout() && !self.start.remedies.is_empty()
+    }
+
+    pub(super) fn undoes_regressions(&self) -> bool {
+        self.start.remedies.iter().any(|remedy| remedy.kind == Kind::Undo)
+    }
+
+    const fn is_empty(&self) -> bool {
+        self.changes.is_empty() && self.start.remedies.is_empty()
+    }
+
+    /// The cluster of the start with only these changes.
+    fn with<'a>(&self, mut changes: impl Iterator<Item = &'a Change>) -> Option<Subject> {
+        changes.try_fold(self.start.subject.clone(), |subject, change| change.applied_to(&subject))
+    }
+
+    /// Whether a candidate keeps the timers within reach, and all other changes as they are.
+    fn is_consistent_with(&self, Candidate { subject, .. }: &Candidate) -> bool {
+        let [old, new] = [&self.start.subject, subject].map(|one| Setting::of(&one.plan));
+        let is_near =
+            |old: Duration, new: Duration| old.max(new).nanos() / REACH_OF_TIMERS <= old.min(new).nanos();
+        let has_new_timers = Setting::of(&self.cluster.subject.plan) != old;
+        let is_kept = |Proved { change, .. }: &Proved| {
+            change.remedy.kind == Kind::Timers
+                || change.applied_to(subject).is_some_and(|again| again.scenario == subject.scenario)
+        };
+
+        let is_second_change = has_new_timers && Setting::of(&self.cluster.subject.plan) != new;
+        (!is_second_change || is_near(old.least, new.least) && is_near(old.heartbeat, new.heartbeat))
+            && self.changes.iter().all(is_kept)
+    }
+
+    /// Adds the change of a step, and drops those that are then needless.
+    fn take(&mut self, Step { candidate, tests, runs: count, .. }: Step, cluster: Tested, runs: &Runs<'_>) {
+        let before = std::mem::replace(&mut self.cluster, cluster).subject;
+
+        let parts = candidate.change.parts();
+        let proved_alone = usize::from(parts.len() == 1);
+        self.changes.extend(parts.into_iter().map(|change| Proved {
+            change,
+            subject: before.clone(),
+            tests: tests.clone(),
+            runs: count,
+        }));
+
+        for index in (0..self.changes.len() - proved_alone).rev() {
+            if self.changes.len() > 1
+                && !self.changes[index].change.is_standard_defence()
+                && let Some(simpler) = self.without_needless(index, runs)
+            {
+                self.changes.remove(index);
+                self.cluster = Tested::new(simpler);
+            }
+        }
+    }
+
+    /// The cluster without one of the changes, if it does as well wherever that change or a later one gained.
+    fn without_needless(&self, index: usize, runs: &Runs<'_>) -> Option<Subject> {
+        let others = self.changes[..index].iter().chain(&self.changes[index + 1..]);
+        let simpler = self.with(others.map(|other| &other.change))?;
+        if simpler.scenario == self.cluster.subject.scenario {
+            return Some(simpler);
+        }
+
+        let mut proofs: Vec<&Proved> = self.changes[index..].iter().collect();
+        proofs.dedup_by_key(|proved| proved.tests.clone());
+        for proved in proofs {
+            let sample = runs.sample_of_tests(&proved.subject, proved.tests.clone());
+            let with = runs.first(proved.runs, &sample, &self.cluster.subject)?;
+            let without = runs.first(proved.runs, &sample, &simpler)?;
+
+            let (is_needed_to_pass, share) = match with.always_pass() {
+                true => (!without.always_pass(), TOO_GOOD_TO_DROP),
+                false => (with.fail_less(&without, ERROR), WORTHWHILE),
+            };
+            let loss = with.change_from(&without, Trial::loss);
+            let is_far_better =
+                loss.fell(0.0, ERROR) && -loss.difference() > without.mean(Trial::loss) * share;
+            if is_needed_to_pass || is_far_better {
+                return None;
+            }
+        }
+        Some(simpler)
+    }
+}
+
+/// The sum of the rows' shares of failing runs.
+fn failures(rows: &[Row]) -> f64 {
+    rows.iter().filter(|row| row.fails_the_table()).map(failing_share).sum()
+}
+
+/// The failing rows for the next step, and whether they are only leftovers. `gone` is how much the plan has
+/// lowered the sum of [`failures`].
+fn most_urgent(mut rows: Vec<&Row>, gone: f64) -> (Vec<&Row>, bool) {
+    let is_leftover = |row: &&Row| {
+        // No looser goal excuses a cluster that does not recover.
+        let misses_only_goal =
+            row.failures.missed.iter().all(|missed| matches!(missed.demand, Demand::Goal(_)));
+        row.verdict() == RunVerdict::Expectation
+            && misses_only_goal
+            && failing_share(row) <= LEFTOVER * gone.min(1.0)
+    };
+
+    let are_leftovers = rows.iter().all(is_leftover);
+    rows.retain(|row| are_leftovers || !is_leftover(row));
+    rows.truncate(ROWS_OF_STEP);
+    (rows, are_leftovers)
+}
+
+/// Whether a row fails, and other settings are the right answer. They would only hide a bug of the software,
+/// and nobody tunes a cluster for its cold start.
+pub(super) fn is_curable(row: &Row, subject: &Subject) -> bool {
+    let cluster = &subject.plan.cluster;
+    let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
+    let is_by_settings = row.verdict() == RunVerdict::Expectation
+        || row.verdict() == RunVerdict::Safety && is_own
+        || subject.missing_defence(row).is_some();
+
+    // A plan edits no faults. The table itself says to turn fsync on.
+    let lacks_fsync = || without_fsync(&row.worst_run(subject, subject)).next().is_some();
+    row.fails_the_table() && is_by_settings && !row.fails_by_cold_start() && !lacks_fsync()
+}

@@ -1,0 +1,119 @@
+//! A variant of the user's cluster, with as much of its table as has been needed.
+
+use super::Task;
+use crate::experiment::{Budget, Runner};
+use crate::fuzz::failure_modes::gate::{Effort, Side};
+use crate::fuzz::failure_modes::{Difference, Gate, Saved, Table};
+use squall_fuzzer::failure_modes::{Order, Row, RowId, Standing, Subject};
+
+/// The table of a costly cluster is left incomplete once it has taken this many events, and twice those of
+/// the user's own.
+const EVENTS_FOR_TABLE: u64 = 80_000_000;
+
+/// A row of the user's table speaks for a variant only if it has this many runs.
+const RUNS_OF_KNOWN_ROW: u64 = 12;
+
+/// This many failures show that a row does not fail by rare bad luck.
+const TELLING_FAILURES: u64 = 3;
+
+/// A cure has to pass this many rounds. A failure in a tenth of all runs escapes them in 1.5 % of the cases.
+const ROUNDS_OF_CURE: u64 = 40;
+
+#[derive(Clone)]
+pub(super) struct Tested {
+    pub(super) subject: Subject,
+    pub(super) table: Table,
+}
+
+impl Tested {
+    pub(super) fn new(subject: Subject) -> Self {
+        Self { subject, table: Table::default() }
+    }
+
+    pub(super) fn rows(&self, task: Task<'_>) -> Vec<Row> {
+        self.subject.rows(&self.table.runs, task.excuses)
+    }
+
+    /// What its default table needs next, from the user's first seed on.
+    pub(super) fn next_orders(&self, task: Task<'_>) -> Vec<Order> {
+        let unchanged = self.unchanged_rows(task);
+        let mut orders = self.subject.next_orders(task.first_seed(), &self.table.runs);
+        orders.retain(|order| !unchanged.contains(&self.subject.row_of(order.seed)));
+        orders
+    }
+
+    /// Makes those runs. Returns whether there were any; `None` if they were stopped, or have cost too much.
+    pub(super) fn extend(&mut self, task: Task<'_>, runner: &Runner) -> Option<bool> {
+        self.run(&self.next_orders(task), task, runner)
+    }
+
+    /// The same for only these failing rows, as long as it is unclear whether any fails often.
+    pub(super) fn clarify(&mut self, rows: &[&Row], task: Task<'_>, runner: &Runner) -> Option<bool> {
+        let is_clear = rows.iter().any(|row| row.failed >= TELLING_FAILURES);
+        let mut orders = self.next_orders(task);
+        orders.retain(|order| !is_clear && rows.iter().any(|row| row.id == self.subject.row_of(order.seed)));
+        self.run(&orders, task, runner)
+    }
+
+    fn run(&mut self, orders: &[Order], task: Task<'_>, runner: &Runner) -> Option<bool> {
+        if task.trials.is_none()
+            && self.table.cost() > EVENTS_FOR_TABLE.max(task.table.cost().saturating_mul(2))
+        {
+            return None;
+        }
+
+        self.table.run(&self.subject, orders, &runner.within(Budget::unlimited(1)))?;
+        Some(!orders.is_empty())
+    }
+
+    /// The rows that passed in the user's table, and whose first runs have taken the same course as there.
+    pub(super) fn unchanged_rows(&self, task: Task<'_>) -> Vec<RowId> {
+        let is_unchanged = |row: &&Row| {
+            let mut own = self.table.runs.iter().filter(|(_, run)| run.row == row.id).peekable();
+            let is_known =
+                row.standing == Standing::Passes && row.runs >= RUNS_OF_KNOWN_ROW && !row.is_of_pairs();
+            is_known
+                && own.peek().is_some()
+                && own.all(|(seed, run)| task.table.full_run(*seed).is_some_and(|before| before.is_like(run)))
+        };
+        task.rows.iter().filter(is_unchanged).map(|row| row.id).collect()
+    }
+
+    /// Its rows, after each that seems cured has met the user's load, faults and goal, which may be harder
+    /// than its own.
+    pub(super) fn rows_with_cures_checked(&self, task: Task<'_>, runner: &Runner) -> Option<Vec<Row>> {
+        let rows = self.rows(task);
+        let seems_cured = |row: &&Row| !row.is_weak() && task.failing().any(|before| before.id == row.id);
+        let cured = Vec::from_iter(rows.iter().filter(seems_cured).map(|row| row.id));
+
+        let mut checked = Self { subject: self.subject.with_faults_covering(task.subject), ..self.clone() };
+        checked.subject.schedule = task.subject.schedule_for_variant(self.subject.schedule);
+        let has_same_faults = checked.subject.runs_like(&self.subject);
+        checked.table.runs.retain(|(_, run)| !cured.contains(&run.row) || has_same_faults && !run.is_thin);
+
+        let seeds = (task.first_seed()..).take((ROUNDS_OF_CURE * self.subject.seeds_per_round()) as usize);
+        let lacking = seeds.filter(|seed| {
+            cured.contains(&self.subject.row_of(*seed)) && checked.table.full_run(*seed).is_none()
+        });
+        checked.table.run(&checked.subject, &Vec::from_iter(lacking.map(Order::full)), runner)?;
+        checked.table.follow_up(&checked.subject, runner);
+        Some(checked.rows(task))
+    }
+
+    /// What the gate says of it, with an `old` cluster as the baseline.
+    pub(super) fn since(
+        &self,
+        old: &Self,
+        effort: Effort<'_>,
+        task: Task<'_>,
+        runner: &Runner,
+    ) -> Difference {
+        let [before, after] = [old, self].map(|one| Saved::new(&one.subject, &one.rows(task)));
+        let gate = Gate { tolerated: 0.0, accepted: &[], runner: &runner.within(Budget::unlimited(1)) };
+        gate.compare_with(
+            effort,
+            Side { table: &before, runs: &old.table.runs },
+            Side { table: &after, runs: &self.table.runs },
+        )
+    }
+}

@@ -1,0 +1,226 @@
+//! The part of a table's JSON by which it is compared with another.
+
+use super::baseline::file;
+use crate::system::files::kinds::BASELINE_MARK;
+use serde::{Deserialize, Serialize};
+use squall_core::plan::Implementation;
+use squall_core::time::Duration;
+use squall_fuzzer::failure_modes::{Demand, Row, RowId, Subject};
+use squall_judges::report::PATIENCE;
+use squall_language::{adapters, scenario};
+
+/// No table has more runs in a row. A greater number would overflow the sums of a comparison.
+const LARGEST_ROW: u64 = u32::MAX as u64;
+
+/// A table that `fuzz` wrote, or would write.
+#[derive(Clone, Deserialize)]
+pub(crate) struct Saved {
+    #[serde(default)]
+    pub(crate) scenario: String,
+    #[serde(default)]
+    pub(super) implementation: String,
+    pub(crate) incomplete: Option<String>,
+    pub(super) goal: Vec<String>,
+    pub(super) long_fault_ns: u64,
+    /// None in tables of version 0.1.11.
+    pub(super) origin: Option<Origin>,
+    /// Empty in a baseline whose cluster can run again.
+    #[serde(rename = "failure_modes")]
+    pub(super) rows: Vec<Row>,
+    /// Its cluster, if this version can read the scenario.
+    #[serde(skip)]
+    pub(super) subject: Option<Subject>,
+}
+
+/// All that it takes to make further runs for a table, and to know what its figures mean.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Origin {
+    pub(super) version: String,
+    /// The text of the scenario.
+    pub(super) text: String,
+    pub(super) has_clients: bool,
+    pub(super) deadline_ns: Option<u64>,
+    pub(super) recover_within_ns: Option<u64>,
+}
+
+impl Origin {
+    pub(super) fn new(subject: &Subject) -> Self {
+        Self {
+            version: subject.plan.cluster.implementation.version(),
+            text: subject.text.clone(),
+            has_clients: subject.plan.clients.is_some(),
+            deadline_ns: subject.plan.extras.deadline.map(Duration::nanos),
+            recover_within_ns: subject.recover_within.map(Duration::nanos),
+        }
+    }
+}
+
+impl Saved {
+    pub(super) fn new(subject: &Subject, rows: &[Row]) -> Self {
+        Self {
+            scenario: subject.plan.name.clone(),
+            implementation: subject.plan.cluster.implementation.name().into(),
+            incomplete: None,
+            goal: subject.goal.kept.clone(),
+            long_fault_ns: subject.schedule.long().nanos(),
+            origin: Some(Origin::new(subject)),
+            rows: rows.to_vec(),
+            subject: Some(subject.clone()),
+        }
+    }
+
+    /// Reads a table or a baseline; `Ok(None)` if the text is anything else.
+    pub(crate) fn parse(text: &str) -> Result<Option<Self>, String> {
+        if !text.contains(r#""failure_modes""#) && !text.contains(BASELINE_MARK) {
+            return Ok(None);
+        }
+        if let Some(index) = text.lines().position(|line| line.starts_with("<<<<<<<")) {
+            return Err(format!("line {} has a merge conflict\nhelp: resolve it", index + 1));
+        }
+
+        #[derive(Deserialize)]
+        struct Head {
+            failure_modes: Option<serde::de::IgnoredAny>,
+            generator: Option<String>,
+        }
+        let damaged = |why: String| format!("this table is damaged: {why}\nhelp: repeat `squall fuzz`");
+        let mut table: Self = match serde_json::from_str(text).map_err(|error| damaged(error.to_string()))? {
+            Head { generator: Some(generator), .. } if generator == BASELINE_MARK => {
+                file::read(text).map_err(damaged)?
+            }
+            Head { failure_modes: Some(_), .. } => {
+                serde_json::from_str(text).map_err(|error| damaged(error.to_string()))?
+            }
+            _ => return Ok(None),
+        };
+
+        table.subject = table.read_subject();
+        if table.rows.is_empty() && table.repeatable().is_none() {
+            return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
+        }
+        let failed =
+            |row: &Row| row.failures.missed.iter().map(|missed| missed.runs).fold(row.failed, u64::max);
+        match table.rows.iter().find(|row| !(failed(row).max(1)..=LARGEST_ROW).contains(&row.runs)) {
+            Some(row) => Err(damaged(format!("{} fails {} of {} runs", row.id, failed(row), row.runs))),
+            None => Ok(Some(table)),
+        }
+    }
+
+    /// A file starts no software of the user's, so Squall's Raft stands in to read the settings for that.
+    fn read_subject(&self) -> Option<Subject> {
+        let origin = self.origin.as_ref()?;
+        let (plan, _) =
+            scenario::read_for(&origin.text, Some(self.built_in().unwrap_or(Implementation::Squall))).ok()?;
+        Some(Subject::new(&plan, &origin.text, origin.recover_within_ns.map(Duration::from_nanos)))
+    }
+
+    fn built_in(&self) -> Option<Implementation> {
+        Implementation::ALL
+            .into_iter()
+            .find(|one| one.name() == self.implementation && adapters::missing(*one).is_none())
+    }
+
+    /// Its cluster, if that can run again. The user's own software may have changed, whatever its version
+    /// says.
+    pub(super) fn repeatable(&self) -> Option<&Subject> {
+        self.subject.as_ref().filter(|_| self.built_in().is_some())
+    }
+
+    /// Each setting and each expectation in which it differs from an `old` table.
+    pub(super) fn changes_since(&self, old: &Self) -> Vec<String> {
+        let mut changes = match (&old.subject, &self.subject) {
+            (Some(old), Some(new)) => scenario::changes_of_text(&old.text, &new.text),
+            _ => Vec::new(),
+        };
+        if !self.has_goal_of(old) {
+            changes.push(format!("expect: [{}] (was [{}])", self.goal.join(", "), old.goal.join(", ")));
+        }
+        changes
+    }
+
+    /// Whether it is about the scenario and the implementation of a subject.
+    pub(crate) fn is_for(&self, subject: &Subject) -> bool {
+        self.scenario == subject.plan.name
+            && self.implementation == subject.plan.cluster.implementation.name()
+    }
+
+    /// Why the figures of another table mean something else; none if they can be compared.
+    pub(crate) fn mismatch(&self, other: &Self) -> Option<&'static str> {
+        let (own, other) = self.origin.as_ref().zip(other.origin.as_ref())?;
+        if own.has_clients != other.has_clients {
+            return Some("only one of the two scenarios has clients");
+        }
+        let deadline = |origin: &Origin| origin.deadline_ns.unwrap_or(PATIENCE.nanos());
+        (deadline(own) != deadline(other))
+            .then_some("the clients of the two scenarios differ in their `deadline`")
+    }
+
+    /// Whether another table expects the same, in any order.
+    pub(super) fn has_goal_of(&self, other: &Self) -> bool {
+        self.goal.iter().all(|one| other.goal.contains(one))
+            && other.goal.iter().all(|one| self.goal.contains(one))
+    }
+
+    /// Whether its runs also had to meet a demand of the `other` table.
+    pub(super) fn demands(&self, demand: &Demand, other: &Self) -> bool {
+        match demand {
+            Demand::Goal(text) | Demand::ColdStart(text) => self.goal.contains(text),
+            Demand::Unnamed | Demand::UnnamedColdStart => self.has_goal_of(other),
+            Demand::Quorum | Demand::Recovery | Demand::CatchUp => true,
+        }
+    }
+
+    /// Whether the runs of another table had to meet shares in the same way. Version 0.1.12 asked less.
+    pub(super) fn judges_shares_like(&self, other: &Self) -> bool {
+        // A comparison that is stopped early may leave a table without any run that has a fault.
+        let lacks_faults = |table: &Self| table.rows.iter().all(|row| row.id == RowId::NoFault);
+        let has_periods = |table: &Self| {
+            table.has_fixed_sizes() && table.subject.as_ref().is_some_and(Subject::has_share_periods)
+        };
+        lacks_faults(self) || lacks_faults(other) || has_periods(self) == has_periods(other)
+    }
+
+    /// Whether another table has the same faults, as far as both tell.
+    pub(super) fn has_faults_of(&self, other: &Self) -> bool {
+        self.long_fault_ns == other.long_fault_ns
+            && self.subjects_with(other).is_none_or(|[own, other]| own.schedule == other.schedule)
+    }
+
+    /// Whether the clients of another table offer the same load, as far as both tell.
+    pub(super) fn has_load_of(&self, other: &Self) -> bool {
+        let load = |subject: &Subject| {
+            let groups = Vec::from_iter(subject.plan.extras.groups.iter().map(|group| group.count));
+            subject.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
+        };
+        self.subjects_with(other).is_none_or(|[own, other]| load(own) == load(other))
+    }
+
+    fn subjects_with<'a>(&'a self, other: &'a Self) -> Option<[&'a Subject; 2]> {
+        Some([self.subject.as_ref()?, other.subject.as_ref()?])
+    }
+
+    /// Whether each mode that its cluster allows has runs.
+    pub(super) fn has_all_rows(&self) -> bool {
+        let mut lacking = RowId::all().filter(|row| *row != RowId::TwoFaults && self.row(*row).is_none());
+        self.subject.as_ref().is_some_and(|subject| lacking.all(|row| subject.tests_of(row).is_empty()))
+    }
+
+    pub(super) fn has_measurements(&self) -> bool {
+        self.rows.iter().any(|row| !row.measurements.is_empty())
+    }
+
+    /// Whether version 0.1.11 made its runs.
+    pub(super) fn is_older(&self) -> bool {
+        !self.rows.is_empty() && self.rows.iter().all(|row| row.impact.is_estimated)
+    }
+
+    /// Whether a version after 0.1.12 made its runs.
+    pub(super) fn has_fixed_sizes(&self) -> bool {
+        // `no-fault` has no size, and may be the only row. Measurements came with the same version.
+        self.rows.iter().any(|row| row.size.is_some()) || self.has_measurements()
+    }
+
+    pub(super) fn row(&self, id: RowId) -> Option<&Row> {
+        self.rows.iter().find(|row| row.id == id)
+    }
+}

@@ -1,0 +1,101 @@
+//! Writes the reports of scenarios into a folder, each in all its forms.
+
+use super::batch::{Batch, NotRun, SideBySide, not_run};
+use super::links::{Links, sibling};
+use super::page::Block;
+use super::page::{FILED, kind_name};
+use super::{html, json, markdown, run_page, text};
+use crate::system::files::kinds::Kind;
+use crate::system::files::together;
+use crate::system::files::uses::Files;
+use anyhow::Context;
+use squall_core::plan::Implementation;
+use squall_judges::report::{ExtendedReport, Host};
+use std::path::{Path, PathBuf};
+
+/// The forms of a report in a folder.
+pub(crate) const FORMS: [&str; 5] = ["txt", "json", "md", "html", "svg"];
+
+/// Writes the report of a run, and the page to move through it. They do not depend on the machine.
+pub(crate) fn write_run_report(
+    folder: &Path,
+    name: &Path,
+    report: &ExtendedReport,
+    page: String,
+) -> anyhow::Result<()> {
+    let document = json::document_of_run(report, &Host::default()) + "\n";
+    let picture = html::picture(report).map(|picture| ("svg", picture));
+    let links = Links {
+        page: Some(sibling(name, run_page::FORM)),
+        picture: picture.as_ref().map(|_| sibling(name, "svg")),
+    };
+    let mut forms = vec![
+        ("txt", text::full(report, None, &FILED)),
+        ("json", document),
+        ("md", markdown::render_linked(report, &kind_name, &links, None)),
+        ("html", html::render_linked(report, &kind_name, &links, None)),
+        (run_page::FORM, page),
+    ];
+    forms.extend(picture);
+    Ok(together::write_together(folder, name, &together::marked(forms))?)
+}
+
+/// Writes why a scenario was not run, in place of its report.
+pub(crate) fn write_not_run(
+    folder: &Path,
+    skipped: &NotRun,
+    implementation: Implementation,
+) -> anyhow::Result<()> {
+    let all = std::slice::from_ref(skipped);
+    let forms = [
+        ("txt", not_run(all, implementation, &FILED)),
+        ("json", json::opening() + &json::closing(all, None, &Host::default()) + "\n"),
+        ("md", markdown::render_not_run(skipped, implementation)),
+        ("html", html::render_not_run(skipped, implementation)),
+    ];
+    Ok(together::write_together(folder, &name_of_not_run(skipped), &together::marked(forms))?)
+}
+
+/// Writes the summary of a scenario's runs with many seeds.
+pub(crate) fn write_batch(folder: &Path, name: &Path, batch: &Batch) -> anyhow::Result<()> {
+    let picture = html::picture_batch(batch);
+    let url = picture.as_ref().map(|_| sibling(name, "svg"));
+    let mut forms = vec![
+        ("txt", batch.render(&FILED, false)),
+        ("json", batch.document() + "\n"),
+        ("md", markdown::render_batch_linked(batch, &kind_name, url.as_deref())),
+        ("html", html::render_batch(batch, &kind_name)),
+    ];
+    forms.extend(picture.map(|picture| ("svg", picture)));
+    Ok(together::write_together(folder, name, &together::marked(forms))?)
+}
+
+/// Writes a comparison. If a scenario or another file has its name, it gets a number.
+pub(crate) fn write_comparison(
+    folder: &Path,
+    (title, blocks): &(String, Vec<Block>),
+    sides: &SideBySide,
+    files: &Files,
+) -> anyhow::Result<()> {
+    let mut forms = vec![("md", markdown::page_of(title, blocks)), ("html", html::page_of(title, blocks))];
+    if let Some(answer) = sides.answer() {
+        forms.push(("json", json::versioned(&answer) + "\n"));
+        forms.extend(answer.picture().map(|picture| ("svg", picture)));
+    } else if let Some(sweep) = &sides.sweep {
+        forms.push(("json", json::versioned(sweep) + "\n"));
+        forms.extend(sweep.picture().map(|picture| ("svg", picture)));
+    }
+
+    let is_free = |name: &String| {
+        FORMS.iter().all(|form| files.is_free(&folder.join(name).with_extension(form), Kind::of_form(form)))
+    };
+    let numbered = (2..100).map(|number| format!("comparison-{number}"));
+    let name = ["comparison".to_owned()].into_iter().chain(numbered).find(is_free);
+    let name = name.with_context(|| format!("the comparison can't be written to {}", folder.display()))?;
+    Ok(together::write_together(folder, Path::new(&name), &together::marked(forms))?)
+}
+
+/// The name of the report on a scenario that was not run.
+pub(crate) fn name_of_not_run(skipped: &NotRun) -> PathBuf {
+    Path::new(&skipped.file).file_stem().unwrap_or_default().into()
+}

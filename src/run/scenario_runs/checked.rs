@@ -1,0 +1,75 @@
+//! One run of a scenario file, with the check that it is deterministic.
+
+use crate::system::second_process::Again;
+use squall_fuzzer::runner::{self, Checkpoints, JudgedRun, Run};
+use squall_judges::report::{Coverage, ExtendedReport, Judges, Reached, Timeline};
+
+/// A run with the observers whose results go into its report.
+///
+/// It takes two steps. [`Self::judge`] makes the run once, and [`Self::report`] may repeat it. In between,
+/// the caller can take what a repetition would spoil, such as the real time and the output of a module.
+pub(crate) struct CheckedRun<'plan> {
+    again: Again<'plan>,
+    /// What a second process is compared with; none if the run is repeated in this process.
+    checkpoints: Option<Checkpoints>,
+    /// Set this for a report with coverage.
+    pub(crate) coverage: Option<Coverage>,
+    /// Set this for a report with pictures.
+    pub(crate) timeline: Option<Timeline>,
+}
+
+/// The result of a [`CheckedRun`].
+pub(crate) struct Reported {
+    pub(crate) report: ExtendedReport,
+    pub(crate) judges: Judges,
+    /// Why the run could not be compared with a second process.
+    pub(crate) trouble: Option<anyhow::Error>,
+}
+
+impl<'plan> CheckedRun<'plan> {
+    pub(crate) fn new(again: Again<'plan>, uses_second_process: bool) -> Self {
+        Self {
+            again,
+            checkpoints: uses_second_process.then(Checkpoints::default),
+            coverage: None,
+            timeline: None,
+        }
+    }
+
+    /// Makes the run. `run` has the same plan and options as its repetitions, and the caller's own observers.
+    pub(crate) fn judge<'run>(&'run mut self, run: Run<'plan, 'run>) -> JudgedRun<'plan> {
+        run.maybe_observed_by(self.coverage.as_mut())
+            .maybe_observed_by(self.timeline.as_mut())
+            .maybe_observed_by(self.checkpoints.as_mut())
+            .judge_with(Judges::new(self.again.plan).stopping_at_violation(self.again.fail_fast))
+    }
+
+    /// Checks that the run is deterministic, and reports it. `number` is its place among a command's runs.
+    pub(crate) fn report(self, run: JudgedRun<'plan>, file: String, number: u64) -> Reported {
+        let Self { again, checkpoints, coverage, timeline } = self;
+        let plan = again.plan;
+        let mut run = run.with_evidence();
+        run.outcome.file = Some(file);
+
+        let uses_second_process = checkpoints.is_some();
+        let mut trouble = None;
+        if let Some(checkpoints) = checkpoints {
+            match again.compare(&checkpoints.finish()) {
+                Ok(difference) => run.outcome.nondeterminism = difference,
+                Err(error) => trouble = Some(error),
+            }
+        }
+
+        let mut report = run.bare_report();
+        report.coverage = coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan)));
+        report.timeline = timeline.map(|timeline| timeline.all(run.outcome.end));
+
+        // The check in this process needs the verdict: it repeats all runs that fail, but few that pass.
+        if !uses_second_process {
+            let is_chosen = runner::is_repeated(number, plan.seed);
+            report = runner::repeat(report, plan, (is_chosen, again.fail_fast), &|| again.options());
+        }
+
+        Reported { report: run.extend(report), judges: run.judges, trouble }
+    }
+}
