@@ -160,7 +160,7 @@ pub struct Against {
     pub pairs: u64,
     /// The mean of the paired differences.
     pub difference: f64,
-    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](crate::compare::diff::FEWEST)
+    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](crate::diff::FEWEST)
     /// pairs, or if all differ by the same.
     pub interval: Option<Interval>,
     /// The conclusion.
