@@ -4,10 +4,10 @@
 //! go on to their end. Pairs of faults are left out, as they are never thinned.
 
 use crate::scenarios::draw_with_load;
-use crate::{FURTHER_ROUND, fuzz, row, subject};
+use crate::{FURTHER_ROUND, fuzz, row, testbed};
 use squall::Run;
 use squall::report::RunVerdict;
-use squall_fuzzer::failure_modes::{RowId, Subject};
+use squall_fuzzer::failure_modes::{RowId, Testbed};
 
 const RATES: [u64; 3] = [300, 500, 1_000];
 
@@ -29,7 +29,7 @@ pub(crate) fn measure(first: u64, count: u64) {
     let mut totals = Totals::default();
     let drawn = (first..).map(|number| draw_with_load(number, &RATES));
     for one in
-        drawn.filter(|one| one.is_sound && subject(&one.text).thinning().is_some()).take(count as usize)
+        drawn.filter(|one| one.is_sound && testbed(&one.text).thinning().is_some()).take(count as usize)
     {
         check(&one.text, &mut totals);
         println!("{}\n{totals:?}", one.text);
@@ -47,16 +47,16 @@ fn check(text: &str, totals: &mut Totals) {
         } else if result["assumed"] == false && id != RowId::TwoFaults {
             totals.passing_rows += 1;
             totals.thinned_rows += u64::from(result["thin_runs"] != 0);
-            totals.lost_weaknesses += u64::from(fails_often(id, &subject(text)));
+            totals.lost_weaknesses += u64::from(fails_often(id, &testbed(text)));
         }
     }
 }
 
-fn fails_often(row: RowId, subject: &Subject) -> bool {
-    let mut seeds = (FURTHER_ROUND * subject.seeds_per_round()..).filter(|seed| subject.row_of(*seed) == row);
+fn fails_often(row: RowId, testbed: &Testbed) -> bool {
+    let mut seeds = (FURTHER_ROUND * testbed.seeds_per_round()..).filter(|seed| testbed.row_of(*seed) == row);
     let fails = |seed: &u64| {
-        let mut plan = subject.draw(*seed).plan;
-        plan.extras.clients_start = subject.plan.extras.clients_start;
+        let mut plan = testbed.draw(*seed).plan;
+        plan.extras.clients_start = testbed.plan.extras.clients_start;
         Run::new(&plan).judge().bare_report().verdict >= RunVerdict::Expectation
     };
 

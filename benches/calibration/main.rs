@@ -15,7 +15,7 @@ mod table;
 
 use serde_json::Value;
 use squall::scenario;
-use squall_fuzzer::failure_modes::{RowId, Subject};
+use squall_fuzzer::failure_modes::{RowId, Testbed};
 use std::process::Command;
 
 /// No table and no search has the seeds of this round, or of the next ones.
@@ -43,8 +43,8 @@ fn row(name: &str) -> RowId {
     RowId::named(name).expect("a row")
 }
 
-fn subject(text: &str) -> Subject {
-    Subject::new(&scenario::read(text).expect("a valid scenario").0, text, None)
+fn testbed(text: &str) -> Testbed {
+    Testbed::new(&scenario::read(text).expect("a valid scenario").0, text, None)
 }
 
 /// The answer of `squall fuzz` for a scenario, and the text of that scenario with its plan.

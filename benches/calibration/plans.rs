@@ -4,12 +4,12 @@
 //! cure is false if its row fails over a tenth of 60 further, whole runs with the faults that it failed by.
 
 use crate::mutations::{MUTATIONS, Mutation};
-use crate::{FURTHER_ROUND, fuzz, row, subject};
+use crate::{FURTHER_ROUND, fuzz, row, testbed};
 use serde_json::Value;
 use squall::report::RunVerdict;
 use squall::rng::{Stream, below};
 use squall::{Run, scenario};
-use squall_fuzzer::failure_modes::{RowId, Subject};
+use squall_fuzzer::failure_modes::{RowId, Testbed};
 
 const FURTHER_RUNS: usize = 60;
 
@@ -75,7 +75,7 @@ fn check(harmed: &str, rows_of_sound: usize, totals: &mut Totals) {
     let has_weak_mode = rows(&plan["remaining"]).next().is_some();
     for cured in rows(&plan["cured"]).filter(|row| *row != RowId::TwoFaults || !has_weak_mode) {
         totals.cured_rows += 1;
-        let failed = failed_runs(cured, &subject(harmed), &subject(planned));
+        let failed = failed_runs(cured, &testbed(harmed), &testbed(planned));
         if failed * 10 > FURTHER_RUNS {
             totals.false_cures += 1;
             println!("  {cured} fails {failed} runs");
@@ -84,7 +84,7 @@ fn check(harmed: &str, rows_of_sound: usize, totals: &mut Totals) {
 }
 
 /// How many further runs of a row fail for a variant, with the faults of the original.
-fn failed_runs(row: RowId, original: &Subject, variant: &Subject) -> usize {
+fn failed_runs(row: RowId, original: &Testbed, variant: &Testbed) -> usize {
     let seeds = (FURTHER_ROUND * original.seeds_per_round()..).filter(|seed| original.row_of(*seed) == row);
     let fails = |seed: &u64| {
         let plan = original.draw_for(variant, *seed, original.schedule).plan;

@@ -6,7 +6,7 @@
 use crate::scenarios::{Drawn, draw};
 use squall::report::RunVerdict;
 use squall::{Fuzzer, Run, scenario};
-use squall_fuzzer::failure_modes::{Excuses, Observation, Row, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Observation, Row, Testbed};
 
 const REFERENCE_RUNS: usize = 200;
 
@@ -47,18 +47,18 @@ fn calibrate(Drawn { text, is_critical, .. }: &Drawn, totals: &mut Totals) {
     }
 
     let (plan, _) = scenario::read(text).expect("it was read before");
-    let subject = Subject::new(&plan, text, None);
+    let testbed = Testbed::new(&plan, text, None);
     let counts = |test: &u64| {
-        !subject
-            .rows(&[(*test, subject.run(*test).observation)], &Excuses::default())
+        !testbed
+            .rows(&[(*test, testbed.run(*test).observation)], &Excuses::default())
             .iter()
             .any(Row::only_informs)
     };
-    let runs: Vec<_> = (0..subject.seeds_per_round())
+    let runs: Vec<_> = (0..testbed.seeds_per_round())
         .filter(counts)
-        .flat_map(|test| reference_runs(&subject, test, totals))
+        .flat_map(|test| reference_runs(&testbed, test, totals))
         .collect();
-    for row in subject.rows(&runs, &Excuses::default()).iter().filter(|row| row.failed * 10 >= row.runs) {
+    for row in testbed.rows(&runs, &Excuses::default()).iter().filter(|row| row.failed * 10 >= row.runs) {
         totals.weak_rows += 1;
         if fails(row.id.name()) {
             totals.weak_rows_found += 1;
@@ -69,12 +69,12 @@ fn calibrate(Drawn { text, is_critical, .. }: &Drawn, totals: &mut Totals) {
 }
 
 /// The runs with the test of a seed, until it is clear whether a tenth of them fail.
-fn reference_runs(subject: &Subject, test: u64, totals: &mut Totals) -> Vec<(u64, Observation)> {
+fn reference_runs(testbed: &Testbed, test: u64, totals: &mut Totals) -> Vec<(u64, Observation)> {
     let (mut runs, mut failed) = (Vec::new(), 0);
     for seed in
-        (FIRST_REFERENCE_ROUND..).map(|round| round * subject.seeds_per_round() + test).take(REFERENCE_RUNS)
+        (FIRST_REFERENCE_ROUND..).map(|round| round * testbed.seeds_per_round() + test).take(REFERENCE_RUNS)
     {
-        let run = subject.run(seed);
+        let run = testbed.run(seed);
         if run.report.cut && runs.len() % REPEATED_EVERY == 0 {
             totals.early_ends_repeated += 1;
             let whole = Run::new(&run.plan).judge().bare_report();

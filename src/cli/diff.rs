@@ -5,7 +5,7 @@ use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status, answer};
 use crate::compare::diff::{Difference, Document, Metrics};
 use crate::experiment::{Runner, Yardstick};
-use crate::fuzz::failure_modes::{Gate, Saved};
+use crate::fuzz::failure_modes::{Gate, SavedTable};
 use crate::render::json::versioned;
 use crate::render::page::{NO_KINDS, Page, blocks};
 use crate::render::{html, markdown};
@@ -86,7 +86,7 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 }
 
 /// Compares two results of `squall fuzz SCENARIO`.
-fn diff_tables(old: &Saved, new: &Saved, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+fn diff_tables(old: &SavedTable, new: &SavedTable, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     if let Some(why) = old.mismatch(new) {
         return Err(Failure::bad_input(format!(
             "the tables can't be compared: {why}\nhelp: make both with the same clients"
@@ -135,13 +135,13 @@ const fn status(regressed: bool, lacks: bool) -> Status {
 
 enum Report {
     OfRuns(Box<Document>),
-    Table(Box<Saved>),
+    Table(Box<SavedTable>),
 }
 
 fn read(path: &Path, output: &Output) -> Result<Report, Failure> {
     let text = output.files.text(path, files::LONGEST_REPORT, "report");
     let text = text.map_err(Failure::bad_input)?;
-    let report = Saved::parse(&text).and_then(|table| match table {
+    let report = SavedTable::parse(&text).and_then(|table| match table {
         Some(table) => Ok(Report::Table(Box::new(table))),
         None => Ok(Report::OfRuns(Box::new(Document::parse(&text)?))),
     });

@@ -14,13 +14,13 @@ use crate::fuzz::campaign::{
     Campaign, Findings, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
-use crate::fuzz::failure_modes::{Answer, Table};
+use crate::fuzz::failure_modes::{TableReport, Table};
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
-use squall_fuzzer::failure_modes::Subject;
+use squall_fuzzer::failure_modes::Testbed;
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{Host, RunVerdict};
 use squall_language::scenario;
@@ -164,8 +164,8 @@ fn merge_table(
     // Another version may draw other runs for the same seeds, so these are not repeated.
     let can_repeat = header.other_version().is_none();
     plan.events = header.events;
-    let subject = Subject::new(&plan, &header.text, header.recover_within);
-    let baseline = arguments.gate.baseline(&subject, &header.named, output)?;
+    let testbed = Testbed::new(&plan, &header.text, header.recover_within);
+    let baseline = arguments.gate.baseline(&testbed, &header.named, output)?;
     if arguments.gate.option_for_baseline().is_some() && !can_repeat {
         return Err(Failure::bad_input(
             "a baseline needs results of this version\nhelp: repeat the shards, or use `squall diff`",
@@ -174,10 +174,10 @@ fn merge_table(
 
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     if can_repeat {
-        table.follow_up(&subject, &runner);
+        table.follow_up(&testbed, &runner);
     }
 
-    let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
+    let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
     answer.made_by(&header.version);
     if !missing.is_empty() {
         answer.incomplete = Some("seeds are missing");

@@ -8,13 +8,13 @@ use crate::cli::inputs::{Scenario, text_of, written_text};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::Header;
-use crate::fuzz::failure_modes::Answer;
+use crate::fuzz::failure_modes::TableReport;
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
 use crate::system::files::{self};
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::Subject;
+use squall_fuzzer::failure_modes::Testbed;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory};
 use std::path::Path;
@@ -39,12 +39,12 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         Scenario::read(Path::new(file), arguments.whose.implementation, output).map_err(refuse)?;
     scenario.plan.events = arguments.events;
     let text = &text_of(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
-    let mut subject = Subject::new(&scenario.plan, text, arguments.recover_within);
-    subject.only.clone_from(&arguments.only);
-    refuse_untestable(&subject, file).map_err(refuse)?;
-    let seeds = arguments.chosen_seeds(subject.seeds_for_all())?;
+    let mut testbed = Testbed::new(&scenario.plan, text, arguments.recover_within);
+    testbed.only.clone_from(&arguments.only);
+    refuse_untestable(&testbed, file).map_err(refuse)?;
+    let seeds = arguments.chosen_seeds(testbed.seeds_for_all())?;
 
-    let baseline = arguments.gate.baseline(&subject, file, output).map_err(refuse)?;
+    let baseline = arguments.gate.baseline(&testbed, file, output).map_err(refuse)?;
 
     // A shard has only a part of the table, so it leaves the files and the remedies to `squall merge`.
     let folder = (!arguments.is_shard()).then(|| arguments.out.join(scenario.report_name()));
@@ -62,17 +62,17 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     files::report_when_interrupted();
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet)
         .with_time_limit(arguments.time.map(Duration::nanos));
-    let mut runs = TableRuns::new(&subject, results, &runner, arguments, output)?;
+    let mut runs = TableRuns::new(&testbed, results, &runner, arguments, output)?;
     let pace = runs.run(&seeds)?;
     let (lacks_time, mut table) = (runs.lacks_time(), runs.table);
-    table.follow_up(&subject, &runner);
+    table.follow_up(&testbed, &runner);
     let has_seeds_left = arguments.is_shard() && table.total.runs < seeds.count();
 
-    if baseline.as_ref().is_some_and(|baseline| baseline.needs_runs_for(&subject)) {
-        let note = pace.note("the comparison", subject.usual_runs(), &how_to_shorten(&subject));
+    if baseline.as_ref().is_some_and(|baseline| baseline.needs_runs_for(&testbed)) {
+        let note = pace.note("the comparison", testbed.usual_runs(), &how_to_shorten(&testbed));
         note.iter().for_each(|note| output.diagnose(note));
     }
-    let mut answer = Answer::new(&subject, table, &arguments.gate.accept, baseline.as_ref(), &runner);
+    let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
     let mut status = Status::Held;
     if has_seeds_left {
@@ -122,19 +122,19 @@ pub(super) fn refuse_unfit_options(arguments: &Arguments) -> Result<(), Failure>
     Ok(())
 }
 
-/// Fails if the subject's runs are too large, or if it can't have a row that is asked for.
-pub(super) fn refuse_untestable(subject: &Subject, file: &str) -> Result<(), Failure> {
-    if runs_in_memory(&subject.plan) == 0 {
+/// Fails if the testbed's runs are too large, or if it can't have a row that is asked for.
+pub(super) fn refuse_untestable(testbed: &Testbed, file: &str) -> Result<(), Failure> {
+    if runs_in_memory(&testbed.plan) == 0 {
         return Err(Failure::bad_input(format!(
             "{file} can't be fuzzed: its runs would exceed the limit on memory\n\
              note: they last {}, to outlast your timers and the limits in `expect`\n\
              help: shorten these, or ask for fewer operations or smaller values",
-            subject.plan.duration
+            testbed.plan.duration
         )));
     }
 
-    let Some(row) = subject.only.iter().find(|row| subject.tests_of(**row).is_empty()) else { return Ok(()) };
-    let lacking = subject.not_tested_in(&[]).into_iter().find(|one| one.name == row.name());
+    let Some(row) = testbed.only.iter().find(|row| testbed.tests_of(**row).is_empty()) else { return Ok(()) };
+    let lacking = testbed.not_tested_in(&[]).into_iter().find(|one| one.name == row.name());
     let (needs, help) = match lacking {
         Some(lacking) => {
             (lacking.needs, "give the scenario what the row needs, or leave the row out of --only")

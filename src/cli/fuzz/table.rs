@@ -6,13 +6,13 @@ use crate::cli::options::Form;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::page::{RunLinks, WorstRuns};
-use crate::fuzz::failure_modes::{Answer, Baseline, Saved};
+use crate::fuzz::failure_modes::{TableReport, Baseline, SavedTable};
 use crate::render::json::versioned;
 use crate::render::markdown;
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::{self, write_file};
-use squall_fuzzer::failure_modes::{RowId, Subject};
+use squall_fuzzer::failure_modes::{RowId, Testbed};
 use squall_fuzzer::runner::read_text;
 use squall_judges::report::format::wrap;
 use squall_judges::report::{arguments_for, option_for, program_for, shell_word};
@@ -91,7 +91,7 @@ impl TableOptions {
     }
 
     /// Saves the baseline, if that is asked for. Returns the error, if any.
-    pub(in crate::cli) fn save_baseline(&self, answer: &mut Answer<'_>) -> Option<anyhow::Error> {
+    pub(in crate::cli) fn save_baseline(&self, answer: &mut TableReport<'_>) -> Option<anyhow::Error> {
         answer.save_baseline(self.save_baseline.as_ref()?).err()
     }
 
@@ -107,18 +107,18 @@ impl TableOptions {
         Err(needs_scenario(option, profile))
     }
 
-    /// Reads the baseline for the subject in this file, if one is named.
+    /// Reads the baseline for the testbed in this file, if one is named.
     pub(in crate::cli) fn baseline(
         &self,
-        subject: &Subject,
+        testbed: &Testbed,
         file: &str,
         output: &Output,
     ) -> Result<Option<Baseline>, Failure> {
-        self.refuse_to_replace_other_baseline(subject)?;
+        self.refuse_to_replace_other_baseline(testbed)?;
         let Some(path) = &self.baseline else { return Ok(None) };
         let name = path.display().to_string();
 
-        let command = command(subject, file);
+        let command = command(testbed, file);
 
         // The command must not replace a file that is something else.
         let refusal = |message: String, target: &str| {
@@ -135,19 +135,19 @@ impl TableOptions {
             .files
             .text(path, files::LONGEST_REPORT, "baseline")
             .map_err(|error| unread(error.to_string()))?;
-        let table = Saved::parse(&text).map_err(|why| unfit(why, &name))?;
+        let table = SavedTable::parse(&text).map_err(|why| unfit(why, &name))?;
         let table = table.ok_or_else(|| unfit("it is no table of failure modes".into(), "NEW.json"))?;
-        let target = if table.is_for(subject) { &name } else { "NEW.json" };
-        Baseline::new(name.clone(), command.clone(), table, subject)
+        let target = if table.is_for(testbed) { &name } else { "NEW.json" };
+        Baseline::new(name.clone(), command.clone(), table, testbed)
             .map(Some)
             .map_err(|why| unfit(why, target))
     }
 
-    fn refuse_to_replace_other_baseline(&self, subject: &Subject) -> Result<(), Failure> {
+    fn refuse_to_replace_other_baseline(&self, testbed: &Testbed) -> Result<(), Failure> {
         let Some(path) = self.save_baseline.as_ref().filter(|path| path.is_file()) else { return Ok(()) };
         let text = read_text(path, files::LONGEST_REPORT, "baseline").unwrap_or_default();
-        match Saved::parse(&text) {
-            Ok(Some(earlier)) if !earlier.is_for(subject) => Err(Failure::bad_input(format!(
+        match SavedTable::parse(&text) {
+            Ok(Some(earlier)) if !earlier.is_for(testbed) => Err(Failure::bad_input(format!(
                 "--save-baseline would replace {}\nnote: this baseline is for another scenario or implementation\n\
                  help: write another name after --save-baseline, or remove the file first",
                 path.display()
@@ -157,13 +157,13 @@ impl TableOptions {
     }
 }
 
-/// The command that makes the runs of the subject in this file.
-fn command(subject: &Subject, file: &str) -> String {
-    let implementation = subject.plan.cluster.implementation;
+/// The command that makes the runs of the testbed in this file.
+fn command(testbed: &Testbed, file: &str) -> String {
+    let implementation = testbed.plan.cluster.implementation;
     let mut command =
         format!("{} fuzz {}{}", program_for(implementation), arguments_for(file), option_for(implementation));
-    command.extend(subject.recover_within.map(|time| format!(" --recover-within {time}")));
-    command.extend(subject.plan.events.map(|events| format!(" --events {events}")));
+    command.extend(testbed.recover_within.map(|time| format!(" --recover-within {time}")));
+    command.extend(testbed.plan.events.map(|events| format!(" --events {events}")));
     command
 }
 
@@ -182,13 +182,13 @@ impl Report<'_> {
     /// Writes and prints the table, and only then searches for a plan and adds it. Returns errors.
     pub(in crate::cli) fn give(
         &self,
-        answer: &mut Answer<'_>,
+        answer: &mut TableReport<'_>,
         status: Status,
         output: &Output,
     ) -> Vec<anyhow::Error> {
         let path = |extension| self.folder.map(|folder| folder.join(TABLE).with_extension(extension));
         let write = |extension, text: &str| path(extension).and_then(|path| write_file(&path, text).err());
-        let json = |answer: &Answer<'_>| answer::with_verdict(versioned(answer), status) + "\n";
+        let json = |answer: &TableReport<'_>| answer::with_verdict(versioned(answer), status) + "\n";
 
         let mut troubles =
             Vec::from_iter(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));

@@ -10,7 +10,7 @@ use crate::fuzz::failure_modes::{Table, condensed};
 use crate::system::files;
 use crate::system::stopwatch::Stopwatch;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Excuses, Observation, Order, RowId, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Observation, RunRequest, RowId, Testbed};
 use squall_fuzzer::runner::{FileError, Progress};
 use squall_judges::report::RunVerdict;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -23,7 +23,7 @@ const LOOKS_AT_ROW: usize = 20;
 
 /// A table while it is made.
 pub(super) struct TableRuns<'a> {
-    subject: &'a Subject,
+    testbed: &'a Testbed,
     arguments: &'a Arguments,
     output: &'a Output,
     runner: &'a Runner,
@@ -43,7 +43,7 @@ pub(super) struct TableRuns<'a> {
 impl<'a> TableRuns<'a> {
     /// Begins with the runs that the `results` of a shard already have.
     pub(super) fn new(
-        subject: &'a Subject,
+        testbed: &'a Testbed,
         results: Option<ResultsFile>,
         runner: &'a Runner,
         arguments: &'a Arguments,
@@ -59,7 +59,7 @@ impl<'a> TableRuns<'a> {
 
         let watch = Stopwatch::start();
         Ok(Self {
-            subject,
+            testbed,
             arguments,
             output,
             runner,
@@ -77,27 +77,27 @@ impl<'a> TableRuns<'a> {
     /// Runs the seeds that it lacks, until a limit is reached. Unless the user has chosen seeds or a time,
     /// the table chooses its own, from the first of these on.
     pub(super) fn run(&mut self, seeds: &Seeds) -> Result<Pace, Failure> {
-        let (subject, arguments) = (self.subject, self.arguments);
+        let (testbed, arguments) = (self.testbed, self.arguments);
         let (first, done) = (seeds.range.start, self.table.total.runs);
         let left = seeds.count() - done;
         let is_adaptive = arguments.has_end() && arguments.chosen.range()?.is_none();
         let planned = (arguments.has_end() && !is_adaptive).then_some(left);
         let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned));
 
-        let first_round = (0..seeds.count().min(subject.seeds_per_round())).map(|number| seeds.nth(number));
-        self.first_round = first_round.filter(|seed| subject.has_use_for(*seed, first)).count();
+        let first_round = (0..seeds.count().min(testbed.seeds_per_round())).map(|number| seeds.nth(number));
+        self.first_round = first_round.filter(|seed| testbed.has_use_for(*seed, first)).count();
 
         let mut work = |made: &AtomicU64| {
             if !is_adaptive {
                 let nth = |number| {
                     Some(seeds.nth(done + number))
-                        .filter(|seed| subject.has_use_for(*seed, first))
-                        .map(Order::full)
+                        .filter(|seed| testbed.has_use_for(*seed, first))
+                        .map(RunRequest::full)
                 };
                 return self.add(left, &nth, progress.as_ref(), made);
             }
             while !self.is_over()
-                && let next @ [_, ..] = &subject.next_orders(first, &self.table.runs)[..]
+                && let next @ [_, ..] = &testbed.next_runs(first, &self.table.runs)[..]
             {
                 self.add(next.len() as u64, &|number| Some(next[number as usize]), progress.as_ref(), made);
             }
@@ -108,8 +108,8 @@ impl<'a> TableRuns<'a> {
         match progress.as_ref().filter(|_| arguments.time.is_none()) {
             Some(progress) => {
                 pace = Pace::of_table(
-                    planned.unwrap_or(subject.usual_runs()),
-                    &how_to_shorten(subject),
+                    planned.unwrap_or(testbed.usual_runs()),
+                    &how_to_shorten(testbed),
                     progress,
                     work,
                 )
@@ -134,19 +134,19 @@ impl<'a> TableRuns<'a> {
     fn add(
         &mut self,
         count: u64,
-        nth: &(dyn Fn(u64) -> Option<Order> + Sync),
+        nth: &(dyn Fn(u64) -> Option<RunRequest> + Sync),
         progress: Option<&Progress>,
         made: &AtomicU64,
     ) {
-        let subject = self.subject;
+        let testbed = self.testbed;
         let run = |number| {
-            let order = nth(number);
-            let result = order.map(|order| condensed(subject.run_order(order)));
-            made.fetch_add(order.is_none_or(|order| !order.is_thin).into(), Ordering::Relaxed);
+            let request = nth(number);
+            let result = request.map(|request| condensed(testbed.run_request(request)));
+            made.fetch_add(request.is_none_or(|request| !request.is_thin).into(), Ordering::Relaxed);
             result
         };
 
-        self.runner.for_runs_like(&subject.plan).in_order(count, run, |_, result| {
+        self.runner.for_runs_like(&testbed.plan).in_order(count, run, |_, result| {
             if let Some((sample, observation)) = result {
                 if let Some(results) = &mut self.results {
                     self.written = results.write(&(sample.line_with(&observation) + "\n"));
@@ -185,7 +185,7 @@ impl<'a> TableRuns<'a> {
             return;
         }
 
-        let rows = self.subject.rows(&self.table.runs, &Excuses::accepting(&self.arguments.gate.accept));
+        let rows = self.testbed.rows(&self.table.runs, &Excuses::accepting(&self.arguments.gate.accept));
         let fails = rows.iter().any(|row| row.id == run.row && row.fails_the_table());
         self.looks.push((run.row, fails));
         if fails {

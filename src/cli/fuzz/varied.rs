@@ -6,7 +6,7 @@ use super::table_runs::TableRuns;
 use crate::cli::options::Form;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::Runner;
-use crate::fuzz::failure_modes::{Answer, Variants};
+use crate::fuzz::failure_modes::{TableReport, Variants};
 use crate::render::json::versioned;
 use crate::render::page::Detail;
 use crate::render::{html, markdown};
@@ -15,7 +15,7 @@ use crate::system::files;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::Subject;
+use squall_fuzzer::failure_modes::Testbed;
 use std::path::Path;
 
 /// The options that make sense only for one table.
@@ -29,7 +29,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let file = Path::new(&arguments.profile);
     let scenarios = arguments.vary.scenarios(file, arguments.whose.implementation, MOST_TABLES, output)?;
     refuse_unfit_options(arguments)?;
-    let subjects = subjects(&scenarios, arguments)?;
+    let testbeds = testbeds(&scenarios, arguments)?;
 
     let folder = arguments.out.join(scenarios[0].0.report_name());
     let page = folder.join("values.html");
@@ -38,11 +38,11 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
     files::report_when_interrupted();
     let (mut variants, mut troubles) = (Variants::default(), Vec::new());
-    for (number, ((scenario, _), subject)) in (1..).zip(scenarios.iter().zip(&subjects)) {
+    for (number, ((scenario, _), testbed)) in (1..).zip(scenarios.iter().zip(&testbeds)) {
         if !arguments.quiet {
-            output.diagnose(&format!("table {number} of {}: {}", subjects.len(), scenario.values()));
+            output.diagnose(&format!("table {number} of {}: {}", testbeds.len(), scenario.values()));
         }
-        let mut table = table(subject, arguments, output)?;
+        let mut table = table(testbed, arguments, output)?;
         troubles.extend(table.write_rows(&folder.join(format!("value-{number}")), &output.files).err());
         variants.add(scenario.values(), table);
         if files::was_interrupted() {
@@ -66,27 +66,27 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 }
 
 /// The clusters, all with the same faults. With their own, short timers would get shorter ones.
-fn subjects(scenarios: &[(Scenario, String)], arguments: &Arguments) -> Result<Vec<Subject>, Failure> {
+fn testbeds(scenarios: &[(Scenario, String)], arguments: &Arguments) -> Result<Vec<Testbed>, Failure> {
     let mut own = Vec::new();
     for (scenario, text) in scenarios {
         let plan = Plan { events: arguments.events, ..scenario.plan.clone() };
-        let mut subject = Subject::new(&plan, text, arguments.recover_within);
-        subject.only.clone_from(&arguments.only);
-        refuse_untestable(&subject, &scenario.name())?;
-        own.push(subject);
+        let mut testbed = Testbed::new(&plan, text, arguments.recover_within);
+        testbed.only.clone_from(&arguments.only);
+        refuse_untestable(&testbed, &scenario.name())?;
+        own.push(testbed);
     }
     let covering =
-        |subject: &Subject| own.iter().fold(subject.clone(), |one, other| one.with_faults_covering(other));
+        |testbed: &Testbed| own.iter().fold(testbed.clone(), |one, other| one.with_faults_covering(other));
     Ok(own.iter().map(covering).collect())
 }
 
-fn table<'a>(subject: &'a Subject, arguments: &Arguments, output: &Output) -> Result<Answer<'a>, Failure> {
+fn table<'a>(testbed: &'a Testbed, arguments: &Arguments, output: &Output) -> Result<TableReport<'a>, Failure> {
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
-    let mut runs = TableRuns::new(subject, None, &runner, arguments, output)?;
-    runs.run(&arguments.chosen_seeds(subject.seeds_for_all())?)?;
-    runs.table.follow_up(subject, &runner);
+    let mut runs = TableRuns::new(testbed, None, &runner, arguments, output)?;
+    runs.run(&arguments.chosen_seeds(testbed.seeds_for_all())?)?;
+    runs.table.follow_up(testbed, &runner);
 
-    let mut answer = Answer::new(subject, runs.table, &arguments.gate.accept, None, &runner);
+    let mut answer = TableReport::new(testbed, runs.table, &arguments.gate.accept, None, &runner);
     answer.incomplete = files::was_interrupted().then_some("interrupted");
     Ok(answer)
 }

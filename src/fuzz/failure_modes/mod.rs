@@ -1,10 +1,10 @@
 //! The report of `squall fuzz SCENARIO`, whose runs `squall_fuzzer::failure_modes` draws and judges.
 //!
-//! The [`Table`] collects the runs, and the [`Answer`] sums them up. Its `findings` join the rows that fail
-//! alike, and its `plan` changes the user's file so that they pass. A [`Saved`] table can be a [`Baseline`],
+//! The [`Table`] collects the runs, and the [`TableReport`] sums them up. Its `findings` join the rows that fail
+//! alike, and its `plan` changes the user's file so that they pass. A [`SavedTable`] table can be a [`Baseline`],
 //! and the [`Gate`] then decides the verdict. The `page` shows all that with pictures.
 
-mod answer;
+mod report;
 mod baseline;
 mod findings;
 mod gate;
@@ -16,9 +16,9 @@ mod table;
 mod text;
 mod variants;
 
-pub(crate) use answer::Answer;
+pub(crate) use report::TableReport;
 pub(crate) use baseline::Baseline;
 pub(crate) use gate::{Difference, Gate};
-pub(crate) use saved::Saved;
+pub(crate) use saved::SavedTable;
 pub(crate) use table::{Table, condensed};
 pub(crate) use variants::Variants;

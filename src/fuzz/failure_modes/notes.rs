@@ -1,6 +1,6 @@
 //! The sentences below the table: what its columns can't show, and what it rests on.
 
-use super::Answer;
+use super::TableReport;
 use super::text::time;
 use crate::experiment::FEWEST;
 use crate::render::page::listed;
@@ -15,7 +15,7 @@ const HARDLY_SLOWED: f64 = 0.9;
 /// A suggested limit is this many times the worst outage that was seen.
 pub(super) const ROOM_FOR_LUCK: f64 = 2.0;
 
-impl Answer<'_> {
+impl TableReport<'_> {
     /// The group that is worst off while others are served.
     pub(super) fn worst_group(&self) -> Option<String> {
         let hidden = self.rows.iter().filter_map(|row| {
@@ -84,7 +84,7 @@ impl Answer<'_> {
             many => format!("were stale in {} rows", many.len()),
         };
 
-        let is_forbidden = self.subject.scenario.expectations.contains(&Expectation::Linearizable);
+        let is_forbidden = self.testbed.scenario.expectations.contains(&Expectation::Linearizable);
         let advice = if is_forbidden { "" } else { " To forbid that, add `Linearizable` to `expect`." };
         Some(format!("Reads {were}: {why}.{advice}"))
     }
@@ -92,7 +92,7 @@ impl Answer<'_> {
     /// What to write instead, if the goal allows less in a whole run than any failover took.
     pub(super) fn goal_without_failover(&self) -> Option<String> {
         // If an election fits into the budget, the outage may be the clients' own wait, which has a cure.
-        let election = self.subject.schedule.shortest_timeout.nanos();
+        let election = self.testbed.schedule.shortest_timeout.nanos();
         let budget = self.error_budget.filter(|budget| budget.per_run_ns < election)?;
         let crash = self
             .row(RowId::LEADER_CRASH)
@@ -126,7 +126,7 @@ impl Answer<'_> {
 
     pub(super) fn assumption(&self) -> Option<String> {
         let cost =
-            self.subject.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
+            self.testbed.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
         Some(format!(
             "* Assumes that a node handles {} messages a second, so it does not decide the verdict. Set `cluster.host.cost_per_frame` to make it count.",
             count(1_000_000_000 / cost.nanos())
@@ -140,7 +140,7 @@ impl Answer<'_> {
 
     /// How rare a failure the passing rows could have missed.
     pub(super) fn confidence(&self) -> Option<String> {
-        let is_mild = |row: &Row| row.is_harmless() || !self.subject.can_matter(row.id);
+        let is_mild = |row: &Row| row.is_harmless() || !self.testbed.can_matter(row.id);
         let bound = |mild: bool| {
             let rows = self.rows.iter().filter(|row| is_mild(row) == mild && !row.failures.is_assumed);
             rows.filter_map(|row| row.may_still_fail).reduce(f64::max)
@@ -158,10 +158,10 @@ impl Answer<'_> {
 
     /// Each thing that is lacking, after the failures that need it.
     pub(super) fn lacks(&self) -> Vec<String> {
-        let is_asked = |name: &str| RowId::named(name).is_none_or(|row| self.subject.is_asked(row));
+        let is_asked = |name: &str| RowId::named(name).is_none_or(|row| self.testbed.is_asked(row));
         let mut left: Vec<_> = self.not_tested.iter().filter(|one| is_asked(&one.name)).collect();
         let mut clauses = Vec::from_iter(
-            (!self.subject.only.is_empty()).then(|| "all rows that `--only` leaves out".into()),
+            (!self.testbed.only.is_empty()).then(|| "all rows that `--only` leaves out".into()),
         );
         while let Some(needs) = left.first().map(|first| &first.needs) {
             let names: Vec<&str> =
@@ -173,16 +173,16 @@ impl Answer<'_> {
 
     /// What the figures mean, and what became of the scenario's own faults and expectations.
     pub(super) fn method(&self) -> Vec<String> {
-        let subject = self.subject;
-        let outage = if subject.plan.clients.is_some() { "outage" } else { "period without a leader" };
+        let testbed = self.testbed;
+        let outage = if testbed.plan.clients.is_some() { "outage" } else { "period without a leader" };
         let mut sentences = vec![
             format!("typical, worst: the longest {outage} in the median run, and in any run."),
             format!(
                 "served: the availability while the fault lasts. Most faults last {}.",
-                subject.schedule.long()
+                testbed.schedule.long()
             ),
             "cost: the time of service that one such failure takes from clients.".into(),
-            match &subject.goal.kept[..] {
+            match &testbed.goal.kept[..] {
                 [] => "failed: runs that break a safety rule, or do not recover.".into(),
                 kept => format!(
                     "failed: runs that break a safety rule, do not recover, or miss {}.",
@@ -195,7 +195,7 @@ impl Answer<'_> {
         if !unservable.is_empty() {
             sentences.push(format!("Judged on safety and recovery only: {}.", unservable.join(", ")));
         }
-        if subject.own_faults > 0 {
+        if testbed.own_faults > 0 {
             sentences.push("The drawn faults replace yours, also where an expectation names a fault.".into());
         }
         let pairs = self.table.runs.iter().filter(|(_, run)| run.row == RowId::TwoFaults).count() as u64;
@@ -206,7 +206,7 @@ impl Answer<'_> {
                 counted(unlisted, "run")
             ));
         }
-        if subject.goal.limits_elections() {
+        if testbed.goal.limits_elections() {
             sentences.push("Elections are limited only where the leader has no fault.".into());
         }
         sentences
@@ -220,15 +220,15 @@ impl Answer<'_> {
 
     /// What a reader may not expect of the goal and the model.
     pub(super) fn remarks(&self) -> Vec<String> {
-        let goal = &self.subject.goal;
+        let goal = &self.testbed.goal;
         let mut remarks = Vec::new();
         if !goal.limits_outages() {
             remarks.push("To limit outages, add `Downtime` to `expect`.".into());
         }
-        if let Some(deadline) = self.subject.plan.extras.deadline {
+        if let Some(deadline) = self.testbed.plan.extras.deadline {
             remarks.push(format!("Only operations within your `deadline` of {deadline} count as served."));
         }
-        let extras = &self.subject.plan.extras;
+        let extras = &self.testbed.plan.extras;
         if let Some(system) = extras.system.filter(|_| !extras.transport.is_tcp()) {
             remarks.push(format!(
                 "{} uses TCP. To model loss and corruption, write `network: (transport: Tcp)`.",
@@ -236,7 +236,7 @@ impl Answer<'_> {
             ));
         }
         let thin_runs: u64 = self.rows.iter().map(|row| row.thin_runs).sum();
-        if let Some(divisor) = self.subject.thinning().filter(|_| thin_runs > 0) {
+        if let Some(divisor) = self.testbed.thinning().filter(|_| thin_runs > 0) {
             remarks.push(format!(
                 "{} had 1/{divisor} of your load. All figures are from the others.",
                 counted(thin_runs, "passing run")

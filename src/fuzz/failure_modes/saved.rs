@@ -5,7 +5,7 @@ use crate::system::files::kinds::BASELINE_MARK;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Demand, Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Demand, Row, RowId, Testbed};
 use squall_judges::report::PATIENCE;
 use squall_language::{adapters, scenario};
 
@@ -14,7 +14,7 @@ const LARGEST_ROW: u64 = u32::MAX as u64;
 
 /// A table that `fuzz` wrote, or would write.
 #[derive(Clone, Deserialize)]
-pub(crate) struct Saved {
+pub(crate) struct SavedTable {
     #[serde(default)]
     pub(crate) scenario: String,
     #[serde(default)]
@@ -29,7 +29,7 @@ pub(crate) struct Saved {
     pub(super) rows: Vec<Row>,
     /// Its cluster, if this version can read the scenario.
     #[serde(skip)]
-    pub(super) subject: Option<Subject>,
+    pub(super) testbed: Option<Testbed>,
 }
 
 /// All that it takes to make further runs for a table, and to know what its figures mean.
@@ -44,28 +44,28 @@ pub(super) struct Origin {
 }
 
 impl Origin {
-    pub(super) fn new(subject: &Subject) -> Self {
+    pub(super) fn new(testbed: &Testbed) -> Self {
         Self {
-            version: subject.plan.cluster.implementation.version(),
-            text: subject.text.clone(),
-            has_clients: subject.plan.clients.is_some(),
-            deadline_ns: subject.plan.extras.deadline.map(Duration::nanos),
-            recover_within_ns: subject.recover_within.map(Duration::nanos),
+            version: testbed.plan.cluster.implementation.version(),
+            text: testbed.text.clone(),
+            has_clients: testbed.plan.clients.is_some(),
+            deadline_ns: testbed.plan.extras.deadline.map(Duration::nanos),
+            recover_within_ns: testbed.recover_within.map(Duration::nanos),
         }
     }
 }
 
-impl Saved {
-    pub(super) fn new(subject: &Subject, rows: &[Row]) -> Self {
+impl SavedTable {
+    pub(super) fn new(testbed: &Testbed, rows: &[Row]) -> Self {
         Self {
-            scenario: subject.plan.name.clone(),
-            implementation: subject.plan.cluster.implementation.name().into(),
+            scenario: testbed.plan.name.clone(),
+            implementation: testbed.plan.cluster.implementation.name().into(),
             incomplete: None,
-            goal: subject.goal.kept.clone(),
-            long_fault_ns: subject.schedule.long().nanos(),
-            origin: Some(Origin::new(subject)),
+            goal: testbed.goal.kept.clone(),
+            long_fault_ns: testbed.schedule.long().nanos(),
+            origin: Some(Origin::new(testbed)),
             rows: rows.to_vec(),
-            subject: Some(subject.clone()),
+            testbed: Some(testbed.clone()),
         }
     }
 
@@ -94,7 +94,7 @@ impl Saved {
             _ => return Ok(None),
         };
 
-        table.subject = table.read_subject();
+        table.testbed = table.read_testbed();
         if table.rows.is_empty() && table.repeatable().is_none() {
             return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
         }
@@ -107,11 +107,11 @@ impl Saved {
     }
 
     /// A file starts no software of the user's, so Squall's Raft stands in to read the settings for that.
-    fn read_subject(&self) -> Option<Subject> {
+    fn read_testbed(&self) -> Option<Testbed> {
         let origin = self.origin.as_ref()?;
         let (plan, _) =
             scenario::read_for(&origin.text, Some(self.built_in().unwrap_or(Implementation::Squall))).ok()?;
-        Some(Subject::new(&plan, &origin.text, origin.recover_within_ns.map(Duration::from_nanos)))
+        Some(Testbed::new(&plan, &origin.text, origin.recover_within_ns.map(Duration::from_nanos)))
     }
 
     fn built_in(&self) -> Option<Implementation> {
@@ -122,13 +122,13 @@ impl Saved {
 
     /// Its cluster, if that can run again. The user's own software may have changed, whatever its version
     /// says.
-    pub(super) fn repeatable(&self) -> Option<&Subject> {
-        self.subject.as_ref().filter(|_| self.built_in().is_some())
+    pub(super) fn repeatable(&self) -> Option<&Testbed> {
+        self.testbed.as_ref().filter(|_| self.built_in().is_some())
     }
 
     /// Each setting and each expectation in which it differs from an `old` table.
     pub(super) fn changes_since(&self, old: &Self) -> Vec<String> {
-        let mut changes = match (&old.subject, &self.subject) {
+        let mut changes = match (&old.testbed, &self.testbed) {
             (Some(old), Some(new)) => scenario::changes_of_text(&old.text, &new.text),
             _ => Vec::new(),
         };
@@ -138,10 +138,10 @@ impl Saved {
         changes
     }
 
-    /// Whether it is about the scenario and the implementation of a subject.
-    pub(crate) fn is_for(&self, subject: &Subject) -> bool {
-        self.scenario == subject.plan.name
-            && self.implementation == subject.plan.cluster.implementation.name()
+    /// Whether it is about the scenario and the implementation of a testbed.
+    pub(crate) fn is_for(&self, testbed: &Testbed) -> bool {
+        self.scenario == testbed.plan.name
+            && self.implementation == testbed.plan.cluster.implementation.name()
     }
 
     /// Why the figures of another table mean something else; none if they can be compared.
@@ -175,7 +175,7 @@ impl Saved {
         // A comparison that is stopped early may leave a table without any run that has a fault.
         let lacks_faults = |table: &Self| table.rows.iter().all(|row| row.id == RowId::NoFault);
         let has_periods = |table: &Self| {
-            table.has_fixed_sizes() && table.subject.as_ref().is_some_and(Subject::has_share_periods)
+            table.has_fixed_sizes() && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
         };
         lacks_faults(self) || lacks_faults(other) || has_periods(self) == has_periods(other)
     }
@@ -183,26 +183,26 @@ impl Saved {
     /// Whether another table has the same faults, as far as both tell.
     pub(super) fn has_faults_of(&self, other: &Self) -> bool {
         self.long_fault_ns == other.long_fault_ns
-            && self.subjects_with(other).is_none_or(|[own, other]| own.schedule == other.schedule)
+            && self.testbeds_with(other).is_none_or(|[own, other]| own.schedule == other.schedule)
     }
 
     /// Whether the clients of another table offer the same load, as far as both tell.
     pub(super) fn has_load_of(&self, other: &Self) -> bool {
-        let load = |subject: &Subject| {
-            let groups = Vec::from_iter(subject.plan.extras.groups.iter().map(|group| group.count));
-            subject.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
+        let load = |testbed: &Testbed| {
+            let groups = Vec::from_iter(testbed.plan.extras.groups.iter().map(|group| group.count));
+            testbed.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
         };
-        self.subjects_with(other).is_none_or(|[own, other]| load(own) == load(other))
+        self.testbeds_with(other).is_none_or(|[own, other]| load(own) == load(other))
     }
 
-    fn subjects_with<'a>(&'a self, other: &'a Self) -> Option<[&'a Subject; 2]> {
-        Some([self.subject.as_ref()?, other.subject.as_ref()?])
+    fn testbeds_with<'a>(&'a self, other: &'a Self) -> Option<[&'a Testbed; 2]> {
+        Some([self.testbed.as_ref()?, other.testbed.as_ref()?])
     }
 
     /// Whether each mode that its cluster allows has runs.
     pub(super) fn has_all_rows(&self) -> bool {
         let mut lacking = RowId::all().filter(|row| *row != RowId::TwoFaults && self.row(*row).is_none());
-        self.subject.as_ref().is_some_and(|subject| lacking.all(|row| subject.tests_of(row).is_empty()))
+        self.testbed.as_ref().is_some_and(|testbed| lacking.all(|row| testbed.tests_of(row).is_empty()))
     }
 
     pub(super) fn has_measurements(&self) -> bool {

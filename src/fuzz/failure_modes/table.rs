@@ -4,7 +4,7 @@ use crate::experiment::{Runner, cost};
 use crate::fuzz::campaign::Sample;
 use crate::render::batch::Total;
 use crate::system::files::was_interrupted;
-use squall_fuzzer::failure_modes::{Observation, Order, SeedRun, Subject};
+use squall_fuzzer::failure_modes::{Observation, RunRequest, SeedRun, Testbed};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::RunVerdict;
 
@@ -17,15 +17,15 @@ pub(crate) struct Table {
 
 impl Table {
     /// Adds these runs. `None` if they were stopped.
-    pub(super) fn run(&mut self, subject: &Subject, orders: &[Order], runner: &Runner) -> Option<()> {
-        let run = |index: u64| condensed(subject.run_order(orders[index as usize]));
+    pub(super) fn run(&mut self, testbed: &Testbed, requests: &[RunRequest], runner: &Runner) -> Option<()> {
+        let run = |index: u64| condensed(testbed.run_request(requests[index as usize]));
         let add = |_, (sample, observation)| self.add(&sample, observation);
-        runner.for_runs_like(&subject.plan).each(orders.len() as u64, Progress::of_runs, run, add)
+        runner.for_runs_like(&testbed.plan).each(requests.len() as u64, Progress::of_runs, run, add)
     }
 
     /// Finds out whether the runs that did not recover in time do so later, as far as the time lasts.
-    pub(crate) fn follow_up(&mut self, subject: &Subject, runner: &Runner) {
-        runner.unless_given_up(|| subject.follow_up(&mut self.runs, &was_interrupted));
+    pub(crate) fn follow_up(&mut self, testbed: &Testbed, runner: &Runner) {
+        runner.unless_given_up(|| testbed.follow_up(&mut self.runs, &was_interrupted));
     }
 
     /// The run of a seed with the full load, if it was made.

@@ -1,6 +1,6 @@
 //! The answer as text, and as blocks for Markdown and HTML.
 
-use super::Answer;
+use super::TableReport;
 use super::findings::findings;
 use super::notes::{allowed, label, names};
 use super::page::Content;
@@ -26,7 +26,7 @@ const ROWS_OF_PLAN: usize = 6;
 /// A list of rows has room for this many even on a full screen.
 const ROWS_IN_LIST: usize = 4;
 
-impl Answer<'_> {
+impl TableReport<'_> {
     /// The text up to the plan. It is known, and printed, before the search begins.
     pub(crate) fn opening(&self, form: &Form<'_>, detail: Detail) -> String {
         let later_lines = LINES_OF_VERDICT + if self.findings.is_empty() { 0 } else { LINES_OF_PLAN };
@@ -93,9 +93,9 @@ impl Answer<'_> {
     pub(crate) fn content<'a>(&'a self, title: &'a str) -> Content<'a> {
         Content {
             title,
-            subject: self.subject,
+            testbed: self.testbed,
             rows: &self.rows,
-            planned: self.planning.plan.as_ref().map(|plan| (&plan.subject, &plan.rows[..])),
+            planned: self.planning.plan.as_ref().map(|plan| (&plan.testbed, &plan.rows[..])),
             opening: blocks(NO_KINDS, |page| {
                 self.verdict(page);
                 self.changes(page, usize::MAX);
@@ -162,7 +162,7 @@ impl Answer<'_> {
         let modes = || self.rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
         let survived = modes().filter(|row| row.verdict() == RunVerdict::Pass).count();
         let mut text = match modes().count() as u64 {
-            0 if self.verdict == RunVerdict::Pass && self.subject.only.contains(&RowId::NoFault) => {
+            0 if self.verdict == RunVerdict::Pass && self.testbed.only.contains(&RowId::NoFault) => {
                 return "meets its goal without any fault; no failure mode has a verdict".into();
             }
             0 => "no failure mode has a verdict".into(),
@@ -195,25 +195,25 @@ impl Answer<'_> {
         if let Some(why) = self.incomplete {
             text += &format!("; {why}");
         }
-        if self.not_tested.len() > modes().count() || !self.subject.only.is_empty() {
+        if self.not_tested.len() > modes().count() || !self.testbed.only.is_empty() {
             text += &format!("; {} are not tested", self.not_tested.len());
         }
         text
     }
 
     fn name(&self) -> String {
-        format!("{}{}", self.scenario, with_other(self.subject.plan.cluster.implementation))
+        format!("{}{}", self.scenario, with_other(self.testbed.plan.cluster.implementation))
     }
 
     fn layout(&self, page: &mut Page<'_>) {
-        let style = if self.subject.weaknesses_of_layout().next().is_some() { BAD } else { Style::new() };
-        page.paragraph(&format!("Layout: {}", self.subject.layout.words()), style);
+        let style = if self.testbed.weaknesses_of_layout().next().is_some() { BAD } else { Style::new() };
+        page.paragraph(&format!("Layout: {}", self.testbed.layout.words()), style);
     }
 
     /// All rows that fail, then degraded ones, and then others, up to `most` if that leaves room for them.
     fn table(&self, page: &mut Page<'_>, most: usize, detail: Detail) {
         let (harmless, mut others): (Vec<&Row>, Vec<&Row>) =
-            self.rows.iter().partition(|row| row.is_harmless() && self.subject.only.is_empty());
+            self.rows.iter().partition(|row| row.is_harmless() && self.testbed.only.is_empty());
         let needs_action = |row: &Row| !row.only_informs() && (row.is_weak() || row.is_degraded());
         others.sort_by_key(|row| (!row.fails_the_table(), !needs_action(row), row.only_informs()));
         let failing = others.partition_point(|row| row.fails_the_table());

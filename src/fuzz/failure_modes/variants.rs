@@ -2,7 +2,7 @@
 
 use super::notes::{label, names};
 use super::text::{failures, time};
-use super::{Answer, Difference, Saved};
+use super::{TableReport, Difference, SavedTable};
 use crate::experiment::Ruling;
 use crate::render::batch::Total;
 use crate::render::page::{
@@ -31,16 +31,16 @@ pub(crate) struct Variants<'a> {
 struct Variant<'a> {
     /// Such as `voters=3`.
     values: String,
-    table: Answer<'a>,
+    table: TableReport<'a>,
     /// The rows in which the gate finds it better than the first, and worse.
     better: Vec<RowId>,
     worse: Vec<RowId>,
 }
 
 impl<'a> Variants<'a> {
-    pub(crate) fn add(&mut self, values: String, table: Answer<'a>) {
+    pub(crate) fn add(&mut self, values: String, table: TableReport<'a>) {
         let [first, own] =
-            [self.tables().next().unwrap_or(&table), &table].map(|one| Saved::new(one.subject, &one.rows));
+            [self.tables().next().unwrap_or(&table), &table].map(|one| SavedTable::new(one.testbed, &one.rows));
         let difference = Difference::new(&first, &own, 0.0);
         let shared =
             difference.changes.iter().filter(|change| change.old.is_some() && !change.new.only_informs());
@@ -77,7 +77,7 @@ impl<'a> Variants<'a> {
         (format!("{name}: failure modes by value"), blocks(NO_KINDS, |page| self.fill(page, usize::MAX)))
     }
 
-    fn tables(&self) -> impl Iterator<Item = &Answer<'_>> {
+    fn tables(&self) -> impl Iterator<Item = &TableReport<'_>> {
         self.variants.iter().map(|variant| &variant.table)
     }
 
@@ -91,7 +91,7 @@ impl<'a> Variants<'a> {
 
         let head = ["failure"].into_iter().chain(self.variants.iter().map(|variant| &*variant.values));
         let mut grid = Grid::with_head(head);
-        let tolerated = self.tables().map(|table| table.subject.layout.tolerated_failures.to_string());
+        let tolerated = self.tables().map(|table| table.testbed.layout.tolerated_failures.to_string());
         grid.faint_first(["voters that may fail".into()].into_iter().chain(tolerated).collect());
 
         let rows = self.worst_first();

@@ -121,9 +121,9 @@ fn an_expectation_that_no_run_can_test_is_named() {
 fn a_few_harmless_runs_settle_no_row_if_clients_are_tied_to_a_node() {
     for (groups, is_in_doubt) in [("", false), (r#"groups: [(name: "app", nodes: [1, 2, 3])],"#, true)] {
         let cluster = Cluster::new("voters: 3", GOAL).edited("count: 4,", &format!("count: 4, {groups}"));
-        let subject = cluster.subject();
-        let seed = |round| cluster.seed_of("follower-slow-disk") + round * subject.seeds_per_round();
-        let runs: Vec<_> = (0..12).map(seed).map(|seed| (seed, subject.run(seed).observation)).collect();
-        assert_eq!(subject.next_orders(0, &runs).iter().any(|order| order.seed == seed(12)), is_in_doubt);
+        let testbed = cluster.testbed();
+        let seed = |round| cluster.seed_of("follower-slow-disk") + round * testbed.seeds_per_round();
+        let runs: Vec<_> = (0..12).map(seed).map(|seed| (seed, testbed.run(seed).observation)).collect();
+        assert_eq!(testbed.next_runs(0, &runs).iter().any(|request| request.seed == seed(12)), is_in_doubt);
     }
 }

@@ -15,7 +15,7 @@ mod waits;
 
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::{Excuses, Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Row, RowId, Testbed};
 use std::fs;
 use std::process::Output;
 
@@ -57,27 +57,27 @@ impl Cluster {
         format!("--accept={}", Vec::from_iter(RowId::all().map(|row| row.name())).join(","))
     }
 
-    fn subject(&self) -> Subject {
+    fn testbed(&self) -> Testbed {
         let text = fs::read_to_string(&self.file).expect("a scenario");
-        Subject::new(&crate::common::plan(&text), &text, None)
+        Testbed::new(&crate::common::plan(&text), &text, None)
     }
 
     /// The flag for the seeds that make each test this many times.
     fn rounds(&self, count: u64) -> String {
-        format!("--seeds=0..{}", count * self.subject().seeds_per_round())
+        format!("--seeds=0..{}", count * self.testbed().seeds_per_round())
     }
 
     /// The first seed of a row.
     fn seed_of(&self, row: &str) -> u64 {
-        self.subject().tests_of(RowId::named(row).expect("a row"))[0]
+        self.testbed().tests_of(RowId::named(row).expect("a row"))[0]
     }
 
     /// One row with this many runs of its first test.
     fn row(&self, name: &str, count: u64) -> Row {
-        let (subject, first) = (self.subject(), self.seed_of(name));
-        let seeds = (0..count).map(|round| first + round * subject.seeds_per_round());
-        let runs: Vec<_> = seeds.map(|seed| (seed, subject.run(seed).observation)).collect();
-        subject.rows(&runs, &Excuses::default()).remove(0)
+        let (testbed, first) = (self.testbed(), self.seed_of(name));
+        let seeds = (0..count).map(|round| first + round * testbed.seeds_per_round());
+        let runs: Vec<_> = seeds.map(|seed| (seed, testbed.run(seed).observation)).collect();
+        testbed.rows(&runs, &Excuses::default()).remove(0)
     }
 
     /// What it prints, on one line.

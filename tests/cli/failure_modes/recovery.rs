@@ -32,8 +32,8 @@ fn a_member_that_gains_slowly_is_on_its_way() {
         r#"cluster: (voters: 3, raft: (pre_vote: true, max_inflight: 1, max_batch_bytes: 1), disk: (flush: "0s")),
         network: (default: (latency: "20ms")), clients: (count: 2, arrival: OpenLoop(rate: 18), mix: (put: 1.0))"#,
     );
-    let subject = cluster.subject();
-    let run = subject.run(cluster.seed_of("follower-crash"));
+    let testbed = cluster.testbed();
+    let run = testbed.run(cluster.seed_of("follower-crash"));
     assert!(!run.report.laggards.is_empty() && !run.observation.failed(), "{:?}", run.observation);
 }
 

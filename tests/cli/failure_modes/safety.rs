@@ -89,8 +89,8 @@ fn reads_that_a_quorum_confirms_are_current_and_cost_few_runs() {
 #[test]
 fn faults_that_only_a_script_has_waive_nothing_in_the_table() {
     let faults = r#"faults: [(at: "3s", for: "1s", do: Forge(to: All, rate: 100)), (at: "5s", do: Campaign(Follower(1)))]"#;
-    let subject = Cluster::new(&format!("voters: 3, {LEASES}"), faults).subject();
-    for run in (0..subject.seeds_per_round()).map(|seed| subject.run(seed)) {
+    let testbed = Cluster::new(&format!("voters: 3, {LEASES}"), faults).testbed();
+    for run in (0..testbed.seeds_per_round()).map(|seed| testbed.run(seed)) {
         assert_eq!(
             run.report.waivers.is_empty(),
             run.plan.extras.requests.is_empty(),

@@ -140,14 +140,14 @@ fn a_row_that_the_older_table_left_out_is_no_regression() {
 #[test]
 #[ignore = "slow"]
 fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
-    let subjects = ["0.999", "0.993", "0.98"].map(|share| {
+    let testbeds = ["0.999", "0.993", "0.98"].map(|share| {
         let cluster = Cluster::case("ten-minute-goal").edited("rate: 100", "rate: 10").edited("10m", "5m");
-        cluster.edited("0.999", share).subject()
+        cluster.edited("0.999", share).testbed()
     });
 
     let (mut passed, mut failed, mut seconds) = (0, 0, 0.0);
-    for seed in 0..subjects[0].seeds_per_round() {
-        let runs = subjects.each_ref().map(|subject| subject.run(seed));
+    for seed in 0..testbeds[0].seeds_per_round() {
+        let runs = testbeds.each_ref().map(|testbed| testbed.run(seed));
 
         // The runs differ only in their expectations, so one whole run judges them all.
         let expectations = runs.iter().flat_map(|run| run.plan.expectations.clone()).collect();
@@ -172,7 +172,7 @@ fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
 #[test]
 fn a_run_goes_on_while_the_usual_latency_may_still_decide_which_waits_count() {
     for (case, seed, fails) in [("late-at-first", 46_901, false), ("late-at-last", 36_515, true)] {
-        let run = Cluster::case(case).subject().run(seed);
+        let run = Cluster::case(case).testbed().run(seed);
         let whole = squall::Run::new(&run.plan).judge().bare_report();
         assert_eq!(
             [run.observation.failed(), whole.verdict >= RunVerdict::Expectation],
@@ -188,8 +188,8 @@ fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
         r#"cluster: (voters: 3), network: (clients: (loss: 0.04)),
         clients: (count: 2, arrival: ClosedLoop(think: "200ms"), timeout: "2s")"#,
     );
-    let subject = cluster.subject();
-    let runs = Vec::from_iter((0..40).map(|round| subject.run(round * subject.seeds_per_round())));
+    let testbed = cluster.testbed();
+    let runs = Vec::from_iter((0..40).map(|round| testbed.run(round * testbed.seeds_per_round())));
     assert!(runs.iter().any(|run| run.observation.failed()));
     for run in runs {
         assert_eq!(run.report.verdict, squall::Run::new(&run.plan).judge().bare_report().verdict);
@@ -209,13 +209,13 @@ fn thin_runs_only_add_to_a_pass() {
     assert_eq!(crash["impact"], named(&full["failure_modes"], "leader-crash")["impact"]);
 
     let saved = crate::common::plan(&fs::read_to_string(crash["file"].as_str().unwrap()).unwrap());
-    assert_eq!(saved.clients, cluster.subject().plan.clients);
+    assert_eq!(saved.clients, cluster.testbed().plan.clients);
 }
 
 #[test]
 fn a_load_near_the_capacity_is_never_thinned() {
     for (cost, is_thinned) in [("1us", true), ("300us", false)] {
         let cluster = Cluster::new(&format!(r#"{CHECK_QUORUM}, host: (cost_per_frame: "{cost}")"#), GOAL);
-        assert_eq!(cluster.edited("rate: 10", "rate: 200").subject().thinning().is_some(), is_thinned);
+        assert_eq!(cluster.edited("rate: 10", "rate: 200").testbed().thinning().is_some(), is_thinned);
     }
 }

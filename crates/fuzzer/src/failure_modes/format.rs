@@ -3,15 +3,15 @@
 //! Keys are only ever added, and each added one is optional. Version 0.1.11 had only the figures of all
 //! clients together. They are still written, and stand in for the impact in its tables.
 
-use super::goal::Demand;
-use super::impact::{Finished, Impact, parts};
-use super::measurement::Measurement;
-use super::observation::{Observation, RunResult};
-use super::row::Row;
-use super::row_id::RowId;
-use super::row_impact::{Course, KEPT_OUTAGES, RowImpact, sorted};
-use super::stale_reads::StaleReads;
-use super::standing::{Excuse, Excuses, Failures, Missed, Standing};
+use super::modes::row_id::{RowId};
+use super::run::measurement::{Measurement};
+use super::run::stale_reads::{StaleReads};
+use super::run::observation::{Observation, RunResult};
+use super::run::impact::{Impact, Finished, parts};
+use super::cluster::goal::{Demand};
+use super::table::row_impact::{KEPT_OUTAGES, Course, RowImpact, sorted};
+use super::table::standing::{Standing, Excuse, Failures, Missed, Excuses};
+use super::table::row::{Row};
 use serde::{Deserialize, Serialize};
 use squall_core::statistics::median;
 use squall_core::time::{Duration, Time};
@@ -19,7 +19,7 @@ use squall_judges::report::RunVerdict;
 
 /// An [`Observation`] in a results file.
 #[derive(Serialize, Deserialize)]
-pub(super) struct RunLine {
+pub(crate) struct RunLine {
     row: Option<RowId>,
     modes: Vec<RowId>,
     #[serde(flatten)]
@@ -42,7 +42,7 @@ pub(super) struct RunLine {
 
 /// A [`Row`] in a table.
 #[derive(Serialize, Deserialize)]
-pub(super) struct RowJson {
+pub(crate) struct RowJson {
     name: RowId,
     size: Option<String>,
     runs: u64,
@@ -76,11 +76,11 @@ pub(super) struct RowJson {
 
 /// What all clients got in a run after its warm-up, or a group that the goal names if that fared worse.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(super) struct RunFigures {
-    pub(super) longest_outage_ns: u64,
+pub(crate) struct RunFigures {
+    pub(crate) longest_outage_ns: u64,
     downtime_ns: u64,
-    pub(super) served_ppb: u64,
-    pub(super) recovery: Recovery,
+    pub(crate) served_ppb: u64,
+    pub(crate) recovery: Recovery,
 }
 
 /// The same for a row. Typical figures are medians of the runs with long faults.
@@ -99,7 +99,7 @@ pub struct RowFigures {
 /// When the outages of these clients ended, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Recovery {
+pub(crate) enum Recovery {
     Unaffected,
     ByItself,
     WhenFaultEnded,
@@ -218,7 +218,7 @@ impl From<RowJson> for Row {
 
 impl Observation {
     /// Whether it was made after version 0.1.12, in which the sizes of faults followed the timers.
-    pub(super) fn has_fixed_sizes(&self) -> bool {
+    pub(crate) fn has_fixed_sizes(&self) -> bool {
         self.impact.as_ref().is_some_and(|impact| impact.fault_ns.is_some())
     }
 }
@@ -248,7 +248,7 @@ fn unnamed_demand(verdict: RunVerdict, is_of_cold_start: bool) -> Option<Demand>
 
 impl RunFigures {
     /// The figures from `start` on.
-    pub(super) fn new(
+    pub(crate) fn new(
         run: &Finished<'_>,
         result: &RunResult,
         impact: &Impact,
@@ -291,7 +291,7 @@ fn stayed_down(run: &Finished<'_>) -> bool {
 
 impl RowFigures {
     /// Sums up `all` runs of a row, and the `long` ones among them; none without runs.
-    pub(super) fn new(all: &[&Observation], long: &[&Observation]) -> Option<Self> {
+    pub(crate) fn new(all: &[&Observation], long: &[&Observation]) -> Option<Self> {
         let [all, long] = [all, long].map(|runs| Vec::from_iter(runs.iter().map(|run| run.of_all_clients)));
         let typical = |figure: fn(&RunFigures) -> u64| median(&sorted(long.iter().map(figure)));
         Some(Self {
@@ -305,7 +305,7 @@ impl RowFigures {
         })
     }
 
-    pub(super) fn estimated_impact(&self) -> RowImpact {
+    pub(crate) fn estimated_impact(&self) -> RowImpact {
         RowImpact {
             typical_outage_ns: self.typical_outage_ns,
             worst_outage_ns: self.worst_outage_ns,

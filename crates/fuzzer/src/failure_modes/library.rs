@@ -1,6 +1,10 @@
 //! `squall fuzz SCENARIO` for programs.
 
-use super::{Excuses, Observation, Order, Row, Subject};
+use super::draw::testbed::{Testbed};
+use super::run::observation::{Observation};
+use super::table::next_runs::{RunRequest};
+use super::table::standing::{Excuses};
+use super::table::row::{Row};
 use crate::runner::in_order;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -16,7 +20,7 @@ use std::ops::{ControlFlow, Range};
 /// scenario's expectations. Nothing is printed or written.
 #[must_use]
 pub struct Fuzzer {
-    subject: Subject,
+    testbed: Testbed,
     seeds: Option<Range<u64>>,
     jobs: usize,
 }
@@ -99,7 +103,7 @@ impl Fuzzer {
     }
 
     fn of_plan(plan: &Plan, text: &str) -> Self {
-        Self { seeds: None, subject: Subject::new(plan, text, None), jobs: 0 }
+        Self { seeds: None, testbed: Testbed::new(plan, text, None), jobs: 0 }
     }
 
     /// Sets the seeds. By default each failure mode gets as many as its verdict needs.
@@ -118,22 +122,22 @@ impl Fuzzer {
         match &self.seeds {
             Some(seeds) => self.run_seeds(
                 seeds.end.saturating_sub(seeds.start),
-                &|number| Order::full(seeds.start + number),
+                &|number| RunRequest::full(seeds.start + number),
                 &mut observations,
             ),
             None => {
-                while let orders @ [_, ..] = &self.subject.next_orders(0, &observations)[..] {
-                    self.run_seeds(orders.len() as u64, &|number| orders[number as usize], &mut observations);
+                while let requests @ [_, ..] = &self.testbed.next_runs(0, &observations)[..] {
+                    self.run_seeds(requests.len() as u64, &|number| requests[number as usize], &mut observations);
                 }
             }
         }
 
-        self.subject.follow_up(&mut observations, &|| false);
-        let rows = self.subject.rows(&observations, &Excuses::default());
-        let not_tested = self.subject.not_tested_in(&rows);
+        self.testbed.follow_up(&mut observations, &|| false);
+        let rows = self.testbed.rows(&observations, &Excuses::default());
+        let not_tested = self.testbed.not_tested_in(&rows);
         FuzzReport {
-            verdict: self.subject.verdict(&rows, &Excuses::default()),
-            layout: self.subject.layout.words(),
+            verdict: self.testbed.verdict(&rows, &Excuses::default()),
+            layout: self.testbed.layout.words(),
             failure_modes: rows.into_iter().map(|row| self.failure_mode(row)).collect(),
             not_tested: not_tested.into_iter().map(|failure| (failure.name, failure.needs)).collect(),
         }
@@ -143,14 +147,14 @@ impl Fuzzer {
     fn run_seeds(
         &self,
         count: u64,
-        nth: &(dyn Fn(u64) -> Order + Sync),
+        nth: &(dyn Fn(u64) -> RunRequest + Sync),
         observations: &mut Vec<(u64, Observation)>,
     ) {
         let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
         in_order(
             if self.jobs == 0 { cores } else { self.jobs },
             count,
-            |number| self.subject.run_order(nth(number)).observation,
+            |number| self.testbed.run_request(nth(number)).observation,
             |number, observation| {
                 observations.push((nth(number).seed, observation));
                 ControlFlow::Continue(())
@@ -159,9 +163,9 @@ impl Fuzzer {
     }
 
     fn failure_mode(&self, row: Row) -> FailureMode {
-        let (worst_run, impact) = (row.worst_run(&self.subject, &self.subject), &row.impact);
+        let (worst_run, impact) = (row.worst_run(&self.testbed, &self.testbed), &row.impact);
         FailureMode {
-            worst_scenario: self.subject.write(&worst_run),
+            worst_scenario: self.testbed.write(&worst_run),
             worst_run,
             worst_group_outage: Duration::from_nanos(impact.worst_outage_ns),
             served_during_fault: impact.served,

@@ -1,9 +1,9 @@
 //! The file that `--save-baseline` writes: JSON with a line for each line of the scenario, and for each row.
 //!
 //! It is made for code review, so the rows have a fixed order and rounded figures. Squall does not read
-//! these back. Format 1 was the whole JSON of a table, which [`Saved`] reads.
+//! these back. Format 1 was the whole JSON of a table, which [`SavedTable`] reads.
 
-use crate::fuzz::failure_modes::Saved;
+use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::saved::Origin;
 use crate::fuzz::failure_modes::text::time;
 use crate::system::files::kinds::BASELINE_MARK;
@@ -69,7 +69,7 @@ impl Line {
 
 /// The baseline for a table of this version, given the `earlier` text of its file. None if that should stay:
 /// other seeds would change its rows, but not what it means.
-pub(in crate::fuzz::failure_modes) fn write(table: &Saved, earlier: &str) -> Option<String> {
+pub(in crate::fuzz::failure_modes) fn write(table: &SavedTable, earlier: &str) -> Option<String> {
     let Origin { version, text, has_clients, deadline_ns, recover_within_ns } =
         table.origin.clone().expect("this version made it");
     let head = Head {
@@ -106,14 +106,14 @@ fn list(key: &str, items: impl Iterator<Item = impl Serialize>) -> String {
     format!(",\n  \"{key}\": [\n    {}\n  ]", Vec::from_iter(lines).join(",\n    "))
 }
 
-pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<Saved, String> {
+pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<SavedTable, String> {
     let Document { head, text, runs } = serde_json::from_str(text).map_err(|error| error.to_string())?;
     let Head { format, version, has_clients, deadline_ns, recover_within_ns, .. } = head;
     if format != FORMAT {
         return Err(format!("it has format {format}, and this version reads only 1 and {FORMAT}"));
     }
 
-    Ok(Saved {
+    Ok(SavedTable {
         scenario: head.scenario,
         implementation: head.implementation,
         incomplete: None,
@@ -127,6 +127,6 @@ pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<Saved, String> 
             recover_within_ns,
         }),
         rows: runs,
-        subject: None,
+        testbed: None,
     })
 }

@@ -6,9 +6,9 @@
 pub(super) mod file;
 
 use super::gate::{Side, mostly_have_few_runs};
-use super::{Difference, Gate, Saved, Table};
+use super::{Difference, Gate, SavedTable, Table};
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Excuses, Row, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Row, Testbed};
 use squall_judges::report::shell_word;
 
 /// A table that the user's scenario can be compared with.
@@ -16,7 +16,7 @@ pub(crate) struct Baseline {
     file: String,
     /// The command that fuzzes that scenario.
     command: String,
-    table: Saved,
+    table: SavedTable,
 }
 
 /// How a table differs from its baseline.
@@ -33,14 +33,14 @@ pub(super) struct Compared {
 }
 
 impl Baseline {
-    /// Takes the table in a file as the baseline of a subject, or says why it can't be that.
+    /// Takes the table in a file as the baseline of a testbed, or says why it can't be that.
     pub(crate) fn new(
         file: String,
         command: String,
-        mut table: Saved,
-        subject: &Subject,
+        mut table: SavedTable,
+        testbed: &Testbed,
     ) -> Result<Self, String> {
-        let present = Saved::new(subject, &[]);
+        let present = SavedTable::new(testbed, &[]);
         let Some((old, new)) =
             table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| !table.is_older())
         else {
@@ -71,28 +71,28 @@ impl Baseline {
             return Err("it was made with another `--recover-within`".into());
         }
 
-        table.subject = subject.variant(&old.text, subject.plan.cluster.implementation);
+        table.testbed = testbed.variant(&old.text, testbed.plan.cluster.implementation);
         if table.repeatable().is_none() && mostly_have_few_runs(&table.rows) {
             return Err("it has too few runs".into());
         }
 
         // Saved runs can be compared only with runs that are judged in the same way.
         if table.repeatable().is_none() && !table.has_fixed_sizes() {
-            table.subject = table.subject.map(Subject::as_released);
+            table.testbed = table.testbed.map(Testbed::as_released);
         }
 
-        table.rows.retain(|row| subject.is_asked(row.id));
+        table.rows.retain(|row| testbed.is_asked(row.id));
         Ok(Self { file, command, table })
     }
 
-    /// Whether a comparison with this subject has to make runs of its own.
-    pub(crate) fn needs_runs_for(&self, subject: &Subject) -> bool {
-        self.table.repeatable().is_some_and(|old| !old.runs_like(subject))
+    /// Whether a comparison with this testbed has to make runs of its own.
+    pub(crate) fn needs_runs_for(&self, testbed: &Testbed) -> bool {
+        self.table.repeatable().is_some_and(|old| !old.runs_like(testbed))
     }
 
     /// Compares a table with the baseline. Also returns the weaknesses of that table which are no news.
-    pub(super) fn compare(&self, subject: &Subject, table: &Table, gate: Gate<'_>) -> (Compared, Excuses) {
-        let new = Saved::new(subject, &subject.rows(&table.runs, &Excuses::default()));
+    pub(super) fn compare(&self, testbed: &Testbed, table: &Table, gate: Gate<'_>) -> (Compared, Excuses) {
+        let new = SavedTable::new(testbed, &testbed.rows(&table.runs, &Excuses::default()));
         let difference =
             gate.compare(Side { table: &self.table, runs: &[] }, Side { table: &new, runs: &table.runs });
         let is_steady = |row| difference.regressions().all(|change| change.new.id != row);
@@ -107,10 +107,10 @@ impl Baseline {
         excuses.accepted.retain(|row| is_steady(*row));
 
         // A weak layout fails a table even if its row got no run.
-        let of_layout = self.table.subject.iter().flat_map(Subject::weaknesses_of_layout);
+        let of_layout = self.table.testbed.iter().flat_map(Testbed::weaknesses_of_layout);
         excuses.accepted.extend(of_layout.map(|(row, _)| row).filter(|row| new.row(*row).is_none()));
 
-        let text = self.table.subject.as_ref().map(|old| old.text.clone());
+        let text = self.table.testbed.as_ref().map(|old| old.text.clone());
         (Compared { file: self.file.clone(), difference, command: self.command.clone(), text }, excuses)
     }
 }

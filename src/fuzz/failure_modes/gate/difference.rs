@@ -5,7 +5,7 @@
 
 use super::guarantees;
 use crate::experiment::{FEWEST, Ruling};
-use crate::fuzz::failure_modes::Saved;
+use crate::fuzz::failure_modes::SavedTable;
 use serde::Serialize;
 use squall_fuzzer::failure_modes::{Row, RowId, Standing};
 use squall_judges::report::RunVerdict;
@@ -26,7 +26,7 @@ pub(crate) struct Difference {
     pub(crate) resolved: Vec<RowId>,
     /// If the goals differ, it is no change that a row now meets or misses its goal.
     pub(crate) goal_changed: bool,
-    pub(crate) changes: Vec<Change>,
+    pub(crate) changes: Vec<RowChange>,
     /// Whether all runs were made that it needs.
     #[serde(skip)]
     pub(crate) is_complete: bool,
@@ -37,7 +37,7 @@ pub(crate) struct Difference {
 }
 
 #[derive(Serialize)]
-pub(crate) struct Change {
+pub(crate) struct RowChange {
     /// None if the old table lacks this row.
     pub(crate) old: Option<Row>,
     pub(crate) new: Row,
@@ -57,16 +57,16 @@ pub(super) struct Shift {
 }
 
 /// How two tables are compared.
-pub(super) struct Terms<'a> {
-    pub(super) old: &'a Saved,
-    pub(super) new: &'a Saved,
+pub(super) struct Rules<'a> {
+    pub(super) old: &'a SavedTable,
+    pub(super) new: &'a SavedTable,
     pub(super) tolerated: f64,
 }
 
 impl Difference {
     /// Compares the runs that two tables have.
-    pub(in crate::fuzz::failure_modes) fn new(old: &Saved, new: &Saved, tolerated: f64) -> Self {
-        let terms = Terms { old, new, tolerated };
+    pub(in crate::fuzz::failure_modes) fn new(old: &SavedTable, new: &SavedTable, tolerated: f64) -> Self {
+        let rules = Rules { old, new, tolerated };
 
         // The row of a critical site also goes if somebody only deletes the sites.
         let tests_sites = new.rows.iter().any(|row| row.id.takes_site());
@@ -83,8 +83,8 @@ impl Difference {
             lost_guarantees: guarantees::lost(old, new),
             missing,
             resolved,
-            goal_changed: !terms.have_same_goal(),
-            changes: new.rows.iter().map(|row| terms.change(row)).collect(),
+            goal_changed: !rules.have_same_goal(),
+            changes: new.rows.iter().map(|row| rules.change(row)).collect(),
             is_complete: true,
             has_same_faults: old.has_faults_of(new),
             has_same_load: old.has_load_of(new),
@@ -143,13 +143,13 @@ impl Difference {
     /// What gets worse without any fault shows in most other rows too, so it comes early.
     fn sum_up(&mut self) {
         self.regressed = self.count_regressions() > 0;
-        self.changes.sort_by_key(|Change { new, ruling, regressed, .. }| {
+        self.changes.sort_by_key(|RowChange { new, ruling, regressed, .. }| {
             let is_safe = new.verdict() <= RunVerdict::Expectation;
             (!regressed, *ruling != Ruling::Worse, *ruling != Ruling::Better, is_safe, !new.is_calm())
         });
     }
 
-    pub(crate) fn regressions(&self) -> impl Iterator<Item = &Change> {
+    pub(crate) fn regressions(&self) -> impl Iterator<Item = &RowChange> {
         self.changes.iter().filter(|change| change.regressed)
     }
 }
@@ -159,8 +159,8 @@ fn counts(row: &Row) -> bool {
     !row.only_informs() && row.standing != Standing::Untested
 }
 
-impl Terms<'_> {
-    fn change(&self, new: &Row) -> Change {
+impl Rules<'_> {
+    fn change(&self, new: &Row) -> RowChange {
         let old = self.old.row(new.id).filter(|_| self.draw_alike(new.id));
         let shifts: Vec<Shift> = match old.filter(|old| counts(old) || !counts(new)) {
             // Which pairs a table has depends on the modes that fail alone, so their figures can't be
@@ -192,7 +192,7 @@ impl Terms<'_> {
             _ => (Ruling::NoneShown, doubts),
         };
         let regressed = ruling == Ruling::Worse && !new.only_informs();
-        Change { old: old.cloned(), new: new.clone(), ruling, regressed, in_doubt, reasons }
+        RowChange { old: old.cloned(), new: new.clone(), ruling, regressed, in_doubt, reasons }
     }
 
     /// Whether the versions of both tables have the same fault for this row.

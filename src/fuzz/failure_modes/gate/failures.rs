@@ -1,6 +1,6 @@
 //! Compares how often a row misses each part of its goal.
 
-use super::difference::{Shift, Terms, has_few_runs};
+use super::difference::{Shift, Rules, has_few_runs};
 use crate::experiment::Samples;
 use crate::fuzz::failure_modes::text::failures;
 use squall_fuzzer::failure_modes::{Demand, Row};
@@ -20,7 +20,7 @@ const ERROR_WITH_FEW_RUNS: f64 = 0.015;
 const RARE: f64 = 0.1;
 const ERROR_OF_ALL_ROWS: f64 = 0.000_5;
 
-impl Terms<'_> {
+impl Rules<'_> {
     pub(super) fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
         let may_be_old = self.old.is_older() && !self.new.is_older() || !self.draw_alike(new.id);

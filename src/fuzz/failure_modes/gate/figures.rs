@@ -1,6 +1,6 @@
 //! Compares what all clients, and each group of them, got in a row.
 
-use super::difference::{Shift, Terms, has_few_runs};
+use super::difference::{Shift, Rules, has_few_runs};
 use crate::experiment::Samples;
 use crate::fuzz::failure_modes::text::time;
 use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};
@@ -15,7 +15,7 @@ const SUSPICION: f64 = 0.25;
 
 const WHOLE: f64 = 1e9;
 
-impl Terms<'_> {
+impl Rules<'_> {
     pub(super) fn of_figures(&self, old: &Row, new: &Row) -> Vec<Shift> {
         let is_measured = !old.measurements.is_empty() && !new.measurements.is_empty();
 

@@ -1,13 +1,13 @@
 //! What a cluster promised before, and no longer does. No figure needs to show that.
 
-use crate::fuzz::failure_modes::Saved;
+use crate::fuzz::failure_modes::SavedTable;
 use squall_core::plan::{Integrity, Plan};
 use squall_fuzzer::failure_modes::{Course, Row, RowId};
 
 /// Each guarantee that the `new` cluster has lost, as a sentence without its full stop.
-pub(super) fn lost(old: &Saved, new: &Saved) -> Vec<String> {
+pub(super) fn lost(old: &SavedTable, new: &SavedTable) -> Vec<String> {
     let mut lost = Vec::from_iter(of_reads(old, new));
-    let Some((old, new)) = old.subject.as_ref().zip(new.subject.as_ref()) else { return lost };
+    let Some((old, new)) = old.testbed.as_ref().zip(new.testbed.as_ref()) else { return lost };
     lost.extend(new.layout.losses_since(&old.layout));
 
     let [old, new] = [&old.plan, &new.plan];
@@ -24,7 +24,7 @@ pub(super) fn lost(old: &Saved, new: &Saved) -> Vec<String> {
 }
 
 /// Leases already allow stale reads under some faults, so each row is compared by itself.
-fn of_reads(old: &Saved, new: &Saved) -> Option<String> {
+fn of_reads(old: &SavedTable, new: &SavedTable) -> Option<String> {
     // A cluster that serves nobody has no stale reads either.
     if old.row(RowId::NoFault).is_some_and(|calm| calm.impact.course >= Course::Down) {
         return None;

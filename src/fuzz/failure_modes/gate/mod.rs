@@ -21,7 +21,7 @@ pub(crate) use difference::Difference;
 pub(super) use difference::mostly_have_few_runs;
 pub(super) use runs::Effort;
 
-use super::Saved;
+use super::SavedTable;
 use crate::experiment::Runner;
 use runs::{Rounds, Runs};
 use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId};
@@ -29,7 +29,7 @@ use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId};
 /// A table, and those of its runs that are at hand.
 #[derive(Clone, Copy)]
 pub(super) struct Side<'a> {
-    pub(super) table: &'a Saved,
+    pub(super) table: &'a SavedTable,
     pub(super) runs: &'a [(u64, Observation)],
 }
 
@@ -46,9 +46,9 @@ pub(crate) struct Gate<'a> {
 impl Gate<'_> {
     /// Compares two saved tables. Their clusters run again only if the saved runs can't tell what a change of
     /// settings did.
-    pub(crate) fn compare_saved(self, old: &Saved, new: &Saved) -> Difference {
+    pub(crate) fn compare_saved(self, old: &SavedTable, new: &SavedTable) -> Difference {
         let difference = Difference::new(old, new, self.tolerated);
-        let Some((old_subject, new_subject)) = old.repeatable().zip(new.repeatable()) else {
+        let Some((old_testbed, new_testbed)) = old.repeatable().zip(new.repeatable()) else {
             return difference;
         };
 
@@ -56,10 +56,10 @@ impl Gate<'_> {
         let has_few_runs = mostly_have_few_runs(&old.rows) || mostly_have_few_runs(&new.rows);
         let is_decided = difference.regressed || difference.suspects().is_empty() && !has_few_runs;
         let was_left_out = |row: &Row| {
-            row.is_weak() && old.row(row.id).is_none() && !old_subject.tests_of(row.id).is_empty()
+            row.is_weak() && old.row(row.id).is_none() && !old_testbed.tests_of(row.id).is_empty()
         };
         let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
-        let is_unchanged = old_subject.runs_like(new_subject) && old.judges_shares_like(new);
+        let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new);
         if has_rows && (is_unchanged || is_fair && is_decided) {
             return difference;
         }
@@ -77,15 +77,15 @@ impl Gate<'_> {
     }
 
     pub(super) fn compare_with(self, effort: Effort<'_>, old: Side<'_>, new: Side<'_>) -> Difference {
-        let subject = new.table.subject.as_ref().expect("the new cluster can run");
+        let testbed = new.table.testbed.as_ref().expect("the new cluster can run");
 
         // An unchanged cluster needs no further runs.
-        if new.table.has_all_rows() && old.table.repeatable().is_some_and(|old| old.runs_like(subject)) {
+        if new.table.has_all_rows() && old.table.repeatable().is_some_and(|old| old.runs_like(testbed)) {
             return Difference::new(new.table, new.table, self.tolerated);
         }
 
-        let (mut old_runs, mut new_runs) = Runs::of_both(old, new, subject);
-        let mut rounds = Rounds::new(subject, &new.table.rows, effort);
+        let (mut old_runs, mut new_runs) = Runs::of_both(old, new, testbed);
+        let mut rounds = Rounds::new(testbed, &new.table.rows, effort);
         let runner = self.runner.searching("comparing the clusters");
         let mut suspects = Vec::new();
         loop {
@@ -110,7 +110,7 @@ impl Gate<'_> {
         }
     }
 
-    fn difference(self, old: &Saved, new: &Runs<'_>) -> Difference {
+    fn difference(self, old: &SavedTable, new: &Runs<'_>) -> Difference {
         let new = new.table(&Excuses::accepting(self.accepted).and_weaknesses_of(&old.rows));
         let mut difference = Difference::new(old, &new, self.tolerated);
         difference.excuse(|row| {

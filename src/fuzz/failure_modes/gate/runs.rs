@@ -2,8 +2,8 @@
 
 use super::Side;
 use crate::experiment::Runner;
-use crate::fuzz::failure_modes::{Saved, Table};
-use squall_fuzzer::failure_modes::{Excuses, Observation, Order, Row, RowId, Subject};
+use crate::fuzz::failure_modes::{SavedTable, Table};
+use squall_fuzzer::failure_modes::{Excuses, Observation, RunRequest, Row, RowId, Testbed};
 use squall_judges::report::RunVerdict;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,7 +37,7 @@ pub(in crate::fuzz::failure_modes) enum Effort<'a> {
 
 /// The runs of one cluster.
 pub(super) struct Runs<'a> {
-    subject: Subject,
+    testbed: Testbed,
     /// Those of its own table, by seed, if that has the same faults.
     at_hand: BTreeMap<u64, &'a Observation>,
     made: Table,
@@ -46,10 +46,10 @@ pub(super) struct Runs<'a> {
 }
 
 impl Rounds {
-    /// The first rounds for these rows of a subject's table, or for all if there are none.
-    pub(super) fn new(subject: &Subject, rows: &[Row], effort: Effort<'_>) -> Self {
+    /// The first rounds for these rows of a testbed's table, or for all if there are none.
+    pub(super) fn new(testbed: &Testbed, rows: &[Row], effort: Effort<'_>) -> Self {
         let of_row =
-            |row: &Row| BTreeSet::from_iter(row.seeds.iter().map(|seed| seed / subject.seeds_per_round()));
+            |row: &Row| BTreeSet::from_iter(row.seeds.iter().map(|seed| seed / testbed.seeds_per_round()));
         let of_all = rows.iter().filter(|row| !row.is_of_pairs()).map(|row| of_row(row).len()).min();
 
         let mut all = Vec::new();
@@ -104,30 +104,30 @@ fn extend(rounds: &mut Vec<u64>, count: usize) {
 }
 
 impl<'a> Runs<'a> {
-    /// The runs of the old cluster, if it can run again, and of the new one, which is this `subject`.
-    pub(super) fn of_both(old: Side<'a>, new: Side<'a>, subject: &Subject) -> (Option<Self>, Self) {
+    /// The runs of the old cluster, if it can run again, and of the new one, which is this `testbed`.
+    pub(super) fn of_both(old: Side<'a>, new: Side<'a>, testbed: &Testbed) -> (Option<Self>, Self) {
         if let Some(before) = old.table.repeatable() {
-            let old = Self { shows_all_rows: true, ..Self::new(old, before.with_faults_covering(subject)) };
-            return (Some(old), Self::new(new, subject.with_faults_covering(before)));
+            let old = Self { shows_all_rows: true, ..Self::new(old, before.with_faults_covering(testbed)) };
+            return (Some(old), Self::new(new, testbed.with_faults_covering(before)));
         }
 
         // Only the saved runs are left of the old software, so their faults are the shared ones.
-        let mut subject = subject.clone();
-        if let Some(before) = &old.table.subject {
-            subject.schedule = before.schedule;
+        let mut testbed = testbed.clone();
+        if let Some(before) = &old.table.testbed {
+            testbed.schedule = before.schedule;
         }
-        (None, Self::new(new, subject))
+        (None, Self::new(new, testbed))
     }
 
-    fn new(side: Side<'a>, subject: Subject) -> Self {
-        let has_own_faults = side.table.subject.as_ref().is_some_and(|own| own.runs_like(&subject));
+    fn new(side: Side<'a>, testbed: Testbed) -> Self {
+        let has_own_faults = side.table.testbed.as_ref().is_some_and(|own| own.runs_like(&testbed));
         let at_hand = side
             .runs
             .iter()
             .filter(|(_, run)| has_own_faults && !run.is_thin)
             .map(|(seed, run)| (*seed, run))
             .collect();
-        Self { subject, at_hand, made: Table::default(), shows_all_rows: false }
+        Self { testbed, at_hand, made: Table::default(), shows_all_rows: false }
     }
 
     /// Adds the runs of these rounds that it lacks. `None` if they were stopped.
@@ -137,27 +137,27 @@ impl<'a> Runs<'a> {
         for seed in self.seeds_of(rounds).difference(&made) {
             match self.at_hand.get(seed) {
                 Some(run) => self.made.runs.push((*seed, Observation::clone(run))),
-                None => lacking.push(Order::full(*seed)),
+                None => lacking.push(RunRequest::full(*seed)),
             }
         }
 
         if !lacking.is_empty() {
-            self.made.run(&self.subject, &lacking, runner)?;
+            self.made.run(&self.testbed, &lacking, runner)?;
         }
         Some(())
     }
 
-    pub(super) fn table(&self, excuses: &Excuses) -> Saved {
-        Saved::new(&self.subject, &self.subject.rows(&self.made.runs, excuses))
+    pub(super) fn table(&self, excuses: &Excuses) -> SavedTable {
+        SavedTable::new(&self.testbed, &self.testbed.rows(&self.made.runs, excuses))
     }
 
     fn seeds_of(&self, rounds: &Rounds) -> BTreeSet<u64> {
-        let per_round = self.subject.seeds_per_round();
+        let per_round = self.testbed.seeds_per_round();
         let otherwise: &[u64] = if self.shows_all_rows { &[0] } else { &[] };
 
         let mut seeds = BTreeSet::new();
         for row in RowId::all() {
-            let tests = self.subject.tests_of(row);
+            let tests = self.testbed.tests_of(row);
             for round in rounds.of(row).unwrap_or(otherwise) {
                 let first = round % (u64::MAX / per_round) * per_round;
                 seeds.extend(tests.iter().map(|test| first + test));

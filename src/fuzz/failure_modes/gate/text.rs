@@ -1,6 +1,6 @@
 //! A [`Difference`] in words.
 
-use super::difference::{Change, Difference};
+use super::difference::{RowChange, Difference};
 use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::notes::names;
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, listed};
@@ -97,7 +97,7 @@ impl Difference {
     }
 }
 
-impl Change {
+impl RowChange {
     /// What became of the row; none if that is not worth a line.
     fn word(&self) -> Option<(&'static str, Style)> {
         Some(match (self.ruling, &self.old) {

@@ -68,7 +68,7 @@ impl Card<'_> {
         let mut sides = vec![("The worst run", &run.before)];
         let has_longer_faults = content
             .planned
-            .is_some_and(|(planned, _)| planned.schedule.long() > content.subject.schedule.long());
+            .is_some_and(|(planned, _)| planned.schedule.long() > content.testbed.schedule.long());
         let with_plan = if has_longer_faults {
             "With the plan, and a longer fault"
         } else {
@@ -84,7 +84,7 @@ impl Card<'_> {
 
     /// The command that repeats the worst run, if that was written.
     fn command(&self) -> Option<String> {
-        let implementation = self.content.subject.plan.cluster.implementation;
+        let implementation = self.content.testbed.plan.cluster.implementation;
         let verb = if self.row.is_weak() { "explain" } else { "run" };
         let file = shell_word(self.row.file.as_ref()?);
         Some(format!("{} {verb} {file}{}", program_for(implementation), option_for(implementation)))

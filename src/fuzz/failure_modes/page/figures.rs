@@ -76,9 +76,9 @@ impl Content<'_> {
 
     /// The result of the same row with the plan; none without a plan.
     pub(super) fn with_plan(&self, row: &Row) -> Option<Markup> {
-        let (subject, rows) = self.planned?;
+        let (testbed, rows) = self.planned?;
         let is_gone =
-            row.id.is_about_layout() && subject.weaknesses_of_layout().all(|(name, _)| name != row.id);
+            row.id.is_about_layout() && testbed.weaknesses_of_layout().all(|(name, _)| name != row.id);
         Some(match rows.iter().find(|planned| planned.id == row.id) {
             Some(planned) => self.result(planned),
             None if is_gone => html! { (Badge::Passes.render()) " no longer a single point of failure" },
@@ -121,11 +121,11 @@ impl Content<'_> {
 
     /// Why a row fails, or has no verdict; none if it passes.
     pub(super) fn why(&self, row: &Row) -> Option<String> {
-        let of_layout = self.subject.weaknesses_of_layout().find(|(name, _)| *name == row.id);
+        let of_layout = self.testbed.weaknesses_of_layout().find(|(name, _)| *name == row.id);
         match (row.verdict(), of_layout) {
             (RunVerdict::Pass, _) => None,
             (RunVerdict::Expectation, Some((_, why))) => Some(why),
-            _ => Some(match self.subject.missing_defence(row) {
+            _ => Some(match self.testbed.missing_defence(row) {
                 Some(advice) => format!("{}. {advice}", row.failure()),
                 None => row.failure(),
             }),
@@ -133,7 +133,7 @@ impl Content<'_> {
     }
 
     const fn what_is_lost(&self) -> &'static str {
-        if self.subject.plan.clients.is_some() { "service" } else { "leader" }
+        if self.testbed.plan.clients.is_some() { "service" } else { "leader" }
     }
 }
 

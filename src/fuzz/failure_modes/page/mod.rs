@@ -19,18 +19,18 @@ use crate::render::page::Block;
 use card::Card;
 use figures::Badge;
 use maud::{Markup, html};
-use squall_fuzzer::failure_modes::{Family, Row, Subject};
+use squall_fuzzer::failure_modes::{Family, Row, Testbed};
 
 const STYLE: &str = include_str!("page.css");
 
 /// What the page says.
 pub(crate) struct Content<'a> {
     pub(crate) title: &'a str,
-    pub(crate) subject: &'a Subject,
+    pub(crate) testbed: &'a Testbed,
     /// The worst first.
     pub(crate) rows: &'a [Row],
     /// The scenario with the plan applied, and its own table. It may have other voters, sites and rows.
-    pub(crate) planned: Option<(&'a Subject, &'a [Row])>,
+    pub(crate) planned: Option<(&'a Testbed, &'a [Row])>,
     /// The blocks below the title, below the summary, and at the end. They bring their own headings.
     pub(crate) opening: Vec<Block>,
     pub(crate) plan: Vec<Block>,

@@ -6,7 +6,7 @@ use maud::{Markup, html};
 use squall_core::ids::NodeId;
 use squall_core::time::Time;
 use squall_core::trace::ActionKind;
-use squall_fuzzer::failure_modes::Subject;
+use squall_fuzzer::failure_modes::Testbed;
 use squall_judges::report::format::counted;
 use squall_judges::report::{FaultSpan, Report};
 use std::f64::consts::TAU;
@@ -25,13 +25,13 @@ const MOST_LABELLED: u32 = 9;
 const LONGEST_SITE: usize = 10;
 
 /// A drawing of each fault of a run. One that recurs is drawn as it first came.
-pub(super) fn sketches(subject: &Subject, report: &Report) -> Markup {
+pub(super) fn sketches(testbed: &Testbed, report: &Report) -> Markup {
     let begun: Vec<&FaultSpan> = report.faults.iter().filter(|fault| fault.from_ns.is_some()).collect();
     let mut sketches: Vec<Sketch<'_>> = Vec::new();
     for fault in &begun {
         if sketches.iter().all(|known| mode_of(known.fault) != mode_of(fault)) {
             let times = begun.iter().filter(|other| mode_of(other) == mode_of(fault)).count();
-            sketches.push(Sketch { subject, fault, times, leader: leader_at_start(fault, report) });
+            sketches.push(Sketch { testbed, fault, times, leader: leader_at_start(fault, report) });
         }
     }
 
@@ -61,7 +61,7 @@ fn leader_at_start(fault: &FaultSpan, report: &Report) -> Option<NodeId> {
 }
 
 struct Sketch<'a> {
-    subject: &'a Subject,
+    testbed: &'a Testbed,
     fault: &'a FaultSpan,
     /// How often the fault came.
     times: usize,
@@ -142,7 +142,7 @@ impl Sketch<'_> {
 
     /// The role of a node unless it is a follower, and its site.
     fn label(&self, node: NodeId) -> String {
-        let Subject { plan, layout, .. } = self.subject;
+        let Testbed { plan, layout, .. } = self.testbed;
         let role = match node {
             _ if self.leader == Some(node) => Some("leader"),
             _ if plan.extras.is_witness(node) => Some("witness"),
@@ -170,7 +170,7 @@ impl Sketch<'_> {
     }
 
     fn size(&self) -> u32 {
-        self.subject.plan.cluster.voters + self.subject.plan.cluster.learners
+        self.testbed.plan.cluster.voters + self.testbed.plan.cluster.learners
     }
 
     fn is_labelled(&self) -> bool {

@@ -19,9 +19,9 @@ pub(super) fn what_fails(content: &Content<'_>) -> Markup {
         section #summary {
             h2 { "What fails" }
             p {
-                "Most of the simulated faults last " (content.subject.schedule.long()) ". "
+                "Most of the simulated faults last " (content.testbed.schedule.long()) ". "
                 "The goal is to stay safe and to recover"
-                @for (index, expectation) in content.subject.goal.kept.iter().enumerate() {
+                @for (index, expectation) in content.testbed.goal.kept.iter().enumerate() {
                     (if index == 0 { ", and to meet " } else { ", " }) code { (expectation) }
                 }
                 "."

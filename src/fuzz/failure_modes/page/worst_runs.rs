@@ -47,7 +47,7 @@ impl WorstRuns {
 
         let mut runs = Vec::new();
         let bar = |rows| Progress::of_stage("drawing the page", rows);
-        runner.for_runs_like(&content.subject.plan).each(
+        runner.for_runs_like(&content.testbed.plan).each(
             content.rows.len() as u64,
             bar,
             repeat,
@@ -69,10 +69,10 @@ impl WorstRuns {
 
 impl WorstRun {
     fn repeat(content: &Content<'_>, row: &Row, with_page: bool) -> Self {
-        let subject = content.subject;
+        let testbed = content.testbed;
         let about = format!("The worst run with {}.", row.id);
-        let before = Plan { about, ..row.beginning_of_worst_run(subject, subject) };
-        let after = content.planned.map(|(planned, _)| row.beginning_of_worst_run(subject, planned));
+        let before = Plan { about, ..row.beginning_of_worst_run(testbed, testbed) };
+        let after = content.planned.map(|(planned, _)| row.beginning_of_worst_run(testbed, planned));
 
         let (report, page) = if with_page {
             let (report, recorder) = run_page::recorded(&before);
@@ -89,7 +89,7 @@ impl WorstRun {
         let mut missed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
         Self {
             row: row.id,
-            sketches: sketches(subject, &report),
+            sketches: sketches(testbed, &report),
             before: Service::of_run(&report),
             after: after.map(|plan| Service::of_run(&report_for_pictures(&plan))),
             misses_latency: missed

@@ -8,14 +8,14 @@ use crate::explain::remedy::propose::suspects::usual_faults;
 use crate::explain::remedy::propose::validity::objection;
 use crate::explain::remedy::{Measure, Remedy};
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::{Row, Subject};
+use squall_fuzzer::failure_modes::{Row, Testbed};
 use squall_fuzzer::runner::extended_report;
 use squall_language::scenario::{self, Edit};
 
 /// The settings in which the plan of a remedy differs from the plan that it was proposed for, or edits of
 /// text.
 #[derive(Clone)]
-pub(super) struct Change {
+pub(super) struct FileChange {
     from: Plan,
     edits: Vec<Edit>,
     pub(super) remedy: Remedy,
@@ -24,18 +24,18 @@ pub(super) struct Change {
 /// A change, and the cluster with it.
 #[derive(Clone)]
 pub(super) struct Candidate {
-    pub(super) change: Change,
-    pub(super) subject: Subject,
+    pub(super) change: FileChange,
+    pub(super) testbed: Testbed,
 }
 
-impl Change {
+impl FileChange {
     pub(super) fn new(from: &Plan, remedy: Remedy) -> Self {
         Self { from: from.clone(), edits: Vec::new(), remedy }
     }
 
-    pub(super) fn of_text(edits: &[Edit], kind: Kind, name: String, cost: Cost, subject: &Subject) -> Self {
-        let remedy = Remedy { kind, cost, ..Remedy::new(Measure { name, plan: subject.scenario.clone() }) };
-        Self { edits: edits.into(), ..Self::new(&subject.scenario, remedy) }
+    pub(super) fn of_text(edits: &[Edit], kind: Kind, name: String, cost: Cost, testbed: &Testbed) -> Self {
+        let remedy = Remedy { kind, cost, ..Remedy::new(Measure { name, plan: testbed.scenario.clone() }) };
+        Self { edits: edits.into(), ..Self::new(&testbed.scenario, remedy) }
     }
 
     pub(super) fn name(&self) -> &str {
@@ -53,21 +53,21 @@ impl Change {
     }
 
     /// The cluster with this change; `None` if its file can't have it.
-    pub(super) fn applied_to(&self, subject: &Subject) -> Option<Subject> {
+    pub(super) fn applied_to(&self, testbed: &Testbed) -> Option<Testbed> {
         let text = match &self.edits[..] {
-            [] => scenario::patched(&subject.text, &self.from, &self.remedy.measure.plan)?,
-            edits => edits.iter().fold(subject.text.clone(), |text, edit| edit.applied_to(&text)),
+            [] => scenario::patched(&testbed.text, &self.from, &self.remedy.measure.plan)?,
+            edits => edits.iter().fold(testbed.text.clone(), |text, edit| edit.applied_to(&text)),
         };
-        subject.variant(&text, subject.plan.cluster.implementation)
+        testbed.variant(&text, testbed.plan.cluster.implementation)
     }
 
     /// The same, but also `None` if nothing changes, if its runs are too large, or if it gets a new warning.
-    pub(super) fn tried_on(self, subject: &Subject) -> Option<Candidate> {
-        let variant = self.applied_to(subject)?;
-        let is_fit = variant.scenario != subject.scenario
+    pub(super) fn tried_on(self, testbed: &Testbed) -> Option<Candidate> {
+        let variant = self.applied_to(testbed)?;
+        let is_fit = variant.scenario != testbed.scenario
             && scenario::runs_in_memory(&variant.plan) > 0
-            && objection(&subject.scenario, &variant.scenario).is_none();
-        is_fit.then_some(Candidate { change: self, subject: variant })
+            && objection(&testbed.scenario, &variant.scenario).is_none();
+        is_fit.then_some(Candidate { change: self, testbed: variant })
     }
 
     /// One change for each option that it switches on, or else itself.
@@ -81,22 +81,22 @@ impl Change {
 }
 
 /// All changes that may help these failing rows, the safest first. Without any, only the standard defences.
-pub(super) fn candidates(failing: &[&Row], undoable: &[Edit], subject: &Subject) -> Vec<Candidate> {
+pub(super) fn candidates(failing: &[&Row], undoable: &[Edit], testbed: &Testbed) -> Vec<Candidate> {
     let options =
-        option_remedies(&subject.scenario).into_iter().map(|remedy| Change::new(&subject.scenario, remedy));
+        option_remedies(&testbed.scenario).into_iter().map(|remedy| FileChange::new(&testbed.scenario, remedy));
     let mut proposed = Vec::from_iter(
-        options.filter(Change::is_standard_defence).filter_map(|change| change.tried_on(subject)),
+        options.filter(FileChange::is_standard_defence).filter_map(|change| change.tried_on(testbed)),
     );
     if !failing.is_empty() {
-        proposed.extend(reversals::to_baseline(undoable, subject));
-        proposed.extend(reversals::to_defaults(subject));
-        proposed.extend(proposed_for(failing, subject));
+        proposed.extend(reversals::to_baseline(undoable, testbed));
+        proposed.extend(reversals::to_defaults(testbed));
+        proposed.extend(proposed_for(failing, testbed));
     }
     proposed.sort_by_key(|candidate| candidate.change.precedence());
 
     let mut distinct: Vec<Candidate> = Vec::new();
     for candidate in proposed {
-        if distinct.iter().all(|known| known.subject.scenario != candidate.subject.scenario) {
+        if distinct.iter().all(|known| known.testbed.scenario != candidate.testbed.scenario) {
             distinct.push(candidate);
         }
     }
@@ -104,10 +104,10 @@ pub(super) fn candidates(failing: &[&Row], undoable: &[Edit], subject: &Subject)
 }
 
 /// The changes of settings that `explain` proposes for the worst runs of these rows.
-fn proposed_for(rows: &[&Row], subject: &Subject) -> Vec<Candidate> {
-    let mut changes: Vec<Change> = Vec::new();
+fn proposed_for(rows: &[&Row], testbed: &Testbed) -> Vec<Candidate> {
+    let mut changes: Vec<FileChange> = Vec::new();
     for row in rows {
-        let plan = row.beginning_of_worst_run(subject, subject);
+        let plan = row.beginning_of_worst_run(testbed, testbed);
         let report = extended_report(&plan);
 
         for remedy in remedies(&plan, &report, &usual_faults(&[&report])) {
@@ -121,9 +121,9 @@ fn proposed_for(rows: &[&Row], subject: &Subject) -> Vec<Candidate> {
             let has_place = changed.cluster.voters == plan.cluster.voters || plan.network.links.is_empty();
             let is_new = changes.iter().all(|known| known.name() != remedy.measure.name);
             if is_setting && has_place && is_new {
-                changes.push(Change::new(&plan, remedy));
+                changes.push(FileChange::new(&plan, remedy));
             }
         }
     }
-    changes.into_iter().filter_map(|change| change.tried_on(subject)).collect()
+    changes.into_iter().filter_map(|change| change.tried_on(testbed)).collect()
 }

@@ -4,10 +4,10 @@
 //! fair trade.
 
 use super::Task;
-use super::change::{Candidate, Change};
+use super::change::{Candidate, FileChange};
 use super::runs::Runs;
-use super::step::{Aim, Race, Step, fails_rarely};
-use super::tested::Tested;
+use super::screening::{Aim, Screening, Step, fails_rarely};
+use super::tested::TestedVariant;
 use crate::explain::remedy::cost::Burden;
 use crate::explain::remedy::propose::measures::Precedence;
 use crate::fuzz::failure_modes::Difference;
@@ -19,7 +19,7 @@ use squall_judges::report::RunVerdict;
 pub(super) struct Choice<'a> {
     pub(super) task: Task<'a>,
     pub(super) runs: &'a Runs<'a>,
-    pub(super) present: &'a Tested,
+    pub(super) present: &'a TestedVariant,
     /// Whether the rows fail so rarely that a looser goal is wiser than a risk or a trade.
     pub(super) are_leftovers: bool,
     /// The names of the changes that the gate has turned down.
@@ -34,14 +34,14 @@ impl Choice<'_> {
         mut candidates: Vec<Candidate>,
         failing: &[&Row],
         degraded: &[&Row],
-    ) -> Option<(Step, Tested)> {
+    ) -> Option<(Step, TestedVariant)> {
         candidates.retain(|candidate| self.may_try(&candidate.change));
 
         let mut races = Vec::new();
         for kind in candidates.chunk_by(|one, next| one.change.precedence() == next.change.precedence()) {
             let has_defence = kind.iter().any(|candidate| candidate.change.is_standard_defence());
             let rows = if has_defence { [failing, degraded].concat() } else { failing.into() };
-            let race = Race::new(kind, &self.present.subject, &rows, self.runs)?;
+            let race = Screening::new(kind, &self.present.testbed, &rows, self.runs)?;
 
             if let step @ Some(_) = self.best(&race, first_aims) {
                 return step;
@@ -57,13 +57,13 @@ impl Choice<'_> {
 
     /// The first finalist that proves to serve one of its `aims`, and passes the gate; or else the first that
     /// is a fair trade.
-    fn best(&mut self, race: &Race<'_>, aims: fn(&Change) -> &'static [Aim]) -> Option<(Step, Tested)> {
+    fn best(&mut self, race: &Screening<'_>, aims: fn(&FileChange) -> &'static [Aim]) -> Option<(Step, TestedVariant)> {
         let mut trade = None;
-        for finalist @ (Candidate { change, subject }, _) in &race.finalists {
+        for finalist @ (Candidate { change, testbed }, _) in &race.finalists {
             let mut aims = aims(change).iter().filter(|_| self.may_try(change));
             let Some(step) = aims.find_map(|aim| race.proved(finalist, *aim, self.runs)) else { continue };
 
-            let mut cluster = Tested::new(subject.clone());
+            let mut cluster = TestedVariant::new(testbed.clone());
             cluster.extend(self.task, self.runs.runner)?;
             let difference = cluster.since(self.present, Effort::Glance, self.task, self.runs.runner);
             let is_fair = is_fair_trade(&difference);
@@ -82,20 +82,20 @@ impl Choice<'_> {
         trade
     }
 
-    fn may_try(&self, change: &Change) -> bool {
+    fn may_try(&self, change: &FileChange) -> bool {
         let is_too_risky = self.are_leftovers && change.precedence() >= Precedence::Timers;
         !is_too_risky && self.refused.iter().all(|name| name != change.name())
     }
 }
 
 /// What a change has to improve to be taken.
-fn first_aims(change: &Change) -> &'static [Aim] {
+fn first_aims(change: &FileChange) -> &'static [Aim] {
     if change.is_standard_defence() { &[Aim::Goal, Aim::Service] } else { &[Aim::Goal] }
 }
 
 /// The same if none does. A row that often fails may need two changes, of which the first only eases it.
 /// That is worth no risk, and no timers.
-fn lesser_aims(Change { remedy, .. }: &Change) -> &'static [Aim] {
+fn lesser_aims(FileChange { remedy, .. }: &FileChange) -> &'static [Aim] {
     let is_harmless = remedy.kind.is_other_setting() && !remedy.cost.reaches(Burden::Risk);
     if is_harmless { &[Aim::Service] } else { &[] }
 }

@@ -1,52 +1,52 @@
 //! The fewest changes after which no single node or site takes the quorum with it.
 
-use super::change::Change;
+use super::change::FileChange;
 use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::propose::placement::without_witnesses;
 use crate::explain::remedy::{Measure, Remedy};
 use squall_core::ids::NodeSet;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::{Excuses, Subject};
+use squall_fuzzer::failure_modes::{Excuses, Testbed};
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 
 /// A changed cluster, and the changes that lead to it.
 pub(super) struct Rebuilt {
-    pub(super) subject: Subject,
+    pub(super) testbed: Testbed,
     pub(super) remedies: Vec<Remedy>,
 }
 
 /// `None` if the layout has no weakness but the known ones, or if nothing removes it.
-pub(super) fn rebuilt(subject: &Subject, excuses: &Excuses) -> Option<Rebuilt> {
-    let is_sound = |subject: &Subject| !subject.fails_by_layout(excuses);
-    if is_sound(subject) {
+pub(super) fn rebuilt(testbed: &Testbed, excuses: &Excuses) -> Option<Rebuilt> {
+    let is_sound = |testbed: &Testbed| !testbed.fails_by_layout(excuses);
+    if is_sound(testbed) {
         return None;
     }
 
-    let mut rebuilt = Rebuilt { subject: subject.clone(), remedies: Vec::new() };
-    if let Some(remedy) = with_odd_voters(&subject.scenario) {
+    let mut rebuilt = Rebuilt { testbed: testbed.clone(), remedies: Vec::new() };
+    if let Some(remedy) = with_odd_voters(&testbed.scenario) {
         rebuilt.apply(remedy)?;
     }
-    rebuilt.spread(subject)?;
-    if !is_sound(&rebuilt.subject) {
-        rebuilt.apply(without_witnesses(&rebuilt.subject.scenario)?)?;
+    rebuilt.spread(testbed)?;
+    if !is_sound(&rebuilt.testbed) {
+        rebuilt.apply(without_witnesses(&rebuilt.testbed.scenario)?)?;
     }
-    is_sound(&rebuilt.subject).then_some(rebuilt)
+    is_sound(&rebuilt.testbed).then_some(rebuilt)
 }
 
 impl Rebuilt {
     fn apply(&mut self, remedy: Remedy) -> Option<()> {
-        self.subject = Change::new(&self.subject.scenario, remedy.clone()).applied_to(&self.subject)?;
+        self.testbed = FileChange::new(&self.testbed.scenario, remedy.clone()).applied_to(&self.testbed)?;
         self.remedies.push(remedy);
         Some(())
     }
 
     /// Gives new voters a site, and moves those of the `original` that are too many at theirs.
-    fn spread(&mut self, original: &Subject) -> Option<()> {
+    fn spread(&mut self, original: &Testbed) -> Option<()> {
         let old = scenario::sites(&original.text);
-        let new = original.layout.spread(self.subject.plan.cluster.members().voters);
-        let text = scenario::with_sites(&self.subject.text, &new)?;
-        self.subject = self.subject.variant(&text, original.plan.cluster.implementation)?;
+        let new = original.layout.spread(self.testbed.plan.cluster.members().voters);
+        let text = scenario::with_sites(&self.testbed.text, &new)?;
+        self.testbed = self.testbed.variant(&text, original.plan.cluster.implementation)?;
 
         for (site, nodes) in new {
             let known = old.iter().find(|(name, _)| *name == site);
@@ -62,7 +62,7 @@ impl Rebuilt {
                     "one more site, assumed to be as far away as your farthest".into(),
                 ),
             };
-            let measure = Measure { name, plan: self.subject.scenario.clone() };
+            let measure = Measure { name, plan: self.testbed.scenario.clone() };
             self.remedies.push(Remedy { cost: Cost::new(Burden::Hardware, cost), ..Remedy::new(measure) });
         }
         Some(())

@@ -16,7 +16,7 @@ mod reversals;
 mod runs;
 mod search;
 mod stable_limit;
-mod step;
+mod screening;
 mod tested;
 mod text;
 mod undo;
@@ -27,18 +27,18 @@ use super::{Difference, Table};
 use crate::experiment::{Budget, Ruling, Runner};
 use crate::explain::remedy::propose::options_and_timers::missing_features;
 use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
-use change::{Change, candidates};
+use change::{FileChange, candidates};
 use comments::with_current_comments;
 use runs::{Runs, Sample};
 use search::{Draft, is_curable};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::statistics::mean;
-use squall_fuzzer::failure_modes::{Demand, Excuses, Row, RowId, Subject};
+use squall_fuzzer::failure_modes::{Demand, Excuses, Row, RowId, Testbed};
 use squall_judges::report::RunVerdict;
 use stable_limit::StableLimit;
-use step::{Aim, Race};
-use tested::Tested;
+use screening::{Aim, Screening};
+use tested::TestedVariant;
 
 /// Choosing the changes may take this many events, about a minute of one processor, but always between
 /// these numbers of runs.
@@ -92,7 +92,7 @@ pub(super) struct RemedyPlan {
     #[serde(skip)]
     best_known_rows: Vec<Row>,
     #[serde(skip)]
-    pub(super) subject: Subject,
+    pub(super) testbed: Testbed,
     #[serde(skip)]
     difference: Difference,
     #[serde(skip)]
@@ -105,7 +105,7 @@ pub(super) struct RemedyPlan {
 /// The table that a plan is for.
 #[derive(Clone, Copy)]
 pub(super) struct Task<'a> {
-    pub(super) subject: &'a Subject,
+    pub(super) testbed: &'a Testbed,
     pub(super) table: &'a Table,
     pub(super) rows: &'a [Row],
     pub(super) excuses: &'a Excuses,
@@ -118,19 +118,19 @@ impl<'a> Task<'a> {
     /// Whether any row may gain by a plan.
     pub(super) fn has_work(self) -> bool {
         let is_degraded = self.rows.iter().any(|row| self.minds_degraded(row));
-        self.rows.iter().any(|row| is_curable(row, self.subject))
+        self.rows.iter().any(|row| is_curable(row, self.testbed))
             || self.fails_with_planted_bug()
             || !self.rows.is_empty() && !undo::edits_to_undo(self).is_empty()
             || is_degraded
                 && self.failing().next().is_none()
-                && !candidates(&[], &[], self.subject).is_empty()
+                && !candidates(&[], &[], self.testbed).is_empty()
     }
 
     /// About as many runs with the full load as take the time of its plan: a table, a comparison and a
     /// search.
     pub(super) fn usual_runs(self) -> u64 {
         let search = if self.failing().next().is_some() { FEWEST_RUNS_OF_SEARCH } else { 0 };
-        2 * self.subject.usual_runs() + search
+        2 * self.testbed.usual_runs() + search
     }
 
     pub(super) fn plan(self, runner: &Runner) -> Planning {
@@ -142,19 +142,19 @@ impl<'a> Task<'a> {
     fn search(self, runner: &Runner) -> Planning {
         // A change without an assessment is of no use, so the search leaves time for that.
         let choosing = runner.within(self.budget()).for_time(runner.time_left().map(|time| time / 2));
-        let runs = Runs::new(self.subject, &choosing);
+        let runs = Runs::new(self.testbed, &choosing);
         let draft = Draft::search(self, &runs);
         let is_stopped = choosing.is_stopped();
 
         let plan = draft.and_then(|draft| self.finish(draft, &runs.with(runner)));
-        let (subject, rows) =
-            plan.as_ref().map_or((self.subject, self.rows), |plan| (&plan.subject, &plan.best_known_rows));
-        let missing_feature = self.missing_feature(subject, rows, &runs.with(runner));
+        let (testbed, rows) =
+            plan.as_ref().map_or((self.testbed, self.rows), |plan| (&plan.testbed, &plan.best_known_rows));
+        let missing_feature = self.missing_feature(testbed, rows, &runs.with(runner));
 
         // A part of a table does not show how bad runs get.
         let is_whole = match &plan {
             Some(plan) => plan.verdict.is_some(),
-            None => self.subject.next_orders(self.first_seed(), &self.table.runs).is_empty(),
+            None => self.testbed.next_runs(self.first_seed(), &self.table.runs).is_empty(),
         };
 
         let search = match choosing.budget.left() {
@@ -164,7 +164,7 @@ impl<'a> Task<'a> {
         };
 
         // A search that was stopped might still have met the goal.
-        let stable_limit = StableLimit::new(subject, rows).filter(|_| is_whole && search != Extent::Stopped);
+        let stable_limit = StableLimit::new(testbed, rows).filter(|_| is_whole && search != Extent::Stopped);
         Planning { search, plan, missing_feature, stable_limit }
     }
 
@@ -174,7 +174,7 @@ impl<'a> Task<'a> {
 
     /// Whether the plan has to begin by removing a planted bug. Other settings could only hide it.
     fn fails_with_planted_bug(self) -> bool {
-        self.subject.plan.cluster.raft.bug.is_some() && self.failing().next().is_some()
+        self.testbed.plan.cluster.raft.bug.is_some() && self.failing().next().is_some()
     }
 
     /// Whether a row is degraded, and the user has not put up with that. A baseline does so for all.
@@ -185,8 +185,8 @@ impl<'a> Task<'a> {
             && !self.excuses.accepted.contains(&row.id)
     }
 
-    fn original(self) -> Tested {
-        Tested { subject: self.subject.clone(), table: self.table.clone() }
+    fn original(self) -> TestedVariant {
+        TestedVariant { testbed: self.testbed.clone(), table: self.table.clone() }
     }
 
     /// The user's first seed, unless that lies so near the end of all numbers that a default table has no
@@ -215,13 +215,13 @@ impl<'a> Task<'a> {
         let (helped, undoes_regressions) = (self.helped_by(&draft), draft.undoes_regressions());
         let mut cluster = draft.cluster;
         let mut assessment = self
-            .assess(&remedy, &runs.sample(self.subject, &helped), &cluster.subject, runs)
+            .assess(&remedy, &runs.sample(self.testbed, &helped), &cluster.testbed, runs)
             .filter(|assessment| undoes_regressions || !assessment.harms())?;
         assessment.not_checked.extend((!has_own_faults_checked).then_some(Check::OwnFaults));
 
         while cluster.extend(self, runs.runner) == Some(true) {}
         let checked = cluster.rows_with_cures_checked(self, runs.runner);
-        let is_complete = checked.is_some() && cluster.next_orders(self).is_empty();
+        let is_complete = checked.is_some() && cluster.next_runs(self).is_empty();
         let rows = checked.unwrap_or_else(|| cluster.rows(self));
 
         let remaining = Vec::from_iter(rows.iter().filter(|row| row.fails_the_table()).map(|row| row.id));
@@ -235,13 +235,13 @@ impl<'a> Task<'a> {
 
         let effort = Effort::Full { unchanged: &unchanged };
         let difference = cluster.since(&self.original(), effort, self, runs.runner);
-        let is_whole = is_complete && difference.is_complete && self.subject.only.is_empty();
+        let is_whole = is_complete && difference.is_complete && self.testbed.only.is_empty();
         assessment.not_checked.extend((!is_whole).then_some(Check::WholeTable));
 
         // No gain makes up for a safety rule that held before.
-        let mut subject = cluster.subject;
-        let gravest = subject.verdict(&rows, self.excuses);
-        let tolerated = self.subject.verdict(self.rows, self.excuses).max(RunVerdict::Expectation);
+        let mut testbed = cluster.testbed;
+        let gravest = testbed.verdict(&rows, self.excuses);
+        let tolerated = self.testbed.verdict(self.rows, self.excuses).max(RunVerdict::Expectation);
         let fails_less = assessment.passes_more() || !cured.is_empty();
         let is_net_gain =
             !difference.regressed || improved_rows(&difference).count() > difference.regressions().count();
@@ -253,12 +253,12 @@ impl<'a> Task<'a> {
 
         // A failure that was too rare to see it go may still be there. And any witness may get ahead.
         let may_fail_rarely =
-            !assessment.passes_more() || subject.plan.extras.nodes.values().any(|node| node.witness);
+            !assessment.passes_more() || testbed.plan.extras.nodes.values().any(|node| node.witness);
 
-        subject.text = with_current_comments(&subject.text, &self.subject.scenario, &subject.scenario);
+        testbed.text = with_current_comments(&testbed.text, &self.testbed.scenario, &testbed.scenario);
         let verdict = is_complete.then_some(gravest);
         Some(RemedyPlan {
-            diff: text::diff(&self.subject.text, &subject.text),
+            diff: text::diff(&self.testbed.text, &testbed.text),
             file: None,
             passes: verdict == Some(RunVerdict::Pass)
                 && assessment.meets_goal == Some(true)
@@ -274,7 +274,7 @@ impl<'a> Task<'a> {
             undoes_regressions,
             rows,
             best_known_rows,
-            subject,
+            testbed,
         })
     }
 
@@ -303,15 +303,15 @@ impl<'a> Task<'a> {
         self,
         remedy: &Remedy,
         sample: &Sample<'_>,
-        variant: &Subject,
+        variant: &Testbed,
         runs: &Runs<'_>,
     ) -> Option<Assessment> {
         let first = self.trials.unwrap_or(sample.size(2 * FRESH_SEEDS));
-        let evidence = Evidence::of_one(Goal::PASS, first.max(step::RUNS_OF_PROOF), first, |numbers| {
+        let evidence = Evidence::of_one(Goal::PASS, first.max(screening::RUNS_OF_PROOF), first, |numbers| {
             runs.whole_pairs(sample, variant, numbers)
         })?;
 
-        let original = &sample.subject.scenario;
+        let original = &sample.testbed.scenario;
         let mut assessment =
             Assessor::new(original, Stalls::of(original, None), runs.runner).assess(remedy, Some(&evidence));
         assessment.not_checked.retain(|check| *check != Check::OtherFaults);
@@ -321,7 +321,7 @@ impl<'a> Task<'a> {
     /// Adds to a remedy's cost what the user's file then misses with its own faults. `None` if that is
     /// unknown.
     fn check_own_faults(self, remedy: &mut Remedy, runner: &Runner) -> Option<()> {
-        let Subject { scenario, schedule, own_faults, .. } = self.subject;
+        let Testbed { scenario, schedule, own_faults, .. } = self.testbed;
         if *own_faults > 0 {
             let is_affordable =
                 scenario.duration.nanos() / LONGEST_OWN_RUN <= schedule.end_of_sample().nanos();
@@ -333,22 +333,22 @@ impl<'a> Task<'a> {
     }
 
     /// The feature that the implementation lacks, if Squall's Raft needs it for the same rows.
-    fn missing_feature(self, subject: &Subject, rows: &[Row], runs: &Runs<'_>) -> Option<Assessment> {
-        let (from, features) = missing_features(&subject.scenario);
-        let weak: Vec<&Row> = rows.iter().filter(|row| is_curable(row, subject)).collect();
+    fn missing_feature(self, testbed: &Testbed, rows: &[Row], runs: &Runs<'_>) -> Option<Assessment> {
+        let (from, features) = missing_features(&testbed.scenario);
+        let weak: Vec<&Row> = rows.iter().filter(|row| is_curable(row, testbed)).collect();
         if features.is_empty() || weak.is_empty() {
             return None;
         }
 
-        let stand_in = subject.variant(&subject.text, Implementation::Squall)?;
+        let stand_in = testbed.variant(&testbed.text, Implementation::Squall)?;
         let candidates =
-            features.into_iter().filter_map(|remedy| Change::new(&from, remedy).tried_on(&stand_in));
-        let race = Race::new(&Vec::from_iter(candidates), &stand_in, &weak, runs)?;
+            features.into_iter().filter_map(|remedy| FileChange::new(&from, remedy).tried_on(&stand_in));
+        let race = Screening::new(&Vec::from_iter(candidates), &stand_in, &weak, runs)?;
         let step = race.finalists.iter().find_map(|finalist| race.proved(finalist, Aim::Goal, runs))?;
 
         let sample = runs.sample_of_tests(&stand_in, step.tests);
         let mut assessment =
-            self.assess(&step.candidate.change.remedy, &sample, &step.candidate.subject, runs)?;
+            self.assess(&step.candidate.change.remedy, &sample, &step.candidate.testbed, runs)?;
         assessment.not_checked.extend([Check::WholeTable, Check::OwnImplementation]);
         assessment.helps().then_some(assessment)
     }

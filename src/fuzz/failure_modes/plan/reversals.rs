@@ -2,10 +2,10 @@
 //!
 //! No blame is needed for that. Whatever a file states is a suspect, and runs show whether it matters.
 
-use super::change::{Candidate, Change};
+use super::change::{Candidate, FileChange};
 use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::propose::measures::Kind;
-use squall_fuzzer::failure_modes::Subject;
+use squall_fuzzer::failure_modes::Testbed;
 use squall_language::scenario::Edit;
 
 /// The settings that an operator chooses freely, by the beginnings of their paths. How long clients wait is
@@ -49,31 +49,31 @@ const DEFECTS: [(&str, &str); 4] = [
 ];
 
 /// Each of these edits towards the baseline, and then all together.
-pub(super) fn to_baseline(edits: &[Edit], subject: &Subject) -> Vec<Candidate> {
+pub(super) fn to_baseline(edits: &[Edit], testbed: &Testbed) -> Vec<Candidate> {
     let choices = edits.chunks(1).chain((edits.len() > 1).then_some(edits));
-    choices.filter_map(|edits| undoing(edits, subject)).collect()
+    choices.filter_map(|edits| undoing(edits, testbed)).collect()
 }
 
 /// These edits towards the baseline, as one change.
-pub(super) fn undoing(edits: &[Edit], subject: &Subject) -> Option<Candidate> {
+pub(super) fn undoing(edits: &[Edit], testbed: &Testbed) -> Option<Candidate> {
     let fields = Vec::from_iter(edits.iter().map(|edit| format!("`{}`", edit.field())));
     let cost =
         edits.iter().fold(Cost::default(), |cost, _| cost.and(Burden::Slight, "what your change was for"));
     let name = format!("{} as in the baseline", fields.join(", "));
-    Change::of_text(edits, Kind::Undo, name, cost, subject).tried_on(subject)
+    FileChange::of_text(edits, Kind::Undo, name, cost, testbed).tried_on(testbed)
 }
 
 /// Removes the bug that the file plants, if it does.
-pub(super) fn without_planted_bug(subject: &Subject) -> Option<Candidate> {
-    let removal = Edit::removals(&subject.text).into_iter().find(|edit| edit.field() == "cluster.bug")?;
+pub(super) fn without_planted_bug(testbed: &Testbed) -> Option<Candidate> {
+    let removal = Edit::removals(&testbed.text).into_iter().find(|edit| edit.field() == "cluster.bug")?;
     let cost = Cost::new(Burden::Repair, "a version of the software without that bug");
-    Change::of_text(&[removal], Kind::Removal, "the planted bug removed".into(), cost, subject)
-        .tried_on(subject)
+    FileChange::of_text(&[removal], Kind::Removal, "the planted bug removed".into(), cost, testbed)
+        .tried_on(testbed)
 }
 
 /// Removes each tuning and each defect that the file states.
-pub(super) fn to_defaults(subject: &Subject) -> Vec<Candidate> {
-    let removals = Edit::removals(&subject.text);
+pub(super) fn to_defaults(testbed: &Testbed) -> Vec<Candidate> {
+    let removals = Edit::removals(&testbed.text);
     let remove = |edit: &Edit| {
         let field = edit.field();
         let last = field.rsplit('.').next()?;
@@ -90,7 +90,7 @@ pub(super) fn to_defaults(subject: &Subject) -> Vec<Candidate> {
         } else {
             (Kind::Setting, format!("the default for `{field}`"))
         };
-        Change::of_text(std::slice::from_ref(edit), kind, name, cost, subject).tried_on(subject)
+        FileChange::of_text(std::slice::from_ref(edit), kind, name, cost, testbed).tried_on(testbed)
     };
     removals.iter().filter_map(remove).collect()
 }

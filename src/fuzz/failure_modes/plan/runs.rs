@@ -4,7 +4,7 @@
 
 use crate::experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
 use squall_core::time::Time;
-use squall_fuzzer::failure_modes::{Row, Schedule, Subject};
+use squall_fuzzer::failure_modes::{Row, Schedule, Testbed};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{NOTICEABLE_WAIT, RunVerdict};
 use std::cell::Cell;
@@ -19,13 +19,13 @@ const ROUNDS_OF_SAMPLE: u64 = 1 << 16;
 pub(super) struct Runs<'a> {
     pub(super) runner: &'a Runner,
     /// The user's own cluster.
-    original: &'a Subject,
+    original: &'a Testbed,
     next_round: Rc<Cell<u64>>,
 }
 
 /// An endless row of runs, numbered from 0, that take some tests of a table in turn.
 pub(super) struct Sample<'a> {
-    pub(super) subject: &'a Subject,
+    pub(super) testbed: &'a Testbed,
     pub(super) tests: Vec<u64>,
     first_round: u64,
 }
@@ -47,13 +47,13 @@ impl Sample<'_> {
     }
 
     fn seed(&self, number: u64) -> u64 {
-        (self.first_round + number / self.tests.len() as u64) * self.subject.seeds_per_round()
+        (self.first_round + number / self.tests.len() as u64) * self.testbed.seeds_per_round()
             + self.test(number)
     }
 }
 
 impl<'a> Runs<'a> {
-    pub(super) fn new(original: &'a Subject, runner: &'a Runner) -> Self {
+    pub(super) fn new(original: &'a Testbed, runner: &'a Runner) -> Self {
         Self { runner, original, next_round: Rc::new(FIRST_ROUND.into()) }
     }
 
@@ -63,14 +63,14 @@ impl<'a> Runs<'a> {
     }
 
     /// Fresh seeds for these rows.
-    pub(super) fn sample<'s>(&self, subject: &'s Subject, rows: &[&Row]) -> Sample<'s> {
-        self.sample_of_tests(subject, rows.iter().flat_map(|row| subject.tests_of(row.id)).collect())
+    pub(super) fn sample<'s>(&self, testbed: &'s Testbed, rows: &[&Row]) -> Sample<'s> {
+        self.sample_of_tests(testbed, rows.iter().flat_map(|row| testbed.tests_of(row.id)).collect())
     }
 
-    pub(super) fn sample_of_tests<'s>(&self, subject: &'s Subject, tests: Vec<u64>) -> Sample<'s> {
+    pub(super) fn sample_of_tests<'s>(&self, testbed: &'s Testbed, tests: Vec<u64>) -> Sample<'s> {
         assert!(!tests.is_empty(), "each row has a test");
         Sample {
-            subject,
+            testbed,
             tests,
             first_round: self.next_round.replace(self.next_round.get() + ROUNDS_OF_SAMPLE),
         }
@@ -82,24 +82,24 @@ impl<'a> Runs<'a> {
         &self,
         trials: &mut Trials,
         sample: &Sample<'_>,
-        variant: &Subject,
+        variant: &Testbed,
         count: u64,
     ) -> Option<()> {
         let seeds: Vec<u64> = (trials.seeds()..count).map(|number| sample.seed(number)).collect();
-        trials.0.extend(self.of_seeds(&seeds, sample.subject, variant)?.0);
+        trials.0.extend(self.of_seeds(&seeds, sample.testbed, variant)?.0);
         Some(())
     }
 
     /// The first `count` runs of a sample, likewise.
-    pub(super) fn first(&self, count: u64, sample: &Sample<'_>, variant: &Subject) -> Option<Trials> {
+    pub(super) fn first(&self, count: u64, sample: &Sample<'_>, variant: &Testbed) -> Option<Trials> {
         let mut trials = Trials::default();
         self.extend(&mut trials, sample, variant, count).map(|()| trials)
     }
 
-    /// The runs of a `variant` with these seeds of a subject's table, likewise.
-    pub(super) fn of_seeds(&self, seeds: &[u64], subject: &Subject, variant: &Subject) -> Option<Trials> {
-        let schedule = self.original.schedule_for_variant(subject.schedule.covering(variant.schedule));
-        let trials = self.trials(seeds, subject, variant, schedule, Time::ZERO)?;
+    /// The runs of a `variant` with these seeds of a testbed's table, likewise.
+    pub(super) fn of_seeds(&self, seeds: &[u64], testbed: &Testbed, variant: &Testbed) -> Option<Trials> {
+        let schedule = self.original.schedule_for_variant(testbed.schedule.covering(variant.schedule));
+        let trials = self.trials(seeds, testbed, variant, schedule, Time::ZERO)?;
         Some(trials.measured_by(Some(Yardstick { late_after_ns: Some(NOTICEABLE_WAIT.nanos()) })))
     }
 
@@ -107,15 +107,15 @@ impl<'a> Runs<'a> {
     pub(super) fn whole_pairs(
         &self,
         sample: &Sample<'_>,
-        variant: &Subject,
+        variant: &Testbed,
         numbers: Range<u64>,
     ) -> Option<[Trials; 2]> {
         let seeds = Vec::from_iter(numbers.map(|number| sample.seed(number)));
-        let schedule = sample.subject.schedule_for_variant(variant.schedule);
+        let schedule = sample.testbed.schedule_for_variant(variant.schedule);
         let runs_of =
-            |cluster| self.trials(&seeds, sample.subject, cluster, schedule, schedule.end_of_sample());
+            |cluster| self.trials(&seeds, sample.testbed, cluster, schedule, schedule.end_of_sample());
 
-        let mut sides = [runs_of(sample.subject)?, runs_of(variant)?];
+        let mut sides = [runs_of(sample.testbed)?, runs_of(variant)?];
         Yardstick::align(&mut sides);
         Some(sides)
     }
@@ -123,14 +123,14 @@ impl<'a> Runs<'a> {
     fn trials(
         &self,
         seeds: &[u64],
-        subject: &Subject,
-        variant: &Subject,
+        testbed: &Testbed,
+        variant: &Testbed,
         schedule: Schedule,
         earliest_end: Time,
     ) -> Option<Trials> {
         let run = |index: u64| {
             let [original, drawn] =
-                [subject, variant].map(|one| subject.draw_for(one, seeds[index as usize], schedule));
+                [testbed, variant].map(|one| testbed.draw_for(one, seeds[index as usize], schedule));
             let (report, judges) = drawn.judged_from(earliest_end);
             trial_of_variant(&original.plan, &drawn.plan, &report, &judges)
         };

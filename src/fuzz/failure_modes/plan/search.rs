@@ -3,13 +3,13 @@
 //! After each change the table begins again. It grows only until a row fails, so just the last one is whole.
 
 use super::Task;
-use super::change::{Candidate, Change, candidates};
+use super::change::{Candidate, FileChange, candidates};
 use super::choice::{Choice, failing_share};
 use super::layout::{Rebuilt, rebuilt};
 use super::reversals::without_planted_bug;
 use super::runs::Runs;
-use super::step::{Step, WORTHWHILE, is_too_rare_to_race};
-use super::tested::Tested;
+use super::screening::{Step, WORTHWHILE, is_too_rare_to_race};
+use super::tested::TestedVariant;
 use super::undo::{edits_to_undo, undone};
 use crate::experiment::{ERROR, Trial};
 use crate::explain::remedy::propose::measures::Kind;
@@ -17,7 +17,7 @@ use crate::explain::remedy::propose::options_and_timers::single_changes;
 use crate::explain::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Demand, Row, RowId, Subject, without_fsync};
+use squall_fuzzer::failure_modes::{Demand, Row, RowId, Testbed, without_fsync};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 8;
@@ -40,13 +40,13 @@ pub(super) struct Draft {
     start: Rebuilt,
     changes: Vec<Proved>,
     /// The cluster with all changes.
-    pub(super) cluster: Tested,
+    pub(super) cluster: TestedVariant,
 }
 
 /// A change, with the tests and the number of runs that have shown its gain for some cluster.
 struct Proved {
-    change: Change,
-    subject: Subject,
+    change: FileChange,
+    testbed: Testbed,
     tests: Vec<u64>,
     runs: u64,
 }
@@ -54,20 +54,20 @@ struct Proved {
 impl Draft {
     fn new(task: Task<'_>, runs: &Runs<'_>) -> Self {
         let mut start = undone(task, runs.runner)
-            .unwrap_or_else(|| Rebuilt { subject: task.subject.clone(), remedies: Vec::new() });
-        if let Some(Candidate { change, subject }) =
-            without_planted_bug(&start.subject).filter(|_| task.fails_with_planted_bug())
+            .unwrap_or_else(|| Rebuilt { testbed: task.testbed.clone(), remedies: Vec::new() });
+        if let Some(Candidate { change, testbed }) =
+            without_planted_bug(&start.testbed).filter(|_| task.fails_with_planted_bug())
         {
-            start.subject = subject;
+            start.testbed = testbed;
             start.remedies.push(change.remedy);
         }
-        if let Some(layout) = rebuilt(&start.subject, task.excuses) {
-            start.subject = layout.subject;
+        if let Some(layout) = rebuilt(&start.testbed, task.excuses) {
+            start.testbed = layout.testbed;
             start.remedies.extend(layout.remedies);
         }
 
         let cluster =
-            if start.remedies.is_empty() { task.original() } else { Tested::new(start.subject.clone()) };
+            if start.remedies.is_empty() { task.original() } else { TestedVariant::new(start.testbed.clone()) };
         Self { start, changes: Vec::new(), cluster }
     }
 
@@ -81,7 +81,7 @@ impl Draft {
         while steps < MOST_STEPS && runs.runner.budget.left() > 0 && !runs.runner.is_stopped() {
             let rows = draft.cluster.rows(task);
             let is_open = |row: &&Row| {
-                is_curable(row, &draft.cluster.subject)
+                is_curable(row, &draft.cluster.testbed)
                     && !row.id.is_about_layout()
                     && !hopeless.contains(&row.id)
             };
@@ -91,7 +91,7 @@ impl Draft {
             }
 
             let (failing, are_leftovers) = most_urgent(open, failures(task.rows) - failures(&rows));
-            let is_too_rare = |row: &&&Row| is_too_rare_to_race(row, &draft.cluster.subject, runs);
+            let is_too_rare = |row: &&&Row| is_too_rare_to_race(row, &draft.cluster.testbed, runs);
             if are_leftovers && let Some(rare) = failing.iter().find(is_too_rare) {
                 hopeless.push(rare.id);
                 continue;
@@ -108,7 +108,7 @@ impl Draft {
                 continue;
             }
 
-            let mut candidates = candidates(&failing, &edits_to_undo(task), &draft.cluster.subject);
+            let mut candidates = candidates(&failing, &edits_to_undo(task), &draft.cluster.testbed);
             candidates.retain(|candidate| draft.is_consistent_with(candidate));
             let choice = Choice { task, runs, present: &draft.cluster, are_leftovers, refused: &mut refused };
             left_degraded.extend(degraded.iter().map(|row| row.id));
@@ -129,9 +129,9 @@ impl Draft {
     pub(super) fn remedy(&self) -> Remedy {
         let changes = self.changes.iter().map(|proved| &proved.change);
         let others = changes.filter(|change| change.remedy.kind.is_other_setting());
-        let with_others = self.with(others.clone()).unwrap_or_else(|| self.start.subject.clone());
+        let with_others = self.with(others.clone()).unwrap_or_else(|| self.start.testbed.clone());
 
-        let planned = &self.cluster.subject.scenario;
+        let planned = &self.cluster.testbed.scenario;
         let of_raft = single_changes(&with_others.scenario, planned);
         let mut remedies = Vec::from_iter(of_raft.iter().chain(others.map(|change| &change.remedy)));
         remedies.sort_by_key(|remedy| remedy.precedence());
@@ -141,7 +141,7 @@ impl Draft {
     /// Whether any of its changes was made for this row.
     pub(super) fn is_for(&self, row: RowId) -> bool {
         let helps =
-            |Proved { subject, tests, .. }: &Proved| tests.iter().any(|test| subject.row_of(*test) == row);
+            |Proved { testbed, tests, .. }: &Proved| tests.iter().any(|test| testbed.row_of(*test) == row);
         self.changes.iter().any(helps) || row.is_about_layout() && !self.start.remedies.is_empty()
     }
 
@@ -154,35 +154,35 @@ impl Draft {
     }
 
     /// The cluster of the start with only these changes.
-    fn with<'a>(&self, mut changes: impl Iterator<Item = &'a Change>) -> Option<Subject> {
-        changes.try_fold(self.start.subject.clone(), |subject, change| change.applied_to(&subject))
+    fn with<'a>(&self, mut changes: impl Iterator<Item = &'a FileChange>) -> Option<Testbed> {
+        changes.try_fold(self.start.testbed.clone(), |testbed, change| change.applied_to(&testbed))
     }
 
     /// Whether a candidate keeps the timers within reach, and all other changes as they are.
-    fn is_consistent_with(&self, Candidate { subject, .. }: &Candidate) -> bool {
-        let [old, new] = [&self.start.subject, subject].map(|one| Setting::of(&one.plan));
+    fn is_consistent_with(&self, Candidate { testbed, .. }: &Candidate) -> bool {
+        let [old, new] = [&self.start.testbed, testbed].map(|one| Setting::of(&one.plan));
         let is_near =
             |old: Duration, new: Duration| old.max(new).nanos() / REACH_OF_TIMERS <= old.min(new).nanos();
-        let has_new_timers = Setting::of(&self.cluster.subject.plan) != old;
+        let has_new_timers = Setting::of(&self.cluster.testbed.plan) != old;
         let is_kept = |Proved { change, .. }: &Proved| {
             change.remedy.kind == Kind::Timers
-                || change.applied_to(subject).is_some_and(|again| again.scenario == subject.scenario)
+                || change.applied_to(testbed).is_some_and(|again| again.scenario == testbed.scenario)
         };
 
-        let is_second_change = has_new_timers && Setting::of(&self.cluster.subject.plan) != new;
+        let is_second_change = has_new_timers && Setting::of(&self.cluster.testbed.plan) != new;
         (!is_second_change || is_near(old.least, new.least) && is_near(old.heartbeat, new.heartbeat))
             && self.changes.iter().all(is_kept)
     }
 
     /// Adds the change of a step, and drops those that are then needless.
-    fn take(&mut self, Step { candidate, tests, runs: count, .. }: Step, cluster: Tested, runs: &Runs<'_>) {
-        let before = std::mem::replace(&mut self.cluster, cluster).subject;
+    fn take(&mut self, Step { candidate, tests, runs: count, .. }: Step, cluster: TestedVariant, runs: &Runs<'_>) {
+        let before = std::mem::replace(&mut self.cluster, cluster).testbed;
 
         let parts = candidate.change.parts();
         let proved_alone = usize::from(parts.len() == 1);
         self.changes.extend(parts.into_iter().map(|change| Proved {
             change,
-            subject: before.clone(),
+            testbed: before.clone(),
             tests: tests.clone(),
             runs: count,
         }));
@@ -193,24 +193,24 @@ impl Draft {
                 && let Some(simpler) = self.without_needless(index, runs)
             {
                 self.changes.remove(index);
-                self.cluster = Tested::new(simpler);
+                self.cluster = TestedVariant::new(simpler);
             }
         }
     }
 
     /// The cluster without one of the changes, if it does as well wherever that change or a later one gained.
-    fn without_needless(&self, index: usize, runs: &Runs<'_>) -> Option<Subject> {
+    fn without_needless(&self, index: usize, runs: &Runs<'_>) -> Option<Testbed> {
         let others = self.changes[..index].iter().chain(&self.changes[index + 1..]);
         let simpler = self.with(others.map(|other| &other.change))?;
-        if simpler.scenario == self.cluster.subject.scenario {
+        if simpler.scenario == self.cluster.testbed.scenario {
             return Some(simpler);
         }
 
         let mut proofs: Vec<&Proved> = self.changes[index..].iter().collect();
         proofs.dedup_by_key(|proved| proved.tests.clone());
         for proved in proofs {
-            let sample = runs.sample_of_tests(&proved.subject, proved.tests.clone());
-            let with = runs.first(proved.runs, &sample, &self.cluster.subject)?;
+            let sample = runs.sample_of_tests(&proved.testbed, proved.tests.clone());
+            let with = runs.first(proved.runs, &sample, &self.cluster.testbed)?;
             let without = runs.first(proved.runs, &sample, &simpler)?;
 
             let (is_needed_to_pass, share) = match with.always_pass() {
@@ -253,14 +253,14 @@ fn most_urgent(mut rows: Vec<&Row>, gone: f64) -> (Vec<&Row>, bool) {
 
 /// Whether a row fails, and other settings are the right answer. They would only hide a bug of the software,
 /// and nobody tunes a cluster for its cold start.
-pub(super) fn is_curable(row: &Row, subject: &Subject) -> bool {
-    let cluster = &subject.plan.cluster;
+pub(super) fn is_curable(row: &Row, testbed: &Testbed) -> bool {
+    let cluster = &testbed.plan.cluster;
     let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
     let is_by_settings = row.verdict() == RunVerdict::Expectation
         || row.verdict() == RunVerdict::Safety && is_own
-        || subject.missing_defence(row).is_some();
+        || testbed.missing_defence(row).is_some();
 
     // A plan edits no faults. The table itself says to turn fsync on.
-    let lacks_fsync = || without_fsync(&row.worst_run(subject, subject)).next().is_some();
+    let lacks_fsync = || without_fsync(&row.worst_run(testbed, testbed)).next().is_some();
     row.fails_the_table() && is_by_settings && !row.fails_by_cold_start() && !lacks_fsync()
 }

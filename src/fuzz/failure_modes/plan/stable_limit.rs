@@ -4,7 +4,7 @@ use crate::fuzz::failure_modes::notes::ROOM_FOR_LUCK;
 use crate::fuzz::failure_modes::text::time;
 use squall_core::plan::Expectation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Course, Family, Row, Subject};
+use squall_fuzzer::failure_modes::{Course, Family, Row, Testbed};
 
 /// Other seeds may well miss a limit that is less than this many times the worst run of a table.
 const LEAST_ROOM: f64 = 1.5;
@@ -23,12 +23,12 @@ pub(super) struct StableLimit {
 
 impl StableLimit {
     /// None if the goal has room, or if no limit would help.
-    pub(super) fn new(subject: &Subject, rows: &[Row]) -> Option<Self> {
+    pub(super) fn new(testbed: &Testbed, rows: &[Row]) -> Option<Self> {
         let worst =
             |figure: fn(&Row) -> u64| rows.iter().filter(|row| depends_on_limit(row)).map(figure).max();
         let limits = [
-            Self::of_downtime(subject, worst(|row| row.of_all_clients.worst_outage_ns)?),
-            Self::of_availability(subject, worst(|row| row.impact.worst_loss_ns)?),
+            Self::of_downtime(testbed, worst(|row| row.of_all_clients.worst_outage_ns)?),
+            Self::of_availability(testbed, worst(|row| row.impact.worst_loss_ns)?),
         ];
         limits
             .into_iter()
@@ -37,8 +37,8 @@ impl StableLimit {
             .max_by_key(|limit| limit.is_enough)
     }
 
-    fn of_downtime(subject: &Subject, worst_ns: u64) -> Option<Self> {
-        is_tight(worst_ns, allowed_downtime(subject)?.nanos()).then(|| {
+    fn of_downtime(testbed: &Testbed, worst_ns: u64) -> Option<Self> {
+        is_tight(worst_ns, allowed_downtime(testbed)?.nanos()).then(|| {
             let time = Duration::from_nanos(rounded_up(worst_ns as f64 * ROOM_FOR_LUCK) as u64);
             Self {
                 expectation: "Downtime",
@@ -49,10 +49,10 @@ impl StableLimit {
         })
     }
 
-    fn of_availability(subject: &Subject, worst_ns: u64) -> Option<Self> {
-        let budget = subject
+    fn of_availability(testbed: &Testbed, worst_ns: u64) -> Option<Self> {
+        let budget = testbed
             .goal
-            .error_budget(subject.schedule)
+            .error_budget(testbed.schedule)
             .filter(|budget| is_tight(worst_ns, budget.per_run_ns))?;
         let share = 1.0 - rounded_up(worst_ns as f64 * LEAST_ROOM / budget.judged_ns as f64);
         let limit = format!("at_least: {}", (share * 1e9).round() / 1e9);
@@ -97,12 +97,12 @@ fn is_tight(worst: u64, allowed: u64) -> bool {
     worst as f64 * LEAST_ROOM > allowed as f64
 }
 
-fn allowed_downtime(subject: &Subject) -> Option<Duration> {
+fn allowed_downtime(testbed: &Testbed) -> Option<Duration> {
     let limit = |expectation: &Expectation| match expectation {
         Expectation::Downtime { at_most, .. } => *at_most,
         _ => None,
     };
-    let without_fault = subject.draw(0).plan;
+    let without_fault = testbed.draw(0).plan;
     without_fault.expectations.iter().filter_map(limit).min()
 }
 

@@ -3,8 +3,8 @@
 use super::Task;
 use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::gate::{Effort, Side};
-use crate::fuzz::failure_modes::{Difference, Gate, Saved, Table};
-use squall_fuzzer::failure_modes::{Order, Row, RowId, Standing, Subject};
+use crate::fuzz::failure_modes::{Difference, Gate, SavedTable, Table};
+use squall_fuzzer::failure_modes::{RunRequest, Row, RowId, Standing, Testbed};
 
 /// The table of a costly cluster is left incomplete once it has taken this many events, and twice those of
 /// the user's own.
@@ -20,50 +20,50 @@ const TELLING_FAILURES: u64 = 3;
 const ROUNDS_OF_CURE: u64 = 40;
 
 #[derive(Clone)]
-pub(super) struct Tested {
-    pub(super) subject: Subject,
+pub(super) struct TestedVariant {
+    pub(super) testbed: Testbed,
     pub(super) table: Table,
 }
 
-impl Tested {
-    pub(super) fn new(subject: Subject) -> Self {
-        Self { subject, table: Table::default() }
+impl TestedVariant {
+    pub(super) fn new(testbed: Testbed) -> Self {
+        Self { testbed, table: Table::default() }
     }
 
     pub(super) fn rows(&self, task: Task<'_>) -> Vec<Row> {
-        self.subject.rows(&self.table.runs, task.excuses)
+        self.testbed.rows(&self.table.runs, task.excuses)
     }
 
     /// What its default table needs next, from the user's first seed on.
-    pub(super) fn next_orders(&self, task: Task<'_>) -> Vec<Order> {
+    pub(super) fn next_runs(&self, task: Task<'_>) -> Vec<RunRequest> {
         let unchanged = self.unchanged_rows(task);
-        let mut orders = self.subject.next_orders(task.first_seed(), &self.table.runs);
-        orders.retain(|order| !unchanged.contains(&self.subject.row_of(order.seed)));
-        orders
+        let mut requests = self.testbed.next_runs(task.first_seed(), &self.table.runs);
+        requests.retain(|request| !unchanged.contains(&self.testbed.row_of(request.seed)));
+        requests
     }
 
     /// Makes those runs. Returns whether there were any; `None` if they were stopped, or have cost too much.
     pub(super) fn extend(&mut self, task: Task<'_>, runner: &Runner) -> Option<bool> {
-        self.run(&self.next_orders(task), task, runner)
+        self.run(&self.next_runs(task), task, runner)
     }
 
     /// The same for only these failing rows, as long as it is unclear whether any fails often.
     pub(super) fn clarify(&mut self, rows: &[&Row], task: Task<'_>, runner: &Runner) -> Option<bool> {
         let is_clear = rows.iter().any(|row| row.failed >= TELLING_FAILURES);
-        let mut orders = self.next_orders(task);
-        orders.retain(|order| !is_clear && rows.iter().any(|row| row.id == self.subject.row_of(order.seed)));
-        self.run(&orders, task, runner)
+        let mut requests = self.next_runs(task);
+        requests.retain(|request| !is_clear && rows.iter().any(|row| row.id == self.testbed.row_of(request.seed)));
+        self.run(&requests, task, runner)
     }
 
-    fn run(&mut self, orders: &[Order], task: Task<'_>, runner: &Runner) -> Option<bool> {
+    fn run(&mut self, requests: &[RunRequest], task: Task<'_>, runner: &Runner) -> Option<bool> {
         if task.trials.is_none()
             && self.table.cost() > EVENTS_FOR_TABLE.max(task.table.cost().saturating_mul(2))
         {
             return None;
         }
 
-        self.table.run(&self.subject, orders, &runner.within(Budget::unlimited(1)))?;
-        Some(!orders.is_empty())
+        self.table.run(&self.testbed, requests, &runner.within(Budget::unlimited(1)))?;
+        Some(!requests.is_empty())
     }
 
     /// The rows that passed in the user's table, and whose first runs have taken the same course as there.
@@ -86,17 +86,17 @@ impl Tested {
         let seems_cured = |row: &&Row| !row.is_weak() && task.failing().any(|before| before.id == row.id);
         let cured = Vec::from_iter(rows.iter().filter(seems_cured).map(|row| row.id));
 
-        let mut checked = Self { subject: self.subject.with_faults_covering(task.subject), ..self.clone() };
-        checked.subject.schedule = task.subject.schedule_for_variant(self.subject.schedule);
-        let has_same_faults = checked.subject.runs_like(&self.subject);
+        let mut checked = Self { testbed: self.testbed.with_faults_covering(task.testbed), ..self.clone() };
+        checked.testbed.schedule = task.testbed.schedule_for_variant(self.testbed.schedule);
+        let has_same_faults = checked.testbed.runs_like(&self.testbed);
         checked.table.runs.retain(|(_, run)| !cured.contains(&run.row) || has_same_faults && !run.is_thin);
 
-        let seeds = (task.first_seed()..).take((ROUNDS_OF_CURE * self.subject.seeds_per_round()) as usize);
+        let seeds = (task.first_seed()..).take((ROUNDS_OF_CURE * self.testbed.seeds_per_round()) as usize);
         let lacking = seeds.filter(|seed| {
-            cured.contains(&self.subject.row_of(*seed)) && checked.table.full_run(*seed).is_none()
+            cured.contains(&self.testbed.row_of(*seed)) && checked.table.full_run(*seed).is_none()
         });
-        checked.table.run(&checked.subject, &Vec::from_iter(lacking.map(Order::full)), runner)?;
-        checked.table.follow_up(&checked.subject, runner);
+        checked.table.run(&checked.testbed, &Vec::from_iter(lacking.map(RunRequest::full)), runner)?;
+        checked.table.follow_up(&checked.testbed, runner);
         Some(checked.rows(task))
     }
 
@@ -108,7 +108,7 @@ impl Tested {
         task: Task<'_>,
         runner: &Runner,
     ) -> Difference {
-        let [before, after] = [old, self].map(|one| Saved::new(&one.subject, &one.rows(task)));
+        let [before, after] = [old, self].map(|one| SavedTable::new(&one.testbed, &one.rows(task)));
         let gate = Gate { tolerated: 0.0, accepted: &[], runner: &runner.within(Budget::unlimited(1)) };
         gate.compare_with(
             effort,

@@ -5,7 +5,7 @@
 use super::Task;
 use super::layout::Rebuilt;
 use super::reversals::undoing;
-use super::tested::Tested;
+use super::tested::TestedVariant;
 use crate::experiment::Runner;
 use crate::fuzz::failure_modes::gate::Effort;
 use squall_language::scenario::Edit;
@@ -14,13 +14,13 @@ use squall_language::scenario::Edit;
 pub(super) fn undone(task: Task<'_>, runner: &Runner) -> Option<Rebuilt> {
     let mut needed = edits_to_undo(task);
     let with = |edits: &[Edit]| {
-        let mut cluster = Tested::new(undoing(edits, task.subject)?.subject);
+        let mut cluster = TestedVariant::new(undoing(edits, task.testbed)?.testbed);
         cluster.extend(task, runner).map(|_| cluster)
     };
 
     // Unlike the baseline, this has today's goal.
     let restored = with(&needed)?;
-    let is_worse = |cluster: &Tested| cluster.since(&restored, Effort::Glance, task, runner).regressed;
+    let is_worse = |cluster: &TestedVariant| cluster.since(&restored, Effort::Glance, task, runner).regressed;
     if !is_worse(&task.original()) {
         return None;
     }
@@ -31,14 +31,14 @@ pub(super) fn undone(task: Task<'_>, runner: &Runner) -> Option<Rebuilt> {
             needed = others;
         }
     }
-    let candidate = undoing(&needed, task.subject)?;
-    Some(Rebuilt { subject: candidate.subject, remedies: vec![candidate.change.remedy] })
+    let candidate = undoing(&needed, task.testbed)?;
+    Some(Rebuilt { testbed: candidate.testbed, remedies: vec![candidate.change.remedy] })
 }
 
 /// The edits that lead back to the settings of the baseline; none if the gate has passed.
 pub(super) fn edits_to_undo(task: Task<'_>) -> Vec<Edit> {
     let failed = task.baseline.filter(|baseline| baseline.difference.regressed);
     failed
-        .and_then(|baseline| Some(Edit::towards(&task.subject.text, baseline.text.as_ref()?)))
+        .and_then(|baseline| Some(Edit::towards(&task.testbed.text, baseline.text.as_ref()?)))
         .unwrap_or_default()
 }

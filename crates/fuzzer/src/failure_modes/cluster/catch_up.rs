@@ -1,0 +1,142 @@
+//! The time that a member gets to catch up after a fault.
+//!
+//! A cluster that serves again has not recovered while a member stays behind: the next failure may stop it.
+//! But a long transfer is no failure. So a run goes on for as long as the settings say that a member may
+//! need, and at its end each member has to lag by less than it did when it was back.
+
+use crate::failure_modes::draw::drawn_run::{DrawnRun};
+use super::goal::{Demand};
+use squall_core::ids::Index;
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+use squall_judges::report::{Judges, SnapshotTransfer};
+use std::iter::successors;
+
+/// A run has time for this many transfers. The first may be cut off, and the entries that were written
+/// meanwhile have to follow the second.
+const TRANSFERS: u64 = 3;
+
+/// No run waits for a snapshot that takes longer.
+pub(crate) const LONGEST_TRANSFER: Duration = Duration::from_secs(600);
+
+/// A lost chunk is sent again after two heartbeats, and over TCP after at least this time.
+const RETRANSMISSION: Duration = Duration::from_millis(200);
+
+/// On links with loss, a run allows for this many lost retransmissions in a row.
+const LOST_RETRANSMISSIONS: u32 = 3;
+
+/// The time to catch up is measured to within this time, plus a tenth.
+const PRECISION: Duration = Duration::from_millis(100);
+
+/// What may delay a member that is back.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct CatchUp {
+    /// The time until a leader calls it again.
+    pub(crate) wait: Duration,
+    /// The time for a snapshot; zero without snapshots.
+    pub(crate) transfer: Duration,
+}
+
+impl CatchUp {
+    /// For faults of this length, and with this longest election timeout.
+    pub(crate) fn new(plan: &Plan, fault: Duration, timeout: Duration) -> Self {
+        // Each retransmission that is lost doubles the wait for the next.
+        let lost = if highest_loss(plan) > 0.0 { LOST_RETRANSMISSIONS } else { 0 };
+        let backoffs = (0..=lost).map(|doubled| plan.longest_tcp_backoff(fault.saturating_mul(1 << doubled)));
+
+        let waits = [
+            plan.extras.reconnect_backoff.map_or(Duration::ZERO, |(_, longest)| longest),
+            plan.cluster.breaker.map_or(Duration::ZERO, |breaker| breaker.cool_down),
+            plan.cluster.call_timeout,
+        ];
+        Self {
+            wait: backoffs.chain(waits).fold(timeout, Duration::saturating_add),
+            transfer: transfer_time(plan),
+        }
+    }
+
+    pub(crate) fn covering(self, other: Self) -> Self {
+        let longer = self.transfer.max(other.transfer);
+        let transfer = if longer <= LONGEST_TRANSFER { longer } else { self.transfer.min(other.transfer) };
+        Self { wait: self.wait.max(other.wait), transfer }
+    }
+
+    /// The time for which a member may show no progress; none if a run can't wait that long.
+    pub(crate) fn patience(self) -> Option<Duration> {
+        (self.transfer <= LONGEST_TRANSFER)
+            .then(|| self.wait.saturating_add(self.transfer.saturating_mul(TRANSFERS)))
+    }
+
+    /// The lag below which a member is on its way, if it had to make up for an `absence` of this length.
+    pub(crate) fn tolerated_lag(self, absence: Duration) -> Duration {
+        // A member that needs one snapshot after the other always lags by a whole transfer.
+        absence.max(Duration::from_nanos(self.transfer.nanos() / 2)).saturating_add(self.wait)
+    }
+}
+
+/// Measures the time from the end of a run's faults until all members have applied a later entry.
+#[derive(Default)]
+pub(crate) struct CatchUpWatch {
+    /// The times at which it has to look. The first is the end of the faults.
+    pub(crate) checkpoints: Vec<Time>,
+    members: usize,
+    applied_before: Option<Index>,
+    has_caught_up: bool,
+    /// The result, or the time up to the last look while a member is behind.
+    pub(crate) time: Option<Duration>,
+}
+
+impl CatchUpWatch {
+    pub(crate) fn new(run: &DrawnRun) -> Self {
+        let Some(healed) = run.end_of_faults().filter(|_| run.demands.contains(&Demand::CatchUp)) else {
+            return Self::default();
+        };
+        let next =
+            |time: &Time| Some(*time + PRECISION + Duration::from_nanos(time.since(healed).nanos() / 10));
+        Self {
+            checkpoints: successors(Some(healed), next)
+                .take_while(|time| *time < Time::ZERO + run.plan.duration)
+                .collect(),
+            members: (run.plan.cluster.voters + run.plan.cluster.learners) as usize,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn look(&mut self, judges: &Judges, now: Time) {
+        let Some(healed) = self.checkpoints.first().filter(|_| !self.has_caught_up) else { return };
+        let applied = judges.view().nodes[..self.members].iter().map(|node| node.applied);
+        if now <= *healed {
+            self.applied_before = self.applied_before.max(applied.max());
+        } else {
+            self.has_caught_up = applied.min() > self.applied_before;
+            self.time = Some(now.since(*healed));
+        }
+    }
+}
+
+/// About the longest time for a snapshot, in whole tenths of a second.
+fn transfer_time(plan: &Plan) -> Duration {
+    let raft = &plan.cluster.raft;
+    if raft.snapshot_every.is_none() {
+        return Duration::ZERO;
+    }
+    let SnapshotTransfer { bytes, chunks, time, .. } = SnapshotTransfer::new(plan, raft, &plan.extras.raft);
+
+    // Each chunk has an answer, and either may be lost.
+    let messages = 2.0 * chunks as f64;
+    let repeating =
+        messages * highest_loss(plan) * raft.heartbeat.saturating_mul(2).max(RETRANSMISSION).as_secs_f64();
+
+    let costs = plan.machines().map(|machine| {
+        messages * machine.cpu.cost_per_frame.as_secs_f64()
+            + bytes as f64 / 1_024.0 * machine.cpu.cost_per_kib.as_secs_f64()
+    });
+    let seconds = time.as_secs_f64() + repeating + costs.fold(0.0, f64::max);
+    Duration::from_millis(100).saturating_mul((seconds * 10.0).ceil() as u64)
+}
+
+/// The share of messages that the worst link between nodes loses.
+pub(crate) fn highest_loss(plan: &Plan) -> f64 {
+    let links = plan.network.links.iter().map(|(_, _, link)| link).chain([&plan.network.default]);
+    links.map(|link| link.loss.as_f64()).fold(0.0, f64::max)
+}

@@ -1,0 +1,7 @@
+//! What follows from the user's scenario for all runs: its goal, its schedule and its capacity.
+
+pub(super) mod capacity;
+pub(super) mod catch_up;
+pub(super) mod goal;
+pub(super) mod schedule;
+pub(super) mod share_periods;

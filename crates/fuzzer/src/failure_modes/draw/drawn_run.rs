@@ -1,0 +1,217 @@
+//! Makes the plan of a seed.
+//!
+//! Seeds go through all tests in rounds, and each round has one of the [`STAGES`]. Each run is simulated with
+//! its own seed, so that no two rows share their luck.
+
+use super::testbed::{Testbed, Test};
+use super::faults::{FaultDrawer};
+use crate::failure_modes::modes::mode::{Mode, Extent, Pattern};
+use crate::failure_modes::modes::sizes::{POWER_CUT};
+use crate::failure_modes::run::stale_reads::{prepare_for_reader};
+use crate::failure_modes::cluster::goal::{Demand};
+use crate::failure_modes::cluster::schedule::{Schedule};
+use squall_core::ids::NodeSet;
+use squall_core::plan::{End, Expectation, Fault, GroupName, Plan, Request};
+use squall_core::rng::Stream;
+use squall_core::time::{Duration, Time};
+
+/// How a round tests each mode.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Stage {
+    Long,
+    /// About as long as an election timeout, so that it may end in the middle of an election.
+    Short,
+    /// It begins at a commit or a snapshot.
+    Awkward,
+}
+
+pub(crate) const STAGES: [Stage; 4] = [Stage::Long, Stage::Short, Stage::Long, Stage::Awkward];
+
+/// The run of a seed.
+pub struct DrawnRun {
+    pub plan: Plan,
+    /// What each expectation of the plan stands for.
+    pub(crate) demands: Vec<Demand>,
+    /// The mode of its first fault, and of the second in a pair. Further faults belong to the first mode.
+    pub(crate) modes: Vec<&'static Mode>,
+    pub(crate) test: Test,
+    pub(crate) stage: Stage,
+    pub(crate) schedule: Schedule,
+    /// Whether it has an assumed capacity.
+    pub(crate) is_assumed: bool,
+}
+
+impl Testbed {
+    /// The run of a seed. The lengths of its faults follow the timers: otherwise long timeouts would pass
+    /// only because they outlast the faults.
+    pub fn draw(&self, seed: u64) -> DrawnRun {
+        self.draw_for(self, seed, self.schedule)
+    }
+
+    /// The run in which a `variant` of this cluster meets the failure of this seed.
+    pub fn draw_for(&self, variant: &Self, seed: u64, schedule: Schedule) -> DrawnRun {
+        let mut test = self.tests[(seed % self.seeds_per_round()) as usize];
+
+        // The variant may have other nodes at the same sites.
+        let names = self.sites_of(test);
+        let sites = variant.layout.sites.iter().filter(|site| names.contains(&&*site.name));
+        let there = sites.map(|site| site.nodes).reduce(NodeSet::union);
+        if let (Test::Single(_, nodes), Some(there)) = (&mut test, there) {
+            *nodes = there;
+        }
+        variant.draw_test(test, seed, schedule)
+    }
+
+    /// The same run without its faults.
+    pub(crate) fn draw_calm(&self, run: &DrawnRun) -> DrawnRun {
+        let mut calm = self.draw_test(Test::NoFault, run.plan.seed, self.schedule);
+        calm.plan.extras.clients_start = run.plan.extras.clients_start;
+        calm
+    }
+
+    /// Seeds that are this far apart have the same test.
+    pub const fn seeds_per_round(&self) -> u64 {
+        self.tests.len() as u64
+    }
+
+    pub(crate) fn draw_test(&self, test: Test, seed: u64, schedule: Schedule) -> DrawnRun {
+        let round = seed / self.seeds_per_round();
+        let plan = Plan { seed, ..self.plan.clone() };
+        let mut drawn = DrawnRun {
+            plan,
+            demands: Vec::new(),
+            modes: Vec::new(),
+            test,
+            stage: Stage::Long,
+            schedule,
+            is_assumed: false,
+        };
+        if let Test::Single(mode, nodes) = test {
+            self.prepare(&mut drawn, mode, nodes, round);
+        }
+
+        let stream = Stream::new(seed, "failure modes", 0, 0);
+        let mut drawer = FaultDrawer { testbed: self, plan: &drawn.plan, schedule: drawn.schedule, stream };
+        (drawn.modes, drawn.plan.faults) = drawer.faults(test, drawn.stage, round);
+        if let Some(clients) = self.plan.clients.as_ref().filter(|_| !self.needs_warm_up(&drawn)) {
+            drawn.plan.extras.clients_start =
+                schedule.latest_start_of(clients).max(self.plan.extras.clients_start);
+        }
+        drawn.add_reader();
+
+        // Only a write ends an outage of writes, and the clients may not attempt one in time.
+        let has_writes =
+            self.goal.has_writers || drawn.plan.extras.requests.iter().any(|request| !request.reads);
+        if has_writes && self.goal.has_few_writes && !drawn.leaves_damage() {
+            let voters = drawn.plan.cluster.members().voters;
+            drawn
+                .plan
+                .extras
+                .requests
+                .extend(voters.iter().map(|node| Request::put(drawn.schedule.recovered, node, 0)));
+        }
+
+        (drawn.demands, drawn.plan.expectations) = self.goal.of_run(&drawn).into_iter().unzip();
+        drawn.plan.duration = drawn.end_of_recovery().max(drawn.schedule.end).since(Time::ZERO);
+        drawn
+    }
+
+    /// Whether the operations long before a run's faults may matter: by the log or the queues that they
+    /// leave, or because they are judged.
+    fn needs_warm_up(&self, run: &DrawnRun) -> bool {
+        let reads_old_entries =
+            run.leaves_damage() || run.modes.iter().any(|mode| mode.extent == Extent::AllNodes);
+        run.modes.is_empty()
+            || reads_old_entries
+            || self.plan.cluster.raft.snapshot_every.is_some()
+            || self.scenario.expectations.iter().any(|one| matches!(one, Expectation::Returns { .. }))
+            || !self.plan.extras.requests.is_empty()
+            || !self.may_get_fewer_operations()
+    }
+
+    /// Fits the stage, the schedule and the settings of a run to its one mode.
+    fn prepare(&self, drawn: &mut DrawnRun, mode: &Mode, nodes: NodeSet, round: u64) {
+        match mode.pattern {
+            Pattern::Once => drawn.stage = STAGES[(round % STAGES.len() as u64) as usize],
+            Pattern::InTurn => drawn.schedule = drawn.schedule.with_turns(drawn.plan.cluster.voters),
+            Pattern::BySnapshot => drawn.schedule = drawn.schedule.with_transfer(),
+            Pattern::Briefly | Pattern::WithRestart => {}
+            Pattern::WithReader => prepare_for_reader(&mut drawn.plan, round),
+        }
+
+        let own_links = &mut drawn.plan.extras.own_links;
+        match (mode.extent, self.assumed_cost) {
+            (Extent::CriticalNode | Extent::CriticalSite, _) => drawn.stage = Stage::Long,
+            // Clients are cut off with their site, unless nobody would be left to test the other sites.
+            (Extent::Site, _) if self.has_all_clients(nodes) => *own_links = own_links.union(nodes),
+            (Extent::Site | Extent::TwoSites, _) => {
+                *own_links = own_links.iter().filter(|node| !nodes.contains(*node)).collect()
+            }
+            (Extent::AllNodes, _) => drawn.schedule = drawn.schedule.with_fault_of(POWER_CUT),
+            (Extent::Overload, Some(assumed)) => {
+                let cost = &mut drawn.plan.cluster.cpu.cost_per_frame;
+                *cost = if *cost == Duration::ZERO { assumed } else { *cost };
+                drawn.is_assumed = true;
+            }
+            _ => {}
+        }
+    }
+}
+
+impl DrawnRun {
+    /// Its plan for a run that can't end early. The time to catch up may be most of that run, so it is left
+    /// out unless that `is_in_question`.
+    pub(crate) fn whole_run(mut self, is_in_question: bool) -> Plan {
+        // An expectation such as `TermAtMost` would mean something else in a shorter run.
+        let has_period = |mut one: Expectation| one.span_mut().is_some() || !one.moments_mut().is_empty();
+        let about_whole_run = self.plan.expectations.iter().filter(|one| !has_period(**one)).count();
+
+        if !is_in_question
+            && about_whole_run == 1
+            && let Some(place) = self.demands.iter().position(|demand| *demand == Demand::CatchUp)
+        {
+            self.plan.expectations.remove(place);
+            self.plan.duration = self.schedule.end_of_sample().max(self.schedule.end).since(Time::ZERO);
+        }
+        self.plan
+    }
+
+    /// The time by which it is known whether the cluster has recovered.
+    pub(crate) fn end_of_recovery(&self) -> Time {
+        let caught_up = self.schedule.caught_up().filter(|_| self.demands.contains(&Demand::CatchUp));
+        caught_up.unwrap_or(self.schedule.end_of_sample())
+    }
+
+    pub(crate) fn is_overload(&self) -> bool {
+        self.modes.iter().any(|mode| mode.extent == Extent::Overload)
+    }
+
+    pub(crate) fn slows_all(&self) -> bool {
+        self.modes.iter().any(|mode| mode.slows_all())
+    }
+
+    pub(crate) fn needs_snapshot(&self) -> bool {
+        self.modes.iter().any(|mode| mode.pattern == Pattern::BySnapshot)
+    }
+
+    /// Whether a node may stay down after the faults, as one with a damaged disk does.
+    pub(crate) fn leaves_damage(&self) -> bool {
+        self.modes.iter().any(|mode| mode.pattern == Pattern::WithRestart)
+    }
+
+    /// Whether this group needs the quorum, and is isolated together with its site.
+    pub(crate) fn cuts_off(&self, name: GroupName) -> bool {
+        let Test::Single(Mode { extent: Extent::Site, .. }, site) = self.test else { return false };
+        let extras = &self.plan.extras;
+        let group = extras.groups.iter().find(|group| group.name == name && !group.local_reads);
+        group
+            .and_then(|group| group.beside)
+            .is_some_and(|node| site.contains(node) && !extras.own_links.contains(node))
+    }
+
+    /// When its last fault ends; none without a fault.
+    pub(crate) fn end_of_faults(&self) -> Option<Time> {
+        let end = |fault: &Fault| if let End::Until(end) = fault.end { end } else { self.schedule.healed };
+        self.plan.faults.iter().map(end).max()
+    }
+}

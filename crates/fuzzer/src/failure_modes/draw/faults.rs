@@ -1,0 +1,255 @@
+//! Draws the times and the targets of a run's faults.
+
+use super::testbed::{Testbed, Test, without_fsync};
+use super::drawn_run::{Stage, STAGES};
+use crate::failure_modes::modes::mode::{Mode, Extent, Pattern, Aim};
+use crate::failure_modes::modes::sizes::{REPETITIONS, length_of_overload};
+use crate::failure_modes::modes::list::{LEADER_CRASH};
+use crate::failure_modes::cluster::schedule::{Schedule};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{Action, End, Fault, Milestone, Plan, Shape, Start, Target, Trigger, Tuning};
+use squall_core::replica::Traffic;
+use squall_core::rng::{Stream, below};
+use squall_core::time::{Duration, Time};
+use std::ops::Range;
+
+/// This is enough for a read from far away.
+const HEAD_START_OF_READER: Duration = Duration::from_millis(200);
+
+impl Mode {
+    fn fault(&self, aim: &Aim<'_>, Range { start, end }: Range<Time>) -> Fault {
+        let (id, action) = (Some(self.name.into()), (self.action)(aim));
+        Fault { id, start: Start::At(start), spread: Duration::ZERO, end: End::Until(end), action }
+    }
+}
+
+pub(crate) struct FaultDrawer<'a> {
+    pub(crate) testbed: &'a Testbed,
+    pub(crate) plan: &'a Plan,
+    pub(crate) schedule: Schedule,
+    pub(crate) stream: Stream,
+}
+
+impl<'a> FaultDrawer<'a> {
+    pub(crate) fn faults(
+        &mut self,
+        test: Test,
+        stage: Stage,
+        round: u64,
+    ) -> (Vec<&'static Mode>, Vec<Fault>) {
+        // Any point of the heartbeat is as likely as another.
+        let start = self.schedule.start + self.up_to(self.schedule.heartbeat);
+
+        match test {
+            Test::NoFault => (Vec::new(), Vec::new()),
+            Test::AfterElection => self.after_election(start),
+            Test::Pair => self.pair(start),
+            Test::Single(mode, nodes) => {
+                // The followers take turns, shifted so that each meets each stage.
+                let followers = u64::from(self.plan.cluster.voters - 1).max(1);
+                let turn = round % STAGES.len() as u64 + round / STAGES.len() as u64;
+                let aim =
+                    Aim { follower: Target::Follower(1 + (turn % followers) as u32), nodes, ..self.aim() };
+                let faults = match mode.pattern {
+                    Pattern::Once if mode.extent == Extent::AllNodes => self.power_cut(mode, &aim, stage),
+                    Pattern::Once => vec![self.once(mode, &aim, start, stage)],
+                    Pattern::WithReader => self.with_isolation(mode, &aim, start),
+                    Pattern::BySnapshot => self.with_compaction(mode, &aim, start),
+                    Pattern::Briefly => self.briefly(mode, &aim, start),
+                    Pattern::WithRestart => self.with_restart(mode, &aim, start),
+                    Pattern::InTurn => self.in_turn(mode, &aim, start),
+                };
+                (vec![mode], faults)
+            }
+        }
+    }
+
+    fn once(&mut self, mode: &Mode, aim: &Aim<'_>, start: Time, stage: Stage) -> Fault {
+        let Schedule { healed, timeout, .. } = self.schedule;
+        let long = mode.fault(aim, start..healed);
+        if mode.extent == Extent::Overload {
+            let length = length_of_overload(&long.action, timeout);
+            let length = if stage == Stage::Short { self.up_to(length) } else { length };
+            return mode.fault(aim, start..start + length);
+        }
+
+        match stage {
+            Stage::Long => long,
+            Stage::Short => mode.fault(aim, start..start + self.up_to(timeout.saturating_mul(2))),
+            Stage::Awkward => Fault { start: on(self.awkward_event(), start), ..long },
+        }
+    }
+
+    /// Here it shows if the disks never make anything durable.
+    fn power_cut(&mut self, mode: &Mode, aim: &Aim<'_>, stage: Stage) -> Vec<Fault> {
+        let Schedule { start, healed, .. } = self.schedule;
+        let mut cut = mode.fault(aim, start..healed);
+        match stage {
+            Stage::Long => {}
+            Stage::Short => cut.end = End::Until(start + self.up_to(self.schedule.long())),
+            Stage::Awkward => cut.start = on(self.awkward_event(), start),
+        }
+
+        let throughout = |fault: &Fault| Fault {
+            start: Start::At(Time::ZERO),
+            spread: Duration::ZERO,
+            end: End::Never,
+            ..fault.clone()
+        };
+        [cut].into_iter().chain(without_fsync(&self.testbed.scenario).map(throughout)).collect()
+    }
+
+    /// The leader hears of its successor only a moment after its fault, as when the peers' connections have
+    /// backed off.
+    fn with_isolation(&self, mode: &Mode, aim: &Aim<'_>, start: Time) -> Vec<Fault> {
+        let healed = self.schedule.healed;
+        let resumed = Time::from_nanos(healed.nanos() - HEAD_START_OF_READER.nanos());
+        let action = Action::Partition(Shape::Isolate(Target::Leader));
+        let isolation = Fault { id: Some("isolation".into()), action, ..mode.fault(aim, start..healed) };
+        vec![mode.fault(aim, start..resumed), isolation]
+    }
+
+    /// A real log may take hours to outrun a member. So all nodes compact theirs once, just before it is
+    /// back.
+    fn with_compaction(&self, mode: &Mode, aim: &Aim<'_>, start: Time) -> Vec<Fault> {
+        let Schedule { healed, judged, catch_up, .. } = self.schedule;
+        let back = Time::from_nanos(healed.nanos() - catch_up.transfer.nanos());
+        let before = Time::from_nanos(back.nanos() - part_of(judged, 2).nanos());
+
+        let mut variations = self.plan.extras.raft;
+        variations.trailing_bytes = Some(0);
+        let raft =
+            Tuning { names: vec!["trailing_bytes"], options: self.plan.cluster.raft.clone(), variations };
+
+        let step = |id: &str, action| Fault { id: Some(id.into()), action, ..mode.fault(aim, before..back) };
+        vec![
+            mode.fault(aim, start..back),
+            step("short-log", Action::Configure { target: Target::All, raft: raft.into() }),
+            step("compaction", Action::TakeSnapshot(Target::All)),
+        ]
+    }
+
+    /// Each fault is shorter than any election timeout, so an election because of it is needless.
+    fn briefly(&mut self, mode: &Mode, aim: &Aim<'_>, start: Time) -> Vec<Fault> {
+        let half = part_of(self.schedule.shortest_timeout, 2);
+        let step = part_of(self.schedule.healed.since(start), REPETITIONS);
+
+        let fault = |number: u64| {
+            let from = start + step.saturating_mul(number);
+            numbered(mode.fault(aim, from..from + step.min(half + self.up_to(half))), number + 1)
+        };
+        (0..REPETITIONS).map(fault).collect()
+    }
+
+    /// A node finds the damage on its disk only when it starts.
+    fn with_restart(&self, mode: &Mode, aim: &Aim<'_>, start: Time) -> Vec<Fault> {
+        let damage = mode.fault(aim, start..self.schedule.healed);
+        let end = End::Until(start + self.schedule.timeout);
+        let restart =
+            Fault { id: Some("restart".into()), end, action: Action::Crash(aim.follower), ..damage.clone() };
+        vec![damage, restart]
+    }
+
+    /// Each voter is away for an election timeout, and has the rest of its turn to come back.
+    fn in_turn(&self, mode: &Mode, aim: &Aim<'_>, start: Time) -> Vec<Fault> {
+        let voters = self.plan.cluster.voters;
+        let turn = part_of(self.schedule.healed.since(start), voters.into());
+
+        let fault = |node: u32| {
+            let from = start + turn.saturating_mul((node - 1).into());
+            let aim = Aim { nodes: NodeSet::from_iter([NodeId(node)]), ..*aim };
+            numbered(mode.fault(&aim, from..from + self.schedule.timeout), node.into())
+        };
+        (1..=voters).map(fault).collect()
+    }
+
+    fn after_election(&mut self, start: Time) -> (Vec<&'static Mode>, Vec<Fault>) {
+        let mode =
+            self.mode(|mode| matches!(mode.extent, Extent::Node | Extent::NodeOfMany | Extent::Minority));
+
+        // The old leader is back before the second fault begins, so the quorum remains.
+        let back = start + Duration::from_millis(1);
+        let restart = Fault { id: Some("restart".into()), ..LEADER_CRASH.fault(&self.aim(), start..back) };
+        let second = mode.fault(&self.aim(), back..self.schedule.healed);
+        (
+            vec![&LEADER_CRASH, mode],
+            vec![restart, Fault { start: on(Trigger::LeaderElected, back), ..second }],
+        )
+    }
+
+    fn pair(&mut self, start: Time) -> (Vec<&'static Mode>, Vec<Fault>) {
+        let schedule = self.schedule;
+        let first = self.mode(|mode| mode.extent == Extent::Node);
+        let second = self
+            .mode(|mode| matches!(mode.extent, Extent::Node | Extent::NodeOfMany) && mode.name != first.name);
+
+        let turn = start + self.up_to(part_of(schedule.long(), 2));
+        let first_end = if self.testbed.layout.tolerated_failures >= 2 { schedule.healed } else { turn };
+        let second_start = turn + self.up_to(schedule.timeout);
+        let faults = vec![
+            first.fault(&self.aim(), start..first_end),
+            second.fault(&self.aim(), second_start..schedule.healed),
+        ];
+        (vec![first, second], faults)
+    }
+
+    /// One of the testbed's modes that has a single fault and meets a condition.
+    fn mode(&mut self, is_fit: impl Fn(&Mode) -> bool) -> &'static Mode {
+        let fit = |test: &Test| match *test {
+            Test::Single(mode, _) if mode.pattern == Pattern::Once && is_fit(mode) => Some(mode),
+            _ => None,
+        };
+        let modes: Vec<&Mode> = self.testbed.tests.iter().filter_map(fit).collect();
+        modes[self.index(modes.len())]
+    }
+
+    fn aim(&mut self) -> Aim<'a> {
+        let follower = Target::Follower(1 + self.index(self.plan.cluster.voters as usize - 1) as u32);
+        Aim {
+            plan: self.plan,
+            follower,
+            nodes: NodeSet::EMPTY,
+            sites: &self.testbed.layout.sites,
+            timeout: self.schedule.timeout,
+            cost_per_frame: self.schedule.cost_per_frame,
+        }
+    }
+
+    fn awkward_event(&mut self) -> Trigger {
+        let plan = &self.testbed.plan;
+
+        // Without writes there may be no commit, so the fault would never begin.
+        let writers = plan.clients.as_ref().filter(|clients| clients.mix.put > 0 || clients.mix.cas > 0);
+        match (self.index(3), writers) {
+            (_, None) => Trigger::Sent(Traffic::Heartbeats),
+            (0, _) if plan.cluster.raft.snapshot_every.is_some() => Trigger::SnapshotTaken,
+            _ => Trigger::EntryCommitted,
+        }
+    }
+
+    /// A time above zero in whole milliseconds, which people can read.
+    fn up_to(&mut self, most: Duration) -> Duration {
+        Duration::from_millis(1 + self.index((most.nanos() / 1_000_000) as usize) as u64)
+    }
+
+    fn index(&mut self, count: usize) -> usize {
+        below(self.stream.word(), count.max(1) as u64) as usize
+    }
+}
+
+/// The start of a fault at the first such event from this time on.
+const fn on(event: Trigger, from: Time) -> Start {
+    Start::When {
+        milestone: Milestone::On { event, node: None, nth: 1, from, state: None },
+        after: Duration::ZERO,
+    }
+}
+
+/// One of several equal parts of a time, in whole milliseconds.
+const fn part_of(time: Duration, parts: u64) -> Duration {
+    Duration::from_millis(time.nanos() / parts / 1_000_000)
+}
+
+fn numbered(fault: Fault, number: u64) -> Fault {
+    Fault { id: fault.id.map(|id| format!("{id}-{number}")), ..fault }
+}

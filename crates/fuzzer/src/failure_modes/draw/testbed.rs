@@ -1,0 +1,347 @@
+//! A scenario without its faults, and the failures that can be tested with it.
+
+use crate::failure_modes::modes::mode::{Mode, Extent, Pattern};
+use crate::failure_modes::modes::row_id::{RowId};
+use crate::failure_modes::modes::layout::{Layout};
+use crate::failure_modes::modes::list::{CRITICAL_NODE, CRITICAL_SITE, MODES};
+use crate::failure_modes::run::stale_reads::{may_be_stale};
+use crate::failure_modes::cluster::catch_up::{LONGEST_TRANSFER};
+use crate::failure_modes::cluster::share_periods::{SharePeriods};
+use crate::failure_modes::cluster::goal::{Goal};
+use crate::failure_modes::cluster::schedule::{Schedule};
+use crate::failure_modes::cluster::capacity::{assumed_cost};
+use crate::failure_modes::table::row::{Row};
+use serde::{Deserialize, Serialize};
+use squall_core::ids::NodeSet;
+use squall_core::plan::{Action, End, Fault, Implementation, Integrity, Plan, Start, Target};
+use squall_core::time::{Duration, Time};
+use squall_judges::report::RunVerdict;
+use squall_language::{adapters, scenario};
+
+/// The cluster under test.
+#[derive(Clone)]
+pub struct Testbed {
+    /// The user's scenario, and its text.
+    pub scenario: Plan,
+    pub text: String,
+    /// The user's settings, without faults and expectations.
+    pub plan: Plan,
+    /// Number of the scenario's own faults and storms.
+    pub own_faults: usize,
+    pub goal: Goal,
+    pub schedule: Schedule,
+    pub layout: Layout,
+    /// The cost of a message in runs with an overload, if the scenario states none.
+    pub assumed_cost: Option<Duration>,
+    pub recover_within: Option<Duration>,
+    /// The only rows that the user asks for; empty for all. Their seeds are those of the whole table.
+    pub only: Vec<RowId>,
+    /// Seeds take these in turn. Once through them is a *round*.
+    pub(crate) tests: Vec<Test>,
+    not_tested: Vec<NotTested>,
+}
+
+/// What a seed tests. A row may have several tests, such as one for each site.
+#[derive(Clone, Copy)]
+pub(crate) enum Test {
+    NoFault,
+    /// A mode, and the site or node that it takes away if that is not drawn.
+    Single(&'static Mode, NodeSet),
+    /// A drawn mode, as soon as a leader that has restarted is replaced.
+    AfterElection,
+    /// Two drawn modes together, or one after the other if the cluster tolerates only one failure.
+    Pair,
+}
+
+/// A failure that a scenario does not allow to test.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct NotTested {
+    pub name: String,
+    /// What it would take.
+    pub needs: String,
+}
+
+impl NotTested {
+    /// What a row needs that the scenario allows, but no run has drawn.
+    pub const MORE_SEEDS: &str = "more seeds";
+}
+
+impl Test {
+    pub(crate) const fn row(self) -> RowId {
+        match self {
+            Self::NoFault => RowId::NoFault,
+            Self::Single(mode, _) => RowId::Single(mode),
+            Self::AfterElection | Self::Pair => RowId::TwoFaults,
+        }
+    }
+}
+
+impl Testbed {
+    /// Takes a scenario and its text, which has the sites.
+    pub fn new(original: &Plan, text: &str, recover_within: Option<Duration>) -> Self {
+        let goal = Goal::new(original);
+        let schedule = Schedule::new(original, &goal, recover_within);
+
+        let mut plan =
+            Plan { duration: schedule.end.since(Time::ZERO), settle: None, found: None, ..original.clone() };
+        plan.retain_storms(|_| false);
+        plan.faults.clear();
+        plan.names.clear();
+        plan.expectations.clear();
+        plan.extras.premises.clear();
+        plan.extras.strict.safety = true;
+
+        // The clients of a site run beside its first node, but must not be cut off with that node alone.
+        let sites = scenario::sites(text);
+        let of_sites = original
+            .extras
+            .groups
+            .iter()
+            .filter(|group| sites.iter().any(|(name, _)| name == group.name.as_str()));
+        plan.extras.own_links =
+            plan.extras.own_links.union(of_sites.filter_map(|group| group.beside).collect());
+
+        let mut testbed = Self {
+            plan,
+            scenario: original.clone(),
+            own_faults: original.faults.len() + original.storms.len(),
+            goal,
+            schedule,
+            layout: Layout::new(original, &sites),
+            assumed_cost: assumed_cost(original),
+            recover_within,
+            only: Vec::new(),
+            tests: vec![Test::NoFault],
+            not_tested: Vec::new(),
+            text: text.into(),
+        };
+        testbed.add_tests();
+        testbed
+    }
+
+    /// The testbed of another text, with the options of this one; none if the text is not valid.
+    pub fn variant(&self, text: &str, implementation: Implementation) -> Option<Self> {
+        let (plan, _) = scenario::read_for(text, Some(implementation)).ok()?;
+        let variant = Self::new(&Plan { events: self.plan.events, ..plan }, text, self.recover_within);
+        Some(Self { only: self.only.clone(), ..variant })
+    }
+
+    pub fn is_asked(&self, row: RowId) -> bool {
+        self.only.is_empty() || self.only.contains(&row)
+    }
+
+    /// This cluster under faults that are as hard as its own and as those of the `other` one.
+    #[must_use]
+    pub fn with_faults_covering(&self, other: &Self) -> Self {
+        let assumed_cost = self.assumed_cost.map(|own| own.min(other.assumed_cost.unwrap_or(own)));
+        Self { schedule: self.schedule.covering(other.schedule), assumed_cost, ..self.clone() }
+    }
+
+    /// Whether its goal limits a share, which also has to hold in parts of a run.
+    pub fn has_share_periods(&self) -> bool {
+        self.goal.length_for_shares > Duration::ZERO && self.schedule.share_periods != SharePeriods::ENDLESS
+    }
+
+    /// This cluster with the schedule that version 0.1.12 gave it.
+    #[must_use]
+    pub fn as_released(self) -> Self {
+        if !self.has_share_periods() {
+            return self;
+        }
+        Self { schedule: Schedule::without_share_periods(&self.scenario, self.recover_within), ..self }
+    }
+
+    /// The schedule on which a variant with this `other` one has to meet this cluster's goal.
+    ///
+    /// It is as hard as both, unless that would ease the goal: a longer run spreads a loss over more time,
+    /// and its shorter periods may each have only a part of that loss.
+    pub fn schedule_for_variant(&self, other: Schedule) -> Schedule {
+        let covering = self.schedule.covering(other);
+        let [own, both] = [self.schedule, covering].map(|schedule| schedule.end.since(schedule.start));
+        let eases_goal = both > own && self.goal.length_for_shares > Duration::ZERO;
+        if eases_goal { self.schedule } else { covering }
+    }
+
+    /// Whether each seed has the same run for the `other` one.
+    pub fn runs_like(&self, other: &Self) -> bool {
+        let Plan { name, about, seed, .. } = self.scenario.clone();
+        self.scenario == Plan { name, about, seed, ..other.scenario.clone() }
+            && self.plan.extras == other.plan.extras
+            && (&self.layout, self.schedule, self.assumed_cost)
+                == (&other.layout, other.schedule, other.assumed_cost)
+    }
+
+    /// A drawn run as a scenario, with the user's sites.
+    pub fn write(&self, run: &Plan) -> String {
+        scenario::write_with_sites(run, &self.plan, &self.text)
+    }
+
+    /// The rows that fail by the layout alone, each with the reason.
+    pub fn weaknesses_of_layout(&self) -> impl Iterator<Item = (RowId, String)> {
+        let rows = [
+            (RowId::Single(&CRITICAL_NODE), self.layout.critical_node_words()),
+            (RowId::Single(&CRITICAL_SITE), self.layout.critical_site_words()),
+        ];
+        rows.into_iter().filter_map(|(row, why)| Some((row, why?)))
+    }
+
+    /// The failures that these rows say nothing about.
+    pub fn not_tested_in(&self, rows: &[Row]) -> Vec<NotTested> {
+        let mut not_tested = self.not_tested.clone();
+        for test in self.tests.iter().filter(|test| test.row() != RowId::NoFault) {
+            let lacking = match (rows.iter().find(|row| row.id == test.row()), self.place_of(*test)) {
+                (None, _) => test.row().to_string(),
+                (Some(row), Some(site)) if row.lacks_site(&site) => {
+                    format!("the loss of {}", row.lost(&site))
+                }
+                _ => continue,
+            };
+            if not_tested.iter().all(|known| known.name != lacking) {
+                let needs =
+                    if self.is_asked(test.row()) { NotTested::MORE_SEEDS } else { "a run without `--only`" };
+                not_tested.push(NotTested { name: lacking, needs: needs.into() });
+            }
+        }
+        not_tested
+    }
+
+    /// What the scenario lacks to be safe in this row, as advice; none if no setting explains its verdict.
+    pub fn missing_defence(&self, row: &Row) -> Option<&'static str> {
+        if row.verdict() != RunVerdict::Safety || row.size.is_none() && !row.is_calm() {
+            return None;
+        }
+
+        let run = row.worst_run(self, self);
+        let corrupts = run.actions().any(|action| matches!(action, Action::Corrupt { .. }));
+        if corrupts && run.cluster.integrity == Integrity::Unchecked {
+            Some("Messages need a checksum: set `integrity: Crc32c`")
+        } else if without_fsync(&run).next().is_some() {
+            Some("Writes need to be durable: turn fsync on, and remove the fault `LoseFlush`")
+        } else {
+            run.initial_members_differ().then_some("All nodes need to start with the same `voters`")
+        }
+    }
+
+    /// Whether a row can show anything that others don't. A reader finds nothing if a quorum confirms reads.
+    pub fn can_matter(&self, row: RowId) -> bool {
+        !matches!(row, RowId::Single(mode) if mode.has_reader()) || may_be_stale(&self.plan)
+    }
+
+    /// The names of the sites that a test takes away, or cuts apart.
+    pub(crate) fn sites_of(&self, test: Test) -> Vec<&str> {
+        let Test::Single(Mode { extent: Extent::Site | Extent::CriticalSite | Extent::TwoSites, .. }, nodes) =
+            test
+        else {
+            return Vec::new();
+        };
+        self.layout.sites.iter().filter(|site| site.is_among(nodes)).map(|site| &*site.name).collect()
+    }
+
+    /// The same in words, if there are any.
+    pub(crate) fn place_of(&self, test: Test) -> Option<String> {
+        Some(self.sites_of(test).join(" and ")).filter(|names| !names.is_empty())
+    }
+
+    /// Whether all clients run beside these nodes.
+    pub(crate) fn has_all_clients(&self, site: NodeSet) -> bool {
+        let there = self
+            .plan
+            .extras
+            .groups
+            .iter()
+            .filter(|group| group.beside.is_some_and(|node| site.contains(node)));
+        self.plan
+            .clients
+            .as_ref()
+            .is_some_and(|clients| clients.count == there.map(|group| group.count).sum::<u32>())
+    }
+
+    fn add_tests(&mut self) {
+        for mode in &MODES {
+            match self.lacks(mode) {
+                Some(needs) => self.not_tested.push(NotTested { name: mode.name.into(), needs }),
+                None => {
+                    self.tests.extend(self.targets(mode).into_iter().map(|nodes| Test::Single(mode, nodes)))
+                }
+            }
+        }
+        match Extent::Node.lacks(&self.plan, &self.layout) {
+            Some(needs) => {
+                self.not_tested.push(NotTested { name: RowId::TwoFaults.to_string(), needs: needs.into() })
+            }
+            None => self.tests.extend([Test::AfterElection, Test::Pair]),
+        }
+
+        if self.schedule.caught_up().is_none() {
+            self.not_tested.push(NotTested { name: "catching up".into(), needs: quicker_snapshots() });
+        }
+        if let Some(site) =
+            self.layout.sites.iter().find(|site| !site.critical && self.has_all_clients(site.nodes))
+        {
+            let name = format!("cutting off the clients of site {}", site.name);
+            self.not_tested.push(NotTested { name, needs: "clients at another site".into() });
+        }
+    }
+
+    /// The nodes that each test of a mode takes away; an empty set if they are drawn.
+    fn targets(&self, mode: &Mode) -> Vec<NodeSet> {
+        let sites = |critical| {
+            self.layout.sites.iter().filter(|site| site.critical == critical).map(|site| site.nodes).collect()
+        };
+        match mode.extent {
+            Extent::CriticalNode => {
+                self.layout.critical_nodes.iter().map(|node| NodeSet::from_iter([node])).collect()
+            }
+            Extent::CriticalSite => sites(true),
+            Extent::Site => sites(false),
+            Extent::TwoSites => self.layout.bridged_pairs(),
+            _ => vec![NodeSet::EMPTY],
+        }
+    }
+
+    /// What the scenario or its implementation lacks for a mode.
+    fn lacks(&self, mode: &'static Mode) -> Option<String> {
+        if let Some(setting) = mode.extent.lacks(&self.plan, &self.layout) {
+            return Some(setting.into());
+        }
+
+        match mode.pattern {
+            Pattern::BySnapshot if self.plan.cluster.raft.snapshot_every.is_none() => {
+                return Some("`snapshot_every`".into());
+            }
+            Pattern::BySnapshot if !self.goal.has_writers => return Some("clients that write".into()),
+            Pattern::BySnapshot if self.schedule.caught_up().is_none() => return Some(quicker_snapshots()),
+            _ if mode.has_reader() && !self.goal.has_readers => return Some("clients that read".into()),
+            _ => {}
+        }
+
+        let run = self.draw_test(Test::Single(mode, *self.targets(mode).first()?), 0, self.schedule).plan;
+
+        // What a slower processor still serves would follow from the assumed capacity alone.
+        if self.assumed_cost.is_some() && run.actions().any(|action| matches!(action, Action::Slow { .. })) {
+            return Some("`cluster.host.cost_per_frame`".into());
+        }
+        let feature =
+            adapters::unexpressed(&Plan { faults: run.faults, ..self.plan.clone() }).into_iter().next()?;
+        Some(format!("an implementation with `{}`", feature.switch))
+    }
+}
+
+/// The faults that are in truth a setting: `squall from` writes one for servers that never call fsync.
+pub fn without_fsync(plan: &Plan) -> impl Iterator<Item = &Fault> {
+    let end = Time::ZERO + plan.duration;
+    plan.faults.iter().filter(move |fault| {
+        let is_permanent = match (fault.start, fault.end) {
+            (_, End::Never) => true,
+            (_, End::Until(until)) => until >= end,
+            (Start::At(start), End::For(length)) => start + length >= end,
+            _ => false,
+        };
+        is_permanent
+            && matches!(fault.action, Action::LoseFlush(Target::All | Target::Node(_) | Target::Nodes(_)))
+    })
+}
+
+fn quicker_snapshots() -> String {
+    format!("snapshots that arrive within {LONGEST_TRANSFER}")
+}

@@ -1,0 +1,243 @@
+//! Which nodes and sites a cluster can lose, by counting quorums.
+//!
+//! A cluster goes on while it has a majority of its voters, one of which can lead. Witnesses vote but never
+//! lead. Learners and spares do neither.
+
+use serde::Serialize;
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::Plan;
+use squall_judges::report::format::counted;
+
+/// The members of a cluster, and the losses that they tolerate.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Layout {
+    voters: u32,
+    /// Number of witnesses among the voters.
+    witnesses: u32,
+    learners: u32,
+    /// Any this many voters may fail together.
+    pub tolerated_failures: u32,
+    /// The loss of any one of these stops the cluster.
+    pub(crate) critical_nodes: NodeSet,
+    /// Empty if all nodes are at one site: such a cluster is not meant to survive its loss.
+    pub(crate) sites: Vec<Site>,
+}
+
+/// One of several places at which nodes run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub(crate) struct Site {
+    pub(crate) name: String,
+    pub(crate) nodes: NodeSet,
+    /// Whether its loss stops the cluster.
+    pub(crate) critical: bool,
+}
+
+impl Site {
+    pub(crate) fn is_among(&self, nodes: NodeSet) -> bool {
+        !self.nodes.intersection(nodes).is_empty()
+    }
+}
+
+impl Layout {
+    /// The name of a node's site, if there are several sites.
+    pub fn site_of_node(&self, node: NodeId) -> Option<&str> {
+        self.sites.iter().find(|site| site.nodes.contains(node)).map(|site| &*site.name)
+    }
+
+    pub(crate) fn new(plan: &Plan, sites: &[(String, NodeSet)]) -> Self {
+        let voters = plan.cluster.members().voters;
+        let quorum = voters.len() / 2 + 1;
+        let can_lead = |node: &NodeId| !plan.extras.is_witness(*node);
+        let is_critical = |lost: NodeSet| {
+            let left: NodeSet = voters.iter().filter(|node| !lost.contains(*node)).collect();
+            left.len() < quorum || !left.iter().any(|node| can_lead(&node))
+        };
+
+        // Nodes that no site lists are at a further place, unless they are only spares.
+        let members = (1..=plan.cluster.voters + plan.cluster.learners).map(NodeId);
+        let is_only_site = matches!(sites, [(_, nodes)] if members.clone().all(|node| nodes.contains(node)));
+        let site = |(name, nodes): &(String, NodeSet)| Site {
+            name: name.clone(),
+            nodes: *nodes,
+            critical: is_critical(*nodes),
+        };
+
+        let possible_leaders = voters.iter().filter(can_lead).count() as u32;
+        Self {
+            voters: voters.len(),
+            witnesses: voters.len() - possible_leaders,
+            learners: plan.cluster.learners,
+            tolerated_failures: (voters.len() - quorum).min(possible_leaders.saturating_sub(1)),
+            critical_nodes: voters.iter().filter(|node| is_critical(NodeSet::from_iter([*node]))).collect(),
+            sites: if is_only_site { Vec::new() } else { sites.iter().map(site).collect() },
+        }
+    }
+
+    /// The nodes of each two sites with members that still form a quorum, with other voters, if they can't
+    /// reach each other.
+    pub(crate) fn bridged_pairs(&self) -> Vec<NodeSet> {
+        let members: NodeSet = (1..=self.voters + self.learners).map(NodeId).collect();
+        let sites: Vec<&Site> = self.sites.iter().filter(|site| site.is_among(members)).collect();
+
+        let mut pairs = Vec::new();
+        for (place, one) in sites.iter().enumerate() {
+            for other in sites[place + 1..].iter().filter(|other| !(one.critical && other.critical)) {
+                pairs.push(one.nodes.union(other.nodes));
+            }
+        }
+
+        // Without a voter elsewhere, the cut would only isolate a site.
+        pairs.retain(|pair| (1..=self.voters).any(|voter| !pair.contains(NodeId(voter))));
+        pairs
+    }
+
+    /// Whether any minority of the voters may fail. Too many witnesses prevent that.
+    pub(crate) const fn tolerates_any_minority(&self) -> bool {
+        self.tolerated_failures == (self.voters - 1) / 2
+    }
+
+    /// A place for each of these voters, so that no site has a quorum. As few as possible move, and a new
+    /// site is added only if the others are full. Empty if the cluster is at one site.
+    pub fn spread(&self, voters: NodeSet) -> Vec<(String, NodeSet)> {
+        let mut sites: Vec<(String, NodeSet)> =
+            self.sites.iter().map(|site| (site.name.clone(), site.nodes)).collect();
+        if sites.is_empty() {
+            return sites;
+        }
+
+        let most_at_one_site = (voters.len() - 1) / 2;
+        let is_new =
+            |node: &NodeId| node.0 > self.voters && sites.iter().all(|(_, nodes)| !nodes.contains(*node));
+        let mut homeless: Vec<NodeId> = voters.iter().filter(is_new).collect();
+        for (_, nodes) in &mut sites {
+            for node in nodes.intersection(voters).iter().skip(most_at_one_site as usize) {
+                nodes.remove(node);
+                homeless.push(node);
+            }
+        }
+
+        for node in homeless {
+            if let Some((_, nodes)) =
+                sites.iter_mut().find(|(_, nodes)| nodes.intersection(voters).len() < most_at_one_site)
+            {
+                nodes.insert(node);
+            } else {
+                let mut names = (sites.len() + 1..).map(|number| format!("site-{number}"));
+                let name = names.find(|name| sites.iter().all(|(known, _)| known != name));
+                sites.push((name.expect("the numbers have no end"), NodeSet::from_iter([node])));
+            }
+        }
+        sites
+    }
+
+    /// Each way in which it tolerates less than an `old` layout, as a sentence without its full stop.
+    pub fn losses_since(&self, old: &Self) -> Vec<String> {
+        let mut losses = Vec::new();
+        let (before, after) = (old.tolerated_failures, self.tolerated_failures);
+        if after < before {
+            losses.push(format!(
+                "It tolerates the loss of {} instead of {before}",
+                counted(after.into(), "voter")
+            ));
+        } else if after == before && self.witnesses > old.witnesses {
+            losses
+                .push("A failure now stops the cluster if only a new witness has the latest entries".into());
+        }
+
+        for site in self.sites.iter().filter(|site| site.critical) {
+            if old.sites.iter().any(|old| old.name == site.name && !old.critical) {
+                losses.push(format!("The loss of site {} now stops the cluster", site.name));
+            }
+        }
+        losses
+    }
+
+    /// What may fail, in one to three sentences.
+    pub fn words(&self) -> String {
+        let mut text = counted(self.voters.into(), "voter");
+        match self.witnesses {
+            0 => {}
+            1 => text += " (1 witness)",
+            witnesses => text += &format!(" ({witnesses} witnesses)"),
+        }
+        if self.learners > 0 {
+            text += &format!(" and {}", counted(self.learners.into(), "learner"));
+        }
+        text += &match self.critical_node_words() {
+            Some(weakness) => format!(". {weakness}."),
+            None => {
+                let unless = if self.witnesses > 0 {
+                    ", unless only a witness then has the latest entries"
+                } else {
+                    ""
+                };
+                format!("; any {} may fail{unless}.", counted(self.tolerated_failures.into(), "voter"))
+            }
+        };
+
+        match (self.critical_site_words(), self.names_of_sites(false)) {
+            (None, None) => text,
+            (None, Some(_)) => format!("{text} Any one site may fail."),
+            (Some(weakness), None) => format!("{text} {weakness}."),
+            (Some(weakness), Some(others)) => format!("{text} {weakness}; site {others} may fail."),
+        }
+    }
+
+    pub(crate) fn critical_node_words(&self) -> Option<String> {
+        match self.critical_nodes.len() {
+            0 => None,
+            1 => Some(format!("The loss of {} stops the cluster", self.critical_nodes)),
+            _ => Some("The loss of any voter stops the cluster".into()),
+        }
+    }
+
+    pub(crate) fn critical_site_words(&self) -> Option<String> {
+        Some(format!("The loss of site {} stops the cluster", self.names_of_sites(true)?))
+    }
+
+    fn names_of_sites(&self, critical: bool) -> Option<String> {
+        let names: Vec<&str> =
+            self.sites.iter().filter(|site| site.critical == critical).map(|site| &*site.name).collect();
+        (!names.is_empty()).then(|| names.join(" or "))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_language::scenario;
+
+    fn set(bits: u32) -> NodeSet {
+        (1..=8).filter(|node| bits >> (node - 1) & 1 == 1).map(NodeId).collect()
+    }
+
+    #[test]
+    fn every_small_layout_agrees_with_trying_each_loss() {
+        for (voters, witnesses) in
+            (1..=6).flat_map(|voters| (0..voters).map(move |witnesses| (voters, witnesses)))
+        {
+            let text = format!(
+                r#"(format: 1, name: "a", duration: "1s", cluster: (voters: {voters}, learners: 1))"#
+            );
+            let (mut plan, _) = scenario::read(&text).expect("a scenario");
+            (1..=witnesses)
+                .for_each(|node| plan.extras.nodes.entry(NodeId(node)).or_default().witness = true);
+
+            let all = (1_u32 << (voters + 1)) - 1;
+            let stops = |lost: u32| {
+                let left = set(all & !lost);
+                !plan.cluster.members().is_quorum(left)
+                    || !(witnesses + 1..=voters).any(|node| left.contains(NodeId(node)))
+            };
+            let fewest_fatal = (1..=all).filter(|lost| stops(*lost)).map(u32::count_ones).min();
+
+            for lost in 1..all {
+                let layout = Layout::new(&plan, &[("a".into(), set(lost)), ("b".into(), set(all & !lost))]);
+                assert_eq!(layout.sites[0].critical, stops(lost));
+                assert_eq!(Some(layout.tolerated_failures + 1), fewest_fatal);
+                assert_eq!(layout.critical_nodes.is_empty(), fewest_fatal > Some(1));
+            }
+            assert!(Layout::new(&plan, &[("only".into(), set(all))]).sites.is_empty());
+        }
+    }
+}

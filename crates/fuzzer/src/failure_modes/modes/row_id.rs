@@ -1,0 +1,99 @@
+//! The identifiers of a table's rows.
+
+use super::mode::{Mode, Description, Family, Extent};
+use super::list::{LEADER_CRASH, MODES};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Identifies a row. Files and flags have its name.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+#[serde(into = "&str", try_from = "String")]
+pub enum RowId {
+    NoFault,
+    Single(&'static Mode),
+    /// Two faults, each of which the cluster survives alone.
+    TwoFaults,
+}
+
+impl RowId {
+    /// The row of a plain failover.
+    pub const LEADER_CRASH: Self = Self::Single(&LEADER_CRASH);
+
+    /// All rows that a table can have.
+    pub fn all() -> impl Iterator<Item = Self> {
+        MODES.iter().map(Self::Single).chain([Self::TwoFaults, Self::NoFault])
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::all().find(|row| row.name() == name)
+    }
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::NoFault => "no-fault",
+            Self::Single(mode) => mode.name,
+            Self::TwoFaults => "two-faults",
+        }
+    }
+
+    pub const fn description(self) -> Description {
+        match self {
+            Self::NoFault => Description {
+                family: Family::NoFault,
+                sentence: "Nothing fails. The other rows are compared with this one.",
+            },
+            Self::Single(mode) => mode.description,
+            Self::TwoFaults => Description {
+                family: Family::Combinations,
+                sentence: "Two faults that the cluster survives alone come together, or one after the other.",
+            },
+        }
+    }
+
+    /// Whether no Raft could serve all its clients, so that it is judged on safety and recovery only.
+    pub fn rules_out_service(self) -> bool {
+        matches!(self, Self::Single(mode) if mode.has_reader() || mode.extent == Extent::AllNodes)
+    }
+
+    /// Whether its fault takes a whole site away.
+    pub const fn takes_site(self) -> bool {
+        matches!(self, Self::Single(Mode { extent: Extent::Site | Extent::CriticalSite, .. }))
+    }
+
+    /// Whether a table has this row only if the layout is weak.
+    pub fn is_about_layout(self) -> bool {
+        self.description().family == Family::Layout
+    }
+}
+
+impl PartialEq for RowId {
+    fn eq(&self, other: &Self) -> bool {
+        self.name() == other.name()
+    }
+}
+
+impl fmt::Display for RowId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.name())
+    }
+}
+
+impl fmt::Debug for RowId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.name())
+    }
+}
+
+impl From<RowId> for &str {
+    fn from(row: RowId) -> Self {
+        row.name()
+    }
+}
+
+impl TryFrom<String> for RowId {
+    type Error = String;
+
+    fn try_from(name: String) -> Result<Self, String> {
+        Self::named(&name).ok_or_else(|| format!("this version has no failure mode {name:?}"))
+    }
+}

@@ -1,0 +1,162 @@
+//! Ends a run once its faults are over, the cluster is back to normal, and its verdict is known.
+//!
+//! Before the end of the schedule, the verdict follows from the `calm_rest`. Beyond it, a run goes on only
+//! while its recovery is in doubt. `benches/calibration` compares the verdicts with those of whole runs.
+
+use crate::failure_modes::draw::drawn_run::{DrawnRun};
+use super::calm_rest::{CalmRest};
+use crate::failure_modes::cluster::catch_up::{CatchUpWatch};
+use crate::failure_modes::cluster::goal::{Demand};
+use crate::failure_modes::cluster::schedule::{Schedule};
+use crate::failure_modes::cluster::capacity::{is_near_capacity};
+use crate::run::judged::JudgedRun;
+use squall_core::ids::{Index, NodeId, Term};
+use squall_core::time::Time;
+use squall_judges::report::{Expected, Judgement, Judges, Report};
+use std::iter::{successors, zip};
+
+/// The cluster at a checkpoint.
+#[derive(Clone, Copy)]
+struct Look {
+    at: Time,
+    leader: Option<(NodeId, Term)>,
+    applied: Option<Index>,
+}
+
+impl DrawnRun {
+    /// The report and the judges of its run, which may end early.
+    pub fn judged(&self) -> (Report, Judges) {
+        self.judged_from(Time::ZERO)
+    }
+
+    /// The same for a run that lasts at least until this time.
+    pub fn judged_from(&self, time: Time) -> (Report, Judges) {
+        let (report, run) =
+            self.run_until_decided(time.max(self.earliest_end()), &mut CatchUpWatch::default());
+        (report, run.judges)
+    }
+
+    /// A run without a fault is there to sample the usual service. And near its capacity, a cluster may
+    /// collapse even after a good period.
+    pub(crate) fn earliest_end(&self) -> Time {
+        self.end_of_faults()
+            .filter(|_| !is_near_capacity(&self.plan))
+            .unwrap_or(self.schedule.end_of_sample())
+    }
+
+    /// Makes the run up to its `earliest` end, and then for as long as its verdict is in doubt.
+    pub(crate) fn run_until_decided(
+        &self,
+        earliest: Time,
+        watch: &mut CatchUpWatch,
+    ) -> (Report, JudgedRun<'_>) {
+        let own = self.checkpoints(earliest);
+        let mut checkpoints = [&own[..], &watch.checkpoints].concat();
+        checkpoints.sort_unstable();
+        checkpoints.dedup();
+
+        let (mut looks, mut decided) = (Vec::new(), None);
+        let mut run = JudgedRun::until_decided(&self.plan, &checkpoints, |judges, now| {
+            watch.look(judges, now);
+            if !own.contains(&now) {
+                return false;
+            }
+
+            let leader = judges.metrics().effective_leader();
+            looks.push(Look {
+                at: now,
+                leader,
+                applied: judges.view().nodes.iter().map(|node| node.applied).max(),
+            });
+
+            if now >= earliest {
+                decided = self.decided(judges, &looks);
+            }
+            decided.is_some()
+        });
+
+        // The report of a run that was cut would leave out the expectations.
+        let Some(expectations) = decided.filter(|all| all.iter().any(has_failed)) else {
+            return (run.bare_report(), run);
+        };
+        let cut = std::mem::take(&mut run.outcome.cut);
+        (Report { expectations, cut, ..run.bare_report() }, run)
+    }
+
+    /// The start of the faults, and both ends of some judged periods after them, ever further apart.
+    fn checkpoints(&self, earliest: Time) -> Vec<Time> {
+        let Schedule { start, end, judged, .. } = self.schedule;
+        let faults_end = self.end_of_faults().unwrap_or(earliest);
+        let last = Time::ZERO + self.plan.duration;
+
+        let waits = successors(Some(judged), |wait| Some(wait.saturating_mul(2)));
+        let decisions = waits.map(|wait| faults_end + wait).take_while(|time| *time < last);
+        let asked = (earliest >= self.end_of_faults().unwrap_or(start) + judged).then_some(earliest);
+
+        let mut checkpoints = vec![start];
+        for decision in
+            decisions.chain(asked).chain([end, self.end_of_recovery()]).filter(|time| *time < last)
+        {
+            checkpoints.extend([Time::from_nanos(decision.nanos() - judged.nanos()), decision]);
+        }
+        checkpoints
+    }
+
+    /// The results of the expectations, if the run can end at the last of these looks.
+    fn decided(&self, judges: &Judges, looks: &[Look]) -> Option<Vec<Expected>> {
+        let Schedule { start, end, judged, .. } = self.schedule;
+        let Look { at: now, leader, .. } = *looks.last()?;
+        let calm_since = self.end_of_faults().unwrap_or(start);
+        let earlier = looks.iter().find(|look| look.at >= calm_since && look.at + judged == now)?;
+
+        let is_overdue = now >= self.end_of_recovery();
+        let is_normal = self.is_steady(judges, earlier)
+            && (is_overdue || now >= end || self.serves_everybody(judges, now));
+        if !is_overdue && (!is_normal || judges.violations() > 0) {
+            return None;
+        }
+
+        let expected = match now < end {
+            true => {
+                CalmRest { run: self, judges, now, has_first_leader: leader == looks[0].leader }.expected()
+            }
+            false => judges.expected(now, &judges.verdicts()),
+        };
+        let is_open = |(demand, one): (&Demand, &Expected)| match demand {
+            Demand::Recovery => has_failed(one) && now < self.schedule.end_of_sample(),
+            Demand::CatchUp => has_failed(one) && now < end,
+            _ => !matches!(one.verdict, Judgement::Held | Judgement::Failed),
+        };
+
+        // A cluster that has not recovered in all its time need not wait for further ways to fail. Any other
+        // does, since a known weakness excuses only its own demand.
+        let mut results = zip(&self.demands, &expected);
+        let mut missed = results.clone().filter(|result| has_failed(result.1) && !is_open(*result));
+        let is_lost = is_overdue && missed.any(|(demand, _)| demand.is_of_recovery() || !is_normal);
+        (is_lost || is_normal && !results.any(is_open)).then_some(expected)
+    }
+
+    /// Whether the leader has stayed since an `earlier` look, and all members have what was applied by then.
+    fn is_steady(&self, judges: &Judges, earlier: &Look) -> bool {
+        let Some((_, term)) = earlier.leader else { return false };
+        let members =
+            &judges.view().nodes[..(self.plan.cluster.voters + self.plan.cluster.learners) as usize];
+        let behind =
+            members.iter().filter(|node| node.term() != term || Some(node.applied) < earlier.applied);
+
+        let may_stay_down = usize::from(self.leaves_damage() && earlier.at >= self.schedule.recovered);
+        judges.metrics().effective_leader() == earlier.leader && behind.count() <= may_stay_down
+    }
+
+    fn serves_everybody(&self, judges: &Judges, now: Time) -> bool {
+        let since = Time::from_nanos(now.nanos() - self.schedule.judged.nanos());
+        let service = judges.metrics().account(now).availability_since(since);
+        let is_flawless =
+            service.done > 0 && service.done == service.operations && service.uptime == service.observed;
+        self.plan.clients.is_none() || (is_flawless && !self.plan.extras.only_requests)
+    }
+}
+
+fn has_failed(expected: &Expected) -> bool {
+    expected.verdict == Judgement::Failed
+}

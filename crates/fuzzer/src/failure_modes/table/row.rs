@@ -1,0 +1,330 @@
+//! Sums up the runs that were drawn for each row.
+
+use crate::failure_modes::format::RowJson;
+use crate::failure_modes::format::{RowFigures};
+use crate::failure_modes::draw::testbed::{Testbed};
+use crate::failure_modes::modes::row_id::{RowId};
+use crate::failure_modes::run::measurement::{Measurement, values_by_figure};
+use crate::failure_modes::run::stale_reads::{StaleReads};
+use crate::failure_modes::run::observation::{Observation};
+use crate::failure_modes::run::impact::{Margin};
+use crate::failure_modes::cluster::goal::{Demand};
+use super::follow_up::{FOLLOW_UP};
+use super::thinning::{Loads};
+use super::row_impact::{Course, RowImpact, Normal};
+use super::standing::{Standing, Excuse, Failures, Excuses};
+use serde::{Deserialize, Serialize};
+use squall_core::plan::Plan;
+use squall_core::statistics::{Interval, Z_95};
+use squall_core::time::{Duration, Time};
+use squall_judges::report::RunVerdict;
+use squall_judges::report::format::count;
+use std::cmp::Reverse;
+
+/// The runs with one failure mode.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(from = "RowJson", into = "RowJson")]
+pub struct Row {
+    pub id: RowId,
+    /// The size and the length of its fault, in words. None without a fault, and in tables up to version
+    /// 0.1.12.
+    pub size: Option<String>,
+    pub runs: u64,
+    /// How many of these had only a part of the load. They all passed, and are in no figure.
+    pub thin_runs: u64,
+    pub failed: u64,
+    pub failures: Failures,
+    pub standing: Standing,
+    /// The reason for the verdict of the worst run.
+    pub reason: Option<String>,
+    pub stale_reads: Option<StaleReads>,
+    pub impact: RowImpact,
+    pub of_all_clients: RowFigures,
+    /// The figures of its runs with a long fault, for comparisons. Tables up to version 0.1.12 have none.
+    pub measurements: Vec<Measurement<Vec<u64>>>,
+    /// If it passes: the share of runs that may still fail, with 95 % confidence.
+    pub may_still_fail: Option<f64>,
+    /// Whether a run took more than half of what the goal allows.
+    pub near_limit: bool,
+    /// The two modes in its worst run, if that has two.
+    pub pair: Vec<RowId>,
+    /// The sites that were lost, the worst first.
+    pub(crate) sites: Vec<String>,
+    /// The scenario that repeats the worst run, if it was written.
+    pub file: Option<String>,
+    /// The seeds of its runs with the full load, the worst first. A saved row has none.
+    pub seeds: Vec<u64>,
+    pub(crate) end_of_worst_run: Time,
+}
+
+/// The failures of each row that has runs.
+pub(crate) struct FailuresByRow(Vec<(RowId, Failures)>);
+
+/// What a row needs to know of the rest of its table.
+struct Context<'a> {
+    excuses: &'a Excuses,
+    calm: Failures,
+    normal: Normal,
+    testbed: &'a Testbed,
+}
+
+impl FailuresByRow {
+    pub(crate) fn new(runs: &[(u64, Observation)]) -> Self {
+        let own =
+            |row: RowId| runs.iter().map(|(_, run)| run).filter(move |run| run.row == row && !run.is_thin);
+        let tested = RowId::all().filter(|row| own(*row).next().is_some());
+        Self(tested.map(|row| (row, Failures::of_runs(own(row)))).collect())
+    }
+
+    /// Whether a run counts for its row.
+    pub(crate) fn admit(&self, run: &Observation, excuses: &Excuses) -> bool {
+        run.row != RowId::TwoFaults || self.admit_pair(&run.modes, &Failures::of_runs([run]), excuses)
+    }
+
+    pub(crate) fn admit_pair(&self, modes: &[RowId], pair: &Failures, excuses: &Excuses) -> bool {
+        excuses.is_news(pair, &Vec::from_iter(modes.iter().map(|mode| (*mode, self.get(*mode)))))
+    }
+
+    fn get(&self, row: RowId) -> Option<&Failures> {
+        self.0.iter().find(|(id, _)| *id == row).map(|(_, failures)| failures)
+    }
+}
+
+impl Testbed {
+    /// The rows for these seeds and what they showed, the worst first.
+    pub fn rows(&self, runs: &[(u64, Observation)], excuses: &Excuses) -> Vec<Row> {
+        let failures = FailuresByRow::new(runs);
+        let context = Context {
+            excuses,
+            calm: failures
+                .get(RowId::NoFault)
+                .filter(|_| self.is_asked(RowId::NoFault))
+                .cloned()
+                .unwrap_or_default(),
+            normal: Normal::new(runs),
+            testbed: self,
+        };
+
+        let mut rows = Vec::new();
+        for id in RowId::all().filter(|id| self.is_asked(*id)) {
+            let own = runs.iter().filter(|(_, run)| run.row == id && failures.admit(run, excuses));
+            rows.extend(Row::new(id, own.collect(), &context));
+        }
+        rows.sort_by_key(|row| {
+            let weakness = row.is_weak().then_some((row.verdict(), !row.failures.is_assumed, row.is_calm()));
+            Reverse((weakness, !row.id.rules_out_service(), row.impact.course, row.impact.worst_outage_ns))
+        });
+        rows
+    }
+
+    /// The verdict of all rows together. A pass needs at least one run that met a fault and had a verdict.
+    pub fn verdict(&self, rows: &[Row], excuses: &Excuses) -> RunVerdict {
+        // Counting quorums needs no run, so too few seeds can't hide a weak layout.
+        let of_layout = self.fails_by_layout(excuses).then_some(RunVerdict::Expectation);
+        let weakness = rows.iter().filter(|row| row.fails_the_table()).map(Row::verdict).max().max(of_layout);
+
+        let is_tested = |row: &Row| row.standing == Standing::Passes || row.is_accepted();
+        let has_tested = if self.only.is_empty() {
+            rows.iter().any(|row| !row.is_calm() && !row.only_informs() && is_tested(row))
+        } else {
+            let has_verdict =
+                |id: &RowId| rows.iter().any(|row| row.id == *id && row.verdict() != RunVerdict::Vacuous);
+            self.only.iter().all(has_verdict) && rows.iter().any(|row| !row.only_informs() && is_tested(row))
+        };
+        weakness.unwrap_or(if has_tested { RunVerdict::Pass } else { RunVerdict::Vacuous })
+    }
+
+    /// Whether the layout has a weakness that the user does not know of.
+    pub fn fails_by_layout(&self, excuses: &Excuses) -> bool {
+        self.weaknesses_of_layout().any(|(row, _)| self.is_asked(row) && !excuses.cover(row, &Demand::Quorum))
+    }
+}
+
+impl Row {
+    /// None without runs.
+    fn new(id: RowId, mut runs: Vec<&(u64, Observation)>, context: &Context<'_>) -> Option<Self> {
+        let testbed = context.testbed;
+        let thin_passes = |test: u64| {
+            let own = runs.iter().filter(|(seed, _)| seed % testbed.seeds_per_round() == test);
+            Loads::new(own.map(|(_, run)| run)).further_passes().len() as u64
+        };
+        let thin_runs: u64 = testbed.tests_of(id).into_iter().map(thin_passes).sum();
+        runs.retain(|(_, run)| !run.is_thin);
+
+        let has_long = runs.iter().any(|(_, run)| !run.is_short);
+        let long: Vec<&Observation> =
+            runs.iter().map(|(_, run)| run).filter(|run| !run.is_short || !has_long).collect();
+
+        // The worst run is the one to replay, so it should fail by what the row tests.
+        runs.sort_by_key(|(_, run)| {
+            let is_to_the_point = !run.result.fails_by_cold_start() && !run.fails_without_fault();
+            let harm = run.impact.as_ref().map(|impact| (impact.outage_ns, impact.lost_ns));
+            let figures = run.of_all_clients;
+            Reverse((run.gravity(), is_to_the_point, figures.recovery, harm, figures.longest_outage_ns))
+        });
+        let all: Vec<&Observation> = runs.iter().map(|(_, run)| run).collect();
+        let worst = all.first()?;
+
+        let mut sites = Vec::new();
+        for site in all.iter().filter_map(|run| run.site.clone()) {
+            if !sites.contains(&site) {
+                sites.push(site);
+            }
+        }
+
+        let failures = Failures::of_runs(all.iter().copied());
+        let standing = context.excuses.standing(id, &failures, &context.calm);
+        let passes = all.iter().filter(|run| run.result.verdict == RunVerdict::Pass).count() as u64;
+        let of_all_clients = RowFigures::new(&all, &long)?;
+        let budget = testbed.goal.error_budget(testbed.schedule);
+        let impact = RowImpact::new(&all, &long, &context.normal, budget);
+        let observed = Duration::from_nanos(worst.impact.as_ref().map_or(0, |run| run.observed_ns));
+        Some(Self {
+            id,
+            size: testbed.size_of(id).filter(|_| worst.has_fixed_sizes()),
+            stale_reads: all.iter().filter_map(|run| run.stale_reads.clone()).max(),
+            runs: all.len() as u64 + thin_runs,
+            thin_runs,
+            failed: all.iter().filter(|run| run.failed()).count() as u64,
+            failures,
+            standing,
+            reason: worst.result.reason.clone(),
+            impact: impact.unwrap_or_else(|| of_all_clients.estimated_impact()),
+            of_all_clients,
+            measurements: values_by_figure(&long),
+            may_still_fail: (standing == Standing::Passes)
+                .then(|| Interval::of_rate(0, passes + thin_runs, Z_95).high),
+            near_limit: all.iter().flat_map(|run| &run.impact).any(|run| run.margin == Margin::Narrow),
+            pair: if worst.modes.len() > 1 { worst.modes.clone() } else { Vec::new() },
+            sites,
+            file: None,
+            seeds: runs.iter().map(|(seed, _)| *seed).collect(),
+            end_of_worst_run: testbed.schedule.start + observed,
+        })
+    }
+
+    /// The verdict of its worst run.
+    pub const fn verdict(&self) -> RunVerdict {
+        self.failures.verdict
+    }
+
+    /// Whether a run failed, with or without an excuse.
+    pub const fn is_weak(&self) -> bool {
+        matches!(self.standing, Standing::Fails | Standing::Excused(_))
+    }
+
+    pub fn fails_the_table(&self) -> bool {
+        self.standing == Standing::Fails
+    }
+
+    pub fn is_accepted(&self) -> bool {
+        self.standing == Standing::Excused(Excuse::Accepted)
+    }
+
+    /// Whether it rests on an assumed capacity, and so decides nothing.
+    pub fn only_informs(&self) -> bool {
+        self.failures.only_inform()
+    }
+
+    /// Whether its failed runs all miss the goal only before the end of the warm-up.
+    pub fn fails_by_cold_start(&self) -> bool {
+        self.verdict() == RunVerdict::Expectation
+            && self.failures.missed.iter().all(|missed| missed.demand.is_of_cold_start())
+    }
+
+    /// Whether it shows that the cluster fails without a fault even after its warm-up.
+    pub fn fails_without_fault(&self) -> bool {
+        self.is_calm() && self.is_weak() && !self.fails_by_cold_start()
+    }
+
+    /// Whether other sites were lost in its runs, but not this one.
+    pub(crate) fn lacks_site(&self, site: &str) -> bool {
+        !self.sites.is_empty() && self.sites.iter().all(|lost| lost != site)
+    }
+
+    /// What its fault takes away at one of its `sites`.
+    pub(crate) fn lost(&self, place: &str) -> String {
+        if self.id.takes_site() { format!("site {place}") } else { format!("the link between sites {place}") }
+    }
+
+    /// Whether service returned in all its runs, but a member did not catch up in some.
+    pub fn leaves_member_behind(&self) -> bool {
+        self.failures.count(&Demand::CatchUp) > 0 && self.failures.count(&Demand::Recovery) == 0
+    }
+
+    /// Whether it meets the goal, although normal service does not return while its fault lasts.
+    pub fn is_degraded(&self) -> bool {
+        self.standing == Standing::Passes
+            && self.impact.course >= Course::Degraded
+            && !self.id.rules_out_service()
+    }
+
+    /// The plan of its worst run, for the `testbed` of its table or for a `variant` of that.
+    pub fn worst_run(&self, testbed: &Testbed, variant: &Testbed) -> Plan {
+        testbed
+            .draw_for(variant, self.seeds[0], testbed.schedule.covering(variant.schedule))
+            .whole_run(self.may_fail_late())
+    }
+
+    /// The same without a long calm rest. That has the same events, but a stricter goal of availability.
+    pub fn beginning_of_worst_run(&self, testbed: &Testbed, variant: &Testbed) -> Plan {
+        let schedule = testbed.schedule.covering(variant.schedule).without_rest_after(self.end_of_worst_run);
+        testbed.draw_for(variant, self.seeds[0], schedule).whole_run(self.may_fail_late())
+    }
+
+    /// Whether a run may have failed only in the time that members get to catch up.
+    fn may_fail_late(&self) -> bool {
+        self.verdict() > RunVerdict::Expectation || self.failures.count(&Demand::CatchUp) > 0
+    }
+
+    pub fn is_of_pairs(&self) -> bool {
+        self.id == RowId::TwoFaults
+    }
+
+    pub fn is_calm(&self) -> bool {
+        self.id == RowId::NoFault
+    }
+
+    pub fn is_harmless(&self) -> bool {
+        let RowImpact { course, served, .. } = self.impact;
+        self.standing == Standing::Passes && course == Course::Unaffected && served > 0.99
+    }
+
+    /// How many of its runs failed.
+    pub fn result(&self) -> String {
+        match self.standing {
+            Standing::Excused(Excuse::Accepted) => "accepted".into(),
+            Standing::Untested => "no verdict".into(),
+            _ => format!("{} of {}", count(self.failed), count(self.runs)),
+        }
+    }
+
+    /// Why its worst run failed.
+    pub fn failure(&self) -> String {
+        let mut reason = self.reason.clone().unwrap_or_default();
+        if let Some(site) = self.sites.first() {
+            reason += &format!(" when {} is lost", self.lost(site));
+        }
+        if let [first, second] = self.pair[..] {
+            reason += &format!(" with {first} and {second}");
+        }
+
+        let Failures { verdict, missed, .. } = &self.failures;
+        if *verdict != RunVerdict::Expectation {
+            format!("{verdict}: {reason}")
+        } else if self.fails_by_cold_start() {
+            format!("The cold start alone misses {reason}. To leave it out, set `start` in `clients`")
+        } else if missed.iter().all(|missed| missed.runs == missed.also_without_fault) {
+            format!("It misses {reason}, and so do the same seeds without a fault")
+        } else if self.impact.course != Course::Never && missed.iter().any(|one| one.demand.is_of_recovery())
+        {
+            format!("It recovers too late, by less than {FOLLOW_UP}. It misses {reason}")
+        } else if self.failures.count(&Demand::Recovery) > 0 {
+            format!("Its worst run does not recover, and misses {reason}")
+        } else if self.leaves_member_behind() {
+            format!("A member never catches up, so the cluster tolerates fewer failures. It misses {reason}")
+        } else {
+            format!("It misses {reason}")
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! Confirms a pass with a part of a heavy load, since the time of a run is in its operations.
+//!
+//! The load may be what defeats a cluster. So a test's first seeds run with both loads, and it goes on thinly
+//! only if the full one is no harder. **Thin runs only ever add to a pass.** No figure, failure or saved run
+//! comes from one, and once one comes near a limit, all are set aside and their seeds get the full load.
+
+use crate::failure_modes::draw::testbed::{Testbed, Test};
+use crate::failure_modes::modes::mode::{Extent};
+use crate::failure_modes::run::measurement::{Figure, values_by_figure};
+use crate::failure_modes::run::observation::{SeedRun, Observation};
+use crate::failure_modes::run::impact::{WHOLE, Impact, Margin};
+use crate::failure_modes::cluster::capacity::{has_headroom, operations_per_second};
+use super::next_runs::{RunRequest, margin_of};
+use super::row_impact::{NOTABLE_LOSS_PPB};
+use squall_core::plan::{Arrival, Implementation};
+use squall_judges::report::RunVerdict;
+
+/// This many seeds of a test run with both loads.
+pub(crate) const PAIRED_RUNS: usize = 8;
+
+/// Clients still begin this many operations in a second, and in the shortest election timeout.
+const FEWEST_PER_SECOND: f64 = 25.0;
+const FEWEST_PER_TIMEOUT: f64 = 3.0;
+
+/// A smaller divisor would not make up for the runs that check it.
+const LEAST_DIVISOR: u64 = 3;
+
+/// Outages may be a quarter longer with the full load, so a thin run may use only this share of a limit.
+const MOST_OF_LIMIT_PPB: u64 = WHOLE / 5 * 4;
+
+/// The runs of one test, in the order of their seeds.
+pub(crate) struct Loads<'a> {
+    pub(crate) full: Vec<&'a Observation>,
+    pub(crate) thin: Vec<&'a Observation>,
+}
+
+impl Testbed {
+    /// The number by which thin runs divide the rate of operations; none if it gets no such runs.
+    pub fn thinning(&self) -> Option<u64> {
+        // Clients that wait for their answers would change their nature with longer pauses.
+        let is_paced = matches!(self.plan.clients.as_ref()?.arrival, Arrival::OpenLoop { .. });
+        let fewest = FEWEST_PER_SECOND.max(FEWEST_PER_TIMEOUT / self.schedule.shortest_timeout.as_secs_f64());
+        let divisor = (operations_per_second(&self.plan) / fewest).round() as u64;
+        (is_paced && divisor >= LEAST_DIVISOR && self.may_get_fewer_operations()).then_some(divisor)
+    }
+
+    /// Whether its runs may leave operations out. Bugs and overloads can be too rare for a few runs to show.
+    pub(crate) fn may_get_fewer_operations(&self) -> bool {
+        let cluster = &self.plan.cluster;
+        cluster.implementation == Implementation::Squall
+            && cluster.raft.bug.is_none()
+            && has_headroom(&self.plan)
+    }
+
+    /// Whether a test may get thin runs. A few pairs of faults can't speak for all others, and stale reads
+    /// need many readers.
+    pub(crate) fn may_thin(&self, test: Test) -> bool {
+        let is_fit = match test {
+            Test::NoFault => true,
+            Test::Single(mode, _) => mode.extent != Extent::Overload && !mode.has_reader(),
+            Test::AfterElection | Test::Pair => false,
+        };
+        is_fit && self.thinning().is_some()
+    }
+
+    pub fn run_request(&self, RunRequest { seed, is_thin }: RunRequest) -> SeedRun {
+        let Some(divisor) = self.thinning().filter(|_| is_thin) else { return self.run(seed) };
+
+        let mut drawn = self.draw(seed);
+        if let Some(clients) = &mut drawn.plan.clients
+            && let Arrival::OpenLoop { mean } = &mut clients.arrival
+        {
+            *mean = mean.saturating_mul(divisor);
+        }
+        let (report, observation) = self.observe(&drawn, seed);
+        SeedRun { seed, plan: drawn.plan, report, observation: Observation { is_thin, ..observation } }
+    }
+}
+
+impl<'a> Loads<'a> {
+    pub(crate) fn new(runs: impl Iterator<Item = &'a Observation>) -> Self {
+        let (thin, full) = runs.partition(|run| run.is_thin);
+        Self { full, thin }
+    }
+
+    /// Whether the test has had its first runs, and nothing speaks against thin ones.
+    pub(crate) fn allow_thinning(&self) -> bool {
+        let all = [&self.full[..], &self.thin].concat();
+        let has_room = |run: &Impact| run.margin < Margin::Narrow || run.used_ppb <= MOST_OF_LIMIT_PPB;
+        self.full.len() == PAIRED_RUNS
+            && all.iter().all(|run| run.result.verdict == RunVerdict::Pass)
+            && margin_of(&self.full) == Some(Margin::Disturbed)
+            && take_one_course(&self.full)
+            && all.iter().flat_map(|run| &run.impact).all(has_room)
+            && self.thin.get(..PAIRED_RUNS).is_none_or(|paired| !is_harder(&self.full, paired))
+    }
+
+    /// The thin runs that count beside the full ones.
+    pub(crate) fn further_passes(&self) -> &[&'a Observation] {
+        self.thin.get(PAIRED_RUNS..).filter(|_| self.allow_thinning()).unwrap_or_default()
+    }
+}
+
+/// Whether service is poor at the end of all long faults, or of none. Otherwise it takes more runs to tell
+/// whether a row is degraded.
+fn take_one_course(runs: &[&Observation]) -> bool {
+    let mut impacts = runs.iter().filter(|run| !run.is_short).flat_map(|run| &run.impact);
+    let is_poor = |run: &Impact| run.repeats_elections || run.at_last.served_ppb + NOTABLE_LOSS_PPB < WHOLE;
+    impacts.clone().all(is_poor) || !impacts.any(is_poor)
+}
+
+/// Whether any figure is materially worse with the full load.
+fn is_harder(full: &[&Observation], thin: &[&Observation]) -> bool {
+    let [full, thin] = [full, thin].map(values_by_figure);
+    full.iter().filter(|full| full.figure != Figure::Throughput).any(|full| {
+        let Some(thin) = thin.iter().find(|thin| thin.is_like(full)) else { return true };
+        let figure = full.figure;
+        let rising = if figure.is_better_when_higher() { [full, thin] } else { [thin, full] };
+        let [low, high] = rising.map(|one| figure.mean(&one.value));
+        high - low > figure.material_difference(low, false)
+    })
+}

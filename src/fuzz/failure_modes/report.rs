@@ -1,0 +1,361 @@
+//! The result of fuzzing a scenario: its table, its findings, and the scenarios that repeat them.
+
+use super::baseline::{self, Compared};
+use super::findings::{Finding, findings};
+use super::gate::mostly_have_few_runs;
+use super::plan::{Planning, Task};
+use super::saved::Origin;
+use super::{Baseline, Gate, SavedTable, Table};
+use crate::experiment::Runner;
+use crate::import::spelling;
+use crate::render::batch::Total;
+use crate::render::ci::Cases;
+use crate::system::files::kinds::Kind;
+use crate::system::files::seal::{sealed, sealed_plan};
+use crate::system::files::uses::Files;
+use crate::system::files::{create_folder, write_file};
+use anyhow::Context;
+use serde::Serialize;
+use squall_core::plan::Plan;
+use squall_core::time::Duration;
+use squall_core::trace::Digest;
+use squall_fuzzer::failure_modes::{
+    Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Row, RowId, Standing, Testbed,
+};
+use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The name of the user's file with the plan.
+const PLANNED: &str = "planned";
+
+/// All that is printed. It is also the JSON document.
+#[derive(Serialize)]
+pub(crate) struct TableReport<'a> {
+    pub(super) scenario: &'a str,
+    implementation: &'static str,
+    pub(crate) verdict: RunVerdict,
+    runs: u64,
+    digest: Digest,
+    /// Why not all runs were made that were asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) incomplete: Option<&'static str>,
+    origin: Origin,
+    goal: &'a [String],
+    expectations_left_out: &'a [String],
+    faults_left_out: usize,
+    long_fault_ns: u64,
+    layout: &'a Layout,
+    pub(super) error_budget: Option<ErrorBudget>,
+    assumed_cost_per_frame_ns: Option<u64>,
+    #[serde(rename = "failure_modes")]
+    pub(super) rows: Vec<Row>,
+    pub(super) not_tested: Vec<NotTested>,
+    pub(super) findings: Vec<Finding>,
+    #[serde(flatten)]
+    pub(super) planning: Planning,
+    pub(super) baseline: Option<Compared>,
+    #[serde(skip)]
+    pub(super) testbed: &'a Testbed,
+    #[serde(skip)]
+    pub(super) total: Total,
+    #[serde(skip)]
+    excuses: Excuses,
+    #[serde(skip)]
+    pub(super) table: Table,
+    /// What became of `--save-baseline`, in a sentence.
+    #[serde(skip)]
+    pub(crate) saved: Option<String>,
+}
+
+impl<'a> TableReport<'a> {
+    /// Sums up a table. A `baseline` may need further runs, and accepts the weaknesses that it has too.
+    pub(crate) fn new(
+        testbed: &'a Testbed,
+        table: Table,
+        accepted: &[RowId],
+        baseline: Option<&Baseline>,
+        runner: &Runner,
+    ) -> Self {
+        let gate = Gate { tolerated: 0.0, accepted, runner };
+        let (compared, excuses) = baseline.map(|baseline| baseline.compare(testbed, &table, gate)).unzip();
+        let excuses = excuses.unwrap_or_else(|| Excuses::accepting(accepted));
+
+        let difference = compared.as_ref().map(|compared| &compared.difference);
+        let best_verdict = difference.map_or(RunVerdict::Pass, |difference| difference.verdict());
+        let incomplete =
+            difference.filter(|difference| !difference.is_complete).map(|_| "the comparison needs more time");
+
+        // With `--only`, runs without a fault still show the normal service, but are not judged.
+        let unjudged =
+            table.runs.iter().filter(|(_, run)| !testbed.is_asked(run.row) && run.shows_weakness());
+        let total =
+            Total { failed: table.total.failed.saturating_sub(unjudged.count() as u64), ..table.total };
+
+        let rows = testbed.rows(&table.runs, &excuses);
+        Self {
+            scenario: &testbed.plan.name,
+            implementation: testbed.plan.cluster.implementation.name(),
+            verdict: testbed.verdict(&rows, &excuses).max(best_verdict),
+            runs: table.total.runs,
+            digest: table.total.digest,
+            incomplete,
+            origin: Origin::new(testbed),
+            goal: &testbed.goal.kept,
+            expectations_left_out: &testbed.goal.left_out,
+            faults_left_out: testbed.own_faults,
+            long_fault_ns: testbed.schedule.long().nanos(),
+            layout: &testbed.layout,
+            error_budget: testbed.goal.error_budget(testbed.schedule),
+            assumed_cost_per_frame_ns: testbed.assumed_cost.map(Duration::nanos),
+            findings: findings(&rows, &Planning::default()),
+            planning: Planning::default(),
+            baseline: compared,
+            not_tested: not_tested(testbed, &rows),
+            rows,
+            testbed,
+            total,
+            excuses,
+            table,
+            saved: None,
+        }
+    }
+
+    /// Writes the table as a baseline. That accepts its weaknesses, but no failed comparison with a baseline.
+    pub(crate) fn save_baseline(&mut self, path: &Path) -> anyhow::Result<()> {
+        let table = SavedTable::new(self.testbed, &self.testbed.rows(&self.table.runs, &Excuses::default()));
+        let name = path.display();
+        let has_few_runs = table.repeatable().is_none() && mostly_have_few_runs(&table.rows);
+        let objection = if self.verdict > RunVerdict::Expectation {
+            Some(format!("no baseline excuses the verdict \"{}\"", self.verdict))
+        } else if self.incomplete.is_some() || !table.has_all_rows() || has_few_runs {
+            Some("give the table its default seeds, and time for all".into())
+        } else {
+            let has_failed = self.baseline.is_some() && self.verdict != RunVerdict::Pass;
+            has_failed.then(|| "to accept these changes, leave out --baseline".into())
+        };
+        if let Some(objection) = objection {
+            self.saved = Some(format!("{name} is not saved: {objection}."));
+            self.verdict = self.verdict.max(RunVerdict::Vacuous);
+            return Ok(());
+        }
+
+        let earlier =
+            if path.is_file() { fs::read_to_string(path).unwrap_or_default() } else { String::new() };
+        self.saved = Some(match baseline::file::write(&table, &earlier) {
+            Some(text) => write_file(path, &text).map(|()| format!("Saved {name}. Commit it."))?,
+            None => format!("{name} is up to date."),
+        });
+
+        if self.baseline.is_none() {
+            self.excuses = self.excuses.clone().and_weaknesses_of(&table.rows);
+            self.rows = self.testbed.rows(&self.table.runs, &self.excuses);
+            self.verdict = self.testbed.verdict(&self.rows, &self.excuses);
+            self.findings = findings(&self.rows, &self.planning);
+        }
+        Ok(())
+    }
+
+    /// Notes that another version has made the runs.
+    pub(crate) fn made_by(&mut self, version: &str) {
+        self.origin.version = version.into();
+    }
+
+    /// Searches for a plan, if a row needs one. `trials` is the number of fresh seeds for its assessment, if
+    /// the user names one. `announce` first gets the number of runs that this may take.
+    pub(crate) fn plan(&mut self, trials: Option<u64>, runner: &Runner, announce: impl FnOnce(u64)) {
+        let Self { testbed, table, rows, excuses, .. } = &*self;
+        let baseline = self.baseline.as_ref();
+        let task = Task { testbed, table, rows, excuses, baseline, trials };
+
+        // Whoever saves a baseline is content with the table.
+        if task.has_work() && (self.saved.is_none() || self.verdict != RunVerdict::Pass) {
+            announce(task.usual_runs());
+            self.planning = task.plan(runner);
+            self.findings = findings(&self.rows, &self.planning);
+        }
+    }
+
+    /// Notes that `--for` has ended the table before each mode had a run. It then gives no pass.
+    pub(crate) fn run_out_of_time(&mut self) {
+        self.verdict = self.verdict.max(RunVerdict::Vacuous);
+        self.stop_early("the time did not last for each mode");
+    }
+
+    /// Notes why the table has ended before its seeds did.
+    pub(crate) fn stop_early(&mut self, why: &'static str) {
+        self.incomplete = Some(why);
+        for lacking in self.not_tested.iter_mut().filter(|one| one.needs == NotTested::MORE_SEEDS) {
+            lacking.needs = "more time".into();
+        }
+    }
+
+    /// Removes the plan beside an `earlier` table of another text, and returns its path. To apply that plan
+    /// would undo the change. A plan that the user has edited stays.
+    pub(crate) fn remove_outdated_plan(
+        &self,
+        earlier: &Path,
+        files: &Files,
+    ) -> anyhow::Result<Option<PathBuf>> {
+        let plan = earlier.with_file_name(PLANNED).with_extension("ron");
+        if !plan.is_file() || !files.is_free(&plan, Kind::Planned) {
+            return Ok(None);
+        }
+
+        let origin = fs::read_to_string(earlier).ok().and_then(|text| SavedTable::parse(&text).ok()??.origin);
+        if origin.is_none_or(|origin| origin.text == self.origin.text) {
+            return Ok(None);
+        }
+        fs::remove_file(&plan)
+            .with_context(|| format!("the outdated {} can't be removed", plan.display()))?;
+        Ok(Some(plan))
+    }
+
+    /// Writes the worst run of each row as a scenario.
+    pub(crate) fn write_rows(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
+        create_folder(folder)?;
+        for row in &mut self.rows {
+            let text = worst_run(row, self.testbed, self.testbed, format!("The worst run with {}.", row.id));
+            row.file = Some(write_scenario(&folder.join(row.id.name()), Kind::Script, &text, files)?);
+        }
+        Ok(())
+    }
+
+    /// Writes the user's file with the plan, and the worst run that the plan fixes.
+    pub(crate) fn write_plan(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
+        let Some(plan) = &mut self.planning.plan else { return Ok(()) };
+        plan.file = Some(write_scenario(
+            &folder.join(PLANNED),
+            Kind::Planned,
+            &sealed_plan(&plan.testbed.text),
+            files,
+        )?);
+
+        for finding in &mut self.findings {
+            if let Some(remedy) = &mut finding.remedy
+                && let Some(row) = self.rows.iter().find(|row| row.id == finding.modes[0])
+            {
+                let text =
+                    worst_run(row, self.testbed, &plan.testbed, format!("With {}.", plan.assessment.with));
+                remedy.file = Some(write_scenario(
+                    &folder.join(format!("{}-cured", row.id)),
+                    Kind::Script,
+                    &text,
+                    files,
+                )?);
+            }
+        }
+        Ok(())
+    }
+
+    /// A test case for each row, in an order that does not depend on the results.
+    pub(crate) fn cases(&self, file: &str) -> Cases {
+        let mut cases = Cases::default();
+        for row in RowId::all().filter_map(|id| self.row(id)) {
+            if let Some(failure) = self.regression(row) {
+                cases.add_mode(row.id.name(), file, row.runs, Some(failure));
+                continue;
+            }
+
+            let skipped = match row.standing {
+                Standing::Excused(Excuse::Accepted) => format!("A known weakness. {}", row.failure()),
+                Standing::Excused(Excuse::AssumedCapacity) => {
+                    format!("{}, with an assumed capacity", row.failure())
+                }
+                Standing::Excused(Excuse::FailsWithoutFault) | Standing::Untested => row.failure(),
+                Standing::Passes | Standing::Fails => {
+                    let failure =
+                        row.fails_the_table().then(|| (self.failure(row), self.command("run", row)));
+                    cases.add_mode(row.id.name(), file, row.runs, failure);
+                    continue;
+                }
+            };
+            cases.add_skipped(row.id.name(), file, skipped);
+        }
+        for NotTested { name, needs } in &self.not_tested {
+            let row = RowId::named(name)
+                .filter(|row| self.testbed.is_asked(*row) && !self.excuses.cover(*row, &Demand::Quorum));
+            match row.and_then(|row| self.weakness_of_layout(row)) {
+                Some(why) => cases.add_mode(name, file, 0, Some((why, None))),
+                None => cases.add_skipped(name, file, format!("not tested: needs {needs}")),
+            }
+        }
+        for name in self.baseline.iter().flat_map(|baseline| &baseline.difference.missing) {
+            cases.add_mode(
+                &format!("{name} of the baseline"),
+                file,
+                0,
+                Some(("no longer tested".into(), None)),
+            );
+        }
+        if let Some(lost @ [_, ..]) =
+            self.baseline.as_ref().map(|baseline| &baseline.difference.lost_guarantees[..])
+        {
+            cases.add_mode("guarantees of the baseline", file, 0, Some((lost.join(". "), None)));
+        }
+        if let Some(why) = self.incomplete.or((self.verdict == RunVerdict::Vacuous).then_some("no verdict")) {
+            cases.add_mode("all failure modes", file, 0, Some((why.into(), None)));
+        }
+        cases
+    }
+
+    /// How a row fails the comparison with the baseline, if it does, and the command that shows it.
+    fn regression(&self, row: &Row) -> Option<(String, Option<String>)> {
+        let baseline = self.baseline.as_ref()?;
+        let change = baseline.difference.changes.iter().find(|change| change.new.id == row.id)?;
+        let why = if change.regressed {
+            format!("Worse than the baseline: {}", change.reasons.join(", "))
+        } else {
+            (change.new.verdict() > row.verdict().max(RunVerdict::Expectation))
+                .then(|| change.new.failure())?
+        };
+        Some((why, Some(baseline.replay(&change.new, Some(row)))))
+    }
+
+    /// Why a row fails.
+    pub(super) fn failure(&self, row: &Row) -> String {
+        let of_layout = self.weakness_of_layout(row.id).filter(|_| row.verdict() == RunVerdict::Expectation);
+        let advice = self.testbed.missing_defence(row).map_or(String::new(), |advice| format!(". {advice}"));
+        of_layout.unwrap_or_else(|| row.failure() + &advice)
+    }
+
+    fn weakness_of_layout(&self, row: RowId) -> Option<String> {
+        let (_, why) = self.testbed.weaknesses_of_layout().find(|(name, _)| *name == row)?;
+        Some(format!("{why}. If you accept that, add `--accept {row}`"))
+    }
+
+    pub(super) fn row(&self, id: RowId) -> Option<&Row> {
+        self.rows.iter().find(|row| row.id == id)
+    }
+
+    /// A command for the worst run of a row, if that was written.
+    pub(super) fn command(&self, verb: &str, row: &Row) -> Option<String> {
+        let implementation = self.testbed.plan.cluster.implementation;
+        let file = shell_word(row.file.as_ref()?);
+        Some(format!("{} {verb} {file}{}", program_for(implementation), option_for(implementation)))
+    }
+}
+
+/// The failures that these rows say nothing about, and the parts of an imported cluster that no run has.
+fn not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
+    let unsimulated = spelling::unsimulated(&testbed.scenario.extras.written_as);
+    let mut all = testbed.not_tested_in(rows);
+    all.extend(unsimulated.map(|name| NotTested { name, needs: "a test on your real cluster".into() }));
+    all
+}
+
+/// The text of a row's worst run, for the testbed of its table or for a variant of that.
+fn worst_run(row: &Row, testbed: &Testbed, variant: &Testbed, about: String) -> String {
+    let run = variant.write(&Plan { about, ..row.worst_run(testbed, variant) });
+    sealed(&format!("// Drawn by `squall fuzz` for the failure mode {}.\n{run}", row.id))
+}
+
+/// Writes a scenario, and returns its path. A file that the user has edited stays, and the new one gets a
+/// number.
+fn write_scenario(stem: &Path, kind: Kind, text: &str, files: &Files) -> anyhow::Result<String> {
+    let name = stem.file_name().unwrap_or_default().display();
+    let numbered = (2..).map(|number| format!("{name}-{number}.ron"));
+    let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| stem.with_file_name(file));
+    let path = paths.find(|path| files.is_free(path, kind)).expect("the numbers have no end");
+    write_file(&path, text).map(|()| path.display().to_string())
+}
