@@ -6,7 +6,7 @@
 use crate::scenarios::{Drawn, draw};
 use squall::report::RunVerdict;
 use squall::{Fuzzer, Run, scenario};
-use squall_fuzzer::failure_modes::{Excuses, Observation, Row, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Observation, Row, SeedRun, Table, Testbed};
 
 const REFERENCE_RUNS: usize = 200;
 
@@ -49,8 +49,8 @@ fn calibrate(Drawn { text, is_critical, .. }: &Drawn, totals: &mut Totals) {
     let (plan, _) = scenario::read(text).expect("it was read before");
     let testbed = Testbed::new(&plan, text, None);
     let counts = |test: &u64| {
-        !testbed
-            .rows(&[(*test, testbed.run(*test).observation)], &Excuses::default())
+        !Table { runs: vec![(*test, SeedRun::full(&testbed, *test).observation)], ..Table::default() }
+            .rows(&testbed, &Excuses::default())
             .iter()
             .any(Row::only_informs)
     };
@@ -58,7 +58,8 @@ fn calibrate(Drawn { text, is_critical, .. }: &Drawn, totals: &mut Totals) {
         .filter(counts)
         .flat_map(|test| reference_runs(&testbed, test, totals))
         .collect();
-    for row in testbed.rows(&runs, &Excuses::default()).iter().filter(|row| row.failed * 10 >= row.runs) {
+    let rows = Table { runs, ..Table::default() }.rows(&testbed, &Excuses::default());
+    for row in rows.iter().filter(|row| row.failed * 10 >= row.runs) {
         totals.weak_rows += 1;
         if fails(row.id.name()) {
             totals.weak_rows_found += 1;
@@ -74,7 +75,7 @@ fn reference_runs(testbed: &Testbed, test: u64, totals: &mut Totals) -> Vec<(u64
     for seed in
         (FIRST_REFERENCE_ROUND..).map(|round| round * testbed.seeds_per_round() + test).take(REFERENCE_RUNS)
     {
-        let run = testbed.run(seed);
+        let run = SeedRun::full(&testbed, seed);
         if run.report.cut && runs.len() % REPEATED_EVERY == 0 {
             totals.early_ends_repeated += 1;
             let whole = Run::new(&run.plan).judge().bare_report();

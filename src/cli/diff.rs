@@ -86,7 +86,12 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 }
 
 /// Compares two results of `squall fuzz SCENARIO`.
-fn diff_tables(old: &SavedTable, new: &SavedTable, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+fn diff_tables(
+    old: &SavedTable,
+    new: &SavedTable,
+    arguments: &Arguments,
+    output: &Output,
+) -> Result<Status, Failure> {
     if let Some(why) = old.mismatch(new) {
         return Err(Failure::bad_input(format!(
             "the tables can't be compared: {why}\nhelp: make both with the same clients"

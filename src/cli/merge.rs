@@ -14,13 +14,13 @@ use crate::fuzz::campaign::{
     Campaign, Findings, Header, Merger, Missing, Plans, Regression, Sample, Shard, help_for_missing,
     joined_header,
 };
-use crate::fuzz::failure_modes::{TableReport, Table};
+use crate::fuzz::failure_modes::{TableReport, follow_up};
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::{Implementation, Profile};
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::{Table, Testbed};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{Host, RunVerdict};
 use squall_language::scenario;
@@ -156,7 +156,9 @@ fn merge_table(
     arguments.gate.register_outputs(arguments.out.as_deref(), output)?;
 
     let mut table = Table::default();
-    let add = |sample, line: &str| Sample::outcome_in(line).map(|outcome| table.add(&sample, outcome));
+    let add = |sample: Sample, line: &str| {
+        Sample::outcome_in(line).map(|outcome| table.add_observed(sample.seed, sample.digest, outcome))
+    };
     let Some(missing) = merge_runs(header, readers, arguments, output, add)? else {
         return Ok(Status::Nondeterministic);
     };
@@ -174,7 +176,7 @@ fn merge_table(
 
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
     if can_repeat {
-        table.follow_up(&testbed, &runner);
+        follow_up(&mut table, &testbed, &runner);
     }
 
     let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);

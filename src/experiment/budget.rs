@@ -4,7 +4,7 @@
 //! longer than usual count more.
 
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::cost_of_run;
+use squall_fuzzer::runner::weighted_events;
 use squall_judges::report::Report;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -16,15 +16,6 @@ const BUDGET: u64 = 7_000_000;
 
 /// A long run may be repeated this often in any case, which is enough to prove one fault.
 const FEWEST_RUNS: u64 = 12;
-
-/// An event takes twice as long while this many faults are active, since it is checked against each.
-const FAULTS_PER_EVENT: u64 = 25;
-
-/// To begin, end and report a fault takes as long as this many events, and one more for each active fault.
-const EVENTS_PER_FAULT: u64 = 20;
-
-/// To send, check and store this many bytes of a value on one node takes as long as an event.
-const BYTES_PER_EVENT: u64 = 512;
 
 /// The events that further runs may take. Its clones pay from the same events.
 #[derive(Clone)]
@@ -43,7 +34,7 @@ impl Budget {
 
     /// The budget for an answer about this run.
     pub(crate) fn for_run(plan: &Plan, report: &Report) -> Self {
-        let run = cost(plan, report);
+        let run = weighted_events(plan, report);
         Self::new(BUDGET.max(run.saturating_mul(FEWEST_RUNS)), run)
     }
 
@@ -68,51 +59,5 @@ impl Budget {
 
     pub(crate) fn spend(&self, events: u64) {
         self.events.set(self.events.get().saturating_sub(events));
-    }
-}
-
-/// The cost of the run of this report, in usual events.
-pub(crate) fn cost(plan: &Plan, report: &Report) -> u64 {
-    let end = report.simulated.nanos();
-    let lengths =
-        report.faults.iter().filter_map(|fault| fault.to_ns.unwrap_or(end).checked_sub(fault.from_ns?));
-    let mean_active = lengths.fold(0, u64::saturating_add) / end.max(1);
-
-    let events = cost_of_run(plan, &report.counters).max(report.events);
-    let of_faults = report.faults.len() as u64 * (EVENTS_PER_FAULT + mean_active);
-
-    let value_bytes = plan.clients.as_ref().map_or(0, |clients| u64::from(clients.value_bytes));
-    let of_values =
-        report.service.invoked * u64::from(plan.cluster.nodes()) * (value_bytes / BYTES_PER_EVENT);
-    of_values + events.saturating_mul(FAULTS_PER_EVENT + mean_active) / FAULTS_PER_EVENT + of_faults
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn large_values_cost_more_than_their_events() {
-        let text = r#"(format: 1, name: "blobs", duration: "1s", cluster: (voters: 3),
-            clients: (count: 1, arrival: OpenLoop(rate: 20), value_bytes: "128KiB"))"#;
-        let (plan, _) = squall_language::scenario::read(text).expect("a valid scenario");
-        let report = squall_fuzzer::runner::report(&plan);
-        assert!(cost(&plan, &report) > 10 * report.events);
-    }
-
-    #[test]
-    fn faults_cost_more_if_many_are_active_at_once() {
-        let factor = |length: &str| {
-            let text = format!(
-                r#"(format: 1, name: "storm", duration: "1s", cluster: (voters: 3), storm: [(every: Constant("2ms"),
-                    for: Constant("{length}"), do: Starve(kind: Heartbeats, to: Node(1)))])"#
-            );
-            let (plan, _) = squall_language::scenario::read(&text).expect("a valid scenario");
-            let report = squall_fuzzer::runner::report(&plan);
-            let of_events = cost(&plan, &report) - report.faults.len() as u64 * EVENTS_PER_FAULT;
-            of_events / cost_of_run(&plan, &report.counters).max(report.events)
-        };
-        assert_eq!(factor("1ms"), 1);
-        assert!(factor("300ms") > 3);
     }
 }

@@ -23,7 +23,7 @@ mod trials;
 mod values;
 mod yardstick;
 
-pub(crate) use budget::{Budget, cost};
+pub(crate) use budget::Budget;
 pub(crate) use capacity::{capacity, offered_rate};
 pub(crate) use change::{Change, serves_much_less, waits_longer};
 pub(crate) use comparison::{Comparison, NewFailure};

@@ -2,10 +2,11 @@
 //!
 //! Results are taken and paid in order, so the number of threads changes nothing.
 
-use super::{Budget, Trial, Trials, Yardstick, cost};
+use super::{Budget, Trial, Trials, Yardstick};
 use crate::system::files::{go_on_unless, is_interrupt_overdue, was_interrupted};
 use crate::system::stopwatch::Stopwatch;
 use squall_core::plan::{Cell, Plan};
+use squall_fuzzer::runner::weighted_events;
 use squall_fuzzer::runner::{self, Progress, Run, abandoning_when, in_order};
 use squall_fuzzer::study;
 use squall_judges::report::{Judges, Report};
@@ -210,7 +211,10 @@ pub(crate) fn run_variant(judges: Judges, original: &Plan, variant: &Plan) -> (T
 
 /// The trial of a variant whose run is over.
 pub(crate) fn trial_of_variant(original: &Plan, variant: &Plan, report: &Report, judges: &Judges) -> Trial {
-    Trial { cost: cost(variant, report), ..Trial::of_variant(original, variant, report, judges.metrics()) }
+    Trial {
+        cost: weighted_events(variant, report),
+        ..Trial::of_variant(original, variant, report, judges.metrics())
+    }
 }
 
 /// Runs one trial on this thread. A panic becomes an error that names the seed.

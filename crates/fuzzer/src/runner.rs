@@ -6,7 +6,7 @@ pub use crate::explain::likelihood::{Jump, Likelihood};
 pub use crate::explain::proof::Relief;
 pub use crate::explain::proof::{Harm, Proof, Proven, Prover};
 #[doc(hidden)]
-pub use crate::explain::run_cost::cost_of_run;
+pub use crate::explain::run_cost::{cost_of_run, weighted_events};
 #[doc(hidden)]
 pub use crate::explain::violation_chain::mistake_of;
 pub use crate::explain::violation_chain::{

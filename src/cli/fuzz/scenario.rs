@@ -8,13 +8,13 @@ use crate::cli::inputs::{Scenario, text_of, written_text};
 use crate::cli::{Failure, Output, Status, junit};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::Header;
-use crate::fuzz::failure_modes::TableReport;
+use crate::fuzz::failure_modes::{TableReport, follow_up};
 use crate::render::page::Detail;
 use crate::system::files::kinds::Kind;
 use crate::system::files::uses::refuse_unwritable;
 use crate::system::files::{self};
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::Testbed;
+use squall_fuzzer::failure_modes::{Testbed, not_tested, usual_runs};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{language, read_profile, runs_in_memory};
 use std::path::Path;
@@ -62,14 +62,14 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     files::report_when_interrupted();
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet)
         .with_time_limit(arguments.time.map(Duration::nanos));
-    let mut runs = TableRuns::new(&testbed, results, &runner, arguments, output)?;
-    let pace = runs.run(&seeds)?;
-    let (lacks_time, mut table) = (runs.lacks_time(), runs.table);
-    table.follow_up(&testbed, &runner);
-    let has_seeds_left = arguments.is_shard() && table.total.runs < seeds.count();
+    let mut runs = TableRuns::new(&testbed, results, &runner, arguments, output);
+    let (mut table, pace) = runs.run(&seeds)?;
+    let lacks_time = runs.lacks_time();
+    follow_up(&mut table, &testbed, &runner);
+    let has_seeds_left = arguments.is_shard() && (table.runs.len() as u64) < seeds.count();
 
     if baseline.as_ref().is_some_and(|baseline| baseline.needs_runs_for(&testbed)) {
-        let note = pace.note("the comparison", testbed.usual_runs(), &how_to_shorten(&testbed));
+        let note = pace.note("the comparison", usual_runs(&testbed), &how_to_shorten(&testbed));
         note.iter().for_each(|note| output.diagnose(note));
     }
     let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
@@ -134,7 +134,7 @@ pub(super) fn refuse_untestable(testbed: &Testbed, file: &str) -> Result<(), Fai
     }
 
     let Some(row) = testbed.only.iter().find(|row| testbed.tests_of(**row).is_empty()) else { return Ok(()) };
-    let lacking = testbed.not_tested_in(&[]).into_iter().find(|one| one.name == row.name());
+    let lacking = not_tested(testbed, &[]).into_iter().find(|one| one.name == row.name());
     let (needs, help) = match lacking {
         Some(lacking) => {
             (lacking.needs, "give the scenario what the row needs, or leave the row out of --only")

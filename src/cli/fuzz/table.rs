@@ -6,7 +6,7 @@ use crate::cli::options::Form;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::page::{RunLinks, WorstRuns};
-use crate::fuzz::failure_modes::{TableReport, Baseline, SavedTable};
+use crate::fuzz::failure_modes::{Baseline, SavedTable, TableReport};
 use crate::render::json::versioned;
 use crate::render::markdown;
 use crate::render::page::Detail;

@@ -6,13 +6,14 @@ use crate::cli::{Failure, Output};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::results_file::{ResultsFile, ResultsReader};
 use crate::fuzz::campaign::{Sample, Seeds};
-use crate::fuzz::failure_modes::{Table, condensed};
+
 use crate::system::files;
 use crate::system::stopwatch::Stopwatch;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Excuses, Observation, RunRequest, RowId, Testbed};
+use squall_fuzzer::failure_modes::{
+    Excuses, NumberedRun, RowId, SeedRun, Table, Testbed, Workers, has_use_for, shows_weakness, usual_runs,
+};
 use squall_fuzzer::runner::{FileError, Progress};
-use squall_judges::report::RunVerdict;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// With `--for`, a table leaves half of the time for the work after it, but no more than this.
@@ -21,13 +22,14 @@ const MOST_TIME_AFTER_TABLE: Duration = Duration::from_secs(300);
 /// Each look for a weakness sums up the whole table, so a row gets one for only this many failed runs.
 const LOOKS_AT_ROW: usize = 20;
 
-/// A table while it is made.
+/// The workers of the table, and what they have seen.
 pub(super) struct TableRuns<'a> {
     testbed: &'a Testbed,
     arguments: &'a Arguments,
     output: &'a Output,
     runner: &'a Runner,
     results: Option<ResultsFile>,
+    excuses: Excuses,
     written: Result<(), FileError>,
     watch: Stopwatch,
     since_last_run: Stopwatch,
@@ -37,69 +39,68 @@ pub(super) struct TableRuns<'a> {
     first_round: usize,
     /// Whether a run has failed in a way that the user does not accept.
     needs_plan: bool,
-    pub(super) table: Table,
+    /// The number of runs in the table, and of those that show a weakness.
+    runs: usize,
+    failed: u64,
+}
+
+/// Those workers, with the display of their progress.
+struct Watched<'a, 'b> {
+    runs: &'b mut TableRuns<'a>,
+    progress: Option<&'b Progress>,
+    /// Counts the runs for a forecast, all but the thin ones.
+    made: &'b AtomicU64,
 }
 
 impl<'a> TableRuns<'a> {
-    /// Begins with the runs that the `results` of a shard already have.
     pub(super) fn new(
         testbed: &'a Testbed,
         results: Option<ResultsFile>,
         runner: &'a Runner,
         arguments: &'a Arguments,
         output: &'a Output,
-    ) -> Result<Self, Failure> {
-        let mut table = Table::default();
-        if let Some(results) = &results {
-            let mut reader = ResultsReader::open(results.path()).map_err(Failure::bad_input)?;
-            while let Some((sample, line)) = reader.next_run().map_err(Failure::bad_input)? {
-                table.add(&sample, Sample::outcome_in(&line).map_err(Failure::bad_input)?);
-            }
-        }
-
+    ) -> Self {
         let watch = Stopwatch::start();
-        Ok(Self {
+        Self {
             testbed,
             arguments,
             output,
             runner,
             results,
+            excuses: Excuses::accepting(&arguments.gate.accept),
             written: Ok(()),
             watch,
             since_last_run: watch,
             looks: Vec::new(),
             first_round: 0,
             needs_plan: false,
-            table,
-        })
+            runs: 0,
+            failed: 0,
+        }
     }
 
     /// Runs the seeds that it lacks, until a limit is reached. Unless the user has chosen seeds or a time,
     /// the table chooses its own, from the first of these on.
-    pub(super) fn run(&mut self, seeds: &Seeds) -> Result<Pace, Failure> {
+    pub(super) fn run(&mut self, seeds: &Seeds) -> Result<(Table, Pace), Failure> {
         let (testbed, arguments) = (self.testbed, self.arguments);
-        let (first, done) = (seeds.range.start, self.table.total.runs);
+        let mut table = self.earlier_runs()?;
+        let (first, done) = (seeds.range.start, table.runs.len() as u64);
         let left = seeds.count() - done;
         let is_adaptive = arguments.has_end() && arguments.chosen.range()?.is_none();
         let planned = (arguments.has_end() && !is_adaptive).then_some(left);
         let progress = (!arguments.quiet).then(|| Progress::of_seeds(planned));
 
         let first_round = (0..seeds.count().min(testbed.seeds_per_round())).map(|number| seeds.nth(number));
-        self.first_round = first_round.filter(|seed| testbed.has_use_for(*seed, first)).count();
+        self.first_round = first_round.filter(|seed| has_use_for(testbed, *seed, first)).count();
 
         let mut work = |made: &AtomicU64| {
-            if !is_adaptive {
-                let nth = |number| {
-                    Some(seeds.nth(done + number))
-                        .filter(|seed| testbed.has_use_for(*seed, first))
-                        .map(RunRequest::full)
-                };
-                return self.add(left, &nth, progress.as_ref(), made);
-            }
-            while !self.is_over()
-                && let next @ [_, ..] = &testbed.next_runs(first, &self.table.runs)[..]
-            {
-                self.add(next.len() as u64, &|number| Some(next[number as usize]), progress.as_ref(), made);
+            let mut workers = Watched { runs: self, progress: progress.as_ref(), made };
+            if is_adaptive {
+                table.fill(testbed, &|table| table.next_runs(testbed, first), &mut workers);
+            } else {
+                let nth =
+                    |number| Some(seeds.nth(done + number)).filter(|seed| has_use_for(testbed, *seed, first));
+                table.run_seeds(testbed, left, &nth, &mut workers);
             }
         };
 
@@ -108,7 +109,7 @@ impl<'a> TableRuns<'a> {
         match progress.as_ref().filter(|_| arguments.time.is_none()) {
             Some(progress) => {
                 pace = Pace::of_table(
-                    planned.unwrap_or(testbed.usual_runs()),
+                    planned.unwrap_or(usual_runs(&testbed)),
                     &how_to_shorten(testbed),
                     progress,
                     work,
@@ -117,7 +118,26 @@ impl<'a> TableRuns<'a> {
             None => work(&AtomicU64::new(0)),
         }
         std::mem::replace(&mut self.written, Ok(()))?;
-        Ok(pace)
+        Ok((table, pace))
+    }
+
+    /// The runs that the results of a shard already have.
+    fn earlier_runs(&mut self) -> Result<Table, Failure> {
+        let mut table = Table::default();
+        if let Some(results) = &self.results {
+            let mut reader = ResultsReader::open(results.path()).map_err(Failure::bad_input)?;
+            while let Some((sample, line)) = reader.next_run().map_err(Failure::bad_input)? {
+                table.add_observed(
+                    sample.seed,
+                    sample.digest,
+                    Sample::outcome_in(&line).map_err(Failure::bad_input)?,
+                );
+            }
+        }
+
+        self.runs = table.runs.len();
+        self.failed = table.runs.iter().filter(|(_, run)| shows_weakness(run)).count() as u64;
+        Ok(table)
     }
 
     /// Whether `--for` ended it before each test had a run, or a run that was given up took most of the time.
@@ -127,51 +147,27 @@ impl<'a> TableRuns<'a> {
     }
 
     const fn has_run_each_test(&self) -> bool {
-        self.table.runs.len() >= self.first_round
+        self.runs >= self.first_round
     }
 
-    /// Adds the runs that `nth` gives for the numbers below `count`, and counts all but thin ones as `made`.
-    fn add(
-        &mut self,
-        count: u64,
-        nth: &(dyn Fn(u64) -> Option<RunRequest> + Sync),
-        progress: Option<&Progress>,
-        made: &AtomicU64,
-    ) {
-        let testbed = self.testbed;
-        let run = |number| {
-            let request = nth(number);
-            let result = request.map(|request| condensed(testbed.run_request(request)));
-            made.fetch_add(request.is_none_or(|request| !request.is_thin).into(), Ordering::Relaxed);
-            result
-        };
+    /// Counts a run, and writes it to the results of a shard.
+    fn note(&mut self, SeedRun { seed, plan, report, observation }: &SeedRun) {
+        if let Some(results) = &mut self.results {
+            let sample = Sample { seed: *seed, drawn: Vec::new(), ..Sample::of(plan, report) };
+            self.written = results.write(&(sample.line_with(observation) + "\n"));
+        }
 
-        self.runner.for_runs_like(&testbed.plan).in_order(count, run, |_, result| {
-            if let Some((sample, observation)) = result {
-                if let Some(results) = &mut self.results {
-                    self.written = results.write(&(sample.line_with(&observation) + "\n"));
-                }
-                self.needs_plan |= observation.shows_weakness() && !self.accepts(&observation);
-                self.table.add(&sample, observation);
-                self.since_last_run = Stopwatch::start();
-                progress.iter().for_each(|progress| self.tell_weakness(progress));
-            }
-            progress.iter().for_each(|progress| progress.step());
-            files::go_on_unless(self.is_over() || self.written.is_err())
-        });
-    }
-
-    /// Whether `--accept` excuses the failure of a run. A pair does not count if one of its modes is weak.
-    fn accepts(&self, run: &Observation) -> bool {
-        let is_accepted = |row| self.arguments.gate.accept.contains(row);
-        run.result.verdict <= RunVerdict::Expectation
-            && (is_accepted(&run.row) || run.modes.iter().any(is_accepted))
+        let is_weak = shows_weakness(observation);
+        self.runs += 1;
+        self.failed += u64::from(is_weak);
+        self.needs_plan |= is_weak && !self.excuses.accept_run(observation);
+        self.since_last_run = Stopwatch::start();
     }
 
     /// Names the row of the last run, if that is the first to fail it. Only the gate knows what is news since
     /// a baseline.
-    fn tell_weakness(&mut self, progress: &Progress) {
-        let Some((seed, run)) = self.table.runs.last().filter(|(_, run)| run.shows_weakness()) else {
+    fn tell_weakness(&mut self, table: &Table, progress: &Progress) {
+        let Some((seed, run)) = table.runs.last().filter(|(_, run)| shows_weakness(run)) else {
             return;
         };
         let looks = self.looks.iter().filter(|(row, _)| *row == run.row).count();
@@ -185,7 +181,7 @@ impl<'a> TableRuns<'a> {
             return;
         }
 
-        let rows = self.testbed.rows(&self.table.runs, &Excuses::accepting(&self.arguments.gate.accept));
+        let rows = table.rows(self.testbed, &self.excuses);
         let fails = rows.iter().any(|row| row.id == run.row && row.fails_the_table());
         self.looks.push((run.row, fails));
         if fails {
@@ -194,7 +190,7 @@ impl<'a> TableRuns<'a> {
     }
 
     fn is_over(&self) -> bool {
-        let (arguments, failed) = (self.arguments, self.table.total.failed);
+        let (arguments, failed) = (self.arguments, self.failed);
 
         // A baseline and a plan need time of their own, but an untested row needs it more.
         let wants_plan = self.needs_plan && arguments.gate.trials != Some(0) && !arguments.is_shard();
@@ -207,5 +203,27 @@ impl<'a> TableRuns<'a> {
         arguments.time.is_some_and(|time| self.watch.nanos() >= time.nanos() - left(time))
             || arguments.max_failures.is_some_and(|most| failed >= most.get())
             || files::was_interrupted()
+    }
+}
+
+impl Workers for Watched<'_, '_> {
+    fn work(&mut self, count: u64, run: &NumberedRun<'_>, table: &mut Table) -> Option<()> {
+        let Self { runs, progress, made } = self;
+        let counted_run = |number| {
+            let run = run(number);
+            made.fetch_add(run.as_ref().is_none_or(|run| !run.observation.is_thin).into(), Ordering::Relaxed);
+            run
+        };
+
+        runs.runner.for_runs_like(&runs.testbed.plan).in_order(count, counted_run, |_, run| {
+            if let Some(run) = run {
+                runs.note(&run);
+                table.add(run);
+                progress.iter().for_each(|progress| runs.tell_weakness(table, progress));
+            }
+            progress.iter().for_each(|progress| progress.step());
+            files::go_on_unless(runs.is_over() || runs.written.is_err())
+        });
+        (!runs.is_over()).then_some(())
     }
 }

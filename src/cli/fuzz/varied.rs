@@ -6,7 +6,7 @@ use super::table_runs::TableRuns;
 use crate::cli::options::Form;
 use crate::cli::{Failure, Output, Status, answer};
 use crate::experiment::Runner;
-use crate::fuzz::failure_modes::{TableReport, Variants};
+use crate::fuzz::failure_modes::{TableReport, Variants, follow_up};
 use crate::render::json::versioned;
 use crate::render::page::Detail;
 use crate::render::{html, markdown};
@@ -80,13 +80,17 @@ fn testbeds(scenarios: &[(Scenario, String)], arguments: &Arguments) -> Result<V
     Ok(own.iter().map(covering).collect())
 }
 
-fn table<'a>(testbed: &'a Testbed, arguments: &Arguments, output: &Output) -> Result<TableReport<'a>, Failure> {
+fn table<'a>(
+    testbed: &'a Testbed,
+    arguments: &Arguments,
+    output: &Output,
+) -> Result<TableReport<'a>, Failure> {
     let runner = Runner::new(arguments.jobs.threads(), !arguments.quiet);
-    let mut runs = TableRuns::new(testbed, None, &runner, arguments, output)?;
-    runs.run(&arguments.chosen_seeds(testbed.seeds_for_all())?)?;
-    runs.table.follow_up(testbed, &runner);
+    let mut runs = TableRuns::new(testbed, None, &runner, arguments, output);
+    let (mut table, _) = runs.run(&arguments.chosen_seeds(testbed.seeds_for_all())?)?;
+    follow_up(&mut table, testbed, &runner);
 
-    let mut answer = TableReport::new(testbed, runs.table, &arguments.gate.accept, None, &runner);
+    let mut answer = TableReport::new(testbed, table, &arguments.gate.accept, None, &runner);
     answer.incomplete = files::was_interrupted().then_some("interrupted");
     Ok(answer)
 }

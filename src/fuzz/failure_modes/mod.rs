@@ -4,21 +4,22 @@
 //! alike, and its `plan` changes the user's file so that they pass. A [`SavedTable`] table can be a [`Baseline`],
 //! and the [`Gate`] then decides the verdict. The `page` shows all that with pictures.
 
-mod report;
 mod baseline;
 mod findings;
 mod gate;
 mod notes;
 pub(crate) mod page;
 mod plan;
+mod report;
 mod saved;
-mod table;
+
 mod text;
 mod variants;
+mod workers;
 
-pub(crate) use report::TableReport;
 pub(crate) use baseline::Baseline;
 pub(crate) use gate::{Difference, Gate};
+pub(crate) use report::TableReport;
 pub(crate) use saved::SavedTable;
-pub(crate) use table::{Table, condensed};
 pub(crate) use variants::Variants;
+pub(crate) use workers::follow_up;

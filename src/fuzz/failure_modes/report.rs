@@ -5,7 +5,7 @@ use super::findings::{Finding, findings};
 use super::gate::mostly_have_few_runs;
 use super::plan::{Planning, Task};
 use super::saved::Origin;
-use super::{Baseline, Gate, SavedTable, Table};
+use super::{Baseline, Gate, SavedTable};
 use crate::experiment::Runner;
 use crate::import::spelling;
 use crate::render::batch::Total;
@@ -20,7 +20,8 @@ use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_fuzzer::failure_modes::{
-    Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Row, RowId, Standing, Testbed,
+    Demand, ErrorBudget, Excuse, Excuses, Layout, NotTested, Row, RowId, Standing, Table, Testbed,
+    not_tested, shows_weakness, verdict_of_table,
 };
 use squall_judges::report::{RunVerdict, option_for, program_for, shell_word};
 use std::fs;
@@ -87,18 +88,17 @@ impl<'a> TableReport<'a> {
             difference.filter(|difference| !difference.is_complete).map(|_| "the comparison needs more time");
 
         // With `--only`, runs without a fault still show the normal service, but are not judged.
-        let unjudged =
-            table.runs.iter().filter(|(_, run)| !testbed.is_asked(run.row) && run.shows_weakness());
-        let total =
-            Total { failed: table.total.failed.saturating_sub(unjudged.count() as u64), ..table.total };
+        let failed = table.runs.iter().filter(|(_, run)| testbed.is_asked(run.row) && shows_weakness(run));
+        let (runs, digest) = (table.runs.len() as u64, table.digest);
+        let total = Total { runs, failed: failed.count() as u64, digest, ..Total::default() };
 
-        let rows = testbed.rows(&table.runs, &excuses);
+        let rows = table.rows(&testbed, &excuses);
         Self {
             scenario: &testbed.plan.name,
             implementation: testbed.plan.cluster.implementation.name(),
-            verdict: testbed.verdict(&rows, &excuses).max(best_verdict),
-            runs: table.total.runs,
-            digest: table.total.digest,
+            verdict: verdict_of_table(&testbed, &rows, &excuses).max(best_verdict),
+            runs,
+            digest,
             incomplete,
             origin: Origin::new(testbed),
             goal: &testbed.goal.kept,
@@ -111,7 +111,7 @@ impl<'a> TableReport<'a> {
             findings: findings(&rows, &Planning::default()),
             planning: Planning::default(),
             baseline: compared,
-            not_tested: not_tested(testbed, &rows),
+            not_tested: all_not_tested(testbed, &rows),
             rows,
             testbed,
             total,
@@ -123,7 +123,7 @@ impl<'a> TableReport<'a> {
 
     /// Writes the table as a baseline. That accepts its weaknesses, but no failed comparison with a baseline.
     pub(crate) fn save_baseline(&mut self, path: &Path) -> anyhow::Result<()> {
-        let table = SavedTable::new(self.testbed, &self.testbed.rows(&self.table.runs, &Excuses::default()));
+        let table = SavedTable::new(self.testbed, &self.table.rows(&self.testbed, &Excuses::default()));
         let name = path.display();
         let has_few_runs = table.repeatable().is_none() && mostly_have_few_runs(&table.rows);
         let objection = if self.verdict > RunVerdict::Expectation {
@@ -149,8 +149,8 @@ impl<'a> TableReport<'a> {
 
         if self.baseline.is_none() {
             self.excuses = self.excuses.clone().and_weaknesses_of(&table.rows);
-            self.rows = self.testbed.rows(&self.table.runs, &self.excuses);
-            self.verdict = self.testbed.verdict(&self.rows, &self.excuses);
+            self.rows = self.table.rows(&self.testbed, &self.excuses);
+            self.verdict = verdict_of_table(&self.testbed, &self.rows, &self.excuses);
             self.findings = findings(&self.rows, &self.planning);
         }
         Ok(())
@@ -315,7 +315,7 @@ impl<'a> TableReport<'a> {
     /// Why a row fails.
     pub(super) fn failure(&self, row: &Row) -> String {
         let of_layout = self.weakness_of_layout(row.id).filter(|_| row.verdict() == RunVerdict::Expectation);
-        let advice = self.testbed.missing_defence(row).map_or(String::new(), |advice| format!(". {advice}"));
+        let advice = row.missing_defence(self.testbed).map_or(String::new(), |advice| format!(". {advice}"));
         of_layout.unwrap_or_else(|| row.failure() + &advice)
     }
 
@@ -337,9 +337,9 @@ impl<'a> TableReport<'a> {
 }
 
 /// The failures that these rows say nothing about, and the parts of an imported cluster that no run has.
-fn not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
+fn all_not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
     let unsimulated = spelling::unsimulated(&testbed.scenario.extras.written_as);
-    let mut all = testbed.not_tested_in(rows);
+    let mut all = not_tested(testbed, rows);
     all.extend(unsimulated.map(|name| NotTested { name, needs: "a test on your real cluster".into() }));
     all
 }

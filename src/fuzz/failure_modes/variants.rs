@@ -2,7 +2,7 @@
 
 use super::notes::{label, names};
 use super::text::{failures, time};
-use super::{TableReport, Difference, SavedTable};
+use super::{Difference, SavedTable, TableReport};
 use crate::experiment::Ruling;
 use crate::render::batch::Total;
 use crate::render::page::{
@@ -39,8 +39,8 @@ struct Variant<'a> {
 
 impl<'a> Variants<'a> {
     pub(crate) fn add(&mut self, values: String, table: TableReport<'a>) {
-        let [first, own] =
-            [self.tables().next().unwrap_or(&table), &table].map(|one| SavedTable::new(one.testbed, &one.rows));
+        let [first, own] = [self.tables().next().unwrap_or(&table), &table]
+            .map(|one| SavedTable::new(one.testbed, &one.rows));
         let difference = Difference::new(&first, &own, 0.0);
         let shared =
             difference.changes.iter().filter(|change| change.old.is_some() && !change.new.only_informs());

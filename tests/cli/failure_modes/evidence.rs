@@ -2,6 +2,7 @@
 
 use super::{CHECK_QUORUM, Cluster, GOAL, items, named};
 use serde_json::json;
+use squall_fuzzer::failure_modes::{SeedRun, Table};
 use std::collections::BTreeSet;
 use std::fs;
 
@@ -123,7 +124,9 @@ fn a_few_harmless_runs_settle_no_row_if_clients_are_tied_to_a_node() {
         let cluster = Cluster::new("voters: 3", GOAL).edited("count: 4,", &format!("count: 4, {groups}"));
         let testbed = cluster.testbed();
         let seed = |round| cluster.seed_of("follower-slow-disk") + round * testbed.seeds_per_round();
-        let runs: Vec<_> = (0..12).map(seed).map(|seed| (seed, testbed.run(seed).observation)).collect();
-        assert_eq!(testbed.next_runs(0, &runs).iter().any(|request| request.seed == seed(12)), is_in_doubt);
+        let runs: Vec<_> =
+            (0..12).map(seed).map(|seed| (seed, SeedRun::full(&testbed, seed).observation)).collect();
+        let next = Table { runs, ..Table::default() }.next_runs(&testbed, 0);
+        assert_eq!(next.iter().any(|request| request.seed == seed(12)), is_in_doubt);
     }
 }

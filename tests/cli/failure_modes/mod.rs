@@ -15,7 +15,7 @@ mod waits;
 
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};
-use squall_fuzzer::failure_modes::{Excuses, Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Row, RowId, SeedRun, Table, Testbed};
 use std::fs;
 use std::process::Output;
 
@@ -76,8 +76,8 @@ impl Cluster {
     fn row(&self, name: &str, count: u64) -> Row {
         let (testbed, first) = (self.testbed(), self.seed_of(name));
         let seeds = (0..count).map(|round| first + round * testbed.seeds_per_round());
-        let runs: Vec<_> = seeds.map(|seed| (seed, testbed.run(seed).observation)).collect();
-        testbed.rows(&runs, &Excuses::default()).remove(0)
+        let runs: Vec<_> = seeds.map(|seed| (seed, SeedRun::full(&testbed, seed).observation)).collect();
+        Table { runs, ..Table::default() }.rows(&testbed, &Excuses::default()).remove(0)
     }
 
     /// What it prints, on one line.

@@ -1,6 +1,7 @@
 //! A cluster has recovered only once its members catch up.
 
 use super::{Cluster, GOAL, exits, named, squall, stdout};
+use squall_fuzzer::failure_modes::SeedRun;
 
 #[test]
 fn a_member_that_never_gets_its_snapshot_fails_and_so_does_the_saved_run() {
@@ -33,7 +34,7 @@ fn a_member_that_gains_slowly_is_on_its_way() {
         network: (default: (latency: "20ms")), clients: (count: 2, arrival: OpenLoop(rate: 18), mix: (put: 1.0))"#,
     );
     let testbed = cluster.testbed();
-    let run = testbed.run(cluster.seed_of("follower-crash"));
+    let run = SeedRun::full(&testbed, cluster.seed_of("follower-crash"));
     assert!(!run.report.laggards.is_empty() && !run.observation.failed(), "{:?}", run.observation);
 }
 

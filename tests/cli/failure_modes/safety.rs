@@ -1,6 +1,7 @@
 //! What the table says of each setting that waives a safety rule in `run`.
 
 use super::{Cluster, exits, named, parsed, squall};
+use squall_fuzzer::failure_modes::SeedRun;
 use std::fs;
 
 const LEASES: &str = "raft: (pre_vote: true, check_quorum: true, sticky: true, read: Lease)";
@@ -90,7 +91,7 @@ fn reads_that_a_quorum_confirms_are_current_and_cost_few_runs() {
 fn faults_that_only_a_script_has_waive_nothing_in_the_table() {
     let faults = r#"faults: [(at: "3s", for: "1s", do: Forge(to: All, rate: 100)), (at: "5s", do: Campaign(Follower(1)))]"#;
     let testbed = Cluster::new(&format!("voters: 3, {LEASES}"), faults).testbed();
-    for run in (0..testbed.seeds_per_round()).map(|seed| testbed.run(seed)) {
+    for run in (0..testbed.seeds_per_round()).map(|seed| SeedRun::full(&testbed, seed)) {
         assert_eq!(
             run.report.waivers.is_empty(),
             run.plan.extras.requests.is_empty(),

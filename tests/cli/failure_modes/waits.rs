@@ -5,6 +5,7 @@ use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, named};
 use serde_json::json;
 use squall::plan::Plan;
 use squall::report::{Judgement, RunVerdict};
+use squall_fuzzer::failure_modes::SeedRun;
 use std::fs;
 
 /// A cluster whose first run takes far longer than any test.
@@ -147,7 +148,7 @@ fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
 
     let (mut passed, mut failed, mut seconds) = (0, 0, 0.0);
     for seed in 0..testbeds[0].seeds_per_round() {
-        let runs = testbeds.each_ref().map(|testbed| testbed.run(seed));
+        let runs = testbeds.each_ref().map(|testbed| SeedRun::full(&testbed, seed));
 
         // The runs differ only in their expectations, so one whole run judges them all.
         let expectations = runs.iter().flat_map(|run| run.plan.expectations.clone()).collect();
@@ -172,7 +173,7 @@ fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
 #[test]
 fn a_run_goes_on_while_the_usual_latency_may_still_decide_which_waits_count() {
     for (case, seed, fails) in [("late-at-first", 46_901, false), ("late-at-last", 36_515, true)] {
-        let run = Cluster::case(case).testbed().run(seed);
+        let run = SeedRun::full(&Cluster::case(case).testbed(), seed);
         let whole = squall::Run::new(&run.plan).judge().bare_report();
         assert_eq!(
             [run.observation.failed(), whole.verdict >= RunVerdict::Expectation],
@@ -189,7 +190,8 @@ fn a_lucky_period_does_not_pass_a_cluster_that_hardly_serves_without_a_fault() {
         clients: (count: 2, arrival: ClosedLoop(think: "200ms"), timeout: "2s")"#,
     );
     let testbed = cluster.testbed();
-    let runs = Vec::from_iter((0..40).map(|round| testbed.run(round * testbed.seeds_per_round())));
+    let runs =
+        Vec::from_iter((0..40).map(|round| SeedRun::full(&testbed, round * testbed.seeds_per_round())));
     assert!(runs.iter().any(|run| run.observation.failed()));
     for run in runs {
         assert_eq!(run.report.verdict, squall::Run::new(&run.plan).judge().bare_report().verdict);

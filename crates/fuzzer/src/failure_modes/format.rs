@@ -3,23 +3,24 @@
 //! Keys are only ever added, and each added one is optional. Version 0.1.11 had only the figures of all
 //! clients together. They are still written, and stand in for the impact in its tables.
 
-use super::modes::row_id::{RowId};
-use super::run::measurement::{Measurement};
-use super::run::stale_reads::{StaleReads};
+use super::cluster::demand::Demand;
+use super::modes::row_id::RowId;
+use super::run::all_clients::RunFigures;
+use super::run::impact::Impact;
+use super::run::measurement::Measurement;
 use super::run::observation::{Observation, RunResult};
-use super::run::impact::{Impact, Finished, parts};
-use super::cluster::goal::{Demand};
-use super::table::row_impact::{KEPT_OUTAGES, Course, RowImpact, sorted};
-use super::table::standing::{Standing, Excuse, Failures, Missed, Excuses};
-use super::table::row::{Row};
-use serde::{Deserialize, Serialize};
-use squall_core::statistics::median;
-use squall_core::time::{Duration, Time};
+use super::run::stale_reads::StaleReads;
+use super::table::row::Row;
+use super::table::row_figures::RowFigures;
+use super::table::row_impact::RowImpact;
+use super::table::standing::{Excuse, Excuses, Failures, Missed, Standing};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use squall_core::time::Time;
 use squall_judges::report::RunVerdict;
 
 /// An [`Observation`] in a results file.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct RunLine {
+struct RunLine {
     row: Option<RowId>,
     modes: Vec<RowId>,
     #[serde(flatten)]
@@ -42,7 +43,7 @@ pub(crate) struct RunLine {
 
 /// A [`Row`] in a table.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct RowJson {
+struct RowJson {
     name: RowId,
     size: Option<String>,
     runs: u64,
@@ -74,36 +75,28 @@ pub(crate) struct RowJson {
     file: Option<String>,
 }
 
-/// What all clients got in a run after its warm-up, or a group that the goal names if that fared worse.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-pub(crate) struct RunFigures {
-    pub(crate) longest_outage_ns: u64,
-    downtime_ns: u64,
-    pub(crate) served_ppb: u64,
-    pub(crate) recovery: Recovery,
+impl Serialize for Observation {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        RunLine::from(self.clone()).serialize(serializer)
+    }
 }
 
-/// The same for a row. Typical figures are medians of the runs with long faults.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct RowFigures {
-    typical_outage_ns: u64,
-    pub worst_outage_ns: u64,
-    typical_downtime_ns: u64,
-    worst_downtime_ns: u64,
-    served: f64,
-    recovery: Recovery,
-    /// The longest outage in each of the first runs with a long fault.
-    pub outages_ns: Vec<u64>,
+impl<'de> Deserialize<'de> for Observation {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        RunLine::deserialize(deserializer).map(Self::from)
+    }
 }
 
-/// When the outages of these clients ended, from best to worst.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Recovery {
-    Unaffected,
-    ByItself,
-    WhenFaultEnded,
-    Never,
+impl Serialize for Row {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        RowJson::from(self.clone()).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Row {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        RowJson::deserialize(deserializer).map(Self::from)
+    }
 }
 
 impl From<Observation> for RunLine {
@@ -216,110 +209,8 @@ impl From<RowJson> for Row {
     }
 }
 
-impl Observation {
-    /// Whether it was made after version 0.1.12, in which the sizes of faults followed the timers.
-    pub(crate) fn has_fixed_sizes(&self) -> bool {
-        self.impact.as_ref().is_some_and(|impact| impact.fault_ns.is_some())
-    }
-}
-
-impl RowId {
-    /// Whether version 0.1.12 had this row, with the same fault.
-    pub fn is_as_released(self) -> bool {
-        let resized = ["leader-slow-disk", "leader-busy-disk", "follower-slow-disk"];
-        let added = [
-            "all-slow-disks",
-            "slow-links",
-            "power-cut",
-            "leader-suspended",
-            "leader-slow-clock",
-            "follower-snapshot",
-            "site-link-cut",
-        ];
-        !resized.contains(&self.name()) && !added.contains(&self.name())
-    }
-}
-
 /// All that version 0.1.12 and earlier ones say about the demands that were missed.
 fn unnamed_demand(verdict: RunVerdict, is_of_cold_start: bool) -> Option<Demand> {
     let demand = if is_of_cold_start { Demand::UnnamedColdStart } else { Demand::Unnamed };
     (verdict == RunVerdict::Expectation).then_some(demand)
-}
-
-impl RunFigures {
-    /// The figures from `start` on.
-    pub(crate) fn new(
-        run: &Finished<'_>,
-        result: &RunResult,
-        impact: &Impact,
-        start: Time,
-        is_short: bool,
-    ) -> Self {
-        let Finished { drawn, report, .. } = *run;
-        let figures = run.of_goal(start);
-
-        let has_broken_off = !report.cut && Time::ZERO + report.simulated < drawn.schedule.end;
-        let recovery = if has_broken_off || result.missed.iter().any(Demand::is_of_recovery) {
-            Recovery::Never
-        } else if figures.downtime == 0 {
-            Recovery::Unaffected
-        } else if drawn.is_overload() || !is_short && stayed_down(run) {
-            Recovery::WhenFaultEnded
-        } else {
-            Recovery::ByItself
-        };
-
-        // A run that was ended early would have lost no more.
-        let planned_ns = if report.cut { drawn.schedule.end.since(start).nanos() } else { 0 };
-        let whole_ns = impact.observed_ns.max(planned_ns);
-        Self {
-            longest_outage_ns: figures.longest_outage,
-            downtime_ns: figures.downtime,
-            served_ppb: parts(1.0 - impact.lost_ns as f64 / whole_ns.max(1) as f64),
-            recovery,
-        }
-    }
-}
-
-/// Whether the cluster was down for most of the fault's last quarter.
-fn stayed_down(run: &Finished<'_>) -> bool {
-    let schedule = run.drawn.schedule;
-    let quarter = schedule.long().nanos() / 4;
-    let last_quarter = schedule.start + Duration::from_nanos(3 * quarter);
-    run.of_goal(last_quarter).downtime.saturating_sub(run.of_goal(schedule.healed).downtime) > quarter / 4 * 3
-}
-
-impl RowFigures {
-    /// Sums up `all` runs of a row, and the `long` ones among them; none without runs.
-    pub(crate) fn new(all: &[&Observation], long: &[&Observation]) -> Option<Self> {
-        let [all, long] = [all, long].map(|runs| Vec::from_iter(runs.iter().map(|run| run.of_all_clients)));
-        let typical = |figure: fn(&RunFigures) -> u64| median(&sorted(long.iter().map(figure)));
-        Some(Self {
-            typical_outage_ns: typical(|run| run.longest_outage_ns)?,
-            worst_outage_ns: all.iter().map(|run| run.longest_outage_ns).max()?,
-            typical_downtime_ns: typical(|run| run.downtime_ns)?,
-            worst_downtime_ns: all.iter().map(|run| run.downtime_ns).max()?,
-            served: typical(|run| run.served_ppb)? as f64 / 1e9,
-            recovery: all.iter().map(|run| run.recovery).max()?,
-            outages_ns: long.iter().take(KEPT_OUTAGES).map(|run| run.longest_outage_ns).collect(),
-        })
-    }
-
-    pub(crate) fn estimated_impact(&self) -> RowImpact {
-        RowImpact {
-            typical_outage_ns: self.typical_outage_ns,
-            worst_outage_ns: self.worst_outage_ns,
-            served: self.served,
-            course: match self.recovery {
-                Recovery::Unaffected => Course::Unaffected,
-                Recovery::ByItself => Course::ByItself,
-                Recovery::WhenFaultEnded => Course::Down,
-                Recovery::Never => Course::Never,
-            },
-            cost_ns: self.typical_downtime_ns,
-            outages_ns: self.outages_ns.clone(),
-            is_estimated: true,
-            ..RowImpact::default()
-        }
-    }
 }

@@ -1,10 +1,10 @@
 //! `squall fuzz SCENARIO` for programs.
 
-use super::draw::testbed::{Testbed};
-use super::run::observation::{Observation};
-use super::table::next_runs::{RunRequest};
-use super::table::standing::{Excuses};
-use super::table::row::{Row};
+use super::draw::testbed::Testbed;
+use super::table::fill::{NumberedRun, Table, Workers};
+use super::table::row::Row;
+use super::table::standing::Excuses;
+use super::table::verdict::{not_tested, verdict_of_table};
 use crate::runner::in_order;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -118,48 +118,30 @@ impl Fuzzer {
 
     /// Runs all seeds.
     pub fn run(&self) -> FuzzReport {
-        let mut observations = Vec::new();
-        match &self.seeds {
-            Some(seeds) => self.run_seeds(
-                seeds.end.saturating_sub(seeds.start),
-                &|number| RunRequest::full(seeds.start + number),
-                &mut observations,
-            ),
-            None => {
-                while let requests @ [_, ..] = &self.testbed.next_runs(0, &observations)[..] {
-                    self.run_seeds(requests.len() as u64, &|number| requests[number as usize], &mut observations);
-                }
-            }
-        }
+        let (testbed, excuses) = (&self.testbed, Excuses::default());
+        let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
+        let mut threads = Threads(if self.jobs == 0 { cores } else { self.jobs });
 
-        self.testbed.follow_up(&mut observations, &|| false);
-        let rows = self.testbed.rows(&observations, &Excuses::default());
-        let not_tested = self.testbed.not_tested_in(&rows);
+        let mut table = Table::default();
+        match &self.seeds {
+            Some(Range { start, end }) => table.run_seeds(
+                testbed,
+                end.saturating_sub(*start),
+                &|number| Some(start + number),
+                &mut threads,
+            ),
+            None => table.fill(testbed, &|table| table.next_runs(testbed, 0), &mut threads),
+        };
+        table.follow_up(testbed, &|| false);
+
+        let rows = table.rows(testbed, &excuses);
+        let not_tested = not_tested(testbed, &rows);
         FuzzReport {
-            verdict: self.testbed.verdict(&rows, &Excuses::default()),
+            verdict: verdict_of_table(testbed, &rows, &excuses),
             layout: self.testbed.layout.words(),
             failure_modes: rows.into_iter().map(|row| self.failure_mode(row)).collect(),
             not_tested: not_tested.into_iter().map(|failure| (failure.name, failure.needs)).collect(),
         }
-    }
-
-    /// Adds the observations of `count` seeds, which `nth` gives.
-    fn run_seeds(
-        &self,
-        count: u64,
-        nth: &(dyn Fn(u64) -> RunRequest + Sync),
-        observations: &mut Vec<(u64, Observation)>,
-    ) {
-        let cores = std::thread::available_parallelism().map_or(1, NonZeroUsize::get);
-        in_order(
-            if self.jobs == 0 { cores } else { self.jobs },
-            count,
-            |number| self.testbed.run_request(nth(number)).observation,
-            |number, observation| {
-                observations.push((nth(number).seed, observation));
-                ControlFlow::Continue(())
-            },
-        );
     }
 
     fn failure_mode(&self, row: Row) -> FailureMode {
@@ -182,5 +164,18 @@ impl Fuzzer {
             failed: row.failed,
             reason: row.reason,
         }
+    }
+}
+
+/// This many threads, which never stop early.
+struct Threads(usize);
+
+impl Workers for Threads {
+    fn work(&mut self, count: u64, run: &NumberedRun<'_>, table: &mut Table) -> Option<()> {
+        in_order(self.0, count, run, |_, run| {
+            run.into_iter().for_each(|run| table.add(run));
+            ControlFlow::Continue(())
+        });
+        Some(())
     }
 }

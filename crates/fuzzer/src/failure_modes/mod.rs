@@ -1,9 +1,13 @@
 //! Which failures does a user's cluster survive? That is `squall fuzz SCENARIO`, and the [`Fuzzer`].
 //!
-//! The [`Testbed`] keeps the scenario's cluster, network and clients. Its expectations become the `goal`.
-//! Each seed then `draw`s one of the failure `modes`, on a `schedule` that suits the timers. Its run has an
-//! [`Observation`], with the `impact` of the fault on clients. Each [`Row`] sums up those that were drawn for
-//! it, and has a [`Standing`]. `evidence` chooses the seeds that the rows still need.
+//! Each folder imports only those before it:
+//!
+//! 1. `modes` lists the failures, each with its [`RowId`].
+//! 2. `cluster` takes the [`Goal`] and the [`Schedule`] from the user's scenario.
+//! 3. `draw` has the [`Testbed`], which turns a seed into a [`DrawnRun`].
+//! 4. `run` makes that run, and measures its [`Observation`].
+//! 5. `table` collects the runs in a [`Table`], sums them up in [`Row`]s, and gives each its [`Standing`].
+//! 6. `format` reads and writes rows and observations, and `library` is the [`Fuzzer`].
 //!
 //! **A failed run is a weakness of the cluster, and never of the test.** Where no Raft could serve, as in a
 //! power cut, only safety and recovery are judged. An overload may stop any cluster, so only the time after
@@ -20,18 +24,24 @@ mod modes;
 mod run;
 mod table;
 
-pub use cluster::goal::{Demand, ErrorBudget, Goal, first_scheduled_fault};
+pub use cluster::demand::Demand;
+pub use cluster::goal::{ErrorBudget, Goal, first_scheduled_fault};
 pub use cluster::schedule::Schedule;
 pub use draw::drawn_run::DrawnRun;
 pub use draw::testbed::{NotTested, Testbed, without_fsync};
+pub use draw::thin_load::RunRequest;
 pub use library::{FailureMode, FuzzReport, Fuzzer};
 pub use modes::layout::Layout;
 pub use modes::mode::{Description, Family};
 pub use modes::row_id::RowId;
+pub use run::early_end::judge_drawn;
 pub use run::measurement::{Figure, Measurement};
-pub use run::observation::{Observation, SeedRun};
+pub use run::observation::Observation;
+pub use run::seed_run::SeedRun;
 pub use run::stale_reads::StaleReads;
-pub use table::next_runs::RunRequest;
+pub use table::fill::{NumberedRun, Table, Workers};
+pub use table::next_runs::{has_use_for, usual_runs};
 pub use table::row::Row;
 pub use table::row_impact::{Course, RowImpact};
-pub use table::standing::{Excuse, Excuses, Standing};
+pub use table::standing::{Excuse, Excuses, Standing, shows_weakness};
+pub use table::verdict::{fails_by_layout, not_tested, verdict_of_table};

@@ -6,9 +6,9 @@
 pub(super) mod file;
 
 use super::gate::{Side, mostly_have_few_runs};
-use super::{Difference, Gate, SavedTable, Table};
+use super::{Difference, Gate, SavedTable};
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Excuses, Row, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Row, Table, Testbed};
 use squall_judges::report::shell_word;
 
 /// A table that the user's scenario can be compared with.
@@ -92,23 +92,14 @@ impl Baseline {
 
     /// Compares a table with the baseline. Also returns the weaknesses of that table which are no news.
     pub(super) fn compare(&self, testbed: &Testbed, table: &Table, gate: Gate<'_>) -> (Compared, Excuses) {
-        let new = SavedTable::new(testbed, &testbed.rows(&table.runs, &Excuses::default()));
+        let new = SavedTable::new(testbed, &table.rows(&testbed, &Excuses::default()));
         let difference =
             gate.compare(Side { table: &self.table, runs: &[] }, Side { table: &new, runs: &table.runs });
-        let is_steady = |row| difference.regressions().all(|change| change.new.id != row);
 
-        // The baseline knows nothing of an expectation that it did not have.
-        let mut known = Vec::from_iter(new.rows.iter().filter(|row| is_steady(row.id)).cloned());
-        for row in &mut known {
-            row.failures.missed.retain(|missed| self.table.demands(&missed.demand, &new));
-        }
-
-        let mut excuses = Excuses::accepting(gate.accepted).and_weaknesses_of(&known);
-        excuses.accepted.retain(|row| is_steady(*row));
-
-        // A weak layout fails a table even if its row got no run.
-        let of_layout = self.table.testbed.iter().flat_map(Testbed::weaknesses_of_layout);
-        excuses.accepted.extend(of_layout.map(|(row, _)| row).filter(|row| new.row(*row).is_none()));
+        let regressed = Vec::from_iter(difference.regressions().map(|change| change.new.id));
+        let excuses = Excuses::accepting(gate.accepted)
+            .after_comparison(&new.rows, &regressed, |demand| self.table.demands(demand, &new))
+            .and_layout_of(self.table.testbed.as_ref(), &new.rows);
 
         let text = self.table.testbed.as_ref().map(|old| old.text.clone());
         (Compared { file: self.file.clone(), difference, command: self.command.clone(), text }, excuses)

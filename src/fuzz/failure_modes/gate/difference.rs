@@ -197,7 +197,7 @@ impl Rules<'_> {
 
     /// Whether the versions of both tables have the same fault for this row.
     pub(super) fn draw_alike(&self, row: RowId) -> bool {
-        row.is_as_released() || self.old.has_fixed_sizes() == self.new.has_fixed_sizes()
+        row.is_as_in_0_1_12() || self.old.has_fixed_sizes() == self.new.has_fixed_sizes()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Compares how often a row misses each part of its goal.
 
-use super::difference::{Shift, Rules, has_few_runs};
+use super::difference::{Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
 use crate::fuzz::failure_modes::text::failures;
 use squall_fuzzer::failure_modes::{Demand, Row};
@@ -24,13 +24,12 @@ impl Rules<'_> {
     pub(super) fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
         let may_be_old = self.old.is_older() && !self.new.is_older() || !self.draw_alike(new.id);
-        let is_by_goal = !new.failures.missed.iter().any(|missed| self.both_demand(&missed.demand));
-        let is_excused = new.verdict() == RunVerdict::Expectation && (may_be_old || is_by_goal);
+        let counts = new.failures.count_without_old_row(|demand| !may_be_old && self.both_demand(demand));
         let words = match new.verdict() {
             RunVerdict::Expectation => format!("a new row that fails {}", failures(new)),
             _ => new.failure(),
         };
-        (new.is_weak() && !is_excused).then_some(Shift { is_worse: true, is_clear: true, words })
+        counts.then_some(Shift { is_worse: true, is_clear: true, words })
     }
 
     pub(super) fn of_failures(&self, old: &Row, new: &Row) -> Vec<Shift> {

@@ -1,6 +1,6 @@
 //! Compares what all clients, and each group of them, got in a row.
 
-use super::difference::{Shift, Rules, has_few_runs};
+use super::difference::{Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
 use crate::fuzz::failure_modes::text::time;
 use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};

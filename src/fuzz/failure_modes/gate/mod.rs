@@ -111,11 +111,9 @@ impl Gate<'_> {
     }
 
     fn difference(self, old: &SavedTable, new: &Runs<'_>) -> Difference {
-        let new = new.table(&Excuses::accepting(self.accepted).and_weaknesses_of(&old.rows));
-        let mut difference = Difference::new(old, &new, self.tolerated);
-        difference.excuse(|row| {
-            row.is_accepted() && self.accepted.contains(&row.id) && !old.row(row.id).is_some_and(Row::is_weak)
-        });
+        let excuses = Excuses::accepting(self.accepted).and_weaknesses_of(&old.rows);
+        let mut difference = Difference::new(old, &new.table(&excuses), self.tolerated);
+        difference.excuse(|row| excuses.allow_regression(old.row(row.id), row));
         difference
     }
 }

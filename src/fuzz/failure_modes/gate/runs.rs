@@ -2,8 +2,9 @@
 
 use super::Side;
 use crate::experiment::Runner;
-use crate::fuzz::failure_modes::{SavedTable, Table};
-use squall_fuzzer::failure_modes::{Excuses, Observation, RunRequest, Row, RowId, Testbed};
+use crate::fuzz::failure_modes::SavedTable;
+use crate::fuzz::failure_modes::workers::RunnerWorkers;
+use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId, RunRequest, Table, Testbed};
 use squall_judges::report::RunVerdict;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -142,13 +143,13 @@ impl<'a> Runs<'a> {
         }
 
         if !lacking.is_empty() {
-            self.made.run(&self.testbed, &lacking, runner)?;
+            self.made.run(&self.testbed, &lacking, &mut RunnerWorkers::new(&self.testbed, runner))?;
         }
         Some(())
     }
 
     pub(super) fn table(&self, excuses: &Excuses) -> SavedTable {
-        SavedTable::new(&self.testbed, &self.testbed.rows(&self.made.runs, excuses))
+        SavedTable::new(&self.testbed, &self.made.rows(&self.testbed, excuses))
     }
 
     fn seeds_of(&self, rounds: &Rounds) -> BTreeSet<u64> {

@@ -1,6 +1,6 @@
 //! A [`Difference`] in words.
 
-use super::difference::{RowChange, Difference};
+use super::difference::{Difference, RowChange};
 use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::notes::names;
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, listed};

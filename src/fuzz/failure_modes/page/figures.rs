@@ -125,7 +125,7 @@ impl Content<'_> {
         match (row.verdict(), of_layout) {
             (RunVerdict::Pass, _) => None,
             (RunVerdict::Expectation, Some((_, why))) => Some(why),
-            _ => Some(match self.testbed.missing_defence(row) {
+            _ => Some(match row.missing_defence(self.testbed) {
                 Some(advice) => format!("{}. {advice}", row.failure()),
                 None => row.failure(),
             }),

@@ -82,8 +82,9 @@ impl FileChange {
 
 /// All changes that may help these failing rows, the safest first. Without any, only the standard defences.
 pub(super) fn candidates(failing: &[&Row], undoable: &[Edit], testbed: &Testbed) -> Vec<Candidate> {
-    let options =
-        option_remedies(&testbed.scenario).into_iter().map(|remedy| FileChange::new(&testbed.scenario, remedy));
+    let options = option_remedies(&testbed.scenario)
+        .into_iter()
+        .map(|remedy| FileChange::new(&testbed.scenario, remedy));
     let mut proposed = Vec::from_iter(
         options.filter(FileChange::is_standard_defence).filter_map(|change| change.tried_on(testbed)),
     );

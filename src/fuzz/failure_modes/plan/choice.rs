@@ -57,7 +57,11 @@ impl Choice<'_> {
 
     /// The first finalist that proves to serve one of its `aims`, and passes the gate; or else the first that
     /// is a fair trade.
-    fn best(&mut self, race: &Screening<'_>, aims: fn(&FileChange) -> &'static [Aim]) -> Option<(Step, TestedVariant)> {
+    fn best(
+        &mut self,
+        race: &Screening<'_>,
+        aims: fn(&FileChange) -> &'static [Aim],
+    ) -> Option<(Step, TestedVariant)> {
         let mut trade = None;
         for finalist @ (Candidate { change, testbed }, _) in &race.finalists {
             let mut aims = aims(change).iter().filter(|_| self.may_try(change));

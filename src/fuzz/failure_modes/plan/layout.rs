@@ -6,7 +6,7 @@ use crate::explain::remedy::propose::placement::without_witnesses;
 use crate::explain::remedy::{Measure, Remedy};
 use squall_core::ids::NodeSet;
 use squall_core::plan::Plan;
-use squall_fuzzer::failure_modes::{Excuses, Testbed};
+use squall_fuzzer::failure_modes::{Excuses, Testbed, fails_by_layout};
 use squall_judges::report::format::counted;
 use squall_language::scenario;
 
@@ -18,7 +18,7 @@ pub(super) struct Rebuilt {
 
 /// `None` if the layout has no weakness but the known ones, or if nothing removes it.
 pub(super) fn rebuilt(testbed: &Testbed, excuses: &Excuses) -> Option<Rebuilt> {
-    let is_sound = |testbed: &Testbed| !testbed.fails_by_layout(excuses);
+    let is_sound = |testbed: &Testbed| !fails_by_layout(testbed, excuses);
     if is_sound(testbed) {
         return None;
     }

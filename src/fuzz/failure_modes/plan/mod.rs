@@ -14,31 +14,33 @@ mod comments;
 mod layout;
 mod reversals;
 mod runs;
+mod screening;
 mod search;
 mod stable_limit;
-mod screening;
 mod tested;
 mod text;
 mod undo;
 
+use super::Difference;
 use super::baseline::Compared;
 use super::gate::Effort;
-use super::{Difference, Table};
 use crate::experiment::{Budget, Ruling, Runner};
 use crate::explain::remedy::propose::options_and_timers::missing_features;
 use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
 use change::{FileChange, candidates};
 use comments::with_current_comments;
 use runs::{Runs, Sample};
+use screening::{Aim, Screening};
 use search::{Draft, is_curable};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::statistics::mean;
-use squall_fuzzer::failure_modes::{Demand, Excuses, Row, RowId, Testbed};
+use squall_fuzzer::failure_modes::{
+    Demand, Excuses, Row, RowId, Table, Testbed, shows_weakness, usual_runs, verdict_of_table,
+};
 use squall_judges::report::RunVerdict;
 use stable_limit::StableLimit;
-use screening::{Aim, Screening};
-use tested::TestedVariant;
+use tested::{TestedVariant, unchanged_rows};
 
 /// Choosing the changes may take this many events, about a minute of one processor, but always between
 /// these numbers of runs.
@@ -130,7 +132,7 @@ impl<'a> Task<'a> {
     /// search.
     pub(super) fn usual_runs(self) -> u64 {
         let search = if self.failing().next().is_some() { FEWEST_RUNS_OF_SEARCH } else { 0 };
-        2 * self.testbed.usual_runs() + search
+        2 * usual_runs(&self.testbed) + search
     }
 
     pub(super) fn plan(self, runner: &Runner) -> Planning {
@@ -154,7 +156,7 @@ impl<'a> Task<'a> {
         // A part of a table does not show how bad runs get.
         let is_whole = match &plan {
             Some(plan) => plan.verdict.is_some(),
-            None => self.testbed.next_runs(self.first_seed(), &self.table.runs).is_empty(),
+            None => self.table.next_runs(self.testbed, self.first_seed()).is_empty(),
         };
 
         let search = match choosing.budget.left() {
@@ -196,13 +198,13 @@ impl<'a> Task<'a> {
     }
 
     fn budget(self) -> Budget {
-        let run = self.table.cost() / self.table.total.runs.max(1);
+        let run = self.table.cost() / self.table.runs.len().max(1) as u64;
         if self.trials.is_some() {
             return Budget::unlimited(run);
         }
 
         // Most runs of a search fail, and in a retry storm those cost many times the usual.
-        let failed = self.table.runs.iter().filter(|(_, run)| run.shows_weakness());
+        let failed = self.table.runs.iter().filter(|(_, run)| shows_weakness(run));
         let failed_run = mean(&Vec::from_iter(failed.map(|(_, run)| run.cost))).unwrap_or(0.0) as u64;
         let least = run.max(failed_run).saturating_mul(FEWEST_RUNS_OF_SEARCH);
         Budget::new(EVENTS.min(run.saturating_mul(MOST_RUNS_OF_SEARCH)).max(least), run)
@@ -219,7 +221,7 @@ impl<'a> Task<'a> {
             .filter(|assessment| undoes_regressions || !assessment.harms())?;
         assessment.not_checked.extend((!has_own_faults_checked).then_some(Check::OwnFaults));
 
-        while cluster.extend(self, runs.runner) == Some(true) {}
+        cluster.complete(self, runs.runner);
         let checked = cluster.rows_with_cures_checked(self, runs.runner);
         let is_complete = checked.is_some() && cluster.next_runs(self).is_empty();
         let rows = checked.unwrap_or_else(|| cluster.rows(self));
@@ -228,7 +230,7 @@ impl<'a> Task<'a> {
         let cured = if is_complete { self.cured_in(&rows) } else { Vec::new() };
         assessment.meets_goal = assessment.meets_goal.map(|meets| meets && remaining.is_empty());
 
-        let unchanged = cluster.unchanged_rows(self);
+        let unchanged = unchanged_rows(&cluster.table, self);
         let of_user =
             |row: &Row| self.rows.iter().find(|own| own.id == row.id && unchanged.contains(&own.id));
         let best_known_rows = Vec::from_iter(rows.iter().map(|row| of_user(row).unwrap_or(row).clone()));
@@ -240,8 +242,8 @@ impl<'a> Task<'a> {
 
         // No gain makes up for a safety rule that held before.
         let mut testbed = cluster.testbed;
-        let gravest = testbed.verdict(&rows, self.excuses);
-        let tolerated = self.testbed.verdict(self.rows, self.excuses).max(RunVerdict::Expectation);
+        let gravest = verdict_of_table(&testbed, &rows, self.excuses);
+        let tolerated = verdict_of_table(&self.testbed, self.rows, self.excuses).max(RunVerdict::Expectation);
         let fails_less = assessment.passes_more() || !cured.is_empty();
         let is_net_gain =
             !difference.regressed || improved_rows(&difference).count() > difference.regressions().count();

@@ -4,7 +4,7 @@
 
 use crate::experiment::{Runner, Trial, Trials, Yardstick, trial_of_variant};
 use squall_core::time::Time;
-use squall_fuzzer::failure_modes::{Row, Schedule, Testbed};
+use squall_fuzzer::failure_modes::{Row, Schedule, Testbed, judge_drawn};
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::{NOTICEABLE_WAIT, RunVerdict};
 use std::cell::Cell;
@@ -131,7 +131,7 @@ impl<'a> Runs<'a> {
         let run = |index: u64| {
             let [original, drawn] =
                 [testbed, variant].map(|one| testbed.draw_for(one, seeds[index as usize], schedule));
-            let (report, judges) = drawn.judged_from(earliest_end);
+            let (report, judges) = judge_drawn(&drawn, earliest_end);
             trial_of_variant(&original.plan, &drawn.plan, &report, &judges)
         };
 

@@ -66,8 +66,11 @@ impl Draft {
             start.remedies.extend(layout.remedies);
         }
 
-        let cluster =
-            if start.remedies.is_empty() { task.original() } else { TestedVariant::new(start.testbed.clone()) };
+        let cluster = if start.remedies.is_empty() {
+            task.original()
+        } else {
+            TestedVariant::new(start.testbed.clone())
+        };
         Self { start, changes: Vec::new(), cluster }
     }
 
@@ -175,7 +178,12 @@ impl Draft {
     }
 
     /// Adds the change of a step, and drops those that are then needless.
-    fn take(&mut self, Step { candidate, tests, runs: count, .. }: Step, cluster: TestedVariant, runs: &Runs<'_>) {
+    fn take(
+        &mut self,
+        Step { candidate, tests, runs: count, .. }: Step,
+        cluster: TestedVariant,
+        runs: &Runs<'_>,
+    ) {
         let before = std::mem::replace(&mut self.cluster, cluster).testbed;
 
         let parts = candidate.change.parts();
@@ -258,7 +266,7 @@ pub(super) fn is_curable(row: &Row, testbed: &Testbed) -> bool {
     let is_own = cluster.implementation == Implementation::Squall && cluster.raft.bug.is_none();
     let is_by_settings = row.verdict() == RunVerdict::Expectation
         || row.verdict() == RunVerdict::Safety && is_own
-        || testbed.missing_defence(row).is_some();
+        || row.missing_defence(testbed).is_some();
 
     // A plan edits no faults. The table itself says to turn fsync on.
     let lacks_fsync = || without_fsync(&row.worst_run(testbed, testbed)).next().is_some();

@@ -3,8 +3,9 @@
 use super::Task;
 use crate::experiment::{Budget, Runner};
 use crate::fuzz::failure_modes::gate::{Effort, Side};
-use crate::fuzz::failure_modes::{Difference, Gate, SavedTable, Table};
-use squall_fuzzer::failure_modes::{RunRequest, Row, RowId, Standing, Testbed};
+use crate::fuzz::failure_modes::workers::{RunnerWorkers, follow_up};
+use crate::fuzz::failure_modes::{Difference, Gate, SavedTable};
+use squall_fuzzer::failure_modes::{Row, RowId, RunRequest, Standing, Table, Testbed};
 
 /// The table of a costly cluster is left incomplete once it has taken this many events, and twice those of
 /// the user's own.
@@ -31,18 +32,24 @@ impl TestedVariant {
     }
 
     pub(super) fn rows(&self, task: Task<'_>) -> Vec<Row> {
-        self.testbed.rows(&self.table.runs, task.excuses)
+        self.table.rows(&self.testbed, task.excuses)
     }
 
     /// What its default table needs next, from the user's first seed on.
     pub(super) fn next_runs(&self, task: Task<'_>) -> Vec<RunRequest> {
-        let unchanged = self.unchanged_rows(task);
-        let mut requests = self.testbed.next_runs(task.first_seed(), &self.table.runs);
-        requests.retain(|request| !unchanged.contains(&self.testbed.row_of(request.seed)));
-        requests
+        next_runs(&self.table, &self.testbed, task)
     }
 
-    /// Makes those runs. Returns whether there were any; `None` if they were stopped, or have cost too much.
+    /// Makes all runs that its default table needs, unless they are stopped or cost too much.
+    pub(super) fn complete(&mut self, task: Task<'_>, runner: &Runner) {
+        let Self { testbed, table } = self;
+        let next = |table: &Table| {
+            if is_too_costly(table, task) { Vec::new() } else { next_runs(table, testbed, task) }
+        };
+        table.fill(testbed, &next, &mut RunnerWorkers::new(testbed, &runner.within(Budget::unlimited(1))));
+    }
+
+    /// Makes its next runs. Returns whether there were any; `None` if they were stopped, or have cost too much.
     pub(super) fn extend(&mut self, task: Task<'_>, runner: &Runner) -> Option<bool> {
         self.run(&self.next_runs(task), task, runner)
     }
@@ -51,32 +58,20 @@ impl TestedVariant {
     pub(super) fn clarify(&mut self, rows: &[&Row], task: Task<'_>, runner: &Runner) -> Option<bool> {
         let is_clear = rows.iter().any(|row| row.failed >= TELLING_FAILURES);
         let mut requests = self.next_runs(task);
-        requests.retain(|request| !is_clear && rows.iter().any(|row| row.id == self.testbed.row_of(request.seed)));
+        requests.retain(|request| {
+            !is_clear && rows.iter().any(|row| row.id == self.testbed.row_of(request.seed))
+        });
         self.run(&requests, task, runner)
     }
 
-    fn run(&mut self, requests: &[RunRequest], task: Task<'_>, runner: &Runner) -> Option<bool> {
-        if task.trials.is_none()
-            && self.table.cost() > EVENTS_FOR_TABLE.max(task.table.cost().saturating_mul(2))
-        {
+    fn run(&mut self, batch: &[RunRequest], task: Task<'_>, runner: &Runner) -> Option<bool> {
+        if is_too_costly(&self.table, task) {
             return None;
         }
 
-        self.table.run(&self.testbed, requests, &runner.within(Budget::unlimited(1)))?;
-        Some(!requests.is_empty())
-    }
-
-    /// The rows that passed in the user's table, and whose first runs have taken the same course as there.
-    pub(super) fn unchanged_rows(&self, task: Task<'_>) -> Vec<RowId> {
-        let is_unchanged = |row: &&Row| {
-            let mut own = self.table.runs.iter().filter(|(_, run)| run.row == row.id).peekable();
-            let is_known =
-                row.standing == Standing::Passes && row.runs >= RUNS_OF_KNOWN_ROW && !row.is_of_pairs();
-            is_known
-                && own.peek().is_some()
-                && own.all(|(seed, run)| task.table.full_run(*seed).is_some_and(|before| before.is_like(run)))
-        };
-        task.rows.iter().filter(is_unchanged).map(|row| row.id).collect()
+        let mut workers = RunnerWorkers::new(&self.testbed, &runner.within(Budget::unlimited(1)));
+        self.table.run(&self.testbed, batch, &mut workers)?;
+        Some(!batch.is_empty())
     }
 
     /// Its rows, after each that seems cured has met the user's load, faults and goal, which may be harder
@@ -95,8 +90,9 @@ impl TestedVariant {
         let lacking = seeds.filter(|seed| {
             cured.contains(&self.testbed.row_of(*seed)) && checked.table.full_run(*seed).is_none()
         });
-        checked.table.run(&checked.testbed, &Vec::from_iter(lacking.map(RunRequest::full)), runner)?;
-        checked.table.follow_up(&checked.testbed, runner);
+        let batch = Vec::from_iter(lacking.map(RunRequest::full));
+        checked.table.run(&checked.testbed, &batch, &mut RunnerWorkers::new(&checked.testbed, runner))?;
+        follow_up(&mut checked.table, &checked.testbed, runner);
         Some(checked.rows(task))
     }
 
@@ -116,4 +112,28 @@ impl TestedVariant {
             Side { table: &after, runs: &self.table.runs },
         )
     }
+}
+
+fn next_runs(table: &Table, testbed: &Testbed, task: Task<'_>) -> Vec<RunRequest> {
+    let unchanged = unchanged_rows(table, task);
+    let mut batch = table.next_runs(testbed, task.first_seed());
+    batch.retain(|request| !unchanged.contains(&testbed.row_of(request.seed)));
+    batch
+}
+
+fn is_too_costly(table: &Table, task: Task<'_>) -> bool {
+    task.trials.is_none() && table.cost() > EVENTS_FOR_TABLE.max(task.table.cost().saturating_mul(2))
+}
+
+/// The rows that passed in the user's table, and whose first runs in this `table` have taken the same course as there.
+pub(super) fn unchanged_rows(table: &Table, task: Task<'_>) -> Vec<RowId> {
+    let is_unchanged = |row: &&Row| {
+        let mut own = table.runs.iter().filter(|(_, run)| run.row == row.id).peekable();
+        let is_known =
+            row.standing == Standing::Passes && row.runs >= RUNS_OF_KNOWN_ROW && !row.is_of_pairs();
+        is_known
+            && own.peek().is_some()
+            && own.all(|(seed, run)| task.table.full_run(*seed).is_some_and(|before| before.is_like(run)))
+    };
+    task.rows.iter().filter(is_unchanged).map(|row| row.id).collect()
 }

@@ -4,13 +4,9 @@
 //! But a long transfer is no failure. So a run goes on for as long as the settings say that a member may
 //! need, and at its end each member has to lag by less than it did when it was back.
 
-use crate::failure_modes::draw::drawn_run::{DrawnRun};
-use super::goal::{Demand};
-use squall_core::ids::Index;
 use squall_core::plan::Plan;
-use squall_core::time::{Duration, Time};
-use squall_judges::report::{Judges, SnapshotTransfer};
-use std::iter::successors;
+use squall_core::time::Duration;
+use squall_judges::report::SnapshotTransfer;
 
 /// A run has time for this many transfers. The first may be cut off, and the entries that were written
 /// meanwhile have to follow the second.
@@ -24,9 +20,6 @@ const RETRANSMISSION: Duration = Duration::from_millis(200);
 
 /// On links with loss, a run allows for this many lost retransmissions in a row.
 const LOST_RETRANSMISSIONS: u32 = 3;
-
-/// The time to catch up is measured to within this time, plus a tenth.
-const PRECISION: Duration = Duration::from_millis(100);
 
 /// What may delay a member that is back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,46 +64,6 @@ impl CatchUp {
     pub(crate) fn tolerated_lag(self, absence: Duration) -> Duration {
         // A member that needs one snapshot after the other always lags by a whole transfer.
         absence.max(Duration::from_nanos(self.transfer.nanos() / 2)).saturating_add(self.wait)
-    }
-}
-
-/// Measures the time from the end of a run's faults until all members have applied a later entry.
-#[derive(Default)]
-pub(crate) struct CatchUpWatch {
-    /// The times at which it has to look. The first is the end of the faults.
-    pub(crate) checkpoints: Vec<Time>,
-    members: usize,
-    applied_before: Option<Index>,
-    has_caught_up: bool,
-    /// The result, or the time up to the last look while a member is behind.
-    pub(crate) time: Option<Duration>,
-}
-
-impl CatchUpWatch {
-    pub(crate) fn new(run: &DrawnRun) -> Self {
-        let Some(healed) = run.end_of_faults().filter(|_| run.demands.contains(&Demand::CatchUp)) else {
-            return Self::default();
-        };
-        let next =
-            |time: &Time| Some(*time + PRECISION + Duration::from_nanos(time.since(healed).nanos() / 10));
-        Self {
-            checkpoints: successors(Some(healed), next)
-                .take_while(|time| *time < Time::ZERO + run.plan.duration)
-                .collect(),
-            members: (run.plan.cluster.voters + run.plan.cluster.learners) as usize,
-            ..Self::default()
-        }
-    }
-
-    pub(crate) fn look(&mut self, judges: &Judges, now: Time) {
-        let Some(healed) = self.checkpoints.first().filter(|_| !self.has_caught_up) else { return };
-        let applied = judges.view().nodes[..self.members].iter().map(|node| node.applied);
-        if now <= *healed {
-            self.applied_before = self.applied_before.max(applied.max());
-        } else {
-            self.has_caught_up = applied.min() > self.applied_before;
-            self.time = Some(now.since(*healed));
-        }
     }
 }
 

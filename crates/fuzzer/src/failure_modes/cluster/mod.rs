@@ -2,6 +2,7 @@
 
 pub(super) mod capacity;
 pub(super) mod catch_up;
+pub(super) mod demand;
 pub(super) mod goal;
 pub(super) mod schedule;
 pub(super) mod share_periods;

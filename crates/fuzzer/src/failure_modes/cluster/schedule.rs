@@ -4,10 +4,10 @@
 //! 0 -- warm-up -- start -- faults -- healed -- recovery -- recovered -- judged -- end -- catching up
 //! ```
 
+use super::capacity::highest_cost;
 use super::catch_up::{CatchUp, highest_loss};
-use super::share_periods::{SharePeriods};
-use super::goal::{Goal};
-use super::capacity::{highest_cost};
+use super::goal::Goal;
+use super::share_periods::SharePeriods;
 use squall_core::plan::{Arrival, Clients, Plan};
 use squall_core::time::{Duration, Time};
 

@@ -3,15 +3,11 @@
 //! Longer timers get longer faults and runs, which spread a loss more thinly. So a share also has to hold in
 //! periods whose length follows from the scenario's goal, and not from its cluster.
 
-use crate::failure_modes::draw::drawn_run::{DrawnRun};
 use squall_core::plan::{End, Expectation, Fault, Plan, Span, Start};
 use squall_core::time::{Duration, Time};
 
 /// Drawn faults last as long as the one that a share is about, but no longer than this for its sake.
 const LONGEST_FAULT: Duration = Duration::from_secs(60);
-
-/// A period shows what the end of a fault does if it goes on for this long.
-const AFTERMATH: Duration = Duration::from_secs(4);
 
 /// The length of these periods, by what a share is about.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -65,28 +61,6 @@ impl SharePeriods {
     }
 }
 
-impl DrawnRun {
-    /// An expectation of this run for the parts of its time that have this `length`; none if that time is no
-    /// longer. Service is mostly lost when the faults begin and when they end, so the parts lie there.
-    pub(crate) fn in_parts(&self, whole: Expectation, length: Duration) -> Vec<Expectation> {
-        let (from, to) = match span_of(whole) {
-            Some(Span::Between(from, to)) => (from, to),
-            Some(Span::Fault(_)) => (self.schedule.start, self.schedule.healed),
-            _ => return Vec::new(),
-        };
-        if to.since(from) <= length {
-            return Vec::new();
-        }
-
-        let last_start = Time::from_nanos(to.nanos() - length.nanos());
-        let is_left_out = |end: &Time| *end < to && *end + AFTERMATH > from + length;
-        let later_start = self.end_of_faults().filter(is_left_out).map(|end| end.min(last_start));
-
-        let starts = [from].into_iter().chain(later_start);
-        starts.map(|start| during(Span::Between(start, start + length), whole)).collect()
-    }
-}
-
 /// An expectation about this span, if it is about any.
 pub(crate) fn during(span: Span, mut expectation: Expectation) -> Expectation {
     if let Some(own) = expectation.span_mut() {
@@ -95,7 +69,7 @@ pub(crate) fn during(span: Span, mut expectation: Expectation) -> Expectation {
     expectation
 }
 
-fn span_of(mut expectation: Expectation) -> Option<Span> {
+pub(crate) fn span_of(mut expectation: Expectation) -> Option<Span> {
     expectation.span_mut().copied()
 }
 

@@ -3,13 +3,14 @@
 //! Seeds go through all tests in rounds, and each round has one of the [`STAGES`]. Each run is simulated with
 //! its own seed, so that no two rows share their luck.
 
-use super::testbed::{Testbed, Test};
-use super::faults::{FaultDrawer};
-use crate::failure_modes::modes::mode::{Mode, Extent, Pattern};
-use crate::failure_modes::modes::sizes::{POWER_CUT};
-use crate::failure_modes::run::stale_reads::{prepare_for_reader};
-use crate::failure_modes::cluster::goal::{Demand};
-use crate::failure_modes::cluster::schedule::{Schedule};
+use super::expectations::expectations_of;
+use super::faults::FaultDrawer;
+use super::reader::prepare_for_reader;
+use super::testbed::{Test, Testbed};
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::cluster::schedule::Schedule;
+use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
+use crate::failure_modes::modes::sizes::POWER_CUT;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{End, Expectation, Fault, GroupName, Plan, Request};
 use squall_core::rng::Stream;
@@ -74,6 +75,11 @@ impl Testbed {
         self.tests.len() as u64
     }
 
+    /// Any this many consecutive seeds test each mode in each way.
+    pub const fn seeds_for_all(&self) -> u64 {
+        self.seeds_per_round() * STAGES.len() as u64
+    }
+
     pub(crate) fn draw_test(&self, test: Test, seed: u64, schedule: Schedule) -> DrawnRun {
         let round = seed / self.seeds_per_round();
         let plan = Plan { seed, ..self.plan.clone() };
@@ -111,7 +117,7 @@ impl Testbed {
                 .extend(voters.iter().map(|node| Request::put(drawn.schedule.recovered, node, 0)));
         }
 
-        (drawn.demands, drawn.plan.expectations) = self.goal.of_run(&drawn).into_iter().unzip();
+        (drawn.demands, drawn.plan.expectations) = expectations_of(&self.goal, &drawn).into_iter().unzip();
         drawn.plan.duration = drawn.end_of_recovery().max(drawn.schedule.end).since(Time::ZERO);
         drawn
     }

@@ -1,11 +1,11 @@
 //! Draws the times and the targets of a run's faults.
 
-use super::testbed::{Testbed, Test, without_fsync};
-use super::drawn_run::{Stage, STAGES};
-use crate::failure_modes::modes::mode::{Mode, Extent, Pattern, Aim};
+use super::drawn_run::{STAGES, Stage};
+use super::testbed::{Test, Testbed, without_fsync};
+use crate::failure_modes::cluster::schedule::Schedule;
+use crate::failure_modes::modes::list::LEADER_CRASH;
+use crate::failure_modes::modes::mode::{Aim, Extent, Mode, Pattern};
 use crate::failure_modes::modes::sizes::{REPETITIONS, length_of_overload};
-use crate::failure_modes::modes::list::{LEADER_CRASH};
-use crate::failure_modes::cluster::schedule::{Schedule};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, End, Fault, Milestone, Plan, Shape, Start, Target, Trigger, Tuning};
 use squall_core::replica::Traffic;

@@ -1,5 +1,9 @@
 //! Turns a seed into the plan of a run, with its faults and its expectations.
 
 pub(super) mod drawn_run;
+pub(super) mod expectations;
+pub(super) mod fault_size;
 pub(super) mod faults;
+pub(super) mod reader;
 pub(super) mod testbed;
+pub(super) mod thin_load;

@@ -1,24 +1,22 @@
-//! A scenario without its faults, and the failures that can be tested with it.
+//! The user's scenario without its faults, and the failures that can be tested with it.
 
-use crate::failure_modes::modes::mode::{Mode, Extent, Pattern};
-use crate::failure_modes::modes::row_id::{RowId};
-use crate::failure_modes::modes::layout::{Layout};
+use super::reader::may_be_stale;
+use crate::failure_modes::cluster::capacity::assumed_cost;
+use crate::failure_modes::cluster::catch_up::LONGEST_TRANSFER;
+use crate::failure_modes::cluster::goal::Goal;
+use crate::failure_modes::cluster::schedule::Schedule;
+use crate::failure_modes::cluster::share_periods::SharePeriods;
+use crate::failure_modes::modes::layout::Layout;
 use crate::failure_modes::modes::list::{CRITICAL_NODE, CRITICAL_SITE, MODES};
-use crate::failure_modes::run::stale_reads::{may_be_stale};
-use crate::failure_modes::cluster::catch_up::{LONGEST_TRANSFER};
-use crate::failure_modes::cluster::share_periods::{SharePeriods};
-use crate::failure_modes::cluster::goal::{Goal};
-use crate::failure_modes::cluster::schedule::{Schedule};
-use crate::failure_modes::cluster::capacity::{assumed_cost};
-use crate::failure_modes::table::row::{Row};
+use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
+use crate::failure_modes::modes::row_id::RowId;
 use serde::{Deserialize, Serialize};
 use squall_core::ids::NodeSet;
-use squall_core::plan::{Action, End, Fault, Implementation, Integrity, Plan, Start, Target};
+use squall_core::plan::{Action, End, Fault, Implementation, Plan, Start, Target};
 use squall_core::time::{Duration, Time};
-use squall_judges::report::RunVerdict;
 use squall_language::{adapters, scenario};
 
-/// The cluster under test.
+/// The user's cluster, clients and goal, set up to meet drawn faults.
 #[derive(Clone)]
 pub struct Testbed {
     /// The user's scenario, and its text.
@@ -38,7 +36,8 @@ pub struct Testbed {
     pub only: Vec<RowId>,
     /// Seeds take these in turn. Once through them is a *round*.
     pub(crate) tests: Vec<Test>,
-    not_tested: Vec<NotTested>,
+    /// The failures that the scenario does not allow to test.
+    pub(crate) not_tested: Vec<NotTested>,
 }
 
 /// What a seed tests. A row may have several tests, such as one for each site.
@@ -126,6 +125,17 @@ impl Testbed {
         Some(Self { only: self.only.clone(), ..variant })
     }
 
+    /// The first seed of each test that gives runs for a row. Each further round has the same tests.
+    pub fn tests_of(&self, row: RowId) -> Vec<u64> {
+        (0..self.seeds_per_round()).filter(|seed| self.row_of(*seed) == row && self.is_asked(row)).collect()
+    }
+
+    /// The row that a seed is drawn for.
+    pub fn row_of(&self, seed: u64) -> RowId {
+        self.tests[(seed % self.seeds_per_round()) as usize].row()
+    }
+
+    /// Whether the user wants this row.
     pub fn is_asked(&self, row: RowId) -> bool {
         self.only.is_empty() || self.only.contains(&row)
     }
@@ -183,43 +193,6 @@ impl Testbed {
             (RowId::Single(&CRITICAL_SITE), self.layout.critical_site_words()),
         ];
         rows.into_iter().filter_map(|(row, why)| Some((row, why?)))
-    }
-
-    /// The failures that these rows say nothing about.
-    pub fn not_tested_in(&self, rows: &[Row]) -> Vec<NotTested> {
-        let mut not_tested = self.not_tested.clone();
-        for test in self.tests.iter().filter(|test| test.row() != RowId::NoFault) {
-            let lacking = match (rows.iter().find(|row| row.id == test.row()), self.place_of(*test)) {
-                (None, _) => test.row().to_string(),
-                (Some(row), Some(site)) if row.lacks_site(&site) => {
-                    format!("the loss of {}", row.lost(&site))
-                }
-                _ => continue,
-            };
-            if not_tested.iter().all(|known| known.name != lacking) {
-                let needs =
-                    if self.is_asked(test.row()) { NotTested::MORE_SEEDS } else { "a run without `--only`" };
-                not_tested.push(NotTested { name: lacking, needs: needs.into() });
-            }
-        }
-        not_tested
-    }
-
-    /// What the scenario lacks to be safe in this row, as advice; none if no setting explains its verdict.
-    pub fn missing_defence(&self, row: &Row) -> Option<&'static str> {
-        if row.verdict() != RunVerdict::Safety || row.size.is_none() && !row.is_calm() {
-            return None;
-        }
-
-        let run = row.worst_run(self, self);
-        let corrupts = run.actions().any(|action| matches!(action, Action::Corrupt { .. }));
-        if corrupts && run.cluster.integrity == Integrity::Unchecked {
-            Some("Messages need a checksum: set `integrity: Crc32c`")
-        } else if without_fsync(&run).next().is_some() {
-            Some("Writes need to be durable: turn fsync on, and remove the fault `LoseFlush`")
-        } else {
-            run.initial_members_differ().then_some("All nodes need to start with the same `voters`")
-        }
     }
 
     /// Whether a row can show anything that others don't. A reader finds nothing if a quorum confirms reads.

@@ -1,8 +1,8 @@
 //! The table of failure modes.
 
 use super::mode::Family::{self, Overload, Partitions, Unresponsive};
-use super::mode::{Mode, Description, Extent, Pattern, Aim};
-use super::sizes::{SLOW_FLUSH, BUSY_FLUSH, SHARED_FLUSH, LINK_DELAY, SLOW_CLOCK_PPM, FLOOD_FACTOR};
+use super::mode::{Aim, Description, Extent, Mode, Pattern};
+use super::sizes::{BUSY_FLUSH, FLOOD_FACTOR, LINK_DELAY, SHARED_FLUSH, SLOW_CLOCK_PPM, SLOW_FLUSH};
 use squall_core::plan::Action::{self, Clog, Crash, Deaf, DiskStall, Mute, Partition, Pause};
 use squall_core::plan::Shape::{self, Isolate};
 use squall_core::plan::Target::{self, All, Follower, Leader, Rest};

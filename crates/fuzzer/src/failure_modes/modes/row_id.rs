@@ -1,7 +1,7 @@
 //! The identifiers of a table's rows.
 
-use super::mode::{Mode, Description, Family, Extent};
 use super::list::{LEADER_CRASH, MODES};
+use super::mode::{Description, Extent, Family, Mode};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -53,6 +53,21 @@ impl RowId {
     /// Whether no Raft could serve all its clients, so that it is judged on safety and recovery only.
     pub fn rules_out_service(self) -> bool {
         matches!(self, Self::Single(mode) if mode.has_reader() || mode.extent == Extent::AllNodes)
+    }
+
+    /// Whether version 0.1.12 had this row, with the same fault.
+    pub fn is_as_in_0_1_12(self) -> bool {
+        let resized = ["leader-slow-disk", "leader-busy-disk", "follower-slow-disk"];
+        let added = [
+            "all-slow-disks",
+            "slow-links",
+            "power-cut",
+            "leader-suspended",
+            "leader-slow-clock",
+            "follower-snapshot",
+            "site-link-cut",
+        ];
+        !resized.contains(&self.name()) && !added.contains(&self.name())
     }
 
     /// Whether its fault takes a whole site away.

@@ -3,8 +3,8 @@
 //! **Only service that was really lost fails a run**, so the whole run, which the user gets, fails too. A
 //! pass also allows for what the cluster loses without any fault.
 
-use crate::failure_modes::draw::drawn_run::{DrawnRun};
 use crate::failure_modes::cluster::schedule::{CALM_SAMPLE, has_background_loss};
+use crate::failure_modes::draw::drawn_run::DrawnRun;
 use squall_core::plan::{Expectation, GroupName, Span};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{

@@ -3,12 +3,12 @@
 //! Before the end of the schedule, the verdict follows from the `calm_rest`. Beyond it, a run goes on only
 //! while its recovery is in doubt. `benches/calibration` compares the verdicts with those of whole runs.
 
-use crate::failure_modes::draw::drawn_run::{DrawnRun};
-use super::calm_rest::{CalmRest};
-use crate::failure_modes::cluster::catch_up::{CatchUpWatch};
-use crate::failure_modes::cluster::goal::{Demand};
-use crate::failure_modes::cluster::schedule::{Schedule};
-use crate::failure_modes::cluster::capacity::{is_near_capacity};
+use super::calm_rest::CalmRest;
+use super::catch_up_watch::CatchUpWatch;
+use crate::failure_modes::cluster::capacity::is_near_capacity;
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::cluster::schedule::Schedule;
+use crate::failure_modes::draw::drawn_run::DrawnRun;
 use crate::run::judged::JudgedRun;
 use squall_core::ids::{Index, NodeId, Term};
 use squall_core::time::Time;
@@ -23,29 +23,24 @@ struct Look {
     applied: Option<Index>,
 }
 
+/// The report and the judges of a run that lasts at least until `earliest`, and may end early after that.
+pub fn judge_drawn(drawn: &DrawnRun, earliest: Time) -> (Report, Judges) {
+    let (report, run) =
+        drawn.run_until_decided(earliest.max(drawn.earliest_end()), &mut CatchUpWatch::default());
+    (report, run.judges)
+}
+
 impl DrawnRun {
-    /// The report and the judges of its run, which may end early.
-    pub fn judged(&self) -> (Report, Judges) {
-        self.judged_from(Time::ZERO)
-    }
-
-    /// The same for a run that lasts at least until this time.
-    pub fn judged_from(&self, time: Time) -> (Report, Judges) {
-        let (report, run) =
-            self.run_until_decided(time.max(self.earliest_end()), &mut CatchUpWatch::default());
-        (report, run.judges)
-    }
-
     /// A run without a fault is there to sample the usual service. And near its capacity, a cluster may
     /// collapse even after a good period.
-    pub(crate) fn earliest_end(&self) -> Time {
+    pub(super) fn earliest_end(&self) -> Time {
         self.end_of_faults()
             .filter(|_| !is_near_capacity(&self.plan))
             .unwrap_or(self.schedule.end_of_sample())
     }
 
     /// Makes the run up to its `earliest` end, and then for as long as its verdict is in doubt.
-    pub(crate) fn run_until_decided(
+    pub(super) fn run_until_decided(
         &self,
         earliest: Time,
         watch: &mut CatchUpWatch,

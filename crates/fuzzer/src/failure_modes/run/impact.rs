@@ -1,10 +1,10 @@
 //! What the faults of one run did to its clients. Without clients, the time without a leader takes their
 //! place.
 
-use crate::failure_modes::draw::testbed::{Testbed};
-use crate::failure_modes::draw::drawn_run::{DrawnRun};
-use crate::failure_modes::modes::mode::{Pattern};
-use crate::failure_modes::modes::sizes::{SLOW_WRITE};
+use crate::failure_modes::draw::drawn_run::DrawnRun;
+use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::modes::mode::Pattern;
+use crate::failure_modes::modes::sizes::SLOW_WRITE;
 use serde::{Deserialize, Serialize};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;

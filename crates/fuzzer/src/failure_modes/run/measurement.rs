@@ -3,15 +3,16 @@
 //! **None of them adapts to its cluster.** In a table, operations are late by what their clients are used
 //! to, so a slower cluster has fewer outages. Here all clusters have the same threshold.
 
-use super::observation::{Observation};
-use super::impact::{WHOLE, Finished, parts};
-use crate::failure_modes::cluster::catch_up::{CatchUp};
-use crate::failure_modes::table::row_impact::{KEPT_OUTAGES};
+use super::impact::{Finished, WHOLE, parts};
+use super::observation::Observation;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_judges::report::{NOTICEABLE_WAIT, Window};
 use std::iter::zip;
+
+/// A row keeps the figures of this many runs, by which tables are compared.
+pub(crate) const KEPT_OUTAGES: usize = 200;
 
 /// What is measured.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,7 @@
 //! The clients of an imported cluster are only an example. They ask by the clock, so a request that hangs
 //! costs them one operation. A sequential caller can do nothing else meanwhile.
 
-use crate::failure_modes::draw::drawn_run::{DrawnRun};
+use crate::failure_modes::draw::drawn_run::DrawnRun;
 use crate::run::judged::Run;
 use squall_core::plan::{Arrival, Clients, Mix, Plan};
 use squall_core::time::{Duration, Time};
@@ -15,7 +15,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 impl DrawnRun {
     /// The writes per 1,000 s that such a caller completes while the faults of this run last; none unless the
     /// cluster is like a real system.
-    pub(crate) fn sequential_rate(&self) -> Option<u64> {
+    pub(super) fn sequential_rate(&self) -> Option<u64> {
         self.plan.extras.system.filter(|_| !self.test.row().rules_out_service())?;
         let clients = self.plan.clients.clone()?;
         let caller = Clients {

@@ -1,22 +1,7 @@
-//! Looks for reads that miss an acknowledged write.
-//!
-//! The scenario's clients soon follow a new leader, and with many keys they hardly ever read what was just
-//! written. So some rows add a reader that stays with the old leader. Nobody knows beforehand which node
-//! that is, so it asks every voter.
+//! Whether the reads of a run could miss an acknowledged write, and whether one did.
 
-use crate::failure_modes::draw::drawn_run::{DrawnRun};
 use serde::{Deserialize, Serialize};
-use squall_core::plan::{Action, End, Fault, Implementation, Plan, Request, Start};
-use squall_core::replica::ReadBy;
-use squall_core::time::{Duration, Time};
 use squall_judges::report::{Report, Waived};
-
-/// The times after the loss of a leader, in percent of the shortest election timeout, at which a successor
-/// may lead while the lease of a slow clock still lasts.
-const AROUND_END_OF_LEASE: [u64; 3] = [115, 130, 145];
-
-/// A suspended node gets a read this long before it resumes.
-const JUST_BEFORE: Duration = Duration::from_millis(1);
 
 /// The settings don't promise that reads are current.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -32,61 +17,5 @@ impl StaleReads {
     pub(crate) fn of_run(report: &Report) -> Option<Self> {
         let waiver = report.waivers.iter().find(|waiver| waiver.what == Waived::Reads)?;
         Some(Self { seen: report.waived().next().is_some(), why: waiver.why.into() })
-    }
-}
-
-/// Whether a deposed leader might answer a read. Other software may do so whatever its settings say.
-pub(crate) fn may_be_stale(plan: &Plan) -> bool {
-    let cluster = &plan.cluster;
-    matches!(cluster.raft.reads.by, ReadBy::Lease | ReadBy::Local)
-        || plan.extras.has_local_readers()
-        || cluster.implementation != Implementation::Squall
-        || cluster.raft.bug.is_some()
-}
-
-/// Fits the clients of a run in this round to the reader.
-pub(crate) fn prepare_for_reader(plan: &mut Plan, round: u64) {
-    // It has to reach both leaders.
-    let extras = &mut plan.extras;
-    extras.own_links = extras.groups.iter().filter_map(|group| group.beside).collect();
-
-    // One group that accepts stale reads waives the check for all. Every other run tests the other clients.
-    for group in extras.groups.iter_mut().filter(|group| group.local_reads && round % 2 == 1) {
-        (group.local_reads, group.nodes) = (false, None);
-    }
-
-    // The reader is the first client, so it belongs to the first group.
-    if let Some(local) = extras.groups.iter().position(|group| group.local_reads) {
-        extras.groups.swap(0, local);
-    }
-}
-
-impl DrawnRun {
-    /// Adds the reader, and the writes that it may miss, if the run's mode has one.
-    pub(crate) fn add_reader(&mut self) {
-        let fault = self.plan.faults.first().filter(|_| self.modes[0].has_reader());
-        let Some(Fault { start: Start::At(start), end: End::Until(end), action, .. }) = fault else { return };
-
-        // Halfway through the fault, a successor should lead.
-        let mut times = vec![
-            *start + Duration::from_nanos(end.since(*start).nanos() / 2),
-            Time::from_nanos(end.nanos() - JUST_BEFORE.nanos()),
-        ];
-        if matches!(action, Action::Drift { .. }) {
-            let percent = Duration::from_nanos(self.schedule.shortest_timeout.nanos() / 100);
-            times.extend(AROUND_END_OF_LEASE.map(|share| *start + percent.saturating_mul(share)));
-            times.sort_unstable();
-        }
-
-        let voters = self.plan.cluster.members().voters;
-        let requests = &mut self.plan.extras.requests;
-
-        // A leader may take a lease only when somebody reads.
-        let before = Time::from_nanos(start.nanos() - self.schedule.shortest_timeout.nanos() / 5);
-        requests.extend(voters.iter().map(|node| Request::get(before, node, 0)));
-        for (write, read) in times.iter().zip(&times[1..]) {
-            requests.extend(voters.iter().map(|node| Request::put(*write, node, 0)));
-            requests.extend(voters.iter().map(|node| Request::get(*read, node, 0)));
-        }
     }
 }

@@ -4,30 +4,32 @@
 //! work off a backlog. That misses the goal, but "never" would be wrong. Waiting is costly in a retry storm,
 //! so the runs of a row are followed only until one of them stays down.
 
-use crate::failure_modes::format::{Recovery};
-use crate::failure_modes::draw::testbed::{Testbed};
-use crate::failure_modes::run::observation::{Observation};
-use super::standing::{Excuses};
-use squall_core::time::Duration;
+use super::fill::Table;
+use super::standing::Excuses;
+use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::run::all_clients::Recovery;
+use crate::failure_modes::run::early_end::judge_drawn;
+use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
 use std::iter::zip;
 
 /// A run that has not recovered in time gets this much more.
 pub(crate) const FOLLOW_UP: Duration = Duration::from_secs(60);
 
-impl Testbed {
+impl Table {
     /// Marks the runs that recover with more time. No verdict changes. It ends early once it `is_stopped`.
-    pub fn follow_up(&self, runs: &mut [(u64, Observation)], is_stopped: &dyn Fn() -> bool) {
-        let rows = self.rows(runs, &Excuses::default());
+    pub fn follow_up(&mut self, testbed: &Testbed, is_stopped: &dyn Fn() -> bool) {
+        let rows = self.rows(testbed, &Excuses::default());
         for row in rows.iter().filter(|row| row.verdict() == RunVerdict::Expectation) {
             for seed in &row.seeds {
-                let (_, run) = runs
+                let (_, run) = self
+                    .runs
                     .iter_mut()
                     .find(|(own, run)| own == seed && !run.is_thin)
                     .expect("rows come from runs");
                 let recovery = &mut run.of_all_clients.recovery;
                 if *recovery == Recovery::Never {
-                    if is_stopped() || !self.recovers_late(*seed) {
+                    if is_stopped() || !recovers_late(testbed, *seed) {
                         break;
                     }
                     *recovery = Recovery::WhenFaultEnded;
@@ -37,11 +39,11 @@ impl Testbed {
             }
         }
     }
+}
 
-    fn recovers_late(&self, seed: u64) -> bool {
-        let mut drawn = self.draw_for(self, seed, self.schedule.with_more_time(FOLLOW_UP));
-        (drawn.demands, drawn.plan.expectations) =
-            zip(drawn.demands, drawn.plan.expectations).filter(|(demand, _)| demand.is_of_recovery()).unzip();
-        drawn.judged().0.verdict == RunVerdict::Pass
-    }
+fn recovers_late(testbed: &Testbed, seed: u64) -> bool {
+    let mut drawn = testbed.draw_for(testbed, seed, testbed.schedule.with_more_time(FOLLOW_UP));
+    (drawn.demands, drawn.plan.expectations) =
+        zip(drawn.demands, drawn.plan.expectations).filter(|(demand, _)| demand.is_of_recovery()).unzip();
+    judge_drawn(&drawn, Time::ZERO).0.verdict == RunVerdict::Pass
 }

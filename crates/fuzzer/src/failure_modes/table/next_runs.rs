@@ -3,15 +3,17 @@
 //! Seeds come in batches, and each batch follows from the outcomes of the earlier ones. So the table is the
 //! same for any number of jobs. `benches/calibration` measures what it misses.
 
-use crate::failure_modes::draw::testbed::{Testbed};
-use crate::failure_modes::draw::drawn_run::{STAGES};
-use crate::failure_modes::modes::row_id::{RowId};
-use crate::failure_modes::run::observation::{Observation};
-use crate::failure_modes::run::impact::{WHOLE, Margin};
-use super::thinning::{PAIRED_RUNS, Loads};
-use super::row_impact::{sorted};
-use super::standing::{Failures, Excuses};
-use super::row::{FailuresByRow};
+use super::fill::Table;
+use super::row::FailuresByRow;
+use super::row_impact::sorted;
+use super::standing::{Excuses, Failures};
+use super::thinning::{Loads, PAIRED_RUNS};
+use crate::failure_modes::draw::drawn_run::STAGES;
+use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::thin_load::RunRequest;
+use crate::failure_modes::modes::row_id::RowId;
+use crate::failure_modes::run::impact::{Margin, WHOLE};
+use crate::failure_modes::run::observation::Observation;
 use squall_core::statistics::percentile;
 
 /// A test gets one run of each stage at a time.
@@ -36,63 +38,38 @@ const MOST_ROUNDS: u64 = 1_000;
 /// Further runs may exceed the worst one by this many times its distance from the upper quartile.
 const REACH_OF_TAIL: u64 = 2;
 
-/// A run that a table needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct RunRequest {
-    pub seed: u64,
-    /// Whether it gets only a part of the load.
-    pub is_thin: bool,
+/// Whether a table from the `first` seed on has a use for this one. All rows are measured against runs
+/// without a fault, so it makes a few of these even if their row is not asked for.
+pub fn has_use_for(testbed: &Testbed, seed: u64, first: u64) -> bool {
+    let row = testbed.row_of(seed);
+    testbed.is_asked(row)
+        || row == RowId::NoFault && (seed - first) / testbed.seeds_per_round() < PAIRED_RUNS as u64
 }
 
-impl RunRequest {
-    pub const fn full(seed: u64) -> Self {
-        Self { seed, is_thin: false }
-    }
+/// About as many runs with the full load as take the time of a testbed's default table.
+pub fn usual_runs(testbed: &Testbed) -> u64 {
+    let (all, paired) = (runs_needed(Margin::Disturbed) as u64, PAIRED_RUNS as u64);
+    let asked = testbed.tests.iter().filter(|test| testbed.is_asked(test.row()));
+    asked
+        .map(|test| {
+            testbed
+                .thinning()
+                .filter(|_| testbed.may_thin(*test))
+                .map_or(all, |divisor| paired + all / divisor)
+        })
+        .sum()
 }
 
-impl Testbed {
-    /// The first seed of each test that gives runs for a row. Each further round has the same tests.
-    pub fn tests_of(&self, row: RowId) -> Vec<u64> {
-        (0..self.seeds_per_round()).filter(|seed| self.row_of(*seed) == row && self.is_asked(row)).collect()
-    }
-
-    /// The row that a seed is drawn for.
-    pub fn row_of(&self, seed: u64) -> RowId {
-        self.tests[(seed % self.seeds_per_round()) as usize].row()
-    }
-
-    /// Whether a table from the `first` seed on has a use for this one. All rows are measured against runs
-    /// without a fault, so it makes a few of these even if their row is not asked for.
-    pub fn has_use_for(&self, seed: u64, first: u64) -> bool {
-        let row = self.row_of(seed);
-        self.is_asked(row)
-            || row == RowId::NoFault && (seed - first) / self.seeds_per_round() < PAIRED_RUNS as u64
-    }
-
-    /// About as many runs with the full load as take the time of its default table.
-    pub fn usual_runs(&self) -> u64 {
-        let (all, paired) = (runs_needed(Margin::Disturbed) as u64, PAIRED_RUNS as u64);
-        let asked = self.tests.iter().filter(|test| self.is_asked(test.row()));
-        asked
-            .map(|test| {
-                self.thinning().filter(|_| self.may_thin(*test)).map_or(all, |divisor| paired + all / divisor)
-            })
-            .sum()
-    }
-
-    /// Any this many consecutive seeds test each mode in each way.
-    pub const fn seeds_for_all(&self) -> u64 {
-        self.seeds_per_round() * BATCH as u64
-    }
-
-    /// What a table from the seed `first` on needs next after these runs; nothing once it is complete.
-    pub fn next_runs(&self, first: u64, runs: &[(u64, Observation)]) -> Vec<RunRequest> {
-        let round = self.seeds_per_round();
+impl Table {
+    /// What a default table from the seed `first` on needs next; nothing once it is complete.
+    pub fn next_runs(&self, testbed: &Testbed, first: u64) -> Vec<RunRequest> {
+        let runs = &self.runs;
+        let round = testbed.seeds_per_round();
         let (failures, excuses) = (FailuresByRow::new(runs), Excuses::default());
 
         let mut requests = Vec::new();
         for first_of_test in first..first + round {
-            let test = self.tests[(first_of_test % round) as usize];
+            let test = testbed.tests[(first_of_test % round) as usize];
             let own = runs.iter().filter(|(seed, _)| seed % round == first_of_test % round);
             let loads =
                 Loads::new(own.clone().map(|(_, run)| run).filter(|run| failures.admit(run, &excuses)));
@@ -101,19 +78,19 @@ impl Testbed {
             }
 
             // Each load goes through the seeds from the first on, so the first thin runs pair with the full.
-            let is_thin = self.is_asked(test.row()) && self.may_thin(test) && loads.allow_thinning();
+            let is_thin = testbed.is_asked(test.row()) && testbed.may_thin(test) && loads.allow_thinning();
             let last = own.filter(|(_, run)| run.is_thin == is_thin).map(|(seed, _)| seed).max();
             let next = last.map_or(first_of_test, |seed| seed + round);
 
             // A pair is not worth a run if its pass would not count.
             let is_telling = |seed: &u64| {
-                let modes = || Vec::from_iter(self.draw(*seed).modes.into_iter().map(RowId::Single));
+                let modes = || Vec::from_iter(testbed.draw(*seed).modes.into_iter().map(RowId::Single));
                 test.row() != RowId::TwoFaults
                     || failures.admit_pair(&modes(), &Failures::default(), &excuses)
             };
 
             let seeds = (next..first + round * MOST_ROUNDS).step_by(round as usize);
-            let useful = seeds.take_while(|seed| self.has_use_for(*seed, first)).filter(is_telling);
+            let useful = seeds.take_while(|seed| has_use_for(testbed, *seed, first)).filter(is_telling);
             requests.extend(useful.take(BATCH).map(|seed| RunRequest { seed, is_thin }));
         }
         requests.sort_unstable();

@@ -1,29 +1,25 @@
 //! Sums up the runs that were drawn for each row.
 
-use crate::failure_modes::format::RowJson;
-use crate::failure_modes::format::{RowFigures};
-use crate::failure_modes::draw::testbed::{Testbed};
-use crate::failure_modes::modes::row_id::{RowId};
+use super::fill::Table;
+use super::row_figures::RowFigures;
+use super::row_impact::{Course, Normal, RowImpact};
+use super::standing::{Excuse, Excuses, Failures, Standing};
+use super::thinning::Loads;
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::modes::row_id::RowId;
+use crate::failure_modes::run::impact::Margin;
 use crate::failure_modes::run::measurement::{Measurement, values_by_figure};
-use crate::failure_modes::run::stale_reads::{StaleReads};
-use crate::failure_modes::run::observation::{Observation};
-use crate::failure_modes::run::impact::{Margin};
-use crate::failure_modes::cluster::goal::{Demand};
-use super::follow_up::{FOLLOW_UP};
-use super::thinning::{Loads};
-use super::row_impact::{Course, RowImpact, Normal};
-use super::standing::{Standing, Excuse, Failures, Excuses};
-use serde::{Deserialize, Serialize};
+use crate::failure_modes::run::observation::Observation;
+use crate::failure_modes::run::stale_reads::StaleReads;
 use squall_core::plan::Plan;
 use squall_core::statistics::{Interval, Z_95};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
-use squall_judges::report::format::count;
 use std::cmp::Reverse;
 
 /// The runs with one failure mode.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(from = "RowJson", into = "RowJson")]
+#[derive(Clone, Debug)]
 pub struct Row {
     pub id: RowId,
     /// The size and the length of its fault, in words. None without a fault, and in tables up to version
@@ -90,23 +86,24 @@ impl FailuresByRow {
     }
 }
 
-impl Testbed {
-    /// The rows for these seeds and what they showed, the worst first.
-    pub fn rows(&self, runs: &[(u64, Observation)], excuses: &Excuses) -> Vec<Row> {
+impl Table {
+    /// The rows of its runs, the worst first.
+    pub fn rows(&self, testbed: &Testbed, excuses: &Excuses) -> Vec<Row> {
+        let runs = &self.runs;
         let failures = FailuresByRow::new(runs);
         let context = Context {
             excuses,
             calm: failures
                 .get(RowId::NoFault)
-                .filter(|_| self.is_asked(RowId::NoFault))
+                .filter(|_| testbed.is_asked(RowId::NoFault))
                 .cloned()
                 .unwrap_or_default(),
             normal: Normal::new(runs),
-            testbed: self,
+            testbed,
         };
 
         let mut rows = Vec::new();
-        for id in RowId::all().filter(|id| self.is_asked(*id)) {
+        for id in RowId::all().filter(|id| testbed.is_asked(*id)) {
             let own = runs.iter().filter(|(_, run)| run.row == id && failures.admit(run, excuses));
             rows.extend(Row::new(id, own.collect(), &context));
         }
@@ -115,28 +112,6 @@ impl Testbed {
             Reverse((weakness, !row.id.rules_out_service(), row.impact.course, row.impact.worst_outage_ns))
         });
         rows
-    }
-
-    /// The verdict of all rows together. A pass needs at least one run that met a fault and had a verdict.
-    pub fn verdict(&self, rows: &[Row], excuses: &Excuses) -> RunVerdict {
-        // Counting quorums needs no run, so too few seeds can't hide a weak layout.
-        let of_layout = self.fails_by_layout(excuses).then_some(RunVerdict::Expectation);
-        let weakness = rows.iter().filter(|row| row.fails_the_table()).map(Row::verdict).max().max(of_layout);
-
-        let is_tested = |row: &Row| row.standing == Standing::Passes || row.is_accepted();
-        let has_tested = if self.only.is_empty() {
-            rows.iter().any(|row| !row.is_calm() && !row.only_informs() && is_tested(row))
-        } else {
-            let has_verdict =
-                |id: &RowId| rows.iter().any(|row| row.id == *id && row.verdict() != RunVerdict::Vacuous);
-            self.only.iter().all(has_verdict) && rows.iter().any(|row| !row.only_informs() && is_tested(row))
-        };
-        weakness.unwrap_or(if has_tested { RunVerdict::Pass } else { RunVerdict::Vacuous })
-    }
-
-    /// Whether the layout has a weakness that the user does not know of.
-    pub fn fails_by_layout(&self, excuses: &Excuses) -> bool {
-        self.weaknesses_of_layout().any(|(row, _)| self.is_asked(row) && !excuses.cover(row, &Demand::Quorum))
     }
 }
 
@@ -242,11 +217,6 @@ impl Row {
         !self.sites.is_empty() && self.sites.iter().all(|lost| lost != site)
     }
 
-    /// What its fault takes away at one of its `sites`.
-    pub(crate) fn lost(&self, place: &str) -> String {
-        if self.id.takes_site() { format!("site {place}") } else { format!("the link between sites {place}") }
-    }
-
     /// Whether service returned in all its runs, but a member did not catch up in some.
     pub fn leaves_member_behind(&self) -> bool {
         self.failures.count(&Demand::CatchUp) > 0 && self.failures.count(&Demand::Recovery) == 0
@@ -288,43 +258,5 @@ impl Row {
     pub fn is_harmless(&self) -> bool {
         let RowImpact { course, served, .. } = self.impact;
         self.standing == Standing::Passes && course == Course::Unaffected && served > 0.99
-    }
-
-    /// How many of its runs failed.
-    pub fn result(&self) -> String {
-        match self.standing {
-            Standing::Excused(Excuse::Accepted) => "accepted".into(),
-            Standing::Untested => "no verdict".into(),
-            _ => format!("{} of {}", count(self.failed), count(self.runs)),
-        }
-    }
-
-    /// Why its worst run failed.
-    pub fn failure(&self) -> String {
-        let mut reason = self.reason.clone().unwrap_or_default();
-        if let Some(site) = self.sites.first() {
-            reason += &format!(" when {} is lost", self.lost(site));
-        }
-        if let [first, second] = self.pair[..] {
-            reason += &format!(" with {first} and {second}");
-        }
-
-        let Failures { verdict, missed, .. } = &self.failures;
-        if *verdict != RunVerdict::Expectation {
-            format!("{verdict}: {reason}")
-        } else if self.fails_by_cold_start() {
-            format!("The cold start alone misses {reason}. To leave it out, set `start` in `clients`")
-        } else if missed.iter().all(|missed| missed.runs == missed.also_without_fault) {
-            format!("It misses {reason}, and so do the same seeds without a fault")
-        } else if self.impact.course != Course::Never && missed.iter().any(|one| one.demand.is_of_recovery())
-        {
-            format!("It recovers too late, by less than {FOLLOW_UP}. It misses {reason}")
-        } else if self.failures.count(&Demand::Recovery) > 0 {
-            format!("Its worst run does not recover, and misses {reason}")
-        } else if self.leaves_member_behind() {
-            format!("A member never catches up, so the cluster tolerates fewer failures. It misses {reason}")
-        } else {
-            format!("It misses {reason}")
-        }
     }
 }

@@ -1,16 +1,15 @@
 //! What one failure mode does to the worst group of clients, compared with runs without a fault.
 
-use crate::failure_modes::format::{Recovery};
-use crate::failure_modes::modes::row_id::{RowId};
-use crate::failure_modes::run::observation::{Observation};
-use crate::failure_modes::run::impact::{WHOLE, Impact};
-use crate::failure_modes::cluster::goal::{ErrorBudget, Demand};
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::cluster::goal::ErrorBudget;
+use crate::failure_modes::modes::row_id::RowId;
+use crate::failure_modes::run::all_clients::Recovery;
+use crate::failure_modes::run::impact::{Impact, WHOLE};
+use crate::failure_modes::run::measurement::KEPT_OUTAGES;
+use crate::failure_modes::run::observation::Observation;
 use serde::{Deserialize, Serialize};
 use squall_core::statistics::{mean, median, percentile};
 use squall_judges::report::NOTICEABLE_WAIT;
-
-/// A row keeps the outages of this many runs, by which tables are compared.
-pub(crate) const KEPT_OUTAGES: usize = 200;
 
 /// Service is not normal if its availability is this much below that of any run without a fault.
 pub(crate) const NOTABLE_LOSS_PPB: u64 = WHOLE / 20;

@@ -3,9 +3,11 @@
 //! - **An excuse covers one demand in one row.** Only `--accept` names a whole row.
 //! - **Nothing excuses a verdict that is graver than a missed demand**, such as a safety violation.
 
-use crate::failure_modes::modes::row_id::{RowId};
-use crate::failure_modes::cluster::goal::{Demand};
-use super::row::{Row};
+use super::row::Row;
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::modes::row_id::RowId;
+use crate::failure_modes::run::observation::Observation;
 use serde::{Deserialize, Serialize};
 use squall_judges::report::RunVerdict;
 
@@ -61,7 +63,34 @@ pub struct Excuses {
     known: Vec<(RowId, Failures)>,
 }
 
+/// Whether a run fails, and not only with a thin load or an assumed capacity.
+pub fn shows_weakness(run: &Observation) -> bool {
+    run.failed() && !run.is_thin && !Failures::of_runs([run]).only_inform()
+}
+
 impl Failures {
+    /// Counts the failures of these runs by demand.
+    pub(crate) fn of_runs<'a>(runs: impl IntoIterator<Item = &'a Observation> + Clone) -> Self {
+        let worst = runs.clone().into_iter().max_by_key(|run| run.gravity());
+        let mut failures = Self {
+            verdict: worst.map_or(RunVerdict::Vacuous, |run| run.result.verdict),
+            missed: Vec::new(),
+            is_assumed: worst.is_some_and(|run| run.is_assumed),
+        };
+
+        for run in runs {
+            for demand in &run.result.missed {
+                let is_in_rerun = run.rerun.as_ref().is_some_and(|rerun| rerun.missed.contains(demand));
+                failures.add(Missed {
+                    demand: demand.clone(),
+                    runs: 1,
+                    also_without_fault: is_in_rerun.into(),
+                });
+            }
+        }
+        failures
+    }
+
     /// The number of runs that missed a demand.
     pub fn count(&self, demand: &Demand) -> u64 {
         self.missed.iter().find(|missed| missed.demand == *demand).map_or(0, |missed| missed.runs)
@@ -72,7 +101,16 @@ impl Failures {
         self.is_assumed && self.verdict <= RunVerdict::Expectation
     }
 
-    pub(crate) fn add(&mut self, more: Missed) {
+    /// Whether they count against a baseline that lacks their row. A missed goal does so only if the baseline
+    /// `was_asked` one of the same demands.
+    pub fn count_without_old_row(&self, was_asked: impl Fn(&Demand) -> bool) -> bool {
+        match self.verdict {
+            RunVerdict::Expectation => self.missed.iter().any(|missed| was_asked(&missed.demand)),
+            verdict => verdict > RunVerdict::Expectation,
+        }
+    }
+
+    fn add(&mut self, more: Missed) {
         match self.missed.iter_mut().find(|missed| missed.demand == more.demand) {
             Some(missed) => {
                 missed.runs += more.runs;
@@ -100,6 +138,45 @@ impl Excuses {
             self.known.push((row.id, row.failures.clone()));
         }
         self
+    }
+
+    /// These excuses after a comparison with a baseline. Each of the `rows` is excused for what the baseline
+    /// `was_asked` too, but no excuse is left for a row that has `regressed`.
+    #[must_use]
+    pub fn after_comparison(
+        mut self,
+        rows: &[Row],
+        regressed: &[RowId],
+        was_asked: impl Fn(&Demand) -> bool,
+    ) -> Self {
+        let mut steady = Vec::from_iter(rows.iter().filter(|row| !regressed.contains(&row.id)).cloned());
+        for row in &mut steady {
+            row.failures.missed.retain(|missed| was_asked(&missed.demand));
+        }
+
+        self.accepted.retain(|row| !regressed.contains(row));
+        self.and_weaknesses_of(&steady)
+    }
+
+    /// Adds the weak layout of a `baseline`, which would fail a table even if these `rows` lack its row.
+    #[must_use]
+    pub fn and_layout_of(mut self, baseline: Option<&Testbed>, rows: &[Row]) -> Self {
+        let weak = baseline.into_iter().flat_map(Testbed::weaknesses_of_layout).map(|(id, _)| id);
+        self.accepted.extend(weak.filter(|id| rows.iter().all(|row| row.id != *id)));
+        self
+    }
+
+    /// Whether a `new` row may be worse than the `old` one of a baseline. An accepted row may become weak, but
+    /// one that was weak before must not get worse.
+    pub fn allow_regression(&self, old: Option<&Row>, new: &Row) -> bool {
+        self.accepted.contains(&new.id) && new.is_accepted() && !old.is_some_and(Row::is_weak)
+    }
+
+    /// Whether the user accepts the failure of one run. A pair does not count if one of its modes is weak.
+    pub fn accept_run(&self, run: &Observation) -> bool {
+        let is_accepted = |row| self.accepted.contains(row);
+        run.result.verdict <= RunVerdict::Expectation
+            && (is_accepted(&run.row) || run.modes.iter().any(is_accepted))
     }
 
     /// Whether the user knows that a row misses a demand.

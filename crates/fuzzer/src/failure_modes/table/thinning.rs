@@ -1,29 +1,18 @@
-//! Confirms a pass with a part of a heavy load, since the time of a run is in its operations.
+//! Decides when runs with a part of a heavy load may confirm a pass.
 //!
 //! The load may be what defeats a cluster. So a test's first seeds run with both loads, and it goes on thinly
 //! only if the full one is no harder. **Thin runs only ever add to a pass.** No figure, failure or saved run
 //! comes from one, and once one comes near a limit, all are set aside and their seeds get the full load.
 
-use crate::failure_modes::draw::testbed::{Testbed, Test};
-use crate::failure_modes::modes::mode::{Extent};
+use super::next_runs::margin_of;
+use super::row_impact::NOTABLE_LOSS_PPB;
+use crate::failure_modes::run::impact::{Impact, Margin, WHOLE};
 use crate::failure_modes::run::measurement::{Figure, values_by_figure};
-use crate::failure_modes::run::observation::{SeedRun, Observation};
-use crate::failure_modes::run::impact::{WHOLE, Impact, Margin};
-use crate::failure_modes::cluster::capacity::{has_headroom, operations_per_second};
-use super::next_runs::{RunRequest, margin_of};
-use super::row_impact::{NOTABLE_LOSS_PPB};
-use squall_core::plan::{Arrival, Implementation};
+use crate::failure_modes::run::observation::Observation;
 use squall_judges::report::RunVerdict;
 
 /// This many seeds of a test run with both loads.
 pub(crate) const PAIRED_RUNS: usize = 8;
-
-/// Clients still begin this many operations in a second, and in the shortest election timeout.
-const FEWEST_PER_SECOND: f64 = 25.0;
-const FEWEST_PER_TIMEOUT: f64 = 3.0;
-
-/// A smaller divisor would not make up for the runs that check it.
-const LEAST_DIVISOR: u64 = 3;
 
 /// Outages may be a quarter longer with the full load, so a thin run may use only this share of a limit.
 const MOST_OF_LIMIT_PPB: u64 = WHOLE / 5 * 4;
@@ -32,49 +21,6 @@ const MOST_OF_LIMIT_PPB: u64 = WHOLE / 5 * 4;
 pub(crate) struct Loads<'a> {
     pub(crate) full: Vec<&'a Observation>,
     pub(crate) thin: Vec<&'a Observation>,
-}
-
-impl Testbed {
-    /// The number by which thin runs divide the rate of operations; none if it gets no such runs.
-    pub fn thinning(&self) -> Option<u64> {
-        // Clients that wait for their answers would change their nature with longer pauses.
-        let is_paced = matches!(self.plan.clients.as_ref()?.arrival, Arrival::OpenLoop { .. });
-        let fewest = FEWEST_PER_SECOND.max(FEWEST_PER_TIMEOUT / self.schedule.shortest_timeout.as_secs_f64());
-        let divisor = (operations_per_second(&self.plan) / fewest).round() as u64;
-        (is_paced && divisor >= LEAST_DIVISOR && self.may_get_fewer_operations()).then_some(divisor)
-    }
-
-    /// Whether its runs may leave operations out. Bugs and overloads can be too rare for a few runs to show.
-    pub(crate) fn may_get_fewer_operations(&self) -> bool {
-        let cluster = &self.plan.cluster;
-        cluster.implementation == Implementation::Squall
-            && cluster.raft.bug.is_none()
-            && has_headroom(&self.plan)
-    }
-
-    /// Whether a test may get thin runs. A few pairs of faults can't speak for all others, and stale reads
-    /// need many readers.
-    pub(crate) fn may_thin(&self, test: Test) -> bool {
-        let is_fit = match test {
-            Test::NoFault => true,
-            Test::Single(mode, _) => mode.extent != Extent::Overload && !mode.has_reader(),
-            Test::AfterElection | Test::Pair => false,
-        };
-        is_fit && self.thinning().is_some()
-    }
-
-    pub fn run_request(&self, RunRequest { seed, is_thin }: RunRequest) -> SeedRun {
-        let Some(divisor) = self.thinning().filter(|_| is_thin) else { return self.run(seed) };
-
-        let mut drawn = self.draw(seed);
-        if let Some(clients) = &mut drawn.plan.clients
-            && let Arrival::OpenLoop { mean } = &mut clients.arrival
-        {
-            *mean = mean.saturating_mul(divisor);
-        }
-        let (report, observation) = self.observe(&drawn, seed);
-        SeedRun { seed, plan: drawn.plan, report, observation: Observation { is_thin, ..observation } }
-    }
 }
 
 impl<'a> Loads<'a> {

@@ -1,0 +1,177 @@
+//! What becomes of a goal's expectations in a run with drawn faults.
+//!
+//! - One about the whole run is about the time after the warm-up. Only runs without a fault also judge the
+//!   cold start, which would otherwise hide what each fault does.
+//! - One about a fault, or about the time after `settle`, is about the drawn fault.
+//! - A share also has to hold in the `share_periods`.
+//! - A limit to elections holds only where the leader can stay in office.
+//!
+//! Every run also has to recover: service has to return, and the members have to catch up.
+
+use super::drawn_run::{DrawnRun, Stage};
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::cluster::goal::{Goal, limits_elections, limits_share};
+use crate::failure_modes::cluster::schedule::Schedule;
+use crate::failure_modes::cluster::share_periods::{during, span_of};
+use crate::failure_modes::modes::sizes::SLOW_WRITE;
+use squall_core::plan::{Expectation, Moment, Span};
+use squall_core::rng::Rate;
+use squall_core::time::{Duration, Time};
+
+/// A cluster has recovered if it serves this share. More would accuse one whose links are always poor.
+const RECOVERED: f64 = 0.5;
+
+/// A period shows what the end of a fault does if it goes on for this long.
+const AFTERMATH: Duration = Duration::from_secs(4);
+
+/// The expectations of a run that has its faults, each with what it stands for.
+pub(crate) fn expectations_of(goal: &Goal, run: &DrawnRun) -> Vec<(Demand, Expectation)> {
+    let Schedule { healed, recovered, .. } = run.schedule;
+    let own = || goal.kept.iter().cloned().zip(goal.expectations.iter().copied());
+    let mut all = Vec::new();
+    for (text, stated) in own() {
+        let Some(whole) = adapted(stated, run) else { continue };
+
+        // A part of the time may have none of the scripted requests.
+        let has_parts = limits_share(whole) && goal.has_load && !run.is_overload();
+        let parts =
+            if has_parts { run.in_parts(whole, run.schedule.share_periods.of(stated)) } else { Vec::new() };
+        all.extend(parts.into_iter().chain([whole]).map(|one| (Demand::Goal(text.clone()), one)));
+    }
+
+    // However little the goal asks, a cluster without a quorum misses this.
+    if run.test.row().is_about_layout() {
+        let bound = Duration::from_nanos(run.schedule.long().nanos() / 2);
+        all.push((Demand::Quorum, Expectation::LeaderWithin { bound, after: Moment::Fault(0) }));
+    }
+    if run.modes.is_empty() {
+        let from_start = own().filter(|(_, one)| covers_cold_start(*one));
+        all.extend(from_start.map(|(text, one)| (Demand::ColdStart(text), of_cold_start(one, run))));
+    }
+
+    // Clients that are tied to a damaged node can't recover, and no cluster could help them.
+    let recovery = if goal.has_load && !run.leaves_damage() {
+        let during = Span::Between(recovered, run.schedule.end_of_sample());
+        Expectation::Availability { at_least: Rate::new(RECOVERED), at_most: None, during }
+    } else {
+        Expectation::LeaderWithin { bound: recovered.since(healed), after: Moment::At(healed) }
+    };
+    all.push((Demand::Recovery, recovery));
+
+    // Without writes there is nothing to catch up with. A fresh snapshot makes up for the whole absence.
+    if goal.has_writers && !run.leaves_damage() && run.schedule.caught_up().is_some() {
+        let absence = if run.needs_snapshot() { run.schedule.judged } else { run.schedule.long() };
+        let within = run.schedule.catch_up.tolerated_lag(absence);
+        all.push((Demand::CatchUp, Expectation::NoLaggards { within }));
+    }
+    all
+}
+
+/// What an expectation of the scenario means after the warm-up of a run; none if it does not apply.
+fn adapted(mut expectation: Expectation, run: &DrawnRun) -> Option<Expectation> {
+    let Schedule { start, healed, recovered, end, .. } = run.schedule;
+    let share_period = run.schedule.share_periods.of(expectation);
+    let last_fault =
+        if run.needs_snapshot() { Some(0) } else { (run.plan.faults.len() as u32).checked_sub(1) };
+    let has_short_faults = run.stage != Stage::Long || run.plan.faults.len() > run.modes.len();
+
+    if is_defeated_by_test(expectation, run) {
+        return None;
+    }
+
+    let is_first_election = matches!(expectation, Expectation::LeaderWithin { after: Moment::Start, .. });
+    for moment in expectation.moments_mut() {
+        *moment = match *moment {
+            _ if run.is_overload() || is_first_election => return None,
+            Moment::Fault(_) => Moment::Fault(last_fault?),
+            Moment::End(_) | Moment::Settle if run.leaves_damage() => return None,
+            Moment::End(_) | Moment::Settle => Moment::End(last_fault?),
+            fixed => fixed,
+        };
+    }
+
+    let is_of_safety = expectation.holds().is_some();
+    let Some(span) = expectation.span_mut() else {
+        return (is_of_safety || !run.is_overload()).then_some(expectation);
+    };
+    *span = match *span {
+        _ if run.is_overload() => Span::Between(recovered, end),
+        Span::Run | Span::Between(..) => Span::Between(start, end),
+        Span::Settle if run.leaves_damage() => return None,
+        Span::Settle => Span::Between(healed, end),
+        // No cluster gets over a fault before that fault's end if it is short enough.
+        Span::Fault(_) if has_short_faults => Span::Between(start, healed),
+        Span::Fault(_) => Span::Fault(last_fault?),
+    };
+    Some(if run.slows_all() { without_speed(expectation, run.schedule, share_period) } else { expectation })
+}
+
+/// An expectation about the whole run, without the time that only samples the recovery. A share covers one
+/// period from the start of the clients.
+fn of_cold_start(expectation: Expectation, DrawnRun { schedule, plan, .. }: &DrawnRun) -> Expectation {
+    let end = match limits_share(expectation) {
+        true => schedule.end.min(plan.extras.clients_start + schedule.share_periods.of_run),
+        false if schedule.end < schedule.end_of_sample() => schedule.end,
+        false => return expectation,
+    };
+    during(Span::Between(Time::ZERO, end), expectation)
+}
+
+/// What is left of an expectation if every operation is slow. Each wait then counts as a short outage, so no
+/// Raft keeps its availability. But it need not have one long outage that takes all the time which that
+/// allows.
+fn without_speed(expectation: Expectation, schedule: Schedule, share_period: Duration) -> Expectation {
+    let (clients, limit, during) = match expectation {
+        Expectation::Downtime { clients, at_most: Some(limit), during, .. } => (clients, limit, during),
+        Expectation::Availability { at_least: Some(share), during, .. }
+        | Expectation::AvailabilityFor { at_least: Some(share), during, .. } => {
+            let length = if let Span::Between(from, to) = during { to.since(from) } else { schedule.long() };
+            let millis = length.min(share_period).as_secs_f64() * 1e3 * (1.0 - share.as_f64());
+            (expectation.group(), Duration::from_millis(millis.round() as u64), during)
+        }
+        _ => return expectation,
+    };
+    Expectation::Downtime { clients, at_least: None, at_most: Some(limit.max(SLOW_WRITE)), during }
+}
+
+/// Whether the test itself would make any cluster miss an expectation.
+fn is_defeated_by_test(expectation: Expectation, run: &DrawnRun) -> bool {
+    match expectation {
+        _ if run.test.row().rules_out_service() => expectation.holds().is_none(),
+        // An assumed cost of messages adds to every latency too.
+        Expectation::Latency { .. } if run.is_assumed || run.slows_all() => true,
+        Expectation::NoLaggards { .. } | Expectation::Lag { .. } | Expectation::InState { .. } => {
+            run.leaves_damage()
+        }
+        _ if limits_elections(expectation) => !run.modes.iter().all(|mode| mode.spares_leader()),
+        _ => expectation.group().is_some_and(|group| run.cuts_off(group)),
+    }
+}
+
+/// Whether an expectation judges the time before the first leader.
+fn covers_cold_start(mut expectation: Expectation) -> bool {
+    matches!(expectation, Expectation::LeaderWithin { after: Moment::Start, .. })
+        || expectation.span_mut() == Some(&mut Span::Run)
+}
+
+impl DrawnRun {
+    /// An expectation of this run for the parts of its time that have this `length`; none if that time is no
+    /// longer. Service is mostly lost when the faults begin and when they end, so the parts lie there.
+    fn in_parts(&self, whole: Expectation, length: Duration) -> Vec<Expectation> {
+        let (from, to) = match span_of(whole) {
+            Some(Span::Between(from, to)) => (from, to),
+            Some(Span::Fault(_)) => (self.schedule.start, self.schedule.healed),
+            _ => return Vec::new(),
+        };
+        if to.since(from) <= length {
+            return Vec::new();
+        }
+
+        let last_start = Time::from_nanos(to.nanos() - length.nanos());
+        let is_left_out = |end: &Time| *end < to && *end + AFTERMATH > from + length;
+        let later_start = self.end_of_faults().filter(is_left_out).map(|end| end.min(last_start));
+
+        let starts = [from].into_iter().chain(later_start);
+        starts.map(|start| during(Span::Between(start, start + length), whole)).collect()
+    }
+}

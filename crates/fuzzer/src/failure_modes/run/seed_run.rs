@@ -1,0 +1,104 @@
+//! Makes the run of a seed.
+
+use super::all_clients::RunFigures;
+use super::catch_up_watch::CatchUpWatch;
+use super::impact::Finished;
+use super::observation::{Observation, RunResult};
+use super::stale_reads::StaleReads;
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::draw::drawn_run::{DrawnRun, STAGES, Stage};
+use crate::failure_modes::draw::testbed::Testbed;
+use crate::failure_modes::draw::thin_load::RunRequest;
+use crate::failure_modes::modes::row_id::RowId;
+use crate::run::one::Options;
+use crate::run::repeat;
+use squall_core::plan::Plan;
+use squall_core::time::Time;
+use squall_judges::report::{Report, RunVerdict};
+
+use crate::explain::run_cost::weighted_events;
+
+/// The run of one seed.
+pub struct SeedRun {
+    pub seed: u64,
+    pub plan: Plan,
+    pub report: Report,
+    pub observation: Observation,
+}
+
+impl SeedRun {
+    /// Runs a seed with the full load.
+    pub fn full(testbed: &Testbed, seed: u64) -> Self {
+        Self::new(testbed, RunRequest::full(seed))
+    }
+
+    pub(crate) fn new(testbed: &Testbed, request: RunRequest) -> Self {
+        let (RunRequest { seed, is_thin }, drawn) = (request, testbed.draw_requested(request));
+        let (report, mut observation) = observe(testbed, &drawn);
+        observation.is_thin = is_thin;
+
+        // Only the same run without its faults shows whether these are to blame.
+        if !is_thin && observation.failed() && observation.row != RowId::NoFault {
+            let calm = testbed.draw_calm(&drawn);
+            let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + report.simulated);
+            let (rerun, _) = calm.run_until_decided(earliest, &mut CatchUpWatch::default());
+            observation.rerun = Some(RunResult::new(&calm, &rerun));
+        }
+
+        let is_first_stage = (seed / testbed.seeds_per_round()).is_multiple_of(STAGES.len() as u64);
+        if let Some(impact) = observation.impact.as_mut().filter(|_| is_first_stage && !is_thin) {
+            impact.sequential_rate = drawn.sequential_rate();
+        }
+        Self { seed, plan: drawn.plan, report, observation }
+    }
+}
+
+fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Report, Observation) {
+    let mut watch = CatchUpWatch::new(drawn);
+    let (mut report, run) = drawn.run_until_decided(drawn.earliest_end(), &mut watch);
+    let end = Time::ZERO + report.simulated;
+    if repeat::is_repeated(drawn.plan.seed, drawn.plan.seed) {
+        let until = run.until();
+        report =
+            repeat::repeat(report, &drawn.plan, (true, false), &|| Options { until, ..Options::default() });
+    }
+
+    let account = run.judges.metrics().account(end);
+    let finished = Finished { drawn, report: &report, account, time_to_catch_up: watch.time };
+    let observation = observation(testbed, &finished);
+    (report, observation)
+}
+
+fn observation(testbed: &Testbed, run: &Finished<'_>) -> Observation {
+    let Finished { drawn, report, .. } = *run;
+    let begun = drawn.modes.iter().enumerate().filter(|(index, _)| run.start_of(*index).is_some());
+    let modes: Vec<RowId> = begun.map(|(_, mode)| RowId::Single(mode)).collect();
+    let lacks_fault = modes.len() < drawn.modes.len();
+
+    // A run can't vouch for a fault that it never met.
+    let mut result = RunResult::new(drawn, report);
+    if lacks_fault && result.verdict == RunVerdict::Pass {
+        (result.verdict, result.reason) = (RunVerdict::Vacuous, Some("its fault never began".into()));
+    }
+
+    let lasted = drawn.schedule.healed.since(run.last_start().unwrap_or_default());
+    let is_short = drawn.stage == Stage::Short || lasted.saturating_mul(2) < drawn.schedule.long();
+    let shows_cold_start = result.missed.iter().any(Demand::is_of_cold_start);
+    let start = if shows_cold_start { Time::ZERO } else { drawn.schedule.start };
+    let impact = run.impact(testbed, start);
+    Observation {
+        row: drawn.test.row(),
+        modes,
+        site: testbed.place_of(drawn.test),
+        of_all_clients: RunFigures::new(run, &result, &impact, start, is_short),
+        result,
+        rerun: None,
+        stale_reads: StaleReads::of_run(report),
+        is_short: is_short || lacks_fault,
+        is_assumed: drawn.is_assumed,
+        is_thin: false,
+        cost: weighted_events(&drawn.plan, report),
+        impact: Some(impact),
+        measurements: run.measurements(),
+    }
+}

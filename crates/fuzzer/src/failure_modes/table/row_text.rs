@@ -1,0 +1,73 @@
+//! A row in words.
+
+use super::follow_up::FOLLOW_UP;
+use super::row::Row;
+use super::row_impact::Course;
+use super::standing::{Excuse, Failures, Standing};
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::draw::testbed::{Testbed, without_fsync};
+use squall_core::plan::{Action, Integrity};
+use squall_judges::report::RunVerdict;
+use squall_judges::report::format::count;
+
+impl Row {
+    /// How many of its runs failed.
+    pub fn result(&self) -> String {
+        match self.standing {
+            Standing::Excused(Excuse::Accepted) => "accepted".into(),
+            Standing::Untested => "no verdict".into(),
+            _ => format!("{} of {}", count(self.failed), count(self.runs)),
+        }
+    }
+
+    /// Why its worst run failed.
+    pub fn failure(&self) -> String {
+        let mut reason = self.reason.clone().unwrap_or_default();
+        if let Some(site) = self.sites.first() {
+            reason += &format!(" when {} is lost", self.lost(site));
+        }
+        if let [first, second] = self.pair[..] {
+            reason += &format!(" with {first} and {second}");
+        }
+
+        let Failures { verdict, missed, .. } = &self.failures;
+        if *verdict != RunVerdict::Expectation {
+            format!("{verdict}: {reason}")
+        } else if self.fails_by_cold_start() {
+            format!("The cold start alone misses {reason}. To leave it out, set `start` in `clients`")
+        } else if missed.iter().all(|missed| missed.runs == missed.also_without_fault) {
+            format!("It misses {reason}, and so do the same seeds without a fault")
+        } else if self.impact.course != Course::Never && missed.iter().any(|one| one.demand.is_of_recovery())
+        {
+            format!("It recovers too late, by less than {FOLLOW_UP}. It misses {reason}")
+        } else if self.failures.count(&Demand::Recovery) > 0 {
+            format!("Its worst run does not recover, and misses {reason}")
+        } else if self.leaves_member_behind() {
+            format!("A member never catches up, so the cluster tolerates fewer failures. It misses {reason}")
+        } else {
+            format!("It misses {reason}")
+        }
+    }
+
+    /// What the scenario lacks to be safe in this row, as advice; none if no setting explains its verdict.
+    pub fn missing_defence(&self, testbed: &Testbed) -> Option<&'static str> {
+        if self.verdict() != RunVerdict::Safety || self.size.is_none() && !self.is_calm() {
+            return None;
+        }
+
+        let run = self.worst_run(testbed, testbed);
+        let corrupts = run.actions().any(|action| matches!(action, Action::Corrupt { .. }));
+        if corrupts && run.cluster.integrity == Integrity::Unchecked {
+            Some("Messages need a checksum: set `integrity: Crc32c`")
+        } else if without_fsync(&run).next().is_some() {
+            Some("Writes need to be durable: turn fsync on, and remove the fault `LoseFlush`")
+        } else {
+            run.initial_members_differ().then_some("All nodes need to start with the same `voters`")
+        }
+    }
+
+    /// What its fault takes away at one of its `sites`.
+    pub(crate) fn lost(&self, place: &str) -> String {
+        if self.id.takes_site() { format!("site {place}") } else { format!("the link between sites {place}") }
+    }
+}

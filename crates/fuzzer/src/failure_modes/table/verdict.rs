@@ -1,0 +1,52 @@
+//! What the rows of a table say together, and what they leave open.
+
+use super::row::Row;
+use super::standing::{Excuses, Standing};
+use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::draw::testbed::{NotTested, Testbed};
+use crate::failure_modes::modes::row_id::RowId;
+use squall_judges::report::RunVerdict;
+
+/// The verdict of all rows together. A pass needs at least one run that met a fault and had a verdict.
+pub fn verdict_of_table(testbed: &Testbed, rows: &[Row], excuses: &Excuses) -> RunVerdict {
+    // Counting quorums needs no run, so too few seeds can't hide a weak layout.
+    let of_layout = fails_by_layout(testbed, excuses).then_some(RunVerdict::Expectation);
+    let weakness = rows.iter().filter(|row| row.fails_the_table()).map(Row::verdict).max().max(of_layout);
+
+    let is_tested = |row: &Row| row.standing == Standing::Passes || row.is_accepted();
+    let has_tested = if testbed.only.is_empty() {
+        rows.iter().any(|row| !row.is_calm() && !row.only_informs() && is_tested(row))
+    } else {
+        let has_verdict =
+            |id: &RowId| rows.iter().any(|row| row.id == *id && row.verdict() != RunVerdict::Vacuous);
+        testbed.only.iter().all(has_verdict) && rows.iter().any(|row| !row.only_informs() && is_tested(row))
+    };
+    weakness.unwrap_or(if has_tested { RunVerdict::Pass } else { RunVerdict::Vacuous })
+}
+
+/// Whether the layout has a weakness that the user does not know of.
+pub fn fails_by_layout(testbed: &Testbed, excuses: &Excuses) -> bool {
+    testbed
+        .weaknesses_of_layout()
+        .any(|(row, _)| testbed.is_asked(row) && !excuses.cover(row, &Demand::Quorum))
+}
+
+/// The failures that these rows say nothing about.
+pub fn not_tested(testbed: &Testbed, rows: &[Row]) -> Vec<NotTested> {
+    let mut not_tested = testbed.not_tested.clone();
+    for test in testbed.tests.iter().filter(|test| test.row() != RowId::NoFault) {
+        let lacking = match (rows.iter().find(|row| row.id == test.row()), testbed.place_of(*test)) {
+            (None, _) => test.row().to_string(),
+            (Some(row), Some(site)) if row.lacks_site(&site) => {
+                format!("the loss of {}", row.lost(&site))
+            }
+            _ => continue,
+        };
+        if not_tested.iter().all(|known| known.name != lacking) {
+            let needs =
+                if testbed.is_asked(test.row()) { NotTested::MORE_SEEDS } else { "a run without `--only`" };
+            not_tested.push(NotTested { name: lacking, needs: needs.into() });
+        }
+    }
+    not_tested
+}

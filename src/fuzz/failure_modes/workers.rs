@@ -1,0 +1,26 @@
+//! Lends a table the threads and the time limit of a [`Runner`].
+
+use crate::experiment::Runner;
+use crate::system::files::was_interrupted;
+use squall_fuzzer::failure_modes::{NumberedRun, Table, Testbed, Workers};
+use squall_fuzzer::runner::Progress;
+
+/// The workers of the tables that the gate and the plan make for themselves.
+pub(super) struct RunnerWorkers(Runner);
+
+impl RunnerWorkers {
+    pub(super) fn new(testbed: &Testbed, runner: &Runner) -> Self {
+        Self(runner.for_runs_like(&testbed.plan))
+    }
+}
+
+impl Workers for RunnerWorkers {
+    fn work(&mut self, count: u64, run: &NumberedRun<'_>, table: &mut Table) -> Option<()> {
+        self.0.each(count, Progress::of_runs, run, |_, run| run.into_iter().for_each(|run| table.add(run)))
+    }
+}
+
+/// Finds out whether the runs that did not recover in time do so later, as far as the time lasts.
+pub(crate) fn follow_up(table: &mut Table, testbed: &Testbed, runner: &Runner) {
+    runner.unless_given_up(|| table.follow_up(testbed, &was_interrupted));
+}
