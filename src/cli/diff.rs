@@ -107,15 +107,15 @@ fn diff_tables(
     let difference =
         Gate { tolerated: arguments.tolerate, accepted: &[], runner: &runner }.compare_saved(old, new);
     let status = status(difference.regressed, !difference.missing.is_empty() || !difference.is_complete);
-    let title = format!("Difference: {}", difference.outcome());
+    let title = format!("Difference: {}", difference.headline());
     let blocks = blocks(NO_KINDS, |page| difference.fill(page, usize::MAX));
 
     match arguments.printed.form {
         Form::Text => {
-            let last_line = format!("outcome: {}\n", difference.outcome());
+            let last_line = format!("outcome: {}\n", difference.headline());
             let text = Page::screen(&output.form(), &last_line, |page, most| {
                 page.title(
-                    difference.outcome(),
+                    difference.headline(),
                     &format!("{} -> {}", arguments.old.display(), arguments.new.display()),
                 );
                 difference.fill(page, if arguments.full { usize::MAX } else { most });

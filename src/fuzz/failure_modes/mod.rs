@@ -5,6 +5,8 @@
 //! and the [`Gate`] then decides the verdict. The `page` shows all that with pictures.
 
 mod baseline;
+#[cfg(test)]
+mod examples;
 mod findings;
 mod gate;
 mod notes;
@@ -15,6 +17,7 @@ mod saved;
 
 mod text;
 mod variants;
+mod version;
 mod workers;
 
 pub(crate) use baseline::Baseline;

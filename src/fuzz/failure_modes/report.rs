@@ -291,7 +291,12 @@ impl<'a> TableReport<'a> {
         if let Some(lost @ [_, ..]) =
             self.baseline.as_ref().map(|baseline| &baseline.difference.lost_guarantees[..])
         {
-            cases.add_mode("guarantees of the baseline", file, 0, Some((lost.join(". "), None)));
+            cases.add_mode(
+                "guarantees of the baseline",
+                file,
+                0,
+                Some((Vec::from_iter(lost.iter().map(ToString::to_string)).join(". "), None)),
+            );
         }
         if let Some(why) = self.incomplete.or((self.verdict == RunVerdict::Vacuous).then_some("no verdict")) {
             cases.add_mode("all failure modes", file, 0, Some((why.into(), None)));
@@ -304,7 +309,7 @@ impl<'a> TableReport<'a> {
         let baseline = self.baseline.as_ref()?;
         let change = baseline.difference.changes.iter().find(|change| change.new.id == row.id)?;
         let why = if change.regressed {
-            format!("Worse than the baseline: {}", change.reasons.join(", "))
+            format!("Worse than the baseline: {}", change.reasons().join(", "))
         } else {
             (change.new.verdict() > row.verdict().max(RunVerdict::Expectation))
                 .then(|| change.new.failure())?

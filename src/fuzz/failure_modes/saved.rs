@@ -1,6 +1,7 @@
 //! The part of a table's JSON by which it is compared with another.
 
 use super::baseline::file;
+use super::version::Version;
 use crate::system::files::kinds::BASELINE_MARK;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Implementation;
@@ -30,6 +31,8 @@ pub(crate) struct SavedTable {
     /// Its cluster, if this version can read the scenario.
     #[serde(skip)]
     pub(super) testbed: Option<Testbed>,
+    #[serde(skip)]
+    pub(super) version: Version,
 }
 
 /// All that it takes to make further runs for a table, and to know what its figures mean.
@@ -66,6 +69,7 @@ impl SavedTable {
             origin: Some(Origin::new(testbed)),
             rows: rows.to_vec(),
             testbed: Some(testbed.clone()),
+            version: Version::Current,
         }
     }
 
@@ -94,6 +98,7 @@ impl SavedTable {
             _ => return Ok(None),
         };
 
+        table.version = Version::of_rows(&table.rows);
         table.testbed = table.read_testbed();
         if table.rows.is_empty() && table.repeatable().is_none() {
             return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
@@ -172,10 +177,11 @@ impl SavedTable {
 
     /// Whether the runs of another table had to meet shares in the same way. Version 0.1.12 asked less.
     pub(super) fn judges_shares_like(&self, other: &Self) -> bool {
-        // A comparison that is stopped early may leave a table without any run that has a fault.
+        // Only the runs with a fault got longer with the timers.
         let lacks_faults = |table: &Self| table.rows.iter().all(|row| row.id == RowId::NoFault);
         let has_periods = |table: &Self| {
-            table.has_fixed_sizes() && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
+            table.version == Version::Current
+                && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
         };
         lacks_faults(self) || lacks_faults(other) || has_periods(self) == has_periods(other)
     }
@@ -203,21 +209,6 @@ impl SavedTable {
     pub(super) fn has_all_rows(&self) -> bool {
         let mut lacking = RowId::all().filter(|row| *row != RowId::TwoFaults && self.row(*row).is_none());
         self.testbed.as_ref().is_some_and(|testbed| lacking.all(|row| testbed.tests_of(row).is_empty()))
-    }
-
-    pub(super) fn has_measurements(&self) -> bool {
-        self.rows.iter().any(|row| !row.measurements.is_empty())
-    }
-
-    /// Whether version 0.1.11 made its runs.
-    pub(super) fn is_older(&self) -> bool {
-        !self.rows.is_empty() && self.rows.iter().all(|row| row.impact.is_estimated)
-    }
-
-    /// Whether a version after 0.1.12 made its runs.
-    pub(super) fn has_fixed_sizes(&self) -> bool {
-        // `no-fault` has no size, and may be the only row. Measurements came with the same version.
-        self.rows.iter().any(|row| row.size.is_some()) || self.has_measurements()
     }
 
     pub(super) fn row(&self, id: RowId) -> Option<&Row> {

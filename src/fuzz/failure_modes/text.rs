@@ -124,7 +124,7 @@ impl TableReport<'_> {
         let difference = &baseline.difference;
         page.heading(
             "Since the baseline",
-            self.incomplete.filter(|_| !difference.regressed).unwrap_or(difference.outcome()),
+            self.incomplete.filter(|_| !difference.regressed).unwrap_or(difference.headline()),
         );
         difference.fill(page, most);
 

@@ -31,7 +31,7 @@ pub use draw::drawn_run::DrawnRun;
 pub use draw::testbed::{NotTested, Testbed, without_fsync};
 pub use draw::thin_load::RunRequest;
 pub use library::{FailureMode, FuzzReport, Fuzzer};
-pub use modes::layout::Layout;
+pub use modes::layout::{Layout, LayoutLoss};
 pub use modes::mode::{Description, Family};
 pub use modes::row_id::RowId;
 pub use run::early_end::judge_drawn;

@@ -6,6 +6,7 @@
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::saved::Origin;
 use crate::fuzz::failure_modes::text::time;
+use crate::fuzz::failure_modes::version::Version;
 use crate::system::files::kinds::BASELINE_MARK;
 use serde::{Deserialize, Serialize};
 use squall_fuzzer::failure_modes::{Row, RowId};
@@ -128,5 +129,6 @@ pub(in crate::fuzz::failure_modes) fn read(text: &str) -> Result<SavedTable, Str
         }),
         rows: runs,
         testbed: None,
+        version: Version::default(),
     })
 }

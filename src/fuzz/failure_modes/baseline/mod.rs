@@ -6,6 +6,7 @@
 pub(super) mod file;
 
 use super::gate::{Side, mostly_have_few_runs};
+use super::version::Version;
 use super::{Difference, Gate, SavedTable};
 use serde::Serialize;
 use squall_fuzzer::failure_modes::{Excuses, Row, Table, Testbed};
@@ -42,7 +43,7 @@ impl Baseline {
     ) -> Result<Self, String> {
         let present = SavedTable::new(testbed, &[]);
         let Some((old, new)) =
-            table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| !table.is_older())
+            table.origin.as_ref().zip(present.origin.as_ref()).filter(|_| table.version > Version::V0_1_11)
         else {
             return Err(
                 "it has no runs of Squall 0.1.12 or later, and earlier versions drew other faults".into()
@@ -77,8 +78,8 @@ impl Baseline {
         }
 
         // Saved runs can be compared only with runs that are judged in the same way.
-        if table.repeatable().is_none() && !table.has_fixed_sizes() {
-            table.testbed = table.testbed.map(Testbed::as_released);
+        if table.repeatable().is_none() && table.version < Version::Current {
+            table.testbed = table.testbed.map(Testbed::without_share_periods);
         }
 
         table.rows.retain(|row| testbed.is_asked(row.id));

@@ -1,11 +1,10 @@
-//! What got better and worse between two tables, row by row.
-//!
-//! **A change counts only if it is clear and material.** It is clear if luck can hardly explain it, with any
-//! seeds in either table. It is material if a team would act on it.
+//! The gate's ruling on two tables, from the changes of their rows and their lost guarantees.
 
-use super::guarantees;
+use super::guarantees::{self, LostGuarantee};
+use super::row_change::{RowChange, Rules, counts, mostly_have_few_runs};
 use crate::experiment::{FEWEST, Ruling};
 use crate::fuzz::failure_modes::SavedTable;
+use crate::fuzz::failure_modes::version::Version;
 use serde::Serialize;
 use squall_fuzzer::failure_modes::{Row, RowId, Standing};
 use squall_judges::report::RunVerdict;
@@ -19,7 +18,7 @@ pub(crate) struct Difference {
     pub(crate) regressed: bool,
     /// The settings that changed, in words.
     pub(super) settings: Vec<String>,
-    pub(crate) lost_guarantees: Vec<String>,
+    pub(crate) lost_guarantees: Vec<LostGuarantee>,
     /// The rows of the old table that the new one does not test.
     pub(crate) missing: Vec<RowId>,
     /// The weaknesses of the old layout that the new one does not have.
@@ -36,31 +35,15 @@ pub(crate) struct Difference {
     pub(super) has_same_load: bool,
 }
 
-#[derive(Serialize)]
-pub(crate) struct RowChange {
-    /// None if the old table lacks this row.
-    pub(crate) old: Option<Row>,
-    pub(crate) new: Row,
-    pub(crate) ruling: Ruling,
-    pub(crate) regressed: bool,
-    /// Whether it looks materially worse, but may be chance.
-    pub(crate) in_doubt: bool,
-    /// The figures behind the ruling or the doubt, in words.
-    pub(crate) reasons: Vec<String>,
-}
-
-/// A material change of one figure.
-pub(super) struct Shift {
-    pub(super) is_worse: bool,
-    pub(super) is_clear: bool,
-    pub(super) words: String,
-}
-
-/// How two tables are compared.
-pub(super) struct Rules<'a> {
-    pub(super) old: &'a SavedTable,
-    pub(super) new: &'a SavedTable,
-    pub(super) tolerated: f64,
+/// The ruling on the whole, from the gravest on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Regression,
+    Stopped,
+    TooFewSeeds,
+    RowsMissing,
+    OtherGoal,
+    NoRegression,
 }
 
 impl Difference {
@@ -93,6 +76,27 @@ impl Difference {
         difference
     }
 
+    pub(super) fn outcome(&self) -> Outcome {
+        if self.regressed {
+            Outcome::Regression
+        } else if !self.is_complete {
+            Outcome::Stopped
+        } else if self.has_too_few() {
+            Outcome::TooFewSeeds
+        } else if !self.missing.is_empty() {
+            Outcome::RowsMissing
+        } else if self.goal_changed {
+            Outcome::OtherGoal
+        } else {
+            Outcome::NoRegression
+        }
+    }
+
+    /// Whether a row looks worse, but has too few runs to tell.
+    pub(super) fn has_too_few(&self) -> bool {
+        self.changes.iter().any(|change| change.ruling == Ruling::TooFew && change.in_doubt)
+    }
+
     /// The best verdict that a table with this difference can have.
     pub(crate) fn verdict(&self) -> RunVerdict {
         match self.violation() {
@@ -119,6 +123,38 @@ impl Difference {
         let suspects = self.changes.iter().filter(|change| change.regressed || change.in_doubt);
         let most = if self.regressed { CONFIRMED_ROWS } else { usize::MAX };
         suspects.take(most).map(|change| change.new.id).collect()
+    }
+
+    /// Whether further runs can't change the verdict. No cluster fails on the runs that raised the suspicion,
+    /// so a regression has to be among the `earlier_suspects`.
+    pub(super) fn is_settled(&self, earlier_suspects: &[RowId]) -> bool {
+        !self.lost_guarantees.is_empty()
+            || self.violation().is_some()
+            || self.regressions().any(|change| earlier_suspects.contains(&change.new.id))
+    }
+
+    /// Whether the saved runs that it compares can't tell what a change of settings did, and both clusters can
+    /// run again.
+    pub(super) fn needs_new_runs(&self, old: &SavedTable, new: &SavedTable) -> bool {
+        let Some((old_testbed, new_testbed)) = old.repeatable().zip(new.repeatable()) else { return false };
+
+        let was_left_out = |row: &Row| {
+            row.is_weak() && old.row(row.id).is_none() && !old_testbed.tests_of(row.id).is_empty()
+        };
+        let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
+
+        let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new);
+        let is_fair = self.has_same_faults && old.version.min(new.version) == Version::Current;
+        let has_few_runs = mostly_have_few_runs(&old.rows) || mostly_have_few_runs(&new.rows);
+        let is_decided = self.regressed || self.suspects().is_empty() && !has_few_runs;
+        !(has_rows && (is_unchanged || is_fair && is_decided))
+    }
+
+    /// After new runs for these two tables: no row is missing that the `old` one lacked too, or that only had no
+    /// time.
+    pub(super) fn limit_missing_to(&mut self, old: &SavedTable, new: &SavedTable) {
+        self.missing.retain(|row| old.rows.is_empty() || old.row(*row).is_some());
+        self.missing.retain(|row| self.is_complete || new.row(*row).is_none());
     }
 
     /// Clears the new rows that meet a condition.
@@ -152,59 +188,4 @@ impl Difference {
     pub(crate) fn regressions(&self) -> impl Iterator<Item = &RowChange> {
         self.changes.iter().filter(|change| change.regressed)
     }
-}
-
-/// Whether a row has a verdict that counts.
-fn counts(row: &Row) -> bool {
-    !row.only_informs() && row.standing != Standing::Untested
-}
-
-impl Rules<'_> {
-    fn change(&self, new: &Row) -> RowChange {
-        let old = self.old.row(new.id).filter(|_| self.draw_alike(new.id));
-        let shifts: Vec<Shift> = match old.filter(|old| counts(old) || !counts(new)) {
-            // Which pairs a table has depends on the modes that fail alone, so their figures can't be
-            // compared.
-            Some(old) if new.is_of_pairs() => self.of_failures(old, new),
-            Some(old) => self.of_failures(old, new).into_iter().chain(self.of_figures(old, new)).collect(),
-            None => self.of_new_row(new).into_iter().collect(),
-        };
-        let words = |is_worse: bool, is_clear: bool| -> Vec<String> {
-            let chosen =
-                shifts.iter().filter(|shift| shift.is_worse == is_worse && shift.is_clear == is_clear);
-            chosen.map(|shift| shift.words.clone()).collect()
-        };
-
-        let (worse, better, doubts) = (words(true, true), words(false, true), words(true, false));
-        let in_doubt = worse.is_empty() && !doubts.is_empty() && !new.only_informs();
-        let (ruling, reasons) = match old {
-            _ if !worse.is_empty() => (
-                Ruling::Worse,
-                worse.into_iter().chain(doubts.iter().map(|doubt| format!("perhaps {doubt}"))).collect(),
-            ),
-            _ if !better.is_empty() && doubts.is_empty() => (Ruling::Better, better),
-            Some(old)
-                if old.of_all_clients.outages_ns == new.of_all_clients.outages_ns && shifts.is_empty() =>
-            {
-                (Ruling::Same, doubts)
-            }
-            Some(old) if has_few_runs(old) || has_few_runs(new) => (Ruling::TooFew, doubts),
-            _ => (Ruling::NoneShown, doubts),
-        };
-        let regressed = ruling == Ruling::Worse && !new.only_informs();
-        RowChange { old: old.cloned(), new: new.clone(), ruling, regressed, in_doubt, reasons }
-    }
-
-    /// Whether the versions of both tables have the same fault for this row.
-    pub(super) fn draw_alike(&self, row: RowId) -> bool {
-        row.is_as_in_0_1_12() || self.old.has_fixed_sizes() == self.new.has_fixed_sizes()
-    }
-}
-
-pub(crate) fn mostly_have_few_runs(rows: &[Row]) -> bool {
-    rows.iter().filter(|row| has_few_runs(row)).count() > rows.len() / 2
-}
-
-pub(super) const fn has_few_runs(row: &Row) -> bool {
-    row.runs.saturating_sub(row.thin_runs) < FEWEST as u64
 }

@@ -1,8 +1,9 @@
 //! Compares how often a row misses each part of its goal.
 
-use super::difference::{Rules, Shift, has_few_runs};
+use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
 use crate::fuzz::failure_modes::text::failures;
+use crate::fuzz::failure_modes::version::Version;
 use squall_fuzzer::failure_modes::{Demand, Row};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::count;
@@ -23,23 +24,25 @@ const ERROR_OF_ALL_ROWS: f64 = 0.000_5;
 impl Rules<'_> {
     pub(super) fn of_new_row(&self, new: &Row) -> Option<Shift> {
         // An older version did not test every mode, so a row that it lacks may always have been weak.
-        let may_be_old = self.old.is_older() && !self.new.is_older() || !self.draw_alike(new.id);
+        let may_be_old = self.old.version == Version::V0_1_11 && self.new.version > Version::V0_1_11
+            || !self.draw_alike(new.id);
         let counts = new.failures.count_without_old_row(|demand| !may_be_old && self.both_demand(demand));
-        let words = match new.verdict() {
-            RunVerdict::Expectation => format!("a new row that fails {}", failures(new)),
-            _ => new.failure(),
+        let quantity = if new.verdict() == RunVerdict::Expectation {
+            Quantity::NewWeakness
+        } else {
+            Quantity::Violation
         };
-        counts.then_some(Shift { is_worse: true, is_clear: true, words })
+        counts.then_some(Shift { quantity, is_worse: true, is_clear: true })
     }
 
     pub(super) fn of_failures(&self, old: &Row, new: &Row) -> Vec<Shift> {
         // One run is enough to show that a rule can break.
         if new.verdict() > old.verdict().max(RunVerdict::Expectation) {
-            return vec![Shift { is_worse: true, is_clear: true, words: new.failure() }];
+            return vec![Shift { quantity: Quantity::Violation, is_worse: true, is_clear: true }];
         }
 
         let has_same_goal = self.have_same_goal();
-        let of_all = of_count("fails", (old, old.failed), (new, new.failed)).filter(|_| has_same_goal);
+        let of_all = of_count(None, (old, old.failed), (new, new.failed)).filter(|_| has_same_goal);
         let mut shifts = Vec::from_iter(of_all);
         if shifts.iter().any(|shift| shift.is_worse && shift.is_clear) {
             return shifts;
@@ -50,8 +53,8 @@ impl Rules<'_> {
             let before = runs_missing(old, &missed.demand);
             let is_clear_overall = missed.runs > before && self.rises_in_all_rows(&missed.demand);
             if is_clear_overall || !has_same_goal || (before, missed.runs) != (old.failed, new.failed) {
-                let verb = format!("{} in", missed.demand.failure());
-                let shift = of_count(&verb, (old, before), (new, missed.runs)).filter(|shift| shift.is_worse);
+                let shift = of_count(Some(&missed.demand), (old, before), (new, missed.runs))
+                    .filter(|shift| shift.is_worse);
                 shifts.extend(
                     shift.map(|shift| Shift { is_clear: shift.is_clear || is_clear_overall, ..shift }),
                 );
@@ -92,8 +95,8 @@ fn runs_missing(row: &Row, demand: &Demand) -> u64 {
     row.failures.missed.iter().find(|missed| missed.demand.includes(demand)).map_or(0, |missed| missed.runs)
 }
 
-/// The change in how many of a row's runs do what the `verb` says.
-fn of_count(verb: &str, old: (&Row, u64), new: (&Row, u64)) -> Option<Shift> {
+/// The change in how many of a row's runs miss a demand, or fail in any way.
+fn of_count(demand: Option<&Demand>, old: (&Row, u64), new: (&Row, u64)) -> Option<Shift> {
     let share = |(row, failed): (&Row, u64)| failed as f64 / row.runs as f64;
     let is_worse = share(new) > share(old);
     let (good, bad) = if is_worse { (old, new) } else { (new, old) };
@@ -102,11 +105,7 @@ fn of_count(verb: &str, old: (&Row, u64), new: (&Row, u64)) -> Option<Shift> {
     let has_turned = (has_few_runs(old.0) || has_few_runs(new.0)) && good.1 == 0 && share(bad) > 0.5;
     let error = if has_turned { ERROR_WITH_FEW_RUNS } else { ERROR };
 
+    let quantity = Quantity::FailedRuns { demand: demand.cloned(), before: old.1, after: new.1 };
     let [good, bad] = [good, bad].map(|(row, failed)| (failed, row.runs));
-    let [old, new] = [old, new].map(|(row, failed)| format!("{} of {}", count(failed), count(row.runs)));
-    is_material.then(|| Shift {
-        is_worse,
-        is_clear: Samples::share_rose(good, bad, error),
-        words: format!("{verb} {new} instead of {old}"),
-    })
+    is_material.then(|| Shift { quantity, is_worse, is_clear: Samples::share_rose(good, bad, error) })
 }

@@ -1,8 +1,9 @@
 //! Compares what all clients, and each group of them, got in a row.
 
-use super::difference::{Rules, Shift, has_few_runs};
+use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
 use crate::fuzz::failure_modes::text::time;
+use crate::fuzz::failure_modes::version::Version;
 use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};
 use squall_judges::report::format::percent;
 
@@ -13,11 +14,13 @@ const ERROR: f64 = 0.000_3;
 /// A change deserves more runs if luck would cause it with at most this probability.
 const SUSPICION: f64 = 0.25;
 
-const WHOLE: f64 = 1e9;
+/// Shares are in parts per billion.
+pub(super) const WHOLE: f64 = 1e9;
 
 impl Rules<'_> {
     pub(super) fn of_figures(&self, old: &Row, new: &Row) -> Vec<Shift> {
-        let is_measured = !old.measurements.is_empty() && !new.measurements.is_empty();
+        let oldest = self.old.version.min(self.new.version);
+        let is_measured = oldest == Version::Current;
 
         // Without measurements, the figures of a run include its cold start if that missed the goal.
         let has_cold_start =
@@ -28,7 +31,7 @@ impl Rules<'_> {
 
         let [before, after] = [old, new].map(|row| match is_measured {
             true => row.measurements.clone(),
-            false => released_figures(row, old.impact.is_estimated || new.impact.is_estimated),
+            false => old_figures(row, oldest),
         });
         let is_fair = is_measured && self.old.has_faults_of(self.new) && self.old.has_load_of(self.new);
 
@@ -70,11 +73,10 @@ impl Rules<'_> {
             return None;
         }
 
-        let whose = clients.as_ref().map_or(String::new(), |clients| format!(" for {clients}"));
         (rows.into_iter().any(has_few_runs) || rising.rose(SUSPICION)).then(|| Shift {
             is_worse: is_rise != figure.is_better_when_higher(),
             is_clear: rising.rose(ERROR),
-            words: words(*figure, before, after) + &whose,
+            quantity: Quantity::Mean { figure: *figure, clients: clients.clone(), before, after },
         })
     }
 
@@ -86,22 +88,10 @@ impl Rules<'_> {
     }
 }
 
-/// The figures that version 0.1.12 kept of a row, or version 0.1.11 if one side `is_estimated`.
-fn released_figures(row: &Row, is_estimated: bool) -> Vec<Measurement<Vec<u64>>> {
-    let outages = if is_estimated { &row.of_all_clients.outages_ns } else { &row.impact.outages_ns };
+/// The figures that a version without measurements kept of a row.
+fn old_figures(row: &Row, version: Version) -> Vec<Measurement<Vec<u64>>> {
+    let outages =
+        if version == Version::V0_1_11 { &row.of_all_clients.outages_ns } else { &row.impact.outages_ns };
     let figures = [(Figure::Outage, outages), (Figure::Served, &row.impact.served_ppb)];
     figures.map(|(figure, values)| Measurement { figure, clients: None, value: values.clone() }).into()
-}
-
-fn words(figure: Figure, before: f64, after: f64) -> String {
-    let times = || format!("{} instead of {}", time(after as u64), time(before as u64));
-    match figure {
-        Figure::Outage => format!("mean outage {}", times()),
-        Figure::Served => {
-            format!("{} succeed instead of {}", percent(after / WHOLE), percent(before / WHOLE))
-        }
-        Figure::MeanWait => format!("mean wait {}", times()),
-        Figure::Throughput => format!("throughput {:.1}/s instead of {:.1}/s", after / 1e3, before / 1e3),
-        Figure::CatchUp => format!("members catch up in {}", times()),
-    }
 }

@@ -1,6 +1,7 @@
 //! The runs of a comparison: the same rounds of seeds, with the same faults, for both clusters.
 
-use super::Side;
+use super::difference::Difference;
+use super::rounds::{Effort, Rounds};
 use crate::experiment::Runner;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
@@ -8,36 +9,89 @@ use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId, RunRequest,
 use squall_judges::report::RunVerdict;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Each row gets at least this many rounds. Fewer could not show a clear change of a figure.
-const FEWEST_ROUNDS: usize = 12;
-
-/// Most rows begin with no more than this, unless the user has chosen more seeds for all rows.
-const USUAL_ROUNDS: usize = 24;
-
-/// A row that decides nothing gets this many, and a glance begins with them.
-const FEW_ROUNDS: usize = 4;
-
-/// A row gets no further rounds once it has this many.
-const ENOUGH_ROUNDS: usize = 320;
-const ENOUGH_FOR_GLANCE: usize = 32;
-
-/// The numbers of the rounds in which each row is compared, in rising order.
-pub(super) struct Rounds {
-    of_rows: Vec<(RowId, Vec<u64>)>,
-    enough: usize,
+/// A table, and those of its runs that are at hand.
+#[derive(Clone, Copy)]
+pub(in crate::fuzz::failure_modes) struct Side<'a> {
+    pub(in crate::fuzz::failure_modes) table: &'a SavedTable,
+    pub(in crate::fuzz::failure_modes) runs: &'a [(u64, Observation)],
 }
 
-/// How many runs a comparison may make.
+/// How tables are compared.
 #[derive(Clone, Copy)]
-pub(in crate::fuzz::failure_modes) enum Effort<'a> {
-    /// All that it needs. Only in these rows it is known that both clusters behave alike.
-    Full { unchanged: &'a [RowId] },
-    /// Enough to show a plain regression.
-    Glance,
+pub(crate) struct Gate<'a> {
+    /// The share by which a figure may get worse, if that is more than usual.
+    pub(crate) tolerated: f64,
+    /// These rows may become weak. One that was weak before must still not get worse.
+    pub(crate) accepted: &'a [RowId],
+    pub(crate) runner: &'a Runner,
+}
+
+impl Gate<'_> {
+    /// Compares two saved tables. Their clusters run again only if the saved runs can't tell what a change of
+    /// settings did.
+    pub(crate) fn compare_saved(self, old: &SavedTable, new: &SavedTable) -> Difference {
+        let difference = Difference::new(old, new, self.tolerated);
+        if !difference.needs_new_runs(old, new) {
+            return difference;
+        }
+
+        let mut repeated = self.compare(Side { table: old, runs: &[] }, Side { table: new, runs: &[] });
+
+        // Other runs may miss a rule that broke in the saved ones.
+        repeated.keep_violations_of(difference);
+        repeated
+    }
+
+    /// Compares the rows of the `new` table, whose cluster can run, with the `old` one.
+    pub(in crate::fuzz::failure_modes) fn compare(self, old: Side<'_>, new: Side<'_>) -> Difference {
+        self.compare_with(Effort::Full { unchanged: &[] }, old, new)
+    }
+
+    pub(in crate::fuzz::failure_modes) fn compare_with(
+        self,
+        effort: Effort<'_>,
+        old: Side<'_>,
+        new: Side<'_>,
+    ) -> Difference {
+        let testbed = new.table.testbed.as_ref().expect("the new cluster can run");
+
+        // An unchanged cluster needs no further runs.
+        if new.table.has_all_rows() && old.table.repeatable().is_some_and(|old| old.runs_like(testbed)) {
+            return Difference::new(new.table, new.table, self.tolerated);
+        }
+
+        let (mut old_runs, mut new_runs) = Runs::of_both(old, new, testbed);
+        let mut rounds = Rounds::new(testbed, &new.table.rows, effort);
+        let runner = self.runner.searching("comparing the clusters");
+        let mut suspects = Vec::new();
+        loop {
+            let is_complete = old_runs
+                .iter_mut()
+                .chain([&mut new_runs])
+                .all(|runs| runs.complete(&rounds, &runner).is_some());
+            let repeated = old_runs.as_ref().map(|runs| runs.table(&Excuses::default()));
+            let mut difference = self.difference(repeated.as_ref().unwrap_or(old.table), &new_runs);
+            difference.is_complete = is_complete;
+
+            let is_settled = difference.is_settled(&suspects);
+            suspects = difference.suspects();
+            if !is_complete || is_settled || !rounds.double(&suspects) {
+                difference.limit_missing_to(old.table, new.table);
+                return difference;
+            }
+        }
+    }
+
+    fn difference(self, old: &SavedTable, new: &Runs<'_>) -> Difference {
+        let excuses = Excuses::accepting(self.accepted).and_weaknesses_of(&old.rows);
+        let mut difference = Difference::new(old, &new.table(&excuses), self.tolerated);
+        difference.excuse(|row| excuses.allow_regression(old.row(row.id), row));
+        difference
+    }
 }
 
 /// The runs of one cluster.
-pub(super) struct Runs<'a> {
+struct Runs<'a> {
     testbed: Testbed,
     /// Those of its own table, by seed, if that has the same faults.
     at_hand: BTreeMap<u64, &'a Observation>,
@@ -46,67 +100,9 @@ pub(super) struct Runs<'a> {
     shows_all_rows: bool,
 }
 
-impl Rounds {
-    /// The first rounds for these rows of a testbed's table, or for all if there are none.
-    pub(super) fn new(testbed: &Testbed, rows: &[Row], effort: Effort<'_>) -> Self {
-        let of_row =
-            |row: &Row| BTreeSet::from_iter(row.seeds.iter().map(|seed| seed / testbed.seeds_per_round()));
-        let of_all = rows.iter().filter(|row| !row.is_of_pairs()).map(|row| of_row(row).len()).min();
-
-        let mut all = Vec::new();
-        for row in rows {
-            let own = of_row(row);
-            let is_examined = matches!(effort, Effort::Full { unchanged } if !unchanged.contains(&row.id));
-            let count = if row.only_informs() || !is_examined {
-                FEW_ROUNDS
-            } else if own.is_empty() {
-                USUAL_ROUNDS
-            } else if (1..row.runs / 4).contains(&row.failed) || row.verdict() > RunVerdict::Expectation {
-                // The first rounds may lack a rare failure.
-                own.len().max(FEWEST_ROUNDS)
-            } else {
-                own.len().clamp(FEWEST_ROUNDS, USUAL_ROUNDS.max(of_all.unwrap_or(0)))
-            };
-
-            let mut rounds = Vec::from_iter(own.into_iter().take(count));
-            extend(&mut rounds, count);
-            all.push((row.id, rounds));
-        }
-        if rows.is_empty() {
-            all.extend(RowId::all().map(|row| (row, Vec::from_iter(0..USUAL_ROUNDS as u64))));
-        }
-        Self {
-            of_rows: all,
-            enough: if matches!(effort, Effort::Glance) { ENOUGH_FOR_GLANCE } else { ENOUGH_ROUNDS },
-        }
-    }
-
-    /// Doubles the rounds of these rows. Returns whether any got more.
-    pub(super) fn double(&mut self, rows: &[RowId]) -> bool {
-        let mut has_grown = false;
-        for (row, rounds) in &mut self.of_rows {
-            if rows.contains(row) && rounds.len() < self.enough {
-                extend(rounds, 2 * rounds.len());
-                has_grown = true;
-            }
-        }
-        has_grown
-    }
-
-    fn of(&self, row: RowId) -> Option<&[u64]> {
-        self.of_rows.iter().find(|(id, _)| *id == row).map(|(_, rounds)| &rounds[..])
-    }
-}
-
-/// Adds the next rounds until there are `count`.
-fn extend(rounds: &mut Vec<u64>, count: usize) {
-    let next = rounds.last().map_or(0, |last| last + 1);
-    rounds.extend((next..).take(count.saturating_sub(rounds.len())));
-}
-
 impl<'a> Runs<'a> {
     /// The runs of the old cluster, if it can run again, and of the new one, which is this `testbed`.
-    pub(super) fn of_both(old: Side<'a>, new: Side<'a>, testbed: &Testbed) -> (Option<Self>, Self) {
+    fn of_both(old: Side<'a>, new: Side<'a>, testbed: &Testbed) -> (Option<Self>, Self) {
         if let Some(before) = old.table.repeatable() {
             let old = Self { shows_all_rows: true, ..Self::new(old, before.with_faults_covering(testbed)) };
             return (Some(old), Self::new(new, testbed.with_faults_covering(before)));
@@ -132,7 +128,7 @@ impl<'a> Runs<'a> {
     }
 
     /// Adds the runs of these rounds that it lacks. `None` if they were stopped.
-    pub(super) fn complete(&mut self, rounds: &Rounds, runner: &Runner) -> Option<()> {
+    fn complete(&mut self, rounds: &Rounds, runner: &Runner) -> Option<()> {
         let made = BTreeSet::from_iter(self.made.runs.iter().map(|(seed, _)| *seed));
         let mut lacking = Vec::new();
         for seed in self.seeds_of(rounds).difference(&made) {
@@ -148,7 +144,7 @@ impl<'a> Runs<'a> {
         Some(())
     }
 
-    pub(super) fn table(&self, excuses: &Excuses) -> SavedTable {
+    fn table(&self, excuses: &Excuses) -> SavedTable {
         SavedTable::new(&self.testbed, &self.made.rows(&self.testbed, excuses))
     }
 

@@ -1,29 +1,33 @@
 //! A [`Difference`] in words.
 
-use super::difference::{Difference, RowChange};
+use super::difference::{Difference, Outcome};
+use super::figures::WHOLE;
+use super::guarantees::LostGuarantee;
+use super::row_change::{Quantity, RowChange, Shift};
 use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::notes::names;
+use crate::fuzz::failure_modes::text::{failures, time};
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, listed};
 use anstyle::Style;
+use serde::ser::{Serialize, SerializeStruct, Serializer};
+use squall_fuzzer::failure_modes::{Figure, LayoutLoss};
+use squall_judges::report::format::{count, counted, percent};
+use std::fmt;
 
 /// On one screen a row shows this many of its figures, and a list this many items.
 const FIGURES_ON_SCREEN: usize = 2;
 const ITEMS_ON_SCREEN: usize = 8;
 
 impl Difference {
-    pub(crate) fn outcome(&self) -> &'static str {
-        if self.regressed {
-            "regression"
-        } else if !self.is_complete {
-            "the comparison was stopped"
-        } else if self.has_too_few() {
-            "too few seeds to judge"
-        } else if !self.missing.is_empty() {
-            "some rows are no longer tested"
-        } else if self.goal_changed {
-            "another goal, but no worse figures"
-        } else {
-            "no regression"
+    /// The outcome in a few words.
+    pub(crate) fn headline(&self) -> &'static str {
+        match self.outcome() {
+            Outcome::Regression => "regression",
+            Outcome::Stopped => "the comparison was stopped",
+            Outcome::TooFewSeeds => "too few seeds to judge",
+            Outcome::RowsMissing => "some rows are no longer tested",
+            Outcome::OtherGoal => "another goal, but no worse figures",
+            Outcome::NoRegression => "no regression",
         }
     }
 
@@ -50,7 +54,8 @@ impl Difference {
             self.changes.iter().filter_map(|change| Some((change, change.word()?))).collect();
         let mut grid = Grid::with_head(["failure", "change", "figures"]);
         for (change, (word, style)) in notable.iter().take(most) {
-            let reasons = &change.reasons[..figures.min(change.reasons.len())];
+            let mut reasons = change.reasons();
+            reasons.truncate(figures);
             grid.push_styled(
                 vec![change.new.id.to_string(), (*word).into(), reasons.join(",\n")],
                 [(1, *style)],
@@ -91,13 +96,36 @@ impl Difference {
             page.paragraph("The tables have different faults, so no figure counts as better.", ODD);
         }
     }
-
-    fn has_too_few(&self) -> bool {
-        self.changes.iter().any(|change| change.ruling == Ruling::TooFew && change.in_doubt)
-    }
 }
 
 impl RowChange {
+    /// The figures behind the ruling or the doubt.
+    pub(crate) fn reasons(&self) -> Vec<String> {
+        let words = |shift: &Shift| {
+            let doubt = if self.ruling == Ruling::Worse && !shift.is_clear { "perhaps " } else { "" };
+            format!("{doubt}{}", self.words_for(&shift.quantity))
+        };
+        self.shifts.iter().map(words).collect()
+    }
+
+    fn words_for(&self, quantity: &Quantity) -> String {
+        match quantity {
+            Quantity::Violation => self.new.failure(),
+            Quantity::NewWeakness => format!("a new row that fails {}", failures(&self.new)),
+            Quantity::FailedRuns { demand, before, after } => {
+                let verb = demand.as_ref().map_or("fails".into(), |demand| demand.failure() + " in");
+                let old_runs = self.old.as_ref().map_or(0, |old| old.runs);
+                let [before, after] = [(*before, old_runs), (*after, self.new.runs)]
+                    .map(|(failed, runs)| format!("{} of {}", count(failed), count(runs)));
+                format!("{verb} {after} instead of {before}")
+            }
+            Quantity::Mean { figure, clients, before, after } => {
+                let whose = clients.as_ref().map_or(String::new(), |clients| format!(" for {clients}"));
+                words_for_means(*figure, *before, *after) + &whose
+            }
+        }
+    }
+
     /// What became of the row; none if that is not worth a line.
     fn word(&self) -> Option<(&'static str, Style)> {
         Some(match (self.ruling, &self.old) {
@@ -109,5 +137,64 @@ impl RowChange {
             (_, Some(old)) if self.in_doubt && self.new.is_weak() && !old.is_weak() => ("may be chance", ODD),
             _ => return None,
         })
+    }
+}
+
+impl Serialize for RowChange {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut change = serializer.serialize_struct("RowChange", 6)?;
+        change.serialize_field("old", &self.old)?;
+        change.serialize_field("new", &self.new)?;
+        change.serialize_field("ruling", &self.ruling)?;
+        change.serialize_field("regressed", &self.regressed)?;
+        change.serialize_field("in_doubt", &self.in_doubt)?;
+        change.serialize_field("reasons", &self.reasons())?;
+        change.end()
+    }
+}
+
+/// A sentence without its full stop.
+impl fmt::Display for LostGuarantee {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::CurrentReads(why) => write!(f, "Reads may now be stale: {why}"),
+            Self::Layout(LayoutLoss::Voters { before, after }) => {
+                write!(
+                    f,
+                    "It tolerates the loss of {} instead of {before}",
+                    counted((*after).into(), "voter")
+                )
+            }
+            Self::Layout(LayoutLoss::NewWitness) => {
+                f.write_str("A failure now stops the cluster if only a new witness has the latest entries")
+            }
+            Self::Layout(LayoutLoss::Site(name)) => {
+                write!(f, "The loss of site {name} now stops the cluster")
+            }
+            Self::AtMostOnce => {
+                f.write_str("A write may now take effect twice: clients retry without `sessions`")
+            }
+            Self::Checksums => f.write_str("Nodes now believe corrupted messages"),
+            Self::Authentication => f.write_str("Nodes now believe forged messages"),
+        }
+    }
+}
+
+impl Serialize for LostGuarantee {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+fn words_for_means(figure: Figure, before: f64, after: f64) -> String {
+    let times = || format!("{} instead of {}", time(after as u64), time(before as u64));
+    match figure {
+        Figure::Outage => format!("mean outage {}", times()),
+        Figure::Served => {
+            format!("{} succeed instead of {}", percent(after / WHOLE), percent(before / WHOLE))
+        }
+        Figure::MeanWait => format!("mean wait {}", times()),
+        Figure::Throughput => format!("throughput {:.1}/s instead of {:.1}/s", after / 1e3, before / 1e3),
+        Figure::CatchUp => format!("members catch up in {}", times()),
     }
 }

@@ -23,7 +23,7 @@ mod undo;
 
 use super::Difference;
 use super::baseline::Compared;
-use super::gate::Effort;
+use super::gate::{Effort, LostGuarantee};
 use crate::experiment::{Budget, Ruling, Runner};
 use crate::explain::remedy::propose::options_and_timers::missing_features;
 use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
@@ -101,7 +101,7 @@ pub(super) struct RemedyPlan {
     undoes_regressions: bool,
     /// The rows that failed, and pass with it under the same faults. Empty if its table is not complete.
     pub(super) cured: Vec<RowId>,
-    lost_guarantees: Vec<String>,
+    lost_guarantees: Vec<LostGuarantee>,
 }
 
 /// The table that a plan is for.

@@ -55,7 +55,7 @@ impl RemedyPlan {
             .difference
             .regressions()
             .filter(|change| change.old.is_some())
-            .map(|change| format!("{} ({})", change.new.id, change.reasons[0]));
+            .map(|change| format!("{} ({})", change.new.id, change.reasons()[0]));
         if let worse @ [_, ..] = &Vec::from_iter(worse)[..] {
             page.paragraph(&format!("Worse: {}.", listed(worse, most / 2)), ODD);
         }

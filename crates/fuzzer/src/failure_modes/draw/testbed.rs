@@ -154,7 +154,7 @@ impl Testbed {
 
     /// This cluster with the schedule that version 0.1.12 gave it.
     #[must_use]
-    pub fn as_released(self) -> Self {
+    pub fn without_share_periods(self) -> Self {
         if !self.has_share_periods() {
             return self;
         }

@@ -32,6 +32,17 @@ pub(crate) struct Site {
     pub(crate) critical: bool,
 }
 
+/// A way in which one layout tolerates less than another.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LayoutLoss {
+    /// Fewer voters may fail.
+    Voters { before: u32, after: u32 },
+    /// As many may, unless only a new witness then has the latest entries.
+    NewWitness,
+    /// The site of this name has become critical.
+    Site(String),
+}
+
 impl Site {
     pub(crate) fn is_among(&self, nodes: NodeSet) -> bool {
         !self.nodes.intersection(nodes).is_empty()
@@ -130,23 +141,19 @@ impl Layout {
         sites
     }
 
-    /// Each way in which it tolerates less than an `old` layout, as a sentence without its full stop.
-    pub fn losses_since(&self, old: &Self) -> Vec<String> {
+    /// Each way in which it tolerates less than an `old` layout.
+    pub fn losses_since(&self, old: &Self) -> Vec<LayoutLoss> {
         let mut losses = Vec::new();
         let (before, after) = (old.tolerated_failures, self.tolerated_failures);
         if after < before {
-            losses.push(format!(
-                "It tolerates the loss of {} instead of {before}",
-                counted(after.into(), "voter")
-            ));
+            losses.push(LayoutLoss::Voters { before, after });
         } else if after == before && self.witnesses > old.witnesses {
-            losses
-                .push("A failure now stops the cluster if only a new witness has the latest entries".into());
+            losses.push(LayoutLoss::NewWitness);
         }
 
         for site in self.sites.iter().filter(|site| site.critical) {
             if old.sites.iter().any(|old| old.name == site.name && !old.critical) {
-                losses.push(format!("The loss of site {} now stops the cluster", site.name));
+                losses.push(LayoutLoss::Site(site.name.clone()));
             }
         }
         losses

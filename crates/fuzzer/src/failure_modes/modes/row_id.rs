@@ -55,21 +55,6 @@ impl RowId {
         matches!(self, Self::Single(mode) if mode.has_reader() || mode.extent == Extent::AllNodes)
     }
 
-    /// Whether version 0.1.12 had this row, with the same fault.
-    pub fn is_as_in_0_1_12(self) -> bool {
-        let resized = ["leader-slow-disk", "leader-busy-disk", "follower-slow-disk"];
-        let added = [
-            "all-slow-disks",
-            "slow-links",
-            "power-cut",
-            "leader-suspended",
-            "leader-slow-clock",
-            "follower-snapshot",
-            "site-link-cut",
-        ];
-        !resized.contains(&self.name()) && !added.contains(&self.name())
-    }
-
     /// Whether its fault takes a whole site away.
     pub const fn takes_site(self) -> bool {
         matches!(self, Self::Single(Mode { extent: Extent::Site | Extent::CriticalSite, .. }))
