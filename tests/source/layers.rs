@@ -301,6 +301,31 @@ fn remedies_import_no_command() {
     assert_eq!(upward_imports(&path("src/explain"), "crate::explain::", &layers), [""; 0]);
 }
 
+const TABLE: [&str; 7] = ["modes", "cluster", "draw", "run", "table", "format", "library"];
+
+#[test]
+fn a_folder_of_the_table_of_failure_modes_imports_only_those_before_it() {
+    let folder = path("crates/fuzzer/src/failure_modes");
+    assert_eq!(upward_imports(&folder, "crate::failure_modes::", &TABLE), [""; 0]);
+}
+
+/// A method needs no import, so an earlier folder could call it unseen.
+#[test]
+fn no_folder_of_that_table_exports_a_method_of_an_imported_type() {
+    for file in sources(&path("crates/fuzzer/src/failure_modes")) {
+        let code = code_only(&fs::read_to_string(&file).expect("a source"));
+        let imports = code.split("use crate::").skip(1).filter_map(|rest| rest.split(';').next());
+        let imported =
+            BTreeSet::from_iter(imports.flat_map(|names| names.split(|c: char| !c.is_alphanumeric())));
+
+        for block in code.split("\nimpl ").skip(1).filter_map(|rest| rest.split("\n}").next()) {
+            let name = block.split([' ', '<']).next().expect("a name");
+            let exports = block.contains("pub ") || block.contains("pub(crate) ");
+            assert!(!(exports && imported.contains(name)), "{} adds to `{name}`", file.display());
+        }
+    }
+}
+
 #[test]
 fn an_upward_import_is_found() {
     let folder = tempfile::tempdir().expect("a folder");

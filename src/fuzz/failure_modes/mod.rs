@@ -1,8 +1,8 @@
-//! The report of `squall fuzz SCENARIO`, whose runs `squall_fuzzer::failure_modes` draws and judges.
+//! The report of `squall fuzz SCENARIO`, whose table `squall_fuzzer::failure_modes` makes.
 //!
-//! The [`Table`] collects the runs, and the [`TableReport`] sums them up. Its `findings` join the rows that fail
-//! alike, and its `plan` changes the user's file so that they pass. A [`SavedTable`] table can be a [`Baseline`],
-//! and the [`Gate`] then decides the verdict. The `page` shows all that with pictures.
+//! A [`TableReport`] has the rows and the verdict. Its `findings` join the rows that fail alike, and its `plan`
+//! changes the user's file so that they pass. A [`SavedTable`] can be a [`Baseline`], and the [`Gate`] then
+//! decides the verdict. `text`, `notes` and the `page` put all that into words and pictures.
 
 mod baseline;
 #[cfg(test)]
@@ -15,6 +15,8 @@ mod plan;
 mod report;
 mod saved;
 
+#[cfg(test)]
+mod tests;
 mod text;
 mod variants;
 mod version;

@@ -2,11 +2,11 @@
 
 use super::guarantees::{self, LostGuarantee};
 use super::row_change::{RowChange, Rules, counts, mostly_have_few_runs};
-use crate::experiment::{FEWEST, Ruling};
+use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::version::Version;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Row, RowId, Standing};
+use squall_fuzzer::failure_modes::{Row, RowId};
 use squall_judges::report::RunVerdict;
 
 /// One regression settles the verdict, so only this many rows get the runs to confirm theirs.

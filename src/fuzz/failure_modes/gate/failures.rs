@@ -2,11 +2,9 @@
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
-use crate::fuzz::failure_modes::text::failures;
 use crate::fuzz::failure_modes::version::Version;
 use squall_fuzzer::failure_modes::{Demand, Row};
 use squall_judges::report::RunVerdict;
-use squall_judges::report::format::count;
 
 /// The share of failed runs has to double, or to rise by this much.
 const MATERIAL_RISE: f64 = 0.15;

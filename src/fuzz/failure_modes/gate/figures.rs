@@ -2,10 +2,8 @@
 
 use super::row_change::{Quantity, Rules, Shift, has_few_runs};
 use crate::experiment::Samples;
-use crate::fuzz::failure_modes::text::time;
 use crate::fuzz::failure_modes::version::Version;
 use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};
-use squall_judges::report::format::percent;
 
 /// The probability that luck makes one figure of one row clearly worse. A table has hundreds of figures, but
 /// few of them vary enough for a material change.

@@ -5,8 +5,7 @@ use super::rounds::{Effort, Rounds};
 use crate::experiment::Runner;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
-use squall_fuzzer::failure_modes::{Excuses, Observation, Row, RowId, RunRequest, Table, Testbed};
-use squall_judges::report::RunVerdict;
+use squall_fuzzer::failure_modes::{Excuses, Observation, RowId, RunRequest, Table, Testbed};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A table, and those of its runs that are at hand.

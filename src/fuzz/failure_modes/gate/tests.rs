@@ -9,7 +9,7 @@ use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::examples::{ExampleRow, edited_table, goal, id, row, table, testbed};
 use crate::fuzz::failure_modes::version::Version;
 use serde_json::json;
-use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss, Row};
+use squall_fuzzer::failure_modes::{Demand, Excuses, LayoutLoss};
 use squall_judges::report::RunVerdict;
 
 const MS: u64 = 1_000_000;
@@ -96,7 +96,7 @@ fn rare_failures_in_several_rows_add_up() {
 
 #[test]
 fn one_unsafe_run_is_enough_and_no_baseline_excuses_it() {
-    assert_eq!(reasons(crash(), crash().unsafe_once()), ["safety: two leaders"]);
+    assert_eq!(reasons(crash(), crash().unsafe_once()), ["safety violated: two leaders"]);
 
     let unchanged = compare(&[crash().unsafe_once()], &[crash().unsafe_once()]);
     assert!(!unchanged.regressed);
@@ -304,7 +304,7 @@ fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
         format!(r#"network: (sites: [(name: "a", nodes: {nodes}), (name: "b", nodes: [3])]), expect:"#)
     };
     let [spread, together] = ["[1]", "[1, 2]"].map(sites);
-    let hmac = r#"voters: 3, rpc: (integrity: Hmac(key: "k"))"#;
+    let hmac = r#"voters: 3, integrity: Keyed, secret: "k""#;
     let retrying = r#"count: 4, retry_after: "100ms""#;
     for (setting, strong, weak, lost) in [
         (
@@ -321,7 +321,7 @@ fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
         ),
         ("expect:", &spread, &together, LostGuarantee::Layout(LayoutLoss::Site("a".into()))),
         ("count: 4", &format!("{retrying}, sessions: true"), retrying, LostGuarantee::AtMostOnce),
-        ("voters: 3", "voters: 3", "voters: 3, rpc: (integrity: Unchecked)", LostGuarantee::Checksums),
+        ("voters: 3", "voters: 3", "voters: 3, integrity: Unchecked", LostGuarantee::Checksums),
         ("voters: 3", hmac, "voters: 3", LostGuarantee::Authentication),
     ] {
         let [strong, weak] = [strong, weak].map(|value| edited_table(&[[setting, value]], &[]));

@@ -1,7 +1,8 @@
 //! A change to the user's file, and the changes that may help some rows.
 
+use super::choice::Offer;
 use super::reversals;
-use crate::explain::remedy::cost::Cost;
+use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::propose::measures::{Kind, Precedence, option_remedies, remedies};
 use crate::explain::remedy::propose::options_and_timers::single_changes;
 use crate::explain::remedy::propose::suspects::usual_faults;
@@ -50,6 +51,15 @@ impl FileChange {
     pub(super) fn is_standard_defence(&self) -> bool {
         self.remedy.kind == Kind::Options
             && self.remedy.measure.plan.cluster.raft.sticky == self.from.cluster.raft.sticky
+    }
+
+    pub(super) fn offer(&self) -> Offer<'_> {
+        Offer {
+            name: self.name(),
+            precedence: self.precedence(),
+            is_standard_defence: self.is_standard_defence(),
+            is_harmless: self.remedy.kind.is_other_setting() && !self.remedy.cost.reaches(Burden::Risk),
+        }
     }
 
     /// The cluster with this change; `None` if its file can't have it.

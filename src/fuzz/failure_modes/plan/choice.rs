@@ -1,107 +1,137 @@
-//! Chooses the next step of a plan.
+//! Chooses the next step of a plan: the rows to help, and one of the candidates.
 //!
 //! **A kind of change is tried only if no safer kind helps**, and each change has to pass the gate or be a
-//! fair trade.
+//! fair trade. Runs are costly, so the choice asks for its [`Results`] one by one. It makes no run itself.
 
-use super::Task;
-use super::change::{Candidate, FileChange};
-use super::runs::Runs;
-use super::screening::{Aim, Screening, Step, fails_rarely};
-use super::tested::TestedVariant;
-use crate::explain::remedy::cost::Burden;
+use super::gain::Aim;
 use crate::explain::remedy::propose::measures::Precedence;
 use crate::fuzz::failure_modes::Difference;
-use crate::fuzz::failure_modes::gate::Effort;
-use squall_fuzzer::failure_modes::Row;
+use squall_fuzzer::failure_modes::{Demand, Row};
 use squall_judges::report::RunVerdict;
 
-/// What one step is looked for with.
+/// One step looks at this many failing rows, the worst first.
+const ROWS_OF_STEP: usize = 6;
+
+/// A row is a leftover if at most this share of its runs fail, and of the failures that are gone.
+const LEFTOVER: f64 = 0.1;
+
+/// What the choice knows of a candidate before any run.
+#[derive(Clone, Copy)]
+pub(super) struct Offer<'a> {
+    pub(super) name: &'a str,
+    pub(super) precedence: Precedence,
+    pub(super) is_standard_defence: bool,
+    /// Whether it is a setting without a risk, other than an option or a timer.
+    pub(super) is_harmless: bool,
+}
+
+/// What the gate says of a change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Price {
+    Free,
+    /// It fails the gate, but may be worth its gain.
+    FairTrade,
+    TooHigh,
+}
+
+/// What runs show of the candidates, each of which goes by its place among the offers. `None` means that the
+/// runs were stopped.
+pub(super) trait Results {
+    /// The most promising of these candidates, the best first. They are tried on the failing rows, and on the
+    /// degraded ones if asked.
+    fn finalists(&mut self, candidates: &[usize], with_degraded_rows: bool) -> Option<Vec<usize>>;
+    /// Whether fresh seeds show that a finalist serves an aim.
+    fn serves(&mut self, finalist: usize, aim: Aim) -> bool;
+    fn price(&mut self, finalist: usize) -> Option<Price>;
+}
+
+/// The choice of one step.
 pub(super) struct Choice<'a> {
-    pub(super) task: Task<'a>,
-    pub(super) runs: &'a Runs<'a>,
-    pub(super) present: &'a TestedVariant,
+    /// The candidates, the safest kind first.
+    pub(super) offers: &'a [Offer<'a>],
     /// Whether the rows fail so rarely that a looser goal is wiser than a risk or a trade.
     pub(super) are_leftovers: bool,
-    /// The names of the changes that the gate has turned down.
+    /// Whether any row fails so often that it may need two changes.
+    pub(super) fails_often: bool,
+    pub(super) has_baseline: bool,
+    /// The names of the changes that the gate has turned down, in this step or before.
     pub(super) refused: &'a mut Vec<String>,
 }
 
 impl Choice<'_> {
-    /// The best step of the safest kind that has one, and the cluster with it. The candidates are in that
-    /// order.
-    pub(super) fn safest(
-        mut self,
-        mut candidates: Vec<Candidate>,
-        failing: &[&Row],
-        degraded: &[&Row],
-    ) -> Option<(Step, TestedVariant)> {
-        candidates.retain(|candidate| self.may_try(&candidate.change));
+    /// The best candidate of the safest kind that has one.
+    pub(super) fn safest(mut self, results: &mut dyn Results) -> Option<usize> {
+        let offers = self.offers;
+        let allowed = Vec::from_iter((0..offers.len()).filter(|place| self.may_try(offers[*place])));
 
-        let mut races = Vec::new();
-        for kind in candidates.chunk_by(|one, next| one.change.precedence() == next.change.precedence()) {
-            let has_defence = kind.iter().any(|candidate| candidate.change.is_standard_defence());
-            let rows = if has_defence { [failing, degraded].concat() } else { failing.into() };
-            let race = Screening::new(kind, &self.present.testbed, &rows, self.runs)?;
-
-            if let step @ Some(_) = self.best(&race, first_aims) {
-                return step;
+        let mut finalists_by_kind = Vec::new();
+        for kind in allowed.chunk_by(|one, next| offers[*one].precedence == offers[*next].precedence) {
+            let has_defence = kind.iter().any(|place| offers[*place].is_standard_defence);
+            let finalists = results.finalists(kind, has_defence)?;
+            if let chosen @ Some(_) = self.best(&finalists, first_aims, results) {
+                return chosen;
             }
-            races.push(race);
+            finalists_by_kind.push(finalists);
         }
 
-        if failing.iter().copied().all(fails_rarely) {
+        if !self.fails_often {
             return None;
         }
-        races.iter().find_map(|race| self.best(race, lesser_aims))
+        finalists_by_kind.iter().find_map(|finalists| self.best(finalists, lesser_aims, results))
     }
 
     /// The first finalist that proves to serve one of its `aims`, and passes the gate; or else the first that
     /// is a fair trade.
     fn best(
         &mut self,
-        race: &Screening<'_>,
-        aims: fn(&FileChange) -> &'static [Aim],
-    ) -> Option<(Step, TestedVariant)> {
+        finalists: &[usize],
+        aims: fn(Offer<'_>) -> &'static [Aim],
+        results: &mut dyn Results,
+    ) -> Option<usize> {
         let mut trade = None;
-        for finalist @ (Candidate { change, testbed }, _) in &race.finalists {
-            let mut aims = aims(change).iter().filter(|_| self.may_try(change));
-            let Some(step) = aims.find_map(|aim| race.proved(finalist, *aim, self.runs)) else { continue };
+        for &place in finalists {
+            let offer = self.offers[place];
+            let mut aims = aims(offer).iter().filter(|_| self.may_try(offer));
+            let Some(aim) = aims.find(|aim| results.serves(place, **aim)) else { continue };
 
-            let mut cluster = TestedVariant::new(testbed.clone());
-            cluster.extend(self.task, self.runs.runner)?;
-            let difference = cluster.since(self.present, Effort::Glance, self.task, self.runs.runner);
-            let is_fair = is_fair_trade(&difference);
-
-            // The defences also prevent the few needless elections that happen to replace a poorly connected
-            // leader. That is no reason to do without them, unless it would fail the user's own gate.
-            let is_usual_trade = is_fair && change.is_standard_defence() && self.task.baseline.is_none();
-            if !difference.regressed || is_usual_trade {
-                return Some((step, cluster));
-            } else if is_fair && step.aim == Aim::Goal && !self.are_leftovers {
-                trade = trade.or(Some((step, cluster)));
-            } else {
-                self.refused.push(change.name().into());
+            match results.price(place)? {
+                Price::Free => return Some(place),
+                // The defences also prevent the few needless elections that happen to replace a poorly
+                // connected leader. That is no reason to do without them, unless the user's own gate would fail.
+                Price::FairTrade if offer.is_standard_defence && !self.has_baseline => return Some(place),
+                Price::FairTrade if *aim == Aim::Goal && !self.are_leftovers => trade = trade.or(Some(place)),
+                Price::FairTrade | Price::TooHigh => self.refused.push(offer.name.into()),
             }
         }
         trade
     }
 
-    fn may_try(&self, change: &FileChange) -> bool {
-        let is_too_risky = self.are_leftovers && change.precedence() >= Precedence::Timers;
-        !is_too_risky && self.refused.iter().all(|name| name != change.name())
+    fn may_try(&self, offer: Offer<'_>) -> bool {
+        let is_too_risky = self.are_leftovers && offer.precedence >= Precedence::Timers;
+        !is_too_risky && self.refused.iter().all(|name| name != offer.name)
     }
 }
 
 /// What a change has to improve to be taken.
-fn first_aims(change: &FileChange) -> &'static [Aim] {
-    if change.is_standard_defence() { &[Aim::Goal, Aim::Service] } else { &[Aim::Goal] }
+const fn first_aims(offer: Offer<'_>) -> &'static [Aim] {
+    if offer.is_standard_defence { &[Aim::Goal, Aim::Service] } else { &[Aim::Goal] }
 }
 
 /// The same if none does. A row that often fails may need two changes, of which the first only eases it.
 /// That is worth no risk, and no timers.
-fn lesser_aims(FileChange { remedy, .. }: &FileChange) -> &'static [Aim] {
-    let is_harmless = remedy.kind.is_other_setting() && !remedy.cost.reaches(Burden::Risk);
-    if is_harmless { &[Aim::Service] } else { &[] }
+const fn lesser_aims(offer: Offer<'_>) -> &'static [Aim] {
+    if offer.is_harmless { &[Aim::Service] } else { &[] }
+}
+
+impl Price {
+    /// The price of a change that makes this difference.
+    pub(super) fn of(difference: &Difference) -> Self {
+        match difference.regressed {
+            false => Self::Free,
+            true if is_fair_trade(difference) => Self::FairTrade,
+            true => Self::TooHigh,
+        }
+    }
 }
 
 /// Whether a change that fails the gate may still be worth its gain. It keeps all guarantees, and if any row
@@ -118,6 +148,32 @@ fn is_fair_trade(difference: &Difference) -> bool {
 }
 
 /// The share of a row's runs that fail, and count as that.
-pub(super) fn failing_share(row: &Row) -> f64 {
+fn failing_share(row: &Row) -> f64 {
     if row.only_informs() { 0.0 } else { row.failed as f64 / row.runs.max(1) as f64 }
 }
+
+/// The sum of the rows' shares of failing runs.
+pub(super) fn failures(rows: &[Row]) -> f64 {
+    rows.iter().filter(|row| row.fails_the_table()).map(failing_share).sum()
+}
+
+/// The failing rows for the next step, and whether they are only leftovers. `gone` is how much the plan has
+/// lowered the sum of [`failures`].
+pub(super) fn most_urgent(mut rows: Vec<&Row>, gone: f64) -> (Vec<&Row>, bool) {
+    let is_leftover = |row: &&Row| {
+        // No looser goal excuses a cluster that does not recover.
+        let misses_only_goal =
+            row.failures.missed.iter().all(|missed| matches!(missed.demand, Demand::Goal(_)));
+        row.verdict() == RunVerdict::Expectation
+            && misses_only_goal
+            && failing_share(row) <= LEFTOVER * gone.min(1.0)
+    };
+
+    let are_leftovers = rows.iter().all(is_leftover);
+    rows.retain(|row| are_leftovers || !is_leftover(row));
+    rows.truncate(ROWS_OF_STEP);
+    (rows, are_leftovers)
+}
+
+#[cfg(test)]
+mod tests;

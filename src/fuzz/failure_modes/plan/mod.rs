@@ -4,19 +4,24 @@
 //! quorums. The `search` then takes one `step` at a time, each with the `choice` of the safest `change` that
 //! helps, and drops the changes that later ones make needless.
 //!
+//! The rules are pure functions in `choice`, `gain` and `acceptance`. `runs` and `tested` make all runs.
+//!
 //! **What is `tested` is the text that the user gets.** Each variant is the user's file with a patch, read
 //! again. The result gets an [`Assessment`] on fresh seeds, the table that `fuzz` would make of it, and the
 //! ruling of the gate.
 
+mod acceptance;
 mod change;
 mod choice;
 mod comments;
+mod gain;
 mod layout;
 mod reversals;
 mod runs;
 mod screening;
 mod search;
 mod stable_limit;
+mod step;
 mod tested;
 mod text;
 mod undo;
@@ -24,19 +29,21 @@ mod undo;
 use super::Difference;
 use super::baseline::Compared;
 use super::gate::{Effort, LostGuarantee};
-use crate::experiment::{Budget, Ruling, Runner};
+use crate::experiment::{Budget, Runner};
 use crate::explain::remedy::propose::options_and_timers::missing_features;
 use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
+use acceptance::{Achievement, cured_rows, improved_rows, is_near_limit};
 use change::{FileChange, candidates};
 use comments::with_current_comments;
+use gain::Aim;
 use runs::{Runs, Sample};
-use screening::{Aim, Screening};
+use screening::Screening;
 use search::{Draft, is_curable};
 use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_core::statistics::mean;
 use squall_fuzzer::failure_modes::{
-    Demand, Excuses, Row, RowId, Table, Testbed, shows_weakness, usual_runs, verdict_of_table,
+    Excuses, Row, RowId, Table, Testbed, shows_weakness, usual_runs, verdict_of_table,
 };
 use squall_judges::report::RunVerdict;
 use stable_limit::StableLimit;
@@ -227,7 +234,7 @@ impl<'a> Task<'a> {
         let rows = checked.unwrap_or_else(|| cluster.rows(self));
 
         let remaining = Vec::from_iter(rows.iter().filter(|row| row.fails_the_table()).map(|row| row.id));
-        let cured = if is_complete { self.cured_in(&rows) } else { Vec::new() };
+        let cured = if is_complete { cured_rows(self.rows, &rows) } else { Vec::new() };
         assessment.meets_goal = assessment.meets_goal.map(|meets| meets && remaining.is_empty());
 
         let unchanged = unchanged_rows(&cluster.table, self);
@@ -240,16 +247,15 @@ impl<'a> Task<'a> {
         let is_whole = is_complete && difference.is_complete && self.testbed.only.is_empty();
         assessment.not_checked.extend((!is_whole).then_some(Check::WholeTable));
 
-        // No gain makes up for a safety rule that held before.
         let mut testbed = cluster.testbed;
         let gravest = verdict_of_table(&testbed, &rows, self.excuses);
-        let tolerated = verdict_of_table(&self.testbed, self.rows, self.excuses).max(RunVerdict::Expectation);
-        let fails_less = assessment.passes_more() || !cured.is_empty();
-        let is_net_gain =
-            !difference.regressed || improved_rows(&difference).count() > difference.regressions().count();
-        if gravest.max(difference.verdict()) > tolerated
-            || !(undoes_regressions || fails_less || assessment.helps() && is_net_gain)
-        {
+        let achievement = Achievement {
+            verdicts: [verdict_of_table(self.testbed, self.rows, self.excuses), gravest],
+            undoes_regressions,
+            fails_less: assessment.passes_more() || !cured.is_empty(),
+            serves_better: assessment.helps(),
+        };
+        if !achievement.is_worth_proposing(&difference) {
             return None;
         }
 
@@ -287,19 +293,6 @@ impl<'a> Task<'a> {
         if helped.is_empty() { self.rows.iter().collect() } else { helped }
     }
 
-    /// The failing rows that pass among these rows of a plan.
-    fn cured_in(self, rows: &[Row]) -> Vec<RowId> {
-        // A run with a fault ends after one good period, which even a cluster that hardly serves may have.
-        let mut missed_anyway = rows.iter().filter(|row| row.is_calm()).flat_map(|row| &row.failures.missed);
-        let serves = missed_anyway.all(|missed| missed.demand != Demand::Recovery);
-
-        let is_cured = |id: &RowId| match rows.iter().find(|row| row.id == *id) {
-            Some(row) => serves && row.verdict() == RunVerdict::Pass,
-            None => id.is_about_layout(),
-        };
-        self.failing().map(|row| row.id).filter(is_cured).collect()
-    }
-
     /// Takes the gain from a sample. `None` if its runs were stopped.
     fn assess(
         self,
@@ -309,7 +302,7 @@ impl<'a> Task<'a> {
         runs: &Runs<'_>,
     ) -> Option<Assessment> {
         let first = self.trials.unwrap_or(sample.size(2 * FRESH_SEEDS));
-        let evidence = Evidence::of_one(Goal::PASS, first.max(screening::RUNS_OF_PROOF), first, |numbers| {
+        let evidence = Evidence::of_one(Goal::PASS, first.max(gain::RUNS_OF_PROOF), first, |numbers| {
             runs.whole_pairs(sample, variant, numbers)
         })?;
 
@@ -345,8 +338,9 @@ impl<'a> Task<'a> {
         let stand_in = testbed.variant(&testbed.text, Implementation::Squall)?;
         let candidates =
             features.into_iter().filter_map(|remedy| FileChange::new(&from, remedy).tried_on(&stand_in));
-        let race = Screening::new(&Vec::from_iter(candidates), &stand_in, &weak, runs)?;
-        let step = race.finalists.iter().find_map(|finalist| race.proved(finalist, Aim::Goal, runs))?;
+        let screening = Screening::new(&Vec::from_iter(candidates), &stand_in, &weak, runs)?;
+        let step =
+            screening.finalists.iter().find_map(|finalist| screening.proved(finalist, Aim::Goal, runs))?;
 
         let sample = runs.sample_of_tests(&stand_in, step.tests);
         let mut assessment =
@@ -354,14 +348,4 @@ impl<'a> Task<'a> {
         assessment.not_checked.extend([Check::WholeTable, Check::OwnImplementation]);
         assessment.helps().then_some(assessment)
     }
-}
-
-fn improved_rows(difference: &Difference) -> impl Iterator<Item = RowId> {
-    let better = difference.changes.iter().filter(|change| change.ruling == Ruling::Better);
-    better.filter(|change| !change.new.only_informs()).map(|change| change.new.id)
-}
-
-/// Whether a row passes, but may well fail with other seeds.
-fn is_near_limit(row: &Row) -> bool {
-    row.near_limit && !row.is_weak() && !row.only_informs()
 }

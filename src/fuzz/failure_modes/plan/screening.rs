@@ -1,62 +1,40 @@
-//! Finds the changes that help some rows, and proves their gain.
+//! Makes the runs that show which changes help some rows. `gain` judges them.
 //!
-//! Candidates race on ever more runs of these rows, and the worse half drops out after each round. A finalist
+//! Candidates get ever more runs of these rows, and the worse half drops out after each round. A finalist
 //! then has to prove its gain on fresh seeds.
 
 use super::change::Candidate;
+use super::gain::{Aim, FEWEST_FAILURES, Gain, Proof, RUNS_OF_PROOF, gains_in_run, proof};
 use super::runs::{Runs, Sample};
-use crate::experiment::{Figure, Trial, Trials};
+use crate::experiment::Trials;
 use crate::explain::remedy::search::ranking::in_order;
 use crate::explain::remedy::search::rounds::rounds;
 use crate::explain::remedy::{FRESH_SEEDS, Goal};
-use squall_fuzzer::failure_modes::{Course, Demand, Row, Testbed};
+use squall_fuzzer::failure_modes::{Row, Testbed};
 use std::iter::zip;
 
-/// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.
-pub(super) const RUNS_OF_PROOF: u64 = 320;
-const RUNS_OF_RACE: u64 = 120;
+/// Maximum number of runs for each candidate.
+const RUNS_OF_SCREENING: u64 = 120;
 
 /// Each candidate first repeats at least this many failed runs, if the rows have them.
 const WORST_RUNS: usize = 4;
 
-/// An outage that is this many times the typical one has another cause than bad luck with the timers.
-const HEIGHT_OF_CLIFF: u64 = 4;
-
-/// Candidates begin to drop out, and the race ends, once these numbers of runs fail without a change.
-const FAILURES_TO_DROP: u64 = 3;
+/// The screening ends once this many runs fail without a change.
 const TELLING_FAILURES: u64 = 8;
 
-/// This many candidates stay in the race to its end.
+/// This many candidates stay to the end.
 const FINALISTS: usize = 4;
-
-/// A change with which as many runs fail has to save clients this share of their loss.
-pub(super) const WORTHWHILE: f64 = 0.2;
-
-/// The probability that luck alone proves a gain. It is small, since a search asks many times.
-const ERROR: f64 = 0.01;
-
-/// The expectations that shorter outages make easier to meet.
-const GOALS_ABOUT_OUTAGES: [&str; 3] = ["Downtime", "Availability", "LeaderWithin"];
-
-/// What a change has to improve.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Aim {
-    /// Fewer runs fail, or rows that rarely fail stay further from the goal's limit.
-    Goal,
-    /// Clients lose less.
-    Service,
-}
 
 /// A change that has proved to help.
 pub(super) struct Step {
     pub(super) candidate: Candidate,
-    pub(super) aim: Aim,
+
     /// The tests in which it gains, and the number of runs that proved it.
     pub(super) tests: Vec<u64>,
     pub(super) runs: u64,
 }
 
-/// The race of some candidates for some rows.
+/// The runs of some candidates for some rows.
 pub(super) struct Screening<'a> {
     rows: Vec<&'a Row>,
     sample: Sample<'a>,
@@ -78,7 +56,7 @@ impl<'a> Screening<'a> {
         let promising = promising(candidates, testbed, rows, runs)?;
         let mut field = Vec::from_iter(promising.into_iter().map(|candidate| (candidate, Trials::default())));
 
-        for round in rounds(0..RUNS_OF_RACE, sample.size(FRESH_SEEDS)) {
+        for round in rounds(0..RUNS_OF_SCREENING, sample.size(FRESH_SEEDS)) {
             if field.is_empty() || round.start >= 2 * FRESH_SEEDS && present.failed() >= TELLING_FAILURES {
                 break;
             }
@@ -98,7 +76,7 @@ impl<'a> Screening<'a> {
             });
 
             // While hardly a run has failed, the order says little about who would pass.
-            if present.failed() >= FAILURES_TO_DROP {
+            if present.failed() >= FEWEST_FAILURES {
                 field.truncate(FINALISTS.max(field.len() / 2));
             }
         }
@@ -120,12 +98,9 @@ impl<'a> Screening<'a> {
         for row in &self.rows {
             for test in testbed.tests_of(row.id) {
                 let [before, after] = [&self.present, trials].map(|all| self.sample.runs_of(test, all));
-                let falls = aim.counts_figure_in(row)
-                    && aim.allows_failures(&before, &after)
-                    && after.mean(figure) < before.mean(figure) * (1.0 - WORTHWHILE);
-                if falls || aim == Aim::Goal && after.failed() < before.failed() {
+                if let Some(gain) = aim.gain_in(row, figure, &before, &after) {
                     tests.push(test);
-                    counts_figure |= falls;
+                    counts_figure |= gain == Gain::LowerFigure;
                 }
             }
         }
@@ -135,34 +110,7 @@ impl<'a> Screening<'a> {
 
         let fresh = runs.sample_of_tests(testbed, tests);
         let runs = runs_to_prove(candidate, &fresh, counts_figure.then_some(aim), runs)?;
-        Some(Step { candidate: candidate.clone(), aim, tests: fresh.tests, runs })
-    }
-}
-
-impl Aim {
-    /// The figure that has to fall where as many runs fail.
-    pub(super) fn figure(self, testbed: &Testbed) -> Figure {
-        match self {
-            Self::Service => Trial::loss,
-            Self::Goal if testbed.goal.error_budget(testbed.schedule).is_some() => Trial::unavailable,
-            Self::Goal => Trial::longest_unserved,
-        }
-    }
-
-    /// Whether that figure says anything about a row's trouble.
-    fn counts_figure_in(self, row: &Row) -> bool {
-        let limits_outages = |demand: &Demand| GOALS_ABOUT_OUTAGES.iter().any(|kind| demand.is_goal_of(kind));
-        let misses_goal = row.failures.missed.iter().any(|missed| limits_outages(&missed.demand));
-
-        match self {
-            Self::Goal => misses_goal && fails_rarely(row) && !is_cliff(row),
-            Self::Service => row.impact.course < Course::Down || !is_cliff(row),
-        }
-    }
-
-    /// Whether few enough runs fail with a change for that figure to count.
-    fn allows_failures(self, before: &Trials, after: &Trials) -> bool {
-        after.failed() <= if self == Self::Goal { before.failed() / 4 } else { before.failed() }
+        Some(Step { candidate: candidate.clone(), tests: fresh.tests, runs })
     }
 }
 
@@ -178,13 +126,11 @@ fn promising(
     let seeds: Vec<u64> = rows.iter().flat_map(worst).collect();
     let present = runs.of_seeds(&seeds, testbed, testbed)?;
 
-    let gains = |(before, after): (&Trial, &Trial)| {
-        after.passes() && !before.passes()
-            || (after.loss() as f64) < before.loss() as f64 * (1.0 - WORTHWHILE)
-    };
     let mut promising = Vec::new();
     for candidate in candidates {
-        if zip(&present.0, &runs.of_seeds(&seeds, testbed, &candidate.testbed)?.0).any(gains) {
+        if zip(&present.0, &runs.of_seeds(&seeds, testbed, &candidate.testbed)?.0)
+            .any(|(before, after)| gains_in_run(before, after))
+        {
             promising.push(candidate.clone());
         }
     }
@@ -204,44 +150,21 @@ fn runs_to_prove(
         runs.extend(&mut before, sample, sample.testbed, round.end)?;
         runs.extend(&mut after, sample, &candidate.testbed, round.end)?;
 
-        let figure =
-            aim.filter(|aim| aim.allows_failures(&before, &after)).map(|aim| aim.figure(sample.testbed));
-        let (falls, may_fall) = figure.map_or((false, false), |figure| {
-            let (change, least_gain) = (after.change_from(&before, figure), before.mean(figure) * WORTHWHILE);
-            (change.fell(least_gain, ERROR), -change.difference() > least_gain)
-        });
-
-        // A drastic change needs a large gain.
-        let least_cured = if candidate.change.remedy.cost.is_last_resort() { 0.5 } else { WORTHWHILE };
-        let fails_less = (after.failed() as f64) < before.failed() as f64 * (1.0 - least_cured);
-        if falls || fails_less && after.fail_less(&before, ERROR) {
-            return Some(round.end);
-        }
-
-        let is_too_early =
-            aim != Some(Aim::Service) && round.end < RUNS_OF_PROOF / 4 && before.failed() < FAILURES_TO_DROP;
-        if !(fails_less || may_fall || is_too_early) {
-            break;
+        let aim = aim.map(|aim| (aim, aim.figure(sample.testbed)));
+        match proof(&before, &after, aim, candidate.change.remedy.cost.is_last_resort()) {
+            Proof::Shown => return Some(round.end),
+            Proof::Open => {}
+            Proof::Refuted => break,
         }
     }
     None
 }
 
-/// Whether a row fails too seldom on fresh seeds for a race to tell its candidates apart. To see that takes
+/// Whether a row fails too seldom on fresh seeds for a screening to tell its candidates apart. To see that takes
 /// the runs of one candidate.
-pub(super) fn is_too_rare_to_race(row: &Row, testbed: &Testbed, runs: &Runs<'_>) -> bool {
+pub(super) fn is_too_rare_to_screen(row: &Row, testbed: &Testbed, runs: &Runs<'_>) -> bool {
     let (sample, mut trials) = (runs.sample(testbed, &[row]), Trials::default());
-    rounds(0..RUNS_OF_RACE, sample.size(FRESH_SEEDS)).all(|round| {
-        runs.extend(&mut trials, &sample, testbed, round.end).is_some() && trials.failed() < FAILURES_TO_DROP
+    rounds(0..RUNS_OF_SCREENING, sample.size(FRESH_SEEDS)).all(|round| {
+        runs.extend(&mut trials, &sample, testbed, round.end).is_some() && trials.failed() < FEWEST_FAILURES
     })
-}
-
-/// Whether a few runs of a row are far worse than the others. To improve those others does nothing for them.
-fn is_cliff(row: &Row) -> bool {
-    row.impact.worst_outage_ns / HEIGHT_OF_CLIFF > row.impact.typical_outage_ns
-}
-
-/// Whether at most a quarter of a row's runs fail.
-pub(super) const fn fails_rarely(row: &Row) -> bool {
-    row.failed * 4 <= row.runs
 }

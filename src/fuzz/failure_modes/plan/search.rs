@@ -4,35 +4,27 @@
 
 use super::Task;
 use super::change::{Candidate, FileChange, candidates};
-use super::choice::{Choice, failing_share};
+use super::choice::{Choice, failures, most_urgent};
+use super::gain::{fails_rarely, is_needed};
 use super::layout::{Rebuilt, rebuilt};
 use super::reversals::without_planted_bug;
 use super::runs::Runs;
-use super::screening::{Step, WORTHWHILE, is_too_rare_to_race};
+use super::screening::{Step, is_too_rare_to_screen};
+use super::step::StepRuns;
 use super::tested::TestedVariant;
 use super::undo::{edits_to_undo, undone};
-use crate::experiment::{ERROR, Trial};
 use crate::explain::remedy::propose::measures::Kind;
 use crate::explain::remedy::propose::options_and_timers::single_changes;
 use crate::explain::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Demand, Row, RowId, Testbed, without_fsync};
+use squall_fuzzer::failure_modes::{Row, RowId, Testbed, without_fsync};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 8;
 
-/// One step looks at this many failing rows, the worst first.
-const ROWS_OF_STEP: usize = 6;
-
-/// A row is a leftover if at most this share of its runs fail, and of the failures that are gone.
-const LEFTOVER: f64 = 0.1;
-
 /// The timers stay within this factor of the user's. Ever shorter ones would meet any goal, in a simulation.
 const REACH_OF_TIMERS: u64 = 5;
-
-/// A change that the goal does not need stays only if it saves clients this share of their loss.
-const TOO_GOOD_TO_DROP: f64 = 0.5;
 
 /// A plan while it is being made.
 pub(super) struct Draft {
@@ -94,7 +86,7 @@ impl Draft {
             }
 
             let (failing, are_leftovers) = most_urgent(open, failures(task.rows) - failures(&rows));
-            let is_too_rare = |row: &&&Row| is_too_rare_to_race(row, &draft.cluster.testbed, runs);
+            let is_too_rare = |row: &&&Row| is_too_rare_to_screen(row, &draft.cluster.testbed, runs);
             if are_leftovers && let Some(rare) = failing.iter().find(is_too_rare) {
                 hopeless.push(rare.id);
                 continue;
@@ -113,10 +105,19 @@ impl Draft {
 
             let mut candidates = candidates(&failing, &edits_to_undo(task), &draft.cluster.testbed);
             candidates.retain(|candidate| draft.is_consistent_with(candidate));
-            let choice = Choice { task, runs, present: &draft.cluster, are_leftovers, refused: &mut refused };
+            let choice = Choice {
+                offers: &Vec::from_iter(candidates.iter().map(|candidate| candidate.change.offer())),
+                are_leftovers,
+                fails_often: !failing.iter().copied().all(fails_rarely),
+                has_baseline: task.baseline.is_some(),
+                refused: &mut refused,
+            };
             left_degraded.extend(degraded.iter().map(|row| row.id));
 
-            if let Some((step, cluster)) = choice.safest(candidates, &failing, &degraded) {
+            let mut results = StepRuns::new(task, runs, &draft.cluster, &candidates, [&failing, &degraded]);
+            if let Some((step, cluster)) =
+                choice.safest(&mut results).and_then(|chosen| results.into_step(chosen))
+            {
                 draft.take(step, cluster, runs);
                 steps += 1;
                 hopeless.clear();
@@ -221,42 +222,12 @@ impl Draft {
             let with = runs.first(proved.runs, &sample, &self.cluster.testbed)?;
             let without = runs.first(proved.runs, &sample, &simpler)?;
 
-            let (is_needed_to_pass, share) = match with.always_pass() {
-                true => (!without.always_pass(), TOO_GOOD_TO_DROP),
-                false => (with.fail_less(&without, ERROR), WORTHWHILE),
-            };
-            let loss = with.change_from(&without, Trial::loss);
-            let is_far_better =
-                loss.fell(0.0, ERROR) && -loss.difference() > without.mean(Trial::loss) * share;
-            if is_needed_to_pass || is_far_better {
+            if is_needed(&with, &without) {
                 return None;
             }
         }
         Some(simpler)
     }
-}
-
-/// The sum of the rows' shares of failing runs.
-fn failures(rows: &[Row]) -> f64 {
-    rows.iter().filter(|row| row.fails_the_table()).map(failing_share).sum()
-}
-
-/// The failing rows for the next step, and whether they are only leftovers. `gone` is how much the plan has
-/// lowered the sum of [`failures`].
-fn most_urgent(mut rows: Vec<&Row>, gone: f64) -> (Vec<&Row>, bool) {
-    let is_leftover = |row: &&Row| {
-        // No looser goal excuses a cluster that does not recover.
-        let misses_only_goal =
-            row.failures.missed.iter().all(|missed| matches!(missed.demand, Demand::Goal(_)));
-        row.verdict() == RunVerdict::Expectation
-            && misses_only_goal
-            && failing_share(row) <= LEFTOVER * gone.min(1.0)
-    };
-
-    let are_leftovers = rows.iter().all(is_leftover);
-    rows.retain(|row| are_leftovers || !is_leftover(row));
-    rows.truncate(ROWS_OF_STEP);
-    (rows, are_leftovers)
 }
 
 /// Whether a row fails, and other settings are the right answer. They would only hide a bug of the software,
