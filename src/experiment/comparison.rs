@@ -1,13 +1,9 @@
 //! What a change gained, what it made worse, and which expectations fail because of it.
 //!
 //! **A winner needs evidence.** A seed that turns from passing to failing proves nothing, since any change
-//! gives it another run.
+//! gives it another run. `ranking` names the winner.
 
-use super::change::cold_start_outweighs;
-use super::metric::{
-    COLD_START, DOWNTIME, LEADER_AVAILABILITY, LEADERLESS, NEEDLESS_FAILOVERS, NOT_RECOVERED, SERVICE,
-    TOPICS, UNFINISHED_FAILOVERS,
-};
+use super::metric::TOPICS;
 use super::{Change, Metric, Ruling, Trial, Trials, Yardstick};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
@@ -22,13 +18,13 @@ pub(crate) struct Comparison {
     pub(crate) metrics: Vec<Change>,
     pub(crate) new_failures: Vec<NewFailure>,
     /// Whether clearly fewer runs fail.
-    fails_less: bool,
+    pub(super) fails_less: bool,
     /// Whether clearly fewer or more runs break a safety rule.
-    is_safer: bool,
-    is_less_safe: bool,
+    pub(super) is_safer: bool,
+    pub(super) is_less_safe: bool,
     /// Whether any old run breaks a safety rule, and any new one.
     #[serde(skip)]
-    is_ever_unsafe: [bool; 2],
+    pub(super) is_ever_unsafe: [bool; 2],
 }
 
 /// An expectation, or a kind of verdict, with which more runs fail than before.
@@ -74,59 +70,6 @@ impl Comparison {
         self.metrics.iter().filter(move |change| {
             change.values.ruling == ruling && (change.is_notable() || change.is_longer_wait())
         })
-    }
-
-    /// The verdict on the new variant, to stand between its name and that of the old one.
-    pub(crate) fn verdict(&self) -> &'static str {
-        let has_clients = self.metrics.iter().any(|change| SERVICE.contains(&change.metric));
-        let deciding = if has_clients { SERVICE } else { &[LEADER_AVAILABILITY] };
-        let decides = |change: &Change| {
-            change.is_notable()
-                && (deciding.contains(&change.metric)
-                    || [NOT_RECOVERED, UNFINISHED_FAILOVERS].contains(&change.metric))
-        };
-        let judged_by = |counts: &dyn Fn(&Change) -> bool| {
-            (self.notable(Ruling::Better).any(counts), self.notable(Ruling::Worse).any(counts))
-        };
-        let (serves_better, serves_worse) = judged_by(&decides);
-        let fails_more = self.new_failures.iter().any(|failure| failure.is_clear);
-
-        // Each criterion only breaks a tie of those before it.
-        let criteria = [
-            (serves_better || self.fails_less, serves_worse || fails_more),
-            // Clients that are stuck on both sides can't tell for how long the cluster was down.
-            judged_by(&|change| change.is_noticeable(LEADERLESS) || change.metric == NEEDLESS_FAILOVERS),
-            judged_by(&|change| {
-                change.is_noticeable(COLD_START) || (!has_clients && change.metric == COLD_START)
-            }),
-        ];
-        let (gains, loses) = criteria.into_iter().find(|(gains, loses)| *gains || *loses).unwrap_or_default();
-
-        let [cold_start, downtime, leaderless] =
-            [COLD_START, DOWNTIME, LEADERLESS].map(|metric| self.clear_rise(metric));
-        let loses = loses || cold_start_outweighs(cold_start, -downtime.min(leaderless));
-        let gains = gains || cold_start_outweighs(-cold_start, downtime.max(leaderless));
-
-        // A slightly longer wait or a rare violation names no winner, but keeps its side from winning.
-        let new_cannot_win =
-            self.metrics.iter().any(Change::is_longer_wait) || self.is_ever_unsafe == [false, true];
-        let old_cannot_win = self.is_ever_unsafe == [true, false];
-
-        match (gains, loses) {
-            // Wrong answers are no service, however many there are.
-            _ if self.is_safer => "is safer than",
-            _ if self.is_less_safe => "is less safe than",
-            (false, false) => "is not clearly more or less available than",
-            (true, false) if !new_cannot_win => "is better than",
-            (false, true) if !old_cannot_win => "is worse than",
-            _ => "is partly better and partly worse than",
-        }
-    }
-
-    /// By how much a metric rose; 0 unless it clearly got better or worse.
-    fn clear_rise(&self, metric: Metric) -> f64 {
-        let mut clear = self.notable(Ruling::Better).chain(self.notable(Ruling::Worse));
-        clear.find(|change| change.metric == metric).map_or(0.0, |change| change.values.difference)
     }
 
     /// A sentence with the first metric of each topic that got worse; none if nothing did.

@@ -97,6 +97,10 @@ pub(crate) const MESSAGES: Metric = metric("messages", Count, Less, |run| {
 /// The cold start in a study, whose trials may end without a leader.
 pub(crate) const FIRST_ELECTION: Metric = metric("first election", Time, Less, |_| None);
 
+/// The share of runs that did not pass.
+pub(crate) const FAILED_RUNS: Metric =
+    metric("failed runs", Share, Less, |run| share((!run.passes()).into(), 1));
+
 /// It ranks nothing: a node that serves more is busier.
 pub(crate) const BUSY: Metric = metric("utilisation", Share, Neither, |run| run.busy);
 

@@ -15,6 +15,7 @@ mod comparison;
 mod elections;
 pub(crate) mod metric;
 mod pairs;
+pub(crate) mod ranking;
 mod recovery;
 mod runner;
 mod samples;

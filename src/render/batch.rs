@@ -25,7 +25,7 @@ pub(crate) use document::ShortSummary;
 pub use each::OfSeed;
 pub(crate) use not_run::lacking;
 pub use not_run::{Lacking, NotRun, not_run};
-pub(crate) use side_by_side::{MOST_COMPARED, SideBySide};
+pub(crate) use side_by_side::SideBySide;
 
 use super::load::{Course, MOST_RUNS};
 use super::page::{Form, Grid, Page, WIDE};

@@ -78,9 +78,9 @@ pub(crate) fn write_comparison(
     files: &Files,
 ) -> anyhow::Result<()> {
     let mut forms = vec![("md", markdown::page_of(title, blocks)), ("html", html::page_of(title, blocks))];
-    if let Some(answer) = sides.answer() {
-        forms.push(("json", json::versioned(&answer) + "\n"));
-        forms.extend(answer.picture().map(|picture| ("svg", picture)));
+    if let Some(pairwise) = sides.pairwise_report() {
+        forms.push(("json", json::versioned(&pairwise) + "\n"));
+        forms.extend(pairwise.picture().map(|picture| ("svg", picture)));
     } else if let Some(sweep) = &sides.sweep {
         forms.push(("json", json::versioned(sweep) + "\n"));
         forms.extend(sweep.picture().map(|picture| ("svg", picture)));

@@ -4,6 +4,7 @@ use super::{Arguments, begin_report};
 use crate::cli::options::Form;
 use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status, answer};
+use crate::experiment::ranking::MOST_COMPARED;
 use crate::render::batch::{Batch, ShortSummary};
 use crate::render::page::{Block, ODD, Page, kind_name};
 use crate::render::report_files::write_comparison;
@@ -161,7 +162,7 @@ impl<'a> Printer<'a> {
             if !self.json_summaries.is_empty() {
                 document = json::with_key(&document, "summaries", &self.json_summaries);
             }
-            if let Some(comparison) = self.results.side_by_side.answer() {
+            if let Some(comparison) = self.results.side_by_side.pairwise_report() {
                 document = json::with_key(&document, "comparison", comparison);
             }
             if let Some(sweep) = &self.results.side_by_side.sweep {
@@ -217,7 +218,7 @@ impl<'a> Printer<'a> {
             Form::Text if !self.is_screen() => {
                 let summary = batch.render_with(&self.output.form(), self.arguments.quiet, first);
                 match self.work.scenarios.len() {
-                    count if count > 1 && (count <= batch::MOST_COMPARED || self.work.is_varied()) => {
+                    count if count > 1 && (count <= MOST_COMPARED || self.work.is_varied()) => {
                         self.summaries.push(summary)
                     }
                     _ => self.section(&summary),

@@ -4,7 +4,8 @@ use super::quantity::{FAILOVER, FIRST_SPLIT, SPLIT_VOTES, TOTAL};
 use super::results::{CellResult, Results};
 use crate::experiment::Metric;
 use crate::experiment::metric::{self, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, Unit, WHOLE};
-use crate::render::batch::sweep::{Cell, Sweep};
+use crate::experiment::ranking::{Combination, Sweep, rank_sweep};
+use crate::render::batch::sweep::SweepReport;
 use crate::render::page::{Block, NO_KINDS, blocks};
 
 /// The table on a page has this many rows.
@@ -13,17 +14,16 @@ const ROWS: usize = 100;
 type Column = (Metric, Vec<Option<u64>>);
 
 /// It covers the seeds whose single values the results have.
-pub(super) fn summary(results: &Results) -> Sweep {
-    let cell = |cell: &CellResult| Cell {
+pub(super) fn summary(results: &Results) -> SweepReport {
+    let combination = |cell: &CellResult| Combination {
         values: cell.values.clone(),
         columns: of_election(cell).unwrap_or_else(|| of_whole_runs(cell)),
         capacity: None,
         is_unsafe: false,
     };
-    Sweep::new(
-        results.axes.clone(),
-        results.cells.iter().filter(|cell| !cell.each.is_empty()).map(cell).collect(),
-    )
+    let cells = results.cells.iter().filter(|cell| !cell.each.is_empty());
+    let sweep = Sweep { fields: results.axes.clone(), combinations: cells.map(combination).collect() };
+    SweepReport::new(String::new(), rank_sweep(&sweep), sweep)
 }
 
 /// The summary with its plots, for a page.

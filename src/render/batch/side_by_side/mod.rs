@@ -1,29 +1,26 @@
 //! Several scenarios in one table, each with the same seeds: the answer to "does this setting help?".
 
-mod answer;
+mod pairwise;
 mod varied;
 
 use super::failures::Failures;
 use super::intervals::Average;
 use super::series::Series;
-use super::sweep::Sweep;
+use super::sweep::SweepReport;
 use super::{Allowance, Batch, Figures};
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, NOT_RECOVERED, SPLIT_ELECTIONS,
     UNFINISHED_FAILOVERS,
 };
+use crate::experiment::ranking::{Lineup, are_variants, has_enough_seeds, lineup};
 use crate::experiment::{Comparison, Metric, Trials, Yardstick};
 use crate::render::load::Load;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
-use squall_core::plan::{Action, Plan};
+use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_judges::report::Effect;
 use squall_judges::report::format::{count, counted, wrap};
 use squall_language::scenario::{Assignment, changes};
-
-/// More scenarios than this are taken for a test suite. Only their service is shown, and they are not
-/// compared with the first one.
-pub(crate) const MOST_COMPARED: usize = 5;
 
 const NOT_RANKED: &str = "These scenarios are not ranked, since their faults or lengths differ. To rank them, give them the same `name`.";
 
@@ -43,7 +40,7 @@ pub(crate) struct SideBySide {
     /// With `--vary`: the scenario as a command names it, the values of each row, and their summary.
     scenario: String,
     varied: Vec<Vec<Assignment>>,
-    pub(crate) sweep: Option<Sweep>,
+    pub(crate) sweep: Option<SweepReport>,
 }
 
 /// The runs of one scenario.
@@ -159,21 +156,17 @@ impl SideBySide {
 
     /// Measures scenarios that are ranked by one yardstick. Call it after the last run.
     pub(crate) fn finish(&mut self) {
-        if self.is_comparison() || self.is_varied() {
+        if self.lineup() == Lineup::Variants || self.is_varied() {
             self.yardstick = Yardstick::for_sides(self.rows.iter().map(|row| &row.trials));
             for row in &mut self.rows {
                 row.trials = row.trials.measured_by(self.yardstick);
             }
         }
-        self.sweep = self.is_varied().then(|| self.summary_of_values());
+        self.sweep = self.is_varied().then(|| self.report_on_values());
     }
 
-    fn are_few(&self) -> bool {
-        (2..=MOST_COMPARED).contains(&self.rows.len()) && !self.is_varied()
-    }
-
-    fn is_comparison(&self) -> bool {
-        self.are_few() && !self.rows.iter().any(|row| row.is_unrelated)
+    fn lineup(&self) -> Lineup {
+        if self.is_varied() { Lineup::Suite } else { lineup(self.rows.iter().map(|row| !row.is_unrelated)) }
     }
 
     /// After an interrupt the last scenario has the fewest runs.
@@ -192,13 +185,13 @@ impl SideBySide {
         if let Some(sweep) = &self.sweep {
             sweep.fill(&mut page, usize::MAX);
             page.yardstick(self.yardstick);
-        } else if self.fewest_runs() < FEWEST_PAIRS {
+        } else if !has_enough_seeds(self.fewest_runs()) {
             page.paragraph(&format!("A comparison needs at least {FEWEST_PAIRS} seeds."), FAINT);
-        } else if self.is_comparison() {
+        } else if self.lineup() == Lineup::Variants {
             for other in others {
                 page.verdict_on(&other.name, &first.name, &Comparison::new(&first.trials, &other.trials));
             }
-        } else if self.are_few() {
+        } else if self.lineup() == Lineup::Unrelated {
             page.paragraph(NOT_RANKED, FAINT);
         }
 
@@ -220,7 +213,7 @@ impl SideBySide {
         let seeds = counted(self.rows[0].trials.seeds(), "seed");
         let intervals = if self.fewest_runs() >= FEWEST_PAIRS { ", with 95 % intervals" } else { "" };
         page.heading("Side by side", &format!("{}s of {seeds}{intervals}", average.name()));
-        if self.is_comparison() {
+        if self.lineup() == Lineup::Variants {
             page.grid(self.by_metric(average));
             page.yardstick(self.yardstick);
             page.legend(&LEGEND);
@@ -263,12 +256,6 @@ impl SideBySide {
         }
         grid
     }
-}
-
-/// Whether two scenarios face the same test, or say by their name that they are meant to be compared.
-fn are_variants(one: &Plan, other: &Plan) -> bool {
-    let has_same_faults = one.actions().map(Action::kind).eq(other.actions().map(Action::kind));
-    one.name == other.name || (has_same_faults && one.duration == other.duration)
 }
 
 /// A range such as `180-195ms`. A unit that both ends have is written once, so that 80 columns suffice.

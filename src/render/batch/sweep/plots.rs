@@ -1,19 +1,20 @@
 //! Each figure against the values of the main field, with a line for each value of the others.
 
-use super::{Cell, FAILED, Sweep, short_name};
+use super::{SweepReport, label, short_name};
 use crate::experiment::Metric;
-use crate::experiment::metric::{Unit, WHOLE};
+use crate::experiment::metric::{FAILED_RUNS, Unit, WHOLE};
+use crate::experiment::ranking::Combination;
 use crate::render::batch::intervals::{Average, Estimate};
 use crate::render::html::{Line, MOST_CURVES, Plot, Point};
 use crate::render::page::{Block, FAINT, Page};
 use squall_judges::report::format::counted;
 
-impl Sweep {
+impl SweepReport {
     pub(crate) fn add_plots(&self, page: &mut Page<'_>) {
         for plot in self.plots() {
             page.add_as(Block::Picture(plot.chart().picture(), Vec::new()), "");
         }
-        let lines = self.main_field().map_or(0, |field| self.lines_along(field).len());
+        let lines = self.sweep.main_field().map_or(0, |field| self.sweep.lines_along(field).len());
         if lines > MOST_CURVES {
             page.paragraph(&format!("The plots have only the first {MOST_CURVES} of {lines} lines."), FAINT);
         }
@@ -25,28 +26,30 @@ impl Sweep {
     }
 
     fn plots(&self) -> Vec<Plot> {
-        let Some(field) = self.main_field().filter(|_| self.cells.len() > 1) else { return Vec::new() };
-        let (lines, average) = (self.lines_along(field), Average::for_runs(self.seeds()));
-        let seeds = counted(self.seeds() as u64, "seed");
+        let Some(field) = self.sweep.main_field().filter(|_| self.sweep.combinations.len() > 1) else {
+            return Vec::new();
+        };
+        let (lines, average) = (self.sweep.lines_along(field), Average::for_runs(self.sweep.seeds()));
+        let seeds = counted(self.sweep.seeds() as u64, "seed");
 
         let plot = |metric: Metric| {
-            let line = |cells: &Vec<&Cell>| Line {
-                name: self.name(cells[0], |other| other != field),
-                points: cells.iter().map(|cell| cell.point(metric, average)).collect(),
+            let line = |line: &Vec<usize>| Line {
+                name: label(&self.sweep, line[0], |other| other != field),
+                points: line.iter().map(|&index| self.sweep[index].point(metric, average)).collect(),
             };
             Plot {
-                title: format!("{} by {}", short_name(metric), self.fields[field]),
+                title: format!("{} by {}", short_name(metric), self.sweep.fields[field]),
                 caption: format!("{}s of {seeds}, with 95 % intervals", average.name()),
                 metric,
-                values: lines[0].iter().map(|cell| cell.values[field].clone()).collect(),
+                values: lines[0].iter().map(|&index| self.sweep[index].values[field].clone()).collect(),
                 lines: lines.iter().take(MOST_CURVES).map(line).collect(),
             }
         };
-        self.shown().into_iter().filter(|metric| *metric != FAILED).map(plot).collect()
+        self.shown().into_iter().filter(|metric| *metric != FAILED_RUNS).map(plot).collect()
     }
 }
 
-impl Cell {
+impl Combination {
     fn point(&self, metric: Metric, average: Average) -> Option<Point> {
         let most = if metric.unit == Unit::Share { WHOLE } else { f64::INFINITY };
         let values = self.column(metric).iter().flatten().map(|value| (*value, 1));

@@ -1,10 +1,11 @@
-//! The answer of a comparison: on one screen, as a page, and as JSON.
+//! The report on each scenario against the first: on one screen, as a page, and as JSON.
 
 use super::{Average, NOT_RANKED, Row, SideBySide};
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILOVER, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, ROUNDS,
     SERVICE, SPLIT_ELECTIONS, TIME_TO_DETECT, TIME_TO_ELECT, TOPICS, UNFINISHED_FAILOVERS,
 };
+use crate::experiment::ranking::{Lineup, has_enough_seeds, rank_pair};
 use crate::experiment::{Comparison, Metric, Ruling};
 use crate::render::html;
 use crate::render::load::Side;
@@ -28,7 +29,7 @@ const OF_ELECTIONS: [Metric; 8] = [
 
 /// How the other scenarios differ from the first.
 #[derive(Serialize)]
-pub(crate) struct Answer<'a> {
+pub(crate) struct PairwiseReport<'a> {
     baseline: &'a str,
     /// Whether all scenarios are variants of the baseline.
     ranked: bool,
@@ -51,28 +52,28 @@ struct Variant<'a> {
 
 impl SideBySide {
     /// The comparison; none for a single scenario or a large suite.
-    pub(crate) fn answer(&self) -> Option<Answer<'_>> {
-        let (first, others) = self.rows.split_first().filter(|_| self.are_few())?;
-        let ranked = self.is_comparison();
+    pub(crate) fn pairwise_report(&self) -> Option<PairwiseReport<'_>> {
+        let (first, others) = self.rows.split_first().filter(|_| self.lineup() != Lineup::Suite)?;
+        let ranked = self.lineup() == Lineup::Variants;
         let variants = others.iter().map(|row| {
             let comparison = Comparison::new(&first.trials, &row.trials);
             let statement = if !ranked {
                 format!("{} is not ranked against {}", row.name, first.name)
-            } else if row.trials.0.len() < FEWEST_PAIRS {
+            } else if !has_enough_seeds(row.trials.0.len()) {
                 format!("{} needs at least {FEWEST_PAIRS} seeds to be compared with {}", row.name, first.name)
             } else {
-                format!("{} {} {}", row.name, comparison.verdict(), first.name)
+                format!("{} {} {}", row.name, rank_pair(&comparison).words(), first.name)
             };
             Variant { scenario: &row.name, statement, changes: &row.changes, comparison, row }
         });
-        Some(Answer { baseline: &first.name, ranked, variants: variants.collect(), all: self })
+        Some(PairwiseReport { baseline: &first.name, ranked, variants: variants.collect(), all: self })
     }
 
     /// The title and the content of its page; none for a single scenario or a large suite.
     pub(crate) fn blocks(&self) -> Option<(String, Vec<Block>)> {
         match &self.sweep {
             Some(sweep) => Some(self.page_of_values(sweep)),
-            None => self.answer().map(|answer| answer.blocks()),
+            None => self.pairwise_report().map(|report| report.blocks()),
         }
     }
 
@@ -82,10 +83,10 @@ impl SideBySide {
             return self.screen_of_values(sweep, form, last_lines);
         }
 
-        let answer = self.answer().filter(|answer| answer.ranked);
+        let report = self.pairwise_report().filter(|report| report.ranked);
         Page::screen(form, last_lines, |page, most| {
-            match &answer {
-                Some(answer) => answer.fill(page, most, true),
+            match &report {
+                Some(report) => report.fill(page, most, true),
                 None => {
                     page.title(&self.failed_scenarios(), "(figures are means)");
                     self.suite(page, most);
@@ -103,7 +104,7 @@ impl SideBySide {
         page.more(self.rows.len(), most, "scenario");
 
         self.harm(page, most.div_ceil(4));
-        if self.are_few() {
+        if self.lineup() == Lineup::Unrelated {
             page.paragraph(NOT_RANKED, FAINT);
         }
     }
@@ -129,7 +130,7 @@ impl SideBySide {
     }
 }
 
-impl Answer<'_> {
+impl PairwiseReport<'_> {
     /// The title and the content of a page.
     pub(crate) fn blocks(&self) -> (String, Vec<Block>) {
         if !self.ranked {
