@@ -8,6 +8,7 @@
 //! Every command that compares runs does it here, so all give the same answer. This module imports no command
 //! and no renderer.
 
+pub(crate) mod batch;
 mod budget;
 mod capacity;
 mod change;
@@ -22,6 +23,7 @@ mod samples;
 mod trial;
 mod trials;
 mod values;
+pub(crate) mod verdict;
 mod yardstick;
 
 pub(crate) use budget::Budget;

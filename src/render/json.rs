@@ -10,7 +10,7 @@ use super::over_time_json::OverTime;
 use super::service_json::Service;
 use super::without_further_facts;
 use crate::experiment::{Comparable, Recovery};
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 use serde_json::Value;
 use squall_core::check::{Check, Verdict};
 use squall_core::time::Duration;
@@ -126,11 +126,6 @@ pub(crate) fn versioned_sorted(mut object: Value) -> String {
     object["version"] = VERSION.into();
     object["generator"] = GENERATOR.into();
     indented(&object, "") + "\n"
-}
-
-/// Serializes a seed as text.
-pub(crate) fn as_text<S: Serializer>(seed: &u64, to: S) -> Result<S::Ok, S::Error> {
-    to.collect_str(seed)
 }
 
 /// Points of coverage by their groups.

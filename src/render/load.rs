@@ -3,33 +3,19 @@
 use super::html;
 use super::page::{Block, Page};
 use super::strip::Strip;
+use crate::experiment::batch::course::ServiceCourse;
 use crate::experiment::metric::THROUGHPUT;
 use squall_core::collections::SortedSet;
 use squall_core::statistics::percentile;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::wrap;
-use squall_judges::report::{Bucket, ExtendedReport, FaultSpan, ServiceOverTime, ServiceStep};
-
-/// A band is made of this many runs at most. More would not show.
-pub(super) const MOST_RUNS: usize = 200;
-
-/// Rates are in operations per 1,000 s, as the throughput is.
-const RATE_UNIT_NS: u128 = 1_000_000_000_000;
+use squall_judges::report::{ExtendedReport, ServiceStep};
 
 /// A legend names this many kinds of faults.
 const NAMED_FAULTS: usize = 4;
 
 /// The longest label of a row in a terminal.
 const LONGEST_LABEL: usize = 24;
-
-/// What a picture needs of one run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Course {
-    service: ServiceOverTime,
-    /// For each step, whether a fault was active in it.
-    has_fault: Vec<bool>,
-    kinds_of_faults: SortedSet<&'static str>,
-}
 
 /// Some runs in common steps.
 #[derive(Default)]
@@ -64,15 +50,6 @@ pub(super) struct Spread {
 /// A load and the name of its scenario, which is empty if it is shown alone.
 pub(super) type Side<'a> = (&'a str, &'a Load);
 
-/// When a fault began and ended, if it began.
-pub(super) fn period_of(fault: &FaultSpan, end_of_run: Time) -> Option<(Time, Time)> {
-    let from = Time::from_nanos(fault.from_ns?);
-    Some((
-        from,
-        if fault.is_done_at_once() { from } else { fault.to_ns.map_or(end_of_run, Time::from_nanos) },
-    ))
-}
-
 /// What a legend calls the faults of these sides; none if none is drawn.
 pub(super) fn name_of_faults(sides: &[Side<'_>]) -> Option<String> {
     let drawn = sides.iter().filter(|(_, load)| !load.faults().is_empty());
@@ -84,58 +61,12 @@ pub(super) fn name_of_faults(sides: &[Side<'_>]) -> Option<String> {
     }
 }
 
-impl Course {
-    pub(super) fn of(report: &ExtendedReport) -> Self {
-        let service = match &report.timeline {
-            // A plain report knows only when operations ended.
-            Some(timeline) if report.over_time.steps.is_empty() => {
-                let step = |bucket: &Bucket| ServiceStep {
-                    offered: bucket.done + bucket.failed,
-                    served: bucket.done,
-                    latencies: bucket
-                        .latency
-                        .map_or([None; 2], |all| [all.p50, all.p99].map(Duration::from_nanos).map(Some)),
-                };
-                ServiceOverTime { step: timeline.bucket, steps: timeline.buckets.iter().map(step).collect() }
-            }
-            _ => report.over_time.clone(),
-        };
-
-        let step = service.step.nanos().max(1);
-        let (mut has_fault, mut kinds_of_faults) = (vec![false; service.steps.len()], SortedSet::default());
-        for fault in &report.faults {
-            let Some((from, to)) = period_of(fault, Time::ZERO + report.simulated) else { continue };
-            let first = from.nanos() / step;
-            let steps = to.nanos().div_ceil(step).saturating_sub(first).max(1);
-            has_fault.iter_mut().skip(first as usize).take(steps as usize).for_each(|has| *has = true);
-            kinds_of_faults.insert(fault.action.name());
-        }
-        Self { service, has_fault, kinds_of_faults }
-    }
-
-    fn length(&self) -> u64 {
-        self.service.step.nanos().saturating_mul(self.service.steps.len() as u64)
-    }
-
-    /// The step around a time, with rates in place of numbers, and whether it has a fault.
-    fn at(&self, nanos: u64) -> Option<(ServiceStep, bool)> {
-        let length = self.service.step.nanos();
-        let index = usize::try_from(nanos.checked_div(length)?).ok()?;
-        let step = *self.service.steps.get(index)?;
-        let rate = |operations| (u128::from(operations) * RATE_UNIT_NS / u128::from(length)) as u64;
-        Some((
-            ServiceStep { offered: rate(step.offered), served: rate(step.served), ..step },
-            self.has_fault[index],
-        ))
-    }
-}
-
 impl Load {
     pub(super) fn of_run(report: &ExtendedReport) -> Self {
-        Self::new(&[Course::of(report)])
+        Self::new(&[ServiceCourse::of(report)])
     }
 
-    pub(super) fn new(runs: &[Course]) -> Self {
+    pub(super) fn new(runs: &[ServiceCourse]) -> Self {
         let Some(longest) = runs.iter().max_by_key(|run| run.length()) else { return Self::default() };
         let step_ns = longest.service.step.nanos();
 

@@ -1,10 +1,11 @@
 //! Reports as Markdown.
 
-use super::batch::{Batch, NotRun};
+use super::batch::NotRun;
 use super::code_spans::{Piece, as_code, pieces};
 use super::links::{Links, PAGE_LINK};
 use super::page::{BAD, Block, Grid, ODD};
 use super::{over_time, text, verdict_words, without_further_facts};
+use crate::experiment::batch::Batch;
 use squall_core::plan::Implementation;
 use squall_judges::report::format::short;
 use squall_judges::report::{ExtendedReport, Report, with_other};

@@ -1,10 +1,11 @@
 //! Writes the reports of scenarios into a folder, each in all its forms.
 
-use super::batch::{Batch, NotRun, SideBySide, not_run};
+use super::batch::{NotRun, SideBySide, not_run};
 use super::links::{Links, sibling};
 use super::page::Block;
 use super::page::{FILED, kind_name};
 use super::{html, json, markdown, run_page, text};
+use crate::experiment::batch::Batch;
 use crate::system::files::kinds::Kind;
 use crate::system::files::together;
 use crate::system::files::uses::Files;

@@ -16,6 +16,7 @@ use super::figures;
 pub use super::page::Form;
 use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, blocks};
 use super::without_further_facts;
+use crate::experiment::batch::idle_effects;
 use crate::render::times::short_ns;
 use anstyle::Style;
 pub use brief::brief;
@@ -23,7 +24,7 @@ pub use brief::render_brief;
 pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
 pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name};
-pub(crate) use effects::{idle, rows as effect_rows};
+pub(crate) use effects::rows as effect_rows;
 pub(crate) use expected::cold_start;
 pub(crate) use liveness::not_judged;
 pub(crate) use outages::{blamed_faults, failed_operations};
@@ -316,7 +317,7 @@ impl Page<'_> {
         for why in waivers.map(|waiver| waiver.why).collect::<SortedSet<_>>() {
             self.note(&format!("rules are waived because {why}"));
         }
-        self.idle("", &idle(report));
+        self.idle("", &idle_effects(report));
 
         // A storm that took effect may still have missed many of its turns.
         let is_idle =

@@ -4,8 +4,8 @@ use super::{Arguments, begin_report, focus};
 use crate::cli::options::Form;
 use crate::cli::output::AN_ERROR;
 use crate::cli::{Failure, Output, Status};
+use crate::experiment::batch::{Figures, idle_effects};
 use crate::explain::explanation::likelihood;
-use crate::render::batch::Figures;
 use crate::render::ci::Cases;
 use crate::render::links::Links;
 use crate::render::page::{ODD, Page, kind_name};
@@ -182,7 +182,7 @@ fn as_text(report: &ExtendedReport, arguments: &Arguments, output: &Output) -> S
     if arguments.quiet && !report.failed() {
         let form = output.form();
         let mut page = Page::new(&form);
-        page.idle("", &text::idle(report));
+        page.idle("", &idle_effects(report));
         if !page.text.is_empty() {
             output.diagnose(&page.text.trim_end());
         }

@@ -1,9 +1,9 @@
 //! The results of each implementation.
 
 use crate::compare::diff::{Figure, Ruling, Values};
+use crate::experiment::batch::seed_as_text;
 use crate::experiment::{self, Change, Metric, Pairs, Trial};
 use crate::render::batch::Lacking;
-use crate::render::json::as_text;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
 use squall_judges::report::{Report, RunVerdict, arguments_for, program_for, shell_word};
@@ -89,7 +89,7 @@ pub struct OfScenario {
     /// The file that it was read from.
     pub file: String,
     /// The first seed; serialized as text, since it may be large.
-    #[serde(serialize_with = "as_text")]
+    #[serde(serialize_with = "seed_as_text")]
     pub first_seed: u64,
     /// Number of seeds that each implementation has run.
     pub seeds: u64,

@@ -1,7 +1,7 @@
 //! What the report of a campaign says about seeds without a run.
 
 use super::tally::Campaign;
-use crate::render::batch::Total;
+use crate::experiment::verdict::Total;
 use crate::render::page::{Form, ODD};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::{count, counted, wrap};

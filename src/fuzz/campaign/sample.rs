@@ -82,7 +82,7 @@ impl Sample {
 pub(super) mod number {
     use serde::{Deserialize, Deserializer, de::Error};
 
-    pub(in crate::fuzz::campaign) use crate::render::json::as_text as serialize;
+    pub(in crate::fuzz::campaign) use crate::experiment::batch::seed_as_text as serialize;
 
     pub(in crate::fuzz::campaign) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,

@@ -1,13 +1,15 @@
 //! The summary of many runs as JSON.
 
-use super::clients::{Element, Lost};
-use super::each::Further;
-use super::intervals::Estimate;
-use super::periods::Statistics;
-use super::{
-    Allowance, Batch, CauseSum, MetDespiteOutage, OfSeed, SUMMARISED, Share, Shares, Standstills, Waived,
-};
+use super::clients::Element;
+use crate::experiment::batch::clients::Lost;
+use crate::experiment::batch::each::{Further, OfSeed};
+use crate::experiment::batch::intervals::Estimate;
+use crate::experiment::batch::periods::Statistics;
+use crate::experiment::batch::series::SUMMARISED;
+use crate::experiment::batch::shares::{MetDespiteOutage, Share, Shares, Standstills, Waived};
+use crate::experiment::batch::{Batch, CauseSum};
 use crate::experiment::metric::{DOWNTIME, ELECTIONS, LEADERLESS, LONGEST_OUTAGE};
+use crate::experiment::verdict::Allowance;
 use crate::render::json::versioned;
 use crate::render::service_json::Service;
 use serde::Serialize;
@@ -41,16 +43,16 @@ impl Batch {
             implementation: self.implementation.name(),
             package: self.implementation.guest_package(),
             seeds: [self.seeds.start.to_string(), self.seeds.end.to_string()],
-            runs: self.total.runs,
+            runs: self.outcomes.total.runs,
             interrupted: self.interruption(),
-            failed: self.total.failed,
+            failed: self.outcomes.total.failed,
             statement: self.statement(),
-            verdict: self.total.verdict,
-            allowed_failures: self.allowance,
+            verdict: self.outcomes.total.verdict,
+            allowed_failures: self.outcomes.allowance,
             liveness_not_judged: self.unjudged,
             lost_writes: Some(&self.lost_writes).filter(|lost| !lost.is_empty()),
-            digest: self.total.digest,
-            verdicts: self.verdicts.clone(),
+            digest: self.outcomes.total.digest,
+            verdicts: self.outcomes.runs_by_verdict.clone(),
             metrics: SUMMARISED.map(|(metric, _)| (metric.name, mean(metric))).into(),
             leader_availability: self.availability(|run, _| run.with_leader()),
             client_availability: self.availability(|run, _| (run.done, run.invoked)),
@@ -70,8 +72,9 @@ impl Batch {
             leaderless_ns_per_run: mean(LEADERLESS),
             elections_per_run: mean(ELECTIONS),
             failed_share: Mean {
-                mean: (self.total.runs > 0).then(|| self.total.failed as f64 / self.total.runs as f64),
-                interval: Some(self.failed_share()),
+                mean: (self.outcomes.total.runs > 0)
+                    .then(|| self.outcomes.total.failed as f64 / self.outcomes.total.runs as f64),
+                interval: Some(self.outcomes.failed_share()),
                 ..Mean::default()
             },
             causes,
@@ -88,8 +91,8 @@ impl Batch {
         ShortSummary {
             scenario: self.scenario.clone(),
             file: self.file.clone(),
-            verdict: self.total.verdict,
-            allowed_failures: self.allowance,
+            verdict: self.outcomes.total.verdict,
+            allowed_failures: self.outcomes.allowance,
             of_elections: self.of_elections(),
         }
     }
@@ -100,7 +103,7 @@ impl Batch {
             failovers: self.elections.failovers.statistics(),
             interruptions: self.elections.interruptions.statistics(),
             election_figures: self.elections.document(),
-            unsafe_runs: self.unsafe_runs,
+            unsafe_runs: self.outcomes.unsafe_runs,
         }
     }
 

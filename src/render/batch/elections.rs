@@ -1,33 +1,18 @@
-//! The elections of many runs: how long they took, and how many split or were needless.
+//! The elections of many runs as text and as JSON.
 
-use super::periods::Periods;
 use crate::experiment::ElectionCounts;
+use crate::experiment::batch::elections::Elections;
+use crate::experiment::batch::periods::Periods;
 use crate::render::elections::{reasons_line, split_votes_line};
 use crate::render::page::Page;
 use crate::render::times::short_ns;
 use serde::Serialize;
 use squall_core::statistics::mean;
-use squall_core::time::Duration;
+use squall_judges::report::Summary;
 use squall_judges::report::format::count;
-use squall_judges::report::{ElectionRecord, Succession, Summary};
 
 const COLD_STARTS: &str = "Cold starts";
 const FAILOVERS: &str = "Failovers";
-
-/// The records of all runs together.
-#[derive(Clone, Debug, Default)]
-pub(in crate::render) struct Elections {
-    pub(super) cold_starts: Periods,
-    pub(super) failovers: Periods,
-    pub(super) interruptions: Periods,
-    counts: ElectionCounts,
-    /// These three have a value for each finished failover.
-    detect_ns: Vec<u64>,
-    elect_ns: Vec<u64>,
-    rounds: Vec<u64>,
-    /// The first seed with a split vote in a failover, and the first with any.
-    split_seeds: [Option<u64>; 2],
-}
 
 /// The figures in JSON.
 #[derive(Serialize)]
@@ -44,34 +29,6 @@ pub(super) struct Document {
 }
 
 impl Elections {
-    /// No elections yet, for runs of this length.
-    pub(super) fn new(run_length: Duration) -> Self {
-        Self { cold_starts: Periods::new(run_length), failovers: Periods::new(run_length), ..Self::default() }
-    }
-
-    pub(super) fn add(&mut self, record: &ElectionRecord, seed: u64) {
-        let length = |election: &Succession| election.leader.map(|_| election.length().nanos());
-        self.cold_starts.add(record.cold_start().map(length), seed);
-        self.failovers.add(record.failovers().iter().map(length), seed);
-        self.interruptions.add(record.interruptions.iter().map(|period| Some(period.length().nanos())), seed);
-        self.counts.add(record);
-
-        let [split_in_failover, split_anywhere] = &mut self.split_seeds;
-        for failover in record.failovers() {
-            if let Some((detect, elect)) = failover.detect.zip(failover.elect()) {
-                self.detect_ns.push(detect.nanos());
-                self.elect_ns.push(elect.nanos());
-                self.rounds.push(failover.rounds.all);
-            }
-            if failover.rounds.split_votes > 0 {
-                split_in_failover.get_or_insert(seed);
-            }
-        }
-        if record.split_votes > 0 {
-            split_anywhere.get_or_insert(seed);
-        }
-    }
-
     /// The labels and texts for a table. The histogram is left out unless there `is_room`.
     pub(super) fn rows(&self, is_room: bool) -> Vec<(&'static str, String)> {
         let lines = [
@@ -96,14 +53,6 @@ impl Elections {
             mean(&self.rounds)?,
             count(rounds?.max)
         ))
-    }
-
-    fn summaries(&self) -> [Option<Summary>; 3] {
-        [&self.detect_ns, &self.elect_ns, &self.rounds].map(|values| Summary::of(values.clone()))
-    }
-
-    fn split_seed(&self) -> Option<u64> {
-        self.split_seeds.into_iter().flatten().next()
     }
 
     /// A table with intervals for each kind of period. The charted kind comes last, above its chart.

@@ -1,11 +1,12 @@
 //! The election and liveness report over many seeds, on one screen.
 
-use super::Batch;
+use crate::experiment::Metric;
+use crate::experiment::batch::Batch;
 use crate::experiment::metric::{
     BUSY, CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, MEAN_WAIT, TAIL_LATENCY,
     THROUGHPUT, TIME_WITH_SERVICE, WORST_GROUP,
 };
-use crate::experiment::{Metric, is_slower_than_outages};
+use crate::experiment::verdict::{Caveat, MainHarm, SafetyVerdict, main_harm};
 use crate::render::load::Load;
 use crate::render::page::{FAINT, Form, Grid, ODD, Page};
 use crate::render::text::effect_rows;
@@ -34,17 +35,17 @@ impl Batch {
         Page::screen(form, last_lines, |page, most| {
             let statement = self.statement();
             let (answer, confidence) = statement.split_once(": ").unwrap_or((&statement, ""));
-            let but = match self.total.passes() {
-                true if self.excused.runs > 0 => ", but unsafe",
-                true if self.failed() => ", which is allowed",
-                _ => "",
+            let but = match self.outcomes.caveat() {
+                Some(Caveat::Unsafe) => ", but unsafe",
+                Some(Caveat::AllowedFailures) => ", which is allowed",
+                None => "",
             };
             page.title(&self.scenario, &format!("{answer}{but}  ({}{})", self.seeds_text(), self.with()));
-            if self.total.runs < self.seeds.end - self.seeds.start {
+            if self.outcomes.total.runs < self.seeds.end - self.seeds.start {
                 page.paragraph(&self.ended(), ODD);
             }
             page.package(self.implementation);
-            self.lost_writes.show(self.total.runs, page);
+            self.lost_writes.show(self.outcomes.total.runs, page);
             self.overview(page, most);
             let separator = if confidence.is_empty() { "" } else { "; " };
             page.paragraph(&format!("{confidence}{separator}--full has all tables"), FAINT);
@@ -88,24 +89,16 @@ impl Batch {
 
     /// For how long clients, or else nodes, had to wait.
     fn headline(&self) -> Option<String> {
-        let total = |metric| self.series(metric).estimate(metric).mean;
-        let [tail, outage] = [TAIL_LATENCY, LONGEST_OUTAGE].map(|metric| total(metric).unwrap_or(0.0) as u64);
-        if is_slower_than_outages(tail, outage, self.deadline.nanos())
-            && let Some([median, worst]) = self.median_and_worst(MEAN_WAIT)
-        {
-            return Some(format!(
-                "Slow service: the mean wait was {median} in the median run, and {worst} at worst."
-            ));
-        }
-
-        let (metric, lack) = match self.series(DOWNTIME).worst {
-            _ if total(WORST_GROUP) > total(DOWNTIME) => (WORST_GROUP, "A group of clients had no service"),
-            Some((0, _)) => return Some("Clients had no outage in any run.".into()),
-            Some(_) => (DOWNTIME, "Clients had no service"),
-            None => (LEADERLESS, "No client asked. There was no leader"),
+        let mean = |metric| self.series(metric).estimate(metric).mean;
+        let (metric, harm) = match main_harm(mean, self.deadline) {
+            MainHarm::SlowService => (MEAN_WAIT, "Slow service: the mean wait was"),
+            MainHarm::GroupDowntime => (WORST_GROUP, "A group of clients had no service for"),
+            MainHarm::Downtime => (DOWNTIME, "Clients had no service for"),
+            MainHarm::Nothing => return Some("Clients had no outage in any run.".into()),
+            MainHarm::NoClients => (LEADERLESS, "No client asked. There was no leader for"),
         };
         let [median, worst] = self.median_and_worst(metric)?;
-        Some(format!("{lack} for {median} in the median run, and {worst} at worst."))
+        Some(format!("{harm} {median} in the median run, and {worst} at worst."))
     }
 
     fn median_and_worst(&self, metric: Metric) -> Option<[String; 2]> {
@@ -134,7 +127,7 @@ impl Batch {
         rows.push(("safety", self.safety()));
 
         let mut grid =
-            Grid::with_head([format!("in {}", counted(self.total.runs, "run")), "together".into()]);
+            Grid::with_head([format!("in {}", counted(self.outcomes.total.runs, "run")), "together".into()]);
         rows.into_iter().for_each(|(label, text)| grid.faint_first(vec![label.into(), text]));
         grid
     }
@@ -147,10 +140,10 @@ impl Batch {
 
     /// Whether the safety rules held.
     pub(super) fn safety(&self) -> String {
-        match (self.unsafe_runs, self.undecided_runs) {
-            (0, 0) => "held in every run".into(),
-            (0, undecided) => format!("undecided in {}", counted(undecided, "run")),
-            (broken, _) => format!("violated in {}", counted(broken, "run")),
+        match self.outcomes.safety() {
+            SafetyVerdict::Held => "held in every run".into(),
+            SafetyVerdict::Undecided(runs) => format!("undecided in {}", counted(runs, "run")),
+            SafetyVerdict::Violated(runs) => format!("violated in {}", counted(runs, "run")),
         }
     }
 

@@ -1,17 +1,21 @@
 //! The summary of many runs as text, and as blocks for the other forms.
 
-use super::intervals::{Average, range_or_why};
-use super::{Allowance, Batch, CauseSum, Figures, LISTED, SUMMARISED};
+use super::intervals::range_or_why;
+use crate::experiment::batch::intervals::Average;
+use crate::experiment::batch::series::{SUMMARISED, Series};
+use crate::experiment::batch::{Batch, CauseSum, Figures, LISTED};
 use crate::experiment::metric::WASTE;
+use crate::experiment::verdict::{Allowance, FailureRate};
+use crate::experiment::{Metric, Wish};
 use crate::render::code_spans::as_code;
 use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::render::times::short_ns;
 use crate::render::{elections, text};
 use anstyle::Style;
 use squall_core::collections::SharedSort;
-use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, Z_95};
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
-use squall_judges::report::{ExtendedReport, RunVerdict, arguments_for, option_for, program_for};
+use squall_judges::report::{ExtendedReport, arguments_for, option_for, program_for, with_other};
 use std::ops::Range;
 
 /// The parts of the summary.
@@ -47,12 +51,12 @@ impl Batch {
         report: fn(&ExtendedReport, &Form<'_>) -> String,
     ) -> String {
         let mut page = Page::new(form);
-        if brief && self.total.passes() && self.lost_writes.is_empty() {
+        if brief && self.outcomes.total.passes() && self.lost_writes.is_empty() {
             return page.text;
         }
 
         page.title(&self.scenario, &format!("{}, {}{}", self.file, self.seeds_text(), self.with()));
-        self.lost_writes.show(self.total.runs, &mut page);
+        self.lost_writes.show(self.outcomes.total.runs, &mut page);
         page.package(self.implementation);
         if !brief {
             page.gap();
@@ -78,7 +82,7 @@ impl Batch {
             failed.extend(parts.harm.into_iter().chain(parts.failures));
         }
         Parts {
-            lost_writes: blocks(kind, |page| self.lost_writes.show(self.total.runs, page)),
+            lost_writes: blocks(kind, |page| self.lost_writes.show(self.outcomes.total.runs, page)),
             overview: blocks(kind, |page| self.overview(page, LISTED)),
             summary: blocks(kind, |page| {
                 page.heading("All runs", "");
@@ -91,27 +95,26 @@ impl Batch {
         }
     }
 
-    /// The conclusion in one sentence. If none of n seeds fails, then with 95 % confidence at most 3 in n do
-    /// (the rule of three).
+    /// The conclusion in one sentence.
     pub(in crate::render) fn statement(&self) -> String {
-        let seeds = counted(self.total.runs, "seed");
-        let Interval { low, high } = self.failed_share();
-        let vacuous = self.verdicts.get(&RunVerdict::Vacuous).copied().unwrap_or(0);
-        if vacuous > 0 && vacuous == self.total.failed {
-            return format!("{} of {seeds} showed too little for a verdict", count(vacuous));
-        }
-        match (self.total.failed, self.total.runs) {
-            (0, 0..=3) => format!("no failure in {seeds}"),
-            (0, _) => {
-                format!("no failure in {seeds}: at most {} of seeds fail (95 % confidence)", at_most(high))
+        let (seeds, failed) = (counted(self.outcomes.total.runs, "seed"), count(self.outcomes.total.failed));
+        match self.outcomes.failure_rate() {
+            FailureRate::Unbounded => format!("no failure in {seeds}"),
+            FailureRate::AtMost(share) => {
+                format!("no failure in {seeds}: at most {} of seeds fail (95 % confidence)", at_most(share))
             }
-            (failed, _) => format!(
-                "{} of {seeds} failed: {} to {} of seeds fail (95 % confidence)",
-                count(failed),
+            FailureRate::Within(Interval { low, high }) => format!(
+                "{failed} of {seeds} failed: {} to {} of seeds fail (95 % confidence)",
                 percent(low),
                 percent(high)
             ),
+            FailureRate::OnlyVacuous => format!("{failed} of {seeds} showed too little for a verdict"),
         }
+    }
+
+    /// The implementation as an addition to a name; empty for Squall's own.
+    pub(in crate::render) fn with(&self) -> String {
+        with_other(self.implementation)
     }
 
     fn summary(&self, page: &mut Page<'_>) {
@@ -142,7 +145,7 @@ impl Batch {
 
     /// The table of figures, with definitions wrapped to `room` characters.
     fn figures(&self, room: usize) -> Grid {
-        let runs = self.total.runs;
+        let runs = self.outcomes.total.runs;
         let average = Average::for_runs(self.each.len());
         let statistic = average.name();
         let exact = |number: u64| [count(number), String::new()];
@@ -171,10 +174,14 @@ impl Batch {
 
     /// The verdicts, and why runs are missing.
     pub(super) fn ended(&self) -> String {
-        let ended = self.verdicts.iter().map(|(verdict, runs)| format!("{verdict}: {}", count(*runs)));
+        let ended = self
+            .outcomes
+            .runs_by_verdict
+            .iter()
+            .map(|(verdict, runs)| format!("{verdict}: {}", count(*runs)));
         let mut ended = ended.collect::<Vec<_>>().join("; ");
         let planned = self.seeds.end - self.seeds.start;
-        if self.total.runs < planned {
+        if self.outcomes.total.runs < planned {
             let why = if self.was_interrupted { "interrupted" } else { "stopped at the first that failed" };
             ended += &format!("; {why}, of {}", count(planned));
         }
@@ -232,15 +239,18 @@ impl Batch {
         if !self.failed() {
             return;
         }
-        page.heading("Failed", &format!("{} of {} runs", count(self.total.failed), count(self.total.runs)));
+        page.heading(
+            "Failed",
+            &format!("{} of {} runs", count(self.outcomes.total.failed), count(self.outcomes.total.runs)),
+        );
         failing(page, &self.failing);
-        if let Some(more) = self.total.failed.checked_sub(LISTED as u64).filter(|more| *more > 0) {
+        if let Some(more) = self.outcomes.total.failed.checked_sub(LISTED as u64).filter(|more| *more > 0) {
             page.paragraph(&format!("and {} more", count(more)), FAINT);
         }
     }
 
     pub(super) fn show_allowance(&self, page: &mut Page<'_>) {
-        if let Some(words) = self.allowance.and_then(Allowance::words) {
+        if let Some(words) = self.outcomes.allowance.and_then(Allowance::words) {
             page.paragraph(&words, Style::new());
         }
     }
@@ -253,17 +263,23 @@ impl Batch {
             program_for(self.implementation),
             arguments_for(&self.file),
             option_for(self.implementation),
-            self.allowance.map_or(String::new(), Allowance::option)
+            self.outcomes.allowance.map_or(String::new(), Allowance::option)
         )
     }
 
     pub(in crate::render) fn seeds_text(&self) -> String {
         format!("seeds {}..{}", self.seeds.start, self.seeds.end)
     }
+}
 
-    /// The 95 % interval of the share of runs that fail.
-    pub(super) fn failed_share(&self) -> Interval {
-        Interval::of_rate(self.total.failed, self.total.runs, Z_95)
+impl Series {
+    /// A clause on the worst run; empty if all runs are alike.
+    fn worst_text(&self, metric: Metric) -> String {
+        let worst = self.worst.filter(|(worst, _)| self.values.iter().any(|value| value != worst));
+        let word = if metric.wish == Wish::More { "lowest" } else { "highest" };
+        worst.map_or(String::new(), |(worst, seed)| {
+            format!("; {word} {}, with seed {seed}", metric.text(worst as f64))
+        })
     }
 }
 

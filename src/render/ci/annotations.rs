@@ -1,6 +1,6 @@
 //! Annotations and job summaries for GitHub Actions.
 
-use crate::render::batch::Figures;
+use crate::experiment::batch::Figures;
 use crate::render::markdown::page_of;
 use crate::render::page::Block;
 use crate::render::problems::Position;

@@ -2,7 +2,8 @@
 
 use super::annotations::Annotations;
 use super::junit;
-use crate::render::batch::{Figures, NotRun};
+use crate::experiment::batch::Figures;
+use crate::render::batch::NotRun;
 use crate::render::markdown::{cell, code, literal, prose};
 use crate::system::files;
 use crate::system::files::{create_folder, write_file};

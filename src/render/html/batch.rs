@@ -2,7 +2,7 @@
 
 use super::tables::blocks;
 use super::{charts, page, verdict};
-use crate::render::batch::Batch;
+use crate::experiment::batch::Batch;
 use crate::render::times::short_ns;
 use crate::render::verdict_words;
 use maud::{Markup, html};
@@ -52,7 +52,7 @@ fn origin(batch: &Batch) -> Markup {
 /// A chart of the verdicts, if there are several.
 fn outcomes(batch: &Batch) -> Markup {
     let parts: Vec<(String, u64)> =
-        batch.verdicts.iter().map(|(verdict, runs)| (verdict.to_string(), *runs)).collect();
+        batch.outcomes.runs_by_verdict.iter().map(|(verdict, runs)| (verdict.to_string(), *runs)).collect();
     let about = "Number of runs with each verdict. The table above has the numbers.";
     charts::bar(("outcomes", "Verdicts", about), "runs", (&parts, &count))
 }

@@ -6,7 +6,8 @@
 use super::charts::{Chart, Labels};
 use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, line_symbol, n, stack, wide};
 use super::load::{Axes, panels};
-use crate::render::load::{Load, period_of};
+use crate::experiment::batch::course::period_of;
+use crate::render::load::Load;
 use crate::render::times::short_ns;
 use maud::html;
 use squall_core::time::Time;

@@ -4,9 +4,10 @@
 use super::clients::{availability_line, group_line, latency_line, unserved_group, wait_line};
 use super::inboxes::load_line;
 use super::outages::{blamed_faults, failed_operations, lists_leaderless};
+use crate::experiment::batch::course::period_of;
 use crate::render::elections::failover_line;
 use crate::render::figures::lagging;
-use crate::render::load::{Load, period_of};
+use crate::render::load::Load;
 use crate::render::page::{FAINT, Form, Grid, Page};
 use crate::render::strip::{Drawn, Strip};
 use crate::render::without_further_facts;

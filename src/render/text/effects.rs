@@ -4,7 +4,7 @@ use super::{SPANS, first_three};
 use crate::render::page::{Block, Grid, Page};
 use anstyle::Style;
 use squall_judges::report::format::wrap;
-use squall_judges::report::{Effect, ExtendedReport, RunVerdict};
+use squall_judges::report::{Effect, ExtendedReport};
 
 /// Maximum number of reasons for idleness beside the verdict.
 const REASONS: usize = 4;
@@ -28,14 +28,6 @@ pub(crate) fn rows(
         rows.extend(lines.into_iter().map(|line| (std::mem::take(&mut label), line)));
     }
     rows
-}
-
-/// The idle faults and defences that are named beside the verdict.
-pub(crate) fn idle(report: &ExtendedReport) -> Vec<Effect> {
-    // An idle defence says nothing about a run that broke a rule or ended early.
-    let shows_defences = !report.cut && matches!(report.verdict, RunVerdict::Pass | RunVerdict::Expectation);
-    let is_named = |effect: &&Effect| !effect.took_effect && (shows_defences || effect.action.is_some());
-    report.effects.iter().filter(is_named).cloned().collect()
 }
 
 /// A line for each reason, with the names of the faults and defences that were idle for it.

@@ -2,7 +2,9 @@
 
 use super::checked::{CheckedRun, Reported};
 use super::work::{Scenario, Work};
-use crate::render::batch::{Allowance, Batch, Figures, SideBySide, Total};
+use crate::experiment::batch::{Batch, Figures};
+use crate::experiment::verdict::{Allowance, Total};
+use crate::render::batch::SideBySide;
 use crate::render::ci::{Annotations, Cases};
 use crate::render::report_files::{write_batch, write_not_run, write_run_report};
 use crate::render::{json, run_page};
@@ -143,7 +145,7 @@ impl<'a> Results<'a> {
         let Ran { scenario, mut figures, mut report, page, trouble, wall, .. } = ran;
         let is_allowed =
             self.batch_of(scenario).is_some_and(|batch| batch.add_extended(&figures, report.take()));
-        self.total.add_run(&figures, is_allowed);
+        self.total.add_run(figures.verdict, figures.digest, is_allowed);
 
         if self.work.is_varied() {
             figures.scenario = scenario.name();
@@ -188,7 +190,7 @@ impl<'a> Results<'a> {
         let (_, batch) = self.batch.get_or_insert_with(|| {
             let mut batch = Batch::new(&scenario.plan, scenario.name(), seeds);
             batch.capacity = scenario.capacity();
-            batch.allowance =
+            batch.outcomes.allowance =
                 self.wanted.allowed_failures.map(|share| Allowance::new(share, self.work.seeds()));
             (scenario, batch)
         });
@@ -198,7 +200,7 @@ impl<'a> Results<'a> {
     /// Ends the batch under way, if there is one, and writes its summary.
     pub(crate) fn end_batch(&mut self) -> Option<Batch> {
         let (scenario, mut batch) = self.batch.take()?;
-        if let Some(words) = batch.allowance.and_then(Allowance::words) {
+        if let Some(words) = batch.outcomes.allowance.and_then(Allowance::words) {
             self.cases.apply_allowance(batch.total().passes(), &words);
         }
         if self.interruption().is_some() {

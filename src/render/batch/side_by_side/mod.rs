@@ -3,16 +3,17 @@
 mod pairwise;
 mod varied;
 
-use super::failures::Failures;
-use super::intervals::Average;
-use super::series::Series;
 use super::sweep::SweepReport;
-use super::{Allowance, Batch, Figures};
+use crate::experiment::batch::failures::FailureGroups;
+use crate::experiment::batch::intervals::Average;
+use crate::experiment::batch::series::Series;
+use crate::experiment::batch::{Batch, Figures};
 use crate::experiment::metric::{
     CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, NOT_RECOVERED, SPLIT_ELECTIONS,
     UNFINISHED_FAILOVERS,
 };
 use crate::experiment::ranking::{Lineup, are_variants, has_enough_seeds, lineup};
+use crate::experiment::verdict::Allowance;
 use crate::experiment::{Comparison, Metric, Trials, Yardstick};
 use crate::render::load::Load;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
@@ -55,7 +56,7 @@ struct Row {
     is_unrelated: bool,
     load: Load,
     effects: Vec<Effect>,
-    failures: Failures,
+    failures: FailureGroups,
     /// Whether more of its runs failed than were allowed to.
     has_failed: bool,
     allowance: Option<Allowance>,
@@ -147,8 +148,8 @@ impl SideBySide {
             (row.changes, row.load) = (changes(first, plan), batch.load());
             row.is_unrelated = !are_variants(first, plan);
             row.safety = batch.safety();
-            row.has_failed = !batch.total.passes();
-            row.allowance = batch.allowance;
+            row.has_failed = !batch.total().passes();
+            row.allowance = batch.outcomes.allowance;
             row.capacity = batch.capacity;
             (row.effects, row.failures) = (batch.effects.clone(), batch.failures.clone());
         }

@@ -2,9 +2,9 @@
 
 use super::{SweepReport, label, short_name};
 use crate::experiment::Metric;
+use crate::experiment::batch::intervals::{Average, Estimate};
 use crate::experiment::metric::{FAILED_RUNS, Unit, WHOLE};
 use crate::experiment::ranking::Combination;
-use crate::render::batch::intervals::{Average, Estimate};
 use crate::render::html::{Line, MOST_CURVES, Plot, Point};
 use crate::render::page::{Block, FAINT, Page};
 use squall_judges::report::format::counted;

@@ -6,7 +6,7 @@ use crate::experiment::{Metric, Trial, Wish};
 use std::cell::OnceCell;
 
 /// The metrics of a summary, each with its meaning.
-pub(super) const SUMMARISED: [(Metric, &str); 15] = [
+pub(crate) const SUMMARISED: [(Metric, &str); 15] = [
     (metric::LEADER_AVAILABILITY, "share of time with a leader"),
     (metric::CLIENT_AVAILABILITY, "share of operations that succeeded"),
     (metric::TIME_WITH_SERVICE, "share of the time"),
@@ -26,16 +26,16 @@ pub(super) const SUMMARISED: [(Metric, &str); 15] = [
 
 /// The values of the runs that have one.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Series {
-    pub(super) values: Vec<u64>,
+pub(crate) struct Series {
+    pub(crate) values: Vec<u64>,
     /// The worst value, and the first seed that has it.
-    pub(super) worst: Option<(u64, u64)>,
+    pub(crate) worst: Option<(u64, u64)>,
     /// Computed once, for all forms.
     estimate: OnceCell<Estimate>,
 }
 
 impl Series {
-    pub(super) fn add(&mut self, metric: Metric, trial: &Trial, seed: u64) {
+    pub(crate) fn add(&mut self, metric: Metric, trial: &Trial, seed: u64) {
         let Some(value) = (metric.value)(trial) else { return };
         if self
             .worst
@@ -48,19 +48,10 @@ impl Series {
     }
 
     /// The averages, in the unit of the metric.
-    pub(super) fn estimate(&self, metric: Metric) -> Estimate {
+    pub(crate) fn estimate(&self, metric: Metric) -> Estimate {
         *self.estimate.get_or_init(|| {
             let most = if metric.unit == Unit::Share { WHOLE } else { f64::INFINITY };
             Estimate::of_ratios(self.values.iter().map(|value| (*value, 1)), most)
-        })
-    }
-
-    /// A clause on the worst run; empty if all runs are alike.
-    pub(super) fn worst_text(&self, metric: Metric) -> String {
-        let worst = self.worst.filter(|(worst, _)| self.values.iter().any(|value| value != worst));
-        let word = if metric.wish == Wish::More { "lowest" } else { "highest" };
-        worst.map_or(String::new(), |(worst, seed)| {
-            format!("; {word} {}, with seed {seed}", metric.text(worst as f64))
         })
     }
 }

@@ -10,7 +10,7 @@ use squall_judges::report::{RunVerdict, ServiceFigures};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct OfSeed {
     /// The seed; serialized as text, since not every JSON reader keeps 64 bits.
-    #[serde(serialize_with = "crate::render::json::as_text")]
+    #[serde(serialize_with = "super::seed_as_text")]
     pub seed: u64,
     /// The verdict.
     pub verdict: RunVerdict,
@@ -42,7 +42,7 @@ pub struct OfSeed {
 }
 
 impl OfSeed {
-    pub(super) fn new(run: &Figures) -> Self {
+    pub(crate) fn new(run: &Figures) -> Self {
         Self {
             seed: run.seed,
             verdict: run.verdict,
@@ -69,17 +69,17 @@ impl OfSeed {
 
 /// The figures of a run for which the released [`OfSeed`] has no fields.
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Further {
+pub(crate) struct Further {
     counters: Option<Traffic>,
     recovery: Option<Recovery>,
     #[serde(skip)]
-    pub(super) service: ServiceFigures,
+    pub(crate) service: ServiceFigures,
     election_figures: Option<ElectionFigures>,
     comparable: Option<Comparable>,
 }
 
 impl Further {
-    pub(super) fn new(run: &Figures) -> Self {
+    pub(crate) fn new(run: &Figures) -> Self {
         Self {
             counters: run.trial.traffic,
             recovery: run.trial.recovery,

@@ -1,0 +1,228 @@
+//! The figures of one scenario with many seeds, summed up as the runs arrive. `verdict` judges them.
+//!
+//! Only figures of each run are kept, so that a million seeds fit into memory, and the report of the first
+//! one that failed.
+
+pub(crate) mod clients;
+pub(crate) mod course;
+pub(crate) mod each;
+pub(crate) mod elections;
+pub(crate) mod failures;
+mod figures;
+mod idle;
+pub(crate) mod intervals;
+pub(crate) mod periods;
+pub(crate) mod series;
+pub(crate) mod shares;
+
+pub use figures::Figures;
+pub(crate) use idle::idle_effects;
+
+use super::Metric;
+use super::metric::BUSY;
+use super::verdict::{Outcomes, Total};
+use clients::{Groups, Lost};
+use course::{MOST_RUNS, ServiceCourse};
+use each::{Further, OfSeed};
+use elections::Elections;
+use failures::FailureGroups;
+use idle::AlwaysIdle;
+use periods::Periods;
+use serde::{Serialize, Serializer};
+use series::{SUMMARISED, Series};
+use shares::{MetDespiteOutage, Standstills, Waived, greatest};
+use squall_core::plan::{Implementation, Plan};
+use squall_core::time::Duration;
+use squall_judges::report::{Cause, Effect, ExtendedReport, Interruption, PATIENCE, Report};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// Number of failed runs that are listed.
+pub const LISTED: usize = 10;
+
+/// The runs of one scenario with many seeds.
+#[derive(Clone, Debug, Default)]
+pub struct Batch {
+    pub(crate) scenario: String,
+    pub(crate) file: String,
+    pub(crate) implementation: Implementation,
+    pub(crate) seeds: Range<u64>,
+    /// Whether the user interrupted the runs.
+    pub(crate) was_interrupted: bool,
+    /// Why else the command has not done all that was asked for.
+    pub(crate) other_undone: Option<&'static str>,
+    pub(crate) outcomes: Outcomes,
+    /// The time within which an operation has to succeed to count as service.
+    pub(crate) deadline: Duration,
+    /// In the order of [`SUMMARISED`].
+    pub(crate) series: [Series; SUMMARISED.len()],
+    pub(crate) elections: Elections,
+    /// All periods without an effective leader, for JSON.
+    pub(crate) vacant: Periods,
+    pub(crate) met_despite_outage: Option<MetDespiteOutage>,
+    pub(crate) idle: AlwaysIdle,
+    pub(crate) terms: Option<(u64, u64)>,
+    pub(crate) standstills: Standstills,
+    pub(crate) waived: Waived,
+    /// The runs that passed with broken rules, which were waived or expected.
+    pub(crate) excused: Waived,
+    pub(crate) unjudged: Option<&'static str>,
+    pub(crate) lost_writes: Lost,
+    pub(crate) groups: Groups,
+    /// What the faults and defences did in all runs together.
+    pub(crate) effects: Vec<Effect>,
+    /// The service over time in the first runs.
+    pub(crate) courses: Vec<ServiceCourse>,
+    pub(crate) busy: Series,
+    /// The operations a second that would saturate the cluster, if that is known.
+    pub(crate) capacity: Option<u64>,
+    pub(crate) failures: FailureGroups,
+    pub(crate) failing: Vec<Figures>,
+    pub(crate) first: Option<Box<ExtendedReport>>,
+    pub(crate) causes: BTreeMap<Cause, CauseSum>,
+    /// The rest of the time without a leader: one was effective, but no quorum followed it.
+    pub(crate) unfollowed: CauseSum,
+    pub(crate) each: Vec<OfSeed>,
+    /// What JSON has of each run beside the released fields of [`OfSeed`].
+    pub(crate) further: Vec<Further>,
+}
+
+/// Time without a leader due to a cause, over all runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct CauseSum {
+    /// Time without a leader, in nanoseconds.
+    pub time_ns: u64,
+    /// Number of periods with this main cause.
+    pub spans: u64,
+    /// Number of runs with any time due to it.
+    pub runs: u64,
+}
+
+impl Batch {
+    /// A summary without runs, for a plan from this file with these seeds.
+    pub fn new(plan: &Plan, file: String, seeds: Range<u64>) -> Self {
+        let implementation = plan.cluster.implementation;
+        let deadline = plan.extras.deadline.unwrap_or(PATIENCE);
+        Self {
+            scenario: plan.name.clone(),
+            file,
+            implementation,
+            seeds,
+            deadline,
+            elections: Elections::new(plan.duration),
+            ..Self::default()
+        }
+    }
+
+    /// Adds a run. Keeps the report of the first one that failed.
+    pub fn add(&mut self, run: &Figures, report: Option<Report>) {
+        self.add_extended(run, report.map(Into::into));
+    }
+
+    /// [`add`](Self::add) for a report with lost writes and groups of clients. Returns whether the run
+    /// failed within the allowance.
+    pub(crate) fn add_extended(&mut self, run: &Figures, report: Option<ExtendedReport>) -> bool {
+        let seed = run.seed;
+        let has_passed = self.outcomes.total.passes();
+        let is_allowed = self.outcomes.add(run.outcome());
+
+        for (series, (metric, _)) in self.series.iter_mut().zip(SUMMARISED) {
+            series.add(metric, &run.trial, seed);
+        }
+        self.busy.add(BUSY, &run.trial, seed);
+        self.elections.add(&run.election_record, seed);
+        self.vacant.add(run.spans.iter().map(|(_, length)| Some(length.nanos())), seed);
+        if !run.met_despite_outage.is_empty() {
+            let first = || MetDespiteOutage { runs: 0, seed, why: run.met_despite_outage.clone() };
+            self.met_despite_outage.get_or_insert_with(first).runs += 1;
+        }
+
+        self.idle.add(&run.idle);
+        for effect in &run.effects {
+            match self.effects.iter_mut().find(|sum| (&sum.name, sum.action) == (&effect.name, effect.action))
+            {
+                Some(sum) => sum.add(effect),
+                None => self.effects.push(effect.clone()),
+            }
+        }
+        if self.courses.len() < MOST_RUNS {
+            self.courses.push(run.course.clone());
+        }
+
+        greatest(&mut self.terms, run.terms, seed);
+        self.standstills.add(&run.standstills, seed);
+        self.waived.add(&run.waived);
+        self.excused.add(if run.failed() { &[] } else { &run.trial.broken_rules });
+        self.unjudged = self.unjudged.or(run.unjudged);
+        self.lost_writes.add(run);
+        self.groups.add(run);
+        for (cause, time) in &run.causes {
+            let sum = self.causes.entry(*cause).or_default();
+            sum.time_ns = sum.time_ns.saturating_add(time.nanos());
+            sum.runs += 1;
+        }
+        for (cause, _) in &run.spans {
+            self.causes.entry(*cause).or_default().spans += 1;
+        }
+        for period in &run.unfollowed {
+            self.unfollowed.time_ns = self.unfollowed.time_ns.saturating_add(period.length().nanos());
+            self.unfollowed.spans += 1;
+        }
+        self.unfollowed.runs += u64::from(!run.unfollowed.is_empty());
+        self.each.push(OfSeed::new(run));
+        self.further.push(Further::new(run));
+        if run.failed() {
+            self.failures.add(run, report.as_ref());
+
+            // The run that fails the scenario is listed first, ahead of those that were allowed to fail.
+            let is_decisive = has_passed && !is_allowed;
+            self.failing.insert(if is_decisive { 0 } else { self.failing.len() }, run.clone());
+            self.failing.truncate(LISTED);
+            if self.first.is_none() && !is_allowed {
+                self.first = report.map(Box::new);
+            }
+        }
+        is_allowed
+    }
+
+    /// The values of one of the [`SUMMARISED`] metrics.
+    pub(crate) fn series(&self, metric: Metric) -> &Series {
+        &self.series[SUMMARISED.iter().position(|(other, _)| *other == metric).expect("it is summarised")]
+    }
+
+    /// Marks the runs as interrupted.
+    pub fn interrupt(&mut self) {
+        self.was_interrupted = true;
+    }
+
+    /// How far the runs came, if they were interrupted.
+    pub(crate) fn interruption(&self) -> Option<Interruption> {
+        let (runs, planned) = (self.outcomes.total.runs, self.seeds.end - self.seeds.start);
+        (self.was_interrupted && runs < planned).then_some(Interruption { runs, planned: Some(planned) })
+    }
+
+    /// Why the command has not done all that was asked for, if it has not.
+    pub(crate) fn undone(&self) -> Option<&'static str> {
+        self.interruption().map(|_| "interrupted").or(self.other_undone)
+    }
+
+    /// Whether any run failed.
+    pub fn failed(&self) -> bool {
+        self.outcomes.total.failed > 0
+    }
+
+    /// Totals over the runs.
+    pub fn total(&self) -> &Total {
+        &self.outcomes.total
+    }
+
+    /// The figures of each run, in order.
+    pub fn each(&self) -> &[OfSeed] {
+        &self.each
+    }
+}
+
+/// Serializes a seed as text, since not every JSON reader keeps 64 bits.
+pub(crate) fn seed_as_text<S: Serializer>(seed: &u64, to: S) -> Result<S::Ok, S::Error> {
+    to.collect_str(seed)
+}
