@@ -102,17 +102,21 @@ impl<'a> Work<'a> {
         for (run, trial) in ran.iter_mut().flatten().zip(trials.iter().flat_map(|side| &side.0)) {
             run.figures = FIGURES.map(|figure| (figure.metric().value)(trial));
         }
+        (ran, self.verdicts(&trials))
+    }
 
+    /// Compares each further implementation with the first. `trials` has the runs of each pairing.
+    fn verdicts(&self, trials: &[Trials]) -> Vec<Verdict> {
         let mut verdicts = Vec::new();
         for (place, Pairing { file, plan, .. }) in self.pairings.iter().enumerate() {
-            let first = place - place % each as usize;
+            let first = place - place % self.implementations.len();
             let comparison = experiment::Comparison::new(&trials[first], &trials[place]);
             if place > first && !comparison.metrics.is_empty() {
                 let implementation = plan.cluster.implementation.name();
                 verdicts.push(Verdict { file: (*file).into(), implementation, comparison });
             }
         }
-        (ran, verdicts)
+        verdicts
     }
 
     /// Number of seeds that every implementation has run, of those that can express the scenario; all seeds
@@ -176,6 +180,8 @@ impl<'a> Work<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::experiment::Ruling;
+    use crate::experiment::metric::LEADERLESS;
     use crate::render::page::FILED;
     use squall_judges::report::RunVerdict;
 
@@ -217,5 +223,34 @@ mod tests {
         assert!(none.scenarios.is_empty() && none.interruption().is_some());
         let text = none.render(&FILED);
         assert!(text.contains("reached: a.ron, b.ron.") && !text.contains("Overview"), "{text}");
+    }
+
+    #[test]
+    fn a_difference_is_that_of_the_further_implementation_from_the_first() {
+        let text = r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 3))"#;
+        let (plan, _) = squall_language::scenario::read(text).expect("a scenario");
+        let scenarios = [Scenario { file: "a.ron".into(), plan: &plan }];
+        let work = Work::new(&scenarios, &[Implementation::Squall; 2], Some(0..10));
+        let leaderless_ns = [200_000_000, 500_000_000];
+
+        let trials =
+            leaderless_ns.map(|leaderless| Trials(vec![Trial { leaderless, ..Trial::default() }; 10]));
+        let verdicts = work.verdicts(&trials);
+        let change =
+            verdicts[0].comparison.metrics.iter().find(|change| change.metric == LEADERLESS).unwrap();
+        assert_eq!((change.values.difference, change.values.ruling), (300e6, Ruling::Worse));
+
+        let ran = leaderless_ns.map(|leaderless| {
+            let figures = [None, Some(leaderless), None, None];
+            Vec::from_iter((0..10).map(|seed| Ran {
+                seed,
+                verdict: RunVerdict::Pass,
+                reason: None,
+                replay: None,
+                figures,
+            }))
+        });
+        let text = work.comparison(&ran, String::new()).render(&FILED);
+        assert!(text.contains("+300ms, worse"), "{text}");
     }
 }

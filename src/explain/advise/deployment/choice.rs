@@ -262,4 +262,13 @@ mod tests {
         assert_eq!(best(&[choice(50), present(100), helpful(200)]), Some(2));
         assert_eq!(best(&[helpful(90), present(100)]), Some(1));
     }
+
+    #[test]
+    fn the_shortest_outages_go_before_the_fastest_failover() {
+        let helpful =
+            |failover_ns, outages| Choice { shorter_outages_ns: Some(outages), ..choice(failover_ns) };
+        let fragile = Choice { needless_per_day: 1.1, ..present(40) };
+        assert_eq!(best(&[fragile, choice(50), helpful(200, 9), helpful(300, 5), helpful(400, 7)]), Some(3));
+        assert_eq!(best(&[choice(50), helpful(70, 5), present(100)]), Some(1));
+    }
 }
