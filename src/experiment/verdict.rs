@@ -216,3 +216,141 @@ pub(crate) fn main_harm(mean: impl Fn(Metric) -> Option<f64>, deadline: Duration
         None => MainHarm::NoClients,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use RunVerdict::{Expectation, Livelock, Panicked, Pass, Safety, Undecided, Vacuous};
+
+    fn run(verdict: RunVerdict) -> RunOutcome {
+        RunOutcome { verdict, ..RunOutcome::default() }
+    }
+
+    fn breaking_a_rule(verdict: RunVerdict) -> RunOutcome {
+        RunOutcome { broke_rule: true, ..run(verdict) }
+    }
+
+    /// These runs, each as often as its number says. `allowed` percent of them may miss expectations.
+    fn outcomes(allowed: Option<f64>, runs: &[(u64, RunOutcome)]) -> Outcomes {
+        let seeds = runs.iter().map(|(times, _)| times).sum();
+        let allowance = allowed.map(|percent| Allowance::new(percent / 100.0, seeds));
+        let mut outcomes = Outcomes { allowance, ..Outcomes::default() };
+        for &(times, run) in runs {
+            for _ in 0..times {
+                outcomes.add(run);
+            }
+        }
+        outcomes
+    }
+
+    #[test]
+    fn the_most_serious_verdict_is_that_of_all() {
+        let Total { runs, failed, verdict, .. } =
+            outcomes(None, &[(1, run(Vacuous)), (1, run(Safety)), (2, run(Expectation)), (6, run(Pass))])
+                .total;
+        assert_eq!((runs, failed, verdict), (10, 4, Safety));
+    }
+
+    #[test]
+    fn missed_expectations_pass_up_to_the_allowance_and_still_count_as_failed() {
+        for (allowed, missed, verdict, caveat) in [
+            (None, 0, Pass, None),
+            (None, 1, Expectation, None),
+            (Some(2.0), 0, Pass, None),
+            (Some(2.0), 2, Pass, Some(Caveat::AllowedFailures)),
+            (Some(2.0), 3, Expectation, None),
+            (Some(1.9), 2, Expectation, None),
+        ] {
+            let all = outcomes(allowed, &[(missed, run(Expectation)), (100 - missed, run(Pass))]);
+            assert_eq!((all.total.verdict, all.total.failed, all.caveat()), (verdict, missed, caveat));
+        }
+    }
+
+    #[test]
+    fn an_allowance_excuses_nothing_else_and_is_not_used_up_by_it() {
+        for other in [
+            run(Vacuous),
+            run(Undecided),
+            run(Livelock),
+            run(Panicked),
+            run(Safety),
+            breaking_a_rule(Expectation),
+            RunOutcome { lost_writes: true, ..run(Expectation) },
+            RunOutcome { is_undecided: true, ..run(Expectation) },
+        ] {
+            let mut all = outcomes(Some(100.0), &[(1, other)]);
+            assert_eq!(all.total.verdict, other.verdict, "{other:?}");
+            assert!(all.add(run(Expectation)), "{other:?}");
+        }
+    }
+
+    #[test]
+    fn a_share_of_the_seeds_is_exact_and_rounded_down() {
+        for tenths in 0..=1_000 {
+            for seeds in [1, 99, 100, 1_000, u64::from(u32::MAX)] {
+                assert_eq!(
+                    Allowance::new(tenths as f64 / 10.0 / 100.0, seeds).allowed,
+                    tenths * seeds / 1_000
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn passes_bound_the_rate_of_failures_by_the_rule_of_three() {
+        let rate = |runs| outcomes(None, &[(runs, run(Pass))]).failure_rate();
+        assert_eq!([0, 3].map(rate), [FailureRate::Unbounded; 2]);
+        assert_eq!([4, 300].map(rate), [0.75, 0.01].map(FailureRate::AtMost));
+    }
+
+    #[test]
+    fn vacuous_runs_give_no_rate_unless_others_fail_too() {
+        let rate = |missed| {
+            outcomes(None, &[(50, run(Pass)), (50 - missed, run(Vacuous)), (missed, run(Expectation))])
+                .failure_rate()
+        };
+        assert_eq!(rate(0), FailureRate::OnlyVacuous);
+        for missed in [1, 50] {
+            let FailureRate::Within(Interval { low, high }) = rate(missed) else { panic!("{missed}") };
+            assert_eq!([low, high].map(|share| (share * 100.0).round()), [40.0, 60.0]);
+        }
+    }
+
+    #[test]
+    fn a_broken_rule_shows_even_if_its_run_passes() {
+        let undecided = RunOutcome { is_undecided: true, ..run(Undecided) };
+        for (runs, safety, caveat) in [
+            ([(9, run(Pass)), (1, run(Livelock))], SafetyVerdict::Held, None),
+            ([(8, run(Pass)), (2, undecided)], SafetyVerdict::Undecided(2), None),
+            ([(3, breaking_a_rule(Safety)), (7, undecided)], SafetyVerdict::Violated(3), None),
+            (
+                [(9, breaking_a_rule(Pass)), (1, run(Expectation))],
+                SafetyVerdict::Violated(9),
+                Some(Caveat::Unsafe),
+            ),
+        ] {
+            let all = outcomes(Some(10.0), &runs);
+            assert_eq!((all.safety(), all.caveat()), (safety, caveat));
+        }
+    }
+
+    #[test]
+    fn the_main_harm_is_what_the_downtime_of_all_clients_would_hide() {
+        let metrics = [DOWNTIME, LONGEST_OUTAGE, WORST_GROUP, TAIL_LATENCY, MEAN_WAIT];
+        for (milliseconds, expected) in [
+            (&[0, 0, 0, 1_000, 5][..], MainHarm::Nothing),
+            (&[0, 0, 0, 1_001, 5], MainHarm::SlowService),
+            (&[0, 0, 0, 1_001], MainHarm::Nothing),
+            (&[900, 900, 900, 1_800, 5], MainHarm::Downtime),
+            (&[900, 900, 900, 1_801, 5], MainHarm::SlowService),
+            (&[900, 900, 901, 10, 5], MainHarm::GroupDowntime),
+            (&[], MainHarm::NoClients),
+        ] {
+            let mean = |metric| {
+                let (_, figure) = metrics.iter().zip(milliseconds).find(|(own, _)| **own == metric)?;
+                Some(f64::from(*figure) * 1e6)
+            };
+            assert_eq!(main_harm(mean, Duration::from_secs(1)), expected, "{milliseconds:?}");
+        }
+    }
+}

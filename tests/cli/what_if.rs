@@ -95,13 +95,6 @@ fn vary_concludes_checks_expectations_and_plots() {
 }
 
 #[test]
-fn values_that_only_change_the_luck_have_no_winner() {
-    let (_folder, file) = written(ELECTION);
-    let output = with(&file, "run FILE --vary heartbeat=50ms,50001us,50002us,50003us,50004us");
-    assert!(screen(&output).starts_with("No clear difference"), "{output:?}");
-}
-
-#[test]
 fn few_seeds_make_no_far_worse_value_an_equal() {
     let (_folder, file) = written("");
     let text = screen(&with(&file, "study lan-crash --seeds 0..10 -o FILE.out"));

@@ -11,6 +11,8 @@
 mod conclusion;
 mod rules;
 mod sweep;
+#[cfg(test)]
+pub(crate) mod tests;
 
 pub(crate) use conclusion::{Advantage, Lineup, PairRanking, SweepConclusion, SweepRanking};
 pub(crate) use rules::{

@@ -138,7 +138,7 @@ impl Ranker<'_> {
     /// The collapse among combinations that differ only in `field`, if service fails at one clear edge.
     fn collapse(&self, field: usize, line: &[usize]) -> Option<SweepConclusion> {
         let served = |index: usize| self.sweep[index].mean(CLIENT_AVAILABILITY);
-        let best = served(*self.best_first(CLIENT_AVAILABILITY, line).first()?)?;
+        let best = line.iter().copied().filter_map(served).reduce(f64::max)?;
         let gets = |index: usize, share: f64| served(index) >= Some(best * share);
         if line.iter().all(|&index| gets(index, COLLAPSED) && !is_saturated(&self.sweep[index])) {
             return None;

@@ -30,13 +30,3 @@ fn unrelated_scenarios_get_their_verdicts_and_no_ranking() {
     }
     assert_eq!(json(&command)["comparison"]["ranked"], false);
 }
-
-#[test]
-fn a_looser_expectation_makes_no_cluster_better() {
-    let [(_strict, strict), (_loose, loose)] =
-        ["10ms", "1s"].map(|bound| super::written(text_of("heartbeat-50").replace("300ms", bound)));
-    for [old, new] in [[&strict, &loose], [&loose, &strict]] {
-        let text = printed(&["run", old, new, "--seeds", "0..10"]);
-        assert!(text.contains(" is not clearly "), "{text}");
-    }
-}

@@ -35,25 +35,19 @@ fn each_scenario_has_its_own_allowance() {
 }
 
 #[test]
-fn only_missed_expectations_are_allowed() {
-    let shipped = |name| stdout(&squall(["list", name]));
-    let with_goal =
-        |text: String, goal| format!("{} expect: [{goal}])", text.split_once("expect:").expect("a goal").0);
-
-    for (text, code) in [
-        (with_goal(shipped("bugs/joint-commit-by-new-voters"), ""), 1),
-        (
-            with_goal(
-                shipped("reads/deposed-leader-local"),
-                "LeaderChanges(at_most: 0), Violates(Linearizability)",
-            ),
-            3,
-        ),
-        (text_of("election").replace(r#"at: "2s""#, "when: Elected(9)"), 4),
-    ] {
-        let (_folder, file) = written(text);
-        exits(&squall(["run", &file, "--seeds=0..4", "--allow-failures=100%"]), code);
-    }
+fn a_run_that_breaks_a_rule_as_expected_is_not_allowed_to_miss_a_goal() {
+    let expect = "expect=[LeaderChanges(at_most: 0), Violates(Linearizability)]";
+    exits(
+        &squall([
+            "run",
+            "reads/deposed-leader-local",
+            "--set",
+            expect,
+            "--seeds=0..4",
+            "--allow-failures=100%",
+        ]),
+        3,
+    );
 }
 
 #[test]

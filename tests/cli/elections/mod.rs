@@ -180,34 +180,6 @@ fn the_cells_of_a_study_share_their_threshold() {
     assert!(Some(1e9) < fast && fast <= slow, "{fast:?} and {slow:?}");
 }
 
-#[test]
-#[ignore = "slow"]
-fn a_slower_cold_start_is_a_cost_and_decides_only_a_tie() {
-    let [short, long] = ["pauses-short-timeouts", "pauses-long-timeouts"];
-    let text = printed(&["run", &case(short), &case(long), "--seeds", "0..20"]);
-    assert_says(&text, &["is better than", "Worse: cold start"]);
-    assert_eq!(diff([short, long].map(|name| report(&text_of(name), "0..20")))["regressed"], false);
-
-    let calm = [short, long].map(|name| text_of(name).replace("storm:", "//").replace("60s", "5s"));
-    let [(_short, short), (_long, long)] = calm.each_ref().map(written);
-    assert_says(&compared([&short, &long])["statement"].to_string(), &["is worse than"]);
-    assert_eq!(diff(calm.map(|text| report(&text, "0..20")))["regressed"], true);
-}
-
-#[test]
-fn more_offered_load_names_no_winner() {
-    let [(_less, less), (_more, more)] = [100, 110].map(|rate| {
-        written(format!(
-            r#"(format: 1, name: "load", duration: "5s", cluster: (voters: 3), clients: (count: 2, arrival: OpenLoop(rate: {rate})))"#
-        ))
-    });
-    for pair in [[&*less, &more], [&more, &less]] {
-        let comparison = compared(pair);
-        assert_eq!(named(&comparison["metrics"], "throughput")["ruling"], "changed");
-        assert_says(&comparison["statement"].to_string(), &["is not clearly"]);
-    }
-}
-
 /// Three voters without clients, with these further fields of the cluster and one fault.
 fn three_voters(cluster: &str, fault: &str) -> String {
     format!(

@@ -85,3 +85,65 @@ fn advantage(
         label(sweep, worse, |field| sweep[worse].values[field] != sweep[better].values[field]),
     )
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::metric::{FAILOVER, MESSAGES};
+    use crate::experiment::ranking::SweepConclusion::{
+        AboutAsGood, Best, CapacityRange, Collapse, CostOfBest, FieldWithoutEffect, NoDifference, Range,
+        Unsafe,
+    };
+    use crate::experiment::ranking::tests::table;
+
+    #[test]
+    fn a_sentence_names_the_values_and_figures_of_its_conclusion() {
+        let sweep = table(
+            [FAILOVER, CLIENT_AVAILABILITY, MESSAGES],
+            &[
+                ("3 on", [200.0, 100.0, 900.0]),
+                ("3 off", [300.0, 100.0, 400.0]),
+                ("5 on", [400.0, 40.0, 900.0]),
+                ("5 off", [500.0, 40.0, 900.0]),
+            ],
+        );
+        let advantage = |metric, better, worse| Advantage { metric, better, worse };
+
+        for (conclusion, expected) in [
+            (
+                Best(advantage(FAILOVER, 0, 3)),
+                "a=3, b=on has the shortest failover: 200ms, against 500ms with a=5, b=off.",
+            ),
+            (
+                Best(advantage(CLIENT_AVAILABILITY, 0, 2)),
+                "a=3, b=on has the highest client availability: 100 %, against 40.00 % with a=5.",
+            ),
+            (
+                CostOfBest(advantage(MESSAGES, 1, 0)),
+                "But a=3, b=off has fewer messages: 400, against 900 with b=on.",
+            ),
+            (
+                Collapse { field: 0, serving: 1, collapsed: 3 },
+                "With b=off, service collapses between a=3 and 5: 40.00 % are served instead of 100 %.",
+            ),
+            (
+                CapacityRange { highest: (1_200, 0), lowest: (660, 2) },
+                "The capacity is about 1,200/s with a=3, b=on, and 660/s with a=5, b=on.",
+            ),
+            (
+                Range { metric: MESSAGES, from: 1, to: 2 },
+                "The values differ in messages: from 400 with a=3, b=off to 900 with a=5, b=on.",
+            ),
+            (Unsafe { combinations: vec![1], is_allowed: false }, "Safety rules broke with a=3, b=off."),
+            (
+                Unsafe { combinations: vec![1], is_allowed: true },
+                "Safety rules broke with a=3, b=off, as the scenario allows.",
+            ),
+            (AboutAsGood(vec![0, 1, 2, 3]), "About as good: a=3, b=on; a=3, b=off; a=5, b=on; 1 more."),
+            (FieldWithoutEffect(1), "b makes no clear difference."),
+            (NoDifference, "No clear difference in service between the values of a and b."),
+        ] {
+            assert_eq!(sentence(&conclusion, &sweep), expected);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+//! The rules of the ranking on constructed figures, and a builder for sweeps.
+
+mod pairs;
+mod sweeps;
+
+use super::{Combination, Sweep};
+use crate::experiment::Metric;
+use crate::experiment::metric::{Unit, WHOLE};
+
+const SEEDS: usize = 20;
+
+/// Stands for a figure that no run has.
+pub(crate) const NONE: f64 = f64::NAN;
+
+/// A sweep in which all seeds have the figures of their row: times in milliseconds, shares in percent, and
+/// rates per second. A row begins with its values of the fields `a` and `b`, such as `"3"` or `"3 on"`.
+pub(crate) fn table<const N: usize>(metrics: [Metric; N], rows: &[(&str, [f64; N])]) -> Sweep {
+    let column = |(metric, figure): (Metric, f64)| {
+        (metric, vec![(!figure.is_nan()).then(|| in_own_unit(metric, figure)); SEEDS])
+    };
+    let combination = |(values, figures): &(&str, [f64; N])| Combination {
+        values: values.split(' ').map(String::from).collect(),
+        columns: metrics.into_iter().zip(*figures).map(column).collect(),
+        capacity: None,
+        is_unsafe: false,
+    };
+
+    let combinations = Vec::from_iter(rows.iter().map(combination));
+    let fields = ["a", "b"].into_iter().take(combinations.first().map_or(0, |first| first.values.len()));
+    Sweep { fields: fields.map(String::from).collect(), combinations }
+}
+
+fn in_own_unit(metric: Metric, figure: f64) -> u64 {
+    let factor = match metric.unit {
+        Unit::Time => 1e6,
+        Unit::Count => 1.0,
+        Unit::Share => WHOLE / 100.0,
+        Unit::Rate => 1e3,
+    };
+    (figure * factor).round() as u64
+}
+
+impl Sweep {
+    fn unsafe_in(mut self, rows: &[usize]) -> Self {
+        rows.iter().for_each(|row| self.combinations[*row].is_unsafe = true);
+        self
+    }
+
+    fn with_capacities(mut self, rates: &[u64]) -> Self {
+        self.combinations.iter_mut().zip(rates).for_each(|(row, rate)| row.capacity = Some(*rate));
+        self
+    }
+
+    fn with_seeds(mut self, seeds: usize) -> Self {
+        let columns = self.combinations.iter_mut().flat_map(|row| &mut row.columns);
+        columns.for_each(|(_, values)| values.truncate(seeds));
+        self
+    }
+
+    /// Keeps the mean of a figure, but puts the seeds above and below it in turn, by this much.
+    fn with_noise(mut self, row: usize, metric: Metric, by: f64) -> Self {
+        let by = in_own_unit(metric, by);
+        let (_, values) = self.combinations[row].columns.iter_mut().find(|(own, _)| *own == metric).unwrap();
+        for (seed, value) in values.iter_mut().flatten().enumerate() {
+            *value = if seed % 2 == 0 { *value + by } else { *value - by };
+        }
+        self
+    }
+}
