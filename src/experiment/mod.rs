@@ -1,12 +1,17 @@
-//! Runs variants of a scenario with the same seeds, and decides which is better.
+//! Measures many runs, and draws conclusions from their figures.
 //!
 //! ```text
 //! Runner, within a Budget -> a Trial for each run -> Trials, by seed -> one Yardstick for all sides
-//!     -> Pairs of a Metric -> Comparison
+//!     -> Pairs of a Metric -> Change -> Comparison -> ranking: which value or variant is best
+//! the Figures of each run -> batch: their sums -> verdict: whether they pass
 //! ```
 //!
-//! Every command that compares runs does it here, so all give the same answer. This module imports no command
-//! and no renderer.
+//! A conclusion is a value that a pure function computes, and `render` words it. This module imports no
+//! command and no renderer.
+//!
+//! `run`, `study`, `diff` and `compare` all ask [`Change`] whether a metric got better, and `ranking` names the
+//! winners of `run` and `study`. Remedies, advice and the table of failure modes use the statistics of this
+//! module, but choose by rules of their own.
 
 pub(crate) mod batch;
 mod budget;

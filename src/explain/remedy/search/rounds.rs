@@ -1,8 +1,8 @@
-//! The one way in which seeds are added to a comparison until it is clear.
+//! Divides seeds into rounds, for a comparison that stops once it is clear.
 //!
 //! A comparison runs its variants with the seeds of a round, drops those that have lost, and goes on to the
-//! next round only while something is open. Rounds end after 1, 2, 3, 5, 10, 20, 40 seeds, and so on: few
-//! looks leave luck few chances to end a comparison.
+//! next round only while something is open. Each caller has its own rule for that. From one seed on, rounds
+//! end after 1, 2, 3, 5, 10, 20, 40 seeds, and so on: few looks leave luck few chances to end a comparison.
 
 use std::ops::Range;
 
