@@ -9,9 +9,9 @@
 //! A conclusion is a value that a pure function computes, and `render` words it. This module imports no
 //! command and no renderer.
 //!
-//! `run`, `study`, `diff` and `compare` all ask [`Change`] whether a metric got better, and `ranking` names the
-//! winners of `run` and `study`. Remedies, advice and the table of failure modes use the statistics of this
-//! module, but choose by rules of their own.
+//! `run`, `study`, `diff` and `compare` all ask [`Change`] whether a metric got better, and `ranking` names
+//! the winners of `run` and `study`. Remedies, advice and the table of failure modes use the statistics of
+//! this module, but choose by rules of their own.
 
 pub(crate) mod batch;
 mod budget;

@@ -37,7 +37,6 @@ pub(crate) struct Outcomes {
     /// Number of runs that broke a safety rule, with or without an excuse.
     pub(crate) unsafe_runs: u64,
     undecided_runs: u64,
-    has_unsafe_pass: bool,
 }
 
 /// What some runs say about the share of all seeds that fail. Bounds have 95 % confidence.
@@ -79,7 +78,6 @@ impl Outcomes {
 
         self.unsafe_runs += u64::from(run.broke_rule);
         self.undecided_runs += u64::from(run.is_undecided);
-        self.has_unsafe_pass |= run.broke_rule && run.verdict == RunVerdict::Pass;
         is_allowed
     }
 
@@ -101,7 +99,7 @@ impl Outcomes {
     /// None unless the runs pass.
     pub(crate) fn caveat(&self) -> Option<Caveat> {
         match self.total.passes() {
-            true if self.has_unsafe_pass => Some(Caveat::Unsafe),
+            true if self.unsafe_runs > 0 => Some(Caveat::Unsafe),
             true if self.total.failed > 0 => Some(Caveat::AllowedFailures),
             _ => None,
         }

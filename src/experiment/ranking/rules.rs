@@ -212,7 +212,7 @@ impl Ranker<'_> {
             && !self.differing.iter().any(loses_in)
     }
 
-    /// The ends of the first metric that differs, for candidates that can't be ranked, such as different loads.
+    /// The ends of the first metric that differs, for candidates without a best, such as different loads.
     fn range_of(&self, candidates: &[usize]) -> Option<SweepConclusion> {
         let mut metrics = self.deciding_metrics(candidates).into_iter().chain([FAILED_RUNS]);
         let metric = metrics.find(|metric| self.differs(*metric, candidates))?;
@@ -297,8 +297,8 @@ fn is_saturated(combination: &Combination) -> bool {
     combination.mean(BUSY) >= Some(SATURATED)
 }
 
-/// How a metric changes from `old` to `new`, as one of this many `pairs` that are tested together. None unless
-/// the change is clear, and large enough to be mentioned.
+/// How a metric changes from `old` to `new`, as one of this many `pairs` that are tested together. None
+/// unless the change is clear, and large enough to be mentioned.
 fn ruling(metric: Metric, old: &Combination, new: &Combination, pairs: usize) -> Option<Ruling> {
     let change =
         Change::new(metric, &|metric| new.pairs(old, metric), pairs, None).filter(Change::is_notable)?;

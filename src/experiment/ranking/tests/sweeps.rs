@@ -160,6 +160,11 @@ fn a_value_is_about_as_good_if_it_is_near_and_not_clearly_worse() {
 }
 
 #[test]
+fn the_value_that_the_best_is_set_against_is_not_also_its_equal() {
+    concludes(line(MESSAGES, &[100.0, 120.0, 200.0]).with_noise(2, MESSAGES, 200.0), &[best(MESSAGES, 0, 1)]);
+}
+
+#[test]
 fn availabilities_are_near_by_what_they_lack() {
     let sweep = |second| line(SERVED, &[96.0, second, 90.0]).with_noise(1, SERVED, 4.0);
     concludes(sweep(95.5), &[best(SERVED, 0, 2), AboutAsGood(vec![1])]);
