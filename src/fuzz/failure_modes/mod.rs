@@ -1,8 +1,8 @@
 //! The report of `squall fuzz SCENARIO`, whose table `squall_fuzzer::failure_modes` makes.
 //!
-//! A [`TableReport`] has the rows and the verdict. Its `findings` join the rows that fail alike, and its `plan`
-//! changes the user's file so that they pass. A [`SavedTable`] can be a [`Baseline`], and the [`Gate`] then
-//! decides the verdict. `text`, `notes` and the `page` put all that into words and pictures.
+//! A [`TableReport`] has the rows and the verdict. Its `findings` join the rows that fail alike, and its
+//! `plan` changes the user's file so that they pass. A [`SavedTable`] can be a [`Baseline`], and the [`Gate`]
+//! then decides the verdict. `text`, `notes` and the `page` put all that into words and pictures.
 
 mod baseline;
 #[cfg(test)]

@@ -6,7 +6,7 @@ use super::notes::{allowed, label, names};
 use super::page::Content;
 use super::plan::Planning;
 use crate::experiment::metric::LONGEST_OUTAGE;
-use crate::render::batch::Total;
+use crate::experiment::verdict::Total;
 use crate::render::page::listed;
 use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
 use crate::render::verdict_words;

@@ -4,7 +4,7 @@ use super::notes::{label, names};
 use super::text::{failures, time};
 use super::{Difference, SavedTable, TableReport};
 use crate::experiment::Ruling;
-use crate::render::batch::Total;
+use crate::experiment::verdict::Total;
 use crate::render::page::{
     BAD, Block, Detail, FAINT, Form, Grid, NO_KINDS, ODD, Page, TITLE, blocks, listed,
 };

@@ -133,8 +133,8 @@ impl Difference {
             || self.regressions().any(|change| earlier_suspects.contains(&change.new.id))
     }
 
-    /// Whether the saved runs that it compares can't tell what a change of settings did, and both clusters can
-    /// run again.
+    /// Whether the saved runs that it compares can't tell what a change of settings did, and both clusters
+    /// can run again.
     pub(super) fn needs_new_runs(&self, old: &SavedTable, new: &SavedTable) -> bool {
         let Some((old_testbed, new_testbed)) = old.repeatable().zip(new.repeatable()) else { return false };
 
@@ -150,8 +150,8 @@ impl Difference {
         !(has_rows && (is_unchanged || is_fair && is_decided))
     }
 
-    /// After new runs for these two tables: no row is missing that the `old` one lacked too, or that only had no
-    /// time.
+    /// After new runs for these two tables: no row is missing that the `old` one lacked too, or that only had
+    /// no time.
     pub(super) fn limit_missing_to(&mut self, old: &SavedTable, new: &SavedTable) {
         self.missing.retain(|row| old.rows.is_empty() || old.row(*row).is_some());
         self.missing.retain(|row| self.is_complete || new.row(*row).is_none());

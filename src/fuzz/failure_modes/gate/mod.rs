@@ -7,8 +7,8 @@
 //! **No cluster fails on the runs that raised the suspicion.** Suspected rows get more on both sides, until
 //! one regression is confirmed or all doubts are gone.
 //!
-//! Only `runs` simulates, and only `text` has words. The rest is pure: a [`Difference`] has a `row_change` for
-//! each row, from its `failures` and its `figures`, and the lost `guarantees` of the whole cluster.
+//! Only `runs` simulates, and only `text` has words. The rest is pure: a [`Difference`] has a `row_change`
+//! for each row, from its `failures` and its `figures`, and the lost `guarantees` of the whole cluster.
 
 mod difference;
 mod failures;

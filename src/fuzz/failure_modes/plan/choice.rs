@@ -97,7 +97,8 @@ impl Choice<'_> {
             match results.price(place)? {
                 Price::Free => return Some(place),
                 // The defences also prevent the few needless elections that happen to replace a poorly
-                // connected leader. That is no reason to do without them, unless the user's own gate would fail.
+                // connected leader. That is no reason to do without them, unless the user's own gate would
+                // fail.
                 Price::FairTrade if offer.is_standard_defence && !self.has_baseline => return Some(place),
                 Price::FairTrade if *aim == Aim::Goal && !self.are_leftovers => trade = trade.or(Some(place)),
                 Price::FairTrade | Price::TooHigh => self.refused.push(offer.name.into()),

@@ -160,8 +160,8 @@ fn runs_to_prove(
     None
 }
 
-/// Whether a row fails too seldom on fresh seeds for a screening to tell its candidates apart. To see that takes
-/// the runs of one candidate.
+/// Whether a row fails too seldom on fresh seeds for a screening to tell its candidates apart. To see that
+/// takes the runs of one candidate.
 pub(super) fn is_too_rare_to_screen(row: &Row, testbed: &Testbed, runs: &Runs<'_>) -> bool {
     let (sample, mut trials) = (runs.sample(testbed, &[row]), Trials::default());
     rounds(0..RUNS_OF_SCREENING, sample.size(FRESH_SEEDS)).all(|round| {

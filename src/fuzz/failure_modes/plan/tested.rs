@@ -49,7 +49,8 @@ impl TestedVariant {
         table.fill(testbed, &next, &mut RunnerWorkers::new(testbed, &runner.within(Budget::unlimited(1))));
     }
 
-    /// Makes its next runs. Returns whether there were any; `None` if they were stopped, or have cost too much.
+    /// Makes its next runs. Returns whether there were any; `None` if they were stopped, or have cost too
+    /// much.
     pub(super) fn extend(&mut self, task: Task<'_>, runner: &Runner) -> Option<bool> {
         self.run(&self.next_runs(task), task, runner)
     }
@@ -125,7 +126,8 @@ fn is_too_costly(table: &Table, task: Task<'_>) -> bool {
     task.trials.is_none() && table.cost() > EVENTS_FOR_TABLE.max(task.table.cost().saturating_mul(2))
 }
 
-/// The rows that passed in the user's table, and whose first runs in this `table` have taken the same course as there.
+/// The rows that passed in the user's table, and whose first runs in this `table` have taken the same course
+/// as there.
 pub(super) fn unchanged_rows(table: &Table, task: Task<'_>) -> Vec<RowId> {
     let is_unchanged = |row: &&Row| {
         let mut own = table.runs.iter().filter(|(_, run)| run.row == row.id).peekable();

@@ -166,8 +166,8 @@ impl Excuses {
         self
     }
 
-    /// Whether a `new` row may be worse than the `old` one of a baseline. An accepted row may become weak, but
-    /// one that was weak before must not get worse.
+    /// Whether a `new` row may be worse than the `old` one of a baseline. An accepted row may become weak,
+    /// but one that was weak before must not get worse.
     pub fn allow_regression(&self, old: Option<&Row>, new: &Row) -> bool {
         self.accepted.contains(&new.id) && new.is_accepted() && !old.is_some_and(Row::is_weak)
     }
