@@ -395,9 +395,13 @@ fn the_map_shows_the_tree() {
 
 #[test]
 fn the_modules_that_the_map_points_to_exist() {
-    let reasons = MAP.split("## Where to look").nth(1).and_then(|it| it.split("\n## ").next());
-    let names: Vec<&str> = reasons.expect("the section").split('`').skip(1).step_by(2).collect();
-    assert!(!names.is_empty(), "the section names no module");
+    let cells = ["| Rule |", "| Subject |"].into_iter().flat_map(|head| {
+        let rows =
+            MAP.lines().skip_while(move |line| !line.starts_with(head)).take_while(|line| !line.is_empty());
+        rows.filter_map(|row| row.rsplit('|').nth(1))
+    });
+    let names: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
+    assert!(!names.is_empty(), "the tables name no module");
 
     for name in names {
         let (first, rest) = name.split_once('/').unwrap_or((name, ""));

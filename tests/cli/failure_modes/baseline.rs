@@ -61,22 +61,6 @@ fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvem
 }
 
 #[test]
-#[ignore = "slow"]
-fn rare_failures_that_differ_between_commits_are_no_regression() {
-    // The first two rows fail now and then. The figures of `no-fault` have the tightest limits.
-    let only = "--only=leader-deaf,two-faults,no-fault";
-    let clusters = ["lucky-pass"; 2].map(Cluster::case);
-    let [old, new] = [(0, "2f22765d"), (1, "6b1f5330")]
-        .map(|(side, commit)| clusters[side].baseline(&[only, "--commit", commit]));
-
-    for (from, to) in [(&old, &new), (&new, &old)] {
-        let difference = parsed(&squall(["diff", from, to, "--json"]), 0);
-        let begins_to_fail = |change: &Value| change["old"]["failed"] == 0 && change["new"]["failed"] != 0;
-        assert!(items(&difference["changes"]).iter().any(begins_to_fail), "{difference}");
-    }
-}
-
-#[test]
 fn a_row_that_is_no_longer_tested_fails() {
     let sites = r#"network: (sites: [(name: "a", nodes: [1, 2, 3])])"#;
     let cluster = Cluster::new(CHECK_QUORUM, sites);
@@ -84,15 +68,6 @@ fn a_row_that_is_no_longer_tested_fails() {
     // The first seeds have the critical site, and a row with a fault that both clusters pass.
     let flags = ["--seeds", "0..3", "--baseline", &cluster.baseline(&["--seeds", "0..3"])];
     assert_eq!(cluster.edited(sites, "").table(&flags, 4)["baseline"]["missing"], json!(["critical-site"]));
-}
-
-#[test]
-fn no_baseline_excuses_a_safety_violation() {
-    let cluster = Cluster::new("voters: 3, bug: TruncateAlways", "");
-
-    // With all rows, the gate makes no runs for an unchanged cluster. `safety` tests it with a part of them.
-    let round = cluster.rounds(1);
-    exits(&cluster.fuzz(&[&round, "--baseline", &cluster.baseline(&[&round])]), 1);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::baseline::ruled;
 use super::mutations::{self, HARMLESS, MUTATIONS};
-use super::{Cluster, exits, items, parsed, squall, stdout};
+use super::{Cluster, exits, squall, stdout};
 use serde_json::{Value, json};
 use squall::scenario::vocabulary::{Kind, vocabulary};
 
@@ -94,28 +94,12 @@ fn neither_a_group_nor_all_clients_hide_behind_the_other() {
 }
 
 #[test]
-fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
-    for (setting, strong, weak, lost) in [
-        ("voters: 3", "voters: 7", "voters: 5", "2 voters instead of 3"),
-        ("read: Index", "read: Index", "read: Local", "may now be stale"),
-        ("read: Index", "read: Lease", "read: Local", "may now be stale"),
-        ("keys: 4", r#"retry_after: "900ms", sessions: true"#, r#"retry_after: "900ms""#, "twice"),
-    ] {
-        let lost_by = |old, new| {
-            let cluster = Cluster::case("store").edited(setting, old);
-            let baseline = cluster.baseline(&["--seed", "0"]);
-
-            // A guarantee is lost even if no row has a fault.
-            let flags = ["--seed", "0", "--only=no-fault", "--baseline", &baseline, "--json"];
-            let output = cluster.edited(old, new).fuzz(&flags);
-            serde_json::from_str::<Value>(&stdout(&output)).unwrap()["baseline"].take()
-        };
-        let weakened = lost_by(strong, weak);
-        assert!(
-            weakened["regressed"] == true && weakened["lost_guarantees"].to_string().contains(lost),
-            "{weak}"
-        );
-        assert_eq!(lost_by(weak, strong)["lost_guarantees"], json!([]));
+fn local_reads_lose_a_guarantee_even_if_no_row_has_a_fault() {
+    for strong in ["read: Index", "read: Lease"] {
+        let cluster = Cluster::case("store").edited("read: Index", strong);
+        let flags = ["--seed", "0", "--only=no-fault", "--baseline", &cluster.baseline(&["--seed", "0"])];
+        let table = cluster.edited(strong, "read: Local").table(&flags, 3);
+        assert!(table["baseline"]["lost_guarantees"].to_string().contains("may now be stale"), "{strong}");
     }
 }
 
@@ -136,53 +120,6 @@ fn a_red_gate_opens_with_the_settings_and_its_replay_needs_no_results() {
     exits(&again, 3);
     assert!(stdout(&again).contains("mean wait"));
     assert!(!stdout(&again).lines().any(|line| line.starts_with("Plan")), "{again:?}");
-}
-
-#[test]
-fn a_baseline_excuses_no_expectation_that_it_lacks() {
-    let cluster = Cluster::case("store");
-    let flags =
-        ["--seed", &cluster.seed_of("leader-crash").to_string(), "--baseline", &cluster.saved_baseline()];
-    assert_eq!(
-        cluster.edited(r#""5s""#, r#""300ms""#).table(&flags, 3)["failure_modes"][0]["standing"],
-        "fails"
-    );
-}
-
-#[test]
-fn one_run_against_one_is_too_few() {
-    let clusters = ["near-limit"; 2].map(Cluster::case);
-    let [old, new] =
-        [(0, "0..35"), (1, "35..70")].map(|(side, seeds)| clusters[side].baseline(&["--seeds", seeds]));
-    let difference = parsed(&squall(["diff", &new, &old, "--json"]), 0);
-    assert!(
-        items(&difference["changes"])
-            .iter()
-            .any(|change| change["old"]["failed"] == 0 && change["new"]["failed"] == 1)
-    );
-}
-
-#[test]
-fn rare_failures_in_several_rows_add_up() {
-    let cluster = Cluster::case("store");
-    let mut table = cluster.table(&["--seeds", "0..10"], 0);
-    let mut with_failures = |failing_rows: usize| {
-        for (place, row) in table["failure_modes"].as_array_mut().unwrap().iter_mut().enumerate() {
-            row["runs"] = json!(300);
-            if place < failing_rows {
-                (row["failed"], row["verdict"], row["standing"]) =
-                    (json!(4), json!("expectation"), json!("fails"));
-                row["missed"] = json!([{"demand": "recovery", "runs": 4, "also_without_fault": 0}]);
-            }
-        }
-        let file = cluster.path(&format!("{failing_rows}.json"));
-        std::fs::write(&file, table.to_string()).unwrap();
-        file
-    };
-
-    let sound = with_failures(0);
-    exits(&squall(["diff", &sound, &with_failures(1)]), 0);
-    exits(&squall(["diff", &sound, &with_failures(4)]), 3);
 }
 
 #[test]

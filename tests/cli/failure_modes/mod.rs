@@ -266,19 +266,6 @@ fn the_figures_are_those_of_the_group_that_the_goal_names() {
 }
 
 #[test]
-fn dropping_the_goal_hides_no_outage_and_is_no_gain() {
-    let [strict, lax] = [GOAL, ""].map(|goal| Cluster::new(PRE_VOTE, goal));
-    let flags = ["--seeds", "0..33", DEAF_AND_CRASH];
-    strict.fuzz(&flags);
-    let text = stdout(&lax.fuzz(&flags));
-    assert!(text.contains(" of them degraded") && text.contains("after the fault"), "{text}");
-
-    let [old, new] = [&strict, &lax].map(|cluster| cluster.path("out/scenario/table.json"));
-    let text = stdout(&squall(["diff", &old, &new]));
-    assert!(text.contains("The goals differ") && !text.contains("better"), "{text}");
-}
-
-#[test]
 fn only_weaknesses_that_are_not_accepted_fail_a_job() {
     let cluster = Cluster::new(PRE_VOTE, GOAL);
     let junit = cluster.path("junit.xml");

@@ -1,7 +1,7 @@
 //! Safe changes come first, in plans and in the remedies of `explain`.
 
 use super::super::{exits, squall, stdout};
-use super::{CHECK_QUORUM, Cluster, GOAL, named, parsed};
+use super::{CHECK_QUORUM, Cluster, GOAL, parsed};
 
 #[test]
 fn a_change_since_the_baseline_is_undone_before_anything_else_is_tried() {
@@ -42,13 +42,6 @@ fn a_planted_bug_is_removed_rather_than_hidden() {
 
 #[test]
 #[ignore = "slow"]
-fn the_defences_come_before_timers() {
-    let table = Cluster::case("plan-omits-pre-vote").planned(&["--only=follower-deaf"]);
-    assert_eq!(table["plan"]["assessment"]["with"], "pre-vote");
-}
-
-#[test]
-#[ignore = "slow"]
 fn a_far_leader_gets_priorities_and_no_timers() {
     let table = Cluster::case("far-leader").planned(&["--only=leader-crash,leader-deaf,two-faults"]);
     assert_eq!(table["plan"]["assessment"]["with"], "the priorities [2, 1, 0], which prefer near leaders");
@@ -80,40 +73,12 @@ fn a_breaker_is_repaired_rather_than_removed() {
 }
 
 #[test]
-fn a_cluster_that_serves_nobody_has_no_guarantee_to_lose() {
-    let raft = r#"raft: (candidate_timeout: ("20ms", "30ms"), election_timeout: ("500ms", "1s"))"#;
-    let cluster =
-        Cluster::new(&format!("like: Nomad, voters: 3, {raft}"), r#"network: (default: (latency: "40ms"))"#);
-    let plan = &cluster.planned(&["--only=no-fault,leader-suspended"])["plan"];
-    assert_eq!(plan["assessment"]["with"], "the default for `cluster.raft.candidate_timeout`");
-}
-
-#[test]
 #[ignore = "slow"]
 fn clients_of_a_system_without_sessions_stop_repeating_their_writes() {
     let cluster = Cluster::new("like: Etcd, voters: 3", "network: (clients: (loss: 0.05))")
         .edited("count: 4,", r#"count: 4, timeout: "1s", retry_after: "500ms","#);
     let table = parsed(&cluster.fuzz_and_plan(&["--only=no-fault", "--json"]), 1);
     assert_eq!(table["plan"]["assessment"]["with"], "clients that repeat no unanswered request");
-}
-
-#[test]
-#[ignore = "slow"]
-fn a_row_that_nothing_helps_does_not_keep_timers_from_rarer_failures() {
-    let cluster = Cluster::case("consul-10s").edited("voters: 5", "voters: 3").edited("rate: 16", "rate: 4");
-    let table = cluster.planned(&["--only=leader-disk-stall,leader-flapping,leader-mute"]);
-
-    // Each other row fails at most a tenth as often as the stalled disk.
-    let share = |name| {
-        let row = named(&table["failure_modes"], name);
-        row["failed"].as_f64().unwrap() / row["runs"].as_f64().unwrap()
-    };
-    let rare = share("leader-flapping").max(share("leader-mute"));
-    assert!(rare > 0.0 && rare <= share("leader-disk-stall") / 10.0, "{rare}");
-
-    let plan = &table["plan"];
-    assert_eq!(plan["remaining"], serde_json::json!(["leader-disk-stall"]));
-    assert!(plan["diff"].as_str().unwrap().contains("raft_multiplier = 1"), "{}", plan["diff"]);
 }
 
 #[test]

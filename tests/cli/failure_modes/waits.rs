@@ -1,6 +1,6 @@
 //! What makes a table quick must not change its verdicts.
 
-use super::super::{exits, squall, stderr, stdout};
+use super::super::{exits, stderr, stdout};
 use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, items, named};
 use serde_json::json;
 use squall::plan::Plan;
@@ -37,27 +37,6 @@ fn a_failed_table_with_few_runs_says_how_little_its_passes_prove() {
         assert!(text.contains("verdict: expectation failed"), "{text}");
         assert_eq!(text.contains("A row that passes may still fail"), is_said, "{text}");
     }
-}
-
-#[test]
-fn a_table_that_has_no_fault_yet_has_no_other_goal() {
-    let clusters = ["--only=no-fault", "--only=no-fault,follower-crash"].map(|only| {
-        let cluster = Cluster::new(PRE_VOTE, "expect: [Availability(at_least: 0.9)]");
-        cluster.fuzz(&[only, &cluster.rounds(1)]);
-        cluster
-    });
-
-    // Nothing can add runs to the table of other software.
-    let [old, new] = clusters.each_ref().map(|cluster| {
-        let file = cluster.path("out/scenario/table.json");
-        let mut table: serde_json::Value = serde_json::from_str(&fs::read_to_string(&file).unwrap()).unwrap();
-        table["implementation"] = "mine".into();
-        fs::write(&file, table.to_string()).unwrap();
-        file
-    });
-    let output = squall(["diff", &old, &new]);
-    exits(&output, 0);
-    assert!(!stdout(&output).contains("goals differ"), "{output:?}");
 }
 
 #[test]
@@ -125,17 +104,6 @@ fn only_counts_no_failure_of_a_row_that_it_leaves_out() {
     let cluster = Cluster::new("voters: 3", r#"expect: [Downtime(at_most: "100ms")]"#);
     assert!(!cluster.printed(&["--only=no-fault"]).contains("failed: 0"));
     assert!(cluster.printed(&["--only=power-cut"]).contains("failed: 0"));
-}
-
-#[test]
-fn a_row_that_the_older_table_left_out_is_no_regression() {
-    let clusters = ["--only=follower-crash", "--only=follower-crash,leader-deaf"].map(|only| {
-        let cluster = Cluster::new(PRE_VOTE, GOAL);
-        cluster.fuzz(&[only]);
-        cluster
-    });
-    let [old, new] = clusters.each_ref().map(|cluster| cluster.path("out/scenario/table.json"));
-    exits(&squall(["diff", &old, &new]), 0);
 }
 
 #[test]

@@ -335,6 +335,15 @@ fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
 }
 
 #[test]
+fn only_retries_of_writes_need_sessions() {
+    for (mix, lost) in [("put: 0, get: 1, cas: 0", 0), ("put: 0, get: 1, cas: 1", 1)] {
+        let retrying = format!(r#"count: 4, retry_after: "100ms", mix: ({mix})"#);
+        let new = edited_table(&[["count: 4", &retrying]], &[]);
+        assert_eq!(Difference::new(&table(&[]), &new, 0.0).lost_guarantees.len(), lost);
+    }
+}
+
+#[test]
 fn stale_reads_are_news_in_any_row_that_had_none() {
     let stale = |name| row(name).with("stale_reads", json!({"seen": false, "why": "reads are local"}));
     let lost =
