@@ -7,7 +7,7 @@
 //! the times of the operator's own work, `placement` moves the leader, `alignment` makes nodes alike, and
 //! `safeguards` protect the rules.
 //!
-//! This file only gathers the proposals. Whether one helps is decided later, by runs.
+//! This file gathers the proposals, and orders their kinds by [`Precedence`]. Runs decide whether one helps.
 
 use super::case::Step;
 use super::proposals::Proposals;
@@ -70,7 +70,8 @@ pub(crate) enum Kind {
     Schedule(schedule::Change),
 }
 
-/// The order in which an expert tries changes, the safest first.
+/// The order in which an expert tries changes, the safest first. A defence such as pre-vote costs next to
+/// nothing, but other timers trade slower failovers against needless elections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Precedence {
     Undo,
