@@ -6,6 +6,7 @@
 //! proposed as a closure that changes a copy of the plan.
 
 use super::case::{Case, Step, action_at, rounded};
+use super::measures::Kind;
 use super::proposals::Proposals;
 use super::suspects::Culprit;
 use crate::explain::remedy::cost::{Burden, Cost};
@@ -19,6 +20,9 @@ pub(super) fn propose(case: &Case<'_>, proposals: &mut Proposals<'_>) {
     let Culprit::Fault(FaultSource::Fault(place)) = case.suspect.culprit else { return };
     let place = place as usize;
     let node = case.suspect.node;
+
+    // A script that repeats a step needs its remedy each time.
+    let for_all = |step| Kind::OnAll { step, culprit: None };
 
     match case.plan.faults[place].action {
         // The node that got the leadership was not fit for it.
@@ -34,6 +38,15 @@ pub(super) fn propose(case: &Case<'_>, proposals: &mut Proposals<'_>) {
             proposals.add(case.kind(Step::AsLearner), name, cost, |plan| {
                 plan.faults[place].action = Action::AddLearner(target);
             });
+
+            let cost = Cost::new(Burden::Slight, "they have to be promoted later");
+            proposals.add(for_all(Step::AsLearner), "each new voter added as a learner", cost, |plan| {
+                for fault in &mut plan.faults {
+                    if let Action::AddVoter(target) = fault.action {
+                        fault.action = Action::AddLearner(target);
+                    }
+                }
+            });
         }
 
         // A leader that just stops leaves the others to wait for their election timeouts.
@@ -42,6 +55,19 @@ pub(super) fn propose(case: &Case<'_>, proposals: &mut Proposals<'_>) {
             proposals.add(case.kind(Step::HandOverFirst), name, Cost::default().and_election(), |plan| {
                 plan.faults[place].action = Action::Stop { target, hand_over: true };
             });
+
+            proposals.add(
+                for_all(Step::HandOverFirst),
+                "a handover before each stop",
+                Cost::default().and_election(),
+                |plan| {
+                    for fault in &mut plan.faults {
+                        if let Action::Stop { hand_over, .. } = &mut fault.action {
+                            *hand_over = true;
+                        }
+                    }
+                },
+            );
         }
 
         Action::Remove(_) | Action::Demote(_) | Action::Replace { .. } | Action::StepDown(_) => {
