@@ -31,6 +31,9 @@ jobs:
         with:
           path: ~/.squall
           key: ${{ steps.cache.outputs.cache-primary-key }}
+      # Without this, the steps below would pass with nothing run.
+      - name: your scenarios are in scenarios/
+        run: ls scenarios/*.ron
       # cluster.ron is left to the next step, which knows the weaknesses that you accept.
       - name: your scenarios, with 100 seeds each
         run: find scenarios -maxdepth 1 -name '*.ron' ! -name cluster.ron -exec ~/.squall/bin/squall run --seeds 0..100 --quiet --out failures {} +
