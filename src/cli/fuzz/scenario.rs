@@ -74,6 +74,9 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     }
     let mut answer = TableReport::new(&testbed, table, &arguments.gate.accept, baseline.as_ref(), &runner);
 
+    let written = written_text(Path::new(file), &[Language::Scenario], output).map_err(Failure::bad_input)?;
+    answer.text_without_set = (written != *text).then(|| written.to_string());
+
     let mut status = Status::Held;
     if has_seeds_left {
         answer.incomplete = Some("the shard has seeds left");

@@ -192,13 +192,10 @@ impl Report<'_> {
 
         let mut troubles =
             Vec::from_iter(self.folder.and_then(|folder| answer.write_rows(folder, &output.files).err()));
-        match path("json").map_or(Ok(None), |table| answer.remove_outdated_plan(&table, &output.files)) {
-            Ok(Some(plan)) => output.diagnose(&format!(
-                "note: removed {}\n      It was the plan for another file of this name, or for an earlier version.\n\
-                 help: to keep the results of both, give each its own `--out DIR`",
-                plan.display()
-            )),
-            other => troubles.extend(other.err()),
+        match path("json").map_or(Ok(Vec::new()), |table| answer.remove_outdated_plans(&table, &output.files))
+        {
+            Ok(plans) => plans.iter().for_each(|plan| output.diagnose(&note_on_removed(plan))),
+            Err(trouble) => troubles.push(trouble),
         }
         troubles.extend(write("json", &json(answer)));
         if self.form == Form::Text {
@@ -243,4 +240,12 @@ impl Report<'_> {
         answer.saved.iter().for_each(|saved| output.diagnose(saved));
         troubles
     }
+}
+
+fn note_on_removed(plan: &Path) -> String {
+    format!(
+        "note: removed {}\n      It was the plan for another file of this name, or for an earlier version.\n\
+         help: to keep the results of both, give each its own `--out DIR`",
+        plan.display()
+    )
 }

@@ -5,7 +5,7 @@ use super::text::time;
 use crate::experiment::FEWEST;
 use crate::render::page::listed;
 use squall_core::plan::Expectation;
-use squall_fuzzer::failure_modes::{Course, Row, RowId, StaleReads, Standing};
+use squall_fuzzer::failure_modes::{Course, Family, Row, RowId, StaleReads, Standing, Testbed};
 use squall_judges::report::format::{at_most, count, counted};
 use std::collections::BTreeSet;
 
@@ -196,7 +196,7 @@ impl TableReport<'_> {
             sentences.push(format!("Judged on safety and recovery only: {}.", unservable.join(", ")));
         }
         if testbed.own_faults > 0 {
-            sentences.push("The drawn faults replace yours, also where an expectation names a fault.".into());
+            sentences.push("An expectation that names one of your faults is about the drawn one.".into());
         }
         let pairs = self.table.runs.iter().filter(|(_, run)| run.row == RowId::TwoFaults).count() as u64;
         let unlisted = pairs - self.row(RowId::TwoFaults).map_or(0, |row| row.runs);
@@ -216,6 +216,27 @@ impl TableReport<'_> {
         let row = self.rows.iter().find(|row| row.is_of_pairs() && (row.is_weak() || row.is_degraded()))?;
         let [first, second] = row.pair[..] else { return None };
         Some(format!("The worst pair in {}: {first}, then {second}.", row.id))
+    }
+
+    /// The parts of the user's file that no run has.
+    pub(super) fn left_out(&self) -> Option<String> {
+        let Testbed { own_faults, goal, .. } = self.testbed;
+        let faults = (*own_faults > 0).then(|| format!("your {}", counted(*own_faults as u64, "fault")));
+        let parts = Vec::from_iter(faults.into_iter().chain(goal.left_out.iter().cloned()));
+        (!parts.is_empty()).then(|| format!("Left to `squall run`: {}.", parts.join("; ")))
+    }
+
+    /// Why an overload among these rows may have an outage that the goal does not allow.
+    pub(super) fn overloads(&self, rows: &[&Row]) -> Option<String> {
+        let goal = &self.testbed.goal;
+        let allowed = self.error_budget.map_or(goal.longest_limit().nanos(), |budget| budget.per_run_ns);
+        let exceeds = |row: &&Row| {
+            row.id.description().family == Family::Overload
+                && !row.only_informs()
+                && row.impact.worst_outage_ns > allowed
+        };
+        (goal.limits_outages() && rows.iter().any(exceeds))
+            .then(|| "An overload can stop any cluster, so the goal applies only after it.".into())
     }
 
     /// What a reader may not expect of the goal and the model.
@@ -242,9 +263,7 @@ impl TableReport<'_> {
                 counted(thin_runs, "passing run")
             ));
         }
-        if !goal.left_out.is_empty() {
-            remarks.push(format!("Left out, as written for other faults: {}.", goal.left_out.join(", ")));
-        }
+
         remarks
     }
 }

@@ -13,7 +13,7 @@ use crate::render::ci::Cases;
 use crate::system::files::kinds::Kind;
 use crate::system::files::seal::{sealed, sealed_plan};
 use crate::system::files::uses::Files;
-use crate::system::files::{create_folder, write_file};
+use crate::system::files::{create_folder, folder_of, write_file};
 use anyhow::Context;
 use serde::Serialize;
 use squall_core::plan::Plan;
@@ -30,6 +30,12 @@ use std::path::{Path, PathBuf};
 /// The name of the user's file with the plan.
 const PLANNED: &str = "planned";
 
+/// The name of a plan for only some rows or with `--set`, if there is another plan already.
+const PARTLY_PLANNED: &str = "planned-partial";
+
+/// The name of the run that shows a regression.
+const REGRESSION: &str = "regression";
+
 /// All that is printed. It is also the JSON document.
 #[derive(Serialize)]
 pub(crate) struct TableReport<'a> {
@@ -42,6 +48,9 @@ pub(crate) struct TableReport<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) incomplete: Option<&'static str>,
     origin: Origin,
+    /// The text of the user's file, if `--set` has changed it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) text_without_set: Option<String>,
     goal: &'a [String],
     expectations_left_out: &'a [String],
     faults_left_out: usize,
@@ -62,6 +71,9 @@ pub(crate) struct TableReport<'a> {
     pub(super) total: Total,
     #[serde(skip)]
     excuses: Excuses,
+    /// The rows of `--accept`.
+    #[serde(skip)]
+    pub(super) accepted: Vec<RowId>,
     #[serde(skip)]
     pub(super) table: Table,
     /// What became of `--save-baseline`, in a sentence.
@@ -101,6 +113,7 @@ impl<'a> TableReport<'a> {
             digest,
             incomplete,
             origin: Origin::new(testbed),
+            text_without_set: None,
             goal: &testbed.goal.kept,
             expectations_left_out: &testbed.goal.left_out,
             faults_left_out: testbed.own_faults,
@@ -116,6 +129,7 @@ impl<'a> TableReport<'a> {
             testbed,
             total,
             excuses,
+            accepted: accepted.into(),
             table,
             saved: None,
         }
@@ -143,7 +157,11 @@ impl<'a> TableReport<'a> {
         let earlier =
             if path.is_file() { fs::read_to_string(path).unwrap_or_default() } else { String::new() };
         self.saved = Some(match baseline::file::write(&table, &earlier) {
-            Some(text) => write_file(path, &text).map(|()| format!("Saved {name}. Commit it."))?,
+            Some(text) => {
+                folder_of(path).map_or(Ok(()), create_folder)?;
+                write_file(path, &text)?;
+                format!("Saved {name}. Commit it.")
+            }
             None => format!("{name} is up to date."),
         });
 
@@ -190,25 +208,27 @@ impl<'a> TableReport<'a> {
         }
     }
 
-    /// Removes the plan beside an `earlier` table of another text, and returns its path. To apply that plan
-    /// would undo the change. A plan that the user has edited stays.
-    pub(crate) fn remove_outdated_plan(
+    /// Removes the plans beside an `earlier` table of another file, and returns their paths. To apply such a
+    /// plan would undo the change. A plan that the user has edited stays.
+    pub(crate) fn remove_outdated_plans(
         &self,
         earlier: &Path,
         files: &Files,
-    ) -> anyhow::Result<Option<PathBuf>> {
-        let plan = earlier.with_file_name(PLANNED).with_extension("ron");
-        if !plan.is_file() || !files.is_free(&plan, Kind::Planned) {
-            return Ok(None);
-        }
+    ) -> anyhow::Result<Vec<PathBuf>> {
+        let plans = [PLANNED, PARTLY_PLANNED].map(|name| earlier.with_file_name(name).with_extension("ron"));
+        let mut plans = Vec::from_iter(
+            plans.into_iter().filter(|plan| plan.is_file() && files.is_free(plan, Kind::Planned)),
+        );
 
-        let origin = fs::read_to_string(earlier).ok().and_then(|text| SavedTable::parse(&text).ok()??.origin);
-        if origin.is_none_or(|origin| origin.text == self.origin.text) {
-            return Ok(None);
+        let text = self.text_without_set.as_ref().unwrap_or(&self.origin.text);
+        if !plans.is_empty() && text_of_file_in(earlier).is_none_or(|earlier| earlier == *text) {
+            plans.clear();
         }
-        fs::remove_file(&plan)
-            .with_context(|| format!("the outdated {} can't be removed", plan.display()))?;
-        Ok(Some(plan))
+        for plan in &plans {
+            fs::remove_file(plan)
+                .with_context(|| format!("the outdated {} can't be removed", plan.display()))?;
+        }
+        Ok(plans)
     }
 
     /// Writes the worst run of each row as a scenario.
@@ -218,18 +238,29 @@ impl<'a> TableReport<'a> {
             let text = worst_run(row, self.testbed, self.testbed, format!("The worst run with {}.", row.id));
             row.file = Some(write_scenario(&folder.join(row.id.name()), Kind::Script, &text, files)?);
         }
+
+        // The comparison may have had other faults and seeds than the table.
+        if let Some(baseline) = &mut self.baseline
+            && let Some((row, testbed)) = baseline.worst_row().zip(baseline.difference.testbed.as_ref())
+        {
+            let text =
+                worst_run(row, testbed, testbed, format!("The worst run with {} in the comparison.", row.id));
+            baseline.worst_run = Some(write_scenario(&folder.join(REGRESSION), Kind::Script, &text, files)?);
+        }
         Ok(())
     }
 
     /// Writes the user's file with the plan, and the worst run that the plan fixes.
     pub(crate) fn write_plan(&mut self, folder: &Path, files: &Files) -> anyhow::Result<()> {
         let Some(plan) = &mut self.planning.plan else { return Ok(()) };
-        plan.file = Some(write_scenario(
-            &folder.join(PLANNED),
-            Kind::Planned,
-            &sealed_plan(&plan.testbed.text),
-            files,
-        )?);
+        let text = sealed_plan(&plan.testbed.text);
+
+        // The answer to a narrower question must not replace an earlier plan.
+        let is_partial = !self.testbed.only.is_empty() || self.text_without_set.is_some();
+        let earlier = fs::read_to_string(folder.join(PLANNED).with_extension("ron"));
+        let name =
+            if is_partial && earlier.is_ok_and(|earlier| earlier != text) { PARTLY_PLANNED } else { PLANNED };
+        plan.file = Some(write_scenario(&folder.join(name), Kind::Planned, &text, files)?);
 
         for finding in &mut self.findings {
             if let Some(remedy) = &mut finding.remedy
@@ -335,9 +366,12 @@ impl<'a> TableReport<'a> {
 
     /// A command for the worst run of a row, if that was written.
     pub(super) fn command(&self, verb: &str, row: &Row) -> Option<String> {
+        Some(self.command_for_file(verb, row.file.as_ref()?))
+    }
+
+    pub(super) fn command_for_file(&self, verb: &str, file: &str) -> String {
         let implementation = self.testbed.plan.cluster.implementation;
-        let file = shell_word(row.file.as_ref()?);
-        Some(format!("{} {verb} {file}{}", program_for(implementation), option_for(implementation)))
+        format!("{} {verb} {}{}", program_for(implementation), shell_word(file), option_for(implementation))
     }
 }
 
@@ -363,4 +397,10 @@ fn write_scenario(stem: &Path, kind: Kind, text: &str, files: &Files) -> anyhow:
     let mut paths = [format!("{name}.ron")].into_iter().chain(numbered).map(|file| stem.with_file_name(file));
     let path = paths.find(|path| files.is_free(path, kind)).expect("the numbers have no end");
     write_file(&path, text).map(|()| path.display().to_string())
+}
+
+/// The text that the user's file had when the table in this file was made.
+fn text_of_file_in(table: &Path) -> Option<String> {
+    let table: serde_json::Value = serde_json::from_str(&fs::read_to_string(table).ok()?).ok()?;
+    Some(table["text_without_set"].as_str().or(table["origin"]["text"].as_str())?.into())
 }

@@ -98,7 +98,7 @@ impl SavedTable {
             _ => return Ok(None),
         };
 
-        table.version = Version::of_rows(&table.rows);
+        table.version = Version::of_file(&table.rows, table.origin.as_ref().map(|origin| &*origin.version));
         table.testbed = table.read_testbed();
         if table.rows.is_empty() && table.repeatable().is_none() {
             return Err(damaged("its `text` is no valid scenario for its `implementation`".into()));
@@ -177,13 +177,10 @@ impl SavedTable {
 
     /// Whether the runs of another table had to meet shares in the same way. Version 0.1.12 asked less.
     pub(super) fn judges_shares_like(&self, other: &Self) -> bool {
-        // Only the runs with a fault got longer with the timers.
-        let lacks_faults = |table: &Self| table.rows.iter().all(|row| row.id == RowId::NoFault);
         let has_periods = |table: &Self| {
-            table.version == Version::Current
-                && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
+            table.version.has_measurements() && table.testbed.as_ref().is_some_and(Testbed::has_share_periods)
         };
-        lacks_faults(self) || lacks_faults(other) || has_periods(self) == has_periods(other)
+        has_periods(self) == has_periods(other) || self.version.min(other.version).has_measurements()
     }
 
     /// Whether another table has the same faults, as far as both tell.
@@ -195,13 +192,19 @@ impl SavedTable {
     /// Whether the clients of another table offer the same load, as far as both tell.
     pub(super) fn has_load_of(&self, other: &Self) -> bool {
         let load = |testbed: &Testbed| {
-            let groups = Vec::from_iter(testbed.plan.extras.groups.iter().map(|group| group.count));
+            let mut groups = Vec::from_iter(testbed.plan.extras.groups.iter().map(|group| group.count));
+            groups.sort_unstable();
             testbed.plan.clients.as_ref().map(|clients| (clients.arrival.clone(), clients.count, groups))
         };
         self.testbeds_with(other).is_none_or(|[own, other]| load(own) == load(other))
     }
 
-    fn testbeds_with<'a>(&'a self, other: &'a Self) -> Option<[&'a Testbed; 2]> {
+    /// Whether its clients ask less than those of the `other` table, as far as both tell.
+    pub(super) fn has_lighter_load_than(&self, other: &Self) -> bool {
+        self.testbeds_with(other).is_some_and(|[own, other]| own.has_lighter_load_than(other))
+    }
+
+    pub(super) fn testbeds_with<'a>(&'a self, other: &'a Self) -> Option<[&'a Testbed; 2]> {
         Some([self.testbed.as_ref()?, other.testbed.as_ref()?])
     }
 

@@ -1,6 +1,7 @@
 //! The answer as text, and as blocks for Markdown and HTML.
 
 use super::TableReport;
+use super::baseline::Compared;
 use super::findings::findings;
 use super::notes::{allowed, label, names};
 use super::page::Content;
@@ -14,6 +15,7 @@ use anstyle::Style;
 use squall_fuzzer::failure_modes::{Row, RowId};
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The lines of a screen that the table leaves for the verdict, and for a plan.
@@ -39,6 +41,7 @@ impl TableReport<'_> {
             if is_red {
                 self.changes(page, most.max(ROWS_IN_LIST));
                 if detail != Detail::Full {
+                    self.left_out().iter().for_each(|left_out| page.paragraph(left_out, ODD));
                     return self.weaknesses(page, most.div_ceil(10));
                 }
                 page.heading("All failure modes", "");
@@ -69,7 +72,7 @@ impl TableReport<'_> {
         );
         html.iter().for_each(|file| page.copyable("the page", &shell_word(&file.to_string_lossy())));
 
-        let words = self.incomplete.map(|why| verdict_words(self.verdict, Some(why)));
+        let words = Some(self.verdict_words());
         page.text + &Total { verdict: self.verdict, ..self.total }.render_as(words.as_deref(), form)
     }
 
@@ -114,8 +117,20 @@ impl TableReport<'_> {
         format!("{}: {}", self.name(), self.statement())
     }
 
+    fn verdict_words(&self) -> String {
+        let has_regressed = self.baseline.as_ref().is_some_and(|baseline| baseline.difference.regressed);
+        if has_regressed
+            && self.verdict == RunVerdict::Expectation
+            && !self.rows.iter().any(Row::fails_the_table)
+        {
+            "worse than the baseline".into()
+        } else {
+            verdict_words(self.verdict, self.incomplete)
+        }
+    }
+
     fn verdict(&self, page: &mut Page<'_>) {
-        page.paragraph(&format!("Verdict: {}.", verdict_words(self.verdict, self.incomplete)), Style::new());
+        page.paragraph(&format!("Verdict: {}.", self.verdict_words()), Style::new());
     }
 
     /// What changed since the baseline, if there is one.
@@ -127,11 +142,14 @@ impl TableReport<'_> {
             self.incomplete.filter(|_| !difference.regressed).unwrap_or(difference.headline()),
         );
         difference.fill(page, most);
+        let worse = difference
+            .changes
+            .iter()
+            .filter(|change| change.regressed || change.in_doubt)
+            .map(|change| &change.new);
+        self.overloads(&Vec::from_iter(worse)).iter().for_each(|note| page.paragraph(note, FAINT));
 
-        let worst = difference.violation().or(difference.regressions().next().map(|change| &change.new));
-        if let Some(row) = worst {
-            page.copyable(&format!("replay {}", row.id), &baseline.replay(row, self.row(row.id)));
-        }
+        self.way_to_a_run(baseline, page);
         if difference.goal_changed && self.rows.iter().any(Row::fails_the_table) {
             page.paragraph("Rows that miss a changed expectation fail until you update the baseline.", ODD);
         }
@@ -139,7 +157,35 @@ impl TableReport<'_> {
         if self.verdict > RunVerdict::Expectation {
             page.paragraph(&format!("No baseline excuses the verdict \"{}\".", self.verdict), BAD);
         } else if difference.is_notable() && self.saved.is_none() {
-            page.copyable("to update the baseline", &baseline.update());
+            let purpose = match self.verdict {
+                RunVerdict::Pass if difference.has_gain() => "to protect this gain",
+                RunVerdict::Pass => "to update the baseline",
+                _ => "to accept this and silence the alarm",
+            };
+            page.copyable(purpose, &baseline.update());
+        }
+    }
+
+    /// For a red gate: the command that repeats its worst row in any checkout, and the one that explains the
+    /// run.
+    fn way_to_a_run(&self, baseline: &Compared, page: &mut Page<'_>) {
+        // A lost guarantee or a stricter goal may fail the gate although no row is worse.
+        let own = self.rows.iter().find(|row| row.fails_the_table());
+        let stale =
+            self.rows.iter().filter(|row| row.stale_reads.is_some()).max_by_key(|row| &row.stale_reads);
+        let Some(row) =
+            baseline.worst_row().or(own).or(stale.filter(|_| baseline.difference.has_lost_current_reads()))
+        else {
+            return;
+        };
+
+        // This may be that replay.
+        if self.table.runs.len() > 1 {
+            page.copyable(&format!("replay {}", row.id), &baseline.replay(row, self.row(row.id)));
+        }
+        let is_weakness = self.row(row.id).is_some_and(Row::fails_the_table);
+        if let Some(file) = baseline.worst_run.as_ref().or(row.file.as_ref()).filter(|_| !is_weakness) {
+            page.copyable("why", &self.command_for_file("explain", file));
         }
     }
 
@@ -161,34 +207,36 @@ impl TableReport<'_> {
         }
         let modes = || self.rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
         let survived = modes().filter(|row| row.verdict() == RunVerdict::Pass).count();
+        let regressions =
+            self.baseline.as_ref().map_or(0, |baseline| baseline.difference.count_regressions());
         let mut text = match modes().count() as u64 {
             0 if self.verdict == RunVerdict::Pass && self.testbed.only.contains(&RowId::NoFault) => {
                 return "meets its goal without any fault; no failure mode has a verdict".into();
             }
+            0 if regressions > 0 => {
+                format!("{}; no failure mode has a verdict", counted(regressions as u64, "regression"))
+            }
             0 => "no failure mode has a verdict".into(),
+            tested if self.testbed.goal.is_untestable => {
+                format!(
+                    "none of its goal can be tested; recovers from {survived} of {}",
+                    counted(tested, "failure mode")
+                )
+            }
+            tested if regressions > 0 => format!(
+                "{}; meets its goal in {survived} of {}",
+                counted(regressions as u64, "regression"),
+                counted(tested, "failure mode")
+            ),
             tested => format!("survives {survived} of {}", counted(tested, "failure mode")),
         };
-
-        let regressions =
-            self.baseline.as_ref().map_or(0, |baseline| baseline.difference.count_regressions());
-        if regressions > 0 {
-            text = format!("{}; {text}", counted(regressions as u64, "regression"));
-        }
 
         // Neither a goal that asks for little nor a short test may sound like a robust cluster.
         let degraded = modes().filter(|row| row.is_degraded()).count();
         if degraded > 0 {
             text += &format!(", {degraded} of them degraded");
         }
-        let accepted = self.rows.iter().filter(|row| row.is_accepted()).count();
-        if accepted > 0 {
-            let excuse = match &self.baseline {
-                Some(baseline) if baseline.difference.is_complete => "tolerated",
-                Some(_) => "not fully compared",
-                None => "accepted",
-            };
-            text += &format!("; {} {excuse}", counted(accepted as u64, "failing row"));
-        }
+        text += &self.excused_rows();
         if self.rows.iter().any(|row| row.fails_by_cold_start()) {
             text += "; its cold start misses the goal";
         }
@@ -199,6 +247,24 @@ impl TableReport<'_> {
             text += &format!("; {} are not tested", self.not_tested.len());
         }
         text
+    }
+
+    /// The clauses on rows that fail with an excuse.
+    fn excused_rows(&self) -> String {
+        let excuse = |row: &Row| match &self.baseline {
+            Some(baseline) if !baseline.difference.is_complete => "not fully compared",
+            Some(baseline) if baseline.difference.was_weak(row.id) => "as in the baseline",
+            Some(_) if !self.accepted.contains(&row.id) => "that the baseline lacks, perhaps by chance",
+            _ => "accepted",
+        };
+        let mut rows_by_excuse = BTreeMap::<&str, u64>::new();
+        for row in self.rows.iter().filter(|row| row.is_accepted()) {
+            *rows_by_excuse.entry(excuse(row)).or_default() += 1;
+        }
+        rows_by_excuse
+            .iter()
+            .map(|(excuse, rows)| format!("; {} {excuse}", counted(*rows, "failing row")))
+            .collect()
     }
 
     fn name(&self) -> String {
@@ -243,6 +309,7 @@ impl TableReport<'_> {
             self.repeated_elections(few),
             self.sequential_caller(few),
             self.worst_pair(),
+            self.overloads(shown),
             self.allowance(),
         ];
         notes.iter().flatten().for_each(|note| page.paragraph(note, Style::new()));
@@ -315,6 +382,7 @@ impl TableReport<'_> {
         if !self.not_tested.is_empty() {
             page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
         }
+        self.left_out().iter().for_each(|left_out| page.paragraph(left_out, ODD));
         if detail == Detail::Full || self.verdict == RunVerdict::Pass || self.has_few_runs() {
             self.confidence().iter().for_each(|confidence| page.paragraph(confidence, FAINT));
         }
@@ -330,7 +398,8 @@ impl TableReport<'_> {
                 &listed(&names(&finding.modes), most.max(ROWS_IN_LIST)).replace(';', ","),
             );
             let size =
-                row.size.as_ref().map_or(String::new(), |size| format!(" The fault: {}, {size}.", row.id));
+                row.size.clone().map(|usual| self.testbed.size_if_short(row.seeds[0]).unwrap_or(usual));
+            let size = size.map_or(String::new(), |size| format!(" The fault: {}, {size}.", row.id));
             page.paragraph(&format!("{}.{size}", self.failure(row)), BAD);
             if let Some(command) = self.command("explain", row) {
                 page.copyable("why", &command);

@@ -57,7 +57,7 @@ fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvem
     let improved = before.fuzz(&[only, "--baseline", &new]);
     exits(&improved, 0);
     let text = stdout(&improved);
-    assert!(text.contains("better") && text.contains("to update the baseline: squall fuzz "), "{text}");
+    assert!(text.contains("better") && text.contains("to protect this gain: squall fuzz "), "{text}");
 }
 
 #[test]
@@ -148,5 +148,15 @@ fn no_report_replaces_a_baseline_and_no_baseline_another_file() {
         exits(&run(), 2);
         assert_eq!(fs::read(&file).unwrap(), fs::read(&baseline).unwrap());
         exits(&save(), 0);
+    }
+}
+
+#[test]
+fn a_baseline_gets_its_folder_and_rows_of_few_runs_are_renewed() {
+    let cluster = Cluster::new("voters: 1", "").edited("rate: 10", "rate: 2");
+    let file = cluster.path("new/baseline.json");
+    for (rounds, is_rough) in [(1, true), (12, false), (1, false)] {
+        exits(&cluster.fuzz(&[&cluster.rounds(rounds), "--save-baseline", &file]), 0);
+        assert_eq!(fs::read_to_string(&file).unwrap().contains("only_runs"), is_rough, "{rounds}");
     }
 }

@@ -120,6 +120,21 @@ fn a_red_gate_opens_with_the_settings_and_its_replay_needs_no_results() {
     exits(&again, 3);
     assert!(stdout(&again).contains("mean wait"));
     assert!(!stdout(&again).lines().any(|line| line.starts_with("Plan")), "{again:?}");
+
+    // It leads on to a run, and not to another replay.
+    let again = stdout(&again);
+    assert!(
+        !again.contains("replay no-fault") && again.contains("verdict: worse than the baseline"),
+        "{again}"
+    );
+    exits(
+        &squall([
+            "check",
+            again.lines().find_map(|line| line.strip_prefix("  why: squall explain ")).expect(&again),
+        ]),
+        0,
+    );
+    assert!(text.contains("to accept this and silence the alarm: "), "{text}");
 }
 
 #[test]

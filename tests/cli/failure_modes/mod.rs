@@ -12,6 +12,7 @@ mod precedence;
 mod recovery;
 mod safety;
 mod waits;
+mod whole_file;
 
 use super::{exits, squall, stderr, stdout, written};
 use serde_json::{Value, json};

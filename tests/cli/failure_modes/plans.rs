@@ -1,7 +1,7 @@
 //! The plan that `fuzz` ends with.
 
 use super::super::{exits, printed_until, squall, stderr, stdout};
-use super::{Cluster, GOAL, items, named, parsed};
+use super::{Cluster, GOAL, PRE_VOTE, items, named, parsed};
 use serde_json::{Value, json};
 use squall_fuzzer::failure_modes::Testbed;
 use std::fs;
@@ -219,13 +219,68 @@ fn a_critical_site_that_is_gone_is_no_trade() {
 }
 
 #[test]
-fn the_limit_that_is_named_holds_with_other_seeds() {
+fn a_goal_is_questioned_only_if_it_is_missed_and_the_named_limit_holds_with_other_seeds() {
     let only = "--only=leader-crash,leader-deaf";
-    let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);
-    let table = cluster.planned(&[only]);
-    fs::copy(table["plan"]["file"].as_str().unwrap(), &cluster.file).unwrap();
+    let table = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL).planned(&[only]);
+    assert!(table["stable_limit"].is_null() && table["narrow_pass_ns"].is_u64(), "{}", table["plan"]["diff"]);
 
+    let only = "--only=leader-crash";
+    let cluster =
+        Cluster::new(r#"like: Etcd, voters: 3"#, r#"expect: [Downtime(of: Writes, at_most: "10ms")]"#);
+    let table = cluster.planned(&[only]);
+    table["plan"]["file"].as_str().iter().for_each(|file| _ = fs::copy(file, &cluster.file).unwrap());
     let loosened =
-        cluster.edited(r#"at_most: "2s""#, table["stable_limit"]["limit"].as_str().expect("a limit"));
-    exits(&loosened.fuzz(&[only, "--seeds=100000..110000"]), 0);
+        cluster.edited(r#"at_most: "10ms""#, table["stable_limit"]["limit"].as_str().expect("a limit"));
+    exits(&loosened.fuzz(&[only, "--seeds=100000..103000"]), 0);
+}
+
+#[test]
+fn a_plan_removes_a_violation_even_if_service_gets_worse() {
+    let table = parsed(&Cluster::case("no-sessions").fuzz_and_plan(&["--only=leader-pause", "--json"]), 1);
+    assert_eq!(table["plan"]["assessment"]["with"], "clients that repeat no unanswered request");
+    assert_eq!(table["plan"]["verdict"], "pass");
+}
+
+#[test]
+fn the_first_line_of_a_plan_says_if_the_cluster_stays_unsafe() {
+    let cluster = Cluster::new(PRE_VOTE, &format!(r#"faults: [(at: "0s", do: LoseFlush(All))], {GOAL}"#));
+    let text = stdout(&cluster.fuzz_and_plan(&["--only=power-cut,leader-deaf"]));
+    assert!(text.contains("Plan  the cluster stays unsafe; fixes 1 of 2"), "{text}");
+}
+
+#[test]
+fn a_change_that_the_file_cannot_have_is_named_and_not_said_to_have_failed() {
+    let text = stdout(&Cluster::case("scripted-promotion").fuzz_and_plan(&["--only=critical-node"]));
+    assert!(text.contains("Could not try 3 voters instead of 2: a step in your `faults`"), "{text}");
+    assert!(!text.contains("proved to help"), "{text}");
+}
+
+#[test]
+#[ignore = "volume"]
+fn wider_timeouts_are_tried_before_the_goal_is_questioned() {
+    let table = Cluster::case("wan").planned(&[]);
+    assert!(
+        table["plan"]["verdict"] == "pass" && table["stable_limit"].is_null(),
+        "{}",
+        table["plan"]["diff"]
+    );
+}
+
+#[test]
+fn a_narrower_question_leaves_an_earlier_plan() {
+    let cluster = Cluster::new("voters: 3, raft: (pre_vote: true)", GOAL);
+    let only = "--only=leader-deaf";
+    let file = cluster.planned(&[only])["plan"]["file"].as_str().unwrap().to_owned();
+    let first = fs::read_to_string(&file).unwrap();
+
+    let second = cluster.planned(&[only, "--set=rate=5"]);
+    assert_ne!(second["plan"]["file"].as_str().unwrap(), file);
+    cluster.fuzz(&["--seed=0"]);
+    assert_eq!(fs::read_to_string(&file).unwrap(), first);
+}
+
+#[test]
+fn like_steps_of_a_script_get_their_remedy_together() {
+    let explanation = parsed(&squall(["explain", &Cluster::case("two-joins").file, "--json"]), 0);
+    assert_eq!(explanation["help"]["helps"][0]["assessment"]["with"], "each new voter added as a learner");
 }

@@ -70,11 +70,20 @@ pub(crate) enum Kind {
     Schedule(schedule::Change),
 }
 
+/// The settings that protect the safety rules which the run of this report has broken.
+pub(crate) fn safeguard_remedies(plan: &Plan, report: &Report) -> Vec<Remedy> {
+    let mut proposals = Proposals::new(plan);
+    safeguards::propose(report, &mut proposals);
+    proposals.into_remedies()
+}
+
 /// The order in which an expert tries changes, the safest first. A defence such as pre-vote costs next to
 /// nothing, but other timers trade slower failovers against needless elections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Precedence {
     Undo,
+    /// Only the plan puts these first, for rows that are unsafe.
+    Safeguard,
     Defence,
     Alignment,
     Placement,

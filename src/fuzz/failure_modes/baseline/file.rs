@@ -4,6 +4,7 @@
 //! these back. Format 1 was the whole JSON of a table, which [`SavedTable`] reads.
 
 use crate::fuzz::failure_modes::SavedTable;
+use crate::fuzz::failure_modes::gate::mostly_have_few_runs;
 use crate::fuzz::failure_modes::saved::Origin;
 use crate::fuzz::failure_modes::text::time;
 use crate::fuzz::failure_modes::version::Version;
@@ -44,12 +45,15 @@ struct Line {
     outage: String,
     served: String,
     recovers: &'static str,
+    /// Stated only if most rows have too few runs for these figures.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    only_runs: Option<u64>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     weaknesses: Vec<String>,
 }
 
 impl Line {
-    fn new(row: &Row) -> Self {
+    fn new(row: &Row, is_rough: bool) -> Self {
         let missed = row.failures.missed.iter().filter(|_| !row.only_informs());
         let mut weaknesses = Vec::from_iter(
             missed.map(|missed| format!("{} in {} of {}", missed.demand.failure(), missed.runs, row.runs)),
@@ -63,13 +67,14 @@ impl Line {
             outage: time((outage + second_digit / 2) / second_digit * second_digit),
             served: format!("{:.0} %", row.impact.served * 100.0),
             recovers: row.impact.course.words(),
+            only_runs: is_rough.then_some(row.runs),
             weaknesses,
         }
     }
 }
 
 /// The baseline for a table of this version, given the `earlier` text of its file. None if that should stay:
-/// other seeds would change its rows, but not what it means.
+/// other seeds would change its rows, but not what it means. Rows with too few runs are renewed.
 pub(in crate::fuzz::failure_modes) fn write(table: &SavedTable, earlier: &str) -> Option<String> {
     let Origin { version, text, has_clients, deadline_ns, recover_within_ns } =
         table.origin.clone().expect("this version made it");
@@ -89,12 +94,18 @@ pub(in crate::fuzz::failure_modes) fn write(table: &SavedTable, earlier: &str) -
     let mut document = head.trim_end_matches(['\n', '}']).to_owned() + &list("text", text.lines());
 
     let is_repeatable = table.repeatable().is_some();
-    if is_repeatable && earlier.replace('\r', "").starts_with(&document) && read(earlier).is_ok() {
+    let is_rough = mostly_have_few_runs(&table.rows);
+    let improves_rows = !is_rough && earlier.contains(r#""only_runs":"#);
+    if is_repeatable
+        && !improves_rows
+        && earlier.replace('\r', "").starts_with(&document)
+        && read(earlier).is_ok()
+    {
         return None;
     }
 
     let rows = || RowId::all().filter_map(|id| table.row(id));
-    document += &list("rows", rows().map(Line::new));
+    document += &list("rows", rows().map(|row| Line::new(row, is_rough)));
     if !is_repeatable {
         document += &list("runs", rows());
     }

@@ -5,7 +5,7 @@
 
 pub(super) mod file;
 
-use super::gate::{Side, mostly_have_few_runs};
+use super::gate::{Side, in_terms_of, mostly_have_few_runs};
 use super::version::Version;
 use super::{Difference, Gate, SavedTable};
 use serde::Serialize;
@@ -31,6 +31,9 @@ pub(super) struct Compared {
     /// The scenario of the baseline.
     #[serde(skip)]
     pub(super) text: Option<String>,
+    /// The scenario with the worst run of the first regression, if it was written.
+    #[serde(skip)]
+    pub(super) worst_run: Option<String>,
 }
 
 impl Baseline {
@@ -77,8 +80,14 @@ impl Baseline {
             return Err("it has too few runs".into());
         }
 
-        // Saved runs can be compared only with runs that are judged in the same way.
-        if table.repeatable().is_none() && table.version < Version::Current {
+        // Saved runs can be compared only with runs that are made and judged in the same way.
+        if let Some(old) = table.repeatable() {
+            table.goal = old.goal.kept.clone();
+        } else if table.version < Version::Current
+            && table.testbed.as_ref().is_some_and(|old| !old.draw(0).plan.faults.is_empty())
+        {
+            return Err("its runs lack the faults that last for the whole run".into());
+        } else if !table.version.has_measurements() {
             table.testbed = table.testbed.map(Testbed::without_share_periods);
         }
 
@@ -98,12 +107,22 @@ impl Baseline {
             gate.compare(Side { table: &self.table, runs: &[] }, Side { table: &new, runs: &table.runs });
 
         let regressed = Vec::from_iter(difference.regressions().map(|change| change.new.id));
+        let old = in_terms_of(&self.table, &new);
         let excuses = Excuses::accepting(gate.accepted)
-            .after_comparison(&new.rows, &regressed, |demand| self.table.demands(demand, &new))
+            .after_comparison(&new.rows, &regressed, |demand| old.demands(demand, &new))
             .and_layout_of(self.table.testbed.as_ref(), &new.rows);
 
         let text = self.table.testbed.as_ref().map(|old| old.text.clone());
-        (Compared { file: self.file.clone(), difference, command: self.command.clone(), text }, excuses)
+        (
+            Compared {
+                file: self.file.clone(),
+                difference,
+                command: self.command.clone(),
+                text,
+                worst_run: None,
+            },
+            excuses,
+        )
     }
 }
 
@@ -115,12 +134,18 @@ impl Compared {
             Some(own) => format!("{} --seed {} --trials 0", self.command, own.seeds[0]),
             // A run that meets its goal is only worse beside the old one.
             None => format!(
-                "{} --seed {} --trials 0 --baseline {}",
+                "{} --only {} --seed {} --trials 0 --baseline {}",
                 self.command,
+                compared.id,
                 compared.seeds[0],
                 shell_word(&self.file)
             ),
         }
+    }
+
+    /// The row of the comparison that a reader should look at first, if any row is worse.
+    pub(super) fn worst_row(&self) -> Option<&Row> {
+        self.difference.violation().or(self.difference.regressions().next().map(|change| &change.new))
     }
 
     /// The command that accepts all changes.

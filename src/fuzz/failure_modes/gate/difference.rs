@@ -1,12 +1,13 @@
 //! The gate's ruling on two tables, from the changes of their rows and their lost guarantees.
 
+use super::counterparts::in_terms_of;
 use super::guarantees::{self, LostGuarantee};
 use super::row_change::{RowChange, Rules, counts, mostly_have_few_runs};
 use crate::experiment::Ruling;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::version::Version;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
 use squall_judges::report::RunVerdict;
 
 /// One regression settles the verdict, so only this many rows get the runs to confirm theirs.
@@ -33,6 +34,9 @@ pub(crate) struct Difference {
     pub(super) has_same_faults: bool,
     #[serde(skip)]
     pub(super) has_same_load: bool,
+    /// The new cluster, with the faults of the comparison.
+    #[serde(skip)]
+    pub(crate) testbed: Option<Testbed>,
 }
 
 /// The ruling on the whole, from the gravest on.
@@ -49,6 +53,8 @@ pub(super) enum Outcome {
 impl Difference {
     /// Compares the runs that two tables have.
     pub(in crate::fuzz::failure_modes) fn new(old: &SavedTable, new: &SavedTable, tolerated: f64) -> Self {
+        let settings = new.changes_since(old);
+        let old = &in_terms_of(old, new);
         let rules = Rules { old, new, tolerated };
 
         // The row of a critical site also goes if somebody only deletes the sites.
@@ -62,7 +68,8 @@ impl Difference {
 
         let mut difference = Self {
             regressed: false,
-            settings: new.changes_since(old),
+            settings,
+            testbed: new.testbed.clone(),
             lost_guarantees: guarantees::lost(old, new),
             missing,
             resolved,
@@ -143,8 +150,12 @@ impl Difference {
         };
         let has_rows = !old.rows.is_empty() && !new.rows.is_empty() && !new.rows.iter().any(was_left_out);
 
-        let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new);
-        let is_fair = self.has_same_faults && old.version.min(new.version) == Version::Current;
+        let is_current = |table: &SavedTable| table.version == Version::Current;
+        let draws_alike = is_current(old) == is_current(new)
+            || old_testbed.first_leaders.len() < 2 && old_testbed.plan.faults.is_empty();
+        let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new) && draws_alike;
+        let is_fair =
+            self.has_same_faults && is_current(old) && is_current(new) && !new.has_lighter_load_than(old);
         let has_few_runs = mostly_have_few_runs(&old.rows) || mostly_have_few_runs(&new.rows);
         let is_decided = self.regressed || self.suspects().is_empty() && !has_few_runs;
         !(has_rows && (is_unchanged || is_fair && is_decided))
@@ -183,6 +194,23 @@ impl Difference {
             let is_safe = new.verdict() <= RunVerdict::Expectation;
             (!regressed, *ruling != Ruling::Worse, *ruling != Ruling::Better, is_safe, !new.is_calm())
         });
+    }
+
+    /// Whether any row that counts has become better.
+    pub(crate) fn has_gain(&self) -> bool {
+        !self.resolved.is_empty()
+            || self.changes.iter().any(|change| change.ruling == Ruling::Better && !change.new.only_informs())
+    }
+
+    pub(crate) fn has_lost_current_reads(&self) -> bool {
+        self.lost_guarantees.iter().any(LostGuarantee::is_of_reads)
+    }
+
+    /// Whether the old cluster had failed runs in this row.
+    pub(crate) fn was_weak(&self, row: RowId) -> bool {
+        self.changes
+            .iter()
+            .any(|change| change.new.id == row && change.old.as_ref().is_some_and(Row::is_weak))
     }
 
     pub(crate) fn regressions(&self) -> impl Iterator<Item = &RowChange> {

@@ -18,7 +18,7 @@ pub(super) const WHOLE: f64 = 1e9;
 impl Rules<'_> {
     pub(super) fn of_figures(&self, old: &Row, new: &Row) -> Vec<Shift> {
         let oldest = self.old.version.min(self.new.version);
-        let is_measured = oldest == Version::Current;
+        let is_measured = oldest.has_measurements();
 
         // Without measurements, the figures of a run include its cold start if that missed the goal.
         let has_cold_start =
@@ -54,6 +54,8 @@ impl Rules<'_> {
     fn can_compare(&self, figure: Figure, old: &Row, new: &Row) -> bool {
         let has_equal_lengths = self.old.long_fault_ns == self.new.long_fault_ns;
         match figure {
+            // Clients that ask less often notice its end later.
+            Figure::Outage if self.new.has_lighter_load_than(self.old) => false,
             // An outage that ends only with its fault is as long as that fault was drawn.
             Figure::Outage => has_equal_lengths || old.impact.course.min(new.impact.course) < Course::Down,
             Figure::Throughput if !self.old.has_load_of(self.new) => false,

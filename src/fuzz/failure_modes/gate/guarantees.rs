@@ -1,14 +1,18 @@
 //! What a cluster promised before, and no longer does. No figure needs to show that.
 
+use super::counterparts::{Clients, Pair, pairs};
 use crate::fuzz::failure_modes::SavedTable;
-use crate::fuzz::failure_modes::version::Version;
 use squall_core::plan::{Integrity, Plan};
+use squall_core::replica::ReadBy;
 use squall_fuzzer::failure_modes::{Course, LayoutLoss, Row, RowId};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LostGuarantee {
     /// Reads may be stale, for this reason.
     CurrentReads(String),
+    /// The same for one group, or for the clients in none, although the reads of others could be stale
+    /// before.
+    ReadsOfGroup(Option<&'static str>),
     Layout(LayoutLoss),
     /// A write may take effect twice.
     AtMostOnce,
@@ -17,14 +21,34 @@ pub(crate) enum LostGuarantee {
     Authentication,
 }
 
+impl LostGuarantee {
+    pub(super) const fn is_of_reads(&self) -> bool {
+        matches!(self, Self::CurrentReads(_) | Self::ReadsOfGroup(_))
+    }
+}
+
 /// Each guarantee that the `new` cluster has lost.
 pub(super) fn lost(old: &SavedTable, new: &SavedTable) -> Vec<LostGuarantee> {
     let mut lost = Vec::from_iter(of_reads(old, new));
     let Some((old, new)) = old.testbed.as_ref().zip(new.testbed.as_ref()) else { return lost };
     lost.extend(new.layout.losses_since(&old.layout).into_iter().map(LostGuarantee::Layout));
 
+    let groups = [old, new].map(Clients::all_of);
     let [old, new] = [&old.plan, &new.plan];
-    if may_apply_twice(new) && !may_apply_twice(old) {
+
+    let pairs = pairs(&groups[0], &groups[1]);
+
+    // A further group loses nothing if an old one that is like it had no such guarantee either.
+    let loses = |pair: &Pair<'_>, lacks: fn(&Clients, &Plan) -> bool| {
+        let mut before =
+            groups[0].iter().filter(|old| pair.old.map_or(old.is_like(pair.new), |own| own.name == old.name));
+        lacks(pair.new, new) && !before.any(|clients| lacks(clients, old))
+    };
+    if !lost.iter().any(LostGuarantee::is_of_reads) {
+        let stale = pairs.iter().filter(|pair| loses(pair, reads_locally));
+        lost.extend(stale.map(|pair| LostGuarantee::ReadsOfGroup(pair.new.name)));
+    }
+    if pairs.iter().any(|pair| loses(pair, may_apply_twice)) {
         lost.push(LostGuarantee::AtMostOnce);
     }
     match (&old.cluster.integrity, &new.cluster.integrity) {
@@ -47,17 +71,20 @@ fn of_reads(old: &SavedTable, new: &SavedTable) -> Option<LostGuarantee> {
     let rows = new
         .rows
         .iter()
-        .filter(|row| !row.is_of_pairs() && old.version == Version::Current)
+        .filter(|row| !row.is_of_pairs() && old.version.has_measurements())
         .filter(was_current);
     let reads = rows.filter_map(|row| row.stale_reads.as_ref()).max()?;
     Some(LostGuarantee::CurrentReads(reads.why.clone()))
 }
 
-fn may_apply_twice(plan: &Plan) -> bool {
-    plan.clients.as_ref().is_some_and(|clients| {
-        let mut mixes = plan.extras.groups.iter().filter_map(|group| group.mix).chain([clients.mix]);
-        mixes.any(|mix| mix.put > 0 || mix.cas > 0)
-            && clients.retry_after.is_some_and(|wait| wait < clients.timeout)
-            && clients.sessions.is_none()
-    })
+fn reads_locally(clients: &Clients, plan: &Plan) -> bool {
+    clients.mix.get > 0 && (clients.local_reads || plan.cluster.raft.reads.by == ReadBy::Local)
+}
+
+fn may_apply_twice(clients: &Clients, plan: &Plan) -> bool {
+    let repeats = plan
+        .clients
+        .as_ref()
+        .is_some_and(|all| all.retry_after.is_some_and(|wait| wait < all.timeout) && all.sessions.is_none());
+    repeats && (clients.mix.put > 0 || clients.mix.cas > 0)
 }

@@ -4,16 +4,22 @@
 //! timers would seem to gain. The gate therefore makes `runs` of its own, and takes them from a table only
 //! where they are the same.
 //!
+//! **Only the cluster counts.** Names and numbers of nodes do not, since `counterparts` pairs the groups and
+//! the expectations. A lighter load does not, since both clusters get it.
+//!
 //! **No cluster fails on the runs that raised the suspicion.** Suspected rows get more on both sides, until
 //! one regression is confirmed or all doubts are gone.
 //!
 //! Only `runs` simulates, and only `text` has words. The rest is pure: a [`Difference`] has a `row_change`
 //! for each row, from its `failures` and its `figures`, and the lost `guarantees` of the whole cluster.
 
+mod counterparts;
 mod difference;
 mod failures;
 mod figures;
 mod guarantees;
+#[cfg(test)]
+mod laws;
 mod rounds;
 mod row_change;
 mod runs;
@@ -21,6 +27,7 @@ mod runs;
 mod tests;
 mod text;
 
+pub(super) use counterparts::in_terms_of;
 pub(crate) use difference::Difference;
 pub(super) use guarantees::LostGuarantee;
 pub(super) use rounds::Effort;

@@ -1,10 +1,13 @@
 //! The runs of a comparison: the same rounds of seeds, with the same faults, for both clusters.
 
+use super::counterparts::in_terms_of;
 use super::difference::Difference;
 use super::rounds::{Effort, Rounds};
 use crate::experiment::Runner;
 use crate::fuzz::failure_modes::SavedTable;
+use crate::fuzz::failure_modes::version::Version;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
+use squall_core::ids::NodeSet;
 use squall_fuzzer::failure_modes::{Excuses, Observation, RowId, RunRequest, Table, Testbed};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -55,11 +58,15 @@ impl Gate<'_> {
         let testbed = new.table.testbed.as_ref().expect("the new cluster can run");
 
         // An unchanged cluster needs no further runs.
-        if new.table.has_all_rows() && old.table.repeatable().is_some_and(|old| old.runs_like(testbed)) {
-            return Difference::new(new.table, new.table, self.tolerated);
+        let before = old.table.repeatable().map(|before| with_lighter_load(before, testbed));
+        if new.table.has_all_rows() && before.as_ref().is_some_and(|before| before.runs_like(testbed)) {
+            return Difference {
+                settings: new.table.changes_since(old.table),
+                ..Difference::new(new.table, new.table, self.tolerated)
+            };
         }
 
-        let (mut old_runs, mut new_runs) = Runs::of_both(old, new, testbed);
+        let (mut old_runs, mut new_runs) = Runs::of_both(old, new, before.as_ref(), testbed);
         let mut rounds = Rounds::new(testbed, &new.table.rows, effort);
         let runner = self.runner.searching("comparing the clusters");
         let mut suspects = Vec::new();
@@ -82,7 +89,8 @@ impl Gate<'_> {
     }
 
     fn difference(self, old: &SavedTable, new: &Runs<'_>) -> Difference {
-        let excuses = Excuses::accepting(self.accepted).and_weaknesses_of(&old.rows);
+        let known = in_terms_of(old, &SavedTable::new(&new.testbed, &[]));
+        let excuses = Excuses::accepting(self.accepted).and_weaknesses_of(&known.rows);
         let mut difference = Difference::new(old, &new.table(&excuses), self.tolerated);
         difference.excuse(|row| excuses.allow_regression(old.row(row.id), row));
         difference
@@ -100,17 +108,29 @@ struct Runs<'a> {
 }
 
 impl<'a> Runs<'a> {
-    /// The runs of the old cluster, if it can run again, and of the new one, which is this `testbed`.
-    fn of_both(old: Side<'a>, new: Side<'a>, testbed: &Testbed) -> (Option<Self>, Self) {
-        if let Some(before) = old.table.repeatable() {
+    /// The runs of the old cluster if it can run again as `before`, and of the new one as `testbed`.
+    fn of_both(
+        old: Side<'a>,
+        new: Side<'a>,
+        before: Option<&Testbed>,
+        testbed: &Testbed,
+    ) -> (Option<Self>, Self) {
+        if let Some(before) = before {
             let old = Self { shows_all_rows: true, ..Self::new(old, before.with_faults_covering(testbed)) };
             return (Some(old), Self::new(new, testbed.with_faults_covering(before)));
         }
 
-        // Only the saved runs are left of the old software, so their faults are the shared ones.
+        // Only the saved runs are left of the old software, so their faults and their load are the shared
+        // ones.
         let mut testbed = testbed.clone();
         if let Some(before) = &old.table.testbed {
+            if testbed.has_lighter_load_than(before) {
+                testbed = testbed.with_load_of(before);
+            }
             testbed.schedule = before.schedule;
+            if old.table.version < Version::Current {
+                testbed.first_leaders = NodeSet::EMPTY;
+            }
         }
         (None, Self::new(new, testbed))
     }
@@ -161,4 +181,9 @@ impl<'a> Runs<'a> {
         }
         seeds
     }
+}
+
+/// The `old` cluster, with the load of the `new` one if that is lighter.
+pub(super) fn with_lighter_load(old: &Testbed, new: &Testbed) -> Testbed {
+    if new.has_lighter_load_than(old) { old.with_load_of(new) } else { old.clone() }
 }

@@ -17,7 +17,7 @@ const PERCENT: u64 = 10_000_000;
 
 const LONGER_FAULTS: [&str; 2] = [r#"("150ms", "300ms")"#, r#"("2s", "4s")"#];
 const MORE_LOAD: [&str; 2] = ["rate: 10", "rate: 20"];
-const OTHER_GOAL: [&str; 2] = [r#"Downtime(at_most: "2s")"#, r#"Downtime(at_most: "3s")"#];
+const OTHER_GOAL: [&str; 2] = [r#"Downtime(at_most: "2s")"#, r#"Downtime(at_most: "1s")"#];
 const FURTHER_GOAL: [&str; 2] = ["expect: [", "expect: [Availability(at_least: 0.9), "];
 
 fn crash() -> ExampleRow {
@@ -163,6 +163,12 @@ fn a_gain_hides_no_loss_and_no_doubt() {
 #[test]
 fn neither_a_group_nor_all_clients_hide_behind_the_other() {
     let with = |all, group: u64| crash().outage(all).measured("outage_ns", Some("group app"), group * MS);
+    let reasons = |old, new| {
+        let [old, new] = [old, new].map(|row| {
+            edited_table(&[["count: 4", r#"count: 4, groups: [(name: "app", count: 1)]"#]], &[row])
+        });
+        Difference::new(&old, &new, 0.0).changes[0].reasons()
+    };
     assert_eq!(reasons(with(400, 400), with(400, 800)), ["mean outage 800ms instead of 400ms for group app"]);
     assert_eq!(reasons(with(400, 800), with(800, 400)), ["mean outage 800ms instead of 400ms"]);
     assert_eq!(reasons(with(400, 400), with(800, 800)), ["mean outage 800ms instead of 400ms"]);
@@ -271,11 +277,12 @@ fn a_share_that_is_judged_more_strictly_is_another_goal() {
 #[test]
 fn the_version_of_a_file_follows_from_its_rows() {
     let unmeasured = || crash().with("measurements", json!([]));
-    let version = |row: ExampleRow| Version::of_rows(&[row.build()]);
+    let version = |row: ExampleRow| Version::of_file(&[row.build()], Some("0.1.19"));
     assert_eq!(version(row("no-fault")), Version::Current);
     assert_eq!(version(unmeasured()), Version::V0_1_12);
     assert_eq!(version(unmeasured().with("impact", json!(null))), Version::V0_1_11);
-    assert_eq!(Version::of_rows(&[]), Version::Current);
+    assert_eq!(Version::of_file(&[], Some("0.1.17")), Version::Current);
+    assert_eq!(Version::of_file(&[crash().build()], Some("0.1.17 mine 2")), Version::V0_1_17);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::fuzz::failure_modes::text::{failures, time};
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, listed};
 use anstyle::Style;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
-use squall_fuzzer::failure_modes::{Figure, LayoutLoss};
+use squall_fuzzer::failure_modes::{Figure, LayoutLoss, clients_label};
 use squall_judges::report::format::{count, counted, percent};
 use std::fmt;
 
@@ -84,7 +84,10 @@ impl Difference {
             );
         }
         if self.goal_changed {
-            page.paragraph("The goals differ, so only what both expect is compared, and the figures.", ODD);
+            page.paragraph(
+                "The goals differ, so only what the old one implies is compared, and the figures.",
+                ODD,
+            );
         }
         if !self.has_same_load {
             page.paragraph(
@@ -158,6 +161,7 @@ impl fmt::Display for LostGuarantee {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::CurrentReads(why) => write!(f, "Reads may now be stale: {why}"),
+            Self::ReadsOfGroup(group) => write!(f, "Reads may now be stale for {}", clients_label(*group)),
             Self::Layout(LayoutLoss::Voters { before, after }) => {
                 write!(
                     f,

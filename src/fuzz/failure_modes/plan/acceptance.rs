@@ -24,7 +24,12 @@ impl Achievement {
 
         let is_net_gain =
             !difference.regressed || improved_rows(difference).count() > difference.regressions().count();
-        !is_graver && (self.undoes_regressions || self.fails_less || self.serves_better && is_net_gain)
+        let is_made_safe = before == RunVerdict::Safety && after <= RunVerdict::Expectation;
+        !is_graver
+            && (is_made_safe
+                || self.undoes_regressions
+                || self.fails_less
+                || self.serves_better && is_net_gain)
     }
 }
 

@@ -1,13 +1,16 @@
 //! A change to the user's file, and the changes that may help some rows.
 
-use super::choice::Offer;
+use super::choice::{Offer, is_unsafe};
 use super::reversals;
 use crate::explain::remedy::cost::{Burden, Cost};
-use crate::explain::remedy::propose::measures::{Kind, Precedence, option_remedies, remedies};
+use crate::explain::remedy::propose::measures::{
+    Kind, Precedence, option_remedies, remedies, safeguard_remedies,
+};
 use crate::explain::remedy::propose::options_and_timers::single_changes;
 use crate::explain::remedy::propose::suspects::usual_faults;
 use crate::explain::remedy::propose::validity::objection;
 use crate::explain::remedy::{Measure, Remedy};
+use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_fuzzer::failure_modes::{Row, Testbed};
 use squall_fuzzer::runner::extended_report;
@@ -20,6 +23,8 @@ pub(super) struct FileChange {
     from: Plan,
     edits: Vec<Edit>,
     pub(super) remedy: Remedy,
+    /// Whether it removes the cause of a broken safety rule.
+    pub(super) is_safeguard: bool,
 }
 
 /// A change, and the cluster with it.
@@ -29,9 +34,16 @@ pub(super) struct Candidate {
     pub(super) testbed: Testbed,
 }
 
+/// A change that may help, but that the user's file can't have.
+#[derive(Clone, PartialEq, Serialize)]
+pub(super) struct Untried {
+    pub(super) with: String,
+    pub(super) why: &'static str,
+}
+
 impl FileChange {
     pub(super) fn new(from: &Plan, remedy: Remedy) -> Self {
-        Self { from: from.clone(), edits: Vec::new(), remedy }
+        Self { from: from.clone(), edits: Vec::new(), remedy, is_safeguard: false }
     }
 
     pub(super) fn of_text(edits: &[Edit], kind: Kind, name: String, cost: Cost, testbed: &Testbed) -> Self {
@@ -44,7 +56,7 @@ impl FileChange {
     }
 
     pub(super) fn precedence(&self) -> Precedence {
-        self.remedy.precedence()
+        if self.is_safeguard { Precedence::Safeguard } else { self.remedy.precedence() }
     }
 
     /// Whether it only turns on pre-vote or check-quorum, which an expert wants even if no goal needs them.
@@ -80,6 +92,22 @@ impl FileChange {
         is_fit.then_some(Candidate { change: self, testbed: variant })
     }
 
+    /// Why the file of a cluster can't have it; none if it can.
+    pub(super) fn obstacle(&self, testbed: &Testbed) -> Option<Untried> {
+        if self.applied_to(testbed).is_some() {
+            return None;
+        }
+
+        let without_script = scenario::write(&testbed.plan);
+        let why = match scenario::patched(&without_script, &self.from, &self.remedy.measure.plan) {
+            Some(_) if testbed.own_faults > 0 => {
+                "a step in your `faults` would no longer be valid. Leave that step out"
+            }
+            _ => "it takes more than an edit of some fields of your file",
+        };
+        Some(Untried { with: self.name().into(), why })
+    }
+
     /// One change for each option that it switches on, or else itself.
     pub(super) fn parts(self) -> Vec<Self> {
         if self.remedy.kind != Kind::Options {
@@ -91,17 +119,23 @@ impl FileChange {
 }
 
 /// All changes that may help these failing rows, the safest first. Without any, only the standard defences.
-pub(super) fn candidates(failing: &[&Row], undoable: &[Edit], testbed: &Testbed) -> Vec<Candidate> {
-    let options = option_remedies(&testbed.scenario)
-        .into_iter()
-        .map(|remedy| FileChange::new(&testbed.scenario, remedy));
-    let mut proposed = Vec::from_iter(
-        options.filter(FileChange::is_standard_defence).filter_map(|change| change.tried_on(testbed)),
-    );
+/// Those that the file can't have go to `untried`.
+pub(super) fn candidates(
+    failing: &[&Row],
+    undoable: &[Edit],
+    testbed: &Testbed,
+    untried: &mut Vec<Untried>,
+) -> Vec<Candidate> {
+    let mut proposed = standard_defences(testbed);
     if !failing.is_empty() {
         proposed.extend(reversals::to_baseline(undoable, testbed));
         proposed.extend(reversals::to_defaults(testbed));
-        proposed.extend(proposed_for(failing, testbed));
+        for change in proposed_for(failing, testbed) {
+            match change.obstacle(testbed) {
+                Some(obstacle) => untried.push(obstacle),
+                None => proposed.extend(change.tried_on(testbed)),
+            }
+        }
     }
     proposed.sort_by_key(|candidate| candidate.change.precedence());
 
@@ -114,12 +148,21 @@ pub(super) fn candidates(failing: &[&Row], undoable: &[Edit], testbed: &Testbed)
     distinct
 }
 
+/// Each of the standard defences that a cluster lacks, and then all together.
+pub(super) fn standard_defences(testbed: &Testbed) -> Vec<Candidate> {
+    let options = option_remedies(&testbed.scenario)
+        .into_iter()
+        .map(|remedy| FileChange::new(&testbed.scenario, remedy));
+    options.filter(FileChange::is_standard_defence).filter_map(|change| change.tried_on(testbed)).collect()
+}
+
 /// The changes of settings that `explain` proposes for the worst runs of these rows.
-fn proposed_for(rows: &[&Row], testbed: &Testbed) -> Vec<Candidate> {
+fn proposed_for(rows: &[&Row], testbed: &Testbed) -> Vec<FileChange> {
     let mut changes: Vec<FileChange> = Vec::new();
     for row in rows {
         let plan = row.beginning_of_worst_run(testbed, testbed);
         let report = extended_report(&plan);
+        let safeguards = if is_unsafe(row) { safeguard_remedies(&plan, &report) } else { Vec::new() };
 
         for remedy in remedies(&plan, &report, &usual_faults(&[&report])) {
             // Nobody knows beforehand whom a fault will hit, or who will lead by then.
@@ -132,9 +175,11 @@ fn proposed_for(rows: &[&Row], testbed: &Testbed) -> Vec<Candidate> {
             let has_place = changed.cluster.voters == plan.cluster.voters || plan.network.links.is_empty();
             let is_new = changes.iter().all(|known| known.name() != remedy.measure.name);
             if is_setting && has_place && is_new {
-                changes.push(FileChange::new(&plan, remedy));
+                let is_safeguard =
+                    safeguards.iter().any(|safeguard| safeguard.measure.name == remedy.measure.name);
+                changes.push(FileChange { is_safeguard, ..FileChange::new(&plan, remedy) });
             }
         }
     }
-    changes.into_iter().filter_map(|change| change.tried_on(testbed)).collect()
+    changes
 }

@@ -1,7 +1,8 @@
 //! Chooses the next step of a plan: the rows to help, and one of the candidates.
 //!
-//! **A kind of change is tried only if no safer kind helps**, and each change has to pass the gate or be a
-//! fair trade. Runs are costly, so the choice asks for its [`Results`] one by one. It makes no run itself.
+//! **Safety comes first. A kind of change is tried only if no safer kind helps**, and each change has to pass
+//! the gate or be a fair trade. Runs are costly, so the choice asks for its [`Results`] one by one. It makes
+//! no run itself.
 
 use super::gain::Aim;
 use crate::explain::remedy::propose::measures::Precedence;
@@ -32,6 +33,8 @@ pub(super) enum Price {
     /// It fails the gate, but may be worth its gain.
     FairTrade,
     TooHigh,
+    /// It breaks a safety rule, or gives up a guarantee.
+    Unsafe,
 }
 
 /// What runs show of the candidates, each of which goes by its place among the offers. `None` means that the
@@ -54,6 +57,8 @@ pub(super) struct Choice<'a> {
     /// Whether any row fails so often that it may need two changes.
     pub(super) fails_often: bool,
     pub(super) has_baseline: bool,
+    /// Whether the rows are unsafe. Any loss of service is then worth it.
+    pub(super) is_for_safety: bool,
     /// The names of the changes that the gate has turned down, in this step or before.
     pub(super) refused: &'a mut Vec<String>,
 }
@@ -101,7 +106,8 @@ impl Choice<'_> {
                 // fail.
                 Price::FairTrade if offer.is_standard_defence && !self.has_baseline => return Some(place),
                 Price::FairTrade if *aim == Aim::Goal && !self.are_leftovers => trade = trade.or(Some(place)),
-                Price::FairTrade | Price::TooHigh => self.refused.push(offer.name.into()),
+                Price::FairTrade | Price::TooHigh if self.is_for_safety => trade = trade.or(Some(place)),
+                Price::FairTrade | Price::TooHigh | Price::Unsafe => self.refused.push(offer.name.into()),
             }
         }
         trade
@@ -129,14 +135,15 @@ impl Price {
     pub(super) fn of(difference: &Difference) -> Self {
         match difference.regressed {
             false => Self::Free,
+            true if !is_safe(difference) => Self::Unsafe,
             true if is_fair_trade(difference) => Self::FairTrade,
             true => Self::TooHigh,
         }
     }
 }
 
-/// Whether a change that fails the gate may still be worth its gain. It keeps all guarantees, and if any row
-/// fails more often, the table as a whole fails half as often.
+/// Whether a change that fails the gate may still be worth its gain: if any row fails more often, the table
+/// as a whole fails half as often.
 fn is_fair_trade(difference: &Difference) -> bool {
     let before: f64 = difference.changes.iter().flat_map(|change| &change.old).map(failing_share).sum();
     let after: f64 = difference.changes.iter().map(|change| failing_share(&change.new)).sum();
@@ -144,8 +151,16 @@ fn is_fair_trade(difference: &Difference) -> bool {
         .regressions()
         .any(|change| failing_share(&change.new) > change.old.as_ref().map_or(0.0, failing_share));
 
-    let is_safe = difference.regressions().all(|change| change.new.verdict() <= RunVerdict::Expectation);
-    is_safe && difference.lost_guarantees.is_empty() && (!fails_more || after <= before / 2.0)
+    !fails_more || after <= before / 2.0
+}
+
+fn is_safe(difference: &Difference) -> bool {
+    difference.lost_guarantees.is_empty()
+        && difference.regressions().all(|change| change.new.verdict() <= RunVerdict::Expectation)
+}
+
+pub(super) fn is_unsafe(row: &Row) -> bool {
+    row.verdict() == RunVerdict::Safety
 }
 
 /// The share of a row's runs that fail, and count as that.
@@ -158,9 +173,13 @@ pub(super) fn failures(rows: &[Row]) -> f64 {
     rows.iter().filter(|row| row.fails_the_table()).map(failing_share).sum()
 }
 
-/// The failing rows for the next step, and whether they are only leftovers. `gone` is how much the plan has
-/// lowered the sum of [`failures`].
+/// The failing rows for the next step, the unsafe ones first, and whether they are only leftovers. `gone` is
+/// how much the plan has lowered the sum of [`failures`].
 pub(super) fn most_urgent(mut rows: Vec<&Row>, gone: f64) -> (Vec<&Row>, bool) {
+    if rows.iter().copied().any(is_unsafe) {
+        rows.retain(|row| is_unsafe(row));
+    }
+
     let is_leftover = |row: &&Row| {
         // No looser goal excuses a cluster that does not recover.
         let misses_only_goal =

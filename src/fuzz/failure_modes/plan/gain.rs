@@ -2,6 +2,7 @@
 
 use crate::experiment::{self, Figure, Trial, Trials};
 use squall_fuzzer::failure_modes::{Course, Demand, Row, Testbed};
+use squall_judges::report::RunVerdict;
 
 /// Maximum number of runs for one comparison. Failures that are too rare to show in these get no remedy.
 pub(super) const RUNS_OF_PROOF: u64 = 320;
@@ -113,7 +114,10 @@ pub(super) fn proof(
         && before.seeds() < RUNS_OF_PROOF / 4
         && before.failed() < FEWEST_FAILURES;
 
-    if falls || fails_less && after.fail_less(before, ERROR) {
+    // Fewer violations are no remedy.
+    if after.0.iter().any(|trial| trial.verdict == RunVerdict::Safety) {
+        Proof::Refuted
+    } else if falls || fails_less && after.fail_less(before, ERROR) {
         Proof::Shown
     } else if fails_less || may_fall || is_too_early {
         Proof::Open
@@ -194,6 +198,13 @@ mod tests {
             let found = proof(&runs(count, before, 1_000), &runs(count, after, 1_000), None, is_last_resort);
             assert_eq!(found, expected, "{before} to {after} of {count}");
         }
+    }
+
+    #[test]
+    fn fewer_violations_are_no_remedy() {
+        let mut after = runs(20, 1, 1_000);
+        after.0[0].verdict = RunVerdict::Safety;
+        assert_eq!(proof(&runs(20, 20, 1_000), &after, None, false), Proof::Refuted);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The fewest changes after which no single node or site takes the quorum with it.
 
-use super::change::FileChange;
+use super::change::{FileChange, Untried};
 use crate::explain::remedy::cost::{Burden, Cost};
 use crate::explain::remedy::propose::placement::without_witnesses;
 use crate::explain::remedy::{Measure, Remedy};
@@ -17,7 +17,7 @@ pub(super) struct Rebuilt {
 }
 
 /// `None` if the layout has no weakness but the known ones, or if nothing removes it.
-pub(super) fn rebuilt(testbed: &Testbed, excuses: &Excuses) -> Option<Rebuilt> {
+pub(super) fn rebuilt(testbed: &Testbed, excuses: &Excuses, untried: &mut Vec<Untried>) -> Option<Rebuilt> {
     let is_sound = |testbed: &Testbed| !fails_by_layout(testbed, excuses);
     if is_sound(testbed) {
         return None;
@@ -25,18 +25,20 @@ pub(super) fn rebuilt(testbed: &Testbed, excuses: &Excuses) -> Option<Rebuilt> {
 
     let mut rebuilt = Rebuilt { testbed: testbed.clone(), remedies: Vec::new() };
     if let Some(remedy) = with_odd_voters(&testbed.scenario) {
-        rebuilt.apply(remedy)?;
+        rebuilt.apply(remedy, untried)?;
     }
     rebuilt.spread(testbed)?;
     if !is_sound(&rebuilt.testbed) {
-        rebuilt.apply(without_witnesses(&rebuilt.testbed.scenario)?)?;
+        rebuilt.apply(without_witnesses(&rebuilt.testbed.scenario)?, untried)?;
     }
     is_sound(&rebuilt.testbed).then_some(rebuilt)
 }
 
 impl Rebuilt {
-    fn apply(&mut self, remedy: Remedy) -> Option<()> {
-        self.testbed = FileChange::new(&self.testbed.scenario, remedy.clone()).applied_to(&self.testbed)?;
+    fn apply(&mut self, remedy: Remedy, untried: &mut Vec<Untried>) -> Option<()> {
+        let change = FileChange::new(&self.testbed.scenario, remedy.clone());
+        untried.extend(change.obstacle(&self.testbed));
+        self.testbed = change.applied_to(&self.testbed)?;
         self.remedies.push(remedy);
         Some(())
     }

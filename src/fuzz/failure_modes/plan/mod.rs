@@ -17,6 +17,7 @@ mod comments;
 mod gain;
 mod layout;
 mod reversals;
+mod room;
 mod runs;
 mod screening;
 mod search;
@@ -33,7 +34,8 @@ use crate::experiment::{Budget, Runner};
 use crate::explain::remedy::propose::options_and_timers::missing_features;
 use crate::explain::remedy::{Assessment, Assessor, Check, Evidence, FRESH_SEEDS, Goal, Remedy, Stalls};
 use acceptance::{Achievement, cured_rows, improved_rows, is_near_limit};
-use change::{FileChange, candidates};
+use change::{FileChange, Untried, standard_defences};
+use choice::is_unsafe;
 use comments::with_current_comments;
 use gain::Aim;
 use runs::{Runs, Sample};
@@ -67,6 +69,10 @@ pub(super) struct Planning {
     missing_feature: Option<Assessment>,
     /// For the cluster with the plan, if there is one.
     stable_limit: Option<StableLimit>,
+    /// If no row fails, but other seeds well may: the most service that a run lost.
+    narrow_pass_ns: Option<u64>,
+    /// The changes that may help the remaining rows, but that the file can't have.
+    not_tried: Vec<Untried>,
 }
 
 /// How far the search went.
@@ -130,9 +136,7 @@ impl<'a> Task<'a> {
         self.rows.iter().any(|row| is_curable(row, self.testbed))
             || self.fails_with_planted_bug()
             || !self.rows.is_empty() && !undo::edits_to_undo(self).is_empty()
-            || is_degraded
-                && self.failing().next().is_none()
-                && !candidates(&[], &[], self.testbed).is_empty()
+            || is_degraded && self.failing().next().is_none() && !standard_defences(self.testbed).is_empty()
     }
 
     /// About as many runs with the full load as take the time of its plan: a table, a comparison and a
@@ -152,10 +156,14 @@ impl<'a> Task<'a> {
         // A change without an assessment is of no use, so the search leaves time for that.
         let choosing = runner.within(self.budget()).for_time(runner.time_left().map(|time| time / 2));
         let runs = Runs::new(self.testbed, &choosing);
-        let draft = Draft::search(self, &runs);
+        let mut draft = Draft::search(self, &runs);
+        draft.make_room(self, &runs);
         let is_stopped = choosing.is_stopped();
 
-        let plan = draft.and_then(|draft| self.finish(draft, &runs.with(runner)));
+        let untried = std::mem::take(&mut draft.untried);
+        let plan = Some(draft)
+            .filter(|draft| !draft.is_empty())
+            .and_then(|draft| self.finish(draft, &runs.with(runner)));
         let (testbed, rows) =
             plan.as_ref().map_or((self.testbed, self.rows), |plan| (&plan.testbed, &plan.best_known_rows));
         let missing_feature = self.missing_feature(testbed, rows, &runs.with(runner));
@@ -174,7 +182,19 @@ impl<'a> Task<'a> {
 
         // A search that was stopped might still have met the goal.
         let stable_limit = StableLimit::new(testbed, rows).filter(|_| is_whole && search != Extent::Stopped);
-        Planning { search, plan, missing_feature, stable_limit }
+
+        // A goal that is met is not in question.
+        let fails = rows.iter().any(Row::fails_the_table);
+        let narrow_pass_ns = stable_limit.as_ref().filter(|_| !fails).map(|limit| limit.worst_ns);
+        let stable_limit = stable_limit.filter(|_| fails);
+
+        let mut not_tried = Vec::new();
+        for change in untried.into_iter().filter(|_| fails) {
+            if !not_tried.contains(&change) {
+                not_tried.push(change);
+            }
+        }
+        Planning { search, plan, missing_feature, stable_limit, narrow_pass_ns, not_tried }
     }
 
     fn failing(self) -> impl Iterator<Item = &'a Row> {
@@ -222,10 +242,11 @@ impl<'a> Task<'a> {
         let mut remedy = draft.remedy();
         let has_own_faults_checked = self.check_own_faults(&mut remedy, runs.runner).is_some();
         let (helped, undoes_regressions) = (self.helped_by(&draft), draft.undoes_regressions());
+        let is_for_safety = helped.iter().copied().any(is_unsafe);
         let mut cluster = draft.cluster;
         let mut assessment = self
             .assess(&remedy, &runs.sample(self.testbed, &helped), &cluster.testbed, runs)
-            .filter(|assessment| undoes_regressions || !assessment.harms())?;
+            .filter(|assessment| undoes_regressions || is_for_safety || !assessment.harms())?;
         assessment.not_checked.extend((!has_own_faults_checked).then_some(Check::OwnFaults));
 
         cluster.complete(self, runs.runner);

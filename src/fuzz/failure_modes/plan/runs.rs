@@ -21,6 +21,8 @@ pub(super) struct Runs<'a> {
     /// The user's own cluster.
     original: &'a Testbed,
     next_round: Rc<Cell<u64>>,
+    /// The mildest verdict that counts as a failure.
+    failure: RunVerdict,
 }
 
 /// An endless row of runs, numbered from 0, that take some tests of a table in turn.
@@ -54,12 +56,17 @@ impl Sample<'_> {
 
 impl<'a> Runs<'a> {
     pub(super) fn new(original: &'a Testbed, runner: &'a Runner) -> Self {
-        Self { runner, original, next_round: Rc::new(FIRST_ROUND.into()) }
+        Self { runner, original, next_round: Rc::new(FIRST_ROUND.into()), failure: RunVerdict::Expectation }
     }
 
     /// Further runs by another runner.
     pub(super) fn with<'b>(&'b self, runner: &'b Runner) -> Runs<'b> {
-        Runs { runner, original: self.original, next_round: self.next_round.clone() }
+        Runs { runner, original: self.original, next_round: self.next_round.clone(), failure: self.failure }
+    }
+
+    /// Further runs that fail only if they are unsafe.
+    pub(super) fn for_safety(&self) -> Runs<'_> {
+        Runs { failure: RunVerdict::Safety, ..self.with(self.runner) }
     }
 
     /// Fresh seeds for these rows.
@@ -144,7 +151,7 @@ impl<'a> Runs<'a> {
                 self.runner.budget.spend(trial.cost);
 
                 // As in the table, a run without a verdict does not fail, and a flood may lose its leader.
-                let failure = trial.failure.filter(|_| trial.verdict >= RunVerdict::Expectation);
+                let failure = trial.failure.filter(|_| trial.verdict >= self.failure);
                 trials.0.push(Trial { failure, dodged: 0, ..trial });
             },
         )?;

@@ -3,22 +3,25 @@
 //! After each change the table begins again. It grows only until a row fails, so just the last one is whole.
 
 use super::Task;
-use super::change::{Candidate, FileChange, candidates};
-use super::choice::{Choice, failures, most_urgent};
+use super::change::{Candidate, FileChange, Untried, candidates};
+use super::choice::{Choice, failures, is_unsafe, most_urgent};
 use super::gain::{fails_rarely, is_needed};
 use super::layout::{Rebuilt, rebuilt};
 use super::reversals::without_planted_bug;
+use super::room::{defences, roomiest, wider_timeouts};
 use super::runs::Runs;
 use super::screening::{Step, is_too_rare_to_screen};
+use super::stable_limit::StableLimit;
 use super::step::StepRuns;
 use super::tested::TestedVariant;
 use super::undo::{edits_to_undo, undone};
+use crate::explain::remedy::FRESH_SEEDS;
 use crate::explain::remedy::propose::measures::Kind;
 use crate::explain::remedy::propose::options_and_timers::single_changes;
 use crate::explain::remedy::{Remedy, Setting};
 use squall_core::plan::Implementation;
 use squall_core::time::Duration;
-use squall_fuzzer::failure_modes::{Row, RowId, Testbed, without_fsync};
+use squall_fuzzer::failure_modes::{Row, RowId, Testbed};
 use squall_judges::report::RunVerdict;
 
 const MOST_STEPS: usize = 8;
@@ -33,6 +36,7 @@ pub(super) struct Draft {
     changes: Vec<Proved>,
     /// The cluster with all changes.
     pub(super) cluster: TestedVariant,
+    pub(super) untried: Vec<Untried>,
 }
 
 /// A change, with the tests and the number of runs that have shown its gain for some cluster.
@@ -53,7 +57,8 @@ impl Draft {
             start.testbed = testbed;
             start.remedies.push(change.remedy);
         }
-        if let Some(layout) = rebuilt(&start.testbed, task.excuses) {
+        let mut untried = Vec::new();
+        if let Some(layout) = rebuilt(&start.testbed, task.excuses, &mut untried) {
             start.testbed = layout.testbed;
             start.remedies.extend(layout.remedies);
         }
@@ -63,11 +68,11 @@ impl Draft {
         } else {
             TestedVariant::new(start.testbed.clone())
         };
-        Self { start, changes: Vec::new(), cluster }
+        Self { start, changes: Vec::new(), cluster, untried }
     }
 
-    /// `None` if no change helps.
-    pub(super) fn search(task: Task<'_>, runs: &Runs<'_>) -> Option<Self> {
+    /// It is empty if no change helps.
+    pub(super) fn search(task: Task<'_>, runs: &Runs<'_>) -> Self {
         let mut draft = Self::new(task, runs);
 
         // The rows for which nothing was found. A failing one gets another try after each step.
@@ -103,9 +108,12 @@ impl Draft {
                 continue;
             }
 
-            let mut candidates = candidates(&failing, &edits_to_undo(task), &draft.cluster.testbed);
+            let mut candidates =
+                candidates(&failing, &edits_to_undo(task), &draft.cluster.testbed, &mut draft.untried);
             candidates.retain(|candidate| draft.is_consistent_with(candidate));
+            let is_for_safety = failing.iter().copied().any(is_unsafe);
             let choice = Choice {
+                is_for_safety,
                 offers: &Vec::from_iter(candidates.iter().map(|candidate| candidate.change.offer())),
                 are_leftovers,
                 fails_often: !failing.iter().copied().all(fails_rarely),
@@ -114,7 +122,9 @@ impl Draft {
             };
             left_degraded.extend(degraded.iter().map(|row| row.id));
 
-            let mut results = StepRuns::new(task, runs, &draft.cluster, &candidates, [&failing, &degraded]);
+            let step_runs = if is_for_safety { runs.for_safety() } else { runs.with(runs.runner) };
+            let mut results =
+                StepRuns::new(task, &step_runs, &draft.cluster, &candidates, [&failing, &degraded]);
             if let Some((step, cluster)) =
                 choice.safest(&mut results).and_then(|chosen| results.into_step(chosen))
             {
@@ -125,7 +135,28 @@ impl Draft {
                 hopeless.extend(failing.iter().map(|row| row.id));
             }
         }
-        (!draft.is_empty()).then_some(draft)
+        draft
+    }
+
+    /// Tries the changes that may leave more room under the goal, for as long as that is in question.
+    /// Failures may be too rare to prove a gain, so only whole tables decide.
+    pub(super) fn make_room(&mut self, task: Task<'_>, runs: &Runs<'_>) {
+        for candidates in [defences, wider_timeouts] {
+            if !self.is_empty() {
+                self.cluster.complete(task, runs.runner);
+            }
+            let rows = self.cluster.rows(task);
+            if StableLimit::new(&self.cluster.testbed, &rows).is_none() {
+                return;
+            }
+
+            let better = roomiest(candidates(&self.cluster.testbed, &rows), &self.cluster, task, runs.runner);
+            if let Some((cluster, candidate)) = better {
+                let tight = Vec::from_iter(rows.iter().filter(|row| row.fails_the_table() || row.near_limit));
+                let tests = runs.sample(&self.cluster.testbed, &tight).tests;
+                self.add(Step { candidate, tests, runs: FRESH_SEEDS }, cluster);
+            }
+        }
     }
 
     /// All changes as one remedy. Timers may have changed twice, so options and timers are named by their
@@ -153,7 +184,7 @@ impl Draft {
         self.start.remedies.iter().any(|remedy| remedy.kind == Kind::Undo)
     }
 
-    const fn is_empty(&self) -> bool {
+    pub(super) const fn is_empty(&self) -> bool {
         self.changes.is_empty() && self.start.remedies.is_empty()
     }
 
@@ -178,27 +209,27 @@ impl Draft {
             && self.changes.iter().all(is_kept)
     }
 
-    /// Adds the change of a step, and drops those that are then needless.
-    fn take(
-        &mut self,
-        Step { candidate, tests, runs: count, .. }: Step,
-        cluster: TestedVariant,
-        runs: &Runs<'_>,
-    ) {
+    /// Adds the change of a step. Returns the number of its parts.
+    fn add(&mut self, Step { candidate, tests, runs }: Step, cluster: TestedVariant) -> usize {
         let before = std::mem::replace(&mut self.cluster, cluster).testbed;
-
         let parts = candidate.change.parts();
-        let proved_alone = usize::from(parts.len() == 1);
+        let count = parts.len();
         self.changes.extend(parts.into_iter().map(|change| Proved {
             change,
             testbed: before.clone(),
             tests: tests.clone(),
-            runs: count,
+            runs,
         }));
+        count
+    }
 
+    /// Adds the change of a step, and drops those that are then needless.
+    fn take(&mut self, step: Step, cluster: TestedVariant, runs: &Runs<'_>) {
+        let proved_alone = usize::from(self.add(step, cluster) == 1);
         for index in (0..self.changes.len() - proved_alone).rev() {
             if self.changes.len() > 1
                 && !self.changes[index].change.is_standard_defence()
+                && !self.changes[index].change.is_safeguard
                 && let Some(simpler) = self.without_needless(index, runs)
             {
                 self.changes.remove(index);
@@ -240,6 +271,6 @@ pub(super) fn is_curable(row: &Row, testbed: &Testbed) -> bool {
         || row.missing_defence(testbed).is_some();
 
     // A plan edits no faults. The table itself says to turn fsync on.
-    let lacks_fsync = || without_fsync(&row.worst_run(testbed, testbed)).next().is_some();
-    row.fails_the_table() && is_by_settings && !row.fails_by_cold_start() && !lacks_fsync()
+
+    row.fails_the_table() && is_by_settings && !row.fails_by_cold_start() && !row.lacks_fsync(testbed)
 }

@@ -16,7 +16,7 @@ pub(super) struct StableLimit {
     expectation: &'static str,
     limit: String,
     /// The longest outage or the greatest loss that it has to allow.
-    worst_ns: u64,
+    pub(super) worst_ns: u64,
     /// Whether it is all that the table needs to pass.
     is_enough: bool,
 }
@@ -75,7 +75,7 @@ impl StableLimit {
     pub(super) fn words(&self) -> String {
         let rows = if self.is_enough { "" } else { " in the rows that recover while their fault lasts" };
         format!(
-            "The goal is too tight for a stable pass: a run lost {}. `{}` with `{}` would hold{rows}.",
+            "Squall found no setting that leaves room under this goal: a run lost {}. `{}` with `{}` would hold{rows}.",
             time(self.worst_ns),
             self.expectation,
             self.limit

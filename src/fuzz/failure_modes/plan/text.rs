@@ -1,5 +1,7 @@
 //! A plan in words, with its diff.
 
+use super::change::Untried;
+use super::choice::is_unsafe;
 use super::{Extent, Planning, RemedyPlan, improved_rows};
 use crate::fuzz::failure_modes::text::{failures, time};
 use crate::render::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, listed};
@@ -17,12 +19,27 @@ impl Planning {
             (Some(plan), _) => plan.fill_gain(before, page, most),
             (None, Extent::Skipped) => return,
             (None, _) if !before.iter().any(Row::fails_the_table) => return,
+            (None, _) if before.iter().any(is_unsafe) => {
+                page.heading("Plan", "none: the cluster stays unsafe")
+            }
+            (None, Extent::Complete) if !self.not_tried.is_empty() => {
+                page.heading("Plan", "none that your file allows")
+            }
             (None, Extent::Complete) => {
                 page.heading("Plan", "none: no setting proved to help on fresh seeds")
             }
             (None, _) => page.heading("Plan", "none yet"),
         }
+        for Untried { with, why } in self.not_tried.iter().take(most.div_ceil(3)) {
+            page.paragraph(&format!("Could not try {with}: {why}."), ODD);
+        }
         self.stable_limit.iter().for_each(|limit| page.paragraph(&limit.words(), ODD));
+        if let Some(lost) = self.narrow_pass_ns {
+            page.paragraph(
+                &format!("It passes narrowly: a run lost {}, so other seeds may fail.", time(lost)),
+                ODD,
+            );
+        }
         self.plan.iter().for_each(|plan| plan.fill_costs(page));
 
         let is_enough = self.plan.as_ref().is_some_and(|plan| plan.verdict == Some(RunVerdict::Pass));
@@ -45,7 +62,7 @@ impl Planning {
 
 impl RemedyPlan {
     fn fill_gain(&self, before: &[Row], page: &mut Page<'_>, most: usize) {
-        page.heading("Plan", &(self.gain(before) + &self.trade(before)));
+        page.heading("Plan", &format!("{}{}{}", self.warning(before), self.gain(before), self.trade(before)));
         self.add_diff(page);
         page.paragraph(&format!("With {}:", self.assessment.with), GOOD);
         self.add_rows(before, page, most);
@@ -58,6 +75,17 @@ impl RemedyPlan {
             .map(|change| format!("{} ({})", change.new.id, change.reasons()[0]));
         if let worse @ [_, ..] = &Vec::from_iter(worse)[..] {
             page.paragraph(&format!("Worse: {}.", listed(worse, most / 2)), ODD);
+        }
+    }
+
+    /// The beginning of the first line, unless the cluster is safe with the plan.
+    fn warning(&self, before: &[Row]) -> &'static str {
+        if self.rows.iter().any(is_unsafe) {
+            "the cluster stays unsafe; "
+        } else if self.verdict.is_none() && before.iter().any(is_unsafe) {
+            "the cluster may stay unsafe; "
+        } else {
+            ""
         }
     }
 

@@ -4,7 +4,8 @@
 //! But a long transfer is no failure. So a run goes on for as long as the settings say that a member may
 //! need, and at its end each member has to lag by less than it did when it was back.
 
-use squall_core::plan::Plan;
+use super::standing_faults::standing_actions;
+use squall_core::plan::{Action, Plan};
 use squall_core::time::Duration;
 use squall_judges::report::SnapshotTransfer;
 
@@ -91,5 +92,9 @@ fn transfer_time(plan: &Plan) -> Duration {
 /// The share of messages that the worst link between nodes loses.
 pub(crate) fn highest_loss(plan: &Plan) -> f64 {
     let links = plan.network.links.iter().map(|(_, _, link)| link).chain([&plan.network.default]);
-    links.map(|link| link.loss.as_f64()).fold(0.0, f64::max)
+    let standing = standing_actions(plan).filter_map(|action| match action {
+        Action::Lose { rate, .. } | Action::Corrupt { rate, .. } => Some(*rate),
+        _ => None,
+    });
+    links.map(|link| link.loss).chain(standing).map(|loss| loss.as_f64()).fold(0.0, f64::max)
 }

@@ -2,14 +2,17 @@
 //!
 //! One that was written for the times or the results of the scenario's own faults is left out.
 
+use super::demand::Demand;
 use super::schedule::Schedule;
 use super::share_periods::SharePeriods;
+use super::standing_faults::is_standing;
 use serde::Serialize;
-use squall_core::plan::{Expectation, Mix, Moment, Plan, Span, Start};
+use squall_core::plan::{Expectation, GroupName, Mix, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::Expected;
 use std::iter::repeat;
+use std::ops::Range;
 
 /// With a smaller share of writes, clients may attempt none in the time for recovery.
 const FEW_WRITES: f64 = 0.4;
@@ -30,10 +33,13 @@ pub struct ErrorBudget {
 /// The expectations that drawn runs have to meet.
 #[derive(Clone)]
 pub struct Goal {
-    pub(crate) expectations: Vec<Expectation>,
+    /// Those that are kept.
+    pub expectations: Vec<Expectation>,
     /// The texts of those that are kept, and of the others.
     pub kept: Vec<String>,
     pub left_out: Vec<String>,
+    /// Whether the scenario has a goal, and all of it is left out.
+    pub is_untestable: bool,
     pub(crate) has_load: bool,
     pub(crate) has_writers: bool,
     pub(crate) has_readers: bool,
@@ -58,7 +64,7 @@ impl ErrorBudget {
 impl Goal {
     pub(crate) fn new(plan: &Plan) -> Self {
         let (expectations, others): (Vec<_>, Vec<_>) =
-            plan.expectations.iter().partition(|expectation| suits_other_faults(**expectation, plan));
+            plan.expectations.iter().partition(|expectation| can_be_tested(**expectation, plan));
         let texts = |all: &[Expectation]| all.iter().map(|one| Expected::text_of(one, plan)).collect();
         let has_load = plan.clients.is_some() && !plan.extras.only_requests;
         let writes = share_of_writes(plan);
@@ -72,6 +78,7 @@ impl Goal {
         Self {
             kept: texts(&expectations),
             left_out: texts(&others),
+            is_untestable: expectations.is_empty() && others.into_iter().any(is_goal),
             expectations,
             has_load,
             has_writers: has_load && writes > Some(0.0),
@@ -83,7 +90,7 @@ impl Goal {
     }
 
     /// The longest wait that any expectation allows.
-    pub(crate) fn longest_limit(&self) -> Duration {
+    pub fn longest_limit(&self) -> Duration {
         self.limits().max().unwrap_or_default()
     }
 
@@ -117,6 +124,27 @@ impl Goal {
             per_run_ns: allowed(judged),
             per_30_days_ns: allowed(THIRTY_DAYS),
         })
+    }
+
+    /// The longest outage that a demand allows, in nanoseconds; none if it limits something else.
+    pub(crate) fn allowed_outage(&self, demand: &Demand, schedule: Schedule) -> Option<u64> {
+        let place = self.kept.iter().position(|text| matches!(demand, Demand::Goal(own) if own == text))?;
+        match self.expectations[place] {
+            Expectation::Downtime { at_most, .. } => at_most.map(Duration::nanos),
+            Expectation::Availability { at_least, .. } | Expectation::AvailabilityFor { at_least, .. } => {
+                Some((schedule.end.since(schedule.start).nanos() as f64 * (1.0 - at_least?.as_f64())) as u64)
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether it limits a share of all clients' service, so that any client who is cut off can miss it.
+    pub(crate) fn limits_share_of_all(&self) -> bool {
+        self.expectations.iter().any(|one| limits_share(*one) && one.group().is_none())
+    }
+
+    pub(crate) fn names(&self, group: GroupName) -> bool {
+        self.expectations.iter().any(|one| one.group() == Some(group))
     }
 
     /// The time from which all expectations watch. No fault begins earlier.
@@ -158,34 +186,45 @@ pub(crate) const fn limits_elections(expectation: Expectation) -> bool {
     matches!(expectation, Expectation::LeaderChanges { .. } | Expectation::TermAtMost(_))
 }
 
-fn suits_other_faults(mut expectation: Expectation, plan: &Plan) -> bool {
-    if expectation.demands_trouble() || matches!(expectation, Expectation::Settled { .. }) {
+/// Whether an expectation says what the cluster should achieve, and not what its faults should do to it.
+const fn is_goal(expectation: Expectation) -> bool {
+    !expectation.demands_trouble() && !matches!(expectation, Expectation::Settled { .. })
+}
+
+/// Whether an expectation of a plan means anything with other faults.
+fn can_be_tested(mut expectation: Expectation, plan: &Plan) -> bool {
+    use Expectation::{Count, Downtime, InState, Lag, Members, Progress, Returns};
+
+    // Scripted requests don't come when the drawn faults do.
+    let needs_load = limits_share(expectation)
+        || matches!(expectation, Downtime { .. } | Progress { .. } | Returns { .. });
+    if !is_goal(expectation) || needs_load && plan.extras.only_requests {
         return false;
     }
-    if plan.actions().next().is_none() {
+    if plan.storms.is_empty() && plan.faults.iter().all(|fault| is_standing(fault, plan)) {
         return true;
     }
 
-    // A period that begins before the faults only leaves out the cold start.
-    let first_fault = first_scheduled_fault(plan).unwrap_or_default();
+    // A period in which a fault begins is about getting through faults. Any other follows their times.
+    let has_fault = |period: Range<Time>| {
+        let mut starts = scheduled_starts(plan).peekable();
+        starts.peek().is_none() && period.start == Time::ZERO || starts.any(|start| period.contains(&start))
+    };
     let is_timed = expectation.moments_mut().iter().any(|moment| matches!(moment, Moment::At(_)))
-        || matches!(expectation.span_mut(), Some(Span::Between(from, to)) if !(*from..*to).contains(&first_fault));
-    !is_timed
-        && !matches!(
-            expectation,
-            Expectation::Members { .. }
-                | Expectation::InState { .. }
-                | Expectation::Lag { .. }
-                | Expectation::Count { .. }
-        )
+        || matches!(expectation.span_mut(), Some(Span::Between(from, to)) if !has_fault(*from..*to));
+    !is_timed && !matches!(expectation, Members { .. } | InState { .. } | Lag { .. } | Count { .. })
 }
 
 /// The earliest time at which a storm begins, or a fault that has a fixed time.
 pub fn first_scheduled_fault(plan: &Plan) -> Option<Time> {
+    scheduled_starts(plan).min()
+}
+
+fn scheduled_starts(plan: &Plan) -> impl Iterator<Item = Time> {
     let faults = plan.faults.iter().filter_map(|fault| match fault.start {
         Start::At(time) => Some(time),
         Start::When { .. } => None,
     });
     let storms = plan.storms.iter().map(|storm| storm.during.0);
-    faults.chain(storms).min()
+    faults.chain(storms)
 }

@@ -8,7 +8,8 @@ use super::capacity::highest_cost;
 use super::catch_up::{CatchUp, highest_loss};
 use super::goal::Goal;
 use super::share_periods::SharePeriods;
-use squall_core::plan::{Arrival, Clients, Plan};
+use super::standing_faults::standing_actions;
+use squall_core::plan::{Action, Arrival, Clients, Plan};
 use squall_core::time::{Duration, Time};
 
 /// Each period lasts for at least this time, and this many of the longest election timeouts.
@@ -62,8 +63,8 @@ pub struct Schedule {
 
 impl Schedule {
     pub(crate) fn new(plan: &Plan, goal: &Goal, recover_within: Option<Duration>) -> Self {
-        let timeout =
-            plan.machines().map(|machine| machine.raft.election_timeout.1).max().unwrap_or_default();
+        let timeouts = election_timeouts(plan);
+        let timeout = timeouts.iter().map(|(_, most)| *most).max().unwrap_or_default();
         let period = |(least, timeouts): (Duration, u64)| least.max(timeout.saturating_mul(timeouts));
         let clients = Habits::of(plan);
         let limit = goal.longest_limit();
@@ -82,8 +83,7 @@ impl Schedule {
 
         // A share of the run means less in a shorter run.
         let end = (recovered + judged).max(start + goal.length_for_shares);
-        let shortest_timeout =
-            plan.machines().map(|machine| machine.raft.election_timeout.0).min().unwrap_or_default();
+        let shortest_timeout = timeouts.iter().map(|(least, _)| *least).min().unwrap_or_default();
         let with_loss =
             judged.saturating_mul(PERIODS_WITH_LOSS).max(clients.stall.saturating_mul(STALLS_WITH_LOSS));
         let sample_with_loss = if has_background_loss(plan) { with_loss } else { Duration::ZERO };
@@ -202,7 +202,7 @@ impl Schedule {
     }
 }
 
-/// The times that the clients need; all zero without clients.
+/// The times that the clients need; all zero without a load.
 #[derive(Default)]
 struct Habits {
     /// How long they wait for one node before they ask another.
@@ -217,7 +217,9 @@ struct Habits {
 
 impl Habits {
     fn of(plan: &Plan) -> Self {
-        let Some(clients) = &plan.clients else { return Self::default() };
+        let Some(clients) = plan.clients.as_ref().filter(|_| !plan.extras.only_requests) else {
+            return Self::default();
+        };
         let (Arrival::OpenLoop { mean: pause } | Arrival::ClosedLoop { think: pause }) = clients.arrival;
         let cool_down = clients.breaker.map_or(Duration::ZERO, |breaker| breaker.cool_down);
         let between_operations = pause.nanos() / u64::from(clients.count.max(1));
@@ -232,6 +234,17 @@ impl Habits {
             ),
         }
     }
+}
+
+/// The ranges of election timeouts that nodes have by their settings, or by a standing fault.
+fn election_timeouts(plan: &Plan) -> Vec<(Duration, Duration)> {
+    let configured = standing_actions(plan).filter_map(|action| match action {
+        Action::Configure { raft, .. } if raft.names.contains(&"election_timeout") => {
+            Some(raft.options.election_timeout)
+        }
+        _ => None,
+    });
+    plan.machines().map(|machine| machine.raft.election_timeout).chain(configured).collect()
 }
 
 /// The periods that a run would have if no timer lengthened them, but only its goal and the time for a

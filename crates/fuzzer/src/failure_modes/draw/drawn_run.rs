@@ -4,7 +4,7 @@
 //! its own seed, so that no two rows share their luck.
 
 use super::expectations::expectations_of;
-use super::faults::FaultDrawer;
+use super::faults::{FaultDrawer, shuffled};
 use super::reader::prepare_for_reader;
 use super::testbed::{Test, Testbed};
 use crate::failure_modes::cluster::demand::Demand;
@@ -12,7 +12,7 @@ use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
 use crate::failure_modes::modes::sizes::POWER_CUT;
 use squall_core::ids::NodeSet;
-use squall_core::plan::{End, Expectation, Fault, GroupName, Plan, Request};
+use squall_core::plan::{Action, End, Expectation, Fault, GroupName, Plan, Request};
 use squall_core::rng::Stream;
 use squall_core::time::{Duration, Time};
 
@@ -82,7 +82,12 @@ impl Testbed {
 
     pub(crate) fn draw_test(&self, test: Test, seed: u64, schedule: Schedule) -> DrawnRun {
         let round = seed / self.seeds_per_round();
-        let plan = Plan { seed, ..self.plan.clone() };
+        let mut plan = Plan { seed, ..self.plan.clone() };
+        let turn =
+            Stream::new(seed, "first leader", 0, 0).word().checked_rem(self.first_leaders.len().into());
+        plan.cluster.first_leader =
+            turn.and_then(|turn| self.first_leaders.iter().nth(turn as usize)).or(plan.cluster.first_leader);
+
         let mut drawn = DrawnRun {
             plan,
             demands: Vec::new(),
@@ -97,13 +102,25 @@ impl Testbed {
         }
 
         let stream = Stream::new(seed, "failure modes", 0, 0);
-        let mut drawer = FaultDrawer { testbed: self, plan: &drawn.plan, schedule: drawn.schedule, stream };
+        let order = &shuffled(self.plan.cluster.voters, seed);
+        let mut drawer =
+            FaultDrawer { testbed: self, plan: &drawn.plan, schedule: drawn.schedule, stream, order };
         (drawn.modes, drawn.plan.faults) = drawer.faults(test, drawn.stage, round);
         if let Some(clients) = self.plan.clients.as_ref().filter(|_| !self.needs_warm_up(&drawn)) {
             drawn.plan.extras.clients_start =
                 schedule.latest_start_of(clients).max(self.plan.extras.clients_start);
         }
         drawn.add_reader();
+
+        // A disk that lies breaks a rule in any run, but loses data only in a power cut. So the other rows do
+        // without it.
+        let cuts_power = drawn.modes.iter().any(|mode| mode.extent == Extent::AllNodes);
+        let standing = self
+            .plan
+            .faults
+            .iter()
+            .filter(|fault| cuts_power || !matches!(fault.action, Action::LoseFlush(_)));
+        drawn.plan.faults.extend(standing.cloned());
 
         // Only a write ends an outage of writes, and the clients may not attempt one in time.
         let has_writes =
@@ -148,8 +165,8 @@ impl Testbed {
         let own_links = &mut drawn.plan.extras.own_links;
         match (mode.extent, self.assumed_cost) {
             (Extent::CriticalNode | Extent::CriticalSite, _) => drawn.stage = Stage::Long,
-            // Clients are cut off with their site, unless nobody would be left to test the other sites.
-            (Extent::Site, _) if self.has_all_clients(nodes) => *own_links = own_links.union(nodes),
+
+            (Extent::Site, _) if self.spares_clients_of(nodes) => *own_links = own_links.union(nodes),
             (Extent::Site | Extent::TwoSites, _) => {
                 *own_links = own_links.iter().filter(|node| !nodes.contains(*node)).collect()
             }
@@ -188,6 +205,12 @@ impl DrawnRun {
         caught_up.unwrap_or(self.schedule.end_of_sample())
     }
 
+    /// Its faults without the standing ones, which come last.
+    pub(crate) fn drawn_faults(&self) -> &[Fault] {
+        let faults = &self.plan.faults;
+        &faults[..faults.partition_point(|fault| fault.end != End::Never)]
+    }
+
     pub(crate) fn is_overload(&self) -> bool {
         self.modes.iter().any(|mode| mode.extent == Extent::Overload)
     }
@@ -218,6 +241,6 @@ impl DrawnRun {
     /// When its last fault ends; none without a fault.
     pub(crate) fn end_of_faults(&self) -> Option<Time> {
         let end = |fault: &Fault| if let End::Until(end) = fault.end { end } else { self.schedule.healed };
-        self.plan.faults.iter().map(end).max()
+        self.drawn_faults().iter().map(end).max()
     }
 }

@@ -13,6 +13,7 @@ use crate::failure_modes::cluster::demand::Demand;
 use crate::failure_modes::cluster::goal::{Goal, limits_elections, limits_share};
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::cluster::share_periods::{during, span_of};
+use crate::failure_modes::cluster::standing_faults::absent_nodes;
 use crate::failure_modes::modes::sizes::SLOW_WRITE;
 use squall_core::plan::{Expectation, Moment, Span};
 use squall_core::rng::Rate;
@@ -59,7 +60,11 @@ pub(crate) fn expectations_of(goal: &Goal, run: &DrawnRun) -> Vec<(Demand, Expec
     all.push((Demand::Recovery, recovery));
 
     // Without writes there is nothing to catch up with. A fresh snapshot makes up for the whole absence.
-    if goal.has_writers && !run.leaves_damage() && run.schedule.caught_up().is_some() {
+    if goal.has_writers
+        && !run.leaves_damage()
+        && absent_nodes(&run.plan).is_empty()
+        && run.schedule.caught_up().is_some()
+    {
         let absence = if run.needs_snapshot() { run.schedule.judged } else { run.schedule.long() };
         let within = run.schedule.catch_up.tolerated_lag(absence);
         all.push((Demand::CatchUp, Expectation::NoLaggards { within }));
@@ -72,8 +77,8 @@ fn adapted(mut expectation: Expectation, run: &DrawnRun) -> Option<Expectation> 
     let Schedule { start, healed, recovered, end, .. } = run.schedule;
     let share_period = run.schedule.share_periods.of(expectation);
     let last_fault =
-        if run.needs_snapshot() { Some(0) } else { (run.plan.faults.len() as u32).checked_sub(1) };
-    let has_short_faults = run.stage != Stage::Long || run.plan.faults.len() > run.modes.len();
+        if run.needs_snapshot() { Some(0) } else { (run.drawn_faults().len() as u32).checked_sub(1) };
+    let has_short_faults = run.stage != Stage::Long || run.drawn_faults().len() > run.modes.len();
 
     if is_defeated_by_test(expectation, run) {
         return None;

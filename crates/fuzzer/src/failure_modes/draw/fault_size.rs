@@ -1,10 +1,11 @@
 //! The size of a row's fault, in words.
 
+use super::drawn_run::Stage;
 use super::testbed::Testbed;
 use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
 use crate::failure_modes::modes::row_id::RowId;
 use crate::failure_modes::modes::sizes::{POWER_CUT, REPETITIONS, length_of_overload};
-use squall_core::plan::Action;
+use squall_core::plan::{Action, End, Fault, Start};
 use squall_core::rng::{Distribution, Rate};
 use squall_judges::report::format::count;
 
@@ -21,6 +22,18 @@ impl Testbed {
         let action = self.draw(*self.tests_of(row).first()?).plan.faults.swap_remove(0).action;
         let length = self.length_of(mode, &action);
         Some(strength(&action).map_or(length.clone(), |strength| format!("{strength}, {length}")))
+    }
+
+    /// The same for the run of a seed if its fault was short.
+    pub fn size_if_short(&self, seed: u64) -> Option<String> {
+        let drawn = Some(self.draw(seed)).filter(|drawn| drawn.stage == Stage::Short)?;
+        let Fault { start: Start::At(start), end: End::Until(end), action, .. } =
+            drawn.drawn_faults().first()?
+        else {
+            return None;
+        };
+        let length = format!("for {}", end.since(*start));
+        Some(strength(action).map_or(length.clone(), |strength| format!("{strength}, {length}")))
     }
 
     fn length_of(&self, mode: &Mode, action: &Action) -> String {

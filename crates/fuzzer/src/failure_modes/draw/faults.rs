@@ -1,7 +1,7 @@
 //! Draws the times and the targets of a run's faults.
 
 use super::drawn_run::{STAGES, Stage};
-use super::testbed::{Test, Testbed, without_fsync};
+use super::testbed::{Test, Testbed};
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::modes::list::LEADER_CRASH;
 use crate::failure_modes::modes::mode::{Aim, Extent, Mode, Pattern};
@@ -28,6 +28,8 @@ pub(crate) struct FaultDrawer<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) schedule: Schedule,
     pub(crate) stream: Stream,
+    /// As in an [`Aim`].
+    pub(crate) order: &'a [u32],
 }
 
 impl<'a> FaultDrawer<'a> {
@@ -51,7 +53,9 @@ impl<'a> FaultDrawer<'a> {
                 let aim =
                     Aim { follower: Target::Follower(1 + (turn % followers) as u32), nodes, ..self.aim() };
                 let faults = match mode.pattern {
-                    Pattern::Once if mode.extent == Extent::AllNodes => self.power_cut(mode, &aim, stage),
+                    Pattern::Once if mode.extent == Extent::AllNodes => {
+                        vec![self.power_cut(mode, &aim, stage)]
+                    }
                     Pattern::Once => vec![self.once(mode, &aim, start, stage)],
                     Pattern::WithReader => self.with_isolation(mode, &aim, start),
                     Pattern::BySnapshot => self.with_compaction(mode, &aim, start),
@@ -81,7 +85,7 @@ impl<'a> FaultDrawer<'a> {
     }
 
     /// Here it shows if the disks never make anything durable.
-    fn power_cut(&mut self, mode: &Mode, aim: &Aim<'_>, stage: Stage) -> Vec<Fault> {
+    fn power_cut(&mut self, mode: &Mode, aim: &Aim<'_>, stage: Stage) -> Fault {
         let Schedule { start, healed, .. } = self.schedule;
         let mut cut = mode.fault(aim, start..healed);
         match stage {
@@ -89,14 +93,7 @@ impl<'a> FaultDrawer<'a> {
             Stage::Short => cut.end = End::Until(start + self.up_to(self.schedule.long())),
             Stage::Awkward => cut.start = on(self.awkward_event(), start),
         }
-
-        let throughout = |fault: &Fault| Fault {
-            start: Start::At(Time::ZERO),
-            spread: Duration::ZERO,
-            end: End::Never,
-            ..fault.clone()
-        };
-        [cut].into_iter().chain(without_fsync(&self.testbed.scenario).map(throughout)).collect()
+        cut
     }
 
     /// The leader hears of its successor only a moment after its fault, as when the peers' connections have
@@ -155,12 +152,12 @@ impl<'a> FaultDrawer<'a> {
         let voters = self.plan.cluster.voters;
         let turn = part_of(self.schedule.healed.since(start), voters.into());
 
-        let fault = |node: u32| {
-            let from = start + turn.saturating_mul((node - 1).into());
-            let aim = Aim { nodes: NodeSet::from_iter([NodeId(node)]), ..*aim };
-            numbered(mode.fault(&aim, from..from + self.schedule.timeout), node.into())
+        let fault = |(place, node): (u64, &u32)| {
+            let from = start + turn.saturating_mul(place);
+            let aim = Aim { nodes: NodeSet::from_iter([NodeId(*node)]), ..*aim };
+            numbered(mode.fault(&aim, from..from + self.schedule.timeout), place + 1)
         };
-        (1..=voters).map(fault).collect()
+        (0..).zip(self.order).map(fault).collect()
     }
 
     fn after_election(&mut self, start: Time) -> (Vec<&'static Mode>, Vec<Fault>) {
@@ -208,6 +205,7 @@ impl<'a> FaultDrawer<'a> {
         Aim {
             plan: self.plan,
             follower,
+            order: self.order,
             nodes: NodeSet::EMPTY,
             sites: &self.testbed.layout.sites,
             timeout: self.schedule.timeout,
@@ -252,4 +250,14 @@ const fn part_of(time: Duration, parts: u64) -> Duration {
 
 fn numbered(fault: Fault, number: u64) -> Fault {
     Fault { id: fault.id.map(|id| format!("{id}-{number}")), ..fault }
+}
+
+/// The numbers from 1 to `count` in the order of this seed.
+pub(crate) fn shuffled(count: u32, seed: u64) -> Vec<u32> {
+    let mut stream = Stream::new(seed, "order of nodes", 0, 0);
+    let mut numbers = Vec::from_iter(1..=count);
+    for last in (1..numbers.len()).rev() {
+        numbers.swap(last, below(stream.word(), last as u64 + 1) as usize);
+    }
+    numbers
 }

@@ -5,5 +5,6 @@ pub(super) mod expectations;
 pub(super) mod fault_size;
 pub(super) mod faults;
 pub(super) mod reader;
+pub(super) mod same_load;
 pub(super) mod testbed;
 pub(super) mod thin_load;

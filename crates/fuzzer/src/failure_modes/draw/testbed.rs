@@ -3,16 +3,18 @@
 use super::reader::may_be_stale;
 use crate::failure_modes::cluster::capacity::assumed_cost;
 use crate::failure_modes::cluster::catch_up::LONGEST_TRANSFER;
+use crate::failure_modes::cluster::equal_nodes::equals_of;
 use crate::failure_modes::cluster::goal::Goal;
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::cluster::share_periods::SharePeriods;
+use crate::failure_modes::cluster::standing_faults::{absent_nodes, standing_faults};
 use crate::failure_modes::modes::layout::Layout;
 use crate::failure_modes::modes::list::{CRITICAL_NODE, CRITICAL_SITE, MODES};
 use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
 use crate::failure_modes::modes::row_id::RowId;
 use serde::{Deserialize, Serialize};
 use squall_core::ids::NodeSet;
-use squall_core::plan::{Action, End, Fault, Implementation, Plan, Start, Target};
+use squall_core::plan::{Action, ClientGroup, Implementation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_language::{adapters, scenario};
 
@@ -22,13 +24,15 @@ pub struct Testbed {
     /// The user's scenario, and its text.
     pub scenario: Plan,
     pub text: String,
-    /// The user's settings, without faults and expectations.
+    /// The user's settings and standing faults, without other faults and without expectations.
     pub plan: Plan,
-    /// Number of the scenario's own faults and storms.
+    /// Number of the scenario's other faults and of its storms, which drawn faults replace.
     pub own_faults: usize,
     pub goal: Goal,
     pub schedule: Schedule,
     pub layout: Layout,
+    /// Each run has one of these in the place of the scenario's `first_leader`; empty to keep that.
+    pub first_leaders: NodeSet,
     /// The cost of a message in runs with an overload, if the scenario states none.
     pub assumed_cost: Option<Duration>,
     pub recover_within: Option<Duration>,
@@ -84,29 +88,32 @@ impl Testbed {
         let mut plan =
             Plan { duration: schedule.end.since(Time::ZERO), settle: None, found: None, ..original.clone() };
         plan.retain_storms(|_| false);
-        plan.faults.clear();
+        plan.faults = standing_faults(original);
         plan.names.clear();
         plan.expectations.clear();
         plan.extras.premises.clear();
         plan.extras.strict.safety = true;
 
-        // The clients of a site run beside its first node, but must not be cut off with that node alone.
+        // No Raft can serve clients that are cut off with their node, so those that could miss the goal keep
+        // their links. The clients of a site are only placed beside its first node, and keep theirs too.
         let sites = scenario::sites(text);
-        let of_sites = original
-            .extras
-            .groups
-            .iter()
-            .filter(|group| sites.iter().any(|(name, _)| name == group.name.as_str()));
-        plan.extras.own_links =
-            plan.extras.own_links.union(of_sites.filter_map(|group| group.beside).collect());
+        let keeps_links = |group: &&ClientGroup| {
+            sites.iter().any(|(name, _)| name == group.name.as_str())
+                || goal.names(group.name)
+                || goal.limits_share_of_all()
+                || has_all_clients(original, group.beside.into_iter().collect())
+        };
+        let hosts = original.extras.groups.iter().filter(keeps_links).filter_map(|group| group.beside);
+        plan.extras.own_links = plan.extras.own_links.union(hosts.collect());
 
         let mut testbed = Self {
+            first_leaders: plan.cluster.first_leader.map_or(NodeSet::EMPTY, |node| equals_of(node, &plan)),
+            own_faults: original.faults.len() - plan.faults.len() + original.storms.len(),
             plan,
             scenario: original.clone(),
-            own_faults: original.faults.len() + original.storms.len(),
             goal,
             schedule,
-            layout: Layout::new(original, &sites),
+            layout: Layout::new(original, &sites, absent_nodes(original)),
             assumed_cost: assumed_cost(original),
             recover_within,
             only: Vec::new(),
@@ -177,8 +184,8 @@ impl Testbed {
         let Plan { name, about, seed, .. } = self.scenario.clone();
         self.scenario == Plan { name, about, seed, ..other.scenario.clone() }
             && self.plan.extras == other.plan.extras
-            && (&self.layout, self.schedule, self.assumed_cost)
-                == (&other.layout, other.schedule, other.assumed_cost)
+            && (&self.layout, self.schedule, self.assumed_cost, self.first_leaders)
+                == (&other.layout, other.schedule, other.assumed_cost, other.first_leaders)
     }
 
     /// A drawn run as a scenario, with the user's sites.
@@ -215,18 +222,11 @@ impl Testbed {
         Some(self.sites_of(test).join(" and ")).filter(|names| !names.is_empty())
     }
 
-    /// Whether all clients run beside these nodes.
-    pub(crate) fn has_all_clients(&self, site: NodeSet) -> bool {
-        let there = self
-            .plan
-            .extras
-            .groups
-            .iter()
-            .filter(|group| group.beside.is_some_and(|node| site.contains(node)));
-        self.plan
-            .clients
-            .as_ref()
-            .is_some_and(|clients| clients.count == there.map(|group| group.count).sum::<u32>())
+    /// Whether the clients of a site stay connected while it is isolated. Otherwise nobody would be left to
+    /// test the other sites, or no Raft could meet the goal.
+    pub(crate) fn spares_clients_of(&self, site: NodeSet) -> bool {
+        has_all_clients(&self.plan, site)
+            || self.goal.limits_share_of_all() && clients_beside(&self.plan, site) > 0
     }
 
     fn add_tests(&mut self) {
@@ -248,8 +248,12 @@ impl Testbed {
         if self.schedule.caught_up().is_none() {
             self.not_tested.push(NotTested { name: "catching up".into(), needs: quicker_snapshots() });
         }
+        if self.plan.cluster.learners > 0 {
+            let needs = "a script for `squall run`".into();
+            self.not_tested.push(NotTested { name: "the failure and return of a learner".into(), needs });
+        }
         if let Some(site) =
-            self.layout.sites.iter().find(|site| !site.critical && self.has_all_clients(site.nodes))
+            self.layout.sites.iter().find(|site| !site.critical && has_all_clients(&self.plan, site.nodes))
         {
             let name = format!("cutting off the clients of site {}", site.name);
             self.not_tested.push(NotTested { name, needs: "clients at another site".into() });
@@ -288,33 +292,31 @@ impl Testbed {
             _ => {}
         }
 
-        let run = self.draw_test(Test::Single(mode, *self.targets(mode).first()?), 0, self.schedule).plan;
+        let run = self.draw_test(Test::Single(mode, *self.targets(mode).first()?), 0, self.schedule);
 
         // What a slower processor still serves would follow from the assumed capacity alone.
-        if self.assumed_cost.is_some() && run.actions().any(|action| matches!(action, Action::Slow { .. })) {
+        if self.assumed_cost.is_some()
+            && run.drawn_faults().iter().any(|fault| matches!(fault.action, Action::Slow { .. }))
+        {
             return Some("`cluster.host.cost_per_frame`".into());
         }
-        let feature =
-            adapters::unexpressed(&Plan { faults: run.faults, ..self.plan.clone() }).into_iter().next()?;
+        let feature = adapters::unexpressed(&Plan { faults: run.plan.faults, ..self.plan.clone() })
+            .into_iter()
+            .next()?;
         Some(format!("an implementation with `{}`", feature.switch))
     }
 }
 
-/// The faults that are in truth a setting: `squall from` writes one for servers that never call fsync.
-pub fn without_fsync(plan: &Plan) -> impl Iterator<Item = &Fault> {
-    let end = Time::ZERO + plan.duration;
-    plan.faults.iter().filter(move |fault| {
-        let is_permanent = match (fault.start, fault.end) {
-            (_, End::Never) => true,
-            (_, End::Until(until)) => until >= end,
-            (Start::At(start), End::For(length)) => start + length >= end,
-            _ => false,
-        };
-        is_permanent
-            && matches!(fault.action, Action::LoseFlush(Target::All | Target::Node(_) | Target::Nodes(_)))
-    })
-}
-
 fn quicker_snapshots() -> String {
     format!("snapshots that arrive within {LONGEST_TRANSFER}")
+}
+
+fn clients_beside(plan: &Plan, nodes: NodeSet) -> u32 {
+    let there =
+        plan.extras.groups.iter().filter(|group| group.beside.is_some_and(|node| nodes.contains(node)));
+    there.map(|group| group.count).sum()
+}
+
+fn has_all_clients(plan: &Plan, nodes: NodeSet) -> bool {
+    plan.clients.as_ref().is_some_and(|clients| clients.count == clients_beside(plan, nodes))
 }

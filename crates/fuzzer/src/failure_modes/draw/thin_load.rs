@@ -42,6 +42,7 @@ impl Testbed {
         let cluster = &self.plan.cluster;
         cluster.implementation == Implementation::Squall
             && cluster.raft.bug.is_none()
+            && self.plan.faults.is_empty()
             && has_headroom(&self.plan)
     }
 

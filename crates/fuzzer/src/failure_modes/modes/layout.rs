@@ -15,6 +15,9 @@ pub struct Layout {
     /// Number of witnesses among the voters.
     witnesses: u32,
     learners: u32,
+    /// The voters that are away for the whole run.
+    #[serde(skip)]
+    pub(crate) absent: NodeSet,
     /// Any this many voters may fail together.
     pub tolerated_failures: u32,
     /// The loss of any one of these stops the cluster.
@@ -55,12 +58,13 @@ impl Layout {
         self.sites.iter().find(|site| site.nodes.contains(node)).map(|site| &*site.name)
     }
 
-    pub(crate) fn new(plan: &Plan, sites: &[(String, NodeSet)]) -> Self {
+    pub(crate) fn new(plan: &Plan, sites: &[(String, NodeSet)], absent: NodeSet) -> Self {
         let voters = plan.cluster.members().voters;
+        let present: NodeSet = voters.iter().filter(|node| !absent.contains(*node)).collect();
         let quorum = voters.len() / 2 + 1;
         let can_lead = |node: &NodeId| !plan.extras.is_witness(*node);
         let is_critical = |lost: NodeSet| {
-            let left: NodeSet = voters.iter().filter(|node| !lost.contains(*node)).collect();
+            let left: NodeSet = present.iter().filter(|node| !lost.contains(*node)).collect();
             left.len() < quorum || !left.iter().any(|node| can_lead(&node))
         };
 
@@ -73,13 +77,14 @@ impl Layout {
             critical: is_critical(*nodes),
         };
 
-        let possible_leaders = voters.iter().filter(can_lead).count() as u32;
+        let possible_leaders = present.iter().filter(can_lead).count() as u32;
         Self {
             voters: voters.len(),
-            witnesses: voters.len() - possible_leaders,
+            witnesses: voters.iter().filter(|node| !can_lead(node)).count() as u32,
+            absent: voters.intersection(absent),
             learners: plan.cluster.learners,
-            tolerated_failures: (voters.len() - quorum).min(possible_leaders.saturating_sub(1)),
-            critical_nodes: voters.iter().filter(|node| is_critical(NodeSet::from_iter([*node]))).collect(),
+            tolerated_failures: present.len().saturating_sub(quorum).min(possible_leaders.saturating_sub(1)),
+            critical_nodes: present.iter().filter(|node| is_critical(NodeSet::from_iter([*node]))).collect(),
             sites: if is_only_site { Vec::new() } else { sites.iter().map(site).collect() },
         }
     }
@@ -151,10 +156,13 @@ impl Layout {
             losses.push(LayoutLoss::NewWitness);
         }
 
-        for site in self.sites.iter().filter(|site| site.critical) {
-            if old.sites.iter().any(|old| old.name == site.name && !old.critical) {
-                losses.push(LayoutLoss::Site(site.name.clone()));
-            }
+        // Sites may have been renamed, so only their number counts. Their names just tell which to mention.
+        let critical = |layout: &Self| {
+            Vec::from_iter(layout.sites.iter().filter(|site| site.critical).map(|site| site.name.clone()))
+        };
+        let (before, after) = (critical(old), critical(self));
+        if after.len() > before.len() && before.len() < old.sites.len() {
+            losses.extend(after.into_iter().filter(|name| !before.contains(name)).map(LayoutLoss::Site));
         }
         losses
     }
@@ -166,6 +174,9 @@ impl Layout {
             0 => {}
             1 => text += " (1 witness)",
             witnesses => text += &format!(" ({witnesses} witnesses)"),
+        }
+        if !self.absent.is_empty() {
+            text += &format!(" ({} always away)", self.absent);
         }
         if self.learners > 0 {
             text += &format!(" and {}", counted(self.learners.into(), "learner"));
@@ -239,12 +250,16 @@ mod tests {
             let fewest_fatal = (1..=all).filter(|lost| stops(*lost)).map(u32::count_ones).min();
 
             for lost in 1..all {
-                let layout = Layout::new(&plan, &[("a".into(), set(lost)), ("b".into(), set(all & !lost))]);
+                let layout = Layout::new(
+                    &plan,
+                    &[("a".into(), set(lost)), ("b".into(), set(all & !lost))],
+                    NodeSet::EMPTY,
+                );
                 assert_eq!(layout.sites[0].critical, stops(lost));
                 assert_eq!(Some(layout.tolerated_failures + 1), fewest_fatal);
                 assert_eq!(layout.critical_nodes.is_empty(), fewest_fatal > Some(1));
             }
-            assert!(Layout::new(&plan, &[("only".into(), set(all))]).sites.is_empty());
+            assert!(Layout::new(&plan, &[("only".into(), set(all))], NodeSet::EMPTY).sites.is_empty());
         }
     }
 }

@@ -77,7 +77,7 @@ pub(crate) static MODES: [Mode; 41] = [
         Partitions,
         "The leader reaches only one follower, while all followers reach each other.",
         Extent::NodeOfMany,
-        |aim| Partition(links_of_leader((2..aim.plan.cluster.voters).map(Follower), false)),
+        |aim| Partition(links_of_leader(aim.followers().into_iter().skip(1), false)),
     ),
     mode(
         "bare-quorum",
@@ -85,10 +85,10 @@ pub(crate) static MODES: [Mode; 41] = [
         "Just enough followers for a quorum reach each other, and only one of them reaches the leader.",
         Extent::Minority,
         |aim| {
-            let quorum = aim.plan.cluster.voters / 2 + 1;
+            let quorum = &aim.followers()[..aim.plan.cluster.voters as usize / 2 + 1];
             let pairs =
-                (1..=quorum).flat_map(|one| (1..one).map(move |other| (Follower(other), Follower(one))));
-            let links = [(Leader, Follower(1))].into_iter().chain(pairs);
+                (0..quorum.len()).flat_map(|one| (0..one).map(move |other| (quorum[other], quorum[one])));
+            let links = [(Leader, quorum[0])].into_iter().chain(pairs);
             Partition(Shape::Keep(links.map(|(from, to)| Edge { from, to, one_way: false }).collect()))
         },
     ),
@@ -98,7 +98,8 @@ pub(crate) static MODES: [Mode; 41] = [
         "A minority that includes the leader is cut off from the other nodes.",
         Extent::Minority,
         |aim| {
-            let minority = [Leader].into_iter().chain((1..(aim.plan.cluster.voters - 1) / 2).map(Follower));
+            let minority =
+                [Leader].into_iter().chain(aim.followers()).take((aim.plan.cluster.voters as usize - 1) / 2);
             Partition(Shape::Groups(vec![minority.collect(), vec![Rest]]))
         },
     ),
@@ -294,6 +295,15 @@ const fn node(
 }
 
 impl Aim<'_> {
+    /// All followers, in a random order.
+    fn followers(&self) -> Vec<Target> {
+        self.order
+            .iter()
+            .filter(|number| **number < self.plan.cluster.voters)
+            .map(|number| Follower(*number))
+            .collect()
+    }
+
     /// Some cuts and some of the times between them are shorter than an election timeout, and some longer.
     fn flapping(&self, target: Target) -> Action {
         let time = Distribution::Uniform(

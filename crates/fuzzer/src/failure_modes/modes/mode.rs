@@ -76,6 +76,9 @@ pub(crate) enum Pattern {
 pub(crate) struct Aim<'a> {
     pub(crate) plan: &'a Plan,
     pub(crate) follower: Target,
+    /// The numbers from 1 to the number of voters in a random order. No fault may depend on how the user has
+    /// numbered the nodes.
+    pub(crate) order: &'a [u32],
     /// The sites or the node whose turn it is.
     pub(crate) nodes: NodeSet,
     pub(crate) sites: &'a [Site],
@@ -120,11 +123,12 @@ impl Family {
 impl Extent {
     /// The setting that a scenario lacks for such a failure; none if it can be tested.
     pub(crate) fn lacks(self, plan: &Plan, layout: &Layout) -> Option<&'static str> {
+        let more_tolerance = if layout.absent.is_empty() { "fewer witnesses" } else { "all voters up" };
         match self {
             Self::Node if plan.cluster.voters < 3 => Some("3 `voters`"),
             Self::NodeOfMany | Self::Minority if plan.cluster.voters < 5 => Some("5 `voters`"),
-            Self::Node | Self::NodeOfMany if layout.tolerated_failures == 0 => Some("fewer witnesses"),
-            Self::Minority if !layout.tolerates_any_minority() => Some("fewer witnesses"),
+            Self::Node | Self::NodeOfMany if layout.tolerated_failures == 0 => Some(more_tolerance),
+            Self::Minority if !layout.tolerates_any_minority() => Some(more_tolerance),
             Self::Site if layout.sites.iter().all(|site| site.critical) => {
                 Some("a minority in `network.sites`")
             }

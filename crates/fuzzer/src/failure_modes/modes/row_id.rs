@@ -55,6 +55,12 @@ impl RowId {
         matches!(self, Self::Single(mode) if mode.has_reader() || mode.extent == Extent::AllNodes)
     }
 
+    /// Whether the goal limits its outages in full while its fault lasts.
+    pub(crate) fn is_judged_during_fault(self) -> bool {
+        !self.rules_out_service()
+            && !matches!(self, Self::Single(mode) if mode.slows_all() || mode.extent == Extent::Overload)
+    }
+
     /// Whether its fault takes a whole site away.
     pub const fn takes_site(self) -> bool {
         matches!(self, Self::Single(Mode { extent: Extent::Site | Extent::CriticalSite, .. }))

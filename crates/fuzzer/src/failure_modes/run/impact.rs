@@ -153,6 +153,7 @@ impl Finished<'_> {
 
     /// When the fault with this index began, if it did.
     pub(crate) fn start_of(&self, index: usize) -> Option<Time> {
+        self.drawn.drawn_faults().get(index)?;
         let spans =
             self.report.faults.iter().filter(|fault| fault.source == FaultSource::Fault(index as u32));
         spans.filter_map(|fault| fault.from_ns).min().map(Time::from_nanos)
@@ -174,11 +175,11 @@ impl Finished<'_> {
 
     /// The time of the faults, and the last third of the last one that may need a failover.
     fn periods_of_faults(&self) -> (Window, Window) {
-        let DrawnRun { schedule, modes, plan, .. } = self.drawn;
+        let DrawnRun { schedule, modes, .. } = self.drawn;
         let from = self.start_of(0).unwrap_or(schedule.start);
 
         // The pauses between recurring faults belong to them.
-        let is_recurring = plan.faults.len() > modes.len();
+        let is_recurring = self.drawn.drawn_faults().len() > modes.len();
         let to = self.drawn.end_of_faults().filter(|_| !is_recurring).unwrap_or(schedule.healed);
 
         let last_start = (0..self.failovers()).filter_map(|index| self.start_of(index)).max().unwrap_or(from);
@@ -189,7 +190,7 @@ impl Finished<'_> {
     /// Number of faults that may each need a failover.
     fn failovers(&self) -> usize {
         match self.drawn.modes[..] {
-            [mode] if mode.pattern == Pattern::InTurn => self.drawn.plan.faults.len(),
+            [mode] if mode.pattern == Pattern::InTurn => self.drawn.drawn_faults().len(),
             _ => self.drawn.modes.len(),
         }
     }

@@ -78,6 +78,11 @@ impl<Value> Measurement<Value> {
     }
 }
 
+/// How a measurement names the clients of a group, or those in none.
+pub fn clients_label(group: Option<&str>) -> String {
+    group.map_or("clients in no group".into(), |name| format!("group {name}"))
+}
+
 /// The values of each figure in the first of these runs.
 pub(crate) fn values_by_figure(runs: &[&Observation]) -> Vec<Measurement<Vec<u64>>> {
     let mut all: Vec<Measurement<Vec<u64>>> = Vec::new();
@@ -126,8 +131,7 @@ impl Finished<'_> {
 
         let mut all = Vec::new();
         for ((name, whole), (_, during)) in zip(whole, during) {
-            let clients = has_several
-                .then(|| name.map_or("clients in no group".into(), |name| format!("group {name}")));
+            let clients = has_several.then(|| clients_label(name));
             let values = [
                 (Figure::Outage, Some(whole.longest_outage.nanos())),
                 (Figure::Served, during.share_of_operations().map(parts)),

@@ -12,7 +12,7 @@ use crate::failure_modes::run::impact::Margin;
 use crate::failure_modes::run::measurement::{Measurement, values_by_figure};
 use crate::failure_modes::run::observation::Observation;
 use crate::failure_modes::run::stale_reads::StaleReads;
-use squall_core::plan::Plan;
+use squall_core::plan::{Action, Plan};
 use squall_core::statistics::{Interval, Z_95};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
@@ -147,10 +147,15 @@ impl Row {
             }
         }
 
-        let failures = Failures::of_runs(all.iter().copied());
+        let of_all_clients = RowFigures::new(&all, &long)?;
+        let mut failures = Failures::of_runs(all.iter().copied());
+        if let Some(anyway) = context.normal.longest_outage_ns.filter(|_| id.is_judged_during_fault()) {
+            let added = of_all_clients.typical_outage_ns.saturating_sub(anyway);
+            failures.blame_faults_for(added, |demand| testbed.goal.allowed_outage(demand, testbed.schedule));
+        }
+
         let standing = context.excuses.standing(id, &failures, &context.calm);
         let passes = all.iter().filter(|run| run.result.verdict == RunVerdict::Pass).count() as u64;
-        let of_all_clients = RowFigures::new(&all, &long)?;
         let budget = testbed.goal.error_budget(testbed.schedule);
         let impact = RowImpact::new(&all, &long, &context.normal, budget);
         let observed = Duration::from_nanos(worst.impact.as_ref().map_or(0, |run| run.observed_ns));
@@ -240,6 +245,11 @@ impl Row {
     pub fn beginning_of_worst_run(&self, testbed: &Testbed, variant: &Testbed) -> Plan {
         let schedule = testbed.schedule.covering(variant.schedule).without_rest_after(self.end_of_worst_run);
         testbed.draw_for(variant, self.seeds[0], schedule).whole_run(self.may_fail_late())
+    }
+
+    /// Whether its servers make no write durable.
+    pub fn lacks_fsync(&self, testbed: &Testbed) -> bool {
+        self.worst_run(testbed, testbed).actions().any(|action| matches!(action, Action::LoseFlush(_)))
     }
 
     /// Whether a run may have failed only in the time that members get to catch up.

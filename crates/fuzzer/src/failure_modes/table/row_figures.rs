@@ -10,7 +10,7 @@ use squall_core::statistics::median;
 /// Typical figures are medians of the runs with long faults.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RowFigures {
-    typical_outage_ns: u64,
+    pub(crate) typical_outage_ns: u64,
     pub worst_outage_ns: u64,
     typical_downtime_ns: u64,
     worst_downtime_ns: u64,

@@ -80,6 +80,8 @@ pub(crate) struct Normal {
     /// The share of the time that is lost anyway.
     lost: f64,
     sequential_rate: Option<f64>,
+    /// The longest outage of the goal's clients in any such run.
+    pub(crate) longest_outage_ns: Option<u64>,
 }
 
 impl Course {
@@ -111,7 +113,9 @@ impl Normal {
             warm.or((!run.failed()).then_some(run.of_all_clients.served_ppb))
         };
         let served: Vec<u64> = calm().filter_map(served_of).collect();
+        let all_calm = runs.iter().filter(|(_, run)| run.row == RowId::NoFault);
         Self {
+            longest_outage_ns: all_calm.map(|(_, run)| run.of_all_clients.longest_outage_ns).max(),
             lowest_served_ppb: impacts.iter().map(|run| run.at_last.served_ppb).fold(WHOLE, u64::min),
             longest_mean_wait_ns: impacts.iter().map(|run| run.at_last.mean_wait_ns).fold(0, u64::max),
             lost: mean(&served).map_or(0.0, |served| 1.0 - served / WHOLE as f64),

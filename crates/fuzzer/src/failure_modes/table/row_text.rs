@@ -5,7 +5,7 @@ use super::row::Row;
 use super::row_impact::Course;
 use super::standing::{Excuse, Failures, Standing};
 use crate::failure_modes::cluster::demand::Demand;
-use crate::failure_modes::draw::testbed::{Testbed, without_fsync};
+use crate::failure_modes::draw::testbed::Testbed;
 use squall_core::plan::{Action, Integrity};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::count;
@@ -59,7 +59,7 @@ impl Row {
         let corrupts = run.actions().any(|action| matches!(action, Action::Corrupt { .. }));
         if corrupts && run.cluster.integrity == Integrity::Unchecked {
             Some("Messages need a checksum: set `integrity: Crc32c`")
-        } else if without_fsync(&run).next().is_some() {
+        } else if self.lacks_fsync(testbed) {
             Some("Writes need to be durable: turn fsync on, and remove the fault `LoseFlush`")
         } else {
             run.initial_members_differ().then_some("All nodes need to start with the same `voters`")

@@ -31,7 +31,8 @@ pub enum Excuse {
     Accepted,
     /// The capacity of the nodes is only assumed.
     AssumedCapacity,
-    /// The same runs miss it without their faults, and the row `no-fault` answers for that.
+    /// The same runs miss it without their faults, and the faults alone would not. The row `no-fault` answers
+    /// for that.
     FailsWithoutFault,
 }
 
@@ -89,6 +90,20 @@ impl Failures {
             }
         }
         failures
+    }
+
+    /// Blames the faults for each demand that they would miss on their own, whatever the runs without them
+    /// do. Those are the demands that allow a shorter outage than the faults have added.
+    pub(crate) fn blame_faults_for(
+        &mut self,
+        added_outage_ns: u64,
+        allowed_ns: impl Fn(&Demand) -> Option<u64>,
+    ) {
+        for missed in &mut self.missed {
+            if allowed_ns(&missed.demand).is_some_and(|allowed| added_outage_ns > allowed) {
+                missed.also_without_fault = 0;
+            }
+        }
     }
 
     /// The number of runs that missed a demand.

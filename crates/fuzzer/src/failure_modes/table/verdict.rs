@@ -7,7 +7,8 @@ use crate::failure_modes::draw::testbed::{NotTested, Testbed};
 use crate::failure_modes::modes::row_id::RowId;
 use squall_judges::report::RunVerdict;
 
-/// The verdict of all rows together. A pass needs at least one run that met a fault and had a verdict.
+/// The verdict of all rows together. A pass needs at least one run that met a fault and had a verdict, and
+/// some part of the user's goal that could be tested.
 pub fn verdict_of_table(testbed: &Testbed, rows: &[Row], excuses: &Excuses) -> RunVerdict {
     // Counting quorums needs no run, so too few seeds can't hide a weak layout.
     let of_layout = fails_by_layout(testbed, excuses).then_some(RunVerdict::Expectation);
@@ -21,7 +22,11 @@ pub fn verdict_of_table(testbed: &Testbed, rows: &[Row], excuses: &Excuses) -> R
             |id: &RowId| rows.iter().any(|row| row.id == *id && row.verdict() != RunVerdict::Vacuous);
         testbed.only.iter().all(has_verdict) && rows.iter().any(|row| !row.only_informs() && is_tested(row))
     };
-    weakness.unwrap_or(if has_tested { RunVerdict::Pass } else { RunVerdict::Vacuous })
+    weakness.unwrap_or(if has_tested && !testbed.goal.is_untestable {
+        RunVerdict::Pass
+    } else {
+        RunVerdict::Vacuous
+    })
 }
 
 /// Whether the layout has a weakness that the user does not know of.

@@ -52,17 +52,25 @@ struct Search {
     are_leftovers: bool,
     fails_often: bool,
     has_baseline: bool,
+    is_for_safety: bool,
     refused: Vec<String>,
     screened: usize,
 }
 
 impl Search {
     fn choose(&mut self, entries: &[Entry]) -> Option<&'static str> {
-        let Self { are_leftovers, fails_often, has_baseline, .. } = *self;
+        let Self { are_leftovers, fails_often, has_baseline, is_for_safety, .. } = *self;
         let offers = &Vec::from_iter(entries.iter().map(|entry| entry.0));
         let mut known = Known { entries, screened: Vec::new() };
-        let chosen = Choice { offers, are_leftovers, fails_often, has_baseline, refused: &mut self.refused }
-            .safest(&mut known);
+        let chosen = Choice {
+            offers,
+            are_leftovers,
+            fails_often,
+            has_baseline,
+            is_for_safety,
+            refused: &mut self.refused,
+        }
+        .safest(&mut known);
         self.screened = known.screened.len();
         chosen.map(|place| entries[place].0.name)
     }
@@ -127,8 +135,8 @@ fn a_trade_is_fair_if_it_keeps_all_guarantees_and_halves_the_failures_that_it_mo
     assert_eq!(price(&[], row("link-cut").outage(800)), Price::FairTrade);
     assert_eq!(price(&[], row("link-cut").failing(20, 40)), Price::FairTrade);
     assert_eq!(price(&[], row("link-cut").failing(21, 40)), Price::TooHigh);
-    assert_eq!(price(&[], row("link-cut").unsafe_once()), Price::TooHigh);
-    assert_eq!(price(&[["voters: 3", "voters: 1"]], row("link-cut")), Price::TooHigh);
+    assert_eq!(price(&[], row("link-cut").unsafe_once()), Price::Unsafe);
+    assert_eq!(price(&[["voters: 3", "voters: 1"]], row("link-cut")), Price::Unsafe);
 }
 
 #[test]
@@ -144,4 +152,15 @@ fn rare_failures_are_leftovers_only_after_the_plan_has_removed_many() {
     assert_eq!(urgent(&[&rare], 0.0), (vec!["leader-crash"], false));
     assert_eq!(urgent(&[&rare], 1.0), (vec!["leader-crash"], true));
     assert_eq!(urgent(&[&rare, &often, &down], 1.0), (vec!["leader-deaf", "link-cut"], false));
+}
+
+#[test]
+fn unsafe_rows_come_first_and_are_worth_any_service_but_no_guarantee() {
+    let rows = [row("leader-deaf").failing(40, 40), row("link-cut").unsafe_once()].map(|row| row.build());
+    let (urgent, _) = most_urgent(rows.iter().collect(), 0.0);
+    assert_eq!(Vec::from_iter(urgent.iter().map(|row| row.id.name())), ["link-cut"]);
+
+    let choose =
+        |price| Search { is_for_safety: true, ..Search::default() }.choose(&[(SETTING, GOAL, price)]);
+    assert_eq!([Price::TooHigh, Price::Unsafe].map(choose), [Some("backoff"), None]);
 }
