@@ -1,26 +1,9 @@
 //! Measures how many harmful settings the gate fails, and how many harmless changes.
 
+use crate::edits::{BETTER_HARDWARE, ORDINARY, edited};
 use crate::mutations::{HARMLESS, MUTATIONS, gate};
 use crate::scenarios::draw;
 use serde_json::Value;
-use squall::scenario;
-use squall_core::plan::Plan;
-use squall_core::rng::{Distribution, Rate};
-use squall_core::time::Duration;
-
-/// Changes that only help. A scenario that one does not apply to gets the next.
-const IMPROVEMENTS: [fn(&mut Plan); 5] = [
-    |plan| {
-        plan.cluster.cpu.cost_per_frame = Duration::from_nanos(plan.cluster.cpu.cost_per_frame.nanos() / 2)
-    },
-    |plan| plan.network.clients.loss = Rate::default(),
-    |plan| plan.cluster.flush = Distribution::Constant(plan.cluster.flush.min()),
-    |plan| plan.network.default.loss = Rate::default(),
-    |plan| plan.network.default.latency = Distribution::Constant(plan.network.default.latency.min()),
-];
-
-/// One in this many trials leaves its file unchanged.
-const UNCHANGED_EVERY: u64 = 4;
 
 #[derive(Debug, Default)]
 struct Harms {
@@ -31,16 +14,22 @@ struct Harms {
 }
 
 /// Tries `count` mutations, going round the list. Each time round, a setting meets another cluster first.
-pub(crate) fn measure_harms(first: u64, count: u64) {
+/// `with_edits` takes only every third, and adds a harmless edit to each.
+pub(crate) fn measure_harms(first: u64, count: u64, with_edits: bool) {
     let mut totals = Harms::default();
-    for number in first..first + count {
+    for number in (first..first + count).step_by(if with_edits { 3 } else { 1 }) {
         let (lap, place) = (number as usize / MUTATIONS.len(), number as usize % MUTATIONS.len());
         let mutation = MUTATIONS[place];
-        let Some(harm) = mutation.proved(lap + place) else {
+        let Some(mut harm) = mutation.proved(lap + place) else {
             totals.unproved += 1;
             println!("{number} unproved: {}", mutation.setting);
             continue;
         };
+
+        if with_edits {
+            let (text, edits) = edited(&harm.texts[1], &ORDINARY, number);
+            (harm.texts[1], harm.proof) = (text, format!("{}; {edits:?}", harm.proof));
+        }
 
         let (code, difference) = gate(&harm.texts, number);
         let is_caught = code == 1 || code == 3;
@@ -59,33 +48,22 @@ pub(crate) fn measure_harms(first: u64, count: u64) {
     assert!(totals.caught * 10 >= totals.proved * 9 && totals.shown_as_improvement == 0);
 }
 
-/// Tries drawn scenarios against their own baselines, unchanged or with a change that only helps.
+/// Tries drawn scenarios against their own baselines, each after one or two harmless edits.
 pub(crate) fn measure_false_alarms(first: u64, count: u64) {
     let mut failed = 0;
     for number in first..first + count {
-        let text = draw(number).text;
-        let texts =
-            [text.clone(), if number % UNCHANGED_EVERY == 0 { text } else { improved(&text, number) }];
+        let text = with_named_parts(&draw(number).text, number);
+        let (after, edits) = edited(&text, &[&ORDINARY[..], &[BETTER_HARDWARE]].concat(), number);
+        let texts = [text, after];
         let (code, difference) = gate(&texts, number);
-        println!("{number} exit code {code}: {}", difference["settings"]);
+        println!("{number} exit code {code}: {edits:?}");
         if code != 0 {
             failed += 1;
-            println!("  {:?}\n{}", ruled(&difference, "worse"), texts[0]);
+            println!("  {:?}\n{}", ruled(&difference, "worse"), texts.join("\n"));
         }
     }
     println!("{failed} of {count} failed");
     assert!(failed * 50 <= count);
-}
-
-fn improved(text: &str, turn: u64) -> String {
-    let (plan, _) = scenario::read(text).expect("a valid scenario");
-    let mut improvements = IMPROVEMENTS.iter().cycle().skip(turn as usize % IMPROVEMENTS.len());
-    let improved = improvements.find_map(|improve| {
-        let mut better = plan.clone();
-        improve(&mut better);
-        scenario::patched(text, &plan, &better).filter(|patched| patched != text)
-    });
-    improved.expect("every disk can be faster")
 }
 
 /// Each row with this ruling, and its figures.
@@ -93,4 +71,19 @@ fn ruled(difference: &Value, ruling: &str) -> Vec<String> {
     let changes = difference["changes"].as_array().into_iter().flatten();
     let ruled = changes.filter(|change| change["ruling"] == ruling);
     ruled.map(|change| format!("{} {}", change["new"]["name"], change["reasons"]).replace('"', "")).collect()
+}
+
+/// Gives most scenarios something that has a name or a number: a second group, a goal for a group, or a first
+/// leader.
+fn with_named_parts(text: &str, number: u64) -> String {
+    let mut text = text.to_owned();
+    if number.is_multiple_of(2) {
+        text = text.replace(" voters: ", " first_leader: 1, voters: ");
+    }
+    if text.contains("groups") && !text.contains("count: 1,") {
+        text = text
+            .replace("groups: [(", r#"groups: [(name: "jobs", count: 1), (count: 1, "#)
+            .replace("Downtime(", r#"Downtime(clients: "app", "#);
+    }
+    text
 }

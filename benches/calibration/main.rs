@@ -2,9 +2,10 @@
 //!
 //! usage: cargo test --release --bench calibration -- CHECK [FIRST [COUNT]]
 //!
-//! The checks are `table`, `loads`, `sound`, `plans`, `harms`, `false-alarms` and `capacity`.
+//! The checks are `table`, `loads`, `sound`, `plans`, `harms`, `edited-harms`, `false-alarms` and `capacity`.
 
 mod capacity;
+mod edits;
 mod gate;
 mod loads;
 mod mutations;
@@ -31,9 +32,11 @@ fn main() {
         Some("capacity") => capacity::measure(first.unwrap_or(20_000), count.unwrap_or(20)),
         Some("sound") => sound::measure(first.unwrap_or(11_000), count.unwrap_or(40)),
         Some("plans") => plans::measure(first.unwrap_or(41_000), count.unwrap_or(30)),
-        Some("harms") => {
-            gate::measure_harms(first.unwrap_or(128), count.unwrap_or(mutations::MUTATIONS.len() as u64))
-        }
+        Some(check @ ("harms" | "edited-harms")) => gate::measure_harms(
+            first.unwrap_or(128),
+            count.unwrap_or(mutations::MUTATIONS.len() as u64),
+            check != "harms",
+        ),
         Some("false-alarms") => gate::measure_false_alarms(first.unwrap_or(14_000), count.unwrap_or(100)),
         _ => table::measure(first.unwrap_or(16_000), count.unwrap_or(40)),
     }

@@ -23,6 +23,8 @@ struct Totals {
     trades: u64,
     cured_rows: u64,
     false_cures: u64,
+    silently_unsafe: u64,
+    looser_goals: u64,
 }
 
 pub(crate) fn measure(first: u64, count: u64) {
@@ -57,11 +59,17 @@ fn rows_of_sound([sound, harmed]: &[String; 2]) -> Option<usize> {
 fn check(harmed: &str, rows_of_sound: usize, totals: &mut Totals) {
     let (answer, planned) = fuzz(harmed, &[]);
     let (plan, planned) = (&answer["plan"], planned.as_deref().unwrap_or(harmed));
-    let left = failing_with_other_seeds(planned);
+    let (again, _) = fuzz(planned, &["--trials", "0", "--commit", "5eed5eed"]);
+    let left = failing_in(&again);
     println!(
         "  {} ({}) leaves {left:?}; the sound one fails {rows_of_sound}",
         plan["assessment"]["with"], answer["search"]
     );
+
+    // The plan's first line names a violation that its own table has.
+    let is_unsafe = again["verdict"] == "safety";
+    totals.silently_unsafe += u64::from(is_unsafe && plan.is_object() && plan["verdict"] != "safety");
+    totals.looser_goals += u64::from(answer["stable_limit"].is_object() && rows_of_sound == 0);
 
     totals.failing += 1;
     totals.trades += u64::from(rows(&plan["worse"]).next().is_some());
@@ -98,7 +106,10 @@ fn failing_with_other_seeds(text: &str) -> Vec<RowId> {
 }
 
 fn failing_rows(text: &str, flags: &[&str]) -> Vec<RowId> {
-    let (answer, _) = fuzz(text, &[flags, &["--trials", "0"]].concat());
+    failing_in(&fuzz(text, &[flags, &["--trials", "0"]].concat()).0)
+}
+
+fn failing_in(answer: &Value) -> Vec<RowId> {
     answer["findings"]
         .as_array()
         .expect("a list")
