@@ -88,7 +88,8 @@ pub(crate) fn write_comparison(
     }
 
     let is_free = |name: &String| {
-        FORMS.iter().all(|form| files.is_free(&folder.join(name).with_extension(form), Kind::of_form(form)))
+        let mut forms = FORMS.into_iter().chain([run_page::FORM]);
+        forms.all(|form| files.is_free(&folder.join(name).with_extension(form), Kind::of_form(form)))
     };
     let numbered = (2..100).map(|number| format!("comparison-{number}"));
     let name = ["comparison".to_owned()].into_iter().chain(numbered).find(is_free);

@@ -32,6 +32,7 @@ const REFUSING: &[&str] = &[
     "fuzz quick --seeds 0..1 --junit",
     "fuzz missing.ron --junit",
     "fuzz quick --seeds 0..1 --shard 1/1 --out",
+    "fuzz idle.ron --trials 0 --out table --save-baseline",
     "merge results.jsonl --out",
     "resolve mine.ron --out",
     "explain stopped.ron --trials 1 --out",
@@ -49,7 +50,7 @@ const REFUSING: &[&str] = &[
 ];
 
 /// What users have in their files, by extension. Most of it is in a format that Squall writes too.
-const FOREIGN: [(&str, &str); 15] = [
+const FOREIGN: [(&str, &str); 17] = [
     ("txt", "leader-crash  my notes, seed 7\n  the vote splits; Advice for Monday: 3 trials each\n"),
     ("txt", "      #1 buy milk\n"),
     ("md", "# Plan\n\nWe need 100 trials in each cell.\n"),
@@ -67,6 +68,8 @@ const FOREIGN: [(&str, &str); 15] = [
     ("html", "<!DOCTYPE html><html lang=\"en\"><head><title>mine</title></head></html>\n"),
     ("svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"></svg>\n"),
     ("xml", "<?xml version=\"1.0\"?>\n<testsuites name=\"mine\" />\n"),
+    ("jsonl", r#"{"process":0,"type":"invoke","f":"read","client":"web","operation":1,"time_ns":5}"#),
+    ("json", "{\"displayTimeUnit\":\"ms\",\"traceEvents\":[\n{\"name\":\"mine\"}\n]}\n"),
     ("csv", "quantity,price\n1,2\n"),
 ];
 
@@ -140,6 +143,25 @@ fn foreign_texts(file: &Path) -> Vec<&'static str> {
     if texts.is_empty() { vec!["my notes\n"] } else { texts }
 }
 
+/// A text without its last line, which for some kinds is the checksum.
+fn without_last_line(text: &str) -> String {
+    text.trim_end().rsplit_once('\n').map_or(String::new(), |(rest, _)| format!("{rest}\n"))
+}
+
+/// What users make of an output: notes that quote it, and the output with notes after it.
+fn with_notes(file: &Path, output: &str) -> Vec<String> {
+    let mut texts = vec![format!("# Notes\n\n{output}"), format!("{{\"notes\": {output}}}")];
+
+    // A manual page has no fixed end.
+    if file.extension().is_none_or(|extension| extension != "1") {
+        texts.push(format!("{output}\nmy notes\n"));
+    }
+    if output.contains("Checksum: ") {
+        texts.push(without_last_line(output) + "my notes\n");
+    }
+    texts
+}
+
 #[test]
 #[ignore = "slow"]
 fn each_output_replaces_its_own_kind_and_nothing_else() {
@@ -152,6 +174,9 @@ fn each_output_replaces_its_own_kind_and_nothing_else() {
         for (file, content) in &outputs {
             for text in foreign_texts(file) {
                 desk.assert_refuses(&line, file, text);
+            }
+            for text in with_notes(file, &String::from_utf8_lossy(content)) {
+                desk.assert_refuses(&line, file, &text);
             }
             fs::write(file, content).expect("restored");
         }
@@ -176,15 +201,8 @@ fn each_flag_that_takes_a_path_is_tested() {
 
     // These name inputs, or have tests of their own.
     let mut known = BTreeSet::from(
-        [
-            "lab --out",
-            "lab --play",
-            "fuzz --baseline",
-            "merge --baseline",
-            "fuzz --save-baseline",
-            "merge --save-baseline",
-        ]
-        .map(String::from),
+        ["lab --out", "lab --play", "fuzz --baseline", "merge --baseline", "merge --save-baseline"]
+            .map(String::from),
     );
     for line in REFUSING {
         let words: Vec<&str> = line.split(' ').collect();
@@ -228,7 +246,8 @@ fn a_generated_scenario_is_kept_once_it_is_edited() {
         let (desk, line) = (Desk::new(), format!("{command} out"));
         exits(&desk.squall(&line), 0);
         let text = fs::read_to_string(desk.path("out")).expect("a scenario");
-        for edited in [text.replace("format: 1,", "format: 1, // mine"), text.clone() + "// mine\n"] {
+        let edited = text.replace("format: 1,", "format: 1, // mine");
+        for edited in [without_last_line(&edited), edited, text.clone() + "// mine\n"] {
             desk.assert_refuses(&line, &desk.path("out"), &edited);
         }
     }
@@ -249,7 +268,12 @@ fn a_report_is_kept_once_it_is_edited_but_not_for_its_line_endings() {
 
     for file in ["out/mine.txt", "out/mine.md"].map(|name| desk.path(name)) {
         let text = fs::read_to_string(&file).expect("a report");
-        for edited in [format!("mine\n{text}"), format!("{text}mine\n"), text.replace("pass", "fine")] {
+        for edited in [
+            format!("mine\n{text}"),
+            format!("{text}mine\n"),
+            text.replace("pass", "fine"),
+            without_last_line(&text.replace("pass", "fine")),
+        ] {
             desk.assert_refuses(line, &file, &edited);
         }
 
@@ -266,12 +290,43 @@ fn the_unmarked_reports_of_earlier_releases_are_replaced() {
     let reports = Vec::from_iter(fs::read_dir(path("tests/fixtures/unmarked")).expect("a folder").flatten());
     assert!(reports.len() > 20);
 
-    // The names end in `.old`, so that nothing takes these files for pages of the manual.
+    // The names end in `.old`, so that nothing takes these files for pages of the manual. Those releases wrote
+    // each report as JSON too.
     for report in reports.iter().map(fs::DirEntry::path) {
         let form = report.with_extension("").extension().expect("a form").to_owned();
+        let json = path("tests/fixtures/unmarked/8e4adc0a-not-run.json.old");
+        fs::copy(json, desk.path("out/mine.json")).expect("copied");
         fs::copy(&report, desk.path("out/mine").with_extension(form)).expect("copied");
         let output = desk.squall("run mine.ron --out out");
         assert!(output.status.success(), "{}: {}", report.display(), stderr(&output));
+    }
+}
+
+#[test]
+fn a_released_scenario_is_replaced_only_if_it_has_a_checksum() {
+    let desk = Desk::new();
+    for (line, file) in
+        [("from --system etcd --out out", "imported.ron"), ("resolve mine.ron --out out", "shrunk.ron")]
+    {
+        let read =
+            |release| fs::read_to_string(path(&format!("tests/released/{release}/{file}"))).expect("a file");
+        desk.assert_refuses(line, &desk.path("out"), &read("dd24dbea"));
+        fs::write(desk.path("out"), read("8e4adc0a")).expect("written");
+        exits(&desk.squall(line), 0);
+    }
+}
+
+#[test]
+fn a_baseline_is_known_by_its_own_keys_and_not_by_a_quote() {
+    let (desk, line) = (Desk::new(), "fuzz idle.ron --trials 0 --out table --save-baseline out");
+    for file in ["baseline.json", "short-cluster-baseline.json"] {
+        let baseline = fs::read_to_string(path(&format!("tests/released/a05d415d/{file}"))).expect("a file");
+        for text in with_notes(Path::new(file), &baseline) {
+            desk.assert_refuses(line, &desk.path("out"), &text);
+        }
+        fs::write(desk.path("out"), format!("\u{feff}{}", baseline.replace("\n  ", "\r\n\t")))
+            .expect("written");
+        assert!(stderr(&desk.squall(line)).contains("this baseline is for another scenario"), "{file}");
     }
 }
 

@@ -1,7 +1,7 @@
 //! Writes a run's records to a file, as a trace or as a history of the clients' operations.
 
 use super::NewFile;
-use super::kinds::has_numbered_print;
+use super::kinds::ends_with_numbered_print;
 use super::seal::Syntax;
 use crate::trace::{
     self, ChromeTrace, Focus, HistoryLines, JsonLines, Observer, Record, ShiViz, Stretch, TextLines,
@@ -116,8 +116,8 @@ impl TraceFile {
         };
         let lines: String = String::from_utf8_lossy(&bytes).lines().enumerate().map(number).collect();
 
-        // The added keys mark the file as Squall's. A last line of ours would break the tools that read JSON.
-        let needs_mark = !lines.is_empty() && !has_numbered_print(&lines);
+        // The added keys mark the file as Squall's. A last line of ours would break tools that read JSON.
+        let needs_mark = !lines.is_empty() && !ends_with_numbered_print(&lines);
         self.content = Content::Printed(if needs_mark { Syntax::Log.sealed(&lines) } else { lines });
         self
     }

@@ -1,10 +1,9 @@
-//! Recognises the outputs of the releases up to 8e4adc0a, which have no mark.
+//! Recognises the reports of the releases up to 8e4adc0a, which have no mark.
 //!
 //! Those releases don't change, so neither do these patterns. A title alone could be a user's, so each
 //! pattern also has a part of the report's body.
 
 use glob::Pattern;
-use squall_fuzzer::runner::shrunk;
 
 /// Reports as text. Each is a title, which may wrap, and then a part of the body.
 const TEXTS: [[&str; 2]; 8] = [
@@ -50,13 +49,6 @@ pub(super) fn is_prose(text: &str) -> bool {
     patterns.any(|[of_title, of_body]| matches(of_title, &title) && matches(of_body, &whole))
 }
 
-/// Whether a scenario with this first line is a run that was found, resolved or shrunk.
-pub(super) fn is_script(first_line: &str) -> bool {
-    let beginnings = [shrunk::BEGINNING, "// Drawn from the profile ", "// Learned from the profile "];
-    beginnings.iter().any(|beginning| first_line.starts_with(beginning))
-        || matches("// * seed [0-9]*, every fault as it happened.", first_line)
-}
-
 pub(super) fn is_json(text: &str) -> bool {
     let opening = in_one_line(&text.lines().take(4).collect::<String>());
     let begins_with = |key| format!(r#"{{ "format": 1, "version": "0.1.*", "{key}": *"#);
@@ -67,12 +59,8 @@ pub(super) fn is_page(text: &str) -> bool {
     text.starts_with(r#"<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">"#) && has_own_style(text)
 }
 
-pub(super) fn is_picture(text: &str) -> bool {
-    text.starts_with("<svg ") && has_own_style(text)
-}
-
 /// Every style sheet of those releases has this colour for the time without a leader.
-fn has_own_style(text: &str) -> bool {
+pub(super) fn has_own_style(text: &str) -> bool {
     text.contains("--vacant:#b3005e;") || text.contains("--vacant: #b3005e;")
 }
 
