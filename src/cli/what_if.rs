@@ -15,6 +15,9 @@ use std::path::Path;
 
 const MOST_FIELDS: usize = 2;
 
+/// Maximum length of the assignments that an option makes to one scenario. Each report repeats them.
+const MOST_BYTES: usize = 16 << 10;
+
 /// The option of each command that takes a scenario.
 #[derive(Debug, clap::Args)]
 pub(super) struct Set {
@@ -147,6 +150,12 @@ fn edited(text: &str, file: &str, assignments: &[Assignment], option: &str) -> R
         return Err(format!(
             "{file} is a {}, but {option} needs a scenario\nhelp: leave it out, or name your scenario",
             other.name()
+        ));
+    }
+    if options(assignments).len() > MOST_BYTES {
+        return Err(format!(
+            "the values of {option} take over {} KiB\nhelp: write them into a copy of {file}",
+            MOST_BYTES >> 10
         ));
     }
     let apply =

@@ -62,6 +62,20 @@ fn each_command_refuses_a_wrong_value() {
 }
 
 #[test]
+fn assignments_beyond_the_limits_are_refused() {
+    for (options, message) in [
+        (format!("--set faults[0]{}=1", ".a".repeat(20_000)), "at most 32 parts"),
+        (format!("--vary faults[0]{}=1,2", ".a".repeat(31)), "at most 32 parts"),
+        (format!("--set about={}", "a".repeat(20_000)), "over 16 KiB"),
+        (format!("--vary about=a,{}", "a".repeat(20_000)), "over 16 KiB"),
+    ] {
+        let output = with("leader-crash", &format!("run FILE {options}"));
+        exits(&output, 2);
+        assert!(stderr(&output).contains(message), "{message}");
+    }
+}
+
+#[test]
 fn a_wrong_question_gets_help() {
     for (command, help) in [
         ("run FILE --set timeout=1s", "`clients.timeout`"),

@@ -13,7 +13,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 /// No scenario has brackets nested deeper than this.
-const DEEPEST: usize = 32;
+pub(super) const DEEPEST: usize = 32;
 
 impl<'t> Document<'t> {
     /// Reads a text as far as its syntax is right.

@@ -6,6 +6,7 @@
 use crate::scenario::described::Shape;
 use crate::scenario::edit::Key;
 use crate::scenario::everyday_words::Defence;
+use crate::scenario::parse::DEEPEST;
 use crate::scenario::path::{Step, parsed};
 use crate::scenario::schema::Scenario;
 use crate::scenario::suggest::{meant, other_way};
@@ -39,6 +40,11 @@ impl Field {
             };
             format!("`{name}` is no field\nhelp: {help}")
         })?;
+        if steps.len() > DEEPEST {
+            return Err(format!(
+                "a field's path has at most {DEEPEST} parts\nhelp: write it like 'faults[0].do.rate'"
+            ));
+        }
         let key = |step: &Step<'_>| match step {
             Step::Field(name) => Key::Field((*name).into()),
             Step::Item(place) | Step::Entry(_, place) => Key::Place(*place),
