@@ -98,3 +98,47 @@ fn a_file_in_a_folder_that_is_no_log_does_not_stop_the_others() {
     exits(&output, 0);
     assert!(stderr(&output).contains("old.xz can't be read: it is packed with xz"));
 }
+
+/// The report on a log of etcd's member 3, on one line. Each entry has its second, its message and its fields.
+fn report_on(entries: &[(u32, &str, &str)]) -> String {
+    let line = |(second, message, fields): &(u32, &str, &str)| {
+        let level = if message.starts_with("receiv") { "info" } else { "warn" };
+        format!(
+            r#"{{"level":"{level}","ts":"2026-05-04T10:00:{second:02}.000Z","caller":"rafthttp/http.go:1","msg":"{message}","local-member-id":"aaaa000000000003",{fields}}}"#
+        ) + "\n"
+    };
+    let (_folder, file) = super::written(entries.iter().map(line).collect::<String>());
+    Vec::from_iter(stdout(&squall(["diagnose", &file])).split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_member_that_receives_a_snapshot_has_a_leader() {
+    let fails =
+        |second| (second, "failed to publish local member to cluster through raft", r#""error":"timed out""#);
+    let sender = r#""remote-snapshot-sender-id":"aaaa000000000001""#;
+    let [long, short] = ["48s", "2s"].map(|time| format!(r#"{sender},"download-took":"{time}""#));
+    let received = "received and saved database snapshot";
+
+    for (entries, is_receiving) in [
+        ([fails(7), fails(14), (18, received, &long)], true),
+        ([(1, "receiving database snapshot", sender), fails(7), fails(14)], true),
+        ([fails(7), fails(14), (18, received, &short)], false),
+        ([(1, received, &long), fails(7), fails(14)], false),
+    ] {
+        let report = report_on(&entries);
+        assert_eq!(report.contains("was receiving a snapshot from its leader"), is_receiving, "{report}");
+        assert_eq!(report.contains("it was cut off"), !is_receiving, "{report}");
+    }
+}
+
+#[test]
+fn clocks_differ_only_by_more_than_the_round_trip() {
+    let fields = |round_trip| {
+        format!(r#""remote-peer-id":"aaaa000000000002","clock-drift":"24.1s","rtt":"{round_trip}""#)
+    };
+    for (round_trip, is_delay) in [("24.3s", true), ("3ms", false)] {
+        let report = report_on(&[(30, "prober found high clock drift", &fields(round_trip))]);
+        assert_eq!(report.contains("answers were delayed"), is_delay, "{report}");
+        assert_eq!(report.contains("Clocks differ") || report.contains("clock of"), !is_delay, "{report}");
+    }
+}

@@ -24,7 +24,7 @@ pub enum Cause {
     Overload,
     /// A member ran, but reached no quorum.
     Isolation,
-    /// A member did not hear the leader, but reached others.
+    /// A member did not hear the leader, but reached others; or answers came late.
     Link,
     /// Too many members were down.
     QuorumDown,
@@ -64,7 +64,7 @@ pub enum Cause {
     Memory,
     /// A process reached its limit of open files.
     Limit,
-    /// A member needs a snapshot and gets none.
+    /// A member needs a snapshot, which fails or takes long.
     Snapshot,
     /// Defragmentation or compaction took long.
     Maintenance,
@@ -117,7 +117,7 @@ impl Cause {
             Self::Pause => "The leader was paused",
             Self::Overload => "The leader was overloaded",
             Self::Isolation => "A member was cut off",
-            Self::Link => "A link to the leader failed",
+            Self::Link => "A link failed or was slow",
             Self::QuorumDown => "Too many members were down",
             Self::Disruption => "A member deposed a working leader",
             Self::Unknown => "No cause in these logs",
@@ -138,7 +138,7 @@ impl Cause {
             Self::Access => "No access to files",
             Self::Memory => "Out of memory",
             Self::Limit => "Too many open files",
-            Self::Snapshot => "Snapshots fail",
+            Self::Snapshot => "A member waited for a snapshot",
             Self::Maintenance => "Long maintenance",
             Self::Slowness => "Slow requests",
             Self::Clock => "Clocks differ",

@@ -112,6 +112,10 @@ pub(crate) enum Fact {
     ForwardFailed,
     /// A write succeeded. Only slow ones are logged, and the one by which etcd publishes a member.
     Written,
+    /// It began to receive a snapshot from the peer.
+    ReceivingSnapshot,
+    /// It has received a snapshot from the peer, which took this time.
+    ReceivedSnapshot(Span),
     /// It measured that the peer's clock differs by this time.
     Drift(Span),
     /// It began the run of complaints with this number.

@@ -89,6 +89,11 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
                 .into()
         }
         Cause::DamagedData => "Keep the data directory on a disk that outlasts the process.".into(),
+        Cause::Snapshot => {
+            "If snapshots take too long, make the data smaller, or the link and the member's disk faster. A \
+            restart begins the download again."
+                .into()
+        }
         Cause::Disruption => against_disruption(history).into(),
         _ => return None,
     })

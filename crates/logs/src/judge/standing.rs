@@ -12,6 +12,7 @@ use super::outages::misses_leader;
 use super::requests;
 use super::states::Source;
 use super::weighing::{Charge, Rank, Trouble};
+use crate::cause::Cause;
 use crate::diagnosis::{FailedWrites, Finding, Outage, System};
 use crate::event::{Event, Fact, Id};
 use crate::known::Weight;
@@ -244,6 +245,8 @@ impl Quorum<'_, '_> {
             )
         } else if self.voters.are_too_many(away.len(), end) {
             Answer::no("Too few voters are available to form a quorum.".into())
+        } else if outage.why.cause == Cause::Snapshot {
+            Answer::open("A member waited for a snapshot. Its leader may have served all along.".into())
         } else if is_brief && !self.keeps_campaigning(outage) {
             Answer::open("The logs end during an election.".into())
         } else if is_of_warnings_alone && outage.length < LONG_OUTAGE {

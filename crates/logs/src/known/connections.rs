@@ -152,6 +152,18 @@ pub(super) const ROWS: &[Row] = &[
         ..Row::PLAIN
     },
     Row {
+        cause: Cause::Link,
+        // The round trip is quoted only if it explains the difference.
+        wordings: wordings![
+            "prober found high clock drift*rtt=" => "etcd: server/etcdserver/api/rafthttp/probing_status.go",
+        ],
+        means: "A peer's answers were delayed. etcd reports that as a difference of clocks, but the round \
+            trip is at least as long",
+        remedy: "Look for load or pauses on both members, and at the network between them.",
+        weight: super::Weight::Strain,
+        ..Row::PLAIN
+    },
+    Row {
         cause: Cause::Clock,
         wordings: wordings![
             "prober found high clock drift" => "etcd: server/etcdserver/api/rafthttp/probing_status.go",

@@ -9,7 +9,7 @@ use super::plain;
 use super::programs::Program;
 use crate::diagnosis::Level;
 use crate::text::{scan, start};
-use crate::time::Stamp;
+use crate::time::{Span, Stamp};
 use std::borrow::Cow;
 
 /// Prefixes have at most this many times and words.
@@ -131,6 +131,14 @@ impl Envelope {
 }
 
 impl<'a> Entry<'a> {
+    /// Whether etcd's prober reports a difference of clocks that its round trip explains. It takes the age of
+    /// a peer's answer, less half a round trip, for that difference: see `status.go` in xiang90/probing.
+    pub(super) fn blames_clock_for_delay(&self) -> bool {
+        let span = |key| Span::parse(self.fields.get(key)?, 1.0);
+        self.message == "prober found high clock drift"
+            && span("clock-drift").zip(span("rtt")).is_some_and(|(drift, round_trip)| drift <= round_trip)
+    }
+
     /// The entry of a text that may begin with its module, as in `raft: message`.
     pub(super) fn text(style: Style, text: &'a str, level: Level) -> Self {
         let whole = text.trim_start();

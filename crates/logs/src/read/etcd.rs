@@ -309,7 +309,13 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         "server error" if field("error")?.contains("permanently removed") => meaning.add(Fact::Removed, None),
         "leadership transfer starting" => meaning.add(Fact::Transfers, field("transferee-member-id")),
         "slow fdatasync" => meaning.add(Fact::SlowSync(span("took")?), None),
-        "prober found high clock drift" => {
+        "receiving database snapshot" => {
+            meaning.add(Fact::ReceivingSnapshot, field("remote-snapshot-sender-id"))
+        }
+        "received and saved database snapshot" => {
+            meaning.add(Fact::ReceivedSnapshot(span("download-took")?), field("remote-snapshot-sender-id"))
+        }
+        "prober found high clock drift" if !entry.blames_clock_for_delay() => {
             meaning.add(Fact::Drift(span("clock-drift")?), Some(field("remote-peer-id")?))
         }
         "lost TCP streaming connection with remote peer" | "prober detected unhealthy status" => {

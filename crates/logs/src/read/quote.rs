@@ -21,12 +21,13 @@ pub(super) const BEFORE_FUNCTION: &str = "… in ";
 const KEPT_START: usize = 160;
 
 /// The fields that are quoted with a fact. Of a list such as `args`, that is only the first item.
-const FIELDS_OF_FACTS: [&str; 13] = [
+const FIELDS_OF_FACTS: [&str; 14] = [
     "args",
     "response type",
     "time spent",
     "response size",
     "took",
+    "download-took",
     "exceeded-duration",
     "clock-drift",
     "signal",
@@ -141,7 +142,8 @@ pub(super) fn of_complaint(entry: &Entry<'_>) -> Quote {
 
     let essential = text.len();
     for (key, value) in entry.fields.iter() {
-        if !value.is_empty() && !IDLE_FIELDS.contains(&key) && !is_private_field(entry, key.as_bytes()) {
+        let is_idle = IDLE_FIELDS.contains(&key) && !(key == "rtt" && entry.blames_clock_for_delay());
+        if !value.is_empty() && !is_idle && !is_private_field(entry, key.as_bytes()) {
             text.extend([" ", key, "=", value]);
         }
     }
@@ -179,7 +181,8 @@ impl Quote {
 
 /// A hash of the message and its error, without the parts that vary: numbers, ids, paths and private words.
 pub(super) fn pattern(entry: &Entry<'_>) -> u64 {
-    let mut hash = 0;
+    // One message of etcd stands for two complaints.
+    let mut hash = u64::from(entry.blames_clock_for_delay());
     for text in [&*entry.message, entry.error().unwrap_or_default()] {
         let mut rest = text.as_bytes();
         while !rest.is_empty() {

@@ -37,6 +37,9 @@ const LONGEST_ROLLOUT: Span = MINUTE;
 /// A member may take this long from its start until its election timer runs.
 const LONGEST_START: Span = Span(10 * SECOND.0);
 
+/// The beginning of a snapshot's download is sought this long before a gap.
+const LONGEST_DOWNLOAD: Span = Span(10 * MINUTE.0);
+
 /// A first election that takes more than this many timeouts is not explained by the start alone.
 const FIRST_ELECTION_TIMEOUTS: i64 = 10;
 
@@ -156,6 +159,10 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
         start: None,
     };
 
+    if let Some((verdict, line)) = member.and_then(|member| awaited_snapshot(gap, member)) {
+        return answer(verdict, Some(line));
+    }
+
     // A start may be logged before the member's id is known.
     let since = gap.noticed - history.timeout * TIMEOUTS_TO_CAMPAIGN - LONGEST_START;
     let is_start = |event: &&Event| matches!(event.fact, Fact::Started | Fact::Unsealed);
@@ -190,6 +197,35 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
     };
     let failed = history.near(since, gap.until).find(|event| event.fact.is_failed_connection());
     answer(Verdict::unknown(summary), failed)
+}
+
+/// The verdict for a member that was receiving a snapshot when a gap was noticed, and the line that shows it.
+/// Only a leader sends one. A member of etcd can't publish itself until it has applied the snapshot.
+fn awaited_snapshot<'a>(gap: &Gap<'a>, member: Id) -> Option<(Verdict, &'a Event)> {
+    let history = gap.history;
+
+    // A member that campaigns has lost its leader, whatever is still arriving.
+    gap.timed_out.filter(|sign| sign.fact == Fact::Leaderless)?;
+
+    let covers_gap =
+        |line: &&Event| matches!(line.fact, Fact::ReceivedSnapshot(took) if line.time - took <= gap.noticed);
+    let end = history.by(member, gap.noticed, Time::LAST).find(covers_gap);
+
+    // Without its end, the download may have failed.
+    let earlier = history.by(member, gap.noticed - LONGEST_DOWNLOAD, gap.noticed);
+    let last = earlier
+        .filter(|line| {
+            matches!(line.fact, Fact::ReceivingSnapshot | Fact::ReceivedSnapshot(_) | Fact::Started)
+        })
+        .last();
+    let line = end.or(last.filter(|line| line.fact == Fact::ReceivingSnapshot))?;
+
+    let summary = format!(
+        "{} was receiving a snapshot from its leader {}, and could not serve until it had that",
+        history.name(member),
+        history.name(line.peer?)
+    );
+    Some((Verdict::shown_if(end.is_some(), Cause::Snapshot, summary), line))
 }
 
 /// The names of the peers that a member asked for their votes in a gap, and that gave none.
