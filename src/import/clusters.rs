@@ -1,6 +1,6 @@
 //! Tells apart the clusters that servers form, by their datacenters and by the addresses that they join.
 
-use super::members::{Member, Part};
+use super::members::{Member, parts_of};
 use super::settings::{Setting, Settings, normalised};
 use squall_core::plan::System;
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,7 +48,12 @@ fn keep_first_by_name(members: &mut Vec<Member>, settings: &mut Settings, system
     let Some((key, default)) = key(system) else { return };
     let cluster = |member: &Member| {
         let own = settings.of_member(&member.parts).into_iter();
-        let names = own.filter(|setting| setting.local == key || setting.last() == "consul-datacenter");
+        let names = own.filter(|setting| {
+            // `-dc` is Consul's old name for that flag.
+            let is_old_flag =
+                system == System::Consul && setting.entry.form.is_flag() && setting.local == "dc";
+            setting.local == key || setting.last() == "consul-datacenter" || is_old_flag
+        });
         let name = names.max_by_key(|setting| member.parts.contains(&setting.part));
         name.map_or(default.into(), |setting| setting.entry.value.to_lowercase())
     };
@@ -63,7 +68,7 @@ fn keep_first_by_name(members: &mut Vec<Member>, settings: &mut Settings, system
             cluster(other)
         );
         settings.warn(warning);
-        remove(others, members, settings);
+        remove(&others, members, settings);
     }
 }
 
@@ -84,8 +89,8 @@ fn keep_first_by_addresses(members: &mut Vec<Member>, settings: &mut Settings, s
              cluster apart"
         ));
         let mut is_apart = numbers.iter().map(|number| *number != numbers[first]);
-        let others = members.extract_if(.., |_| is_apart.next() == Some(true)).collect();
-        remove(others, members, settings);
+        let others: Vec<Member> = members.extract_if(.., |_| is_apart.next() == Some(true)).collect();
+        remove(&others, members, settings);
     } else if system == System::Vault {
         // The servers of Consul and Nomad state the size of their cluster, against which they are counted.
         settings.warn(format!(
@@ -125,7 +130,12 @@ struct JoinGroups {
 
 impl JoinGroups {
     fn new(members: &[Member], settings: &Settings) -> Self {
-        let names: Vec<Vec<String>> = members.iter().map(|member| own_addresses(member, settings)).collect();
+        let mut owners: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        for (at, member) in members.iter().enumerate() {
+            for address in BTreeSet::from_iter(own_addresses(member, settings)) {
+                owners.entry(address).or_default().push(at);
+            }
+        }
         let joins =
             |setting: &&Setting| JOIN_KEYS.contains(&setting.last()) && !setting.entry.value.is_empty();
 
@@ -134,14 +144,15 @@ impl JoinGroups {
         for (at, member) in members.iter().enumerate() {
             for setting in settings.of_member(&member.parts).into_iter().filter(joins) {
                 let address = host(&setting.entry.value);
-                let mut peers =
-                    Vec::from_iter((0..members.len()).filter(|peer| names[*peer].contains(&address)));
+                let mut peers = owners.get(&address).cloned().unwrap_or_default();
                 if peers.is_empty() {
                     peers.push(*first_to_join_unknown.entry(address).or_insert(at));
                 }
                 for peer in peers {
                     let (old, new) = (numbers[peer], numbers[at]);
-                    numbers.iter_mut().filter(|number| **number == old).for_each(|number| *number = new);
+                    if old != new {
+                        numbers.iter_mut().filter(|number| **number == old).for_each(|number| *number = new);
+                    }
                 }
             }
         }
@@ -158,7 +169,7 @@ impl JoinGroups {
 /// The normalised names and addresses by which other servers may join this member.
 fn own_addresses(member: &Member, settings: &Settings) -> Vec<String> {
     let mut addresses = Vec::from_iter(member.name.as_deref().map(normalised));
-    for setting in settings.all().filter(|setting| member.parts.contains(&setting.part)) {
+    for setting in settings.of_parts(&member.parts) {
         if let Some(path) = setting.name.strip_prefix("services.") {
             addresses.extend(path.split('.').next().map(String::from));
         }
@@ -170,13 +181,13 @@ fn own_addresses(member: &Member, settings: &Settings) -> Vec<String> {
 }
 
 /// Removes the settings of other clusters' servers.
-fn remove(others: Vec<Member>, members: &[Member], settings: &mut Settings) {
-    let mut parts: BTreeSet<Part> = others.into_iter().flat_map(|other| other.parts).collect();
-    parts.retain(|part| members.iter().all(|member| !member.parts.contains(part)));
+fn remove(others: &[Member], members: &[Member], settings: &mut Settings) {
+    let parts = &parts_of(others) - &parts_of(members);
 
     // Nomad's regions federate through `retry_join`, so an address that both list may belong to either.
     let foreign = settings.all().filter(|setting| parts.contains(&setting.part));
     let addresses: BTreeSet<String> = foreign.filter_map(address_to_join).map(String::from).collect();
+    settings.explain(|setting| parts.contains(&setting.part));
     settings.remove_parts(&parts);
     settings.remove(|setting| address_to_join(setting).is_some_and(|address| addresses.contains(address)));
 }

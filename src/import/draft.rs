@@ -95,6 +95,15 @@ impl Server {
         }
     }
 
+    /// The origins of its values that may be defaults.
+    pub(super) fn origins_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let lease = self.lease.as_mut().map(|lease| &mut lease.origin);
+        let disk = self.blocking_disk.as_mut().map(|disk| &mut disk.origin);
+        let timers =
+            [&mut self.heartbeat.origin, &mut self.election_timeout.origin, &mut self.pre_vote.origin];
+        timers.into_iter().chain(lease).chain(disk)
+    }
+
     /// The fields in which a node can differ from the others.
     fn own_fields(&self) -> [Field; 3] {
         let (shortest, longest) = self.election_timeout.value;
@@ -202,21 +211,7 @@ pub(super) fn adapt(
     let origin = format!("from the recipe {}", recipe.name);
 
     // The recipe's faults name nodes and wait for snapshots, so its voters and options prevail.
-    let own_voters = &layout.voters;
-    if own_voters.value != recipe.voters() && own_voters.origin != ASSUMED {
-        settings.warn(format!(
-            "the recipe has {} voters, and your cluster {}",
-            recipe.voters(),
-            own_voters.value
-        ));
-    }
-    if layout.sites.is_some() || layout.learners.is_some() {
-        settings.warn(
-            "the recipe has its own nodes and network, so your zones and non-voting servers are left out. To \
-             keep them, import without --recipe"
-                .into(),
-        );
-    }
+    warn_of_recipe(recipe, usual, &layout, settings);
     let mut raft = raft_fields(system, servers, usual);
     for option in recipe.options() {
         raft.retain(|field| field.text.split(':').next() != option.split(':').next());
@@ -241,6 +236,32 @@ pub(super) fn adapt(
         lost_flushes(usual).map_or(String::new(), |lost| format!("\n{}", prefixed("        ", &lost)));
     prefixed("// ", &head(system, usual, &rest, settings))
         + &recipe.adapted(&prefixed("        ", &cluster), &faults, stretch)
+}
+
+/// Warns of all in which a recipe does not fit the cluster.
+fn warn_of_recipe(recipe: Recipe, usual: &Server, layout: &Layout, settings: &mut Settings) {
+    let voters = &layout.voters;
+    if voters.value != recipe.voters() && voters.origin != ASSUMED {
+        settings.warn(format!(
+            "the recipe has {} voters, and your cluster {}",
+            recipe.voters(),
+            voters.value
+        ));
+    }
+    if layout.sites.is_some() || layout.learners.is_some() {
+        settings.warn(
+            "the recipe has its own nodes and network, so your zones and non-voting servers are left out. To \
+             keep them, import without --recipe"
+                .into(),
+        );
+    }
+    if usual.without_fsync.is_some() && recipe.has_disk_faults() {
+        settings.warn(
+            "the recipe's disk faults delay every write, but without fsync etcd seldom waits for its disk. So \
+             the run shows more harm than your cluster would suffer"
+                .into(),
+        );
+    }
 }
 
 /// The fields of `cluster`.

@@ -8,7 +8,7 @@ use super::sections::{self, Section};
 use super::settings::{Setting, normalised};
 use super::syntax;
 use squall_core::plan::System;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The label of Nomad's `redundancy_zone` and Vault's `autopilot_redundancy_zone`.
 pub(super) const REDUNDANCY_ZONE: &str = "redundancy-zone";
@@ -67,6 +67,7 @@ pub(super) fn statements(system: System, settings: &[&Setting]) -> Vec<Statement
     let mut all: Vec<Statement> = settings.iter().flat_map(|setting| in_setting(system, setting)).collect();
     for section in sections::all(settings) {
         all.extend(allowed_zones(&section));
+        all.extend(preset_zones(&section));
         all.extend(spread(&section));
         all.extend(even_spread(&section));
     }
@@ -88,7 +89,7 @@ pub(super) fn rank(label: &str) -> Option<usize> {
 /// Whether a setting seems to be about zones, in whatever form.
 pub(super) fn mentions_zone(system: System, setting: &Setting) -> bool {
     let value = setting.entry.value.as_str();
-    let is_in_key = !value.is_empty() && value != "false" && is_place(system, &setting.name);
+    let is_in_key = !value.is_empty() && setting.boolean() != Some(false) && is_place(system, &setting.name);
     let is_in_value =
         ["kubernetes.io/zone", "kubernetes.io/region"].iter().any(|label| value.contains(label))
             && setting.last() != "description";
@@ -97,9 +98,24 @@ pub(super) fn mentions_zone(system: System, setting: &Setting) -> bool {
     is_in_key || is_in_value || is_in_label || is_in_list || names_members_by_zone(system, setting)
 }
 
+/// Whether a setting is in one of the forms that `statements` and the layout read.
+pub(super) fn is_understood(system: System, setting: &Setting) -> bool {
+    let is_in_rule = ["node-affinity", "evenly-spread"].iter().any(|rule| setting.name.contains(rule));
+    is_in_rule
+        || ["topology-key", "location-labels"].contains(&setting.last())
+        || setting.name.contains(REDUNDANCY_ZONE)
+        || !in_setting(system, setting).is_empty()
+}
+
 /// Whether a line of any format seems to assign a zone, as `FLAGS+=("--labels=zone=a")` does.
 pub(super) fn assigns_zone(system: System, line: &str) -> bool {
-    let line = normalised(syntax::without_comment(line));
+    if line.contains("kubernetes.io/zone") {
+        return true;
+    }
+    let line = normalised(line);
+    if !LABELS.iter().any(|label| line.contains(label)) {
+        return false;
+    }
     let is_in_word = |letter: char| letter.is_alphanumeric() || "-./$".contains(letter);
     let has_holder = HOLDERS.iter().any(|holder| line.contains(holder));
     let is_of_ldap = line.contains(",dc=") && (line.matches("dc=").count() > 1 || line.contains("cn="));
@@ -117,7 +133,7 @@ pub(super) fn assigns_zone(system: System, line: &str) -> bool {
 
         // Without a space or a quote, a colon mostly stands before a port, a tag or a path.
         let is_assignment = sign == "=" || after.starts_with([' ', '"']) || has_holder;
-        let is_other_place = name(key) == "dc" && (is_of_ldap || system == System::Consul);
+        let is_other_place = name(key) == "dc" && is_of_ldap;
         let is_other_zone = key.contains("dns") || key.contains("time");
         let is_zone = is_place(system, key) && !is_other_place && !is_other_zone;
         is_assignment && ((is_zone && words.next().is_some_and(may_be_zone)) || lists_places(key, after))
@@ -130,7 +146,8 @@ fn is_place(system: System, key: &str) -> bool {
     let label = label.trim_end_matches('s');
 
     // Regions are mostly those of a bucket or a key, and a datacenter of Consul is a whole cluster.
-    let is_cluster = system != System::Nomad && label == "datacenter";
+    let is_cluster =
+        (system != System::Nomad && label == "datacenter") || (system == System::Consul && label == "dc");
     rank(label).is_some() && label != "region" && !is_cluster
 }
 
@@ -213,15 +230,43 @@ pub(super) fn in_setting(system: System, setting: &Setting) -> Vec<Statement> {
     }
 }
 
-/// The zones in an expression of a pod's node affinity, or in the preset of Bitnami's charts.
-fn allowed_zones(section: &Section<'_>) -> Vec<Statement> {
-    let name = section.head.name.as_str();
-    let is_affinity = name.contains("node-affinity.") && section.value("operator") == Some("In");
-    let force = match section.value("type").filter(|_| name.ends_with("node-affinity-preset")) {
+/// The zones that a term of a pod's node affinity allows. A node has to match all its expressions.
+fn allowed_zones(term: &Section<'_>) -> Vec<Statement> {
+    let name = term.head.name.as_str();
+    let force = match term.head.last() {
+        "node-selector-terms" if name.contains("node-affinity.required-during") => Force::Required,
+        "preference" if name.contains("node-affinity.preferred-during") => Force::Preferred,
+        _ => return Vec::new(),
+    };
+
+    let mut allowed: BTreeMap<&str, Vec<&Setting>> = BTreeMap::new();
+    let mut excluded = BTreeSet::new();
+    for expression in term.inner() {
+        let label = expression.value("key").unwrap_or_default();
+        let zones = Vec::from_iter(expression.fields("values").filter(|zone| !zone.entry.value.is_empty()));
+        let names = BTreeSet::from_iter(zones.iter().map(|zone| zone.entry.value.as_str()));
+        match expression.value("operator") {
+            Some("In") => {
+                allowed.entry(label).or_insert(zones).retain(|zone| names.contains(&*zone.entry.value))
+            }
+            Some("NotIn") => excluded.extend(names.into_iter().map(|zone| (label, zone))),
+            _ => {}
+        }
+    }
+
+    let mut statements = Vec::new();
+    for (label, zones) in allowed {
+        let zones = zones.into_iter().filter(|zone| !excluded.contains(&(label, &*zone.entry.value)));
+        statements.extend(zones.map(|zone| Statement::new(label, Some(&zone.entry.value), force, zone)));
+    }
+    statements
+}
+
+/// The zones in the preset of Bitnami's charts.
+fn preset_zones(section: &Section<'_>) -> Vec<Statement> {
+    let force = match section.value("type").filter(|_| section.head.name.ends_with("node-affinity-preset")) {
         Some("hard") => Force::Required,
         Some("soft") => Force::Preferred,
-        _ if is_affinity && name.contains(".required-during") => Force::Required,
-        _ if is_affinity && name.contains(".preferred-during") => Force::Preferred,
         _ => return Vec::new(),
     };
 

@@ -11,10 +11,13 @@ use super::settings::{Setting, Settings};
 use super::syntax::{self, Form, Syntax, TEMPLATE, UNREAD};
 use super::{Mistake, SYSTEMS, clusters, mounts, workloads};
 use squall_core::plan::System;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// More servers than a scenario can have.
 pub(super) const MOST_MEMBERS: usize = 1_000;
+
+/// Maximum number of members times the settings that they share, since each member reads them all.
+const MOST_SHARED: usize = 1_000_000;
 
 /// The keys that a server's main file has, and that a file which overrides it has no reason to repeat.
 const OF_WHOLE_FILE: [&str; 3] = ["data-dir", "datacenter", "region"];
@@ -61,6 +64,9 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
     if members.len() <= 1 {
         members = without_names(settings, system, &members).unwrap_or(members);
     }
+    if members.len() > MOST_MEMBERS {
+        return Err(too_many_members(settings));
+    }
     join_mounted_files(&mut members, settings, system);
 
     // Consul and Nomad run the same program on their clients. Only a switch tells a server from a client.
@@ -71,14 +77,18 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
         System::Consul | System::Nomad => turns_server_on(setting),
         _ => false,
     };
-    let server_parts: Vec<Part> = settings.all().filter(shows_server).map(|setting| setting.part).collect();
+    let server_parts: BTreeSet<Part> =
+        settings.all().filter(shows_server).map(|setting| setting.part).collect();
     let is_server = |member: &Member| member.parts.iter().any(|part| server_parts.contains(part));
     if members.iter().any(is_server) {
         let clients = members.extract_if(.., |member| !is_server(member));
         let mut parts: BTreeSet<Part> = clients.flat_map(|client| client.parts).collect();
 
         // Servers may mount the same file as clients.
-        parts.retain(|part| members.iter().all(|server| !server.parts.contains(part)));
+        parts = &parts - &parts_of(&members);
+
+        // Agents often share one text, of which clients ignore the settings for Raft.
+        settings.explain(|setting| system != System::Etcd && parts.contains(&setting.part));
         settings.remove_parts(&parts);
     } else if matches!(system, System::Consul | System::Nomad) {
         for member in &mut members {
@@ -87,7 +97,15 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
     }
 
     share_templates(&mut members, settings, system);
-    settings.reserve(members.iter().flat_map(|member| member.parts.clone()).collect());
+    settings.reserve(parts_of(&members));
+    if members.len() * settings.count_shared() > MOST_SHARED {
+        let message = format!(
+            "{} servers share {} settings, which is too many",
+            members.len(),
+            settings.count_shared()
+        );
+        return Err(settings.mistake(message, "import fewer servers, or only the files that configure them"));
+    }
     clusters::keep_first(&mut members, settings, system);
     if members.is_empty() {
         warn_of_merged_files(settings, system);
@@ -97,6 +115,14 @@ pub(super) fn members(settings: &mut Settings, system: System) -> Result<Vec<Mem
         warn_of_uncounted_here_documents(&members, settings, system);
     }
     Ok(members)
+}
+
+pub(super) fn parts_of(members: &[Member]) -> BTreeSet<Part> {
+    members.iter().flat_map(|member| member.parts.iter().copied()).collect()
+}
+
+fn too_many_members(settings: &Settings) -> Mistake {
+    settings.mistake(format!("there are over {MOST_MEMBERS} servers"), "import a few of them")
 }
 
 /// Beside services, takes a file whose name for its server is a template as shared by all. Warns of any other
@@ -134,10 +160,10 @@ fn remove_foreign_here_documents(settings: &mut Settings, system: System) {
         written.filter(|setting| is_wanted(setting)).map(|setting| setting.part).collect()
     };
     let own = parts_with(&|setting| is_typical(system, setting));
-    let of_any_program = parts_with(&|setting| {
-        setting.local == "name" || SYSTEMS.iter().any(|(_, any)| is_typical(*any, setting))
-    });
-    settings.remove_parts(&(&of_any_program - &own));
+    let of_others = &parts_with(&|setting| SYSTEMS.iter().any(|(_, any)| is_typical(*any, setting))) - &own;
+    let named = &parts_with(&|setting| setting.local == "name") - &own;
+    settings.explain(|setting| of_others.contains(&setting.part));
+    settings.remove_parts(&(&of_others | &named));
 }
 
 /// Warns if a script writes the files of servers, and may write more of them than there are members.
@@ -163,6 +189,7 @@ fn warn_of_uncounted_here_documents(members: &[Member], settings: &mut Settings,
     };
     let place = settings.all().find(is_variable_name).map(Setting::place);
     if let Some(place) = place {
+        settings.explain(|setting| is_variable_name(&setting));
         settings.warn(format!(
             "{place}: a variable decides this name, so Squall can't tell how many servers it stands for. \
              Assumed: one. Check `voters`"
@@ -177,6 +204,7 @@ fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mista
     let files_with_services: Vec<usize> = services.map(|setting| setting.part.file).collect();
 
     let mut members: Vec<Member> = Vec::new();
+    let mut assigned = BTreeSet::new();
     for setting in settings.all() {
         // At the top of a file of Compose, `name` is that of the project.
         let names_project = setting.entry.key == "name"
@@ -189,7 +217,7 @@ fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mista
         }
 
         // The first such setting of a part decides which member the part belongs to.
-        if members.iter().any(|member| member.parts.contains(&setting.part)) {
+        if !assigned.insert(setting.part) {
             continue;
         }
         match members.iter_mut().find(|member| member.name.is_some() && member.name == name) {
@@ -203,8 +231,7 @@ fn group_parts(settings: &Settings, system: System) -> Result<Vec<Member>, Mista
         }
 
         if members.len() > MOST_MEMBERS {
-            let message = format!("there are over {MOST_MEMBERS} servers");
-            return Err(settings.mistake(message, "import a few of them"));
+            return Err(too_many_members(settings));
         }
     }
     Ok(members)
@@ -242,7 +269,7 @@ fn without_names(settings: &Settings, system: System, named: &[Member]) -> Optio
 fn whole_files(settings: &Settings, system: System) -> Option<Vec<&Setting>> {
     clusters::key(system)?;
     let value = |file: &Setting, key: &str| {
-        let found = settings.all().find(|setting| setting.part == file.part && setting.local == key);
+        let found = settings.of_parts(&[file.part]).find(|setting| setting.local == key);
         found.map(|setting| &setting.entry.value)
     };
     let servers = files_with(settings, turns_server_on);
@@ -254,8 +281,8 @@ fn whole_files(settings: &Settings, system: System) -> Option<Vec<&Setting>> {
 
     // Clients become members too, so that the servers don't share their settings.
     let shows_role = |setting: &Setting| {
-        let is_client = [("server", "false"), ("client.enabled", "true")]
-            .contains(&(setting.local.as_str(), setting.entry.value.as_str()));
+        let is_client = [("server", Some(false)), ("client.enabled", Some(true))]
+            .contains(&(setting.local.as_str(), setting.boolean()));
         turns_server_on(setting) || (is_client && value(setting, key).is_some())
     };
     are_several.then(|| files_with(settings, shows_role))
@@ -289,9 +316,12 @@ fn warn_of_nameless_servers(members: &[Member], settings: &mut Settings, system:
 
     // If each server has its own switch, an agent without one is a client.
     let needs_switch = matches!(system, System::Consul | System::Nomad) && each_has(&turns_server_on);
-    let is_client =
-        |part| needs_switch && !own.iter().any(|setting| setting.part == part && turns_server_on(setting));
+    let switches = own.iter().filter(|setting| turns_server_on(setting));
+    let with_switch: BTreeSet<Part> = switches.map(|setting| setting.part).collect();
+    let is_client = |part| needs_switch && !with_switch.contains(&part);
 
+    let keys = OWN_ADDRESSES.into_iter().chain(OF_EACH_SERVER);
+    let of_all: Vec<&str> = keys.filter(|name| each_has(&|setting| key(setting) == *name)).collect();
     let shows_server = |setting: &&Setting| {
         let (name, value) = (key(setting), &setting.entry.value);
         let is_address = OWN_ADDRESSES.contains(&name.as_str());
@@ -299,9 +329,10 @@ fn warn_of_nameless_servers(members: &[Member], settings: &mut Settings, system:
             return false;
         }
         let is_one_address = is_address && members.len() > 1 && !value.contains(['$', '{']);
-        (is_one_address || each_has(&|other| key(other) == name)) && !is_client(setting.part)
+        (is_one_address || of_all.contains(&name.as_str())) && !is_client(setting.part)
     };
-    let is_shared = |setting: &&Setting| members.iter().all(|member| !member.parts.contains(&setting.part));
+    let reserved = parts_of(members);
+    let is_shared = |setting: &&Setting| !reserved.contains(&setting.part);
     let mut signs: Vec<&Setting> = own.iter().copied().filter(is_shared).filter(shows_server).collect();
     signs.dedup_by_key(|setting| setting.part);
 
@@ -324,17 +355,22 @@ fn files_with(settings: &Settings, is_wanted: impl Fn(&Setting) -> bool) -> Vec<
 
 /// Gives each service the imported files that it mounts, which are then no members of their own.
 fn join_mounted_files(members: &mut Vec<Member>, settings: &Settings, system: System) {
-    let mut mounted: Vec<Part> = Vec::new();
+    let mut files: BTreeMap<(usize, &str), BTreeSet<Part>> = BTreeMap::new();
+    for setting in settings.all() {
+        files.entry((setting.part.file, &setting.file)).or_default().insert(setting.part);
+    }
+
+    let mut mounted: BTreeSet<Part> = BTreeSet::new();
     for member in members.iter_mut() {
-        let own: Vec<&Setting> =
-            settings.all().filter(|setting| member.parts.contains(&setting.part)).collect();
+        let own: Vec<&Setting> = settings.of_parts(&member.parts).collect();
         for mount in mounts::configurations(system, &own) {
-            let in_other_files =
-                settings.all().filter(|setting| setting.part.file != mount.setting.part.file);
-            for setting in in_other_files {
-                if !member.parts.contains(&setting.part) && mount.holds(&setting.file) {
-                    member.parts.push(setting.part);
-                    mounted.push(setting.part);
+            let held = files
+                .iter()
+                .filter(|((file, name), _)| *file != mount.setting.part.file && mount.holds(name));
+            for part in held.flat_map(|(_, parts)| parts) {
+                if !member.parts.contains(part) {
+                    member.parts.push(*part);
+                    mounted.insert(*part);
                 }
             }
         }
@@ -346,7 +382,7 @@ fn join_mounted_files(members: &mut Vec<Member>, settings: &Settings, system: Sy
 pub(super) fn turns_server_on(setting: &Setting) -> bool {
     let is_switch = ["server", "server.enabled"].contains(&setting.local.as_str())
         || (setting.entry.form.is_flag() && setting.local == "dev");
-    is_switch && setting.entry.value == "true"
+    is_switch && setting.boolean() == Some(true)
 }
 
 /// Whether a setting is the name of a server.

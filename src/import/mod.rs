@@ -5,8 +5,9 @@
 //! function of `systems` takes what Squall can simulate, with the defaults of its `release`, and
 //! `supervision` names what it can't. `layout` makes nodes and sites of the servers, by their `workloads` and
 //! `labels`. `draft` writes the scenario or adapts a `recipe`, with the `places` and `patterns` for advice in
-//! these files or their `mounts`, and a note on unknown `images`. Only values that were taken and the names
-//! of files are ever printed: configurations hold secrets.
+//! these files or their `mounts`, and a note on unknown `images`. Behind all of them, `unused` warns of each
+//! setting in the text that they passed over. Only values that were taken and the names of files are ever
+//! printed: configurations hold secrets.
 //!
 //! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
 //! refuses is refused.
@@ -30,6 +31,7 @@ mod supervision;
 mod syntax;
 mod systems;
 mod tools;
+mod unused;
 mod workloads;
 
 pub(crate) use recipe::Recipe;
@@ -39,6 +41,8 @@ use layout::{Layout, Survey};
 use members::Member;
 use settings::{Setting, Settings};
 use squall_core::plan::System;
+use std::collections::{BTreeMap, BTreeSet};
+use unused::Unused;
 
 /// The systems whose settings can be imported, each with its name in command lines.
 pub(crate) const SYSTEMS: [(&str, System); 6] = [
@@ -76,28 +80,28 @@ pub(crate) fn scenario(
     let mut settings = Settings::read(files)?;
     let system = system.map_or_else(|| detect::system(&mut settings), Ok)?;
 
-    let survey = Survey::new(system, &settings, files);
+    let survey = Survey::new(system, &settings);
     let reading = tools::read(system, &mut settings)?;
     let members = members::members(&mut settings, system)?;
 
-    let mut servers = Vec::new();
-    let mut has_own_image = false;
-    for member in &members {
-        settings.choose(&member.parts);
-        has_own_image |= images::is_own(system, settings.of_member(&member.parts));
-        servers.push(systems::server(system, &reading, &mut settings)?);
-        supervision::warn(system, &member.parts, &mut settings);
-    }
+    let servers = systems::servers(system, &reading, &members, &mut settings).map_err(|mistake| {
+        settings.show_all();
+        Unused::find(system, files, &settings, None).doubt_mistake(mistake)
+    })?;
     let mut written_as = places::written_as(system, &reading, &members, &settings);
     if servers.iter().any(|server| server.predates_pre_vote) {
         written_as.insert(0, spelling::NO_PRE_VOTE.into());
     }
-    if has_own_image {
+    if members.iter().any(|member| images::is_own(system, settings.of_member(&member.parts))) {
         written_as.insert(0, spelling::OWN_IMAGE.into());
     }
     warn_of_other_files(&mut settings, files, system, &members);
-    let servers = Vec::from_iter(members.into_iter().zip(servers));
-    let layout = Layout::new(system, &servers, &survey, &mut settings);
+    let mut servers = Vec::from_iter(members.into_iter().zip(servers));
+    let mut layout = Layout::new(system, &servers, &survey, &mut settings);
+
+    let unused = Unused::find(system, files, &settings, Some(&layout));
+    unused.warn(&mut settings);
+    unused.doubt_defaults(&mut servers, &mut layout);
     written_as.splice(..0, settings.unsimulated.iter().map(|name| spelling::not_simulated(name)));
 
     // Squall has limits of its own, which show when the scenario is read back.
@@ -133,8 +137,12 @@ fn warn_of_other_files(
     };
 
     let written: Vec<_> = files.iter().flat_map(|(file, text)| syntax::written(file, text)).collect();
+    let mut variables = BTreeMap::new();
+    for setting in settings.all().filter(|setting| setting.is_variable()) {
+        variables.entry(setting.entry.key.as_str()).or_insert(setting.entry.value.as_str());
+    }
     let warning_of = |setting: &Setting| {
-        let paths = [setting.entry.value.as_str(), assigned_value(&setting.entry.value, settings)];
+        let paths = [setting.entry.value.as_str(), assigned_value(&setting.entry.value, &variables)];
         let writes = Vec::from_iter(written.iter().filter(|file| paths.iter().any(|path| file.is_at(path))));
         let warning = if writes.is_empty() {
             "the server may get further settings from the file that is named here. Import that too"
@@ -157,10 +165,9 @@ fn warn_of_other_files(
 }
 
 /// The value that a script gives a variable such as `$FILE`, or else the text itself.
-fn assigned_value<'a>(text: &'a str, settings: &'a Settings) -> &'a str {
-    let Some(name) = text.strip_prefix('$').map(|name| name.trim_matches(['{', '}'])) else { return text };
-    let assignment = settings.all().find(|setting| setting.is_variable() && setting.entry.key == name);
-    assignment.map_or(text, |setting| &setting.entry.value)
+fn assigned_value<'a>(text: &'a str, variables: &BTreeMap<&str, &'a str>) -> &'a str {
+    let value = text.strip_prefix('$').and_then(|name| variables.get(name.trim_matches(['{', '}'])));
+    value.unwrap_or(&text)
 }
 
 /// Warns of mounted configurations that are not among these files, and returns whether there are any.
@@ -180,10 +187,11 @@ fn warn_of_mounts(
     };
 
     let mut names = Vec::new();
+    let mut seen = BTreeSet::new();
     let mut first_place = None;
     for member in members {
         for mount in mounts::configurations(system, &settings.of_member(&member.parts)) {
-            if is_unread(&mount) && !names.contains(&mount.name()) {
+            if is_unread(&mount) && seen.insert(mount.name()) {
                 names.push(mount.name());
                 first_place.get_or_insert(mount.setting.place());
             }

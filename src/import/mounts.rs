@@ -5,6 +5,7 @@
 
 use super::settings::Setting;
 use squall_core::plan::System;
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The flags that name a server's configuration.
@@ -147,8 +148,9 @@ fn volumes<'a>(settings: &[&'a Setting]) -> Vec<(Mount<'a>, &'a str)> {
 
     // A container of Kubernetes refers to the volumes of its pod by name.
     let name = |item: &[&'a Setting]| field(item, "name").map(|name| &name.entry.value);
+    let by_name: BTreeMap<_, _> = declared.iter().rev().map(|volume| (name(volume), volume)).collect();
     for item in items(settings, "volume-mounts") {
-        let volume = declared.iter().find(|volume| name(volume) == name(item));
+        let volume = by_name.get(&name(item));
         let map = volume.and_then(|volume| field(volume, "config-map.name"));
         if let (Some(map), Some(target)) = (map, field(item, "mount-path")) {
             add(map, &map.entry.value, Kind::ConfigMap, &target.entry.value);

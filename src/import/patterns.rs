@@ -97,7 +97,7 @@ fn section_of<'a>(model: &Setting, settings: &'a Settings) -> Vec<&'a Setting> {
     let entry = &model.entry;
     let mut section = Vec::new();
     let mut has_model = false;
-    for other in settings.all().filter(|other| other.part == model.part) {
+    for other in settings.of_parts(&[model.part]) {
         let is_alike = other.entry.frame == entry.frame
             && other.entry.syntax == entry.syntax
             && other.entry.is_for_others == entry.is_for_others

@@ -43,12 +43,13 @@ pub(super) fn written_as(
         .collect();
 
     let mut texts = Vec::from_iter(reading.tool.map(spelling::mention));
+    let mut seen = BTreeSet::new();
     for &key in spelling::keys(system) {
         let as_flag = system == System::Etcd && prefers_flag(&servers, key);
         for server in &servers {
             for pattern in server.patterns(key, as_flag) {
                 let text = pattern.with_place(system, settings);
-                if !texts.contains(&text) {
+                if seen.insert(text.clone()) {
                     texts.push(text);
                 }
             }

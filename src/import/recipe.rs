@@ -44,6 +44,10 @@ impl Recipe {
         self.cluster_field("voters").and_then(|voters| voters.parse().ok()).expect("a recipe has voters")
     }
 
+    pub(super) fn has_disk_faults(&self) -> bool {
+        ["SlowDisk(", "DiskStall("].iter().any(|action| self.text.contains(action))
+    }
+
     /// The fields of `cluster` that its faults depend on, apart from the voters and `raft`.
     pub(super) fn roles(&self) -> impl Iterator<Item = String> {
         let field = |name| Some(format!("{name}: {}", self.cluster_field(name)?));

@@ -1,7 +1,7 @@
 //! Finds the sections of a file that concern the servers, among those for other programs.
 
 use super::settings::Setting;
-use super::syntax::{COMMAND, Form, Syntax};
+use super::syntax::{COMMAND, Syntax};
 use squall_core::plan::System;
 
 /// The sections in which charts, operators and TiUP configure single programs.
@@ -65,7 +65,8 @@ pub(super) fn of_server(system: System, mut settings: Vec<&Setting>) -> Vec<&Set
 
 /// The sections among these settings, at any depth.
 pub(super) fn all<'a>(settings: &'a [&'a Setting]) -> impl Iterator<Item = Section<'a>> {
-    let heads = settings.iter().enumerate().filter(|(_, setting)| setting.entry.form == Form::Section);
+    let is_head = |setting: &Setting| setting.is_section() && setting.entry.syntax != Syntax::Shell;
+    let heads = settings.iter().enumerate().filter(move |(_, setting)| is_head(setting));
     heads.map(|(at, &head)| {
         // The words of a command don't know their section.
         let is_inside = |setting: &&&Setting| {
@@ -97,6 +98,15 @@ impl<'a> Section<'a> {
     pub(super) fn below(&self, key: &str) -> impl Iterator<Item = &'a Setting> {
         let path = format!("{}.{key}.", self.head.name);
         self.content.iter().copied().filter(move |setting| setting.name.starts_with(&path))
+    }
+
+    /// The sections within it, at any depth.
+    pub(super) fn inner(&self) -> impl Iterator<Item = Self> + use<'a> {
+        all(self.content)
+    }
+
+    pub(super) fn switch(&self, key: &str) -> Option<bool> {
+        self.fields(key).next()?.boolean()
     }
 
     pub(super) fn value(&self, key: &str) -> Option<&'a str> {

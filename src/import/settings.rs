@@ -2,7 +2,9 @@
 //!
 //! A *part* is a file, or one document, service, host or command in it. The caller first passes the parts of
 //! all members to `reserve`. For each member it then calls `choose`, and *takes* values with `number`,
-//! `switch` and the like. Taking marks a setting as used, so that `left_over` can list the others.
+//! `switch` and the like. Taking marks a setting as used, so that `left_over` and `unused` can name the
+//! others. While a member is chosen, the settings of the other members are out of sight, so that the work for
+//! one member does not grow with their number.
 
 use super::Mistake;
 use super::labels::REDUNDANCY_ZONE;
@@ -35,16 +37,32 @@ const SHORTEST_MISTYPED: usize = 12;
 /// A flag is looked for in this many lines of its command.
 const LONGEST_COMMAND: usize = 100;
 
+/// Lines of at least this many bytes are not searched for flags.
+const LONGEST_SEARCHED: usize = 10_000;
+
+/// The end of the origin of a value that no setting states.
+pub(super) const DEFAULT: &str = "(default)";
+
 const RENDER_FIRST: &str = "import the file that the template produces, or write the value in its place";
 
 /// The settings of all files, in order. Values are taken for one member at a time.
 pub(super) struct Settings {
+    /// Removed settings stay here, so that the numbers of all remain valid.
     all: Vec<Setting>,
     files: String,
+    /// The numbers of the settings in each part, in no member's part, and in sight.
+    by_part: BTreeMap<Part, Vec<usize>>,
+    shared: Vec<usize>,
+    in_sight: Vec<usize>,
+    /// The parts that are services of Compose or hosts of TiUP.
+    services: BTreeSet<Part>,
     /// The parts of all members, and of the member whose values are being taken.
     reserved: BTreeSet<Part>,
     chosen: Vec<Part>,
+    /// The keys that were asked for, whether or not they are set.
+    pub(super) asked: BTreeSet<String>,
     pub(super) warnings: Vec<String>,
+    warned: BTreeSet<String>,
     /// The names of the things that affect availability and are not simulated.
     pub(super) unsimulated: Vec<&'static str>,
 }
@@ -53,6 +71,8 @@ pub(super) struct Settings {
 pub(super) struct Setting {
     pub(super) entry: Entry,
     pub(super) file: String,
+    /// Its place among all settings.
+    pub(super) number: usize,
     /// The number of settings that come from the same text, which is more than one within an anchor.
     pub(super) copies: usize,
     pub(super) part: Part,
@@ -61,7 +81,12 @@ pub(super) struct Setting {
     /// The same within an embedded file: `api-addr`, where `name` is `server.config.api-addr`.
     pub(super) local: String,
     /// Whether its key, or one that looks like it, was asked for.
-    is_taken: bool,
+    pub(super) is_taken: bool,
+    /// Whether it needs no warning although it is not taken: it has one, or is known to affect no server.
+    pub(super) is_explained: bool,
+    /// Whether it reaches no program at all.
+    pub(super) is_inert: bool,
+    is_removed: bool,
     /// What the system does if the key is spelt or placed otherwise than it expects.
     pub(super) if_misspelt: Misspelt,
     /// Why the system ignores it, if it does.
@@ -110,7 +135,7 @@ fn line_of_flag(entry: &Entry, lines: &[&str]) -> Option<usize> {
         return None;
     }
     let mut following = lines.iter().skip(entry.line.saturating_sub(1)).take(LONGEST_COMMAND);
-    Some(entry.line + following.position(|line| line.contains(name))?)
+    Some(entry.line + following.position(|line| line.len() < LONGEST_SEARCHED && line.contains(name))?)
 }
 
 /// Whether the text before a name is empty or consists of whole sections, such as `storage.raft.`.
@@ -148,8 +173,37 @@ impl Setting {
         }
     }
 
+    /// Its value as a switch.
+    ///
+    /// Helm, Kubernetes, TiUP and etcd read YAML 1.1, by `resolve.go` of go-yaml 2. Flags, variables and the
+    /// texts in Vault's `storage` go through Go's `strconv.ParseBool`, also if they stand in a YAML file.
+    pub(super) fn boolean(&self) -> Option<bool> {
+        let entry = &self.entry;
+        let is_word_of_yaml = entry.syntax == Syntax::Yaml
+            && entry.form == Form::Key
+            && !entry.is_quoted
+            && !self.is_variable();
+        match entry.value.trim() {
+            "1" | "t" | "T" | "true" | "True" | "TRUE" => Some(true),
+            "0" | "f" | "F" | "false" | "False" | "FALSE" => Some(false),
+            "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" if is_word_of_yaml => Some(true),
+            "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF" if is_word_of_yaml => Some(false),
+            _ => None,
+        }
+    }
+
+    /// Whether its value is this text, or another spelling of this `true` or `false`.
+    pub(super) fn has_value(&self, text: &str) -> bool {
+        text.parse()
+            .map_or_else(|_| self.entry.value.eq_ignore_ascii_case(text), |on| self.boolean() == Some(on))
+    }
+
+    pub(super) fn is_section(&self) -> bool {
+        self.entry.form == Form::Section
+    }
+
     pub(super) fn is_yaml_section(&self) -> bool {
-        self.entry.form == Form::Section && self.entry.syntax == Syntax::Yaml
+        self.is_section() && self.entry.syntax == Syntax::Yaml
     }
 
     /// Whether it is the program in a command, and not an image.
@@ -295,6 +349,28 @@ impl Setting {
     }
 }
 
+/// The entries of a file, and a warning if it is a template.
+fn entries(file: &str, text: &str) -> Result<(Vec<Entry>, Option<String>), Mistake> {
+    let syntax = Syntax::detect(file, text);
+    let malformed = match syntax.read(text) {
+        Ok(entries) => return Ok((entries, None)),
+        Err(malformed) => malformed,
+    };
+
+    let place = format!("{file}:{}", malformed.line);
+    if malformed.is_beyond_limit() {
+        let help = "import only the part of the file that configures your servers".into();
+        return Err(Mistake { place, message: malformed.message, help });
+    }
+    let entries = syntax.read(&syntax::without_templates(text)).map_err(|_| Mistake {
+        place,
+        message: format!("this is not {syntax}: {}", malformed.message),
+        help: "mend the line, or give the file the ending of its format: .yml, .json, .hcl, .toml, .env"
+            .into(),
+    })?;
+    Ok((entries, Some(format!("{file} is a template. Its actions and conditions are left out"))))
+}
+
 impl Settings {
     /// Reads files, each given by name and text.
     pub(super) fn read(files: &[(String, String)]) -> Result<Self, Mistake> {
@@ -302,39 +378,24 @@ impl Settings {
         let mut warnings = Vec::new();
         for (number, (file, text)) in files.iter().enumerate() {
             let text = &syntax::cleaned(text);
-            let syntax = Syntax::detect(file, text);
-            let as_template = |malformed| {
-                let entries = syntax.read(&syntax::without_templates(text)).map_err(|_| malformed)?;
-                warnings.push(format!("{file} is a template. Its actions and conditions are left out"));
-                Ok(entries)
-            };
-            let entries =
-                syntax.read(text).or_else(as_template).map_err(|malformed: syntax::Malformed| {
-                    Mistake {
-                place: format!("{file}:{}", malformed.line),
-                message: format!("this is not {syntax}: {}", malformed.message),
-                help:
-                    "mend the line, or give the file the ending of its format: .yml, .json, .hcl, .toml, .env"
-                        .into(),
-            }
-                })?;
+            let (entries, warning) = entries(file, text)?;
+            warnings.extend(warning);
 
             let lines: Vec<&str> = text.lines().collect();
             for mut entry in entries {
                 entry.line = line_of_flag(&entry, &lines).unwrap_or(entry.line);
-
-                // In systemd an empty `ExecStart=` discards the earlier commands, as drop-ins need.
-                if entry.key == "ExecStart" && entry.value.is_empty() {
-                    all.retain(|setting: &Setting| !setting.is_of_command());
-                }
                 all.push(Setting {
                     name: normalised(&entry.key),
                     local: normalised(&entry.key[entry.outer..]),
                     part: Part { file: number, number: entry.part },
                     entry,
                     file: file.clone(),
+                    number: all.len(),
                     copies: 1,
                     is_taken: false,
+                    is_explained: false,
+                    is_inert: false,
+                    is_removed: false,
                     if_misspelt: Misspelt::Taken,
                     ignored: None,
                 });
@@ -342,22 +403,51 @@ impl Settings {
         }
 
         let mut copies = BTreeMap::new();
+        let mut by_part: BTreeMap<Part, Vec<usize>> = BTreeMap::new();
         for setting in &all {
             *copies.entry(setting.source()).or_default() += 1;
+            by_part.entry(setting.part).or_default().push(setting.number);
         }
         for setting in &mut all {
             setting.copies = copies[&setting.source()];
         }
 
-        let files = files.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
-        Ok(Self {
-            all,
-            files,
+        let services = all.iter().filter(|setting| setting.entry.form == Form::Server);
+        let mut settings = Self {
+            files: files.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", "),
+            by_part,
+            shared: (0..all.len()).collect(),
+            in_sight: (0..all.len()).collect(),
+            services: services.map(|setting| setting.part).collect(),
             reserved: BTreeSet::new(),
             chosen: Vec::new(),
+            asked: BTreeSet::new(),
             warnings,
+            warned: BTreeSet::new(),
             unsimulated: Vec::new(),
-        })
+            all,
+        };
+        settings.dismiss_inert();
+        Ok(settings)
+    }
+
+    /// Dismisses what reaches no program at all.
+    fn dismiss_inert(&mut self) {
+        // In systemd an empty `ExecStart=` discards the earlier commands, as drop-ins need.
+        let resets =
+            self.all().filter(|setting| setting.entry.key == "ExecStart" && setting.entry.value.is_empty());
+        let reset = resets.last().map_or(0, |setting| setting.number);
+
+        // The definition of a kind of resource has the keys of settings, but sets none.
+        let kinds = self.all().filter(|setting| setting.name == "kind");
+        let definitions = kinds.filter(|kind| kind.entry.value == "CustomResourceDefinition");
+        let definitions: BTreeSet<Part> = definitions.map(|kind| kind.part).collect();
+
+        for setting in self.all_mut() {
+            setting.is_inert =
+                (setting.number < reset && setting.is_of_command()) || definitions.contains(&setting.part);
+        }
+        self.dismiss(|setting| setting.is_inert);
     }
 
     /// A mistake that is in no single line.
@@ -366,7 +456,7 @@ impl Settings {
     }
 
     pub(super) fn warn(&mut self, warning: String) {
-        if !self.warnings.contains(&warning) {
+        if self.warned.insert(warning.clone()) {
             self.warnings.push(warning);
         }
     }
@@ -378,13 +468,43 @@ impl Settings {
         is_new
     }
 
-    /// Everything in the files, also sections, programs and the settings of other members.
+    /// Everything in sight, also sections and programs.
     pub(super) fn all(&self) -> impl Iterator<Item = &Setting> + Clone {
-        self.all.iter()
+        self.at(self.in_sight.iter().copied())
     }
 
     pub(super) fn all_mut(&mut self) -> impl Iterator<Item = &mut Setting> {
-        self.all.iter_mut()
+        let (mut rest, mut next) = (self.all.iter_mut(), 0);
+        let in_sight = self.in_sight.iter().filter_map(move |&number| {
+            let skipped = number - std::mem::replace(&mut next, number + 1);
+            rest.nth(skipped)
+        });
+        in_sight.filter(|setting| !setting.is_removed)
+    }
+
+    /// Everything that the files have.
+    pub(super) fn with_removed(&self) -> impl Iterator<Item = &Setting> {
+        self.all.iter()
+    }
+
+    /// The settings of these parts, in order.
+    pub(super) fn of_parts(&self, parts: &[Part]) -> impl Iterator<Item = &Setting> + Clone + use<'_> {
+        self.at(self.with_parts(Vec::new(), parts).into_iter())
+    }
+
+    fn at<N: Iterator<Item = usize> + Clone>(
+        &self,
+        numbers: N,
+    ) -> impl Iterator<Item = &Setting> + Clone + use<'_, N> {
+        numbers.map(|number| &self.all[number]).filter(|setting| !setting.is_removed)
+    }
+
+    /// These numbers of settings and those of these parts, in order.
+    fn with_parts(&self, mut numbers: Vec<usize>, parts: &[Part]) -> Vec<usize> {
+        numbers.extend(parts.iter().filter_map(|part| self.by_part.get(part)).flatten());
+        numbers.sort_shared();
+        numbers.dedup();
+        numbers
     }
 
     /// The parts that name a program of this system.
@@ -407,14 +527,31 @@ impl Settings {
         // A part that runs no program may hold shared settings, so it stays.
         let programs = self.all().filter(|setting| setting.program_name().is_some());
         let with_program: BTreeSet<Part> = programs.map(|setting| setting.part).collect();
-        self.remove_parts(&(&with_program - &own));
+        let others = &with_program - &own;
+
+        // An unknown image may be a server all the same, if its part shows any sign of the system.
+        let name = system.name().to_lowercase();
+        let is_sign = |setting: &&Setting| {
+            let is_image = setting.entry.form == Form::Program && setting.entry.value.contains(&name);
+            is_image
+                || [&name, "initial-cluster", "bootstrap-expect"]
+                    .iter()
+                    .any(|word| setting.last().contains(word))
+        };
+        let mut doubtful: BTreeSet<Part> = self.all().filter(is_sign).map(|setting| setting.part).collect();
+        for setting in self.all().filter(|setting| setting.program().is_some()) {
+            doubtful.remove(&setting.part);
+        }
+        self.explain(|setting| others.contains(&setting.part) && !doubtful.contains(&setting.part));
+        self.remove_parts(&others);
     }
 
     /// Removes parts that are no servers, and marks the settings that they share with the rest.
     pub(super) fn remove_parts(&mut self, parts: &BTreeSet<Part>) {
-        let removed = self.all.extract_if(.., |setting| parts.contains(&setting.part));
-        let sources: BTreeSet<_> = removed.map(|setting| setting.source()).collect();
-        for setting in &mut self.all {
+        let removed = self.all().filter(|setting| parts.contains(&setting.part));
+        let sources: BTreeSet<_> = removed.map(Setting::source).collect();
+        self.remove(|setting| parts.contains(&setting.part));
+        for setting in self.all_mut() {
             setting.entry.is_for_others |= sources.contains(&setting.source());
         }
     }
@@ -422,70 +559,83 @@ impl Settings {
     /// Of the files with these parts, keeps only one section of each part, and takes it out of the names.
     pub(super) fn narrow_to(&mut self, sections: &BTreeMap<Part, String>) {
         let files: BTreeSet<usize> = sections.keys().map(|part| part.file).collect();
-        self.all.retain_mut(|setting| {
-            let Some(section) = sections.get(&setting.part) else {
-                return !files.contains(&setting.part.file);
-            };
-
-            // The words of a command don't know their section.
-            let Some(name) = setting.name_within(section) else {
-                return setting.entry.syntax == Syntax::Shell;
-            };
-            setting.name = name.to_owned();
-            true
-        });
+        for setting in self.all_mut() {
+            match sections.get(&setting.part).map(|section| setting.name_within(section)) {
+                Some(Some(name)) => setting.name = name.to_owned(),
+                // The words of a command don't know their section.
+                Some(None) => setting.is_removed = setting.entry.syntax != Syntax::Shell,
+                None => setting.is_removed = files.contains(&setting.part.file),
+            }
+        }
     }
 
     /// Says which parts belong to single members.
     pub(super) fn reserve(&mut self, parts: BTreeSet<Part>) {
+        let shared = self.all().filter(|setting| !parts.contains(&setting.part));
+        self.shared = shared.map(|setting| setting.number).collect();
         self.reserved = parts;
+    }
+
+    /// The number of settings that belong to no single member.
+    pub(super) const fn count_shared(&self) -> usize {
+        self.shared.len()
     }
 
     /// Says for which member values are taken from here on.
     pub(super) fn choose(&mut self, parts: &[Part]) {
         self.chosen = parts.to_vec();
+        self.in_sight = self.with_parts(self.shared.clone(), parts);
     }
 
-    /// The settings of the chosen member that have a value, with their places in the list.
-    fn visible(&self) -> impl Iterator<Item = (usize, &Setting)> {
-        self.all().enumerate().filter(|(_, setting)| {
-            let is_value = !matches!(setting.entry.form, Form::Section | Form::Program | Form::Server);
-            let is_shared = !self.reserved.contains(&setting.part);
-            let applies = is_shared || self.chosen.contains(&setting.part);
-            is_value && applies && !setting.entry.value.is_empty()
-        })
+    /// Brings the settings of all members into sight again.
+    pub(super) fn show_all(&mut self) {
+        self.in_sight = (0..self.all.len()).collect();
     }
 
     /// The settings of the chosen member that have a value.
     pub(super) fn own(&self) -> impl Iterator<Item = &Setting> {
-        self.visible().map(|(_, setting)| setting)
+        self.all().filter(|setting| {
+            let is_value = !matches!(setting.entry.form, Form::Section | Form::Program | Form::Server);
+            is_value
+                && !setting.entry.value.is_empty()
+                && (!self.reserved.contains(&setting.part) || self.chosen.contains(&setting.part))
+        })
     }
 
     /// All that the member with these parts reads, also sections and programs.
     pub(super) fn of_member(&self, parts: &[Part]) -> Vec<&Setting> {
         // A service whose program is not known is no member, but it shares nothing with the members either.
-        let mut foreign = self.reserved.clone();
-        if !parts.is_empty() {
-            foreign.extend(
-                self.all().filter(|setting| setting.entry.form == Form::Server).map(|setting| setting.part),
-            );
-        }
-
-        let applies = |setting: &&Setting| parts.contains(&setting.part) || !foreign.contains(&setting.part);
-        self.all().filter(applies).filter(|setting| setting.ignored.is_none()).collect()
+        let is_shared = |number: &usize| parts.is_empty() || !self.services.contains(&self.all[*number].part);
+        let numbers = self.with_parts(self.shared.iter().copied().filter(is_shared).collect(), parts);
+        self.at(numbers.into_iter()).filter(|setting| setting.ignored.is_none()).collect()
     }
 
     /// Of two settings with one key, the greater counts: that of the later file, and within a file the
     /// member's own rather than a shared one. But systemd's `EnvironmentFile` overrides the unit's own
     /// variables in any order.
-    fn precedence(&self, setting: &Setting) -> (bool, usize, bool) {
-        let yields_to_file = setting.entry.frame.starts_with("Environment=") && self.has("EnvironmentFile");
+    fn precedence(&self, setting: &Setting, has_environment_file: bool) -> (bool, usize, bool) {
+        let yields_to_file = has_environment_file && setting.entry.frame.starts_with("Environment=");
         (!yields_to_file, setting.part.file, self.chosen.contains(&setting.part))
     }
 
-    /// Removes the settings of another program that stand in the same file.
+    /// Removes settings of any member that seem to reach no server. The safety net still warns of them.
     pub(super) fn remove(&mut self, is_foreign: impl Fn(&Setting) -> bool) {
-        self.all.retain(|setting| !is_foreign(setting));
+        for setting in self.all.iter_mut().filter(|setting| is_foreign(setting)) {
+            setting.is_removed = true;
+        }
+    }
+
+    /// Spares settings of any member the warning of the safety net.
+    pub(super) fn explain(&mut self, is_explained: impl Fn(&Setting) -> bool) {
+        for setting in self.all.iter_mut().filter(|setting| !setting.is_removed && is_explained(setting)) {
+            setting.is_explained = true;
+        }
+    }
+
+    /// Removes settings that have got a warning, or are known to reach no server.
+    pub(super) fn dismiss(&mut self, is_dismissed: impl Fn(&Setting) -> bool) {
+        self.explain(&is_dismissed);
+        self.remove(is_dismissed);
     }
 
     /// Warns if the chosen member has a setting that changes what is simulated. `effect` says what it does.
@@ -493,9 +643,14 @@ impl Settings {
     pub(super) fn warn_of_unsimulated(&mut self, key: &'static str, effect: &str) {
         let (key, harmless) = key.split_once('=').unwrap_or((key, ""));
         let name = normalised(key);
-        let found = self.own().filter(|setting| setting.is_named(&name) && setting.ignored.is_none()).last();
-        let found = found.filter(|setting| !setting.entry.value.eq_ignore_ascii_case(harmless));
-        if let Some(place) = found.map(Setting::place) {
+        let found = self.own().filter(|setting| setting.is_named(&name) && setting.ignored.is_none());
+        let found: Vec<usize> = found.map(|setting| setting.number).collect();
+        for &number in &found {
+            self.all[number].is_explained = true;
+        }
+
+        let found = found.last().map(|number| &self.all[*number]);
+        if let Some(place) = found.filter(|setting| !setting.has_value(harmless)).map(Setting::place) {
             self.note_unsimulated(key);
             self.warn(format!("{place}: {key} is not simulated. It {effect}"));
         }
@@ -515,12 +670,16 @@ impl Settings {
 
     /// The number of servers that a chart or an operator starts, by the first of these whole keys that has
     /// one.
-    pub(super) fn replicas(&self, keys: &[&str]) -> Option<Value<u64>> {
-        keys.iter().find_map(|key| {
+    pub(super) fn replicas(&mut self, keys: &[&str]) -> Option<Value<u64>> {
+        let (key, replicas) = keys.iter().find_map(|key| {
             let setting = self.own().filter(|setting| setting.name == *key).last()?;
             let value = setting.entry.value.parse().ok().filter(|count| *count > 0)?;
-            Some(Value { value, origin: format!("{} = {value}", setting.entry.key) })
-        })
+            Some((key, Value { value, origin: format!("{} = {value}", setting.entry.key) }))
+        })?;
+        for setting in self.all_mut().filter(|setting| setting.name == *key) {
+            setting.is_taken = true;
+        }
+        Some(replicas)
     }
 
     /// Takes a setting as text.
@@ -549,17 +708,8 @@ impl Settings {
             return Err(flag.mistake(message, format!("write --{key}=false or --{key}=true")));
         }
 
-        // Flags and variables go through Go's `ParseBool`, also if they stand in a YAML file.
-        let is_yaml = self.take(key)?.is_some_and(|setting| {
-            setting.entry.syntax == Syntax::Yaml && setting.entry.form == Form::Key && !setting.is_variable()
-        });
-        self.value(key, default, "true or false", |text| match text.to_lowercase().as_str() {
-            "true" | "t" | "1" => Some(true),
-            "false" | "f" | "0" => Some(false),
-            "yes" | "on" if is_yaml => Some(true),
-            "no" | "off" if is_yaml => Some(false),
-            _ => None,
-        })
+        let value = self.take(key)?.and_then(Setting::boolean);
+        self.value(key, default, "true or false", |_| value)
     }
 
     /// Takes a value that `parse` reads; `form` describes valid ones.
@@ -571,7 +721,7 @@ impl Settings {
         parse: impl Fn(&str) -> Option<T>,
     ) -> Result<Value<T>, Mistake> {
         let Some(setting) = self.take(key)? else {
-            return Ok(Value { origin: format!("{key} = {default} (default)"), value: default });
+            return Ok(Value { origin: format!("{key} = {default} {DEFAULT}"), value: default });
         };
         if setting.is_template() {
             return Err(setting.mistake(format!("a template decides {key}"), RENDER_FIRST));
@@ -591,7 +741,7 @@ impl Settings {
         let place = self.all().find(|setting| decides_key(setting)).map(Setting::place);
         if let Some(place) = place {
             self.warn(format!("{place}: a template decides {key}, so it is not taken"));
-            self.remove(decides_key);
+            self.dismiss(decides_key);
         }
     }
 
@@ -610,7 +760,7 @@ impl Settings {
             self.warn(format!(
                 "{place}: Squall does not expand variables, so this value of {key} is not taken. Check `voters`"
             ));
-            self.remove(is_unknown);
+            self.dismiss(is_unknown);
         }
     }
 
@@ -627,6 +777,7 @@ impl Settings {
 
     /// Marks the settings with this key as taken, and returns the one with the highest precedence.
     fn take(&mut self, key: &str) -> Result<Option<&Setting>, Mistake> {
+        self.asked.insert(key.into());
         let places = self.read_as(key)?;
         let mut found: Vec<&Setting> = places.into_iter().map(|at| &self.all[at]).collect();
 
@@ -635,13 +786,12 @@ impl Settings {
             found.retain(|setting| !setting.refers_to_variable());
         }
 
-        found.sort_shared_by_key(|setting| self.precedence(setting));
-        let Some(winner) = found.pop() else {
-            self.refuse_embedded(key)?;
-            return Ok(None);
-        };
+        let has_environment_file = found.len() > 1 && self.has("EnvironmentFile");
+        let precedence = |setting: &Setting| self.precedence(setting, has_environment_file);
+        found.sort_shared_by_key(|setting| precedence(setting));
+        let Some(winner) = found.pop() else { return Ok(None) };
         for other in found {
-            winner.refuse_conflict(other, key, self.precedence(winner) == self.precedence(other))?;
+            winner.refuse_conflict(other, key, precedence(winner) == precedence(other))?;
         }
         Ok(Some(winner))
     }
@@ -649,8 +799,8 @@ impl Settings {
     /// The places of the settings that the system reads as this key. Warns of those that only look like it.
     fn read_as(&mut self, key: &str) -> Result<Vec<usize>, Mistake> {
         let name = normalised(key);
-        let alike = self.visible().filter(|(_, setting)| setting.looks_like(&name));
-        let places: Vec<usize> = alike.map(|(at, _)| at).collect();
+        let alike = self.own().filter(|setting| setting.looks_like(&name));
+        let places: Vec<usize> = alike.map(|setting| setting.number).collect();
 
         let mut found = Vec::new();
         for at in places {
@@ -674,21 +824,5 @@ impl Settings {
             self.warn(format!("{}: {written} is ignored: {why}", setting.place()));
         }
         Ok(found)
-    }
-
-    /// Fails if the key is mentioned within the value of another setting, such as an embedded file that could
-    /// not be parsed. Otherwise the default would silently take the place of the user's value.
-    fn refuse_embedded(&self, key: &str) -> Result<(), Mistake> {
-        let name = normalised(last(key));
-        for outer in self.own().filter(|setting| !setting.is_taken) {
-            // A value such as `$ETCD_INITIAL_CLUSTER` only refers to a setting.
-            let may_hold_settings = outer.entry.value.contains([' ', '=', '\n']);
-            if may_hold_settings && outer.mentions(&name) {
-                let message = format!("{key} stands within the value of {:?}", outer.entry.key);
-                let apart = "save that value as a file of its own, and import that";
-                return Err(outer.mistake(message, if outer.is_template() { RENDER_FIRST } else { apart }));
-            }
-        }
-        Ok(())
     }
 }

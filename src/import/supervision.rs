@@ -4,6 +4,7 @@ use super::members::Part;
 use super::sections::{self, Section};
 use super::settings::{Setting, Settings};
 use squall_core::plan::System;
+use std::path::Path;
 
 /// The name of something that is not simulated, and its risk.
 type Risk = (&'static str, String);
@@ -26,7 +27,8 @@ pub(super) fn warn(system: System, parts: &[Part], settings: &mut Settings) {
         .filter_map(|section| Some((section.head.place(), risk_of_section(system, &section)?)));
     let of_values = own.iter().filter_map(|setting| Some((setting.place(), risk_of_value(setting)?)));
 
-    let risks: Vec<(String, Risk)> = of_sections.chain(of_values).collect();
+    let risks: Vec<(String, Risk)> =
+        of_sections.chain(of_values).chain(data_in_memory(system, &own)).collect();
     for (place, (name, effect)) in risks {
         if settings.note_unsimulated(name) {
             settings.warn(format!("{place}: {name} is not simulated. It {effect}"));
@@ -36,8 +38,8 @@ pub(super) fn warn(system: System, parts: &[Part], settings: &mut Settings) {
 
 fn risk_of_section(system: System, section: &Section<'_>) -> Option<Risk> {
     if section.is_empty()
-        || section.value("enabled") == Some("false")
-        || section.value("disable") == Some("true")
+        || section.switch("enabled") == Some(false)
+        || section.switch("disable") == Some(true)
     {
         return None;
     }
@@ -58,6 +60,28 @@ fn risk_of_section(system: System, section: &Section<'_>) -> Option<Risk> {
         _ => return None,
     };
     Some((name, effect.into()))
+}
+
+/// The place and the risk of a `tmpfs` that holds the server's data.
+fn data_in_memory(system: System, own: &[&Setting]) -> Option<(String, Risk)> {
+    let names_data = |setting: &&&Setting| {
+        setting.last().ends_with("data-dir") || (setting.is_raft_storage() && setting.last() == "path")
+    };
+    let folders =
+        Vec::from_iter(own.iter().filter(names_data).map(|setting| Path::new(&setting.entry.value)));
+
+    // Compose has a list of `PATH:OPTIONS`, as the flag of Docker does, or a volume of that type.
+    let listed = own.iter().copied().filter(|setting| setting.last() == "tmpfs");
+    let volumes = sections::all(own).filter(|volume| volume.value("type") == Some("tmpfs"));
+    let mut mounts = listed.chain(volumes.filter_map(|volume| volume.fields("target").next()));
+
+    let mount = mounts.find(|mount| {
+        let path = mount.entry.value.split(':').next().unwrap_or_default();
+        let seems_for_data = path.contains("data") || path.ends_with(&system.name().to_lowercase());
+        path.starts_with('/') && folders.last().map_or(seems_for_data, |folder| folder.starts_with(path))
+    })?;
+    let effect = "is in memory, so the server loses its log whenever its container stops";
+    Some((mount.place(), (LOST_DATA.0, effect.into())))
 }
 
 fn liveness_risk(system: System, probe: &Section<'_>) -> String {
@@ -98,14 +122,16 @@ fn risk_of_value(setting: &Setting) -> Option<Risk> {
     let value = setting.entry.value.as_str();
     let is_any = |keys: &[&str]| !value.is_empty() && keys.iter().any(|key| setting.name.ends_with(key));
 
-    let (name, effect) = if is_any(&["limits.memory", "mem-limit", "memory-max"]) {
-        ("the memory limit", "kills a server that exceeds it, and all servers hold about the same data")
-    } else if is_any(&["limits.cpu", "limits.cpus", ".cpus", "cpuquota"]) {
-        ("the CPU limit", "pauses a busy server, which delays its heartbeats")
-    } else if is_any(&["persistence.enabled", "data-storage.enabled"]) && value == "false" {
-        LOST_DATA
-    } else {
-        return None;
-    };
+    let (name, effect) =
+        if is_any(&["limits.memory", "mem-limit", "memory-max", "resource-control.memory-limit"]) {
+            ("the memory limit", "kills a server that exceeds it, and all servers hold about the same data")
+        } else if is_any(&["limits.cpu", "limits.cpus", ".cpus", "cpuquota", "cpu-quota"]) {
+            ("the CPU limit", "pauses a busy server, which delays its heartbeats")
+        } else if is_any(&["persistence.enabled", "data-storage.enabled"]) && setting.boolean() == Some(false)
+        {
+            LOST_DATA
+        } else {
+            return None;
+        };
     Some((name, effect.into()))
 }

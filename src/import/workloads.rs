@@ -43,20 +43,22 @@ pub(super) fn all(system: System, settings: &Settings) -> Vec<Workload> {
         ["kind", "metadata.name", "metadata.namespace"].map(|name| value(document, name).map(str::to_owned))
     };
 
+    let mut by_identity: BTreeMap<_, Vec<&[&Setting]>> = BTreeMap::new();
+    for &document in &documents {
+        by_identity.entry(identity(document)).or_default().push(document);
+    }
+
     let mut workloads: Vec<Workload> = Vec::new();
     for kinds in KINDS {
         for document in documents.iter().filter(|document| document.iter().any(runs_system)) {
             let Some(kind) = value(document, "kind").filter(|kind| kinds.contains(kind)) else { continue };
-            if workloads.iter().any(|known| known.parts.contains(&document[0].part)) {
-                continue;
-            }
+            let Some(alike) = by_identity.remove(&identity(document)) else { continue };
 
             let key =
                 if kind == "TidbCluster" { format!("{section}.replicas") } else { "spec.replicas".into() };
-            let alike = documents.iter().filter(|other| identity(other) == identity(document));
-            let replicas = alike.clone().filter_map(|other| value(other, &key)).next_back();
+            let replicas = alike.iter().filter_map(|other| value(other, &key)).next_back();
             workloads.push(Workload {
-                parts: alike.map(|other| other[0].part).collect(),
+                parts: alike.iter().map(|other| other[0].part).collect(),
                 place: document[0].place(),
                 replicas: replicas.map_or(Some(1), |replicas| replicas.parse().ok()),
             });
@@ -76,6 +78,11 @@ pub(super) fn counts(system: System, settings: &Settings) -> Vec<Count> {
         parts.entry(setting.part).or_default().push(setting);
     }
 
+    let by_part: BTreeMap<Part, &Workload> = workloads
+        .iter()
+        .flat_map(|workload| workload.parts.iter().map(move |part| (*part, workload)))
+        .collect();
+
     let mut counts: Vec<Count> = Vec::new();
     for (part, own) in parts {
         let runs_system = own.iter().any(|setting| runs(system, setting));
@@ -84,7 +91,7 @@ pub(super) fn counts(system: System, settings: &Settings) -> Vec<Count> {
         }
 
         // Beside other workloads a pod is mostly a client or a test.
-        let workload = workloads.iter().find(|workload| workload.parts.contains(&part));
+        let workload = by_part.get(&part);
         let has_peers =
             own.iter().any(|setting| turns_server_on(setting) || setting.last().ends_with("peer-urls"));
         let is_workload = value(&own, "kind").is_some_and(|kind| match kind {
@@ -119,7 +126,7 @@ pub(super) fn is_of_service(setting: &Setting) -> bool {
 }
 
 /// Whether a setting may be a number of servers to start.
-fn states_count(system: System, setting: &Setting) -> bool {
+pub(super) fn states_count(system: System, setting: &Setting) -> bool {
     let is_key = ["replicas", "replica-count"].contains(&setting.last()) || setting.name == "spec.size";
     let is_of_servers =
         |section: &str| SECTIONS_OF_SERVERS.contains(&section) || section.eq_ignore_ascii_case(system.name());

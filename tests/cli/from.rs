@@ -72,6 +72,12 @@ fn a_recipe_says_where_it_differs_from_the_cluster() {
 
     let output = squall(["from", "--recipe", "slow-disk", "--", "etcd", "--unsafe-no-fsync"]);
     assert!(stdout(&output).contains("LoseFlush(All)"), "{}", stderr(&output));
+    assert!(stdout(&output).contains("# not simulated: slow disks without fsync"), "{}", stdout(&output));
+    assert!(stderr(&output).contains("the recipe's disk faults delay every write"), "{}", stderr(&output));
+    assert_eq!(
+        stderr(&squall(["from", "--recipe", "rolling-upgrade", "--", "etcd", "--unsafe-no-fsync"])),
+        ""
+    );
 }
 
 #[test]
@@ -300,6 +306,11 @@ fn what_the_system_ignores_is_ignored_with_a_warning() {
             "performance_multiplier is ignored",
         ),
         ("tikv-server --config /etc/tikv.toml", "3 2s 10s..20s true", "Import that too"),
+        (
+            "preVote: true\nconf: election-timeout 9000",
+            "3 100ms 1s..2s true",
+            ":2: Squall found election-timeout",
+        ),
         (kubeadm, "1 100ms 1s..2s true", "omits any members that joined later"),
     ] {
         let output = import(text);
@@ -333,7 +344,8 @@ fn mistakes_have_a_place_and_a_remedy() {
         ("heartbeat-interval: 500", "at least 5 times"),
         ("pre-vote: true\npre-vote: false", ":2: pre-vote has another value in line 1"),
         ("ETCD_CONFIG_FILE=a.yml", "import that file"),
-        ("preVote: true\nconf: election-timeout 9000", "within the value of \"conf\""),
+        ("pre-vote: 'no'", "write true or false"),
+        ("etcd --pre-vote=tRUE", "write true or false"),
         ("ETCD_ELECTION_TIMEOUT=5000\netcd --election-timeout 3000", "both a flag and a variable"),
         ("etcd --pre-vote=yes", "write true or false"),
         ("ETCD_PRE_VOTE=off", "write true or false"),
@@ -359,6 +371,30 @@ fn mistakes_have_a_place_and_a_remedy() {
         let error = stderr(&output);
         assert!(error.contains(expected) && error.contains("\nhelp: "), "{expected}: {error}");
     }
+}
+
+#[test]
+fn servers_are_read_up_to_the_limits() {
+    let store =
+        |number| format!("- {{host: h{number}, config: {{server.labels: {{zone: z{}}}}}}}\n", number % 3);
+    let topology = |stores| format!("tikv_servers:\n{}", (0..stores).map(store).collect::<String>());
+    assert_eq!(cluster(&import(&topology(1_000))), "3 2s 10s..20s true");
+
+    let output = import(&topology(1_001));
+    exits(&output, 2);
+    assert!(stderr(&output).contains("over 1000 servers"), "{}", stderr(&output));
+
+    let shared: String = (0..1_000).map(|number| format!("key{number}: a\n")).collect();
+    assert!(stderr(&import(&(shared + &topology(1_000)))).contains("1000 servers share 1001 settings"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_long_file_without_aliases_is_read() {
+    let fields: String =
+        (0..60_000).map(|number| format!("          field{number}: {{type: a}}\n")).collect();
+    let text = format!("election-timeout: 3000\n---\nkind: CustomResourceDefinition\nspec:\n{fields}");
+    assert_eq!(cluster(&import(&text)), "3 100ms 3s..6s true");
 }
 
 #[test]

@@ -21,6 +21,7 @@ mod files;
 mod from;
 mod from_layouts;
 mod from_tools;
+mod from_unused;
 mod fuzz;
 mod gallery;
 mod hand_over;

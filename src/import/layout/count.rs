@@ -2,12 +2,12 @@
 
 use super::super::clusters::address_to_join;
 use super::super::draft::Server;
-use super::super::members::Member;
+use super::super::members::{Member, Part};
 use super::super::settings::{Setting, Settings, Value};
 use super::super::syntax::Form;
 use super::super::{COMMAND_LINE, workloads};
 use squall_core::plan::System;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The origin of the number of voters if Squall found none.
 pub(in crate::import) const ASSUMED: &str = "assumed: Squall could not count the servers";
@@ -22,21 +22,23 @@ pub(super) fn replicas(
     settings: &Settings,
 ) -> Vec<Option<u64>> {
     let workloads = workloads::all(system, settings);
+    let by_part: BTreeMap<Part, &workloads::Workload> = workloads
+        .iter()
+        .flat_map(|workload| workload.parts.iter().map(move |part| (*part, workload)))
+        .collect();
+    let of_stores = settings.all().filter(|setting| {
+        system == System::Tikv && ["tikv.replicas", "spec.tikv.replicas"].contains(&&*setting.name)
+    });
+    let of_stores = of_stores.last();
+
     let of_member = |member: &Member| {
-        let is_own = |workload: &&workloads::Workload| {
-            servers.len() == 1 || workload.parts.iter().any(|part| member.parts.contains(part))
-        };
-        if let Some(workload) = workloads.iter().find(is_own) {
+        let own = member.parts.iter().find_map(|part| by_part.get(part).copied());
+        if let Some(workload) = if servers.len() == 1 { workloads.first() } else { own } {
             return workload.replicas;
         }
 
-        let states_replicas = |setting: &&Setting| match workloads::is_of_service(setting) {
-            true => member.parts.contains(&setting.part),
-            false => {
-                system == System::Tikv && ["tikv.replicas", "spec.tikv.replicas"].contains(&&*setting.name)
-            }
-        };
-        settings.all().filter(states_replicas).last()?.entry.value.parse().ok()
+        let of_service = settings.of_parts(&member.parts).filter(|setting| workloads::is_of_service(setting));
+        of_service.last().or(of_stores)?.entry.value.parse().ok()
     };
     servers.iter().map(|(member, _)| of_member(member)).collect()
 }
@@ -107,6 +109,13 @@ pub(super) fn warn_of_counts(
     settings: &mut Settings,
 ) {
     let mut counts = workloads::counts(system, settings);
+
+    // The safety net checks a single number against the scenario. All others are patched, or judged here.
+    let single = match &counts[..] {
+        [only] if only.replicas.is_some() => Some(only.part),
+        _ => None,
+    };
+    settings.explain(|setting| workloads::states_count(system, setting) && Some(setting.part) != single);
     for unknown in counts.extract_if(.., |count| count.replicas.is_none()) {
         settings.warn(format!(
             "{}: Squall does not expand variables or templates, so this number of replicas is not taken. \
@@ -121,8 +130,9 @@ pub(super) fn warn_of_counts(
 
     // Beside the replicas there may be single servers, which state no number.
     let sum = counts.iter().filter_map(|count| count.replicas).fold(0, u64::saturating_add);
+    let with_count = BTreeSet::from_iter(counts.iter().map(|count| count.part));
     let is_single = |member: &Member| {
-        !member.parts.is_empty() && counts.iter().all(|count| !member.parts.contains(&count.part))
+        !member.parts.is_empty() && member.parts.iter().all(|part| !with_count.contains(part))
     };
     let singles = servers.iter().filter(|(member, _)| is_single(member)).count() as u64;
     let has_sum = total == sum || (servers.len() > 1 && total == sum.saturating_add(singles));

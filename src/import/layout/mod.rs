@@ -9,7 +9,7 @@ mod zones;
 
 pub(super) use count::ASSUMED;
 pub(super) use sites::Sites;
-pub(super) use zones::Survey;
+pub(super) use zones::{LOSS_OF_ZONE, Survey};
 
 use super::draft::{Server, most_common};
 use super::members::Member;
@@ -26,6 +26,8 @@ const FEWEST_REDUNDANCY_ZONES: usize = 3;
 pub(super) struct Layout {
     pub(super) voters: Value<u64>,
     pub(super) learners: Option<Value<u64>>,
+    /// The number of servers that were counted. For TiKV these are the stores.
+    pub(super) servers: u64,
     /// The index of each node's member. The list ends early if the settings describe only some voters.
     pub(super) members: Vec<usize>,
     pub(super) sites: Option<Sites>,
@@ -94,7 +96,8 @@ impl Layout {
 
         // Learners are numbered after all voters, so they can follow only a complete list.
         let numbered = if has_all_voters { nodes.len() } else { described };
-        Self { voters, learners, members: nodes[..numbered].iter().map(|host| host.member).collect(), sites }
+        let members = nodes[..numbered].iter().map(|host| host.member).collect();
+        Self { voters, learners, servers: total, members, sites }
     }
 }
 

@@ -9,21 +9,21 @@ use super::super::syntax::Syntax;
 use super::{Host, listed};
 use squall_core::collections::SharedSort;
 use squall_core::plan::System;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of zones over which a rule is assumed to spread servers. Most cloud regions have three.
 const USUAL_ZONES: usize = 3;
+
+/// What no run tests if the sites are missing or guessed.
+pub(in crate::import) const LOSS_OF_ZONE: &str = "the loss of one of your real zones";
 
 /// Labels in `location-labels` that stand for one machine, whose loss is that of a node.
 const MACHINES: [&str; 4] = ["host", "hostname", "node", "instance"];
 
 /// What whole files say about zones, before the parts about other programs are removed.
 pub(in crate::import) struct Survey {
-    /// The place of the first setting that seems to be about zones, if possible in a part of this system.
-    /// Without one it is the first such line, since Squall does not understand every text.
-    mention: Option<String>,
     /// The labels of TiUP's hosts. PD mostly has none, but may share its machine with a store.
-    by_host: Vec<(String, Statement)>,
+    by_host: BTreeMap<String, Vec<Statement>>,
     /// The parts that run only PD if the system is TiKV, and the reverse. Their rules place no server.
     of_partner: BTreeSet<Part>,
 }
@@ -47,25 +47,21 @@ struct Placement {
 }
 
 impl Survey {
-    pub(in crate::import) fn new(system: System, settings: &Settings, files: &[(String, String)]) -> Self {
-        let mut by_host = Vec::new();
+    pub(in crate::import) fn new(system: System, settings: &Settings) -> Self {
+        let mut by_host: BTreeMap<String, Vec<Statement>> = BTreeMap::new();
         for host in settings.all().filter(|setting| system == System::Pd && is_host(setting)) {
-            let own = settings.all().filter(|setting| setting.part == host.part);
-            let stated = own.flat_map(|setting| labels::in_setting(system, setting));
-            by_host.extend(stated.map(|statement| (host.entry.value.clone(), statement)));
+            let stated =
+                settings.of_parts(&[host.part]).flat_map(|setting| labels::in_setting(system, setting));
+            by_host.entry(host.entry.value.clone()).or_default().extend(stated);
         }
 
         let own = settings.parts_running(system);
-        let mentions = settings.all().filter(|setting| labels::mentions_zone(system, setting));
-        let mention = mentions.min_by_key(|setting| !own.contains(&setting.part));
-        let mention = mention.map(Setting::place).or_else(|| line_with_zone(system, files));
-
         let of_partner = match system {
             System::Tikv => &settings.parts_running(System::Pd) - &own,
             System::Pd => &settings.parts_running(System::Tikv) - &own,
             _ => BTreeSet::new(),
         };
-        Self { mention, by_host, of_partner }
+        Self { by_host, of_partner }
     }
 
     fn statements(&self, system: System, member: &Member, settings: &Settings) -> Vec<Statement> {
@@ -73,31 +69,23 @@ impl Survey {
         own.retain(|setting| !self.of_partner.contains(&setting.part));
         let mut statements = labels::statements(system, &own);
         if let Some(host) = own.iter().find(|setting| is_host(setting) && statements.is_empty()) {
-            let beside = self.by_host.iter().filter(|(other, _)| *other == host.entry.value);
-            statements.extend(beside.map(|(_, statement)| statement.clone()));
-        }
-        if system == System::Nomad && statements.iter().all(|statement| statement.label != "datacenter") {
-            statements.extend(default_datacenter(member, settings));
+            statements.extend(self.by_host.get(&host.entry.value).into_iter().flatten().cloned());
         }
         statements
     }
 }
 
-/// The place of the first line in these files that seems to assign a zone.
-fn line_with_zone(system: System, files: &[(String, String)]) -> Option<String> {
-    files.iter().find_map(|(file, text)| {
-        let at = text.lines().position(|line| labels::assigns_zone(system, line))?;
-        Some(format!("{file}:{}", at + 1))
-    })
+/// The datacenter of a Nomad server whose file states none. It counts only if another server states one.
+fn default_datacenter(member: &Member, stated: Statement, settings: &Settings) -> Option<Statement> {
+    let part = settings.of_parts(&member.parts).find(|setting| setting.entry.syntax == Syntax::Hcl)?.part;
+    Some(Statement { zone: Some("dc1".into()), part, ..stated })
 }
 
-/// The datacenter of a Nomad server whose file states none. It counts only if another server states one.
-fn default_datacenter(member: &Member, settings: &Settings) -> Option<Statement> {
-    let is_in_file = |it: &&Setting| it.entry.syntax == Syntax::Hcl && member.parts.contains(&it.part);
-    let part = settings.all().find(is_in_file)?.part;
-    let mut stated = settings.all().flat_map(|setting| labels::in_setting(System::Nomad, setting));
-    let other = stated.find(|statement| statement.label == "datacenter" && statement.force == Force::Own)?;
-    Some(Statement { zone: Some("dc1".into()), part, ..other })
+/// The first datacenter that a server of Nomad states.
+fn stated_datacenter(system: System, settings: &Settings) -> Option<Statement> {
+    let of_nomad = settings.all().filter(|_| system == System::Nomad);
+    let mut stated = of_nomad.flat_map(|setting| labels::in_setting(system, setting));
+    stated.find(|statement| statement.label == "datacenter" && statement.force == Force::Own)
 }
 
 fn is_host(setting: &Setting) -> bool {
@@ -120,10 +108,15 @@ pub(super) fn hosts(
         None => Some(declared.len() + labels::rank(label)?),
     };
 
+    let datacenter = stated_datacenter(system, settings);
     let mut members = Vec::new();
     let mut hosts = Vec::new();
     for (at, (member, _)) in servers.iter().enumerate() {
         let mut statements = survey.statements(system, member, settings);
+        if statements.iter().all(|statement| statement.label != "datacenter") {
+            statements
+                .extend(datacenter.clone().and_then(|stated| default_datacenter(member, stated, settings)));
+        }
         statements.retain(|statement| rank(&statement.label).is_some());
 
         // The values of a chart are for all servers, however few of them they count.
@@ -139,11 +132,10 @@ pub(super) fn hosts(
     names.sort_shared_by_key(|label| rank(label));
 
     let mut placements = Vec::new();
-    let mut gap = None;
     for label in names {
         match Placement::new(label, &members) {
             Ok(placement) => placements.push(placement),
-            Err(why) => warn_of_gap(gap.insert(why).clone(), settings),
+            Err(why) => warn_of_gap(why, settings),
         }
     }
     placements.retain(|placement| placement.zones.iter().any(Option::is_some));
@@ -154,26 +146,10 @@ pub(super) fn hosts(
         of_autopilot.as_ref().filter(|label| chosen.as_ref().is_none_or(|chosen| chosen.label != **label));
     let mut stated = members.iter().flat_map(|(_, statements, _)| statements);
     if let Some(statement) = stated.find(|statement| Some(&statement.label) == unused) {
-        settings.note_unsimulated("promotions in redundancy zones");
-        settings.warn(format!(
-            "{}: Squall can't tell the servers' redundancy zones apart, so all servers vote in the scenario. In \
-             the Enterprise edition only one votes in each redundancy zone, so check `voters` and `learners`",
-            statement.place
-        ));
+        warn_of_redundancy_zones(&statement.place, settings);
     }
 
-    let Some(Placement { label, place, zones, .. }) = chosen else {
-        if let Some(place) = survey.mention.as_ref().filter(|_| gap.is_none()) {
-            let warning = format!(
-                "{place}: this seems to be about zones, but Squall can't tell in which zone each {} server runs. \
-                 Add `network.sites` to the scenario",
-                system.name()
-            );
-            warn_of_gap(warning, settings);
-        }
-        return (hosts, None);
-    };
-
+    let Some(Placement { label, place, zones, .. }) = chosen else { return (hosts, None) };
     for (host, zone) in hosts.iter_mut().zip(zones) {
         host.zone = zone;
     }
@@ -182,9 +158,17 @@ pub(super) fn hosts(
     (hosts, Some(Zones { label, place, have_one_voter, are_spread_by_pd }))
 }
 
+fn warn_of_redundancy_zones(place: &str, settings: &mut Settings) {
+    settings.note_unsimulated("promotions in redundancy zones");
+    settings.warn(format!(
+        "{place}: Squall can't tell the servers' redundancy zones apart, so all servers vote in the scenario. In \
+         the Enterprise edition only one votes in each redundancy zone, so check `voters` and `learners`"
+    ));
+}
+
 /// Warns that the scenario's sites are missing or guessed, so that a table can't vouch for the real ones.
 pub(super) fn warn_of_gap(warning: String, settings: &mut Settings) {
-    settings.note_unsimulated("the loss of one of your real zones");
+    settings.note_unsimulated(LOSS_OF_ZONE);
     settings.warn(warning);
 }
 
@@ -200,16 +184,16 @@ fn location_labels(settings: &Settings) -> Vec<String> {
 
 /// The label by which Autopilot chooses one voter for each zone, if it does.
 fn redundancy_label(system: System, settings: &Settings) -> Option<String> {
-    let value = |key: &str| {
-        let setting = settings.all().filter(|setting| setting.name.ends_with(key)).last()?;
-        Some(setting.entry.value.as_str()).filter(|value| !value.is_empty())
-    };
+    let last = |key: &str| settings.all().filter(|setting| setting.name.ends_with(key)).last();
+    let is_on = |key| last(key).and_then(Setting::boolean) == Some(true);
     match system {
-        System::Consul => value("redundancy-zone-tag").map(labels::name),
-        System::Nomad if value("enable-redundancy-zones") == Some("true") => Some(REDUNDANCY_ZONE.into()),
+        System::Consul => last("redundancy-zone-tag")
+            .map(|tag| labels::name(&tag.entry.value))
+            .filter(|label| !label.is_empty()),
+        System::Nomad if is_on("enable-redundancy-zones") => Some(REDUNDANCY_ZONE.into()),
 
         // Vault's chart copies the zone of each pod's node into the server's setting.
-        System::Vault if value("redundancy-zones.enabled") == Some("true") => Some("zone".into()),
+        System::Vault if is_on("redundancy-zones.enabled") => Some("zone".into()),
         System::Vault => Some(REDUNDANCY_ZONE.into()),
         _ => None,
     }

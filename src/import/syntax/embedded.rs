@@ -7,12 +7,7 @@ use super::{Entry, Form, Syntax, TEMPLATE, indentation};
 /// If the YAML key `tikv.config` holds a TOML text with `prevote = true` below `[raftstore]`, the result has
 /// an entry with the key `tikv.config.raftstore.prevote`.
 pub(super) fn opened(outer: Entry) -> Vec<Entry> {
-    let text = match outer.syntax {
-        // Escapes are as they were written.
-        Syntax::Hcl => outer.value.replace("\\n", "\n").replace("\\\"", "\""),
-        _ => outer.value.clone(),
-    };
-
+    let text = outer.value.as_str();
     let begins_with_flag = text.starts_with('-') && text.contains([' ', '=']);
     let is_line_of_flags = begins_with_flag || text.contains(" --");
     let may_hold_settings = text.contains('\n') || text.starts_with('{') || is_line_of_flags;
@@ -22,7 +17,7 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
 
     // A syntax error is no mistake here, since the value may be any text, such as a certificate.
     let read = |text: &str| Syntax::detect(&outer.key, text).read_outer(text);
-    let inner = read(&text).or_else(|_| read(&without_templates(&text))).unwrap_or_default();
+    let inner = read(text).or_else(|_| read(&without_templates(text))).unwrap_or_default();
     if inner.is_empty() {
         return vec![outer];
     }
@@ -46,7 +41,8 @@ pub(super) fn opened(outer: Entry) -> Vec<Entry> {
         is_for_others: outer.is_for_others || entry.is_for_others,
         key: if entry.key.is_empty() { outer.key.clone() } else { format!("{}.{}", outer.key, entry.key) },
         outer: outer.key.len() + usize::from(!entry.key.is_empty()),
-        line: outer.line + entry.line - 1,
+        // In quotes, lines are separated by escapes.
+        line: if outer.is_quoted { outer.line } else { outer.line + entry.line - 1 },
         part,
         ..entry
     };

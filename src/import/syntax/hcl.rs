@@ -4,6 +4,7 @@
 //! commas between settings.
 
 use super::{Entry, Form, Malformed, Style, Syntax, check_depth, check_key, joined};
+use std::borrow::Cow;
 
 pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
     let mut reader = Reader { rest: text, line: 1, entries: Vec::new() };
@@ -32,11 +33,11 @@ impl<'a> Reader<'a> {
     /// Reads `key = value`, `key: value` or `key "label" { .. }`.
     fn setting(&mut self, section: &str, depth: usize) -> Result<(), Malformed> {
         let line = self.line;
-        let mut key = joined(section, self.scalar()?);
+        let mut key = joined(section, &self.scalar()?);
 
         // Labels count as sections: `storage "raft"` becomes `storage.raft`.
         while self.peek()?.is_some_and(|next| !"=:{".contains(next)) && self.line == line {
-            key = joined(&key, self.scalar()?);
+            key = joined(&key, &self.scalar()?);
         }
 
         match self.peek()? {
@@ -63,7 +64,8 @@ impl<'a> Reader<'a> {
             _ => {
                 let value = self.scalar()?;
                 if value != "null" {
-                    self.entries.push(Entry::new(Syntax::Hcl, Form::Key, key, value, line));
+                    let entry = Entry::new(Syntax::Hcl, Form::Key, key, &value, line);
+                    self.entries.push(Entry { is_quoted: open == Some('"'), ..entry });
                 }
                 return Ok(());
             }
@@ -83,29 +85,29 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Reads a word, a text in quotes, or a here document. Escapes stay as they are.
-    fn scalar(&mut self) -> Result<&'a str, Malformed> {
+    /// Reads a word, a text in quotes, or a here document.
+    fn scalar(&mut self) -> Result<Cow<'a, str>, Malformed> {
         if self.rest.starts_with('"') {
-            return self.quoted();
+            return self.quoted().map(unquoted);
         }
         if self.rest.starts_with("<<") {
-            return self.here_document();
+            return self.here_document().map(Cow::from);
         }
 
         let ends_word = |c: char| !c.is_alphanumeric() && !"_-.+".contains(c);
         match self.rest.find(ends_word).unwrap_or(self.rest.len()) {
             0 => Err(self.missing("a name or a value")),
-            length => Ok(self.advance(length)),
+            length => Ok(self.advance(length).into()),
         }
     }
 
-    /// Reads from a quote to the closing one in the same line, and returns the text between them.
+    /// Reads from a quote to the closing one in the same line, and returns the text with both.
     fn quoted(&mut self) -> Result<&'a str, Malformed> {
         let mut is_escaped = false;
         for (at, letter) in self.rest.char_indices().skip(1) {
             match letter {
                 '\n' => break,
-                '"' if !is_escaped => return Ok(&self.advance(at + 1)[1..at]),
+                '"' if !is_escaped => return Ok(self.advance(at + 1)),
                 _ => is_escaped = letter == '\\' && !is_escaped,
             }
         }
@@ -153,4 +155,12 @@ impl<'a> Reader<'a> {
     fn missing(&self, what: &str) -> Malformed {
         Malformed { line: self.line, message: format!("{what} is missing") }
     }
+}
+
+/// The text between two quotes, with its escapes decoded. HCL has those of JSON. A text with one of its few
+/// others, such as `\x26`, stays as it is.
+fn unquoted(text: &str) -> Cow<'_, str> {
+    let inner = &text[1..text.len() - 1];
+    let decoded = inner.contains('\\').then(|| serde_json::from_str::<String>(text).ok()).flatten();
+    decoded.map_or(inner.into(), Cow::from)
 }

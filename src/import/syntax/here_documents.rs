@@ -1,10 +1,16 @@
 //! The configuration files that a script writes, as in `cat > a.hcl <<EOF`.
 
-use super::{Entry, Form, Syntax, TEMPLATE, UNREAD, shell, without_comment};
+use super::comments::without_comment;
+use super::{Entry, Form, Syntax, TEMPLATE, UNREAD, shell};
+use std::collections::BTreeMap;
 
 /// The number of the first part that is a here-document. The parts of commands count up from 0, and those of
 /// commands within values down from `usize::MAX`.
 pub(super) const FIRST_PART: usize = usize::MAX / 2;
+
+/// Keys at the top of etcd's configuration file.
+const KEYS_OF_ETCD: [&str; 5] =
+    ["name", "data-dir", "initial-cluster", "heartbeat-interval", "election-timeout"];
 
 /// A file that a script writes.
 pub(in crate::import) struct Written<'a> {
@@ -40,7 +46,7 @@ pub(in crate::import) fn written<'a>(file: &str, text: &'a str) -> Vec<Written<'
     let read_lines = if Syntax::detect(file, text) == Syntax::Shell { read(text).1 } else { Vec::new() };
     let all = text.lines().zip(1..).map(|(command, line)| Written {
         path: target(without_comment(command)),
-        is_read: read_lines.contains(&line),
+        is_read: read_lines.binary_search(&line).is_ok(),
     });
     all.filter(|written| !written.path.is_empty()).collect()
 }
@@ -49,7 +55,7 @@ pub(in crate::import) fn written<'a>(file: &str, text: &'a str) -> Vec<Written<'
 fn read(text: &str) -> (Vec<Entry>, Vec<usize>) {
     let mut read_lines = Vec::new();
     let mut lines: Vec<&str> = text.lines().collect();
-    let mut files = Vec::new();
+    let mut latest = BTreeMap::new();
     let mut written = Vec::new();
 
     let mut next = 0;
@@ -84,10 +90,8 @@ fn read(text: &str) -> (Vec<Entry>, Vec<usize>) {
 
         // A script may write the same path on several machines, so only appending continues a file.
         let appends = command.contains(">>") || command.contains("tee -a");
-        let number = files.iter().rposition(|earlier| appends && *earlier == file).unwrap_or_else(|| {
-            files.push(file);
-            files.len() - 1
-        });
+        let number = latest.get(file).copied().filter(|_| appends).unwrap_or(first);
+        latest.insert(file, number);
         let placed = |entry: Entry| Entry { line: first + entry.line, part: FIRST_PART + number, ..entry };
         written.extend(entries.into_iter().map(placed));
     }
@@ -101,8 +105,11 @@ fn read(text: &str) -> (Vec<Entry>, Vec<usize>) {
 fn end_mark(command: &str) -> Option<&str> {
     let (before, after) = command.split_once("<<")?;
     let rest = after.trim_start_matches(['-', ' ', '\'', '"', '\\']);
-    let mark = rest.split(|letter: char| !letter.is_alphanumeric() && letter != '_').next()?;
-    (mark.starts_with(char::is_alphabetic) && !before.trim_start().starts_with('#')).then_some(mark)
+    let mark = rest.split(|letter: char| letter.is_whitespace() || "'\";|&<>()".contains(letter)).next()?;
+
+    // Before a number or a variable, `<<` is a shift.
+    let is_word = mark.starts_with(|letter: char| !letter.is_ascii_digit() && !"$=:".contains(letter));
+    (is_word && !before.trim_start().starts_with('#')).then_some(mark)
 }
 
 /// The first word of a command that may be the file that it writes; empty if there is none.
@@ -118,7 +125,7 @@ fn may_configure_server(file: &str, syntax: Syntax, entries: &[Entry]) -> bool {
         Syntax::Shell => false,
         // Only etcd reads YAML. Other documents are manifests, or the values of any chart.
         Syntax::Yaml => {
-            entries.iter().any(|entry| entry.key == "name")
+            entries.iter().any(|entry| KEYS_OF_ETCD.contains(&entry.key.as_str()))
                 && entries.iter().all(|entry| entry.part == entries[0].part)
         }
         // A list of variables is valid HCL too.

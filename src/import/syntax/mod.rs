@@ -1,5 +1,6 @@
 //! The formats of configuration files, each read into a flat list.
 
+mod comments;
 mod embedded;
 mod hcl;
 mod here_documents;
@@ -7,6 +8,7 @@ mod shell;
 mod toml;
 mod yaml;
 
+pub(super) use comments::without_comments;
 pub(super) use embedded::without_templates;
 pub(super) use here_documents::written;
 
@@ -18,6 +20,14 @@ const LONGEST_KEY: usize = 1_000;
 
 /// Maximum number of sections and lists within each other.
 const DEEPEST_NESTING: usize = 64;
+
+/// Maximum number of keys, items and flags in a file, with those that its aliases stand for.
+const MOST_VALUES: usize = 500_000;
+
+/// The messages for a file that is beyond these limits.
+const TOO_LONG: &str = "this key is too long";
+const TOO_DEEP: &str = "sections are nested too deep";
+const TOO_MANY: &str = "the file has too many values, or its aliases stand for too many";
 
 /// The key of the section that marks a command. For a probe its value is the command's text.
 pub(super) const COMMAND: &str = "[command]";
@@ -51,6 +61,8 @@ pub(super) struct Entry {
     /// Whether something other than a server reads it, such as a probe, a sidecar or a client.
     pub(super) is_for_others: bool,
     pub(super) style: Style,
+    /// Whether its value stands in quotes, in YAML, HCL or JSON.
+    pub(super) is_quoted: bool,
 }
 
 /// How an entry is written, where its syntax allows several ways.
@@ -106,6 +118,7 @@ impl Entry {
             block: String::new(),
             is_for_others: false,
             style: Style::Plain,
+            is_quoted: false,
         }
     }
 }
@@ -128,21 +141,18 @@ pub(super) fn is_unrendered(name: &str) -> bool {
     name.contains(['$', '{', '<']) || name.contains(TEMPLATE)
 }
 
-/// A line without its comment, in any of the formats.
-pub(super) fn without_comment(line: &str) -> &str {
-    let line = line.trim();
-    if line.starts_with(['#', ';']) || line.starts_with("//") {
-        return "";
-    }
-    let starts = [" #", "\t#", " // "].into_iter().filter_map(|mark| line.find(mark));
-    &line[..starts.min().unwrap_or(line.len())]
-}
-
 /// A syntax error.
 pub(super) struct Malformed {
     /// From 1.
     pub(super) line: usize,
     pub(super) message: String,
+}
+
+impl Malformed {
+    /// Whether the text may be well formed, but is beyond a limit.
+    pub(super) fn is_beyond_limit(&self) -> bool {
+        [TOO_LONG, TOO_DEEP, TOO_MANY].contains(&self.message.as_str())
+    }
 }
 
 /// The format of a file.
@@ -201,11 +211,20 @@ impl Syntax {
 
     /// The settings in a text, also those within its values.
     pub(super) fn read(self, text: &str) -> Result<Vec<Entry>, Malformed> {
-        // A script within a value is a single part, so its here-documents could not be told apart.
-        let outer = if self == Self::Shell { here_documents::script(text) } else { self.read_outer(text)? };
+        let outer = match self {
+            // A script within a value is a single part, so its here-documents could not be told apart.
+            Self::Shell => here_documents::script(text),
+            // To Kubernetes a manifest in JSON means the same as in YAML.
+            Self::Hcl if text.trim_start().starts_with('{') && text.contains(r#""apiVersion""#) => {
+                yaml::read(text).or_else(|_| hcl::read(text))?
+            }
+            _ => self.read_outer(text)?,
+        };
 
         // Two levels reach a server's file within a chart's values within a resource of Argo CD.
-        Ok(outer.into_iter().flat_map(embedded::opened).flat_map(embedded::opened).collect())
+        let mut all = outer.into_iter().flat_map(embedded::opened).flat_map(embedded::opened);
+        let entries = all.by_ref().take(MOST_VALUES).collect();
+        all.next().map_or(Ok(entries), |entry| Err(Malformed { line: entry.line, message: TOO_MANY.into() }))
     }
 
     fn read_outer(self, text: &str) -> Result<Vec<Entry>, Malformed> {
@@ -232,15 +251,26 @@ impl fmt::Display for Syntax {
 /// Refuses a key so long that copying it for each setting below it could fill the memory.
 fn check_key(key: &str, line: usize) -> Result<(), Malformed> {
     if key.len() > LONGEST_KEY {
-        return Err(Malformed { line, message: "this key is too long".into() });
+        return Err(Malformed { line, message: TOO_LONG.into() });
     }
     Ok(())
 }
 
-/// A text without what copying leaves in it: Markdown fences, non-breaking spaces, and the zero bytes of
-/// `/proc/PID/cmdline`.
+/// A text without what copying leaves in it: Markdown fences, non-breaking spaces, the zero bytes of
+/// `/proc/PID/cmdline`, and the earlier manifest that `kubectl get` prints as an annotation.
 pub(super) fn cleaned(text: &str) -> String {
-    let lines: Vec<&str> = text.lines().map(|line| if line.starts_with("```") { "" } else { line }).collect();
+    const ANNOTATION: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+    let mut lines = Vec::new();
+    let mut above = "";
+    for line in text.lines() {
+        let is_copy = match line.trim_start().strip_prefix('"') {
+            Some(key) => key.starts_with(ANNOTATION) && key.contains("apiVersion"),
+            None => above.contains(ANNOTATION) && line.trim_start().starts_with('{'),
+        };
+        lines.push(if is_copy || line.starts_with("```") { "" } else { line });
+        above = line;
+    }
     lines.join("\n").replace(['\u{a0}', '\0'], " ")
 }
 
@@ -265,7 +295,7 @@ pub(super) fn indentation(frame: &str) -> String {
 /// Refuses sections that are nested so deep that reading them could overflow the stack.
 fn check_depth(depth: usize, line: usize) -> Result<(), Malformed> {
     if depth > DEEPEST_NESTING {
-        return Err(Malformed { line, message: "sections are nested too deep".into() });
+        return Err(Malformed { line, message: TOO_DEEP.into() });
     }
     Ok(())
 }

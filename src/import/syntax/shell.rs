@@ -6,8 +6,16 @@
 use super::{Entry, Form, Syntax, system_of};
 
 /// Flags that need no value, of those that are taken.
-const SWITCHES: [&str; 6] =
-    ["pre-vote", "unsafe-no-fsync", "strict-reconfig-check", "server", "dev", "cluster-init"];
+const SWITCHES: [&str; 8] = [
+    "pre-vote",
+    "unsafe-no-fsync",
+    "strict-reconfig-check",
+    "server",
+    "dev",
+    "cluster-init",
+    "read-replica",
+    "non-voting-server",
+];
 
 /// The flag with which k3s and RKE2 pass a setting to their etcd.
 pub(super) const ETCD_ARGUMENT: &str = "etcd-arg";
@@ -84,8 +92,9 @@ pub(super) fn entries(words: &[Word]) -> Vec<Entry> {
         let before = if at == 0 { "" } else { words[at - 1].text.as_str() };
         let next = words.get(at + 1).map(|next| next.text.as_str());
 
-        // The word after `--etcd-arg` looks like a setting, but was already read as that flag's value.
-        if before.trim_start_matches('-') == ETCD_ARGUMENT {
+        // The word after these flags looks like a setting, but was already read as the flag's value.
+        let flag = before.trim_start_matches('-');
+        if flag == ETCD_ARGUMENT || (flag == "initial-cluster" && word.text.contains("://")) {
             continue;
         }
 

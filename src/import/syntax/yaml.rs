@@ -3,7 +3,8 @@
 
 use super::shell::{self, ETCD_ARGUMENT};
 use super::{
-    COMMAND, Entry, Form, Malformed, Style, Syntax, check_depth, check_key, frame_below, joined, system_of,
+    COMMAND, Entry, Form, MOST_VALUES, Malformed, Style, Syntax, TOO_MANY, check_depth, check_key,
+    frame_below, joined, system_of,
 };
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -11,6 +12,7 @@ use std::ops::Range;
 use std::rc::Rc;
 use std::str::Chars;
 use yaml_rust2::parser::{Event, Parser};
+use yaml_rust2::scanner::TScalarStyle;
 
 /// Keys whose values are flags or variables.
 const COMMANDS: [&str; 6] = ["command", "args", "entrypoint", "environment", "extraArgs", "extraFlags"];
@@ -25,24 +27,37 @@ const BESIDE_SERVER: [&str; 6] =
 /// An alias of a text up to this many bytes stands for a single value, such as a timeout.
 const LONGEST_SINGLE_VALUE: usize = 12;
 
-/// The most bytes of keys and values that a file may have once its aliases are expanded.
-const MOST_BYTES: usize = 32 << 20;
+/// For each of its bytes a text may have this many values, once its aliases are expanded. So the work is
+/// linear also for a file that embeds many such texts.
+const VALUES_PER_BYTE: usize = 20;
+
+/// Each value keeps the text that leads up to it. This many bytes of such text count as one more value.
+const BYTES_PER_VALUE: usize = 1 << 10;
 
 pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
     let mut loader = Loader { parser: Parser::new_from_str(text), anchors: BTreeMap::new() };
-    let mut list = List::default();
+    let values_left = (text.len() * VALUES_PER_BYTE).min(MOST_VALUES);
+    let mut list = List { entries: Vec::new(), parts: 0, bytes_left: values_left * BYTES_PER_VALUE };
     loop {
         match loader.next()? {
             (Event::StreamEnd, _) => return Ok(list.entries),
             (Event::StreamStart | Event::DocumentStart | Event::DocumentEnd, _) => {}
             (event, line) => {
-                let top = Place::top(list.new_part());
                 let document = loader.node(event, line, 0)?;
                 list.note_frames(&document, Frames::default())?;
-                list.add(&document, &top)?;
+                for resource in resources(&document) {
+                    let top = Place::top(list.new_part());
+                    list.add(resource, &top)?;
+                }
             }
         }
     }
+}
+
+/// The items of a document such as `kind: List`, which `kubectl get` prints, or else the document itself.
+fn resources(document: &Rc<Node>) -> &[Rc<Node>] {
+    let is_list = document.field("kind").and_then(Node::scalar).is_some_and(|kind| kind.ends_with("List"));
+    document.field("items").filter(|_| is_list).map_or(std::slice::from_ref(document), Node::items)
 }
 
 /// A value with its line.
@@ -51,6 +66,7 @@ struct Node {
     line: usize,
     /// The number of levels below it, with those behind aliases.
     height: usize,
+    is_quoted: bool,
     frames: OnceCell<Frames>,
 }
 
@@ -74,7 +90,7 @@ enum Content {
 
 impl Node {
     const fn new(content: Content, line: usize) -> Self {
-        Self { content, line, height: 0, frames: OnceCell::new() }
+        Self { content, line, height: 0, is_quoted: false, frames: OnceCell::new() }
     }
 
     fn frames(&self) -> &Frames {
@@ -104,8 +120,11 @@ impl Node {
 
     /// A name and a value, as Kubernetes writes variables and kubeadm arguments.
     fn pair(&self) -> Option<(&str, &Self)> {
-        let field = |name: &str| self.fields().iter().find(|(key, _)| key == name).map(|(_, value)| &**value);
-        Some((field("name")?.scalar()?, field("value")?))
+        Some((self.field("name")?.scalar()?, self.field("value")?))
+    }
+
+    fn field(&self, name: &str) -> Option<&Self> {
+        self.fields().iter().find(|(key, _)| key == name).map(|(_, value)| &**value)
     }
 }
 
@@ -119,6 +138,8 @@ impl Loader<'_> {
     /// Reads the value that begins with this event.
     fn node(&mut self, event: Event, line: usize, depth: usize) -> Result<Rc<Node>, Malformed> {
         check_depth(depth, line)?;
+        let is_quoted =
+            matches!(event, Event::Scalar(_, TScalarStyle::SingleQuoted | TScalarStyle::DoubleQuoted, ..));
         let (content, anchor) = match event {
             Event::Alias(anchor) => {
                 let message = "this alias stands within its own anchor".into();
@@ -126,7 +147,10 @@ impl Loader<'_> {
 
                 // Other keys may share a single value, so a new value replaces the alias and not the anchor.
                 return Ok(match node.scalar().filter(|text| text.len() <= LONGEST_SINGLE_VALUE) {
-                    Some(text) => Rc::new(Node::new(Content::Scalar(text.into()), line)),
+                    Some(text) => Rc::new(Node {
+                        is_quoted: node.is_quoted,
+                        ..Node::new(Content::Scalar(text.into()), line)
+                    }),
                     None => Rc::clone(node),
                 });
             }
@@ -137,7 +161,7 @@ impl Loader<'_> {
         };
 
         // Aliases can make the tree deeper than the text is nested, so its height is checked as well.
-        let mut node = Node::new(content, line);
+        let mut node = Node { is_quoted, ..Node::new(content, line) };
         let below = node.items().iter().chain(node.fields().iter().map(|(_, value)| value));
         node.height = below.map(|child| child.height + 1).max().unwrap_or(0);
         check_depth(node.height, line)?;
@@ -214,11 +238,10 @@ impl Place {
 }
 
 /// The entries of all documents.
-#[derive(Default)]
 struct List {
     entries: Vec<Entry>,
     parts: usize,
-    bytes: usize,
+    bytes_left: usize,
 }
 
 impl List {
@@ -233,19 +256,16 @@ impl List {
     }
 
     /// Counts work, since a few aliases can stand for billions of values.
-    fn spend(&mut self, bytes: usize, line: usize) -> Result<(), Malformed> {
-        self.bytes += bytes + size_of::<Entry>();
-        if self.bytes > MOST_BYTES {
-            Err(Malformed { line, message: "its aliases stand for too many values".into() })
-        } else {
-            Ok(())
-        }
+    fn spend(&mut self, values: usize, bytes: usize, line: usize) -> Result<(), Malformed> {
+        let left = self.bytes_left.checked_sub(values * BYTES_PER_VALUE + bytes);
+        self.bytes_left = left.ok_or_else(|| Malformed { line, message: TOO_MANY.into() })?;
+        Ok(())
     }
 
     /// Notes the frames of a value and of all below it. An anchor comes before its aliases, so the first
     /// visit counts.
     fn note_frames(&mut self, node: &Node, frames: Frames) -> Result<(), Malformed> {
-        self.spend(frames.inside.len(), node.line)?;
+        self.spend(0, frames.inside.len(), node.line)?;
         if node.frames.set(frames).is_err() {
             return Ok(());
         }
@@ -275,6 +295,7 @@ impl List {
     fn add(&mut self, node: &Node, place: &Place) -> Result<(), Malformed> {
         check_key(&place.key, node.line)?;
         self.spend(
+            1,
             place.key.len() + node.frames().inside.len() + node.scalar().map_or(0, str::len),
             node.line,
         )?;
@@ -287,7 +308,9 @@ impl List {
             for item in node.items().iter().filter(|item| item.scalar().is_none()) {
                 self.add(item, &place.of_item(place.part))?;
             }
-        } else if let Some(text) = node.scalar().filter(|text| !["~", "null"].contains(text)) {
+        } else if let Some(text) =
+            node.scalar().filter(|text| node.is_quoted || !["~", "null", "Null", "NULL"].contains(text))
+        {
             self.add_scalar(text, node, place);
         } else {
             self.add_items(node, place)?;
@@ -314,6 +337,7 @@ impl List {
             frame: node.frames().before.clone(),
             block: node.frames().block.clone(),
             style: place.style,
+            is_quoted: node.is_quoted,
             ..entry
         });
 
@@ -370,9 +394,9 @@ impl List {
 
         let mut words = Vec::new();
         for &(text, line) in &texts {
-            // A text makes at most one entry for each of its bytes.
-            self.spend(text.len() * size_of::<Entry>() + frame.len(), line)?;
-            words.extend(shell::words(text, line));
+            let own = shell::words(text, line);
+            self.spend(own.len(), text.len() + own.len() * frame.len(), line)?;
+            words.extend(own);
         }
         let entries = if place.holds_etcd_arguments() {
             words.iter().map(|word| shell::etcd_argument(&word.text, word.line)).collect()
@@ -448,7 +472,7 @@ impl List {
     fn merge<'a>(&mut self, node: &'a Node, fields: &mut Vec<(&'a str, &'a Node)>) -> Result<(), Malformed> {
         let known = fields.len();
         for (name, value) in node.fields().iter().filter(|(name, _)| name != "<<") {
-            self.spend(known, value.line)?;
+            self.spend(usize::from(known > 0), known, value.line)?;
             if fields[..known].iter().all(|(other, _)| other != name) {
                 fields.push((name, value));
             }
@@ -456,7 +480,7 @@ impl List {
 
         // The mapping's own fields override merged ones. `<<` takes a list of mappings, or a single one.
         for (_, merged) in node.fields().iter().filter(|(name, _)| name == "<<") {
-            self.spend(0, merged.line)?;
+            self.spend(1, 0, merged.line)?;
             for mapping in merged.items() {
                 self.merge(mapping, fields)?;
             }

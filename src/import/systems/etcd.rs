@@ -24,6 +24,11 @@ const LONGEST_TIMEOUT: Duration = Duration::from_secs(50);
 /// Few clusters have fewer voters, so a shorter list of members is probably incomplete.
 const FEWEST_USUAL_VOTERS: u64 = 3;
 
+/// By `sync` and `cut` in `server/storage/wal/wal.go`, and `server/etcdserver/api/snap`.
+const WITHOUT_FSYNC: &str = "Without fsync etcd waits for its disk only for snapshots, for each new file of its \
+    log, and when the kernel holds writes back. In the scenario a slow or stalled disk delays every write, so it \
+    does more harm than in your cluster.";
+
 /// Keys that mark a text as etcd's own configuration file.
 const KEYS_OF_OWN_FILE: [&str; 7] = [
     "heartbeat-interval",
@@ -35,14 +40,13 @@ const KEYS_OF_OWN_FILE: [&str; 7] = [
     "snapshot-count",
 ];
 
-pub(super) fn etcd(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
+pub(super) fn etcd(reading: &Reading, is_k3s: bool, settings: &mut Settings) -> Result<Server, Mistake> {
     // Mark what etcd ignores before any value is taken.
     prefer_own_file(settings)?;
     keep_last_arguments(settings);
 
     // k3s has five times etcd's defaults, by its `pkg/etcd/etcd.go`, which RKE2 shares.
-    let is_k3s =
-        reading.tool.is_some_and(|tool| tool.name == K3S.name) || settings.all().any(Setting::is_of_k3s);
+    let is_k3s = is_k3s || reading.tool.is_some_and(|tool| tool.name == K3S.name);
     let factor = if is_k3s { 5 } else { 1 };
     let heartbeat = settings.number("heartbeat-interval", 100 * factor, 1..=10_000)?;
     let default = 1000 * factor;
@@ -82,7 +86,7 @@ fn millis(number: Value<u64>) -> Value<Duration> {
 }
 
 /// The number of members that a chart or an operator starts.
-fn replicas(settings: &Settings) -> Option<Value<u64>> {
+fn replicas(settings: &mut Settings) -> Option<Value<u64>> {
     // If etcd is a subchart, the replicas at the top are those of another program.
     let is_subchart = settings.all().any(|setting| setting.name.starts_with("etcd.replica"));
     if is_subchart {
@@ -195,7 +199,11 @@ fn take_options(settings: &mut Settings, server: &mut Server) -> Result<(), Mist
     }
 
     let no_fsync = settings.switch("unsafe-no-fsync", false)?;
-    server.without_fsync = no_fsync.value.then_some(no_fsync.origin);
+    if no_fsync.value {
+        server.without_fsync = Some(no_fsync.origin);
+        server.differences.push(WITHOUT_FSYNC);
+        settings.note_unsimulated("slow disks without fsync");
+    }
     Ok(())
 }
 

@@ -54,14 +54,13 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
         settings.replicas(&["server.replicas", "replica-count"]).or(count(settings, "bootstrap_expect")?);
 
     let server_switch = settings.own().filter(|setting| setting.local == "server").last();
-    if server_switch.is_some_and(|switch| switch.entry.value == "false") {
+    if server_switch.is_some_and(|switch| switch.boolean() == Some(false)) {
         settings.warn(
             "these are the settings of a client, which takes no part in Raft. Import those of a server"
                 .into(),
         );
     }
 
-    warn_of_unknown_start(reading, settings);
     let development = settings.own().find(|setting| setting.entry.form.is_flag() && setting.name == "dev");
     if let Some(place) = development.map(Setting::place) {
         settings.note_unsimulated("-dev");
@@ -79,7 +78,7 @@ pub(super) fn consul(reading: &Reading, settings: &mut Settings) -> Result<Serve
 
 /// Warns if the services of Compose have neither flags nor a configuration. Consul's image then starts a
 /// server for development, unless their command starts none at all.
-fn warn_of_unknown_start(reading: &Reading, settings: &mut Settings) {
+pub(super) fn warn_of_unknown_start(reading: &Reading, settings: &mut Settings) {
     let all: Vec<&Setting> = settings.all().collect();
     let has_services = all.iter().any(|setting| setting.entry.form == Form::Server);
     let configures = |setting: &&Setting| {
@@ -111,11 +110,10 @@ pub(super) fn nomad(reading: &Reading, settings: &mut Settings) -> Result<Server
 }
 
 /// By Vault's `physical/raft/raft.go`.
-pub(super) fn vault(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
+pub(super) fn vault(reading: &Reading, unseals: bool, settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Ignored);
     refuse_second_storage(settings)?;
     keep_last_storage(settings)?;
-    refuse_other_storage(settings)?;
 
     let multiplier = settings.number("raft.performance_multiplier", USUAL_MULTIPLIER, 1..=100)?;
     let voters =
@@ -126,17 +124,19 @@ pub(super) fn vault(reading: &Reading, settings: &mut Settings) -> Result<Server
         "A new leader of Vault first loads its mounts. With many of them it serves later than in the scenario.",
     );
 
-    let unseals = |setting: &Setting| {
-        let names_seal = setting.local.split('.').any(|section| section == "seal");
-        (names_seal && !setting.local.contains("shamir")) || setting.last() == "vault-seal-type"
-    };
-    if !settings.all().any(unseals) {
+    if !unseals {
         settings.note_unsimulated("unsealing after a restart");
         server
             .differences
             .push("Without auto-unseal a server stays sealed after a restart, and does not vote.");
     }
     Ok(server)
+}
+
+/// Whether a setting lets Vault unseal itself.
+pub(super) fn unseals(setting: &Setting) -> bool {
+    let names_seal = setting.local.split('.').any(|section| section == "seal");
+    (names_seal && !setting.local.contains("shamir")) || setting.last() == "vault-seal-type"
 }
 
 impl FirstWithPreVote {
@@ -199,7 +199,7 @@ fn keep_last_storage(settings: &mut Settings) -> Result<(), Mistake> {
 }
 
 /// Refuses a Vault whose settings name some storage, but not Raft.
-fn refuse_other_storage(settings: &Settings) -> Result<(), Mistake> {
+pub(super) fn refuse_other_storage(settings: &Settings) -> Result<(), Mistake> {
     let in_effect = || settings.all().filter(|setting| setting.ignored.is_none());
     if in_effect().any(|setting| setting.is_raft_storage() || setting.local.contains("storage.raft")) {
         return Ok(());

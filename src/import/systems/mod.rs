@@ -6,26 +6,70 @@ mod tikv;
 
 use super::Mistake;
 use super::draft::Server;
-use super::settings::{Settings, Value};
+use super::members::Member;
+use super::settings::{Setting, Settings, Value};
+use super::supervision;
 use super::tools::Reading;
 use squall_core::plan::System;
 use squall_core::time::Duration;
 
-/// Takes the settings of one server that Squall can simulate.
-pub(super) fn server(system: System, reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
-    let mut server = match system {
-        System::Consul => hashicorp::consul(reading, settings),
-        System::Nomad => hashicorp::nomad(reading, settings),
-        System::Vault => hashicorp::vault(reading, settings),
-        System::Tikv => tikv::tikv(reading, settings),
-        System::Pd => etcd::pd(settings),
-        _ => etcd::etcd(reading, settings),
-    }?;
+/// Any value of this variable keeps a server from voting, even `false`. By Vault's `physical/raft/config.go`.
+const VAULT_NON_VOTER: &str = "VAULT_RAFT_RETRY_JOIN_AS_NON_VOTER";
+
+/// Takes the settings that Squall can simulate, for each member.
+pub(super) fn servers(
+    system: System,
+    reading: &Reading,
+    members: &[Member],
+    settings: &mut Settings,
+) -> Result<Vec<Server>, Mistake> {
+    // One member's settings may tell something about all.
+    let is_k3s = settings.all().any(Setting::is_of_k3s);
+    let unseals = settings.all().any(hashicorp::unseals);
+    match system {
+        System::Consul => hashicorp::warn_of_unknown_start(reading, settings),
+        System::Tikv => tikv::set_other_programs_aside(settings),
+        _ => {}
+    }
+
+    let mut servers = Vec::new();
+    for member in members {
+        settings.choose(&member.parts);
+        let server = match system {
+            System::Consul => hashicorp::consul(reading, settings),
+            System::Nomad => hashicorp::nomad(reading, settings),
+            System::Vault => hashicorp::vault(reading, unseals, settings),
+            System::Tikv => tikv::tikv(reading, settings),
+            System::Pd => etcd::pd(settings),
+            _ => etcd::etcd(reading, is_k3s, settings),
+        }?;
+        servers.push(completed(server, system, reading, settings)?);
+        supervision::warn(system, &member.parts, settings);
+    }
+
+    settings.show_all();
+    if system == System::Vault {
+        hashicorp::refuse_other_storage(settings)?;
+    }
+    Ok(servers)
+}
+
+/// A server with the settings that all systems have in some form.
+fn completed(
+    mut server: Server,
+    system: System,
+    reading: &Reading,
+    settings: &mut Settings,
+) -> Result<Server, Mistake> {
     server.voters = reading.servers.clone().or(server.voters);
 
     for key in keys_against_voting(system) {
         settings.skip_templates(key);
-        server.votes &= settings.text(key)? != Some("true");
+        settings.skip_variables(key);
+        server.votes &= match *key {
+            VAULT_NON_VOTER => settings.text(key)?.is_none(),
+            _ => !settings.switch(key, false)?.value,
+        };
     }
 
     for (key, effect) in unsimulated(system) {
@@ -39,7 +83,7 @@ const fn keys_against_voting(system: System) -> &'static [&'static str] {
     match system {
         System::Consul => &["read_replica", "non_voting_server"],
         System::Nomad => &["server.non_voting_server"],
-        System::Vault => &["raft.retry_join_as_non_voter"],
+        System::Vault => &["raft.retry_join_as_non_voter", VAULT_NON_VOTER],
         _ => &[],
     }
 }
@@ -89,6 +133,7 @@ const fn unsimulated(system: System) -> &'static [(&'static str, &'static str)] 
                 "raftstore.max-apply-unpersisted-log-limit",
                 "limits how long a leader serves while its disk hangs",
             ),
+            ("raftstore.sync-log=true", "turns fsync off in releases before 5.0"),
             ("reject-leader.key", "moves leaders away from the stores with this label"),
             ("replication-mode=majority", "makes writes wait for a second data centre"),
             ("max-store-down-time", "decides when the replicas of a failed store are replaced"),

@@ -2,13 +2,14 @@
 
 use super::super::Mistake;
 use super::super::draft::{Field, Server};
-use super::super::release;
-use super::super::settings::{Misspelt, Settings, Value};
-use super::super::syntax::Syntax;
+use super::super::settings::{DEFAULT, Misspelt, Setting, Settings, Value};
+use super::super::syntax::{Form, Syntax};
 use super::super::tools::Reading;
+use super::super::{release, workloads};
 use super::{count, time};
 use squall_core::plan::System;
 use squall_core::time::Duration;
+use squall_judges::report::format::counted;
 
 /// The default of `raft-max-inflight-msgs`, which a scenario need not state.
 const DEFAULT_INFLIGHT: u64 = 256;
@@ -16,13 +17,46 @@ const DEFAULT_INFLIGHT: u64 = 256;
 const DEFAULT_TICK: Duration = Duration::from_secs(1);
 const DEFAULT_ELECTION_TICKS: u64 = 10;
 
+/// With fewer members PD survives no failure.
+const FEWEST_SAFE_MEMBERS: u64 = 3;
+
+/// Removes the settings of TiFlash, and warns of a PD that is too small.
+pub(super) fn set_other_programs_aside(settings: &mut Settings) {
+    // TiFlash has a TiKV of its own inside, with the same keys. It only learns.
+    settings.dismiss(|setting| setting.name.split('.').any(|section| section.starts_with("tiflash")));
+
+    if let Some((place, members @ 1..FEWEST_SAFE_MEMBERS)) = members_of_pd(settings) {
+        settings.note_unsimulated("the loss of PD");
+        settings.warn(format!(
+            "{place}: PD has only {}, and its loss is not simulated. Without PD no transaction begins, however \
+             many stores run",
+            counted(members, "member")
+        ));
+    }
+}
+
+/// The number of PD's members and where it is stated, if the settings tell.
+fn members_of_pd(settings: &Settings) -> Option<(String, u64)> {
+    let parts = settings.parts_running(System::Pd);
+    let of_pd = |setting: &Setting| parts.contains(&setting.part);
+    let states_count = |setting: &&Setting| {
+        let is_of_workload = setting.name == "spec.replicas" || workloads::is_of_service(setting);
+        setting.name.ends_with("pd.replicas") || (is_of_workload && of_pd(setting))
+    };
+    let stated = Vec::from_iter(settings.all().filter(states_count));
+    if let Some(first) = stated.first() {
+        let add = |sum: u64, setting: &&Setting| sum.checked_add(setting.entry.value.parse().ok()?);
+        return Some((first.place(), stated.iter().try_fold(0, add)?));
+    }
+
+    let hosts = settings.all().filter(|setting| setting.entry.form == Form::Server && of_pd(setting));
+    Some((hosts.clone().next()?.place(), hosts.count() as u64))
+}
+
 pub(super) fn tikv(reading: &Reading, settings: &mut Settings) -> Result<Server, Mistake> {
     for setting in settings.all_mut().filter(|setting| setting.entry.syntax != Syntax::Shell) {
         setting.if_misspelt = Misspelt::Ignored;
     }
-
-    // TiFlash has a TiKV of its own inside, with the same keys. It only learns.
-    settings.remove(|setting| setting.name.split('.').any(|section| section.starts_with("tiflash")));
 
     let tick = time(settings, "raftstore.raft-base-tick-interval", DEFAULT_TICK)?;
     let heartbeat = settings.number("raftstore.raft-heartbeat-ticks", 2, 1..=10_000)?;
@@ -48,10 +82,11 @@ pub(super) fn tikv(reading: &Reading, settings: &mut Settings) -> Result<Server,
     }
 
     // The voters are the replicas of one region, however many stores there are.
-    let usual = Value { value: 3, origin: "replication.max-replicas = 3 (default)".into() };
+    let usual = Value { value: 3, origin: format!("replication.max-replicas = 3 {DEFAULT}") };
     server.voters = count(settings, "replication.max-replicas")?.or(Some(usual));
 
-    if settings.text("raftstore.hibernate-regions")? != Some("false") {
+    settings.skip_templates("raftstore.hibernate-regions");
+    if settings.switch("raftstore.hibernate-regions", true)?.value {
         settings.note_unsimulated("regions that hibernate");
     }
     server.differences.push(

@@ -4,8 +4,9 @@
 //! a change take effect. `known` describes each tool as data, and this file applies those descriptions.
 //!
 //! A *condition* is a list of tests, separated by spaces, all of which have to hold. `a.b` holds if that key
-//! has a value or is a section, and `a.b=x|y` if its value contains `x` or `y`. `!` negates a test, and `*`
-//! stands for any one section. In paths and commands, `SYSTEM` stands for a name such as `tikv`.
+//! has a value or is a section, and `a.b=x|y` if its value contains `x` or `y`. `true` and `false` stand for
+//! all their spellings. `!` negates a test, and `*` stands for any one section. In paths and commands,
+//! `SYSTEM` stands for a name such as `tikv`.
 
 mod known;
 
@@ -19,6 +20,10 @@ use super::syntax::{Form, Syntax};
 use known::TOOLS;
 use squall_core::plan::System;
 use std::collections::BTreeMap;
+
+/// The sections in which HashiCorp's charts keep the configurations of clients, and of each mode.
+const OTHER_HOMES: [&str; 4] =
+    ["client", "server.standalone.config", "server.ha.config", "server.ha.raft.config"];
 
 /// A program that reads the user's files and starts the servers.
 #[derive(Debug)]
@@ -122,7 +127,7 @@ pub(super) fn read(system: System, settings: &mut Settings) -> Result<Reading, M
             && settings.all().any(|setting| !is_of_tool(setting) && is_of_own_file(system, setting))
         {
             settings.warn(format!("{}. So only the other files count", no_raft.message));
-            settings.remove(is_of_tool);
+            settings.dismiss(is_of_tool);
             return read(system, settings);
         }
         return reading;
@@ -223,7 +228,7 @@ impl Tool {
                 }
                 Rule::Unread(path, why) => {
                     settings.warn(format!("{path} is ignored: {why}"));
-                    settings.remove(|setting| setting.name_within(path).is_some());
+                    settings.dismiss(|setting| setting.name_within(path).is_some());
                 }
                 Rule::Servers(value) => {
                     reading
@@ -236,10 +241,15 @@ impl Tool {
 
                     // The other configurations in a chart's values are for clients, or for other modes.
                     let home = normalised(&path);
-                    settings.remove(|setting| {
+                    let is_elsewhere = |setting: &Setting| {
                         let is_embedded = setting.entry.syntax == Syntax::Hcl && setting.entry.outer > 0;
                         is_embedded && setting.name_within(&home).is_none()
+                    };
+                    settings.explain(|setting| {
+                        is_elsewhere(setting)
+                            && OTHER_HOMES.iter().any(|other| setting.name_within(other).is_some())
                     });
+                    settings.remove(is_elsewhere);
                     reading.home = Some((path, shape));
                     break;
                 }
@@ -272,8 +282,11 @@ fn holds<'a>(condition: &str, root: &str, settings: &(impl Iterator<Item = &'a S
         let last_file = found.last().map(|setting| setting.part.file);
         let has_value = |setting: &&Setting| {
             let own = setting.entry.value.to_lowercase();
-            Some(setting.part.file) == last_file
-                && values.to_lowercase().split('|').any(|value| own.contains(value))
+            let fits = |value: &str| match value.parse() {
+                Ok(on) => setting.boolean() == Some(on),
+                Err(_) => own.contains(value),
+            };
+            Some(setting.part.file) == last_file && values.to_lowercase().split('|').any(fits)
         };
         found.iter().any(has_value) == (positive == test)
     })
