@@ -1,4 +1,4 @@
-//! The safety net behind all readers: warns of each setting that the text mentions and the import did not use.
+//! The safety net behind all readers: warns of each setting in the text that the import did not use.
 //!
 //! No reader understands every script, template or tool. So this module knows no syntax but comments:
 //!
@@ -13,7 +13,7 @@ use super::labels;
 use super::layout::{ASSUMED, LOSS_OF_ZONE, Layout};
 use super::members::{Member, Part};
 use super::settings::{DEFAULT, Setting, Settings, last};
-use super::syntax::Syntax;
+use super::syntax::{Form, Syntax};
 use super::{Mistake, sections, spelling, syntax};
 use squall_core::plan::System;
 use std::collections::{BTreeMap, BTreeSet};
@@ -96,7 +96,7 @@ pub(super) struct Unused<'a> {
 }
 
 impl<'a> Unused<'a> {
-    /// Finds them once the import is complete. Without a `layout` it has failed before it counted the servers.
+    /// Finds them once the import is complete. There is no `layout` if it has failed.
     pub(super) fn find(
         system: System,
         files: &'a [(String, String)],
@@ -204,8 +204,8 @@ impl<'a> Unused<'a> {
         format!("{}:{}", self.files[mention.file].0, mention.line)
     }
 
-    /// The first setting that seems to be about zones, if possible in a part of this system. A scenario without
-    /// sites has used none of them, whichever program they are for.
+    /// The first setting that seems to be about zones, if possible in a part of this system. A scenario
+    /// without sites has used none of them, whichever program they are for.
     fn hint_of_zones(&self, settings: &Settings) -> Option<Mention> {
         let system = self.topics.system;
         let own = settings.parts_running(system);
@@ -231,8 +231,14 @@ impl<'a> Unused<'a> {
         let own = BTreeSet::from_iter(of_server.iter().map(|setting| setting.number));
         let surplus = self.beyond_count(&of_server, counted.unwrap_or(1));
 
+        // An image such as `our-etcd` was taken for another program's, but may run servers.
+        let name = system.name().to_lowercase();
+        let images = settings.with_removed().filter(|setting| setting.entry.form == Form::Program);
+        let images = images.filter(|image| image.program().is_none() && image.entry.value.contains(&name));
+        let may_run_servers = BTreeSet::from_iter(images.map(|image| image.part));
+
         let is_used = |setting: &&Setting| {
-            let is_foreign = !own.contains(&setting.number);
+            let is_foreign = !own.contains(&setting.number) && !may_run_servers.contains(&setting.part);
             let value = setting.entry.value.as_str();
             let is_counted = || value.parse::<u64>().is_ok_and(|count| Some(count) <= counted);
             match self.topics.role_of(setting) {
@@ -246,10 +252,15 @@ impl<'a> Unused<'a> {
                 Some(Role::Value | Role::Addition) => setting.is_taken,
                 Some(Role::Count) => is_foreign || setting.is_taken || is_counted(),
                 Some(Role::OfEachServer) => {
-                    let states_count = setting.last().ends_with("expect");
-                    let is_understood = !states_count || setting.is_taken || is_counted();
                     let is_in_loop = variables(value).any(|name| loop_variables.contains(name));
-                    is_foreign || (is_understood && !is_in_loop && !surplus.contains(&setting.number))
+                    let is_for_one = !is_in_loop && !surplus.contains(&setting.number);
+
+                    // Clients have names too, but only servers expect a number of servers.
+                    if setting.last().ends_with("expect") {
+                        is_for_one && (setting.is_taken || (own.contains(&setting.number) && is_counted()))
+                    } else {
+                        is_for_one || is_foreign
+                    }
                 }
                 Some(Role::Peers) => true,
                 Some(Role::Zone) => is_foreign || labels::is_understood(system, setting),

@@ -99,7 +99,7 @@ fn a_file_in_a_folder_that_is_no_log_does_not_stop_the_others() {
     assert!(stderr(&output).contains("old.xz can't be read: it is packed with xz"));
 }
 
-/// The report on a log of etcd's member 3, on one line. Each entry has its second, its message and its fields.
+/// The report on a log of etcd's member 3, on one line. An entry is a second, a message and fields.
 fn report_on(entries: &[(u32, &str, &str)]) -> String {
     let line = |(second, message, fields): &(u32, &str, &str)| {
         let level = if message.starts_with("receiv") { "info" } else { "warn" };

@@ -38,15 +38,11 @@ const KNOWN: [Known; 14] = [
         &[
             "initial-cluster: a=x://a,b=x://b,c=x://c,d=x://d",
             "--initial-cluster a=x://a,b=x://b,c=x://c,d=x://d",
+            "ETCD_INITIAL_CLUSTER=$FOUR",
         ],
         "voters: 4",
     ),
-    Known(
-        "etcd",
-        "replicas",
-        &["replicas: 7", "ETCD_INITIAL_CLUSTER=$SEVEN", "replicaCount: 7", "--replicas=7"],
-        "voters: 7",
-    ),
+    Known("etcd", "replicas", &["replicas: 7", "replicaCount: 7", "--replicas=7"], "voters: 7"),
     Known(
         "consul",
         "raft_multiplier",

@@ -290,8 +290,8 @@ fn the_unmarked_reports_of_earlier_releases_are_replaced() {
     let reports = Vec::from_iter(fs::read_dir(path("tests/fixtures/unmarked")).expect("a folder").flatten());
     assert!(reports.len() > 20);
 
-    // The names end in `.old`, so that nothing takes these files for pages of the manual. Those releases wrote
-    // each report as JSON too.
+    // The names end in `.old`, so that nothing takes these files for pages of the manual. Those releases
+    // wrote each report as JSON too.
     for report in reports.iter().map(fs::DirEntry::path) {
         let form = report.with_extension("").extension().expect("a form").to_owned();
         let json = path("tests/fixtures/unmarked/8e4adc0a-not-run.json.old");

@@ -5,7 +5,7 @@
 //!
 //! | Output | It is replaced if |
 //! |---|---|
-//! | a scenario, or a report as text or Markdown | its checksum proves that Squall wrote all of it: see `seal` |
+//! | a scenario, or a report in prose | its checksum proves that Squall wrote all of it: see `seal` |
 //! | a report as JSON | it is one document, whose `generator` names Squall |
 //! | any other report | it begins with Squall's header, and ends as that format does |
 //!
@@ -172,7 +172,7 @@ impl Kind {
                 first.contains("quantity,kind,trials,unfinished,") && commas(last) >= commas(first)
             }
             Self::Prose => {
-                // The reports of later releases look alike once their checksum is deleted, but their JSON does not.
+                // Later reports look alike once their checksum is deleted, but their JSON does not.
                 let is_of_early_release = || {
                     ends(&path.with_extension("json"), MOST_READ).is_ok_and(|json| unmarked::is_json(&json))
                 };
