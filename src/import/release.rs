@@ -7,6 +7,9 @@ use squall_core::plan::System;
 /// A major, a minor and a patch number.
 pub(super) type Release = [u32; 3];
 
+/// The words after a system's name in the names of its images: editions and processors.
+const BUILDS: [&str; 6] = ["enterprise", "amd64", "arm", "arm64", "ppc64le", "s390x"];
+
 /// Whether the chosen member is known to run a release before this one.
 pub(super) fn is_before(release: Release, system: System, reading: &Reading, settings: &Settings) -> bool {
     let of_server = |setting: &&Setting| !setting.entry.is_for_others && !setting.name.starts_with("client.");
@@ -66,7 +69,9 @@ fn tag<'a>(setting: &'a Setting, system: System, reading: &Reading, settings: &S
 
 fn is_image_of(system: System, image: &str) -> bool {
     let name = image.rsplit('/').next().unwrap_or(image);
-    name.trim_end_matches("-enterprise").eq_ignore_ascii_case(system.name())
+    let name =
+        name.rsplit_once('-').filter(|(_, build)| BUILDS.contains(build)).map_or(name, |(name, _)| name);
+    name.eq_ignore_ascii_case(system.name())
 }
 
 /// The release in a tag such as `v1.15.4-ent`; `None` for one such as `latest`.

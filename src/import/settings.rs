@@ -330,6 +330,11 @@ impl Setting {
             return Err(self.mistake(message, format!("remove it here or at {}", other.place())));
         }
 
+        // Two variables may stand for the same value.
+        if self.refers_to_variable() && other.refers_to_variable() {
+            return Ok(());
+        }
+
         // Two values in one part may be meant for two servers, so neither can be chosen. The same holds for
         // two files that a script writes, since their order in it says nothing.
         let are_written = self.entry.is_in_here_document() && other.entry.is_in_here_document();

@@ -245,9 +245,9 @@ impl<'a> Unused<'a> {
                 _ if setting.is_explained => true,
                 None => false,
                 Some(_) if value.is_empty() && !setting.is_section() => true,
-                // A list of members is taken as text, which may be a variable.
+                // A list of members is taken as text, which may be a variable or a placeholder.
                 Some(Role::Value) if setting.last().ends_with("initial-cluster") => {
-                    setting.is_taken && (counted.is_some() || !value.contains('$'))
+                    setting.is_taken && (counted.is_some() || !syntax::is_unrendered(value))
                 }
                 Some(Role::Value | Role::Addition) => setting.is_taken,
                 Some(Role::Count) => is_foreign || setting.is_taken || is_counted(),

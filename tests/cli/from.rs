@@ -464,6 +464,9 @@ fn nothing_that_changes_a_timer_is_passed_over_in_silence() {
         );
     }
 
+    let pod = "containers: [{image: example.org/etcd-arm64:3.2.24}]";
+    assert_eq!(cluster(&from(&[("pod.yml", pod)])), "3 100ms 1s..2s false");
+
     let flag = squall(["from", "--", "etcd", "--election-timout", "3000"]);
     exits(&flag, 2);
     assert!(stderr(&flag).contains("help: write election-timeout"), "{}", stderr(&flag));
