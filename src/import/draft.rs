@@ -36,6 +36,8 @@ pub(super) struct Server {
     pub(super) pre_vote: Value<bool>,
     /// Whether its release has no pre-vote, and so refuses the setting for it.
     pub(super) predates_pre_vote: bool,
+    /// Whether it has pre-vote only because Squall knows neither a setting for that nor its release.
+    pub(super) assumes_pre_vote: bool,
     /// For how long its leader answers reads alone, if the system has a setting for that.
     pub(super) lease: Option<Value<Duration>>,
     /// Further fields of `raft`, which are the same for all nodes of a scenario.
@@ -87,6 +89,7 @@ impl Server {
             default_timeout,
             pre_vote,
             predates_pre_vote: false,
+            assumes_pre_vote: false,
             lease: None,
             options: Vec::new(),
             without_fsync: None,

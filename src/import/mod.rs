@@ -86,7 +86,7 @@ pub(crate) fn scenario(
 
     let servers = systems::servers(system, &reading, &members, &mut settings).map_err(|mistake| {
         settings.show_all();
-        Unused::find(system, files, &settings, None).doubt_mistake(mistake)
+        Unused::find(system, files, &settings, &[], None).doubt_mistake(mistake)
     })?;
     let mut written_as = places::written_as(system, &reading, &members, &settings);
     if servers.iter().any(|server| server.predates_pre_vote) {
@@ -99,7 +99,7 @@ pub(crate) fn scenario(
     let mut servers = Vec::from_iter(members.into_iter().zip(servers));
     let mut layout = Layout::new(system, &servers, &survey, &mut settings);
 
-    let unused = Unused::find(system, files, &settings, Some(&layout));
+    let unused = Unused::find(system, files, &settings, &servers, Some(&layout));
     unused.warn(&mut settings);
     unused.doubt_defaults(&mut servers, &mut layout);
     written_as.splice(..0, settings.unsimulated.iter().map(|name| spelling::not_simulated(name)));

@@ -10,8 +10,45 @@ pub(super) type Release = [u32; 3];
 /// The words after a system's name in the names of its images: editions and processors.
 const BUILDS: [&str; 6] = ["enterprise", "amd64", "arm", "arm64", "ppc64le", "s390x"];
 
+/// The first release of a system in which pre-vote is on by default. For HashiCorp's systems that is the
+/// first with hashicorp/raft 1.7.
+pub(super) const fn first_with_pre_vote(system: System) -> Release {
+    match system {
+        System::Etcd => [3, 5, 0],
+        System::Consul => [1, 20, 2],
+        System::Nomad => [1, 9, 0],
+        System::Vault => [1, 18, 0],
+        _ => [0, 0, 0],
+    }
+}
+
+/// Whether a line of any format names a release before that one, as `etcd-v3.4.15.tar.gz` and
+/// `CONSUL_VERSION=1.9.5` do. Charts have numbers of their own.
+pub(super) fn is_named_without_pre_vote(system: System, line: &str) -> bool {
+    const SEPARATORS: [char; 8] = ['-', '_', '/', ':', '=', ' ', '"', '\''];
+
+    let line = line.to_lowercase();
+    let is_old = |after_name: &str| {
+        let rest = after_name.trim_start_matches(SEPARATORS);
+        let rest = rest.strip_prefix("version").or(rest.strip_prefix("ver")).unwrap_or(rest);
+        let rest = rest.trim_start_matches(SEPARATORS).trim_start_matches('v');
+
+        // A single number may be an index, and four are an address.
+        let numbers = rest.split(|letter: char| !letter.is_ascii_digit() && letter != '.').next();
+        let numbers = numbers.map(|numbers| numbers.trim_end_matches('.'));
+        let numbers = numbers.filter(|numbers| (1..=2).contains(&numbers.matches('.').count()));
+        numbers.and_then(parse).is_some_and(|release| release < first_with_pre_vote(system))
+    };
+    !line.contains("chart") && line.split(&system.name().to_lowercase()).skip(1).any(is_old)
+}
+
 /// Whether the chosen member is known to run a release before this one.
 pub(super) fn is_before(release: Release, system: System, reading: &Reading, settings: &Settings) -> bool {
+    of_member(system, reading, settings).is_some_and(|own| own < release)
+}
+
+/// The release of the chosen member, if its settings name one.
+pub(super) fn of_member(system: System, reading: &Reading, settings: &Settings) -> Option<Release> {
     let of_server = |setting: &&Setting| !setting.entry.is_for_others && !setting.name.starts_with("client.");
     let tags = settings.own().filter(of_server).filter_map(|setting| {
         let tag = tag(setting, system, reading, settings)?;
@@ -21,12 +58,11 @@ pub(super) fn is_before(release: Release, system: System, reading: &Reading, set
         Some((!is_general, tag))
     });
     let last = tags.max_by_key(|(is_specific, _)| *is_specific);
-    let own = match last {
+    match last {
         Some((_, tag)) => parse(tag),
         None if system == System::Etcd => etcd_of_kubeadm(settings),
         None => None,
-    };
-    own.is_some_and(|own| own < release)
+    }
 }
 
 /// The etcd that kubeadm installs for an old Kubernetes, by `SupportedEtcdVersion` in its `constants.go`.

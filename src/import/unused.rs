@@ -14,7 +14,7 @@ use super::layout::{ASSUMED, LOSS_OF_ZONE, Layout};
 use super::members::{Member, Part};
 use super::settings::{DEFAULT, Setting, Settings, last};
 use super::syntax::{Form, Syntax};
-use super::{Mistake, sections, spelling, syntax};
+use super::{Mistake, release, sections, spelling, syntax};
 use squall_core::plan::System;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,6 +35,8 @@ enum Role {
     /// A command that adds a member.
     Addition,
     Zone,
+    /// A release that has no pre-vote by default.
+    OldRelease,
 }
 
 /// A setting that matters to a scenario.
@@ -73,7 +75,7 @@ const fn special_topics(system: System) -> &'static [(&'static str, Role, bool)]
     }
 }
 
-/// The topics of one system. The first is that of zones.
+/// The topics of one system. The first two are found by rules of their own, and not by their names.
 struct Topics {
     system: System,
     all: Vec<Topic>,
@@ -96,11 +98,12 @@ pub(super) struct Unused<'a> {
 }
 
 impl<'a> Unused<'a> {
-    /// Finds them once the import is complete. There is no `layout` if it has failed.
+    /// Finds them once the import is complete. If it has failed, there are no servers and no layout.
     pub(super) fn find(
         system: System,
         files: &'a [(String, String)],
         settings: &Settings,
+        servers: &[(Member, Server)],
         layout: Option<&Layout>,
     ) -> Self {
         let topics = Topics::new(system, settings);
@@ -128,9 +131,11 @@ impl<'a> Unused<'a> {
         // Replicas add themselves to their cluster. A warning on zones has already put them all in doubt.
         let has_replicas = settings.all().any(|setting| unused.topics.role_of(setting) == Some(Role::Count));
         let are_zones_in_doubt = settings.unsimulated.contains(&LOSS_OF_ZONE);
+        let assumes_pre_vote = servers.iter().any(|(_, server)| server.assumes_pre_vote);
         unused.mentions.retain(|mention, _| match unused.topics.all[mention.topic].role {
             Role::Addition => !has_replicas,
             Role::Zone => !are_zones_in_doubt,
+            Role::OldRelease => assumes_pre_vote,
             _ => true,
         });
         unused
@@ -152,6 +157,7 @@ impl<'a> Unused<'a> {
             let field = match role {
                 Role::Value => "the scenario",
                 Role::Zone => "`network.sites`",
+                Role::OldRelease => "`pre_vote`",
                 _ => "`voters`",
             };
             if *role == Role::Zone {
@@ -172,7 +178,13 @@ impl<'a> Unused<'a> {
             *origin = self.without_defaults(origin);
         }
 
-        let is_of_members = |role| !matches!(role, Role::Value | Role::Zone);
+        if let Some(&release) = self.mentions.keys().find(|mention| mention.topic == Topics::OLD_RELEASES) {
+            for (_, server) in servers.iter_mut().filter(|(_, server)| server.assumes_pre_vote) {
+                server.pre_vote.origin = self.assumption(release);
+            }
+        }
+
+        let is_of_members = |role| !matches!(role, Role::Value | Role::Zone | Role::OldRelease);
         let mention = self.mentions.keys().find(|mention| is_of_members(self.topics.all[mention.topic].role));
         if let Some(&mention) = mention.filter(|_| layout.voters.origin.contains("default")) {
             layout.voters.origin = self.assumption(mention);
@@ -249,7 +261,7 @@ impl<'a> Unused<'a> {
                 Some(Role::Value) if setting.last().ends_with("initial-cluster") => {
                     setting.is_taken && (counted.is_some() || !syntax::is_unrendered(value))
                 }
-                Some(Role::Value | Role::Addition) => setting.is_taken,
+                Some(Role::Value | Role::Addition | Role::OldRelease) => setting.is_taken,
                 Some(Role::Count) => is_foreign || setting.is_taken || is_counted(),
                 Some(Role::OfEachServer) => {
                     let is_in_loop = variables(value).any(|name| loop_variables.contains(name));
@@ -331,10 +343,12 @@ impl<'a> Unused<'a> {
 
 impl Topics {
     const ZONES: usize = 0;
+    const OLD_RELEASES: usize = 1;
 
     fn new(system: System, settings: &Settings) -> Self {
         let general = [
             ("a zone", Role::Zone, true),
+            ("a release without pre-vote", Role::OldRelease, true),
             ("replicas", Role::Count, true),
             ("replicaCount", Role::Count, true),
         ];
@@ -372,7 +386,7 @@ impl Topics {
             }
             let owners = [&letters(self.system.name()), "server", "raftstore", "raft"];
             let rest = || owners.iter().fold(prefix, |rest, owner| rest.strip_prefix(owner).unwrap_or(rest));
-            topic.role != Role::Zone && (!topic.is_common || rest().is_empty())
+            !matches!(topic.role, Role::Zone | Role::OldRelease) && (!topic.is_common || rest().is_empty())
         };
         self.all.iter().position(fits)
     }
@@ -383,6 +397,8 @@ impl Topics {
         let is_in_word = |letter: char| letter.is_ascii_alphanumeric() || "-_".contains(letter);
 
         let mut topics = Vec::from_iter(labels::assigns_zone(self.system, &line).then_some(Self::ZONES));
+        topics.extend(release::is_named_without_pre_vote(self.system, &line).then_some(Self::OLD_RELEASES));
+
         let mut end = 0;
         while let Some(start) = line[end..].find(is_in_word).map(|distance| end + distance) {
             end =

@@ -179,6 +179,23 @@ fn a_refusal_calls_no_value_a_default_that_the_text_may_set() {
 }
 
 #[test]
+fn a_release_that_the_text_names_puts_the_default_of_pre_vote_in_doubt() {
+    for (system, text, is_in_doubt) in [
+        ("etcd", "tar xf etcd-v3.4.15-linux-amd64.tar.gz", true),
+        ("etcd", "ETCD_VER=v3.3", true),
+        ("consul", "CONSUL_VERSION=\"1.20.1\"", true),
+        ("nomad", "curl -O https://example.org/nomad/1.8.4/linux.zip", true),
+        ("etcd", "ETCD_VER=v3.5.0", false),
+        ("etcd", "ETCD_VER=v3.4.15\netcd --pre-vote", false),
+        ("consul", "ping consul-1 consul=1.2.3.4\nlabel chart=consul-1.4.0", false),
+    ] {
+        let output = from(system, "a.sh", text);
+        assert_eq!(warnings(&output).contains("a.sh:1: Squall found a release"), is_in_doubt, "{text}");
+        assert_eq!(stdout(&output).contains("assumed: Squall did not use a.sh:1"), is_in_doubt, "{text}");
+    }
+}
+
+#[test]
 fn a_warning_never_quotes_its_line() {
     let output = from("etcd", "a.sh", "etcd\nconfigure hush-election-timeout hush");
     assert!(

@@ -52,7 +52,8 @@ pub(super) fn etcd(reading: &Reading, is_k3s: bool, settings: &mut Settings) -> 
     let default = 1000 * factor;
     let election = settings.number("election-timeout", default, 1..=50_000)?;
 
-    let is_old = release::is_before([3, 5, 0], System::Etcd, reading, settings);
+    let is_old =
+        release::is_before(release::first_with_pre_vote(System::Etcd), System::Etcd, reading, settings);
     let pre_vote = settings.switch("pre-vote", !is_old)?;
     let mut server =
         embedded(settings, millis(heartbeat), millis(election), Duration::from_millis(default), pre_vote)?;

@@ -3,7 +3,7 @@
 use super::super::Mistake;
 use super::super::draft::Server;
 use super::super::mounts;
-use super::super::release::{self, Release};
+use super::super::release;
 use super::super::settings::{Misspelt, Setting, Settings, Value};
 use super::super::syntax::{COMMAND, Form, Syntax};
 use super::super::tools::Reading;
@@ -16,27 +16,23 @@ use squall_core::time::Duration;
 const USUAL_MULTIPLIER: u64 = 5;
 const NOMAD_MULTIPLIER: u64 = 1;
 
-/// The first release of a system that has the pre-vote of hashicorp/raft 1.7.
-struct FirstWithPreVote {
+/// A system whose early releases lack the pre-vote of hashicorp/raft 1.7.
+struct LatePreVote {
     system: System,
-    release: Release,
     /// For a user whose settings name no earlier release.
     note: &'static str,
 }
 
-const CONSUL: FirstWithPreVote = FirstWithPreVote {
+const CONSUL: LatePreVote = LatePreVote {
     system: System::Consul,
-    release: [1, 20, 2],
     note: "Consul before 1.20.2 has no pre-vote. Write `pre_vote: false` for it.",
 };
-const NOMAD: FirstWithPreVote = FirstWithPreVote {
+const NOMAD: LatePreVote = LatePreVote {
     system: System::Nomad,
-    release: [1, 9, 0],
     note: "Nomad before 1.9 has no pre-vote. Write `pre_vote: false` for it.",
 };
-const VAULT: FirstWithPreVote = FirstWithPreVote {
+const VAULT: LatePreVote = LatePreVote {
     system: System::Vault,
-    release: [1, 18, 0],
     note: "Vault before 1.18 has no pre-vote. Write `pre_vote: false` for it.",
 };
 
@@ -139,10 +135,11 @@ pub(super) fn unseals(setting: &Setting) -> bool {
     (names_seal && !setting.local.contains("shamir")) || setting.last() == "vault-seal-type"
 }
 
-impl FirstWithPreVote {
+impl LatePreVote {
     /// The server without pre-vote, if its settings name an earlier release.
     fn applied_to(&self, mut server: Server, reading: &Reading, settings: &Settings) -> Server {
-        server.predates_pre_vote = release::is_before(self.release, self.system, reading, settings);
+        let first = release::first_with_pre_vote(self.system);
+        server.predates_pre_vote = release::is_before(first, self.system, reading, settings);
         if server.predates_pre_vote {
             server.pre_vote =
                 Value { value: false, origin: "the release of your image has no pre-vote".into() };

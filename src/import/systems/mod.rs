@@ -8,8 +8,8 @@ use super::Mistake;
 use super::draft::Server;
 use super::members::Member;
 use super::settings::{Setting, Settings, Value};
-use super::supervision;
 use super::tools::Reading;
+use super::{release, supervision};
 use squall_core::plan::System;
 use squall_core::time::Duration;
 
@@ -62,6 +62,8 @@ fn completed(
     settings: &mut Settings,
 ) -> Result<Server, Mistake> {
     server.voters = reading.servers.clone().or(server.voters);
+    server.assumes_pre_vote =
+        server.pre_vote.origin.contains("default") && release::of_member(system, reading, settings).is_none();
 
     for key in keys_against_voting(system) {
         settings.skip_templates(key);
