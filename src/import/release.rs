@@ -29,9 +29,11 @@ pub(super) fn is_named_without_pre_vote(system: System, line: &str) -> bool {
 
     let line = line.to_lowercase();
     let is_old = |after_name: &str| {
-        let rest = after_name.trim_start_matches(SEPARATORS);
-        let rest = rest.strip_prefix("version").or(rest.strip_prefix("ver")).unwrap_or(rest);
-        let rest = rest.trim_start_matches(SEPARATORS).trim_start_matches('v');
+        let words = ["agent", "server", "version", "ver", "v"];
+        let rest = words.iter().fold(after_name, |rest, word| {
+            let rest = rest.trim_start_matches(SEPARATORS);
+            rest.strip_prefix(word).unwrap_or(rest)
+        });
 
         // A single number may be an index, and four are an address.
         let numbers = rest.split(|letter: char| !letter.is_ascii_digit() && letter != '.').next();

@@ -257,9 +257,10 @@ impl<'a> Unused<'a> {
                 _ if setting.is_explained => true,
                 None => false,
                 Some(_) if value.is_empty() && !setting.is_section() => true,
-                // A list of members is taken as text, which may be a variable or a placeholder.
+                // A list of members is taken as text. It may be a variable, or end at a space within `$(..)`.
                 Some(Role::Value) if setting.last().ends_with("initial-cluster") => {
-                    setting.is_taken && (counted.is_some() || !syntax::is_unrendered(value))
+                    let is_whole = value.matches('(').count() == value.matches(')').count();
+                    setting.is_taken && is_whole && (counted.is_some() || !syntax::is_unrendered(value))
                 }
                 Some(Role::Value | Role::Addition | Role::OldRelease) => setting.is_taken,
                 Some(Role::Count) => is_foreign || setting.is_taken || is_counted(),
@@ -364,7 +365,10 @@ impl Topics {
             role,
             is_common,
         };
-        Self { system, all: all.map(topic).collect() }
+        let mut all = Vec::from_iter(all.map(topic));
+        let mut seen = BTreeSet::new();
+        all.retain(|topic| seen.insert(topic.letters.clone()));
+        Self { system, all }
     }
 
     fn role_of(&self, setting: &Setting) -> Option<Role> {

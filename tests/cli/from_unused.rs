@@ -185,6 +185,7 @@ fn a_release_that_the_text_names_puts_the_default_of_pre_vote_in_doubt() {
         ("etcd", "ETCD_VER=v3.3", true),
         ("consul", "CONSUL_VERSION=\"1.20.1\"", true),
         ("nomad", "curl -O https://example.org/nomad/1.8.4/linux.zip", true),
+        ("consul", "docker run acme/consul-server:0.6", true),
         ("etcd", "ETCD_VER=v3.5.0", false),
         ("etcd", "ETCD_VER=v3.4.15\netcd --pre-vote", false),
         ("consul", "ping consul-1 consul=1.2.3.4\nlabel chart=consul-1.4.0", false),
