@@ -425,7 +425,7 @@ impl Topic {
 
         let value = after.trim_start_matches([' ', '\t', '"', '\'', '\\']).strip_prefix([':', '=']);
         let value = value.map(str::trim_start);
-        if value.is_some_and(|value| value.starts_with("null") || value == "~") {
+        if value.is_some_and(|value| ["null", "~", "[]"].iter().any(|empty| value.starts_with(empty))) {
             return false;
         }
 

@@ -155,7 +155,7 @@ fn comments_references_and_other_words_get_no_warning() {
         "{# election-timeout: 3000 #}",
         r#"printf "a: b\n# election-timeout: 3000\n""#,
         "echo $ETCD_ELECTION_TIMEOUT ${ETCD_PRE_VOTE}",
-        "echo initial-cluster-state: new, maxReplicas: 9, replicas, election-timeout: null",
+        "echo initial-cluster-state: new, maxReplicas: 9, replicas, election-timeout: null, initial-cluster: []",
     ] {
         let output = from("etcd", "a.sh", &format!("etcd {members}\n{rest}\n"));
         assert_eq!((output.status.code(), warnings(&output)), (Some(0), String::new()), "{rest}");
