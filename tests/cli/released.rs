@@ -201,7 +201,8 @@ fn findings_still_fail_and_can_be_shrunk() {
 
 #[test]
 #[ignore = "slow"]
-fn the_outputs_of_a_release_are_replaced_by_those_of_today() {
+fn the_outputs_of_a_release_are_replaced_unless_they_are_scenarios_without_a_checksum() {
+    let may_be_edited = |text: &str| text.starts_with("//") && !text.contains("Checksum: ");
     for release in releases() {
         for (command, file) in [
             ("resolve cold-start.ron --out resolved-1.ron", "resolved-1.ron"),
@@ -211,7 +212,8 @@ fn the_outputs_of_a_release_are_replaced_by_those_of_today() {
         ] {
             let old = fs::read_to_string(release.path(file)).unwrap_or_default();
             let output = release.squall(command);
-            assert_ne!(release.read(file), old, "{}", stderr(&output));
+            assert_eq!(release.read(file) == old, may_be_edited(&old), "{}", stderr(&output));
+            assert_eq!(stderr(&output).contains("has no checksum"), may_be_edited(&old));
         }
 
         if release.path("remedied.ron").exists() {
@@ -221,10 +223,11 @@ fn the_outputs_of_a_release_are_replaced_by_those_of_today() {
         release.write("new/cold-start.json", &release.read("report.json"));
         exits(&release.squall("run cold-start.ron --report new"), 0);
 
-        let finding = "new/canary-durable-commit.ron";
-        release.write(finding, &release.read("failed/canary-durable-commit-1-of-2.ron"));
+        let old = release.read("failed/canary-durable-commit-1-of-2.ron");
+        release.write("new/canary-durable-commit.ron", &old);
         let hunt = stdout(&release.squall("fuzz canary.ron --seeds 0..1 --quiet --out new"));
-        assert!(hunt.contains(&format!("written: {finding}\n")), "{hunt}");
+        let number = if may_be_edited(&old) { "-2" } else { "" };
+        assert!(hunt.contains(&format!("written: new/canary-durable-commit{number}.ron\n")), "{hunt}");
     }
 }
 
