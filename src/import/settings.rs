@@ -315,13 +315,6 @@ impl Setting {
         self.is_named(name) && (is_exact || self.if_misspelt == Misspelt::Taken)
     }
 
-    /// Whether a word of its value ends with this normalised name. Lines of comments don't count.
-    fn mentions(&self, name: &str) -> bool {
-        let lines = self.entry.value.lines().filter(|line| !line.trim_start().starts_with('#'));
-        let text = normalised(&lines.collect::<Vec<_>>().join(" "));
-        text.split(|c: char| !c.is_alphanumeric() && c != '-').any(|word| word.ends_with(name))
-    }
-
     /// Fails if this setting can't override another one with the same key. A tie is equal precedence.
     fn refuse_conflict(&self, other: &Self, key: &str, is_tie: bool) -> Result<(), Mistake> {
         let is_pair = |flag: &Self, variable: &Self| flag.entry.form.is_flag() && variable.is_etcd_variable();
@@ -741,8 +734,7 @@ impl Settings {
     /// Leaves out, with a warning, the templates that decide a key which a scenario can do without.
     pub(super) fn skip_templates(&mut self, key: &str) {
         let name = normalised(key);
-        let decides_key =
-            |setting: &Setting| setting.is_template() && (setting.is_named(&name) || setting.mentions(&name));
+        let decides_key = |setting: &Setting| setting.is_template() && setting.is_named(&name);
         let place = self.all().find(|setting| decides_key(setting)).map(Setting::place);
         if let Some(place) = place {
             self.warn(format!("{place}: a template decides {key}, so it is not taken"));
