@@ -8,9 +8,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
 
-/// A wait that is estimated at more seconds than this is announced. It is less than half a minute, because
-/// the estimate may fall short.
-const LONG_WAIT: f64 = 24.0;
+/// A wait that is estimated at more seconds than this is announced.
+const LONG_WAIT: f64 = 10.0;
 
 /// The pace of a table is looked at this often.
 const INTERVAL: Duration = Duration::from_secs(3);
@@ -36,7 +35,8 @@ impl Pace {
         std::thread::scope(|scope| {
             scope.spawn(move || {
                 while ended.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                    if let Some(note) = pace().note("the table", runs.max(made()), help) {
+                    // The estimate may fall short, so a table that is still running is at most half done.
+                    if let Some(note) = pace().note("the table", runs.max(2 * made()).max(2), help) {
                         // An error means that nobody reads the output.
                         let _ = progress.suspend(|| writeln!(std::io::stderr(), "{note}"));
                         return;
@@ -53,6 +53,7 @@ impl Pace {
     pub(super) fn note(self, work: &str, runs: u64, help: &str) -> Option<String> {
         let time = match self.0 * runs as f64 {
             ..=LONG_WAIT => return None,
+            ..20.0 => "15 seconds".into(),
             ..45.0 => "half a minute".into(),
             ..90.0 => "a minute".into(),
             seconds @ ..7_200.0 => format!("{:.0} minutes", seconds / 60.0),
@@ -73,9 +74,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_wait_that_may_reach_half_a_minute_is_announced() {
+    fn only_a_wait_of_over_ten_seconds_is_announced() {
         let note = |runs| Pace(0.1).note("it", runs, "wait");
-        assert_eq!(note(230), None);
+        assert_eq!(note(90), None);
         assert_eq!(note(290).unwrap(), "note: it may take about half a minute\nhelp: wait");
         assert!(note(3_600).unwrap().contains("6 minutes"));
     }
