@@ -1,4 +1,5 @@
-//! The record of elections, from which all reports, studies and comparisons take their figures.
+//! The cold start and the failovers of a run. Reports, studies and comparisons take their figures of these
+//! from this record. The table of failure modes counts leaderships instead, to see whether elections go on.
 //!
 //! `docs/reference/elections.md` defines its terms, and `failovers` makes it.
 
