@@ -10,16 +10,13 @@ use super::time;
 use squall_core::collections::SortedSet;
 use squall_core::plan::System;
 use squall_core::time::Duration;
+use squall_language::scenario::RefusedTimers;
 
 /// About the size of an entry with the load of the scenario.
 const ENTRY_BYTES: u64 = 100;
 
 /// The greatest `snapshot_every` that a scenario gets.
 const MOST_SNAPSHOT_BYTES: u64 = 1 << 30;
-
-/// etcd's limits for the election timeout: at least this many heartbeat intervals, and at most this long.
-const FEWEST_HEARTBEATS: u64 = 5;
-const LONGEST_TIMEOUT: Duration = Duration::from_secs(50);
 
 /// Few clusters have fewer voters, so a shorter list of members is probably incomplete.
 const FEWEST_USUAL_VOTERS: u64 = 3;
@@ -144,8 +141,7 @@ fn embedded(
     default_timeout: Duration,
     pre_vote: Value<bool>,
 ) -> Result<Server, Mistake> {
-    if election.value < heartbeat.value.saturating_mul(FEWEST_HEARTBEATS) || election.value > LONGEST_TIMEOUT
-    {
+    if RefusedTimers::of(System::Etcd, heartbeat.value, election.value).is_some() {
         let message = format!("etcd refuses {} with {}", election.origin, heartbeat.origin);
         return Err(settings.mistake(
             message,

@@ -68,7 +68,7 @@ pub use stated::Edit;
 pub use study::{Fetch, read_study, read_study_for};
 pub use validate::is_possible;
 #[doc(hidden)]
-pub use validate::runs_in_memory;
+pub use validate::{RefusedTimers, runs_in_memory};
 pub use write::write;
 #[doc(hidden)]
 pub use write::write_with_sites;

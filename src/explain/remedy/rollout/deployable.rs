@@ -11,15 +11,10 @@ use crate::explain::remedy::Setting;
 use crate::import::spelling::{self, Edit, Key, Values};
 use squall_core::plan::{Plan, System};
 use squall_core::time::Duration;
+use squall_language::scenario::RefusedTimers;
 
 /// A millisecond in nanoseconds.
 const MILLISECOND: u64 = 1_000_000;
-
-/// etcd does not start with a longer election timeout, in milliseconds.
-const ETCD_LONGEST_TIMEOUT: u64 = 50_000;
-
-/// etcd does not start unless this many heartbeats fit into its election timeout.
-const ETCD_FEWEST_HEARTBEATS: u64 = 5;
 
 /// Consul and Nomad do not start with a greater multiplier.
 const GREATEST_MULTIPLIER: u64 = 10;
@@ -177,12 +172,12 @@ fn needed_timer_values(plan: &Plan, system: System, timers: Setting) -> Values {
 fn timer_values(system: System, timers: Setting) -> Option<Values> {
     let millis = Millis::exactly(timers)?;
     match system {
-        System::Etcd if millis.suit_etcd() => Some(vec![
+        System::Etcd if suit_etcd(timers) => Some(vec![
             (spelling::HEARTBEAT_INTERVAL, millis.heartbeat.to_string()),
             (spelling::ELECTION_TIMEOUT, millis.least.to_string()),
         ]),
         // PD embeds etcd, and so has its limits.
-        System::Pd if millis.suit_etcd() => Some(vec![
+        System::Pd if suit_etcd(timers) => Some(vec![
             (spelling::PD_TICK, quoted_millis(timers.heartbeat)),
             (spelling::PD_ELECTION, quoted_millis(timers.least)),
         ]),
@@ -194,6 +189,12 @@ fn timer_values(system: System, timers: Setting) -> Option<Values> {
         }
         _ => None,
     }
+}
+
+/// Whether etcd can have these timers. Its timeouts always range up to twice the one that is set.
+fn suit_etcd(timers: Setting) -> bool {
+    timers.most == timers.least.saturating_mul(2)
+        && RefusedTimers::of(System::Etcd, timers.heartbeat, timers.least).is_none()
 }
 
 /// Timers in whole milliseconds.
@@ -218,12 +219,6 @@ impl Millis {
     fn exactly(timers: Setting) -> Option<Self> {
         let times = [timers.heartbeat, timers.least, timers.most];
         times.iter().all(|time| time.nanos().is_multiple_of(MILLISECOND)).then(|| Self::of(timers))
-    }
-
-    /// Whether etcd can have these timers. Its timeouts always range up to twice the one that is set.
-    fn suit_etcd(self) -> bool {
-        let allowed = ETCD_FEWEST_HEARTBEATS * self.heartbeat..=ETCD_LONGEST_TIMEOUT;
-        self.most == 2 * self.least && allowed.contains(&self.least)
     }
 }
 

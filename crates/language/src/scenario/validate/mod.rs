@@ -23,6 +23,7 @@ mod overlaps;
 mod possible;
 mod premises;
 mod profile;
+mod real_timers;
 mod setting;
 mod settle;
 mod sites;
@@ -37,6 +38,7 @@ pub use cost_estimate::runs_in_memory;
 pub(super) use overlaps::overlapping;
 pub use possible::is_possible;
 pub(super) use profile::profile;
+pub use real_timers::RefusedTimers;
 
 use super::notes::Notes;
 use super::path::{FAULTS, Path};
@@ -118,6 +120,7 @@ pub(super) fn plan(
         doubtful_changes::warn(&plan, &refused, notes);
         names::unused(&plan, notes);
         lacks::warn(&plan, notes);
+        real_timers::warn(&plan, notes);
         network::missing_tcp(&plan, notes);
     }
     duplicate_faults::warn(&plan, &may_overlap, notes);
