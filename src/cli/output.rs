@@ -80,7 +80,7 @@ impl Output {
 
     /// Prints and annotates a warning about the text of a file.
     pub(super) fn warn(&self, file: &str, text: &str, warning: &Warning) {
-        self.diagnose(&warning.render_to(
+        self.diagnose(&self.set.warning(warning).render_to(
             self.width_of_diagnostics(),
             &self.edited(file),
             text,
@@ -91,6 +91,7 @@ impl Output {
 
     /// Annotates the errors in the text of a file, and returns them as a diagnostic.
     pub(super) fn reject(&self, file: &str, text: &str, errors: &Errors) -> Failure {
+        let errors = &self.set.errors(errors);
         self.annotations.errors(file, text, errors);
         let message = errors.problems().first().map_or("", |first| first.message()).to_owned();
         let text = errors.render_to(self.width_of_diagnostics(), &self.edited(file), text, self.has_colour());

@@ -9,7 +9,7 @@ use clap::ArgMatches;
 use squall_core::plan::Implementation;
 use squall_judges::report::{arguments_for, note_edited, shell_word};
 use squall_language::scenario::vocabulary::Language;
-use squall_language::scenario::{self, Assignment};
+use squall_language::scenario::{self, Assignment, Errors, Warning};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -18,13 +18,16 @@ const MOST_FIELDS: usize = 2;
 /// Maximum length of the assignments that an option makes to one scenario. Each report repeats them.
 const MOST_BYTES: usize = 16 << 10;
 
+/// The help for a range of whole numbers lists each one, up to this many.
+const MOST_LISTED: u64 = 9;
+
 /// The option of each command that takes a scenario.
 #[derive(Debug, clap::Args)]
 pub(super) struct Set {
     /// Change a field of the scenario, as in voters=3, heartbeat=20ms, election_timeout=150ms..300ms,
     /// default.latency=5ms (between nodes), default.loss=0.01, clients.timeout=1s or 'faults[0].for=2s'. Any
     /// unambiguous end of a field's path will do. May be repeated.
-    #[arg(long, value_name = "FIELD=VALUE", value_parser = Assignment::parse)]
+    #[arg(long, value_name = "FIELD=VALUE", value_parser = one_value)]
     set: Vec<Assignment>,
 }
 
@@ -41,18 +44,60 @@ pub(super) struct Vary {
 #[derive(Clone, Debug)]
 struct Values(Vec<Assignment>);
 
+fn one_value(text: &str) -> Result<Assignment, String> {
+    refuse_several_fields(text)?;
+    Assignment::parse(text).map_err(|error| match Assignment::parse_each(text) {
+        Ok(_) => format!("{error}; to compare the values, write `{}`", option_for(text)),
+        Err(_) => error,
+    })
+}
+
 fn values(text: &str) -> Result<Values, String> {
+    refuse_several_fields(text)?;
     let all = Assignment::parse_each(text)?;
     let distinct = BTreeSet::from_iter(all.iter().map(|one| &one.label)).len();
     match all.len() {
-        1 => {
-            Err("there is nothing to compare\nhelp: separate several values by commas, or use `--set`".into())
-        }
+        1 => Err(match all[0].ends() {
+            Some(ends) => format!(
+                "--vary takes a list of values, and no range\nhelp: write `{}`",
+                option_for(&format!("{}={}", all[0].name, listed(ends)))
+            ),
+            None => format!(
+                "there is nothing to compare\nhelp: separate several values by commas, or write `{}`",
+                option_for(text)
+            ),
+        }),
         _ if all[0].name == "seed" => {
             Err("each value gets many seeds\nhelp: choose them with `--seeds`".into())
         }
         count if distinct < count => Err("a value comes twice\nhelp: name each once".into()),
         _ => Ok(Values(all)),
+    }
+}
+
+fn refuse_several_fields(text: &str) -> Result<(), String> {
+    let fields = Assignment::split_fields(text);
+    if fields.len() < 2 {
+        return Ok(());
+    }
+    let options = Vec::from_iter(fields.iter().map(|field| option_for(field)));
+    Err(format!("each field needs an option of its own\nhelp: write `{}`", options.join(" ")))
+}
+
+/// The option that takes this field with its value, or with its several values.
+fn option_for(text: &str) -> String {
+    let has_several = Assignment::parse_each(text).is_ok_and(|all| all.len() > 1);
+    format!("{} {}", if has_several { "--vary" } else { "--set" }, shell_word(text))
+}
+
+/// The values of a range, with commas: a few whole numbers, or else the two ends.
+fn listed((first, last): (&str, &str)) -> String {
+    let last = last.trim_start_matches('=');
+    match (first.parse::<u64>(), last.parse::<u64>()) {
+        (Ok(first), Ok(last)) if first < last && last - first < MOST_LISTED => {
+            Vec::from_iter((first..=last).map(|value| value.to_string())).join(",")
+        }
+        _ => format!("{first},{last}"),
     }
 }
 
@@ -66,6 +111,16 @@ impl Set {
     /// The options as a command repeats them, each after a blank.
     pub(super) fn options(&self) -> String {
         options(&self.set)
+    }
+
+    /// These errors, with options as the help for what was set.
+    pub(super) fn errors(&self, errors: &Errors) -> Errors {
+        errors.for_options(&self.set, &|one| option_for(&one.to_string()))
+    }
+
+    /// Likewise for a warning.
+    pub(super) fn warning(&self, warning: &Warning) -> Warning {
+        warning.for_options(&self.set, &|one| option_for(&one.to_string()))
     }
 
     /// The text of this file with all values; none if nothing is set.
@@ -101,12 +156,13 @@ impl Vary {
         for varied in self.combinations(most)? {
             let text = edited(&original, &name, &varied, "--vary").map_err(Failure::bad_input)?;
             let place = format!("{name}{}", options(&varied));
+            let spell = |proposed: &Assignment| self.option_with(proposed, &varied, &original);
             let (plan, warnings) = scenario::read_for(&text, implementation)
-                .map_err(|errors| output.reject(&place, &text, &errors))?;
+                .map_err(|errors| output.reject(&place, &text, &errors.for_options(&varied, &spell)))?;
             for warning in
                 warnings.iter().filter(|warning| warned.insert(warning.problem().path().to_owned()))
             {
-                output.warn(&place, &text, warning);
+                output.warn(&place, &text, &warning.for_options(&varied, &spell));
             }
 
             let scenario = Scenario::new(file.into(), plan, varied);
@@ -114,6 +170,23 @@ impl Vary {
             all.push((scenario, text));
         }
         Ok(all)
+    }
+
+    /// The option that has a `proposed` value in place of the `present` one. The other values of its field
+    /// probably have the same mistake.
+    fn option_with(&self, proposed: &Assignment, present: &[Assignment], scenario: &str) -> String {
+        let varied = self.vary.iter().zip(present).find(|(_, present)| present.name == proposed.name);
+        let Some((Values(values), present)) = varied else { return option_for(&proposed.to_string()) };
+
+        let mut labels = Vec::new();
+        for value in values {
+            let is_present = value.label == present.label;
+            let label = if is_present { proposed.label.clone() } else { value.probable_label(scenario) };
+            if !labels.contains(&label) {
+                labels.push(label);
+            }
+        }
+        option_for(&format!("{}={}", proposed.name, labels.join(",")))
     }
 
     fn combinations(&self, most: usize) -> Result<Vec<Vec<Assignment>>, Failure> {

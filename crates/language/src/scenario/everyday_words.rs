@@ -219,6 +219,16 @@ impl Defence {
         lines.push(format!("see `squall list --vocabulary {}`", self.field));
         lines.join("\n")
     }
+
+    /// The same for a command line. `as_options` converts a quoted example, given the field that holds it.
+    pub(super) fn help_with(&self, as_options: impl Fn(&str, &str) -> String) -> String {
+        let mut lines = Vec::new();
+        for (purpose, place, example) in self.settings {
+            lines.push(format!("{purpose}, write {}", as_options(&format!("`{example}`"), place)));
+        }
+        lines.push(format!("see `squall list --vocabulary {}`", self.field));
+        lines.join("\n")
+    }
 }
 
 /// Whether a word is one of these names, apart from case, fillers and a slip of the finger.

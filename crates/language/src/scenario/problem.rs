@@ -100,6 +100,11 @@ impl Problem {
         (self.help, self.change) = (shortened(&help.words, LONGEST_HELP), help.replacement);
     }
 
+    /// The same problem in other words.
+    pub(super) fn reworded(&self, message: String, help: String) -> Self {
+        Self { message, help, ..self.clone() }
+    }
+
     /// Where it is, in bytes of the text.
     pub fn place(&self) -> Option<Range<usize>> {
         self.place.clone()

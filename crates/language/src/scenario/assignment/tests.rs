@@ -22,6 +22,15 @@ fn an_assignment_edits_only_its_field() {
         ("think=5ms", r#"think: "1s""#, r#"think: "5ms""#),
         ("faults[1].do.rate=0.1", "0.5", "0.1"),
         ("faults[0].do=Pause(Leader) // why", "Crash(1)", "Pause(Leader)"),
+        ("default.latency=1 ms..2 ms", r#""2ms""#, r#"("1 ms", "2 ms")"#),
+        ("faults[1].do.rate=1%", "0.5", "0.01"),
+        ("faults[0].do=pause(leader)", "Crash(1)", "Pause(Leader)"),
+        ("faults[0].id=x", "Crash(1)", r#"Crash(1), id: "x""#),
+        ("like=etcd", "voters: 5", "voters: 5, like: Etcd"),
+        ("pre-vote=True", "voters: 5", "voters: 5, raft: (pre_vote: true)"),
+        // Neither a guess nor another spelling is taken for granted.
+        ("think=20", r#"think: "1s""#, "think: 20"),
+        ("like=Etdc", "voters: 5", "voters: 5, like: Etdc"),
         ("name=5s", r#""é""#, r#""5s""#),
         (r#"name="a, 1s..2s""#, r#""é""#, r#""a, 1s..2s""#),
     ] {
@@ -35,15 +44,43 @@ fn a_mistake_gets_a_suggestion() {
         ("votrs=3", "`cluster.voters`"),
         ("cluster.heartbeat=1s", "`cluster.raft.heartbeat`"),
         ("timeout=1s", "`cluster.rpc.timeout` or `clients.timeout`"),
-        ("pre-vote=true", "`pre_vote`"),
-        ("rtt=70ms", "half the round trip"),
+        ("rtt=70ms", "`--set network.default.latency=35ms`"),
+        ("circuit_breaker=true", "breaker.window=20 --set"),
+        ("performance.raft_multiplier=1", "`heartbeat` and `election_timeout`"),
+        ("heartbeat-interval=100", "`--set heartbeat=100ms`"),
         ("faults[2].at=1s", "counting from [0]"),
-        ("voters=3,5", "--vary"),
+        ("voters=3,5", "more than one value"),
         ("voters=3) (", "no value"),
         ("voters", "voters=3"),
     ] {
         assert!(applied(assignment).unwrap_err().contains(help), "{:?}", applied(assignment));
     }
+}
+
+#[test]
+fn the_help_for_a_value_is_an_option_that_removes_the_error() {
+    for (assignment, option) in [
+        ("heartbeat=20", "heartbeat=20ms"),
+        ("raft.election_timeout=200ms", "raft.election_timeout=200ms..400ms"),
+        ("default.loss=5", "default.loss=0.05"),
+        ("faults[0].at=2", "faults[0].at=2s"),
+        ("heartbeat=1s", "election_timeout=3s..6s"),
+        ("read=Lease", "sticky=true"),
+    ] {
+        let given = Assignment::parse(assignment).unwrap();
+        let text = given.applied_to(SCENARIO).unwrap();
+        let errors = read(&text).unwrap_err().for_options(&[given], &|one| format!("--set {one}"));
+        let help = errors.problems()[0].help();
+        assert!(help.contains(&format!("`--set {option}`")), "{assignment}: {help}");
+        assert!(read(&Assignment::parse(option).unwrap().applied_to(&text).unwrap()).is_ok(), "{option}");
+    }
+}
+
+#[test]
+fn a_mistake_elsewhere_in_the_file_keeps_the_help_for_files() {
+    let errors = read(&SCENARIO.replace(r#""2ms""#, "2")).unwrap_err();
+    let given = [Assignment::parse("voters=3").unwrap()];
+    assert_eq!(errors.for_options(&given, &|one| format!("--set {one}")), errors);
 }
 
 /// Sets each field of a section, and all within them. `file` gives the scenario in which `path` has a value,
