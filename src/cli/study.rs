@@ -5,7 +5,7 @@ use super::inputs::{beside, understand};
 use super::options::{Chosen, Jobs, Printed, noting};
 use super::{Failure, Output, Status, answer};
 use crate::compare::study::folder::{self, Held, NotTaken};
-use crate::compare::study::{Results, Work, csv, html, json, markdown, render, screen};
+use crate::compare::study::{Results, Work, csv, html_with, json, markdown_linked, render_with, screen};
 use crate::fuzz::campaign::Group;
 use crate::render::report_files::FORMS;
 use crate::system::files;
@@ -120,7 +120,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
 
     let base = study.base.as_ref().map_or(String::new(), scenario::write);
     let results = Results { scenario: base, ..Results::new(&study, work.finished()) };
-    print(&results, arguments, wall_ns, output)?;
+    print(&results, &study, arguments, wall_ns, output)?;
     if !results.are_complete() {
         let (finished, of) = (results.cells.len(), results.planned);
         let (folder, again) = (work.folder().display(), arguments.again());
@@ -130,7 +130,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         return Ok(Status::Failed);
     }
 
-    folder::write_all(&results, &out)?;
+    folder::write_all(&results, &study, &out)?;
     if !arguments.quiet {
         let seconds = wall_ns as f64 / 1e9;
         output.diagnose(&format_args!(
@@ -162,13 +162,19 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
     Ok(study)
 }
 
-fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output) -> anyhow::Result<()> {
+fn print(
+    results: &Results,
+    study: &Study,
+    arguments: &Arguments,
+    wall_ns: u64,
+    output: &Output,
+) -> anyhow::Result<()> {
     match arguments.printed.form {
-        Form::Text if arguments.full => output.print(render(results, &output.form())),
-        Form::Text => output.print(screen(results, &output.form())),
+        Form::Text if arguments.full => output.print(render_with(results, Some(study), &output.form())),
+        Form::Text => output.print(screen(results, study, &output.form())),
         Form::Csv => output.print(csv(results)),
-        Form::Markdown => output.print(markdown(results)),
-        Form::Html => output.print(html(results)),
+        Form::Markdown => output.print(markdown_linked(results, Some(study), None)),
+        Form::Html => output.print(html_with(results, Some(study))),
         Form::Json => {
             answer::give(json(results, Some(&Host { wall_ns })));
             Ok(())

@@ -21,7 +21,7 @@ use super::metric::{
 };
 use super::{Metric, Pairs, Ruling, SIDE_EFFECT_ERROR, Trials, Values, Wish};
 use serde::Serialize;
-use squall_judges::report::{NOTICEABLE_WAIT, PATIENCE};
+use squall_judges::report::PATIENCE;
 
 /// A change by less than this share of the old value is not worth a mention. For an availability, that value
 /// is what it lacks to 100 %.
@@ -100,11 +100,6 @@ impl Change {
             }
         }
         Some(Self { metric, values })
-    }
-
-    /// Whether this is a change of that time, by more than clients would notice.
-    pub(super) fn is_noticeable(&self, time: Metric) -> bool {
-        self.metric == time && self.values.difference.abs() > NOTICEABLE_WAIT.nanos() as f64
     }
 
     pub(crate) fn is_notable(&self) -> bool {

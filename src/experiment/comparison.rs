@@ -3,7 +3,8 @@
 //! **A winner needs evidence.** A seed that turns from passing to failing proves nothing, since any change
 //! gives it another run. `ranking` names the winner.
 
-use super::metric::TOPICS;
+use super::metric::{TOPICS, UNSAFE_RUNS};
+use super::ranking::{Setup, is_safer};
 use super::{Change, Metric, Ruling, Trial, Trials, Yardstick};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
@@ -18,13 +19,10 @@ pub(crate) struct Comparison {
     pub(crate) metrics: Vec<Change>,
     pub(crate) new_failures: Vec<NewFailure>,
     /// Whether clearly fewer runs fail.
-    pub(super) fails_less: bool,
-    /// Whether clearly fewer or more runs break a safety rule.
-    pub(super) is_safer: bool,
-    pub(super) is_less_safe: bool,
-    /// Whether any old run breaks a safety rule, and any new one.
-    #[serde(skip)]
-    pub(super) is_ever_unsafe: [bool; 2],
+    fails_less: bool,
+    /// Whether only the runs of one side break a safety rule, or clearly more of them.
+    is_safer: bool,
+    is_less_safe: bool,
 }
 
 /// An expectation, or a kind of verdict, with which more runs fail than before.
@@ -53,16 +51,29 @@ impl Comparison {
         let fails = |trial: &Trial| trial.missed.iter().any(|reason| shared.contains(&reason)).into();
         let fails_less = old.change_from(new, fails).fail_more();
 
-        let is_unsafe = |trial: &Trial| u64::from(!trial.broken_rules.is_empty());
         Self {
             yardstick,
             metrics: Metric::all().filter_map(change).collect(),
             new_failures: NewFailure::all(old, new),
             fails_less,
-            is_safer: old.change_from(new, is_unsafe).fail_more(),
-            is_less_safe: new.change_from(old, is_unsafe).fail_more(),
-            is_ever_unsafe: [old, new].map(|trials| trials.values(is_unsafe).contains(&1)),
+            is_safer: is_safer(&new.pairs(old, UNSAFE_RUNS)),
+            is_less_safe: is_safer(&old.pairs(new, UNSAFE_RUNS)),
         }
+    }
+
+    /// The same without what speaks for the heavier of two loads on one cluster.
+    pub(crate) fn for_loads(mut self, old: &Setup, new: &Setup) -> Self {
+        for Change { values, .. } in &mut self.metrics {
+            let favours_heavier = match values.ruling {
+                Ruling::Better => new.is_heavier_than(old),
+                Ruling::Worse => old.is_heavier_than(new),
+                _ => false,
+            };
+            if favours_heavier {
+                (values.ruling, values.regressed) = (Ruling::Changed, false);
+            }
+        }
+        self
     }
 
     /// The metrics with this ruling that changed by enough to be mentioned.

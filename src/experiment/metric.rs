@@ -101,6 +101,14 @@ pub(crate) const FIRST_ELECTION: Metric = metric("first election", Time, Less, |
 pub(crate) const FAILED_RUNS: Metric =
     metric("failed runs", Share, Less, |run| share((!run.passes()).into(), 1));
 
+/// The share of runs that panicked or broke a safety rule, even one that the scenario expects or waives.
+pub(crate) const UNSAFE_RUNS: Metric = metric("unsafe runs", Share, Less, |run| {
+    share((run.is_unsafe() || !run.broken_rules.is_empty()).into(), 1)
+});
+
+/// The share of runs that missed the goal. That depends on what the other sides of a comparison expect.
+pub(crate) const MISSED_GOAL: Metric = metric("missed goal", Share, Less, |_| None);
+
 /// It ranks nothing: a node that serves more is busier.
 pub(crate) const BUSY: Metric = metric("utilisation", Share, Neither, |run| run.busy);
 

@@ -10,8 +10,8 @@
 //! command and no renderer.
 //!
 //! `run`, `study`, `diff` and `compare` all ask [`Change`] whether a metric got better, and `ranking` names
-//! the winners of `run` and `study`. Remedies, advice and the table of failure modes use the statistics of
-//! this module, but choose by rules of their own.
+//! the winners of `run`, `study`, `compare` and `fuzz --vary`. Remedies, advice and the gate of failure modes
+//! use the statistics of this module, but choose by rules of their own.
 
 pub(crate) mod batch;
 mod budget;
@@ -32,7 +32,7 @@ pub(crate) mod verdict;
 mod yardstick;
 
 pub(crate) use budget::Budget;
-pub(crate) use capacity::{capacity, offered_rate};
+pub(crate) use capacity::{ServedLoad, agreeing_with, capacity, offered_rate};
 pub(crate) use change::{Change, serves_much_less, waits_longer};
 pub(crate) use comparison::{Comparison, NewFailure};
 pub(crate) use elections::{ElectionCounts, ElectionFigures};

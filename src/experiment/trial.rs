@@ -24,8 +24,7 @@ pub(crate) struct Trial {
     pub(crate) failure: Option<String>,
     /// All expectations that failed, and the verdict if it has another reason.
     pub(crate) missed: Vec<String>,
-    /// A hash of the text of each expectation, and whether it [depends on outages](depends_on_outages).
-    pub(crate) expected: Vec<(u64, bool)>,
+    pub(crate) expected: Vec<Demanded>,
     /// The safety rules that broke, even if the scenario expects or waives that.
     pub(crate) broken_rules: Vec<&'static str>,
     pub(crate) length: u64,
@@ -63,6 +62,44 @@ pub(crate) struct Trial {
     pub(crate) ends_in_outage: bool,
     /// The downtime by the run's own threshold, whatever the yardstick.
     pub(crate) own_downtime: u64,
+}
+
+/// What a comparison needs to know of an expectation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Demanded {
+    hash_of_text: u64,
+    depends_on_outages: bool,
+    purpose: Purpose,
+}
+
+/// Why a scenario has an expectation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Purpose {
+    /// A goal that limits elections, and any other goal.
+    FewElections,
+    OtherGoal,
+    /// The description of an outage, and of any other trouble.
+    Outage,
+    OtherTrouble,
+}
+
+impl Demanded {
+    pub(crate) fn new(text: &str, expectation: Expectation) -> Self {
+        use Expectation::{Availability, AvailabilityFor, Downtime, LeaderChanges, NoProgress, TermAtMost};
+        let purpose = match (expectation.demands_trouble(), expectation) {
+            (false, LeaderChanges { .. } | TermAtMost(_)) => Purpose::FewElections,
+            (false, _) => Purpose::OtherGoal,
+            (true, NoProgress { .. } | Downtime { .. } | Availability { .. } | AvailabilityFor { .. }) => {
+                Purpose::Outage
+            }
+            (true, _) => Purpose::OtherTrouble,
+        };
+        Self {
+            hash_of_text: xxh3_64(text.as_bytes()),
+            depends_on_outages: depends_on_outages(&expectation),
+            purpose,
+        }
+    }
 }
 
 /// Figures of the account of service, under their keys in reports.
@@ -176,9 +213,7 @@ impl Trial {
             expected: report
                 .expectations
                 .iter()
-                .map(|expected| {
-                    (xxh3_64(expected.text.as_bytes()), depends_on_outages(&expected.expectation))
-                })
+                .map(|expected| Demanded::new(&expected.text, expected.expectation))
                 .collect(),
             broken_rules: report
                 .checks
@@ -216,12 +251,33 @@ impl Trial {
 
     /// Whether the run had the expectation with this text.
     pub(super) fn expects(&self, text: &str) -> bool {
-        self.expected.iter().any(|(hash, _)| *hash == xxh3_64(text.as_bytes()))
+        self.demanded(text).is_some()
     }
 
     /// Whether the run had the expectation with this text, and its verdict depends on outages.
     pub(super) fn judges_by_outages(&self, text: &str) -> bool {
-        self.expected.contains(&(xxh3_64(text.as_bytes()), true))
+        self.demanded(text).is_some_and(|demanded| demanded.depends_on_outages)
+    }
+
+    pub(super) fn demanded(&self, text: &str) -> Option<&Demanded> {
+        self.expected.iter().find(|demanded| demanded.hash_of_text == xxh3_64(text.as_bytes()))
+    }
+
+    /// Its expectations, without those that describe trouble.
+    pub(super) fn goals(&self) -> impl Iterator<Item = &Demanded> {
+        self.expected.iter().filter(|one| matches!(one.purpose, Purpose::FewElections | Purpose::OtherGoal))
+    }
+
+    /// Whether it missed one of these goals. A run that livelocks or tests nothing has met none.
+    pub(super) fn misses_any(&self, goals: &[&Demanded]) -> bool {
+        let mut missed = self.missed.iter().filter_map(|text| self.demanded(text));
+
+        // A scenario may expect an outage together with the leader that causes it. Elections are then the
+        // cure.
+        let avoids_outage = missed.clone().any(|one| one.purpose == Purpose::Outage);
+        matches!(self.verdict, RunVerdict::Livelock | RunVerdict::Vacuous)
+            || missed
+                .any(|one| goals.contains(&one) && !(avoids_outage && one.purpose == Purpose::FewElections))
     }
 
     /// Whether a rule of safety was broken, or the software panicked.

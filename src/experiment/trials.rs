@@ -6,6 +6,7 @@ use super::{Metric, Pairs, SIDE_EFFECT_ERROR, Trial};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
 use squall_core::statistics::mean;
+use squall_judges::report::RunVerdict;
 use squall_judges::report::format::counted;
 
 /// Reads a number that every run has.
@@ -100,6 +101,32 @@ impl Trials {
             && self.exceed(other, Trial::overlooked_downtime)
             && !other.exceed(self, Trial::unserved)
             && other.change_from(self, misses).difference() > 0.0
+    }
+
+    /// For each run, whether it missed the goal of all these `sides`; none if they have no goal in common.
+    ///
+    /// To drop or loosen an expectation improves nothing, and neither does a latency that hides outages.
+    pub(super) fn missed_goal(&self, sides: &[&Self]) -> Option<Vec<bool>> {
+        let firsts = || sides.iter().filter_map(|side| side.0.first());
+        let mut goals = Vec::from_iter(self.0.first()?.goals());
+        goals.retain(|goal| firsts().all(|trial| trial.expected.contains(goal)));
+
+        let livelocks = |side: &&Self| side.0.iter().any(|trial| trial.verdict == RunVerdict::Livelock);
+        if goals.is_empty() && !sides.iter().any(livelocks) {
+            return None;
+        }
+
+        let is_goal = |text: &str| self.0[0].demanded(text).is_some_and(|one| goals.contains(&one));
+        let mut missed = Vec::from_iter(self.0.iter().map(|trial| trial.misses_any(&goals)));
+        for other in sides {
+            let texts: SortedSet<&String> = other.0.iter().flat_map(|trial| &trial.missed).collect();
+            for text in texts {
+                if is_goal(text) && self.overlook_failures(other, text) {
+                    missed.iter_mut().zip(&other.0).for_each(|(own, run)| *own |= run.missed.contains(text));
+                }
+            }
+        }
+        Some(missed)
     }
 
     /// Whether these runs had less to cope with than the `old` ones, or were judged more leniently. They then

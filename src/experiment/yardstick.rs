@@ -79,6 +79,11 @@ impl Comparable {
         }
     }
 
+    /// The service after the cold start by the run's own threshold, and the operations that succeeded in it.
+    pub(super) fn own_service(&self) -> Option<(ServiceTimes, u64)> {
+        self.by_threshold.last().map(|figures| (figures.service, figures.done))
+    }
+
     /// The yardsticks by which the run was measured. The last one is its own.
     pub(crate) fn yardsticks(&self) -> Vec<Yardstick> {
         let thresholds = self.by_threshold.iter().map(|figures| Some(figures.late_after_ns));

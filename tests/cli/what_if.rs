@@ -79,7 +79,15 @@ fn assignments_beyond_the_limits_are_refused() {
 fn a_wrong_question_gets_help() {
     for (command, help) in [
         ("run FILE --set timeout=1s", "`clients.timeout`"),
-        ("run FILE --vary voters=3", "--set"),
+        ("run FILE --set heartbeat=20", "`--set heartbeat=20ms`"),
+        ("run FILE --set voters=5,heartbeat=20ms", "`--set voters=5 --set heartbeat=20ms`"),
+        ("run FILE --set voters=3,5", "`--vary voters=3,5`"),
+        ("run FILE --set faults[0].at=5", "`--set 'faults[0].at=5s'`"),
+        ("run FILE --vary heartbeat=20,50", "`--vary heartbeat=20ms,50ms`"),
+        ("run FILE --vary voters=3..7", "`--vary voters=3,4,5,6,7`"),
+        ("run FILE --vary election_timeout=1s..2s", "`--set election_timeout=1s..2s`"),
+        ("run FILE --vary raft_multiplier=1,5", "`heartbeat` and `election_timeout`"),
+        ("run FILE --vary voters=3", "`--set voters=3`"),
         ("run FILE --vary voters=3,0", "--set voters=0"),
         ("run FILE --vary voters=3,5 --vary cluster.voters=1,2", "replace each other"),
         ("run FILE cold-start --vary voters=3,5", "one scenario"),
@@ -98,21 +106,84 @@ fn vary_concludes_checks_expectations_and_plots() {
     let output = with(&file, &format!("{command} --jobs 1"));
     exits(&output, 3);
     assert_eq!(output.stdout, with(&file, &format!("{command} --jobs 3")).stdout);
-    assert!(
-        screen(&output).starts_with("election_timeout=150ms..300ms has the shortest failover"),
-        "{output:?}"
-    );
-    assert!(fs::read_to_string(format!("{file}.html")).unwrap().contains("failover by election_timeout"));
+    assert!(screen(&output).starts_with("Only election_timeout=150ms..300ms meets the goal."), "{output:?}");
+    let page = fs::read_to_string(format!("{file}.html")).unwrap();
+    let parts = ["meets the goal", "<table", "failover by election_timeout", "expectation failed in"];
+    assert!(parts.map(|part| page.find(part).expect(part)).is_sorted());
 
     let text = stdout(&output);
     exits(&with(&file, text.lines().find_map(|line| line.strip_prefix("  replay: squall ")).unwrap()), 3);
 }
 
 #[test]
+fn refused_timers_get_a_warning_and_win_in_no_command() {
+    let etcd = ELECTION.replace("voters: 5", "voters: 3, like: Etcd, first_leader: 1").replace("5s", "8s");
+    let etcd = etcd.replace(r#"bound: "2s""#, r#"bound: "5s""#);
+    let (_folder, file) = written(&etcd);
+    let (_other, quick) =
+        written(etcd.replace("Etcd", r#"Etcd, raft: (election_timeout: ("200ms", "400ms"))"#));
+    let (_third, study) = written(format!(
+        r#"(format: 1, name: "timers", seeds: (0, 10), measure: Election(after: "kill"), scenario: {etcd},
+        grid: [(field: "cluster.raft.election_timeout", values: [("200ms", "400ms"), ("1s", "2s")],
+            labels: ["200ms..400ms", "1s..2s"])])"#
+    ));
+
+    let vary = "--vary election_timeout=200ms..400ms,1s..2s";
+    for output in [
+        with(&file, &format!("run FILE {vary} --seeds 0..10")),
+        with(&file, &format!("fuzz FILE {vary} --only leader-crash -o FILE.out")),
+        with(&study, "study FILE -o FILE.out"),
+    ] {
+        let text = screen(&output);
+        assert!(text.contains("Only election_timeout=1s..2s has valid timers"), "{text}");
+        assert!(text.contains("etcd refuses the timers of") && text.contains("(refused)"), "{text}");
+    }
+
+    let pair = with(&file, &format!("run FILE {quick} --seeds 0..10"));
+    assert!(stderr(&pair).contains("etcd refuses these timers"), "{pair:?}");
+    assert!(Vec::from_iter(stdout(&pair).split_whitespace()).join(" ").contains("that etcd refuses, unlike"));
+    assert!(
+        stderr(&with(&file, "check FILE --set heartbeat=400ms")).contains("`--set election_timeout=2s..4s`")
+    );
+}
+
+#[test]
+fn the_election_that_ends_an_expected_outage_misses_no_goal() {
+    let text = screen(&squall(
+        "run partial/quorum-loss-pre-vote --set rate=2 --vary check_quorum=false,true --seeds 0..10"
+            .split(' '),
+    ));
+    assert!(text.starts_with("Both values meet the goal, and check_quorum=true is best."), "{text}");
+}
+
+#[test]
+fn failures_within_the_allowance_meet_the_goal() {
+    let (_folder, file) = written(ELECTION.replace(r#"bound: "2s""#, r#"bound: "200ms""#));
+    let meets = |flags: &str| {
+        let answer = parsed(&with(&file, &format!("run FILE --vary voters=3,5 --seeds 0..20 --json{flags}")));
+        answer["sweep"]["cells"][0]["meets_goal"].clone()
+    };
+    assert_eq!([meets(""), meets(" --allow-failures 90%")], [false, true]);
+}
+
+#[test]
+fn a_lighter_load_is_worse_in_no_figure() {
+    let scenario = |rate: u32| {
+        written(format!(
+            r#"(format: 1, name: "load", duration: "8s", cluster: (voters: 3, first_leader: 1),
+            clients: (count: 2, arrival: OpenLoop(rate: {rate})), faults: [(at: "2s", for: "2s", do: Crash(All))])"#
+        ))
+    };
+    let [(_heavy, heavy), (_light, light)] = [100, 4].map(scenario);
+    let text = stdout(&with(&heavy, &format!("run FILE {light} --seeds 0..30")));
+    assert!(!text.to_lowercase().contains("worse") && text.contains("All loads are served"), "{text}");
+}
+
+#[test]
 fn few_seeds_make_no_far_worse_value_an_equal() {
     let (_folder, file) = written("");
     let text = screen(&with(&file, "study lan-crash --seeds 0..10 -o FILE.out"));
-    assert!(!text.contains("About as good: timeouts=1") && !text.contains("; timeouts=150"), "{text}");
+    assert!(text.contains("each timeouts=12-24 ms and timeouts=25-50 ms are best."), "{text}");
     assert!(text.contains("With timeouts=150-150 ms, each run ends without a leader"), "{text}");
 }
 
@@ -126,7 +197,7 @@ fn a_study_and_vary_find_the_same_cliff() {
     for output in
         [with(&file, "run FILE --vary rate=20,50,100 --seeds 0..10"), with(&study, "study FILE -o FILE.out")]
     {
-        assert!(screen(&output).contains("Service collapses between rate=50 and 100"), "{output:?}");
+        assert!(screen(&output).contains("The cluster serves rate=50, but not rate=100"), "{output:?}");
         assert!(screen(&output).contains("latency"), "{output:?}");
     }
 }
@@ -142,6 +213,7 @@ fn fuzz_gives_all_values_the_same_faults() {
 
     let output = with(&file, command);
     exits(&output, 3);
+    assert!(screen(&output).starts_with("Only election_timeout=150ms..300ms meets the goal."), "{output:?}");
     assert!(screen(&output).contains("election_timeout=3s..6s is worse in leader-crash"), "{output:?}");
 }
 
@@ -167,6 +239,21 @@ fn utilisation_and_capacity_follow_from_the_messages() {
     assert!((1.9..2.1).contains(&(busy(&slowed) / busy(&calm))), "{}", busy(&slowed));
     assert_eq!(slowed["capacity_per_s"], calm["capacity_per_s"]);
     assert_eq!(run(" --set cost_per_frame=0s")["utilisation"], json!(null));
+}
+
+#[test]
+fn the_capacity_is_what_the_scenarios_own_clients_can_use() {
+    let (_folder, file) = written(BUSY);
+    let capacity = |flags: &str| {
+        parsed(&with(&file, &format!("run FILE --json{flags}")))["runs"][0]["capacity_per_s"]
+            .as_f64()
+            .unwrap()
+    };
+    let (usual, retrying) = (capacity(""), capacity(" --set retry_after=100ms --set sessions=true"));
+    assert!(retrying < 0.85 * usual, "{retrying} and {usual}");
+
+    // Answers that come after the deadline are no service, however long clients wait for them.
+    assert!(capacity(" --set clients.timeout=20s") < 1.25 * usual);
 }
 
 #[test]

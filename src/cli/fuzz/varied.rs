@@ -44,7 +44,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         }
         let mut table = table(testbed, arguments, output)?;
         troubles.extend(table.write_rows(&folder.join(format!("value-{number}")), &output.files).err());
-        variants.add(scenario.values(), table);
+        variants.add(&scenario.varied, table);
         if files::was_interrupted() {
             break;
         }

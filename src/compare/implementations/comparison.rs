@@ -77,6 +77,8 @@ pub(crate) struct Verdict {
     pub(super) implementation: &'static str,
     #[serde(flatten)]
     pub(super) comparison: experiment::Comparison,
+    #[serde(skip)]
+    pub(super) ranking: experiment::ranking::PairRanking,
 }
 
 /// The results of a scenario.

@@ -133,7 +133,12 @@ impl Page<'_> {
             self.paragraph(&of.about, FAINT);
         }
         for verdict in verdicts.iter().filter(|_| of.seeds >= FEWEST as u64) {
-            self.verdict_on(verdict.implementation, all.implementations[0], &verdict.comparison);
+            self.verdict_on(
+                verdict.implementation,
+                all.implementations[0],
+                verdict.ranking,
+                &verdict.comparison,
+            );
         }
         self.yardstick(verdicts.first().and_then(|verdict| verdict.comparison.yardstick));
 

@@ -1,6 +1,7 @@
 //! Makes the runs of a comparison.
 
 use super::{Cell, Comparison, FIGURES, OfRuns, OfScenario, Ran, Verdict};
+use crate::experiment::ranking::{Combination, Setup, rank_pair};
 use crate::experiment::{self, Runner, Trial, Trials, Yardstick};
 use crate::render::batch::{Lacking, lacking};
 use squall_core::plan::{Implementation, Plan};
@@ -113,7 +114,10 @@ impl<'a> Work<'a> {
             let comparison = experiment::Comparison::new(&trials[first], &trials[place]);
             if place > first && !comparison.metrics.is_empty() {
                 let implementation = plan.cluster.implementation.name();
-                verdicts.push(Verdict { file: (*file).into(), implementation, comparison });
+                let sides = [&trials[first], &trials[place]];
+                let [old, new] = sides.map(|side| Combination::of_runs(side, &sides, Setup::default()));
+                let ranking = rank_pair(&old, &new);
+                verdicts.push(Verdict { file: (*file).into(), implementation, comparison, ranking });
             }
         }
         verdicts

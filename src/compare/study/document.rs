@@ -7,6 +7,7 @@ use crate::render::json::versioned;
 use crate::render::markdown::{blocks, literal, prose, table_with};
 use crate::render::times::short_mean;
 use serde::Serialize;
+use squall_core::plan::Study;
 use squall_core::statistics::Missing;
 use squall_judges::report::Host;
 use squall_judges::report::format::{count, counted, percent};
@@ -91,17 +92,17 @@ fn quoted(text: &str) -> String {
 
 /// The results as Markdown: a table for each quantity.
 pub fn markdown(results: &Results) -> String {
-    markdown_linked(results, None)
+    markdown_linked(results, None, None)
 }
 
-/// The same with the picture at this URL.
-pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> String {
+/// The same, with what only the study tells about its cells, and with the picture at this URL.
+pub(crate) fn markdown_linked(results: &Results, study: Option<&Study>, picture: Option<&str>) -> String {
     let mut text = format!("# {}\n", literal(&results.name));
     if !results.about.is_empty() {
         text += &format!("\n{}\n", prose(&results.about));
     }
     text += &format!("\n{} in each cell.\n", counted(results.trials, "trial"));
-    text += &format!("\n{}\n", blocks(&opening(results)).trim_end());
+    text += &format!("\n{}\n", blocks(&opening(results, study)).trim_end());
     if let Some(url) = picture {
         text += &format!("\n![Distribution of the first time below]({url})\n");
     }

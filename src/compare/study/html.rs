@@ -8,6 +8,7 @@ use super::text::{notes, size, table};
 use crate::render::html::{self, Axes, Curve, MOST_CURVES, code, curves};
 use crate::render::times::short_ns;
 use maud::{Markup, html};
+use squall_core::plan::Study;
 use squall_judges::report::format::{count, counted};
 
 /// Number of charts for a quantity, and how many are visible without a click.
@@ -19,11 +20,16 @@ const ROWS: usize = 500;
 
 /// The results as a self-contained HTML page.
 pub fn html(results: &Results) -> String {
+    html_with(results, None)
+}
+
+/// The same, with what only the study tells about its cells.
+pub(crate) fn html_with(results: &Results, study: Option<&Study>) -> String {
     let body = html! {
         h1 { (results.name) }
         p { (size(results)) "." }
         @if !results.about.is_empty() { p { (code(&results.about)) } }
-        (html::blocks(&opening(results)))
+        (html::blocks(&opening(results, study)))
         @for note in notes(results) { p.faint { (code(&note)) } }
         @for (place, quantity) in results.quantities() { (section(results, (place, quantity))) }
     };

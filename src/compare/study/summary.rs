@@ -3,32 +3,41 @@
 use super::quantity::{FAILOVER, FIRST_SPLIT, SPLIT_VOTES, TOTAL};
 use super::results::{CellResult, Results};
 use crate::experiment::Metric;
-use crate::experiment::metric::{self, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, Unit, WHOLE};
-use crate::experiment::ranking::{Combination, Sweep, rank_sweep};
+use crate::experiment::metric::{self, SPLIT_ELECTIONS, UNFINISHED_FAILOVERS, UNSAFE_RUNS, Unit, WHOLE};
+use crate::experiment::ranking::{Combination, Setup, Sweep};
 use crate::render::batch::sweep::SweepReport;
 use crate::render::page::{Block, NO_KINDS, blocks};
+use squall_core::plan::Study;
+use std::collections::BTreeMap;
 
 /// The table on a page has this many rows.
 const ROWS: usize = 100;
 
 type Column = (Metric, Vec<Option<u64>>);
 
-/// It covers the seeds whose single values the results have.
-pub(super) fn summary(results: &Results) -> SweepReport {
-    let combination = |cell: &CellResult| Combination {
-        values: cell.values.clone(),
-        columns: of_election(cell).unwrap_or_else(|| of_whole_runs(cell)),
-        capacity: None,
-        is_unsafe: false,
+/// It covers the seeds whose single values the results have. These lack the plans, so loads and refused
+/// timers are known only with the `study`.
+pub(super) fn summary(results: &Results, study: Option<&Study>) -> SweepReport {
+    let plans = BTreeMap::from_iter(
+        study.iter().flat_map(|study| &study.cells).map(|cell| (&cell.values, &cell.plan)),
+    );
+    let combination = |cell: &CellResult| {
+        let mut columns = of_election(cell).unwrap_or_else(|| of_whole_runs(cell));
+
+        // It is unknown which trials panicked.
+        let trials = 0..cell.each[0].len() as u64;
+        columns.push(Combination::share_of_runs(UNSAFE_RUNS, trials.map(|trial| trial < cell.panicked)));
+        let setup = plans.get(&cell.values).map(|plan| Setup::of(plan)).unwrap_or_default();
+        Combination { values: cell.values.clone(), columns, setup, ..Combination::default() }
     };
     let cells = results.cells.iter().filter(|cell| !cell.each.is_empty());
     let sweep = Sweep { fields: results.axes.clone(), combinations: cells.map(combination).collect() };
-    SweepReport::new(String::new(), rank_sweep(&sweep), sweep)
+    SweepReport::new(String::new(), sweep)
 }
 
 /// The summary with its plots, for a page.
-pub(super) fn opening(results: &Results) -> Vec<Block> {
-    let summary = summary(results);
+pub(super) fn opening(results: &Results, study: Option<&Study>) -> Vec<Block> {
+    let summary = summary(results, study);
     blocks(NO_KINDS, |page| {
         summary.fill(page, ROWS);
         summary.add_plots(page);

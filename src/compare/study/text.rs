@@ -6,18 +6,24 @@ use super::results::Results;
 use super::summary::summary;
 use crate::render::page::{FAINT, Grid, ODD, Page, WIDE};
 use crate::render::text::Form;
+use squall_core::plan::Study;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::with_other;
 
 /// The results as text.
 pub fn render(results: &Results, form: &Form<'_>) -> String {
+    render_with(results, None, form)
+}
+
+/// The same, with what only the study tells about its cells.
+pub(crate) fn render_with(results: &Results, study: Option<&Study>, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.heading(&results.name, &size(results));
     if !results.about.is_empty() {
         page.paragraph(&results.about, FAINT);
     }
-    summary(results).fill(&mut page, usize::MAX);
+    summary(results, study).fill(&mut page, usize::MAX);
     for (place, quantity) in results.quantities() {
         page.heading(quantity.name, "");
         page.paragraph(quantity.meaning, FAINT);
@@ -32,8 +38,8 @@ pub fn render(results: &Results, form: &Form<'_>) -> String {
 }
 
 /// Only the summary, on one screen.
-pub(crate) fn screen(results: &Results, form: &Form<'_>) -> String {
-    let summary = summary(results);
+pub(crate) fn screen(results: &Results, study: &Study, form: &Form<'_>) -> String {
+    let summary = summary(results, Some(study));
     Page::screen(form, "", |page, most| {
         page.title(&results.name, &size(results));
         summary.fill(page, most);

@@ -18,9 +18,9 @@ pub(crate) mod shares;
 pub use figures::Figures;
 pub(crate) use idle::idle_effects;
 
-use super::Metric;
 use super::metric::BUSY;
 use super::verdict::{Outcomes, Total};
+use super::{Metric, ServedLoad, agreeing_with};
 use clients::{Groups, Lost};
 use course::{MOST_RUNS, ServiceCourse};
 use each::{Further, OfSeed};
@@ -74,8 +74,9 @@ pub struct Batch {
     /// The service over time in the first runs.
     pub(crate) courses: Vec<ServiceCourse>,
     pub(crate) busy: Series,
-    /// The operations a second that would saturate the cluster, if that is known.
-    pub(crate) capacity: Option<u64>,
+    /// The highest steady rate with service according to probes, and what the runs show about it.
+    pub(crate) estimated_capacity: Option<u64>,
+    pub(crate) served_load: ServedLoad,
     pub(crate) failures: FailureGroups,
     pub(crate) failing: Vec<Figures>,
     pub(crate) first: Option<Box<ExtendedReport>>,
@@ -109,6 +110,7 @@ impl Batch {
             implementation,
             seeds,
             deadline,
+            served_load: ServedLoad::new(plan),
             elections: Elections::new(plan.duration),
             ..Self::default()
         }
@@ -130,6 +132,7 @@ impl Batch {
             series.add(metric, &run.trial, seed);
         }
         self.busy.add(BUSY, &run.trial, seed);
+        self.served_load.add(&run.trial);
         self.elections.add(&run.election_record, seed);
         self.vacant.add(run.spans.iter().map(|(_, length)| Some(length.nanos())), seed);
         if !run.met_despite_outage.is_empty() {
@@ -188,6 +191,11 @@ impl Batch {
     /// The values of one of the [`SUMMARISED`] metrics.
     pub(crate) fn series(&self, metric: Metric) -> &Series {
         &self.series[SUMMARISED.iter().position(|(other, _)| *other == metric).expect("it is summarised")]
+    }
+
+    /// The capacity to state under these runs.
+    pub(crate) fn capacity(&self) -> Option<u64> {
+        agreeing_with(&[self.served_load], self.estimated_capacity?)
     }
 
     /// Marks the runs as interrupted.

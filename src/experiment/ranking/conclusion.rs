@@ -1,47 +1,46 @@
 //! What a ranking concludes, as values for a report to word.
 
 use crate::experiment::Metric;
-
-/// What a sweep shows.
-#[derive(Debug)]
-pub(crate) struct SweepRanking {
-    /// The metrics in which some combinations clearly differ, the most telling first.
-    pub(crate) differing: Vec<Metric>,
-    /// In the order in which a reader should learn them.
-    pub(crate) conclusions: Vec<SweepConclusion>,
-}
+use squall_core::plan::System;
 
 /// One thing that a sweep shows. A combination or a field is given by its index in the sweep.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum SweepConclusion {
+    /// The answer to "which value?".
+    Choice(Choice),
+    /// Where the best combination beats the next one.
+    Gain(Advantage),
+    /// What the best combination gives up: a rival is far better in this metric.
+    Cost(Advantage),
+    /// No combination is best, but one has far less of something that clients don't notice.
+    Saving(Advantage),
+    /// The heaviest load that a cluster serves, and the next one. At least one of them exists.
+    Loads { served: Option<usize>, overloaded: Option<usize> },
     /// These combinations broke safety rules. That `is_allowed` if none of their runs failed.
     Unsafe { combinations: Vec<usize>, is_allowed: bool },
-    /// There are too few seeds to compare anything.
+    /// The real system refuses the timers of these combinations, all by the same rule.
+    Refused(Vec<usize>),
+    /// Runs of these combinations fail by expectations that are no goal.
+    FailsBesideGoal(Vec<usize>),
+    /// Runs of these combinations miss the goal, and pass only because their latency hides outages.
+    PassesBySlowness(Vec<usize>),
+    /// There are too few seeds to compare any figures.
     TooFewSeeds,
-    /// Service collapses between two combinations that are neighbours in one field.
-    Collapse { field: usize, serving: usize, collapsed: usize },
-    /// These combinations keep a node busy all the time.
-    Saturated(Vec<usize>),
-    /// The capacities are far apart. Each end is in operations a second, with its combination.
-    CapacityRange { highest: (u64, usize), lowest: (u64, usize) },
-    /// There is downtime, but it does not tell the combinations apart.
-    SameDowntime,
-    /// The best combination, against the worst one that it clearly beats.
-    Best(Advantage),
-    /// The best combination fails more runs than that other one.
-    BestFailsMoreOften,
-    /// These combinations are about as good as the best.
-    AboutAsGood(Vec<usize>),
-    /// What the best combination gives up: a rival beats it in a less telling metric.
-    CostOfBest(Advantage),
-    /// No combination is best, but a metric differs between these two.
-    Range { metric: Metric, from: usize, to: usize },
     /// With these combinations, each run ends without a leader.
     EndsLeaderless(Vec<usize>),
     /// The values of this field make no clear difference.
     FieldWithoutEffect(usize),
-    /// Nothing tells the combinations apart.
-    NoDifference,
+}
+
+/// Which of some combinations to take.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Choice {
+    /// All combinations, or those with one load.
+    pub(crate) among: Vec<usize>,
+    /// Those that are safe, have timers that their system accepts, and meet any goal.
+    pub(crate) fit: Vec<usize>,
+    /// The best one and its equals; empty if nothing tells them apart, and none if figures were not compared.
+    pub(crate) best: Option<Vec<usize>>,
 }
 
 /// A combination that is clearly better than another in one metric.
@@ -52,22 +51,15 @@ pub(crate) struct Advantage {
     pub(crate) worse: usize,
 }
 
-/// How the scenarios of one command relate to each other.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Lineup {
-    /// A few variants of the first scenario, which are ranked against it.
-    Variants,
-    /// A few scenarios that face different tests, so that their figures can't rank them.
-    Unrelated,
-    /// A single scenario, or too many to compare.
-    Suite,
-}
-
 /// How a new variant ranks against an old one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PairRanking {
     Safer,
     LessSafe,
+    /// This system refuses only the timers of the old one.
+    Accepted(System),
+    /// It refuses only those of the new one.
+    Refused(System),
     Better,
     Worse,
     /// Partly better and partly worse.

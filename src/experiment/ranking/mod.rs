@@ -1,21 +1,29 @@
-//! Ranks the values of `run --vary` and of a study, and the scenarios of `run A B`.
+//! The one ranking of `run --vary`, `run A B`, `compare`, `study` and `fuzz --vary`.
 //!
 //! ```text
-//! a Sweep: each metric, by combination of values and by seed -> rank_sweep -> a SweepRanking
-//! a Comparison of two scenarios -> rank_pair -> a PairRanking
+//! two Combinations: their figures by seed, their goal and their Setup -> rank_pair -> a PairRanking
+//! a Sweep of many -> rank_sweep, which asks rank_pair -> its SweepConclusions
 //! ```
 //!
-//! `sweep` is the input, `conclusion` the output, and `rules` has every rule and threshold between them. No
-//! rule starts a run or makes a sentence, so `tests` checks them on tables of numbers.
+//! `sweep` and `setup` are the input, and `conclusion` is the output. `rules` has the laws by which one value
+//! comes before another, `choice` applies them to many values, and `loads` says which loads a cluster serves.
+//! No rule starts a run or makes a sentence, so `tests` checks them on constructed figures.
 
+mod choice;
 mod conclusion;
+mod lineup;
+mod loads;
 mod rules;
+mod setup;
 mod sweep;
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub(crate) use conclusion::{Advantage, Lineup, PairRanking, SweepConclusion, SweepRanking};
-pub(crate) use rules::{
-    MOST_COMPARED, SWEPT_METRICS, are_variants, has_enough_seeds, lineup, rank_pair, rank_sweep,
-};
+pub(crate) use choice::{SWEPT_METRICS, differing_metrics, has_enough_seeds, rank_sweep};
+pub(crate) use conclusion::{Advantage, Choice, PairRanking, SweepConclusion};
+pub(crate) use lineup::{Lineup, MOST_COMPARED, are_variants, lineup};
+pub(crate) use loads::served_loads;
+pub(super) use rules::is_safer;
+pub(crate) use rules::rank_pair;
+pub(crate) use setup::Setup;
 pub(crate) use sweep::{Combination, Sweep};

@@ -1,7 +1,11 @@
 //! The figures that a ranking takes: each metric, by combination of values and by seed.
 
-use crate::experiment::metric::{BUSY, CONTEXT, FAILED_RUNS};
-use crate::experiment::{Metric, Pairs, Trial, Trials};
+use super::Setup;
+use crate::experiment::metric::{
+    BUSY, CLIENT_AVAILABILITY, CONTEXT, FAILED_RUNS, FAILOVER, MISSED_GOAL, TIME_WITH_SERVICE,
+    UNFINISHED_FAILOVERS, UNSAFE_RUNS, WHOLE,
+};
+use crate::experiment::{Metric, Pairs, Trials};
 use squall_core::statistics::mean;
 use std::collections::BTreeMap;
 use std::ops::Index;
@@ -13,8 +17,8 @@ pub(crate) struct Sweep {
     pub(crate) combinations: Vec<Combination>,
 }
 
-/// The runs for one value of each field.
-#[derive(Clone, Debug)]
+/// The runs for one value of each field, or those of one of several scenarios.
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Combination {
     /// In the order of the fields.
     pub(crate) values: Vec<String>,
@@ -22,8 +26,9 @@ pub(crate) struct Combination {
     pub(crate) columns: Vec<(Metric, Vec<Option<u64>>)>,
     /// Operations a second, if that is known.
     pub(crate) capacity: Option<u64>,
-    /// Whether any run panicked or broke a safety rule, even one that the scenario expects or waives.
-    pub(crate) is_unsafe: bool,
+    /// Whether no more runs miss the goal than are allowed to; none without a goal.
+    pub(crate) meets_goal: Option<bool>,
+    pub(crate) setup: Setup,
 }
 
 impl Sweep {
@@ -49,6 +54,14 @@ impl Sweep {
         lines
     }
 
+    /// All combinations, in an order that depends on neither their places nor their names.
+    pub(super) fn in_order_of_figures(&self) -> Vec<usize> {
+        let figures = |index: usize| self[index].columns.iter().map(|(_, values)| values);
+        let mut order = Vec::from_iter(0..self.combinations.len());
+        order.sort_by(|&one, &other| figures(one).cmp(figures(other)));
+        order
+    }
+
     /// The first of the fields with the most values.
     pub(crate) fn main_field(&self) -> Option<usize> {
         (0..self.fields.len()).min_by_key(|field| self.lines_along(*field).len())
@@ -64,15 +77,44 @@ impl Index<usize> for Sweep {
 }
 
 impl Combination {
-    pub(crate) fn of_runs(values: Vec<String>, trials: &Trials, capacity: Option<u64>) -> Self {
+    /// The runs of one of these `sides`, which all have one yardstick. It has no values yet.
+    pub(crate) fn of_runs(trials: &Trials, sides: &[&Trials], setup: Setup) -> Self {
         let column = |metric: Metric| (metric, trials.0.iter().map(metric.value).collect());
-        let is_unsafe = |trial: &Trial| trial.is_unsafe() || !trial.broken_rules.is_empty();
-        Self {
-            values,
-            columns: Metric::all().chain(CONTEXT).chain([BUSY, FAILED_RUNS]).map(column).collect(),
-            capacity,
-            is_unsafe: trials.0.iter().any(is_unsafe),
-        }
+        let metrics = Metric::all().chain(CONTEXT).chain([BUSY, FAILED_RUNS, UNSAFE_RUNS]);
+        let mut columns = Vec::from_iter(metrics.map(column));
+
+        let missed = trials.missed_goal(sides);
+        let meets_goal = missed.as_ref().map(|missed| !missed.contains(&true));
+        columns.push(Self::share_of_runs(MISSED_GOAL, missed.unwrap_or_else(|| vec![false; trials.0.len()])));
+        Self { columns, meets_goal, setup, ..Self::default() }
+    }
+
+    /// The column of a metric that is the share of runs with a property.
+    pub(crate) fn share_of_runs(
+        metric: Metric,
+        runs: impl IntoIterator<Item = bool>,
+    ) -> (Metric, Vec<Option<u64>>) {
+        (metric, runs.into_iter().map(|has_it| Some(u64::from(has_it) * WHOLE as u64)).collect())
+    }
+
+    /// Whether any run panicked or broke a safety rule, even one that the scenario expects or waives.
+    pub(crate) fn is_unsafe(&self) -> bool {
+        self.mean(UNSAFE_RUNS) > Some(0.0)
+    }
+
+    /// Whether it may be named best.
+    pub(super) fn is_usable(&self) -> bool {
+        !self.is_unsafe() && self.setup.refused.is_none()
+    }
+
+    /// Whether it is usable, and meets any goal.
+    pub(super) fn is_fit(&self) -> bool {
+        self.is_usable() && self.meets_goal != Some(false)
+    }
+
+    /// The metric that says whether its load is served.
+    pub(crate) fn service(&self) -> Metric {
+        if self.mean(TIME_WITH_SERVICE).is_some() { TIME_WITH_SERVICE } else { CLIENT_AVAILABILITY }
     }
 
     pub(crate) fn column(&self, metric: Metric) -> &[Option<u64>] {
@@ -80,7 +122,14 @@ impl Combination {
     }
 
     pub(super) fn pairs(&self, old: &Self, metric: Metric) -> Pairs {
-        Pairs::known(old.column(metric).iter().copied().zip(self.column(metric).iter().copied()))
+        Pairs::known(old.ranked_values(metric).zip(self.ranked_values(metric)))
+    }
+
+    /// A run without a failover has no such figure, but it ranks as if its failover took no time.
+    fn ranked_values(&self, metric: Metric) -> impl Iterator<Item = Option<u64>> {
+        let unfinished = if metric == FAILOVER { self.column(UNFINISHED_FAILOVERS) } else { &[] };
+        let values = self.column(metric).iter().enumerate();
+        values.map(move |(seed, value)| value.or((unfinished.get(seed) == Some(&Some(0))).then_some(0)))
     }
 
     pub(crate) fn mean(&self, metric: Metric) -> Option<f64> {

@@ -224,10 +224,9 @@ impl<'a> Inquiry<'a> {
     fn remove_retries(&mut self, plan: &Plan, report: &Report, story: &Story<'_>, share: Share<'_>) {
         let Some(period) = story.longest().iter().max_by_key(|period| period.length()) else { return };
         if period.blame.has_lasting_overload()
-            && let Some((offered, capacity)) = offered_rate(plan).zip(capacity(plan))
-            && offered > capacity
+            && let Some(excess) = steady_excess(plan)
         {
-            self.proofs.excess = Some(Excess { offered, capacity });
+            self.proofs.excess = Some(excess);
             return;
         }
 
@@ -323,4 +322,14 @@ impl<'a> Inquiry<'a> {
     fn blamed(&self) -> Vec<Suspect> {
         self.proofs.faults.iter().map(|tested| tested.suspect.clone()).collect()
     }
+}
+
+/// The load and the capacity, if the load would exceed it even if clients never asked twice.
+fn steady_excess(plan: &Plan) -> Option<Excess> {
+    let (offered, capacity_with_retries) = (offered_rate(plan)?, capacity(plan)?);
+    let mut patient = plan.clone();
+    let has_retries = patient.clients.as_mut()?.retry_after.take().is_some();
+
+    let exceeds = offered > capacity_with_retries && (!has_retries || offered > capacity(&patient)?);
+    exceeds.then_some(Excess { offered, capacity: capacity_with_retries })
 }

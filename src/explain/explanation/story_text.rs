@@ -134,7 +134,7 @@ impl Page<'_> {
         if let Some(Excess { offered, capacity }) = proofs.excess {
             let [offered, capacity, fitting] = [offered, capacity, capacity * 4 / 5].map(count);
             let rates = format!(
-                "Clients offer {offered} operations/s, but the cluster serves only about {capacity}, even without faults or retries."
+                "Clients offer {offered} operations/s, but the cluster serves only about {capacity}, even without faults."
             );
             self.paragraph(
                 &format!("The steady load exceeds the capacity. {rates} A rate of {fitting} would fit."),

@@ -3,27 +3,46 @@
 use super::notes::{label, names};
 use super::text::{failures, time};
 use super::{Difference, SavedTable, TableReport};
-use crate::experiment::Ruling;
+use crate::experiment::metric::{
+    CLIENT_AVAILABILITY, LONGEST_OUTAGE, MEAN_WAIT, MISSED_GOAL, THROUGHPUT, UNSAFE_RUNS,
+};
+use crate::experiment::ranking::{Combination, Setup, Sweep};
 use crate::experiment::verdict::Total;
+use crate::experiment::{Metric, Ruling};
+use crate::render::batch::sweep::sentences;
 use crate::render::page::{
     BAD, Block, Detail, FAINT, Form, Grid, NO_KINDS, ODD, Page, TITLE, blocks, listed,
 };
 use crate::render::verdict_words;
 use anstyle::Style;
 use serde::Serialize;
-use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_fuzzer::failure_modes::{Figure, Row, RowId};
 use squall_judges::report::{RunVerdict, shell_word};
+use squall_language::scenario::Assignment;
 use std::cmp::Reverse;
 use std::path::Path;
 
 const NAMED_ROWS: usize = 5;
 
-const LEGEND: &str = "Times are typical outages. All values meet faults of the same length; - marks one that does not \
-    apply. For a plan, fuzz one value with `--set`.";
+/// The figures of a row, as the metrics by which values are ranked.
+const METRICS: [(Figure, Metric); 4] = [
+    (Figure::Outage, LONGEST_OUTAGE),
+    (Figure::Served, CLIENT_AVAILABILITY),
+    (Figure::MeanWait, MEAN_WAIT),
+    (Figure::Throughput, THROUGHPUT),
+];
+
+/// A row adds at most this many runs to the ranking, so that those with many runs don't outweigh the others.
+const RANKED_RUNS: usize = 20;
+
+const LEGEND: &str = "Times in the table are typical outages, and the conclusion has means over the failures that all \
+    values meet. Faults have the same length for all; - marks one that does not apply. For a plan, fuzz one value \
+    with `--set`.";
 
 /// It is also the JSON document.
 #[derive(Default, Serialize)]
 pub(crate) struct Variants<'a> {
+    conclusion: Vec<String>,
     variants: Vec<Variant<'a>>,
 }
 
@@ -35,19 +54,94 @@ struct Variant<'a> {
     /// The rows in which the gate finds it better than the first, and worse.
     better: Vec<RowId>,
     worse: Vec<RowId>,
+    #[serde(skip)]
+    labels: Vec<String>,
+    #[serde(skip)]
+    setup: Setup,
 }
 
 impl<'a> Variants<'a> {
-    pub(crate) fn add(&mut self, values: String, table: TableReport<'a>) {
+    pub(crate) fn add(&mut self, varied: &[Assignment], table: TableReport<'a>) {
         let [first, own] = [self.tables().next().unwrap_or(&table), &table]
             .map(|one| SavedTable::new(one.testbed, &one.rows));
         let difference = Difference::new(&first, &own, 0.0);
         let shared =
             difference.changes.iter().filter(|change| change.old.is_some() && !change.new.only_informs());
-        let [better, worse] = [Ruling::Better, Ruling::Worse].map(|ruling| {
-            shared.clone().filter(|change| change.ruling == ruling).map(|change| change.new.id).collect()
+
+        // For the same cluster, a heavier load is never better, and a lighter one never worse.
+        let setup = Setup::of(&table.testbed.plan);
+        let of_first = self.variants.first().map_or(setup, |first| first.setup);
+        let rows = |ruling: Ruling, is_ruled_out: bool| {
+            let ruled = shared.clone().filter(|change| change.ruling == ruling && !is_ruled_out);
+            ruled.map(|change| change.new.id).collect()
+        };
+        self.variants.push(Variant {
+            values: Vec::from_iter(varied.iter().map(Assignment::to_string)).join(", "),
+            better: rows(Ruling::Better, setup.is_heavier_than(&of_first)),
+            worse: rows(Ruling::Worse, of_first.is_heavier_than(&setup)),
+            labels: varied.iter().map(|one| one.label.clone()).collect(),
+            table,
+            setup,
         });
-        self.variants.push(Variant { values, table, better, worse });
+
+        let sweep = Sweep {
+            fields: varied.iter().map(|one| one.name.clone()).collect(),
+            combinations: self.variants.iter().map(|variant| self.combination(variant)).collect(),
+        };
+        self.conclusion = sentences(&sweep);
+    }
+
+    /// What the ranking takes of a table. Its goal is to pass.
+    fn combination(&self, variant: &Variant<'_>) -> Combination {
+        let figures = METRICS.map(|(figure, metric)| {
+            let values = self.in_shared_rows(variant, |_, row| {
+                let of_all =
+                    row.measurements.iter().find(|one| one.figure == figure && one.clients.is_none());
+                of_all.map_or(Vec::new(), |measurement| measurement.value.clone())
+            });
+            (metric, Vec::from_iter(values.into_iter().map(Some)))
+        });
+        let mut columns = Vec::from_iter(figures.into_iter().filter(|(_, values)| !values.is_empty()));
+
+        let missed = self.in_shared_rows(variant, |table, row| {
+            let runs = table.table.runs.iter().filter(|(seed, _)| row.seeds.contains(seed));
+            runs.filter(|(_, run)| !run.is_thin)
+                .map(|(_, run)| run.failed() && row.fails_the_table())
+                .collect()
+        });
+
+        // Any run can show that a value is unsafe, also one in a row that the others lack.
+        let rows = &variant.table.rows;
+        let reads_stale = |row: &Row| row.stale_reads.as_ref().is_some_and(|reads| reads.seen);
+        let is_unsafe = rows.iter().any(|row| row.verdict() >= RunVerdict::Panicked || reads_stale(row));
+        columns.push(Combination::share_of_runs(UNSAFE_RUNS, vec![is_unsafe; missed.len().max(1)]));
+        columns.push(Combination::share_of_runs(MISSED_GOAL, missed));
+
+        Combination {
+            values: variant.labels.clone(),
+            columns,
+            capacity: None,
+            meets_goal: Some(variant.table.verdict == RunVerdict::Pass),
+            setup: variant.setup,
+        }
+    }
+
+    /// A value for each of the first runs of the rows that all tables have, equally many in each table.
+    fn in_shared_rows<T>(
+        &self,
+        variant: &Variant<'_>,
+        values: impl Fn(&TableReport<'_>, &Row) -> Vec<T>,
+    ) -> Vec<T> {
+        let mut all = Vec::new();
+        for id in RowId::all() {
+            let of_table = |table: &TableReport<'_>| {
+                let row = table.row(id).filter(|row| !row.only_informs() && !row.is_of_pairs());
+                row.map_or(Vec::new(), |row| values(table, row))
+            };
+            let count = self.tables().map(|table| of_table(table).len()).fold(RANKED_RUNS, usize::min);
+            all.extend(of_table(&variant.table).into_iter().take(count));
+        }
+        all
     }
 
     pub(crate) fn verdict(&self) -> RunVerdict {
@@ -82,14 +176,21 @@ impl<'a> Variants<'a> {
     }
 
     fn fill(&self, page: &mut Page<'_>, most: usize) {
+        for (place, sentence) in self.conclusion.iter().enumerate() {
+            page.paragraph(sentence, if place == 0 { TITLE } else { Style::new() });
+        }
         for variant in self.variants.iter().skip(1) {
-            page.paragraph(&variant.against(&self.variants[0].values), TITLE);
+            page.paragraph(&variant.against(&self.variants[0].values), Style::new());
         }
         for Variant { values, table, .. } in &self.variants {
             page.paragraph(&format!("{values}: {}.", table.statement()), Style::new());
         }
 
-        let head = ["failure"].into_iter().chain(self.variants.iter().map(|variant| &*variant.values));
+        let title = |variant: &Variant<'_>| match variant.setup.refused {
+            Some(_) => format!("{} (refused)", variant.values),
+            None => variant.values.clone(),
+        };
+        let head = ["failure".into()].into_iter().chain(self.variants.iter().map(title));
         let mut grid = Grid::with_head(head);
         let tolerated = self.tables().map(|table| table.testbed.layout.tolerated_failures.to_string());
         grid.faint_first(["voters that may fail".into()].into_iter().chain(tolerated).collect());

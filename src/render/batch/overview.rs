@@ -135,7 +135,7 @@ impl Batch {
     /// The utilisation and the capacity; none if messages cost nothing.
     fn load_line(&self) -> Option<String> {
         let busy = busy_text(self.busy.estimate(BUSY).mean?);
-        Some(format!("busiest node {busy} busy{}", capacity_clause(self.capacity)))
+        Some(format!("busiest node {busy} busy{}", capacity_clause(self.capacity())))
     }
 
     /// Whether the safety rules held.

@@ -73,7 +73,7 @@ impl<'a> Ran<'a> {
 
         let is_shown = report.failed() && !wanted.json;
         if is_shown || is_written || wanted.json {
-            report.capacity = scenario.capacity();
+            report.capacity = scenario.capacity_under(&report);
         }
         Self {
             scenario,
@@ -189,7 +189,7 @@ impl<'a> Results<'a> {
         let seeds = self.work.seeds.clone()?;
         let (_, batch) = self.batch.get_or_insert_with(|| {
             let mut batch = Batch::new(&scenario.plan, scenario.name(), seeds);
-            batch.capacity = scenario.capacity();
+            batch.estimated_capacity = scenario.estimated_capacity();
             batch.outcomes.allowance =
                 self.wanted.allowed_failures.map(|share| Allowance::new(share, self.work.seeds()));
             (scenario, batch)

@@ -1,11 +1,12 @@
 //! The scenarios and seeds to run.
 
-use crate::experiment::capacity;
+use crate::experiment::{ServedLoad, Trial, agreeing_with, capacity};
 use crate::render::batch::NotRun;
 use crate::render::ci::Invalid;
 use squall_core::plan::Plan;
 use squall_fuzzer::fuzz::slug_of;
 use squall_fuzzer::runner::is_standard_input;
+use squall_judges::report::ExtendedReport;
 use squall_language::scenario::Assignment;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -39,9 +40,17 @@ impl Scenario {
         Vec::from_iter(self.varied.iter().map(Assignment::to_string)).join(", ")
     }
 
-    /// The operations a second that would saturate its cluster.
-    pub(crate) fn capacity(&self) -> Option<u64> {
+    /// The highest steady rate at which its clients have service, as probes estimate it.
+    pub(crate) fn estimated_capacity(&self) -> Option<u64> {
         *self.capacity.get_or_init(|| capacity(&self.plan))
+    }
+
+    /// The capacity to state under the report of one of its runs.
+    pub(crate) fn capacity_under(&self, report: &ExtendedReport) -> Option<u64> {
+        let estimate = self.estimated_capacity()?;
+        let mut served = ServedLoad::new(&self.plan);
+        served.add(&Trial::of(report));
+        agreeing_with(&[served], estimate)
     }
 
     /// The name of its reports: that of its file, or of the scenario if it came through a pipe.

@@ -165,6 +165,12 @@ fn a_slow_disk_hides_no_stall() {
 }
 
 #[test]
+fn a_latency_that_hides_a_stall_meets_no_goal() {
+    let text = printed(&["run", &case("stall-fast-disk"), "--vary", "flush=1ms,40ms", "--seeds", "0..20"]);
+    assert_says(&text, &["flush=1ms is best", "With flush=40ms, some runs pass only because"]);
+}
+
+#[test]
 fn the_cells_of_a_study_share_their_threshold() {
     let (_folder, file) = written(format!(
         r#"(format: 1, name: "disks", seeds: (0, 10), measure: Availability,

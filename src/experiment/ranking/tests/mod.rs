@@ -1,11 +1,17 @@
 //! The rules of the ranking on constructed figures, and a builder for sweeps.
+//!
+//! Examples of whole conclusions are tested with their words, in `render::batch::sweep`.
 
+mod laws;
 mod pairs;
-mod sweeps;
 
+use super::setup::OfferedLoad;
 use super::{Combination, Sweep};
 use crate::experiment::Metric;
-use crate::experiment::metric::{Unit, WHOLE};
+use crate::experiment::metric::{MISSED_GOAL, Unit, WHOLE};
+use squall_core::plan::System;
+use squall_core::time::Duration;
+use squall_language::scenario::RefusedTimers;
 
 const SEEDS: usize = 20;
 
@@ -21,8 +27,11 @@ pub(crate) fn table<const N: usize>(metrics: [Metric; N], rows: &[(&str, [f64; N
     let combination = |(values, figures): &(&str, [f64; N])| Combination {
         values: values.split(' ').map(String::from).collect(),
         columns: metrics.into_iter().zip(*figures).map(column).collect(),
-        capacity: None,
-        is_unsafe: false,
+        meets_goal: metrics
+            .iter()
+            .position(|metric| *metric == MISSED_GOAL)
+            .map(|place| figures[place] == 0.0),
+        ..Combination::default()
     };
 
     let combinations = Vec::from_iter(rows.iter().map(combination));
@@ -40,25 +49,28 @@ fn in_own_unit(metric: Metric, figure: f64) -> u64 {
     (figure * factor).round() as u64
 }
 
+pub(crate) fn etcd_refusal() -> Option<RefusedTimers> {
+    RefusedTimers::of(System::Etcd, Duration::from_millis(100), Duration::from_millis(200))
+}
+
 impl Sweep {
-    fn unsafe_in(mut self, rows: &[usize]) -> Self {
-        rows.iter().for_each(|row| self.combinations[*row].is_unsafe = true);
+    /// Takes the values of a field for rates, and those of the other one for clusters.
+    pub(crate) fn with_loads_in(mut self, field: usize) -> Self {
+        for Combination { values, setup, .. } in &mut self.combinations {
+            let cluster = values.get(1 - field).map_or(0, |name| name.bytes().map(u64::from).sum());
+            setup.load = Some(OfferedLoad { cluster, rate: values[field].parse().unwrap() });
+        }
         self
     }
 
-    fn with_capacities(mut self, rates: &[u64]) -> Self {
-        self.combinations.iter_mut().zip(rates).for_each(|(row, rate)| row.capacity = Some(*rate));
-        self
-    }
-
-    fn with_seeds(mut self, seeds: usize) -> Self {
+    pub(crate) fn with_seeds(mut self, seeds: usize) -> Self {
         let columns = self.combinations.iter_mut().flat_map(|row| &mut row.columns);
         columns.for_each(|(_, values)| values.truncate(seeds));
         self
     }
 
     /// Keeps the mean of a figure, but puts the seeds above and below it in turn, by this much.
-    fn with_noise(mut self, row: usize, metric: Metric, by: f64) -> Self {
+    pub(crate) fn with_noise(mut self, row: usize, metric: Metric, by: f64) -> Self {
         let by = in_own_unit(metric, by);
         let (_, values) = self.combinations[row].columns.iter_mut().find(|(own, _)| *own == metric).unwrap();
         for (seed, value) in values.iter_mut().flatten().enumerate() {

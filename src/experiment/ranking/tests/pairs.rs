@@ -1,11 +1,16 @@
 //! How `rank_pair` ranks a variant, and which scenarios are ranked at all.
 
 use super::SEEDS;
-use crate::experiment::ranking::PairRanking::{self, Better, LessSafe, Mixed, Neither, Safer, Worse};
-use crate::experiment::ranking::{Lineup, are_variants, lineup, rank_pair};
+use crate::experiment::ranking::PairRanking::{
+    self, Accepted, Better, LessSafe, Mixed, Neither, Refused, Safer, Worse,
+};
+use crate::experiment::ranking::{Combination, Lineup, Setup, are_variants, lineup, rank_pair};
+use crate::experiment::trial::Demanded;
 use crate::experiment::{Comparison, ElectionCounts, ElectionFigures, ServiceTimes, Trial, Trials};
+use squall_core::plan::{Expectation, Property};
+use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
-use xxhash_rust::xxh3::xxh3_64;
+use squall_judges::report::RunVerdict;
 
 /// The figures that each run of a variant has, with times in milliseconds.
 #[derive(Clone, Copy)]
@@ -18,7 +23,9 @@ struct Variant {
     cold_start: u64,
     needless_failovers: u64,
     unfinished_failovers: u64,
+    /// The text of its expectation, and whether that describes trouble.
     expectation: &'static str,
+    expects_trouble: bool,
     /// The numbers of runs that miss the expectation, and that break a safety rule.
     missing_runs: usize,
     unsafe_runs: usize,
@@ -33,6 +40,7 @@ const USUAL: Variant = Variant {
     needless_failovers: 0,
     unfinished_failovers: 0,
     expectation: "strict",
+    expects_trouble: false,
     missing_runs: 0,
     unsafe_runs: 0,
 };
@@ -55,6 +63,10 @@ impl Variant {
             deadline_ns: 0,
         };
         let Self { needless_failovers, unfinished_failovers, .. } = self;
+        let expectation = match self.expects_trouble {
+            true => Expectation::Violates(Property::Linearizability),
+            false => Expectation::TermAtMost(1),
+        };
         Trial {
             length,
             begun: operations,
@@ -71,17 +83,25 @@ impl Variant {
                 longest_failover: None,
                 unfollowed_ns: 0,
             }),
-            expected: vec![(xxh3_64(self.expectation.as_bytes()), false)],
+            expected: vec![Demanded::new(self.expectation, expectation)],
             missed: Vec::from_iter((seed < self.missing_runs).then(|| self.expectation.into())),
             broken_rules: Vec::from_iter((seed < self.unsafe_runs).then_some("linearizability")),
             ..Trial::default()
         }
     }
 
+    fn runs(self) -> Trials {
+        Trials((0..SEEDS).map(|seed| self.run(seed)).collect())
+    }
+
     fn against(self, old: Self) -> Comparison {
-        let [old, new] =
-            [old, self].map(|variant| Trials((0..SEEDS).map(|seed| variant.run(seed)).collect()));
-        Comparison::new(&old, &new)
+        Comparison::new(&old.runs(), &self.runs())
+    }
+
+    fn ranked_against(self, old: Self) -> PairRanking {
+        let sides = [&old.runs(), &self.runs()];
+        let [old, new] = sides.map(|side| Combination::of_runs(side, &sides, Setup::default()));
+        rank_pair(&old, &new)
     }
 }
 
@@ -94,13 +114,9 @@ fn ranks(old: Variant, rows: &[(Variant, PairRanking)]) {
             LessSafe => Safer,
             Better => Worse,
             Worse => Better,
-            Mixed | Neither => expected,
+            Mixed | Neither | Accepted(_) | Refused(_) => expected,
         };
-        assert_eq!(
-            [rank_pair(&new.against(old)), rank_pair(&old.against(new))],
-            [expected, opposite],
-            "row {row}"
-        );
+        assert_eq!([new.ranked_against(old), old.ranked_against(new)], [expected, opposite], "row {row}");
     }
 }
 
@@ -120,15 +136,65 @@ fn service_decides_if_it_changes_notably() {
 }
 
 #[test]
-fn safety_comes_first_and_a_rare_violation_keeps_its_side_from_winning() {
+fn one_unsafe_run_decides_unless_both_sides_have_some() {
+    ranks(USUAL, &[(Variant { unsafe_runs: 1, downtime: 0, ..USUAL }, LessSafe)]);
     ranks(
-        USUAL,
+        Variant { unsafe_runs: 1, ..USUAL },
         &[
             (Variant { unsafe_runs: 20, downtime: 0, ..USUAL }, LessSafe),
-            (Variant { unsafe_runs: 1, downtime: 0, ..USUAL }, Mixed),
-            (Variant { unsafe_runs: 1, ..USUAL }, Neither),
+            (Variant { unsafe_runs: 2, ..USUAL }, Neither),
         ],
     );
+}
+
+#[test]
+fn a_panic_is_unsafe_and_a_livelock_misses_the_goal() {
+    let of_run = |verdict| {
+        let runs = Trials(vec![Trial::default(), Trial { verdict, ..Trial::default() }]);
+        let combination = Combination::of_runs(&runs, &[&runs], Setup::default());
+        (combination.is_unsafe(), combination.meets_goal)
+    };
+    assert_eq!(of_run(RunVerdict::Panicked), (true, None));
+    assert_eq!(of_run(RunVerdict::Livelock), (false, Some(false)));
+    assert_eq!(of_run(RunVerdict::Pass), (false, None));
+}
+
+#[test]
+fn an_expectation_of_trouble_is_no_goal() {
+    for seed in 0..2_000 {
+        let mut stream = Stream::new(seed, "trouble", 0, 0);
+        let mut draw = || Variant {
+            expects_trouble: true,
+            missing_runs: below(stream.word(), SEEDS as u64 + 1) as usize,
+            downtime: below(stream.word(), 4) * 1_000,
+            ..USUAL
+        };
+        let (old, new) = (draw(), draw());
+        let by_figures =
+            Variant { missing_runs: 0, ..new }.ranked_against(Variant { missing_runs: 0, ..old });
+        assert_eq!(new.ranked_against(old), by_figures, "seed {seed}");
+    }
+}
+
+#[test]
+fn plans_have_the_same_cluster_if_only_their_clients_ask_more() {
+    let setup = |voters: u32, clients: &str| {
+        let text = format!(
+            r#"(format: 1, name: "{voters}", duration: "5s", cluster: (voters: {voters}), clients: ({clients}))"#
+        );
+        Setup::of(&squall_language::scenario::read(&text).unwrap().0)
+    };
+    let open = |count: u32, rate: u32| format!("count: {count}, arrival: OpenLoop(rate: {rate})");
+    let closed =
+        |count: u32, think: u32| format!(r#"count: {count}, arrival: ClosedLoop(think: "{think}ms")"#);
+    for (light, heavy) in
+        [(open(6, 34), open(2, 40)), (closed(2, 0), closed(3, 0)), (closed(2, 9), closed(2, 5))]
+    {
+        assert!(setup(3, &heavy).is_heavier_than(&setup(3, &light)), "{heavy}");
+        assert!(!setup(5, &heavy).differs_only_in_load(&setup(3, &light)), "{heavy}");
+    }
+    assert!(!setup(3, &open(3, 70)).differs_only_in_load(&setup(3, &open(7, 70))));
+    assert!(!setup(3, &open(2, 10)).differs_only_in_load(&setup(3, &closed(2, 5))));
 }
 
 #[test]
@@ -137,7 +203,7 @@ fn missed_expectations_decide_unless_luck_or_another_expectation_explains_them()
         Variant { missing_runs: 15, ..USUAL },
         &[
             (USUAL, Better),
-            (Variant { downtime: 8_000, ..USUAL }, Mixed),
+            (Variant { downtime: 8_000, ..USUAL }, Better),
             (Variant { missing_runs: 13, ..USUAL }, Neither),
             (Variant { expectation: "loose", ..USUAL }, Neither),
         ],
@@ -189,13 +255,6 @@ fn without_clients_smaller_changes_of_leadership_decide() {
             (Variant { cold_start: 300, ..WITHOUT_CLIENTS }, Worse),
         ],
     );
-}
-
-#[test]
-fn a_slightly_longer_wait_names_no_winner_but_keeps_its_side_from_winning() {
-    let slower = Variant { mean_wait: 102, ..USUAL };
-    assert_eq!(rank_pair(&slower.against(USUAL)), Neither);
-    assert_eq!(rank_pair(&Variant { downtime: 2_000, ..slower }.against(USUAL)), Mixed);
 }
 
 #[test]

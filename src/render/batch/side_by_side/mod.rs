@@ -3,7 +3,7 @@
 mod pairwise;
 mod varied;
 
-use super::sweep::SweepReport;
+use super::sweep::{SweepReport, sentence};
 use crate::experiment::batch::failures::FailureGroups;
 use crate::experiment::batch::intervals::Average;
 use crate::experiment::batch::series::Series;
@@ -12,11 +12,15 @@ use crate::experiment::metric::{
     CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, NOT_RECOVERED, SPLIT_ELECTIONS,
     UNFINISHED_FAILOVERS,
 };
-use crate::experiment::ranking::{Lineup, are_variants, has_enough_seeds, lineup};
+use crate::experiment::ranking::{
+    Combination, Lineup, PairRanking, Setup, Sweep, are_variants, has_enough_seeds, lineup, rank_pair,
+    served_loads,
+};
 use crate::experiment::verdict::Allowance;
-use crate::experiment::{Comparison, Metric, Trials, Yardstick};
+use crate::experiment::{Comparison, Metric, ServedLoad, Trials, Yardstick};
 use crate::render::load::Load;
 use crate::render::page::{BAD, FAINT, Form, Grid, Page};
+use anstyle::Style;
 use squall_core::plan::Plan;
 use squall_core::statistics::FEWEST_PAIRS;
 use squall_judges::report::Effect;
@@ -61,10 +65,28 @@ struct Row {
     has_failed: bool,
     allowance: Option<Allowance>,
     safety: String,
-    capacity: Option<u64>,
+    setup: Setup,
+    estimated_capacity: Option<u64>,
+    served_load: ServedLoad,
 }
 
 impl Row {
+    /// What the ranking takes of it, as one of these `sides`.
+    fn combination(&self, sides: &[&Trials]) -> Combination {
+        let mut combination = Combination::of_runs(&self.trials, sides, self.setup);
+        if self.trials.failed() > 0 && !self.has_failed {
+            combination.meets_goal = combination.meets_goal.map(|_| true);
+        }
+        combination
+    }
+
+    /// How it ranks against the `first` scenario, and how its figures differ.
+    fn against(&self, first: &Self) -> (PairRanking, Comparison) {
+        let [old, new] = [first, self].map(|row| row.combination(&[&first.trials, &self.trials]));
+        let comparison = Comparison::new(&first.trials, &self.trials).for_loads(&first.setup, &self.setup);
+        (rank_pair(&old, &new), comparison)
+    }
+
     /// The average of a metric, and after `separator` its interval unless both ends read the same.
     fn cell(&self, metric: Metric, average: Average, separator: char) -> String {
         let mut series = Series::default();
@@ -150,7 +172,8 @@ impl SideBySide {
             row.safety = batch.safety();
             row.has_failed = !batch.total().passes();
             row.allowance = batch.outcomes.allowance;
-            row.capacity = batch.capacity;
+            row.setup = Setup::of(plan);
+            (row.estimated_capacity, row.served_load) = (batch.estimated_capacity, batch.served_load);
             (row.effects, row.failures) = (batch.effects.clone(), batch.failures.clone());
         }
     }
@@ -190,8 +213,10 @@ impl SideBySide {
             page.paragraph(&format!("A comparison needs at least {FEWEST_PAIRS} seeds."), FAINT);
         } else if self.lineup() == Lineup::Variants {
             for other in others {
-                page.verdict_on(&other.name, &first.name, &Comparison::new(&first.trials, &other.trials));
+                let (ranking, comparison) = other.against(first);
+                page.verdict_on(&other.name, &first.name, ranking, &comparison);
             }
+            self.served_loads(&mut page);
         } else if self.lineup() == Lineup::Unrelated {
             page.paragraph(NOT_RANKED, FAINT);
         }
@@ -199,6 +224,18 @@ impl SideBySide {
         self.unsafe_runs(&mut page, usize::MAX);
         self.table(&mut page);
         page.text
+    }
+
+    /// Says which loads are served, if scenarios differ in nothing else.
+    fn served_loads(&self, page: &mut Page<'_>) {
+        if has_enough_seeds(self.fewest_runs()) {
+            let named = |row: &Row| Combination { values: vec![row.name.clone()], ..row.combination(&[]) };
+            let sweep =
+                Sweep { fields: vec![String::new()], combinations: self.rows.iter().map(named).collect() };
+            served_loads(&sweep)
+                .iter()
+                .for_each(|loads| page.paragraph(&sentence(loads, &sweep), Style::new()));
+        }
     }
 
     /// Unsafe runs pass if their scenario expects or waives that, and no metric shows it.

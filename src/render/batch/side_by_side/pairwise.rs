@@ -5,7 +5,7 @@ use crate::experiment::metric::{
     CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILOVER, LEADERLESS, MEAN_WAIT, NEEDLESS_FAILOVERS, ROUNDS,
     SERVICE, SPLIT_ELECTIONS, TIME_TO_DETECT, TIME_TO_ELECT, TOPICS, UNFINISHED_FAILOVERS,
 };
-use crate::experiment::ranking::{Lineup, has_enough_seeds, rank_pair};
+use crate::experiment::ranking::{Lineup, has_enough_seeds};
 use crate::experiment::{Comparison, Metric, Ruling};
 use crate::render::html;
 use crate::render::load::Side;
@@ -56,13 +56,13 @@ impl SideBySide {
         let (first, others) = self.rows.split_first().filter(|_| self.lineup() != Lineup::Suite)?;
         let ranked = self.lineup() == Lineup::Variants;
         let variants = others.iter().map(|row| {
-            let comparison = Comparison::new(&first.trials, &row.trials);
+            let (ranking, comparison) = row.against(first);
             let statement = if !ranked {
                 format!("{} is not ranked against {}", row.name, first.name)
             } else if !has_enough_seeds(row.trials.0.len()) {
                 format!("{} needs at least {FEWEST_PAIRS} seeds to be compared with {}", row.name, first.name)
             } else {
-                format!("{} {} {}", row.name, rank_pair(&comparison).words(), first.name)
+                format!("{} {} {}", row.name, ranking.words(), first.name)
             };
             Variant { scenario: &row.name, statement, changes: &row.changes, comparison, row }
         });
@@ -172,6 +172,7 @@ impl PairwiseReport<'_> {
             }
         }
 
+        self.all.served_loads(page);
         self.all.harm(page, most.div_ceil(4));
         page.loads(&self.all.sides());
         page.gap();

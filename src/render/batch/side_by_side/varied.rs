@@ -1,7 +1,8 @@
 //! The answer if the scenarios are those of `--vary`.
 
 use super::{Row, SideBySide};
-use crate::experiment::ranking::{Combination, Sweep, rank_sweep};
+use crate::experiment::agreeing_with;
+use crate::experiment::ranking::{Combination, Sweep};
 use crate::render::batch::sweep::SweepReport;
 use crate::render::page::{Block, FAINT, Form, NO_KINDS, Page, blocks};
 use squall_language::scenario::Assignment;
@@ -12,15 +13,23 @@ impl SideBySide {
     }
 
     pub(super) fn report_on_values(&self) -> SweepReport {
-        let combination = |(row, values): (&Row, &Vec<Assignment>)| {
-            let labels = values.iter().map(|one| one.label.clone()).collect();
-            Combination::of_runs(labels, &row.trials, row.capacity)
+        let sides = Vec::from_iter(self.rows.iter().map(|row| &row.trials));
+        let combination = |(row, values): (&Row, &Vec<Assignment>)| Combination {
+            values: values.iter().map(|one| one.label.clone()).collect(),
+            capacity: self.capacity(row),
+            ..row.combination(&sides)
         };
         let sweep = Sweep {
             fields: self.varied[0].iter().map(|one| one.name.clone()).collect(),
             combinations: self.rows.iter().zip(&self.varied).map(combination).collect(),
         };
-        SweepReport::new(self.scenario.clone(), rank_sweep(&sweep), sweep)
+        SweepReport::new(self.scenario.clone(), sweep)
+    }
+
+    /// A cluster has one capacity, which agrees with its runs at all loads.
+    fn capacity(&self, row: &Row) -> Option<u64> {
+        let alike = self.rows.iter().filter(|other| other.setup.has_cluster_of(&row.setup));
+        agreeing_with(&Vec::from_iter(alike.map(|other| other.served_load)), row.estimated_capacity?)
     }
 
     pub(super) fn screen_of_values(&self, report: &SweepReport, form: &Form<'_>, last_lines: &str) -> String {
@@ -37,10 +46,10 @@ impl SideBySide {
     pub(super) fn page_of_values(&self, report: &SweepReport) -> (String, Vec<Block>) {
         let blocks = blocks(NO_KINDS, |page| {
             report.fill(page, usize::MAX);
-            self.checks(page, usize::MAX);
-            page.copyable("the scenario", &self.scenario);
             page.yardstick(self.yardstick);
             report.add_plots(page);
+            self.checks(page, usize::MAX);
+            page.copyable("the scenario", &self.scenario);
         });
         (format!("The effect of {}", report.sweep.fields.join(" and ")), blocks)
     }

@@ -1,149 +1,215 @@
 //! A sentence for each conclusion of a ranking.
 
 use super::{label, short_name};
-use crate::experiment::metric::{CLIENT_AVAILABILITY, LEADER_AVAILABILITY, LEADERLESS, Unit, WORST_GROUP};
-use crate::experiment::ranking::{Advantage, Sweep, SweepConclusion};
-use crate::experiment::{FEWEST, Wish};
-use crate::render::page::listed;
-use squall_judges::report::format::count;
+use crate::experiment::metric::{
+    CLIENT_AVAILABILITY, FAILOVER, MISSED_GOAL, SPLIT_ELECTIONS, TIME_WITH_SERVICE, Unit,
+};
+use crate::experiment::ranking::{Advantage, Choice, Combination, Sweep, SweepConclusion};
+use crate::experiment::{FEWEST, Metric, Wish};
+use squall_judges::report::format::{count, counted};
 
 /// A list in a sentence names this many items.
 const NAMED: usize = 3;
 
-pub(super) fn sentence(conclusion: &SweepConclusion, sweep: &Sweep) -> String {
+pub(crate) fn sentence(conclusion: &SweepConclusion, sweep: &Sweep) -> String {
     let name = |combination: usize| label(sweep, combination, |_| true);
-    let names = |all: &[usize]| listed(&Vec::from_iter(all.iter().copied().map(name)), NAMED);
+    let names = |all: &[usize]| enumerated(all.iter().copied().map(name).collect());
 
     match *conclusion {
+        SweepConclusion::Choice(ref choice) => answer(choice, sweep),
+        SweepConclusion::Gain(gain) | SweepConclusion::Saving(gain) => {
+            format!("{} {}", name(gain.better), against(gain, gain.better, sweep))
+        }
+        SweepConclusion::Cost(cost) => {
+            format!("But {} {}", name(cost.worse), against(cost, cost.worse, sweep))
+        }
+        SweepConclusion::Loads { served, overloaded } => loads(served, overloaded, sweep),
         SweepConclusion::Unsafe { ref combinations, is_allowed } => {
             let allowed = if is_allowed { ", as the scenario allows" } else { "" };
             format!("Safety rules broke with {}{allowed}.", names(combinations))
         }
+        SweepConclusion::Refused(ref all) => {
+            let refused = sweep[all[0]].setup.refused.expect("these timers are refused");
+            format!("{} refuses the timers of {}: {}.", refused.system.name(), names(all), refused.rule)
+        }
+        SweepConclusion::FailsBesideGoal(ref all) => format!(
+            "With {}, runs fail by something that is no goal, such as an expectation of trouble.",
+            names(all)
+        ),
+        SweepConclusion::PassesBySlowness(ref all) => {
+            format!("With {}, some runs pass only because their latency hides outages.", names(all))
+        }
         SweepConclusion::TooFewSeeds => format!("A comparison needs at least {FEWEST} seeds."),
-        SweepConclusion::Collapse { field, serving, collapsed } => {
-            let others = label(sweep, serving, |other| other != field);
-            let service =
-                if others.is_empty() { "Service".into() } else { format!("With {others}, service") };
-            format!(
-                "{service} collapses between {} and {}: {} are served instead of {}.",
-                label(sweep, serving, |other| other == field),
-                sweep[collapsed].values[field],
-                sweep[collapsed].text(CLIENT_AVAILABILITY),
-                sweep[serving].text(CLIENT_AVAILABILITY),
-            )
-        }
-        SweepConclusion::Saturated(ref all) => format!("A node is always busy with {}.", names(all)),
-        SweepConclusion::CapacityRange { highest, lowest } => {
-            let [highest, lowest] =
-                [highest, lowest].map(|(rate, end)| format!("{}/s with {}", count(rate), name(end)));
-            format!("The capacity is about {highest}, and {lowest}.")
-        }
-        SweepConclusion::SameDowntime => "No clear difference in downtime.".into(),
-        SweepConclusion::Best(lead) => advantage(lead, sweep, ["the highest", "the shortest", "the fewest"]),
-        SweepConclusion::BestFailsMoreOften => {
-            "It misses what the scenario expects more often, though.".into()
-        }
-        SweepConclusion::AboutAsGood(ref all) => format!("About as good: {}.", names(all)),
-        SweepConclusion::CostOfBest(cost) => {
-            format!("But {}", advantage(cost, sweep, ["higher", "shorter", "fewer"]))
-        }
-        SweepConclusion::Range { metric, from, to } => {
-            let [from, to] = [from, to].map(|end| format!("{} with {}", sweep[end].text(metric), name(end)));
-            format!("The values differ in {}: from {from} to {to}.", metric.name)
-        }
         SweepConclusion::EndsLeaderless(ref all) => {
             format!("With {}, each run ends without a leader.", names(all))
         }
         SweepConclusion::FieldWithoutEffect(field) => {
             format!("{} makes no clear difference.", sweep.fields[field])
         }
-        SweepConclusion::NoDifference => {
-            format!("No clear difference in service between the values of {}.", sweep.fields.join(" and "))
+    }
+}
+
+/// Which values are fit for use, and which of them is best.
+fn answer(Choice { among, fit, best }: &Choice, sweep: &Sweep) -> String {
+    let varies =
+        |field: usize| among.iter().any(|&one| sweep[one].values[field] != sweep[among[0]].values[field]);
+    let names = |some: &[usize]| {
+        // One name does for all combinations that have a value.
+        let shares = |field: usize, one: usize| sweep[one].values[field] == sweep[some[0]].values[field];
+        let stands_for_them =
+            |&field: &usize| among.iter().all(|one| shares(field, *one) == some.contains(one));
+        match (0..sweep.fields.len()).filter(|field| varies(*field)).find(stands_for_them) {
+            Some(field) => vec![label(sweep, some[0], |other| other == field)],
+            None => some.iter().map(|&one| label(sweep, one, varies)).collect(),
+        }
+    };
+    let clause = |some: &[usize], [singular, plural]: [&str; 2]| match names(some) {
+        names if names.len() == 1 => format!("{} {singular}", names[0]),
+        names => format!("{} {plural}", enumerated(names)),
+    };
+    let are_best = |best: &[usize]| clause(best, ["is best", "are best"]);
+
+    let [singular, plural] = demands(among.iter().map(|&one| &sweep[one]));
+    let opening = match (fit.len(), among.len()) {
+        _ if singular.is_empty() => None,
+        (0, _) => Some(format!("no value {singular}")),
+        (2, 2) => Some(format!("both values {plural}")),
+        (some, all) if some == all => Some(format!("all values {plural}")),
+        _ => Some(format!("only {}", clause(fit, [&singular, &plural]))),
+    };
+    let text = match (opening, best.as_deref()) {
+        (None, Some(best @ [_, ..])) => are_best(best),
+        (None, _) => {
+            let fields =
+                (0..sweep.fields.len()).filter(|field| varies(*field)).map(|field| &*sweep.fields[field]);
+            format!(
+                "no clear difference in service between the values of {}",
+                Vec::from_iter(fields).join(" and ")
+            )
+        }
+        (Some(opening), None) => opening,
+        (Some(opening), Some(_)) if fit.len() == 1 => opening,
+        (Some(opening), Some([])) if fit.is_empty() => format!("{opening}, and none is clearly better"),
+        (Some(opening), Some([])) => format!("{opening}, with no clear difference in service"),
+        (Some(opening), Some(best)) if fit.is_empty() => {
+            format!("{opening}; apart from that, {}", are_best(best))
+        }
+        (Some(opening), Some(best)) => format!("{opening}, and {}", are_best(best)),
+    };
+
+    // A field's name keeps its small letter.
+    let begins_with_field = sweep.fields.iter().any(|field| text.starts_with(&format!("{field}=")));
+    match label(sweep, among[0], |field| !varies(field)) {
+        shared if among.len() < sweep.combinations.len() && !shared.is_empty() => {
+            format!("With {shared}, {text}.")
+        }
+        _ if begins_with_field || !text.is_char_boundary(1) => format!("{text}."),
+        _ => format!("{}{}.", text[..1].to_uppercase(), &text[1..]),
+    }
+}
+
+/// What a value has to be or do to be fit, in the singular and the plural; empty if nothing is in question.
+fn demands<'a>(among: impl Iterator<Item = &'a Combination> + Clone) -> [String; 2] {
+    let any = |has_it: fn(&Combination) -> bool| among.clone().any(has_it);
+    let demands = [
+        (any(Combination::is_unsafe), ["is safe", "are safe"]),
+        (any(|one| one.setup.refused.is_some()), ["has valid timers", "have valid timers"]),
+        (any(|one| one.meets_goal.is_some()), ["meets the goal", "meet the goal"]),
+    ];
+    [0, 1].map(|form| {
+        enumerated(
+            demands.iter().filter(|(applies, _)| *applies).map(|(_, words)| words[form].into()).collect(),
+        )
+    })
+}
+
+/// How the `subject`, which is one side of an advantage, differs from the other side.
+fn against(Advantage { metric, better, worse }: Advantage, subject: usize, sweep: &Sweep) -> String {
+    let other = if subject == better { worse } else { better };
+    let [own, others] = [subject, other].map(|side| figure(&sweep[side], metric));
+    let other_name = label(sweep, other, |field| sweep[other].values[field] != sweep[subject].values[field]);
+
+    let lacks_failovers = |side: usize| metric == FAILOVER && sweep[side].column(metric).contains(&None);
+    let degrees = match (metric.wish, metric.unit) {
+        _ if metric == MISSED_GOAL => ["less often", "more often"],
+        _ if lacks_failovers(better) || lacks_failovers(worse) => ["fewer or shorter", "more or longer"],
+        (Wish::More, _) => ["a higher", "a lower"],
+        _ if metric == FAILOVER => ["shorter", "longer"],
+        (_, Unit::Time) => ["a shorter", "a longer"],
+        _ => ["fewer", "more"],
+    };
+    let degree = degrees[usize::from(subject == worse)];
+    match metric {
+        _ if metric == MISSED_GOAL => {
+            format!("misses the goal {degree} than {other_name}: in {own} of the runs, against {others}.")
+        }
+        _ if metric == FAILOVER && sweep[subject].mean(metric).is_none() && subject == better => {
+            format!("has no failover, against {others} with {other_name}.")
+        }
+        _ if metric == FAILOVER => {
+            format!("has {degree} failovers than {other_name}: {own} against {others}.")
+        }
+        _ => {
+            let name = if metric == SPLIT_ELECTIONS { short_name(metric) } else { metric.name };
+            format!("has {degree} {name} than {other_name}: {own} against {others}.")
         }
     }
 }
 
-/// The three words are for a metric that should be high, for a time, and for a count.
-fn advantage(
-    Advantage { metric, better, worse }: Advantage,
-    sweep: &Sweep,
-    [high, short, few]: [&str; 3],
-) -> String {
-    let needs_full_name =
-        [CLIENT_AVAILABILITY, WORST_GROUP, LEADERLESS, LEADER_AVAILABILITY].contains(&metric);
-    let figure = if needs_full_name { metric.name } else { short_name(metric) };
-    let degree = match (metric.wish, metric.unit) {
-        (Wish::More, _) => high,
-        (_, Unit::Time) => short,
-        _ => few,
-    };
-    format!(
-        "{} has {degree} {figure}: {}, against {} with {}.",
-        label(sweep, better, |_| true),
-        sweep[better].text(metric),
-        sweep[worse].text(metric),
-        label(sweep, worse, |field| sweep[worse].values[field] != sweep[better].values[field]),
-    )
+/// The mean of a metric; for failovers also how many runs had one, unless all did.
+fn figure(combination: &Combination, metric: Metric) -> String {
+    let runs = combination.column(metric);
+    match runs.iter().flatten().count() {
+        _ if metric != FAILOVER || combination.is_lower_bound(metric) => combination.text(metric),
+        0 => "none".into(),
+        all if all == runs.len() => combination.text(metric),
+        some => format!(
+            "{} in {} of {}",
+            combination.text(metric),
+            count(some as u64),
+            counted(runs.len() as u64, "run")
+        ),
+    }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::experiment::metric::{FAILOVER, MESSAGES};
-    use crate::experiment::ranking::SweepConclusion::{
-        AboutAsGood, Best, CapacityRange, Collapse, CostOfBest, FieldWithoutEffect, NoDifference, Range,
-        Unsafe,
-    };
-    use crate::experiment::ranking::tests::table;
-
-    #[test]
-    fn a_sentence_names_the_values_and_figures_of_its_conclusion() {
-        let sweep = table(
-            [FAILOVER, CLIENT_AVAILABILITY, MESSAGES],
-            &[
-                ("3 on", [200.0, 100.0, 900.0]),
-                ("3 off", [300.0, 100.0, 400.0]),
-                ("5 on", [400.0, 40.0, 900.0]),
-                ("5 off", [500.0, 40.0, 900.0]),
-            ],
-        );
-        let advantage = |metric, better, worse| Advantage { metric, better, worse };
-
-        for (conclusion, expected) in [
-            (
-                Best(advantage(FAILOVER, 0, 3)),
-                "a=3, b=on has the shortest failover: 200ms, against 500ms with a=5, b=off.",
-            ),
-            (
-                Best(advantage(CLIENT_AVAILABILITY, 0, 2)),
-                "a=3, b=on has the highest client availability: 100 %, against 40.00 % with a=5.",
-            ),
-            (
-                CostOfBest(advantage(MESSAGES, 1, 0)),
-                "But a=3, b=off has fewer messages: 400, against 900 with b=on.",
-            ),
-            (
-                Collapse { field: 0, serving: 1, collapsed: 3 },
-                "With b=off, service collapses between a=3 and 5: 40.00 % are served instead of 100 %.",
-            ),
-            (
-                CapacityRange { highest: (1_200, 0), lowest: (660, 2) },
-                "The capacity is about 1,200/s with a=3, b=on, and 660/s with a=5, b=on.",
-            ),
-            (
-                Range { metric: MESSAGES, from: 1, to: 2 },
-                "The values differ in messages: from 400 with a=3, b=off to 900 with a=5, b=on.",
-            ),
-            (Unsafe { combinations: vec![1], is_allowed: false }, "Safety rules broke with a=3, b=off."),
-            (
-                Unsafe { combinations: vec![1], is_allowed: true },
-                "Safety rules broke with a=3, b=off, as the scenario allows.",
-            ),
-            (AboutAsGood(vec![0, 1, 2, 3]), "About as good: a=3, b=on; a=3, b=off; a=5, b=on; 1 more."),
-            (FieldWithoutEffect(1), "b makes no clear difference."),
-            (NoDifference, "No clear difference in service between the values of a and b."),
-        ] {
-            assert_eq!(sentence(&conclusion, &sweep), expected);
+fn loads(served: Option<usize>, overloaded: Option<usize>, sweep: &Sweep) -> String {
+    let name = |load: usize| label(sweep, load, |_| true);
+    let share = |load: usize| sweep[load].text(sweep[load].service());
+    let service = |load: usize| match sweep[load].service() {
+        metric if metric == TIME_WITH_SERVICE => {
+            format!("clients have service for {} of the time", share(load))
         }
+        _ => format!("{} of the operations succeed", sweep[load].text(CLIENT_AVAILABILITY)),
+    };
+
+    match (served, overloaded) {
+        (Some(served), Some(overloaded)) => format!(
+            "The cluster serves {}, but not {}: {} instead of {}.",
+            name(served),
+            label(sweep, overloaded, |field| sweep[overloaded].values[field] != sweep[served].values[field]),
+            service(overloaded),
+            share(served),
+        ),
+        (Some(served), None) => {
+            format!("All loads are served: even with {}, {}.", name(served), service(served))
+        }
+        (None, Some(lightest)) => {
+            format!("No load is served: even with {}, {}.", name(lightest), service(lightest))
+        }
+        (None, None) => unreachable!("a cluster serves its lightest load, or does not"),
+    }
+}
+
+/// Items as in "a, b and c". Semicolons separate those that have commas of their own.
+fn enumerated(mut items: Vec<String>) -> String {
+    if items.len() > NAMED + 1 {
+        let more = items.split_off(NAMED).len();
+        items.push(format!("{more} more"));
+    }
+    let has_commas = items.iter().any(|item| item.contains(", "));
+    let (between, before_last) = if has_commas { ("; ", "; and ") } else { (", ", " and ") };
+    match items.split_last() {
+        Some((last, earlier @ [_, ..])) => format!("{}{before_last}{last}", earlier.join(between)),
+        _ => items.concat(),
     }
 }

@@ -5,6 +5,10 @@
 mod conclusion;
 mod plots;
 mod table;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use conclusion::sentence;
 
 use crate::experiment::Metric;
 use crate::experiment::metric::{
@@ -12,7 +16,9 @@ use crate::experiment::metric::{
     LEADER_AVAILABILITY, LEADERLESS, MEAN_LATENCY, NEEDLESS_FAILOVERS, SPLIT_ELECTIONS, TAIL_LATENCY,
     THROUGHPUT, WORST_GROUP,
 };
-use crate::experiment::ranking::{Combination, SWEPT_METRICS, Sweep, SweepRanking};
+use crate::experiment::ranking::{
+    Combination, SWEPT_METRICS, Sweep, SweepConclusion, differing_metrics, rank_sweep,
+};
 use crate::render::page::{Page, TITLE};
 use anstyle::Style;
 use serde::ser::SerializeStruct;
@@ -37,13 +43,25 @@ pub(crate) struct SweepReport {
     pub(super) sweep: Sweep,
     /// The metrics in which some combinations clearly differ.
     differing: Vec<Metric>,
+    /// Those by which the conclusion chooses, which a table always has.
+    cited: Vec<Metric>,
     sentences: Vec<String>,
 }
 
 impl SweepReport {
-    pub(crate) fn new(scenario: String, ranking: SweepRanking, sweep: Sweep) -> Self {
-        let sentences = ranking.conclusions.iter().map(|one| conclusion::sentence(one, &sweep)).collect();
-        Self { scenario, sweep, differing: ranking.differing, sentences }
+    pub(crate) fn new(scenario: String, sweep: Sweep) -> Self {
+        let conclusions = rank_sweep(&sweep);
+        let cited = conclusions.iter().filter_map(|conclusion| match conclusion {
+            SweepConclusion::Gain(advantage) | SweepConclusion::Cost(advantage) => Some(advantage.metric),
+            _ => None,
+        });
+        Self {
+            scenario,
+            differing: differing_metrics(&sweep),
+            cited: cited.collect(),
+            sentences: conclusions.iter().map(|conclusion| sentence(conclusion, &sweep)).collect(),
+            sweep,
+        }
     }
 
     /// Adds the conclusion, and a table of at most `most` rows.
@@ -76,8 +94,11 @@ impl SweepReport {
         } else {
             &[FAILED_RUNS, DOWNTIME, FIRST_ELECTION, COLD_START, SPLIT_ELECTIONS]
         };
-        let is_shown =
-            |metric: &Metric| self.differing.contains(metric) || usual.contains(metric) && has(*metric);
+        let is_shown = |metric: &Metric| {
+            self.differing.contains(metric)
+                || self.cited.contains(metric)
+                || usual.contains(metric) && has(*metric)
+        };
         SWEPT_METRICS.into_iter().filter(is_shown).collect()
     }
 }
@@ -102,15 +123,31 @@ impl Serialize for Combination {
             )
         };
         let metrics = Vec::from_iter(SWEPT_METRICS.into_iter().filter_map(figure));
-        json!({ "values": self.values, "capacity_per_s": self.capacity, "metrics": metrics }).serialize(to)
+        let cell = json!({
+            "values": self.values,
+            "meets_goal": self.meets_goal,
+            "refused_by": self.setup.refused.map(|refused| refused.system.name()),
+            "capacity_per_s": self.capacity,
+            "metrics": metrics,
+        });
+        cell.serialize(to)
     }
 }
 
-/// The values of a combination in the chosen fields, such as `voters=3, rate=100`.
+/// The conclusion of a sweep.
+pub(crate) fn sentences(sweep: &Sweep) -> Vec<String> {
+    rank_sweep(sweep).iter().map(|conclusion| sentence(conclusion, sweep)).collect()
+}
+
+/// The values of a combination in the chosen fields, such as `voters=3, rate=100`. A field without a name
+/// holds the names of scenarios.
 fn label(sweep: &Sweep, combination: usize, is_chosen: impl Fn(usize) -> bool) -> String {
     let chosen = (0..sweep.fields.len()).filter(|field| is_chosen(*field));
-    let values = &sweep[combination].values;
-    Vec::from_iter(chosen.map(|field| format!("{}={}", sweep.fields[field], values[field]))).join(", ")
+    let assignment = |field: usize| match (&*sweep.fields[field], &sweep[combination].values[field]) {
+        ("", scenario) => scenario.clone(),
+        (name, value) => format!("{name}={value}"),
+    };
+    Vec::from_iter(chosen.map(assignment)).join(", ")
 }
 
 fn short_name(metric: Metric) -> &'static str {

@@ -20,7 +20,8 @@ impl SweepReport {
     pub(super) fn add_table(&self, page: &mut Page<'_>, most: usize) {
         let mut figures = self.shown();
         while figures.len() > 1 && !page.form.fits(&self.grid(&figures, most)) {
-            let is_dispensable = |metric: &Metric| ![FAILED_RUNS, BUSY].contains(metric);
+            let is_dispensable =
+                |metric: &Metric| ![FAILED_RUNS, BUSY].contains(metric) && !self.cited.contains(metric);
             let unchanged =
                 figures.iter().rposition(|metric| is_dispensable(metric) && !self.differing.contains(metric));
             figures.remove(unchanged.or_else(|| figures.iter().rposition(is_dispensable)).unwrap_or(1));
@@ -41,7 +42,7 @@ impl SweepReport {
             notes.push("≥ means that some runs ended first.".into());
         }
         if self.sweep.combinations.iter().any(|combination| combination.capacity.is_some()) {
-            notes.push("Service begins to fail at about the capacity.".into());
+            notes.push("Capacity is the highest steady rate with service, without faults.".into());
         }
         page.paragraph(&notes.join(" "), FAINT);
     }
@@ -56,6 +57,9 @@ impl SweepReport {
         let mut grid = Grid::with_head(head).numbers(numbers);
         for combination in self.sweep.combinations.iter().take(most) {
             let mut row = combination.values.clone();
+            if let Some(last) = row.last_mut().filter(|_| combination.setup.refused.is_some()) {
+                last.push_str(" (refused)");
+            }
             row.extend(figures.iter().map(|metric| combination.text(*metric)));
             row.extend(
                 has_capacity.then(|| combination.capacity.map_or("-".into(), |rate| count(rate) + "/s")),
