@@ -117,11 +117,7 @@ pub(super) fn plan(
         waits::changes(&plan, &refused, notes);
     }
     if notes.is_clean() {
-        doubtful_changes::warn(&plan, &refused, notes);
-        names::unused(&plan, notes);
-        lacks::warn(&plan, notes);
-        real_timers::warn(&plan, notes);
-        network::missing_tcp(&plan, notes);
+        warn_about_valid(&plan, &refused, notes);
     }
     duplicate_faults::warn(&plan, &may_overlap, notes);
     drifts::check(&plan, &may_overlap, notes);
@@ -135,6 +131,15 @@ pub(super) fn plan(
         adapters::check(&plan, implementation.is_some(), notes);
     }
     plan
+}
+
+/// The warnings that only make sense for a plan without errors.
+fn warn_about_valid(plan: &Plan, refused: &[bool], notes: &mut Notes<'_>) {
+    doubtful_changes::warn(plan, refused, notes);
+    names::unused(plan, notes);
+    lacks::warn(plan, notes);
+    real_timers::warn(plan, notes);
+    network::missing_tcp(plan, notes);
 }
 
 fn fault(it: super::schema::Fault) -> Fault {
