@@ -109,7 +109,7 @@ impl<'a> TableRuns<'a> {
         match progress.as_ref().filter(|_| arguments.time.is_none()) {
             Some(progress) => {
                 pace = Pace::of_table(
-                    planned.unwrap_or(usual_runs(&testbed)),
+                    planned.unwrap_or(usual_runs(testbed)),
                     &how_to_shorten(testbed),
                     progress,
                     work,

@@ -104,11 +104,11 @@ impl<'a> TableReport<'a> {
         let (runs, digest) = (table.runs.len() as u64, table.digest);
         let total = Total { runs, failed: failed.count() as u64, digest, ..Total::default() };
 
-        let rows = table.rows(&testbed, &excuses);
+        let rows = table.rows(testbed, &excuses);
         Self {
             scenario: &testbed.plan.name,
             implementation: testbed.plan.cluster.implementation.name(),
-            verdict: verdict_of_table(&testbed, &rows, &excuses).max(best_verdict),
+            verdict: verdict_of_table(testbed, &rows, &excuses).max(best_verdict),
             runs,
             digest,
             incomplete,
@@ -137,7 +137,7 @@ impl<'a> TableReport<'a> {
 
     /// Writes the table as a baseline. That accepts its weaknesses, but no failed comparison with a baseline.
     pub(crate) fn save_baseline(&mut self, path: &Path) -> anyhow::Result<()> {
-        let table = SavedTable::new(self.testbed, &self.table.rows(&self.testbed, &Excuses::default()));
+        let table = SavedTable::new(self.testbed, &self.table.rows(self.testbed, &Excuses::default()));
         let name = path.display();
         let has_few_runs = table.repeatable().is_none() && mostly_have_few_runs(&table.rows);
         let objection = if self.verdict > RunVerdict::Expectation {
@@ -167,8 +167,8 @@ impl<'a> TableReport<'a> {
 
         if self.baseline.is_none() {
             self.excuses = self.excuses.clone().and_weaknesses_of(&table.rows);
-            self.rows = self.table.rows(&self.testbed, &self.excuses);
-            self.verdict = verdict_of_table(&self.testbed, &self.rows, &self.excuses);
+            self.rows = self.table.rows(self.testbed, &self.excuses);
+            self.verdict = verdict_of_table(self.testbed, &self.rows, &self.excuses);
             self.findings = findings(&self.rows, &self.planning);
         }
         Ok(())

@@ -14,15 +14,8 @@ const ADDED: [&str; 7] = [
     "site-link-cut",
 ];
 
-/// The rows that went by the numbers of the nodes, or by the order of the groups, up to version 0.1.17.
-const BY_NUMBER: [&str; 6] = [
-    "leader-suspended",
-    "leader-slow-clock",
-    "rolling-restart",
-    "leader-reaches-one",
-    "bare-quorum",
-    "minority-isolated",
-];
+/// The rows that went by the numbers of the nodes up to version 0.1.17.
+const BY_NUMBER: [&str; 4] = ["rolling-restart", "leader-reaches-one", "bare-quorum", "minority-isolated"];
 
 /// The releases whose tables differ in their meaning, the oldest first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

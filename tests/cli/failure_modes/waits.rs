@@ -116,7 +116,7 @@ fn a_calculated_rest_gives_the_verdict_of_the_whole_run() {
 
     let (mut passed, mut failed, mut seconds) = (0, 0, 0.0);
     for seed in 0..testbeds[0].seeds_per_round() {
-        let runs = testbeds.each_ref().map(|testbed| SeedRun::full(&testbed, seed));
+        let runs = testbeds.each_ref().map(|testbed| SeedRun::full(testbed, seed));
 
         // The runs differ only in their expectations, so one whole run judges them all.
         let expectations = runs.iter().flat_map(|run| run.plan.expectations.clone()).collect();

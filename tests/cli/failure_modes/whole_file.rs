@@ -105,7 +105,7 @@ fn a_weakness_states_the_length_of_a_short_fault_as_it_was() {
 }
 
 #[test]
-fn the_first_leader_is_any_of_its_equals_and_the_reader_is_in_any_group() {
+fn the_first_leader_is_any_of_its_equals_and_the_groups_come_in_any_order() {
     let drawn = |cluster: &str, groups: &str| {
         let cluster = Cluster::new(cluster, "").edited("count: 4", &format!("count: 4, groups: [{groups}]"));
         let (testbed, first) = (cluster.testbed(), cluster.seed_of("leader-suspended"));
@@ -124,5 +124,8 @@ fn the_first_leader_is_any_of_its_equals_and_the_reader_is_in_any_group() {
     );
 
     let runs = drawn(plain, r#"(name: "a", count: 1), (name: "b", count: 1)"#);
-    assert_eq!(runs.iter().filter(|plan| plan.extras.groups[0].name.as_str() == "a").count(), 20);
+    assert_eq!(
+        BTreeSet::from_iter(runs.iter().map(|plan| plan.extras.groups[0].name.as_str())),
+        ["a", "b"].into()
+    );
 }

@@ -102,7 +102,7 @@ impl Baseline {
 
     /// Compares a table with the baseline. Also returns the weaknesses of that table which are no news.
     pub(super) fn compare(&self, testbed: &Testbed, table: &Table, gate: Gate<'_>) -> (Compared, Excuses) {
-        let new = SavedTable::new(testbed, &table.rows(&testbed, &Excuses::default()));
+        let new = SavedTable::new(testbed, &table.rows(testbed, &Excuses::default()));
         let difference =
             gate.compare(Side { table: &self.table, runs: &[] }, Side { table: &new, runs: &table.runs });
 

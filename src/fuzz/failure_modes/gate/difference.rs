@@ -152,7 +152,7 @@ impl Difference {
 
         let is_current = |table: &SavedTable| table.version == Version::Current;
         let draws_alike = is_current(old) == is_current(new)
-            || old_testbed.first_leaders.len() < 2 && old_testbed.plan.faults.is_empty();
+            || !old_testbed.is_shuffled && old_testbed.plan.faults.is_empty();
         let is_unchanged = old_testbed.runs_like(new_testbed) && old.judges_shares_like(new) && draws_alike;
         let is_fair =
             self.has_same_faults && is_current(old) && is_current(new) && !new.has_lighter_load_than(old);

@@ -7,7 +7,7 @@ use crate::experiment::Runner;
 use crate::fuzz::failure_modes::SavedTable;
 use crate::fuzz::failure_modes::version::Version;
 use crate::fuzz::failure_modes::workers::RunnerWorkers;
-use squall_core::ids::NodeSet;
+
 use squall_fuzzer::failure_modes::{Excuses, Observation, RowId, RunRequest, Table, Testbed};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -128,9 +128,7 @@ impl<'a> Runs<'a> {
                 testbed = testbed.with_load_of(before);
             }
             testbed.schedule = before.schedule;
-            if old.table.version < Version::Current {
-                testbed.first_leaders = NodeSet::EMPTY;
-            }
+            testbed.is_shuffled &= old.table.version == Version::Current;
         }
         (None, Self::new(new, testbed))
     }

@@ -143,7 +143,7 @@ impl<'a> Task<'a> {
     /// search.
     pub(super) fn usual_runs(self) -> u64 {
         let search = if self.failing().next().is_some() { FEWEST_RUNS_OF_SEARCH } else { 0 };
-        2 * usual_runs(&self.testbed) + search
+        2 * usual_runs(self.testbed) + search
     }
 
     pub(super) fn plan(self, runner: &Runner) -> Planning {

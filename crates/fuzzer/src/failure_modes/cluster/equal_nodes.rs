@@ -1,7 +1,4 @@
 //! Finds the voters that differ only in their numbers.
-//!
-//! Clients try nodes by number, so it can matter which of them leads first. That says nothing about the
-//! cluster.
 
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::Plan;

@@ -8,6 +8,7 @@ use super::faults::{FaultDrawer, shuffled};
 use super::reader::prepare_for_reader;
 use super::testbed::{Test, Testbed};
 use crate::failure_modes::cluster::demand::Demand;
+use crate::failure_modes::cluster::equal_nodes::equals_of;
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::modes::mode::{Extent, Mode, Pattern};
 use crate::failure_modes::modes::sizes::POWER_CUT;
@@ -83,10 +84,9 @@ impl Testbed {
     pub(crate) fn draw_test(&self, test: Test, seed: u64, schedule: Schedule) -> DrawnRun {
         let round = seed / self.seeds_per_round();
         let mut plan = Plan { seed, ..self.plan.clone() };
-        let turn =
-            Stream::new(seed, "first leader", 0, 0).word().checked_rem(self.first_leaders.len().into());
-        plan.cluster.first_leader =
-            turn.and_then(|turn| self.first_leaders.iter().nth(turn as usize)).or(plan.cluster.first_leader);
+        if self.is_shuffled {
+            shuffle_equals(&mut plan);
+        }
 
         let mut drawn = DrawnRun {
             plan,
@@ -102,7 +102,7 @@ impl Testbed {
         }
 
         let stream = Stream::new(seed, "failure modes", 0, 0);
-        let order = &shuffled(self.plan.cluster.voters, seed);
+        let order = &shuffled(Vec::from_iter(1..=self.plan.cluster.voters), seed, "order of nodes");
         let mut drawer =
             FaultDrawer { testbed: self, plan: &drawn.plan, schedule: drawn.schedule, stream, order };
         (drawn.modes, drawn.plan.faults) = drawer.faults(test, drawn.stage, round);
@@ -243,4 +243,12 @@ impl DrawnRun {
         let end = |fault: &Fault| if let End::Until(end) = fault.end { end } else { self.schedule.healed };
         self.drawn_faults().iter().map(end).max()
     }
+}
+
+fn shuffle_equals(plan: &mut Plan) {
+    if let Some(first) = plan.cluster.first_leader {
+        let equals = Vec::from_iter(equals_of(first, plan).iter());
+        plan.cluster.first_leader = shuffled(equals, plan.seed, "first leader").pop();
+    }
+    plan.extras.groups = shuffled(std::mem::take(&mut plan.extras.groups), plan.seed, "order of groups");
 }

@@ -252,12 +252,11 @@ fn numbered(fault: Fault, number: u64) -> Fault {
     Fault { id: fault.id.map(|id| format!("{id}-{number}")), ..fault }
 }
 
-/// The numbers from 1 to `count` in the order of this seed.
-pub(crate) fn shuffled(count: u32, seed: u64) -> Vec<u32> {
-    let mut stream = Stream::new(seed, "order of nodes", 0, 0);
-    let mut numbers = Vec::from_iter(1..=count);
-    for last in (1..numbers.len()).rev() {
-        numbers.swap(last, below(stream.word(), last as u64 + 1) as usize);
+/// These items in the order that a seed has for this purpose.
+pub(crate) fn shuffled<T>(mut items: Vec<T>, seed: u64, purpose: &'static str) -> Vec<T> {
+    let mut stream = Stream::new(seed, purpose, 0, 0);
+    for last in (1..items.len()).rev() {
+        items.swap(last, below(stream.word(), last as u64 + 1) as usize);
     }
-    numbers
+    items
 }

@@ -36,9 +36,7 @@ pub(crate) fn prepare_for_reader(plan: &mut Plan, round: u64) {
         (group.local_reads, group.nodes) = (false, None);
     }
 
-    // The reader is the first client, so it belongs to the first group. The groups take turns at that.
-    let turn = (round / 2).checked_rem(extras.groups.len() as u64).unwrap_or(0);
-    extras.groups.rotate_left(turn as usize);
+    // The reader is the first client, so it belongs to the first group.
     if let Some(local) = extras.groups.iter().position(|group| group.local_reads) {
         extras.groups.swap(0, local);
     }

@@ -3,7 +3,6 @@
 use super::reader::may_be_stale;
 use crate::failure_modes::cluster::capacity::assumed_cost;
 use crate::failure_modes::cluster::catch_up::LONGEST_TRANSFER;
-use crate::failure_modes::cluster::equal_nodes::equals_of;
 use crate::failure_modes::cluster::goal::Goal;
 use crate::failure_modes::cluster::schedule::Schedule;
 use crate::failure_modes::cluster::share_periods::SharePeriods;
@@ -31,8 +30,11 @@ pub struct Testbed {
     pub goal: Goal,
     pub schedule: Schedule,
     pub layout: Layout,
-    /// Each run has one of these in the place of the scenario's `first_leader`; empty to keep that.
-    pub first_leaders: NodeSet,
+    /// Whether each run has the groups in an order of its own, and any equal of the scenario's
+    /// `first_leader`.
+    /// Clients try nodes by their own numbers and by those of the nodes, which says nothing about the
+    /// cluster.
+    pub is_shuffled: bool,
     /// The cost of a message in runs with an overload, if the scenario states none.
     pub assumed_cost: Option<Duration>,
     pub recover_within: Option<Duration>,
@@ -107,7 +109,7 @@ impl Testbed {
         plan.extras.own_links = plan.extras.own_links.union(hosts.collect());
 
         let mut testbed = Self {
-            first_leaders: plan.cluster.first_leader.map_or(NodeSet::EMPTY, |node| equals_of(node, &plan)),
+            is_shuffled: plan.extras.groups.len() > 1 || plan.cluster.first_leader.is_some(),
             own_faults: original.faults.len() - plan.faults.len() + original.storms.len(),
             plan,
             scenario: original.clone(),
@@ -184,8 +186,8 @@ impl Testbed {
         let Plan { name, about, seed, .. } = self.scenario.clone();
         self.scenario == Plan { name, about, seed, ..other.scenario.clone() }
             && self.plan.extras == other.plan.extras
-            && (&self.layout, self.schedule, self.assumed_cost, self.first_leaders)
-                == (&other.layout, other.schedule, other.assumed_cost, other.first_leaders)
+            && (&self.layout, self.schedule, self.assumed_cost, self.is_shuffled)
+                == (&other.layout, other.schedule, other.assumed_cost, other.is_shuffled)
     }
 
     /// A drawn run as a scenario, with the user's sites.
