@@ -53,10 +53,11 @@ fn saved_runs_keep_their_sites_and_distances() {
         for mode in squall::Fuzzer::new(&text).unwrap().with_seeds(0..38).run().failure_modes {
             assert_eq!(crate::common::plan(&mode.worst_scenario), mode.worst_run);
             assert_eq!(squall::scenario::sites(&mode.worst_scenario), squall::scenario::sites(&text));
-            assert_eq!(
-                (&mode.worst_run.network, &mode.worst_run.extras.groups),
-                (&original.network, &original.extras.groups)
-            );
+            assert_eq!(mode.worst_run.network, original.network);
+
+            // Each run has the groups in an order of its own.
+            let (groups, expected) = (&mode.worst_run.extras.groups, &original.extras.groups);
+            assert!(groups.len() == expected.len() && expected.iter().all(|group| groups.contains(group)));
         }
     }
 }
