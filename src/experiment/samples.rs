@@ -1,6 +1,6 @@
 //! Compares a number between two sets of runs that need not share their seeds, or be equally many.
 //!
-//! Outages are far from normally distributed: most runs may have none, and a few a very long one. So both
+//! Outages are far from normally distributed: most runs may have none, and a few a very long one. So all
 //! tests go by order alone.
 
 use squall_core::statistics::mean;
@@ -19,9 +19,25 @@ impl Samples<'_> {
         Some([mean(self.old)?, mean(self.new)?])
     }
 
-    /// Whether the new values tend to be higher. `error` is the probability that it only seems so. This is
-    /// the test of Mann and Whitney, with the normal approximation.
+    /// Whether the new values are higher, in most runs or in a part of them. `error` is the probability that
+    /// one of the tests for this errs.
     pub(crate) fn rose(self, error: f64) -> bool {
+        self.ranks_rose(error) || self.left_range(error)
+    }
+
+    /// Whether many values of one set lie beyond all of the other. A harm that needs the fault to hit a
+    /// certain node changes too few runs to show in the ranks.
+    fn left_range(self, error: f64) -> bool {
+        let (highest_old, lowest_new) = (self.old.iter().max(), self.new.iter().min());
+        let above = self.new.iter().filter(|value| Some(*value) > highest_old).count() as u64;
+        let below = self.old.iter().filter(|value| Some(*value) < lowest_new).count() as u64;
+
+        let [old, new] = [self.old.len(), self.new.len()].map(|count| count as u64);
+        Self::share_rose((0, old), (above, new), error) || Self::share_rose((0, new), (below, old), error)
+    }
+
+    /// The test of Mann and Whitney, with the normal approximation.
+    fn ranks_rose(self, error: f64) -> bool {
         let mut all = [self.old, self.new].concat();
         all.sort_unstable();
 
@@ -77,6 +93,18 @@ mod tests {
     fn four_of_four_against_none_is_luck_once_in_seventy_times() {
         assert!(Samples::share_rose((0, 4), (4, 4), 1.0 / 69.0));
         assert!(!Samples::share_rose((0, 4), (4, 4), 1.0 / 71.0));
+    }
+
+    #[test]
+    fn a_third_of_the_runs_is_enough_if_they_leave_the_range() {
+        let usual = Vec::from_iter(1_000..1_039);
+        let with_odd = |every: u64, odd: u64| {
+            Vec::from_iter(usual.iter().map(|value| if value % every == 0 { odd } else { *value }))
+        };
+
+        assert!(Samples { old: &usual, new: &with_odd(3, 8_000) }.rose(0.000_3));
+        assert!(Samples { old: &with_odd(3, 0), new: &usual }.rose(0.000_3));
+        assert!(!Samples { old: &usual, new: &with_odd(10, 8_000) }.rose(0.000_3));
     }
 
     /// In how many of 1,000 comparisons the outages rose. One run in `rarity` has one.

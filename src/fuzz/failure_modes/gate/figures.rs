@@ -5,8 +5,8 @@ use crate::experiment::Samples;
 use crate::fuzz::failure_modes::version::Version;
 use squall_fuzzer::failure_modes::{Course, Figure, Measurement, Row};
 
-/// The probability that luck makes one figure of one row clearly worse. A table has hundreds of figures, but
-/// few of them vary enough for a material change.
+/// The probability that luck makes one test find one figure of one row clearly worse. A table has hundreds of
+/// figures, but few of them vary enough for a material change.
 const ERROR: f64 = 0.000_3;
 
 /// A change deserves more runs if luck would cause it with at most this probability.
