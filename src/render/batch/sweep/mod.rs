@@ -14,7 +14,7 @@ use crate::experiment::Metric;
 use crate::experiment::metric::{
     BUSY, CLIENT_AVAILABILITY, COLD_START, DOWNTIME, FAILED_RUNS, FAILOVER, FIRST_ELECTION,
     LEADER_AVAILABILITY, LEADERLESS, MEAN_LATENCY, NEEDLESS_FAILOVERS, SPLIT_ELECTIONS, TAIL_LATENCY,
-    THROUGHPUT, WORST_GROUP,
+    THROUGHPUT, TIME_WITH_SERVICE, WORST_GROUP,
 };
 use crate::experiment::ranking::{
     Combination, SWEPT_METRICS, Sweep, SweepConclusion, differing_metrics, rank_sweep,
@@ -26,7 +26,8 @@ use serde::{Serialize, Serializer};
 use serde_json::json;
 
 /// The metrics that have another name in a narrow table.
-const SHORT_NAMES: [(Metric, &str); 7] = [
+const SHORT_NAMES: [(Metric, &str); 8] = [
+    (TIME_WITH_SERVICE, "in service"),
     (WORST_GROUP, "worst group"),
     (FAILOVER, "failover"),
     (SPLIT_ELECTIONS, "split votes"),
@@ -53,6 +54,9 @@ impl SweepReport {
         let conclusions = rank_sweep(&sweep);
         let cited = conclusions.iter().filter_map(|conclusion| match conclusion {
             SweepConclusion::Gain(advantage) | SweepConclusion::Cost(advantage) => Some(advantage.metric),
+            SweepConclusion::Loads { served, overloaded } => {
+                served.or(*overloaded).map(|load| sweep[load].service())
+            }
             _ => None,
         });
         Self {
@@ -99,7 +103,7 @@ impl SweepReport {
                 || self.cited.contains(metric)
                 || usual.contains(metric) && has(*metric)
         };
-        SWEPT_METRICS.into_iter().filter(is_shown).collect()
+        SWEPT_METRICS.into_iter().chain([TIME_WITH_SERVICE]).filter(is_shown).collect()
     }
 }
 

@@ -2,14 +2,17 @@
 
 use super::{SweepReport, short_name};
 use crate::experiment::Metric;
-use crate::experiment::metric::{BUSY, FAILED_RUNS, FAILOVER, SPLIT_ELECTIONS, TAIL_LATENCY};
+use crate::experiment::metric::{
+    BUSY, FAILED_RUNS, FAILOVER, SPLIT_ELECTIONS, TAIL_LATENCY, TIME_WITH_SERVICE,
+};
 use crate::experiment::ranking::Combination;
 use crate::render::page::{BAD, FAINT, Grid, Page};
 use crate::render::text::inboxes::busy_text;
 use squall_judges::report::format::{count, counted};
 
 /// What a short name does not say.
-const LEGEND: [(Metric, &str); 4] = [
+const LEGEND: [(Metric, &str); 5] = [
+    (TIME_WITH_SERVICE, "In service is a share of the time."),
     (FAILOVER, "Failover is a run's longest."),
     (SPLIT_ELECTIONS, "Split votes are the share of elections with one."),
     (TAIL_LATENCY, "Latency covers all successful reads and writes. The cold start counts apart."),
