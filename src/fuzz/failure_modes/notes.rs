@@ -223,7 +223,7 @@ impl TableReport<'_> {
         let Testbed { own_faults, goal, .. } = self.testbed;
         let faults = (*own_faults > 0).then(|| format!("your {}", counted(*own_faults as u64, "fault")));
         let parts = Vec::from_iter(faults.into_iter().chain(goal.left_out.iter().cloned()));
-        (!parts.is_empty()).then(|| format!("Left to `squall run`: {}.", parts.join("; ")))
+        (!parts.is_empty()).then(|| format!("Ignored here, but not by `squall run`: {}.", parts.join("; ")))
     }
 
     /// Why an overload among these rows may have an outage that the goal does not allow.

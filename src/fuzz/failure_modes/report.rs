@@ -351,8 +351,7 @@ impl<'a> TableReport<'a> {
     /// Why a row fails.
     pub(super) fn failure(&self, row: &Row) -> String {
         let of_layout = self.weakness_of_layout(row.id).filter(|_| row.verdict() == RunVerdict::Expectation);
-        let advice = row.missing_defence(self.testbed).map_or(String::new(), |advice| format!(". {advice}"));
-        of_layout.unwrap_or_else(|| row.failure() + &advice)
+        of_layout.unwrap_or_else(|| row.failure_with_advice(self.testbed))
     }
 
     fn weakness_of_layout(&self, row: RowId) -> Option<String> {

@@ -150,7 +150,9 @@ impl TableReport<'_> {
         self.overloads(&Vec::from_iter(worse)).iter().for_each(|note| page.paragraph(note, FAINT));
 
         self.way_to_a_run(baseline, page);
-        if difference.goal_changed && self.rows.iter().any(Row::fails_the_table) {
+        let has_regressed = |row: &Row| difference.regressions().any(|change| change.new.id == row.id);
+        if difference.goal_changed && self.rows.iter().any(|row| row.fails_the_table() && !has_regressed(row))
+        {
             page.paragraph("Rows that miss a changed expectation fail until you update the baseline.", ODD);
         }
 
@@ -171,8 +173,7 @@ impl TableReport<'_> {
     fn way_to_a_run(&self, baseline: &Compared, page: &mut Page<'_>) {
         // A lost guarantee or a stricter goal may fail the gate although no row is worse.
         let own = self.rows.iter().find(|row| row.fails_the_table());
-        let stale =
-            self.rows.iter().filter(|row| row.stale_reads.is_some()).max_by_key(|row| &row.stale_reads);
+        let stale = self.rows.iter().find(|row| row.stale_reads.as_ref().is_some_and(|reads| reads.seen));
         let Some(row) =
             baseline.worst_row().or(own).or(stale.filter(|_| baseline.difference.has_lost_current_reads()))
         else {

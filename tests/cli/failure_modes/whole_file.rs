@@ -17,7 +17,11 @@ fn a_fault_that_lasts_for_the_whole_run_is_in_every_row() {
 
     let brief = with(r#"at: "0s", for: "5s""#);
     assert_eq!(brief.row("leader-deaf", 1).verdict(), RunVerdict::Pass);
-    assert!(brief.printed(&["--seed=1", "--quiet"]).contains("Left to `squall run`: your 1 fault."));
+    assert!(
+        brief
+            .printed(&["--seed=1", "--quiet"])
+            .contains("Ignored here, but not by `squall run`: your 1 fault.")
+    );
 }
 
 #[test]

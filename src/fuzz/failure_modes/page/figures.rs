@@ -125,10 +125,7 @@ impl Content<'_> {
         match (row.verdict(), of_layout) {
             (RunVerdict::Pass, _) => None,
             (RunVerdict::Expectation, Some((_, why))) => Some(why),
-            _ => Some(match row.missing_defence(self.testbed) {
-                Some(advice) => format!("{}. {advice}", row.failure()),
-                None => row.failure(),
-            }),
+            _ => Some(row.failure_with_advice(self.testbed)),
         }
     }
 

@@ -67,6 +67,10 @@ impl RemedyPlan {
         page.paragraph(&format!("With {}:", self.assessment.with), GOOD);
         self.add_rows(before, page, most);
 
+        if let Some(row) = self.rows.iter().find(|row| is_unsafe(row)) {
+            page.paragraph(&format!("Still in {}: {}.", row.id, row.failure_with_advice(&self.testbed)), BAD);
+        }
+
         self.lost_guarantees.iter().for_each(|lost| page.paragraph(&format!("{lost}."), BAD));
         let worse = self
             .difference

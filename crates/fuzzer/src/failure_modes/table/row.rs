@@ -135,7 +135,9 @@ impl Row {
             let is_to_the_point = !run.result.fails_by_cold_start() && !run.fails_without_fault();
             let harm = run.impact.as_ref().map(|impact| (impact.outage_ns, impact.lost_ns));
             let figures = run.of_all_clients;
-            Reverse((run.gravity(), is_to_the_point, figures.recovery, harm, figures.longest_outage_ns))
+            let has_stale_read = run.stale_reads.as_ref().is_some_and(|reads| reads.seen);
+            let kind = (run.gravity(), is_to_the_point, figures.recovery, has_stale_read);
+            Reverse((kind, harm, figures.longest_outage_ns))
         });
         let all: Vec<&Observation> = runs.iter().map(|(_, run)| run).collect();
         let worst = all.first()?;

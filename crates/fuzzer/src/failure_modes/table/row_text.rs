@@ -49,6 +49,14 @@ impl Row {
         }
     }
 
+    /// The same, followed by the defence that the scenario lacks.
+    pub fn failure_with_advice(&self, testbed: &Testbed) -> String {
+        match self.missing_defence(testbed) {
+            Some(advice) => format!("{}. {advice}", self.failure()),
+            None => self.failure(),
+        }
+    }
+
     /// What the scenario lacks to be safe in this row, as advice; none if no setting explains its verdict.
     pub fn missing_defence(&self, testbed: &Testbed) -> Option<&'static str> {
         if self.verdict() != RunVerdict::Safety || self.size.is_none() && !self.is_calm() {
