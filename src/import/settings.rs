@@ -363,8 +363,7 @@ fn entries(file: &str, text: &str) -> Result<(Vec<Entry>, Option<String>), Mista
     let entries = syntax.read(&syntax::without_templates(text)).map_err(|_| Mistake {
         place,
         message: format!("this is not {syntax}: {}", malformed.message),
-        help: "mend the line, or give the file the ending of its format: .yml, .json, .hcl, .toml, .env"
-            .into(),
+        help: "correct the line, or give the file the right extension: .yml, .json, .hcl, .toml, .env".into(),
     })?;
     Ok((entries, Some(format!("{file} is a template. Its actions and conditions are left out"))))
 }

@@ -260,7 +260,7 @@ fn the_contracts_share_no_code_with_the_defences() {
     }
 }
 
-/// Returns the imports below `folder` that run against the order of its `layers`, of which each may use those
+/// Returns the imports below `folder` that break the order of its `layers`. Each layer may use only those
 /// before it. The modules of `folder` have the path `root`.
 fn upward_imports(folder: &Path, root: &str, layers: &[&str]) -> Vec<String> {
     let mut wrong = Vec::new();

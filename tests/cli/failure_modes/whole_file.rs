@@ -1,4 +1,4 @@
-//! Nothing in the user's file is dropped silently, and nobody is owed service whom no Raft could serve.
+//! Nothing in the user's file is dropped silently. Clients that no Raft could serve do not fail a row.
 
 use super::{CHECK_QUORUM, Cluster, GOAL, PRE_VOTE, exits, named};
 use squall::report::RunVerdict;
