@@ -21,8 +21,8 @@ pub(crate) const ORDINARY: [Edit; 5] = [
 pub(crate) const BETTER_HARDWARE: Edit = ("better hardware", with_better_hardware);
 
 /// The words before the numbers of nodes, or before lists of them.
-const NODE_FIELDS: [&str; 7] =
-    ["node: ", "nodes: ", "beside: ", "first_leader: ", "from: ", "to: ", "own_links: "];
+const NODE_FIELDS: [&str; 8] =
+    ["node: ", "nodes: ", "beside: ", "first_leader: ", "from: ", "to: ", "own_links: ", "voters: ["];
 
 /// The text with one or two of these edits, and their names. It differs from the original.
 pub(crate) fn edited(text: &str, edits: &[Edit], number: u64) -> (String, Vec<&'static str>) {
