@@ -42,8 +42,8 @@ pub(crate) struct Help {
     /// The rate of operations in the trials is that of the scenario, divided by this.
     load_divisor: u64,
     ranking: Ranking,
-    /// The places of the measures that a reader gets to see.
-    shown: Vec<usize>,
+    /// How many of the first measures a reader gets to see.
+    shown: usize,
     /// The assessments of these, and for programs those of all measures that help, by their places.
     assessments: BTreeMap<usize, Assessment>,
     /// A remedy that needs a feature which the implementation lacks.
@@ -92,14 +92,16 @@ pub(super) fn tried(
     let mut ranking = Ranking::new(race, &Vec::from_iter(symptoms.map(|expected| expected.text.as_str())));
 
     runs.budget = racing.budget.clone();
-    let (evidence, shown) = keep_proved(&mut ranking, report, is_chosen_early, &runs);
+    let (mut evidence, places) = keep_proved(&mut ranking, report, is_chosen_early, &runs);
+    move_to_front(&mut ranking.helps, &places);
+    move_to_front(&mut evidence, &places);
+    let shown = places.len();
 
     // Trials and rehearsals take many runs, so a reader waits only for those that are shown.
-    let hidden = (0..ranking.helps.len()).filter(|place| is_for_programs && !shown.contains(place));
+    let assessed = if is_for_programs { ranking.helps.len() } else { shown };
     let mut assessor = Assessor::new(plan, Stalls::of(plan, None), &runner);
     let mut assessments = BTreeMap::new();
-    for place in shown.iter().copied().chain(hidden) {
-        let (remedy, trials) = &ranking.helps[place];
+    for (place, (remedy, trials)) in ranking.helps.iter().enumerate().take(assessed) {
         let mut assessment = assessor.assess(remedy, Some(&evidence[place]));
         assessment.meets_goal = assessment.meets_goal.map(|meets| meets && trials.always_pass());
         assessments.insert(place, assessment);
@@ -108,6 +110,14 @@ pub(super) fn tried(
     let missing_feature = if goal.must_pass { missing_feature(plan, &runner) } else { None };
     let help = Help { seeds, first: plan.seed, load_divisor, ranking, shown, assessments, missing_feature };
     (!was_interrupted()).then_some(help)
+}
+
+/// Puts the items at these ascending places first, so that the remedies that are shown count from 1 without a
+/// gap, and have the same numbers in JSON and for `--measure`.
+fn move_to_front<T>(items: &mut [T], places: &[usize]) {
+    for (front, &place) in places.iter().enumerate() {
+        items[front..=place].rotate_right(1);
+    }
 }
 
 /// Gives fresh seeds to the remedies that would be shown, and takes each remedy without a proved gain out of
@@ -242,9 +252,8 @@ impl Page<'_> {
         }
 
         let helps = &ranking.helps;
-        for place in shown {
-            assessments[place].fill(&format!("{}. ", place + 1), self);
-            let (_, trials) = &helps[*place];
+        for (place, (_, trials)) in helps.iter().enumerate().take(*shown) {
+            assessments[&place].fill(&format!("{}. ", place + 1), self);
             if trials.passes() > 0 && trials.first_failure().is_some() {
                 self.paragraph(&format!("It passes with other seeds, but not with seed {first}."), ODD);
             }
@@ -263,7 +272,7 @@ impl Page<'_> {
         if *seeds < ranking.goal.fewest_seeds() {
             self.paragraph("So few runs can miss even a large gain: use --trials 20.", ODD);
         }
-        let rest = rest(ranking, helps.len() - shown.len());
+        let rest = rest(ranking, helps.len() - shown);
         if !rest.is_empty() {
             self.paragraph(&rest, FAINT);
         }
@@ -378,4 +387,16 @@ fn means(trials: &Trials) -> Value {
     means["lag_ns"] = json!(trials.mean(|trial| trial.lagging) as u64);
     means["messages"] = json!(trials.mean(|trial| trial.traffic.map_or(0, |traffic| traffic.frames_sent)));
     means
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_remedies_that_are_shown_come_first_and_all_keep_their_order() {
+        let mut ranks = [1, 2, 3, 4, 5, 6];
+        move_to_front(&mut ranks, &[0, 2, 4]);
+        assert_eq!(ranks, [1, 3, 5, 2, 4, 6]);
+    }
 }
