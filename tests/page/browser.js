@@ -59,6 +59,17 @@ async function clickTimeline(page, seconds, y) {
   await page.click('.track', { offset: { x, y } });
 }
 
+test('the page of a failed run says on its first screen what failed', async () => {
+  const faults = 'faults: [(at: "1s", for: "1s", do: Crash(All))]';
+  const fields = `duration: "3s", cluster: (voters: 3), clients: (count: 1), ${faults}`;
+  const scenario = scenarioOf('missed', `${fields}, expect: [Downtime(at_most: "500ms")]`);
+  assert.throws(() => pageOf(scenario, 'missed'), { status: 3 });
+
+  const page = await open(join(FOLDER, 'missed.html'), { width: 390 });
+  assert.match(await textOf(page, 'header > .failure'), /^Expectation Downtime.* failed: the longest time/);
+  assert.ok((await page.$eval('.failure', (line) => line.getBoundingClientRect().bottom)) < 300);
+});
+
 test('a stranger sees who led, when, and why it changed', async () => {
   const file = pageOf(join(scenarios, 'leader-crash.ron'), 'crash');
   assert.ok(statSync(file).size < 2_000_000, 'a page of 20 s is below 2 MB');

@@ -6,7 +6,7 @@ import { load } from './film.js';
 import { lab } from './lab.js';
 import { Player } from './player.js';
 import { putOnShow, start } from './start.js';
-import { SECOND, counted, lasting, moment, nameOf, nodeWord } from './words.js';
+import { SECOND, capital, counted, lasting, moment, nameOf, nodeWord } from './words.js';
 
 /**
  * How much time goes by in a second of watching; 0 goes slowly where something happens.
@@ -114,6 +114,23 @@ function controlsOf(player) {
   );
 }
 
+/** @param {Head['broken'][number]} rule */
+function brokenRule(rule) {
+  return `At ${moment(rule.time)} ${rule.rule} is broken: ${rule.message}.`;
+}
+
+/**
+ * Why the run did not pass: its first failure, and the number of the others. Null if it passed.
+ * @param {Head} head
+ */
+function failureOf(head) {
+  if (head.mood === 'good') return null;
+  const rules = head.broken.filter((rule) => !rule.is_excused).sort((one, other) => one.time - other.time);
+  const [first, ...others] = [...rules.map(brokenRule), ...head.missed];
+  if (!first) return head.reason && `${capital(head.verdict)}: ${head.reason}.`;
+  return others.length > 0 ? `${first} The run has ${counted(others.length, 'more failure')}.` : first;
+}
+
 /** @param {Head} head */
 function headerOf(head) {
   const expected = head.mood === 'good' && head.broken.length > 0 ? ', as expected' : '';
@@ -125,7 +142,7 @@ function headerOf(head) {
 
   const about = make('details', '', make('summary', '', 'About this run, and keys'));
   if (!lab) about.append(make('p', '', head.about));
-  if (head.reason) about.append(make('p', '', `Verdict: ${head.verdict} (${head.reason})`));
+  if (head.reason) about.append(make('p', '', `Verdict: ${head.verdict}: ${head.reason}`));
   if (head.replay) about.append(make('p', '', 'Run it again: ', make('code', '', head.replay)));
   about.append(
     make(
@@ -147,12 +164,14 @@ function headerOf(head) {
 
   // The lab has rules of its own, such as deadlines. Only this text tells of one that was broken.
   if (lab && head.about) header.append(make('p', '', head.about));
+  const failure = lab || head.lesson ? null : failureOf(head);
+  if (failure) header.append(make('p', `failure ${head.mood}`, failure));
   if (head.lost_writes) header.append(make('p', 'bad', make('strong', '', head.lost_writes)));
   if (head.unserved_group) header.append(make('p', 'odd', head.unserved_group));
   if (head.end < head.duration)
     header.append(make('p', 'odd', `This run has too many events: the page ends at ${moment(head.end)}.`));
-  for (const rule of head.broken.filter(({ record }) => !record))
-    header.append(make('p', 'bad', `At ${moment(rule.time)} ${rule.rule} is broken: ${rule.message}.`));
+  for (const sentence of head.broken.filter(({ record }) => !record).map(brokenRule))
+    if (!failure?.startsWith(sentence)) header.append(make('p', 'bad', sentence));
   if (head.lesson) header.append(make('p', '', head.lesson.text));
   header.append(about);
   return header;

@@ -9,6 +9,8 @@ interface Head {
   replay: string | null;
   verdict: string;
   reason: string | null;
+  /** A sentence about each expectation that failed. */
+  missed: string[];
   lost_writes: string | null;
   unserved_group: string | null;
   /** Lines about the whole run. */

@@ -16,7 +16,7 @@ use squall_core::replica::Rule;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 use squall_fuzzer::runner::{self, Likelihood, Options};
-use squall_judges::report::{ExtendedReport, Lag, Report, RunVerdict, SlowPeriod, with_other};
+use squall_judges::report::{ExtendedReport, Judgement, Lag, Report, RunVerdict, SlowPeriod, with_other};
 use std::collections::BTreeMap;
 
 /// A run as the page takes it.
@@ -72,6 +72,8 @@ struct Head<'a> {
     replay: Option<String>,
     verdict: String,
     reason: Option<String>,
+    /// A sentence about each expectation that failed.
+    missed: Vec<String>,
     /// A sentence about the acknowledged writes that were lost, if any were.
     lost_writes: Option<String>,
     /// A sentence about the group of clients that was served worst, if it stands out.
@@ -142,6 +144,7 @@ impl Head<'_> {
             self.mood = if self.broken.is_empty() { "faint" } else { "bad" };
         }
         self.replay = None;
+        self.missed.clear();
 
         // Blame rests on the timers of the plan, and service on those of Squall's clients.
         self.outages.retain(|outage| outage.leader.is_none());
@@ -257,6 +260,7 @@ impl Sheet {
             replay: report.command("run"),
             verdict: report.verdict.to_string(),
             reason: report.reason(),
+            missed: missed(report),
             lost_writes: report.lost_writes.map(|lost| format!("{lost}.")),
             unserved_group,
             totals: Totals::new(report),
@@ -374,6 +378,11 @@ fn faults(report: &Report) -> Vec<Fault<'_>> {
         })
     });
     all.collect()
+}
+
+fn missed(report: &Report) -> Vec<String> {
+    let failed = report.expectations.iter().filter(|expected| expected.verdict == Judgement::Failed);
+    failed.map(|expected| format!("Expectation {} failed: {}.", expected.text, expected.why)).collect()
 }
 
 fn broken(
