@@ -67,6 +67,12 @@ pub(crate) fn listed(items: &[String], most: usize) -> String {
     }
 }
 
+/// The text with a capital first letter, to begin a sentence.
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}
+
 /// Width of text for files and pipes.
 pub(crate) const PIPED_WIDTH: usize = 100;
 
@@ -143,6 +149,10 @@ impl<'a> Page<'a> {
             }
         }
         page.text
+    }
+
+    pub(crate) const fn is_for_terminal(&self) -> bool {
+        self.blocks.is_none()
     }
 
     /// Says how many of `all` things are left out if `shown` are shown.

@@ -21,6 +21,19 @@ fn words(text: &str) -> String {
 }
 
 #[test]
+fn the_page_of_many_seeds_begins_with_a_plot_of_the_failovers() {
+    let (_folder, file) = written(
+        r#"(format: 1, name: "crash", duration: "2s", cluster: (voters: 3), faults: [(at: "1s", do: Crash(Leader))])"#,
+    );
+    let printed = |form| stdout(&squall(["run", &file, "--seeds", "0..20", "--form", form]));
+    let page = printed("html");
+    let (opening, plot) = page.split_once("<svg").expect("a plot");
+    assert!(!opening.contains("<table") && opening.contains("(95 % confidence).</p>"), "{opening}");
+    assert!(plot.split_once("</svg>").expect("its end").0.contains("The share of 20 failovers"), "{plot}");
+    assert!(printed("text").contains('█') && !page.contains('█'), "only a terminal draws with characters");
+}
+
+#[test]
 fn the_same_is_printed_however_many_run_at_a_time() {
     let (_folder, some) = sometimes();
     let cases: [&[&str]; 6] = [

@@ -5,6 +5,7 @@ use super::results::{CellResult, Figures, PERCENTILES, Results};
 use super::summary::opening;
 use crate::render::json::versioned;
 use crate::render::markdown::{blocks, literal, prose, table_with};
+use crate::render::page::capitalised;
 use crate::render::times::short_mean;
 use serde::Serialize;
 use squall_core::plan::Study;
@@ -117,8 +118,7 @@ pub(crate) fn markdown_linked(results: &Results, study: Option<&Study>, picture:
 }
 
 pub(super) fn sentence(quantity: Quantity) -> String {
-    let mut chars = quantity.meaning.chars();
-    chars.next().map_or(String::new(), |first| first.to_uppercase().chain(chars).collect())
+    capitalised(quantity.meaning)
 }
 
 /// The head of a quantity's table.

@@ -55,7 +55,7 @@ impl Elections {
         ))
     }
 
-    /// A table with intervals for each kind of period. The charted kind comes last, above its chart.
+    /// A table with intervals for each kind of period.
     pub(super) fn show_periods(&self, page: &mut Page<'_>) {
         self.interruptions.show("Interruptions", "the leader then resumed its term", page);
         self.cold_starts.show(COLD_STARTS, "until the first leader", page);

@@ -70,7 +70,7 @@ impl Batch {
         page.gap();
         page.grid(self.service(if most > 1 { most.saturating_add(2) } else { 1 }));
         page.gap();
-        page.grid(self.events(most));
+        page.grid(self.events(most, page.is_for_terminal()));
 
         let worst =
             [DOWNTIME, WORST_GROUP, LEADERLESS].into_iter().filter_map(|metric| self.series(metric).worst);
@@ -118,9 +118,9 @@ impl Batch {
         grid
     }
 
-    /// The elections, the faults and the defences.
-    fn events(&self, most: usize) -> Grid {
-        let mut rows = self.elections.rows(most > 1);
+    /// The elections, the faults and the defences. Only a terminal draws with characters.
+    fn events(&self, most: usize, is_for_terminal: bool) -> Grid {
+        let mut rows = self.elections.rows(most > 1 && is_for_terminal);
         rows.extend(self.main_causes().filter(|_| most > 1).map(|line| ("no leader", line)));
         rows.extend(effect_rows(&self.effects, most, most));
         rows.extend(self.load_line().map(|line| ("load", line)));

@@ -3,6 +3,7 @@
 use super::tables::blocks;
 use super::{charts, page, verdict};
 use crate::experiment::batch::Batch;
+use crate::render::page::capitalised;
 use crate::render::times::short_ns;
 use crate::render::verdict_words;
 use maud::{Markup, html};
@@ -12,17 +13,19 @@ use squall_judges::report::format::count;
 pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
     let parts = batch.parts(kind);
     let (name, periods) = batch.elections.charted();
+    let statement = capitalised(&batch.statement());
     let body = html! {
         h1 { (batch.scenario) }
         (blocks(&parts.lost_writes))
-        p.verdict { "Verdict: " (verdict(batch.total().verdict, batch.undone())) " (" (batch.statement()) ")" }
+        p.verdict { "Verdict: " (verdict(batch.total().verdict, batch.undone())) }
+        p { (statement) "." }
+        @if let Some(chart) = charts::vacancies(name, name, periods.lengths(), periods.marks()) { (chart.captioned()) }
         (blocks(&parts.overview))
         (blocks(&parts.summary))
         (origin(batch))
         (outcomes(batch))
         (blocks(&parts.failed))
         (blocks(&parts.spans))
-        @if let Some(chart) = charts::vacancies(name, periods.lengths(), periods.marks()) { (chart.captioned()) }
         (blocks(&parts.causes))
         (causes(batch))
     };
@@ -33,7 +36,7 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
 pub fn picture(batch: &Batch) -> Option<String> {
     let (name, periods) = batch.elections.charted();
     let title = format!("{name}: {}", title(batch));
-    charts::vacancies(&title, periods.lengths(), periods.marks()).map(|chart| chart.file())
+    charts::vacancies(&title, name, periods.lengths(), periods.marks()).map(|chart| chart.file())
 }
 
 fn title(batch: &Batch) -> String {

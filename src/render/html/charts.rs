@@ -69,10 +69,11 @@ impl<'a> Chart<'a> {
     }
 }
 
-/// The distribution of periods without a leader; none if there are too few. `marks` are confidence intervals:
-/// the share of longer periods, and two lengths.
+/// The distribution of periods without a leader, of a `kind` such as failovers; none if there are too few.
+/// `marks` are confidence intervals: the share of longer periods, and two lengths.
 pub(super) fn vacancies(
     title: &str,
+    kind: &str,
     lengths: Vec<Option<u64>>,
     marks: Vec<(f64, (u64, u64))>,
 ) -> Option<Chart<'static>> {
@@ -91,15 +92,16 @@ pub(super) fn vacancies(
         ),
         unfinished => format!("Unfinished: {}", count(unfinished as u64)),
     };
+    let kind = kind.to_lowercase();
     let about =
-        format!("The share of {} periods that lasted longer than a given time. {range}.", count(all as u64));
+        format!("The share of {} {kind} that lasted longer than a given time. {range}.", count(all as u64));
     Some(Chart::new(("vacancies", title, &about), move |frame| {
-        distribution(frame, &lengths, all as f64, &marks)
+        distribution(frame, &kind, &lengths, all as f64, &marks)
     }))
 }
 
 /// The chart of `all` periods, given the sorted lengths of the finished ones.
-fn distribution(frame: Frame, lengths: &[u64], all: f64, marks: &[(f64, (u64, u64))]) -> Drawing {
+fn distribution(frame: Frame, kind: &str, lengths: &[u64], all: f64, marks: &[(f64, (u64, u64))]) -> Drawing {
     let mut least = 0.1;
     while least > 1.0 / all {
         least /= 10.0;
@@ -135,8 +137,8 @@ fn distribution(frame: Frame, lengths: &[u64], all: f64, marks: &[(f64, (u64, u6
         @if !whiskers.is_empty() { path.lead d=(whiskers) {} }
     };
     let key = (!marks.is_empty()).then(|| (line_symbol("lead"), "95 % interval of a percentile"));
-    let caption = "share of these periods that lasted longer (logarithmic)";
-    stack([frame.legend(caption, key.as_slice()), (HEIGHT, content)])
+    let caption = format!("share of {kind} that lasted longer than this (logarithmic)");
+    stack([frame.legend(&caption, key.as_slice()), (HEIGHT, content)])
 }
 
 /// Named parts of a whole, and a function that formats their sizes.

@@ -65,7 +65,7 @@ pub(crate) fn render_linked(
         }
         (blocks(&parts.failures))
         (blocks(&parts.events))
-        @if let Some(chart) = charts::vacancies("Failovers", lengths, Vec::new()) {
+        @if let Some(chart) = charts::vacancies("Failovers", "failovers", lengths, Vec::new()) {
             h3 { "Failovers" }
             (chart.captioned())
         }
@@ -122,7 +122,7 @@ fn opening(report: &Report, undone: Option<&str>) -> Markup {
     html! {
         p.verdict {
             "Verdict: " (verdict(report.verdict, undone))
-            @if let Some(reason) = report.reason() { " (" (reason) ")" }
+            @if let Some(reason) = report.reason() { ": " (reason) }
         }
         p {
             "digest: " code { (report.digest) }

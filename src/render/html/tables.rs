@@ -86,7 +86,7 @@ fn framed(title: &str, has_caption: bool, grid: &Grid) -> Markup {
 fn letters(grid: &Grid, head: &[String], first: usize) -> usize {
     let width = |column: usize| {
         let cells = grid.rows.iter().skip(first).filter_map(|row| row.get(column)).map(String::as_str);
-        let words = head.get(column).into_iter().flat_map(|name| name.split(' '));
+        let words = head.get(column).into_iter().flat_map(|name| name.split_whitespace());
         cells.chain(words).map(|text| text.chars().count().min(PROSE)).max().unwrap_or(0) + 2
     };
     (0..grid.columns()).map(width).sum()
