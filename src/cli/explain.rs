@@ -2,7 +2,7 @@
 //! Blame is proved by runs without each fault.
 
 use super::numbers::{between, positive};
-use super::options::{Jobs, Printed, noting};
+use super::options::{Jobs, OptionGroups, Printed, noting};
 use super::shrink::Given;
 use super::{Failure, Output, Status, answer, inputs};
 use crate::explain::explanation::{Causes, Explanation, Help, Question};
@@ -23,13 +23,21 @@ Examples:
   squall explain partial/constrained-plain
   squall explain elections/split-votes --outage 2
   squall explain bugs/vote-not-persisted  (how a rule came to be broken)
-  squall explain default --seed 7                  (the run that seed 7 draws from the profile)
-  squall explain default --seeds 0..100            (each cause's frequency, and whether its remedy helps)";
+  squall explain default --seed 7         (the run of a profile with seed 7)
+  squall explain default --seeds 0..100   (how often each cause occurs)";
+
+const GROUPS: [(&str, &[&str]); 4] = [
+    ("Which run", &["seed", "seeds", "set", "implementation", "events"]),
+    ("For a run of a profile", &["learn", "series", "recover_within"]),
+    ("What to explain", &["outage", "span", "prove"]),
+    ("Remedies", &["trials", "out", "measure"]),
+];
 
 /// Arguments of `squall explain`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES, mut_arg("events", |events| events.conflicts_with("seeds")))]
 #[command(mut_arg("seeds", noting("Prints a table of causes")))]
+#[command(option_groups(&GROUPS))]
 pub(super) struct Arguments {
     #[command(flatten)]
     given: Given,
@@ -50,7 +58,7 @@ pub(super) struct Arguments {
     /// Write the scenario with the best remedy to this file.
     #[arg(long, short, value_name = "FILE", conflicts_with_all = ["seeds", "span"])]
     out: Option<PathBuf>,
-    /// The remedy that --out writes instead; 1 is the best.
+    /// The number of the remedy that --out writes instead; 1 is the best.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, requires = "out")]
     measure: Option<NonZeroUsize>,
     #[command(flatten)]

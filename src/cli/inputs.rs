@@ -107,7 +107,7 @@ impl Scenario {
         if then != now && found.digest != report.digest.value() {
             output.diagnose(&format!(
                 "note: this is not the run that Squall {then} found: its digest differs\n      \
-                 either {now} simulates it differently, or the file or the software changed"
+                 either {now} simulates it differently, or the file or the implementation changed"
             ));
         }
     }

@@ -15,9 +15,12 @@ use std::io::{self, IsTerminal};
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// A folder to list, such as partition/, or a scenario, profile or study to print, such as leader-crash.
-    /// Without it, a terminal shows the folders, and a pipe gets a line for each file.
+    /// Without it, a terminal shows the topics, and a pipe gets a line for each file.
     #[arg(value_name = "NAME", conflicts_with_all = ["json", "form"])]
     name: Option<String>,
+    /// List every file, also in a terminal.
+    #[arg(long, conflicts_with_all = ["name", "vocabulary", "incidents"])]
+    all: bool,
     #[command(flatten)]
     printed: Printed,
     /// Explain the fault, field or other word NAME of the scenario language instead, such as Pause or
@@ -39,7 +42,7 @@ pub(super) fn list(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         print_folder_or_file(name, output)?;
     } else if arguments.printed.is_json() {
         answer::give_content(&catalogue::list::document());
-    } else if io::stdout().is_terminal() {
+    } else if io::stdout().is_terminal() && !arguments.all {
         output.print(catalogue::list::overview(&output.form()))?;
     } else {
         output.print(catalogue::list::lines(topics::folders()))?;
@@ -77,7 +80,10 @@ fn explain_word(word: &str, width: usize) -> Result<String, Failure> {
     let name = word.to_ascii_lowercase();
     let mode = RowId::named(&name).map(RowId::description).map(|Description { family, sentence }| {
         let sentence = wrap(sentence, width.saturating_sub(2)).replace('\n', "\n  ");
-        format!("{name}: a row of `squall fuzz SCENARIO` ({})\n  {sentence}\n", family.title().to_lowercase())
+        format!(
+            "{name}: a failure mode of `squall fuzz SCENARIO` ({})\n  {sentence}\n",
+            family.title().to_lowercase()
+        )
     });
 
     match (vocabulary::look_up(word, width), mode) {

@@ -6,7 +6,7 @@ use super::fuzz::table::{Report, TableOptions};
 use super::fuzz::{print_findings, regressions};
 use super::implementation::{implementation, of_argument};
 use super::inputs::Scenario;
-use super::options::{Form, Jobs, Printed};
+use super::options::{Form, Jobs, OptionGroups, Printed};
 use super::{Failure, Output, Status};
 use crate::experiment::Runner;
 use crate::fuzz::campaign::results_file::ResultsReader;
@@ -31,12 +31,13 @@ use std::path::PathBuf;
 /// Arguments of `squall merge`.
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
+#[command(option_groups(&[("For the results of a scenario", &["trials", "accept", "baseline", "save_baseline"])]))]
 pub(super) struct Arguments {
     /// Results files, or folders that contain them.
     #[arg(value_name = "FILE|DIR", required = true)]
     inputs: Vec<PathBuf>,
-    /// Write to this folder: all results in one file, a page about them (index.html), and for each
-    /// distinct failure the smallest run's scenario and report.
+    /// Write to this folder: all results in one file, a page about them (index.html), and the scenario and
+    /// the report of each finding.
     #[arg(long, short, value_name = "DIR")]
     out: Option<PathBuf>,
     /// The 'exec:COMMAND' that made the results. A results file never starts a program by itself.

@@ -5,7 +5,7 @@ use super::numbers::{positive, seed, seeds};
 use crate::render::page::FILED;
 use crate::render::text;
 use crate::system::files::together;
-use clap::{Arg, Args, ValueEnum};
+use clap::{Arg, Args, Command, ValueEnum};
 use squall_core::time::Duration;
 use squall_fuzzer::runner::FileError;
 use std::num::{NonZeroU64, NonZeroUsize};
@@ -98,6 +98,24 @@ pub(super) fn noting(note: &'static str) -> impl FnOnce(Arg) -> Arg {
     move |option| {
         let help = format!("{}. {note}", option.get_help().expect("shared options have help"));
         option.help(help)
+    }
+}
+
+/// Lets `#[command(option_groups(..))]` give headings to the options of a command. The shared options can't
+/// have their own, since these differ between commands.
+pub(super) trait OptionGroups {
+    /// Lists each option below its heading, in this order. Options that are not named come first.
+    fn option_groups(self, groups: &[(&'static str, &[&str])]) -> Self;
+}
+
+impl OptionGroups for Command {
+    fn option_groups(mut self, groups: &[(&'static str, &[&str])]) -> Self {
+        for (heading, options) in groups {
+            for (place, option) in options.iter().enumerate() {
+                self = self.mut_arg(option, |option| option.help_heading(*heading).display_order(place));
+            }
+        }
+        self
     }
 }
 

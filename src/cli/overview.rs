@@ -4,9 +4,9 @@ use clap::Command;
 
 /// Each heading with its commands.
 const GROUPS: [(&str, &[&str]); 4] = [
-    ("Run a scenario", &["run", "explain", "fuzz", "list", "check"]),
+    ("Run a scenario", &["run", "explain", "fuzz", "study", "list", "check"]),
     ("Learn Raft", &["play", "learn", "lab"]),
-    ("Operate etcd, Consul, Nomad, Vault or TiKV", &["diagnose", "from", "advise", "study"]),
+    ("Operate etcd, Consul, Nomad, Vault or TiKV", &["diagnose", "from", "advise"]),
     ("Test your own Raft", &["shrink", "resolve", "compare", "diff", "merge", "check-history"]),
 ];
 

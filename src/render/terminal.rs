@@ -5,6 +5,7 @@ use anstyle::Style;
 use squall_judges::report::format::wrap;
 use std::ops::Range;
 use tabled::builder::Builder;
+use tabled::settings::formatting::AlignmentStrategy;
 use tabled::settings::object::Cell;
 use tabled::settings::peaker::Priority;
 use tabled::settings::style::{HorizontalLine, Style as Lines};
@@ -140,6 +141,7 @@ impl Form<'_> {
         }
         table.with(lines).with(Padding::new(0, GAP, 0, 0));
         table.modify(Columns::last(), Padding::zero());
+        table.with(AlignmentStrategy::PerLine);
         for column in &grid.right {
             table.modify(Columns::one(*column), Alignment::right());
         }

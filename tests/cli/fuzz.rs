@@ -17,7 +17,7 @@ fn a_hunt_whose_runs_may_all_end_early_says_that_none_had_to_serve_every_request
     let (_folder, output) = fuzz(&["quick", "--learn", "--seeds", "0..7"]);
     exits(&output, 0);
     let text = stdout(&output).split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(text.contains("had to commit, 0 runs had to serve every request"), "{text}");
+    assert!(text.contains("that every request is served (0 runs)"), "{text}");
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn what_was_found_before_is_run_first() {
     let output = with_regression(&bug);
     exits(&output, 1);
     let text = stdout(&output);
-    assert!(text.contains("Regressions  held: 0, stale: 0, failed: 1\n"), "{text}");
+    assert!(text.contains("Regression scenarios  held: 0, stale: 0, failed: 1\n"), "{text}");
     assert!(text.contains("  scenarios/regressions/old.ron: durable commit\n"), "{text}");
     assert!(text.contains("runs: 2, failed: 0\nverdict: safety violated\n"), "{text}");
 
@@ -214,7 +214,7 @@ fn what_is_no_regression_is_told_with_its_file() {
     let folder = tempfile::tempdir().expect("a folder");
     let output = quick_in(&folder);
     exits(&output, 0);
-    assert!(!stdout(&output).contains("Regressions"), "without a folder there are none: {}", stdout(&output));
+    assert!(!stdout(&output).contains("Regression"), "without a folder there are none: {}", stdout(&output));
     fs::create_dir(folder.path().join("scenarios")).expect("made");
     fs::write(folder.path().join("scenarios/regressions"), "").expect("written");
     let output = quick_in(&folder);

@@ -8,6 +8,7 @@ fn all_shipped_scenarios_are_listed_with_what_they_show() {
     let output = squall(["list"]);
     exits(&output, 0);
     let text = stdout(&output);
+    assert_eq!(stdout(&squall(["list", "--all"])), text);
     let output = squall(["list", "--json"]);
     exits(&output, 0);
     let document: serde_json::Value = serde_json::from_str(&stdout(&output)).expect("JSON");
@@ -150,6 +151,20 @@ fn help_tells_of_everything_in_lines_that_fit() {
 }
 
 #[test]
+fn the_help_of_fuzz_and_explain_groups_their_options() {
+    for (command, heading, option) in [
+        ("fuzz", "For a scenario:", "--baseline"),
+        ("fuzz", "For a profile:", "--learn"),
+        ("explain", "Remedies:", "--trials"),
+    ] {
+        let help = stdout(&squall([command, "--help"]));
+        let group = |heading: &str| help.split("\n\n").find(|group| group.starts_with(heading)).expect(&help);
+        assert!(group(heading).contains(&format!("  {option} ")), "{help}");
+        assert!(group("Options:").lines().count() < 8, "a new option needs a group: {help}");
+    }
+}
+
+#[test]
 fn the_vocabulary_has_every_word_with_an_example() {
     let output = squall(["list", "--vocabulary"]);
     exits(&output, 0);
@@ -191,7 +206,7 @@ fn the_access_table_fits_a_terminal_and_is_the_same_in_json() {
 fn the_vocabulary_explains_every_failure_mode() {
     let explained = |word: &str| stdout(&squall(["list", "--vocabulary", word]));
     for name in squall_fuzzer::failure_modes::RowId::all().map(|row| row.name()) {
-        assert!(explained(name).contains(&format!("{name}: a row of")), "{name}");
+        assert!(explained(name).contains(&format!("{name}: a failure mode of")), "{name}");
     }
     assert!(explained("bare-quorum").contains("Just enough followers"));
     assert!(explained("corruption").contains("BitFlip"), "it is also a word of the language");

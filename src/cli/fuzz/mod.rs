@@ -9,7 +9,7 @@ mod varied;
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, whole};
-use super::options::{Chosen, Form, Jobs, Printed, bound, noting};
+use super::options::{Chosen, Form, Jobs, OptionGroups, Printed, bound, noting};
 use super::output::AN_ERROR;
 use super::what_if::{Set, Vary};
 use super::{Failure, Output, Status, junit};
@@ -47,6 +47,7 @@ use std::path::{Path, PathBuf};
     )
 ))]
 #[command(mut_arg("vary", |option| option.conflicts_with_all(varied::FOR_ONE_TABLE)))]
+#[command(option_groups(&GROUPS))]
 pub(super) struct Arguments {
     /// Your scenario, to run with random faults. Or a profile that generates whole runs: a file, or a
     /// name such as quick, default or cruel; `squall list profiles/` shows all.
@@ -60,7 +61,7 @@ pub(super) struct Arguments {
     chosen: Chosen,
     #[command(flatten)]
     gate: table::TableOptions,
-    /// With a scenario: test only these failure modes, separated by commas.
+    /// Test only these failure modes, separated by commas.
     #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = table::mode)]
     #[arg(conflicts_with_all = ["save_baseline", "shard", "shards"])]
     only: Vec<RowId>,
@@ -94,7 +95,8 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
     /// Time within which a leader must be elected once the faults are over, such as 30s. By default it
-    /// follows from the election timeouts. Software that ignores the profile's timers gets at least 120s.
+    /// follows from the election timeouts. An implementation that ignores the profile's timers gets at least
+    /// 120s.
     #[arg(long, value_name = "T", value_parser = bound)]
     recover_within: Option<Duration>,
     /// Stop after K failed runs.
@@ -111,11 +113,11 @@ pub(super) struct Arguments {
     until_covered: bool,
     #[command(flatten)]
     jobs: Jobs,
-    /// Folder for the smallest run of each distinct failure: its scenario, its report as text and JSON, and
-    /// an HTML page for stepping through it.
+    /// Folder for the results. For a scenario: the table, the plan, and the worst run of each failure mode.
+    /// For a profile: the findings, each with its scenario, its report and a page for stepping through it.
     #[arg(long, short, value_name = "DIR", default_value = FINDINGS)]
     out: PathBuf,
-    /// Write a JUnit XML file with a case for each distinct failure.
+    /// Write a JUnit XML file with a case for each failure mode, or for each finding.
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
     /// Maximum size of the reports in --out, in MiB; beyond it only scenarios are written.
@@ -130,6 +132,17 @@ pub(super) struct Arguments {
     #[arg(long, conflicts_with = "quiet")]
     full: bool,
 }
+
+const GROUPS: [(&str, &[&str]); 5] = [
+    ("For a scenario", &["only", "set", "vary", "trials", "accept", "baseline", "save_baseline"]),
+    ("For a profile", &["learn", "series", "coverage", "until_covered"]),
+    (
+        "Which runs, and how many",
+        &["seed", "seeds", "commit", "time", "max_failures", "jobs", "shard", "shards"],
+    ),
+    ("In each run", &["implementation", "recover_within", "events"]),
+    ("Output", &["out", "out_limit", "junit", "form", "quiet", "full"]),
+];
 
 const EXAMPLES: &str = "\
 Examples:
@@ -149,7 +162,8 @@ Examples:
 With a scenario, its cluster, network and clients stay, its faults are replaced, and its expectations are the goal. \
 The answer is a table of failure modes, and a plan: the changes to your file that proved to help.
 
-With a profile, the scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails is a finding too. \
+With a profile, the smallest run of each distinct failure is saved as a finding. \
+The scenarios in your folder scenarios/regressions are run first, if they use the same implementation. One that fails makes the command fail. \
 One that passes with a digest other than that in its `found` field is reported as stale.
 
 After an interrupt the report covers the runs made so far. The exit code is then 6, unless a run failed or the verdict is vacuous. \

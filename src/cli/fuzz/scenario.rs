@@ -140,9 +140,11 @@ pub(super) fn refuse_untestable(testbed: &Testbed, file: &str) -> Result<(), Fai
     let lacking = not_tested(testbed, &[]).into_iter().find(|one| one.name == row.name());
     let (needs, help) = match lacking {
         Some(lacking) => {
-            (lacking.needs, "give the scenario what the row needs, or leave the row out of --only")
+            (lacking.needs, "give the scenario what it needs, or leave the failure mode out of --only")
         }
         None => ("a weak layout".into(), "leave it out of --only"),
     };
-    Err(Failure::bad_input(format!("{file} has no row {row}, which needs {needs}\nhelp: {help}")))
+    Err(Failure::bad_input(format!(
+        "{file} can't be tested for the failure mode {row}, which needs {needs}\nhelp: {help}"
+    )))
 }

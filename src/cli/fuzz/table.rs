@@ -25,20 +25,19 @@ const TABLE: &str = "table";
 /// The options that only a scenario has.
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct TableOptions {
-    /// With a scenario: a file from --save-baseline. Only a new weakness, a lost guarantee, a row that got
-    /// worse or is no longer tested, or a safety violation then fails the command.
+    /// Compare with a file from --save-baseline. The command then fails only on a safety violation, a lost
+    /// guarantee, or a failure mode that newly fails, got worse or is no longer tested.
     #[arg(long, value_name = "FILE")]
     baseline: Option<PathBuf>,
-    /// With a scenario: accept the weaknesses that it has today, and save it with its table as a JSON file to
+    /// Accept the failure modes that fail today, and save the scenario with its table as a JSON file to
     /// commit. With --baseline, it is saved only if that comparison passes.
     #[arg(long, value_name = "FILE")]
     save_baseline: Option<PathBuf>,
-    /// With a scenario: the failure modes that are known to miss its goal, separated by commas. They don't
-    /// fail the command, unless they break a safety rule.
+    /// Accept these failure modes, separated by commas. They may then miss the goal, but not break a safety
+    /// rule.
     #[arg(long, value_name = "MODES", value_delimiter = ',', value_parser = mode)]
     pub(in crate::cli) accept: Vec<RowId>,
-    /// With a scenario: the number of fresh seeds to test the plan with, after a search without a limit;
-    /// 0 skips the search.
+    /// Search for a plan without a limit on runs, and test it with this many fresh seeds; 0 skips the search.
     #[arg(long, value_name = "N", value_parser = between(0, 10_000))]
     pub(in crate::cli) trials: Option<u64>,
 }

@@ -97,7 +97,7 @@ fn irregular_trials(results: &Results) -> Vec<String> {
     }
     if panicked > 0 {
         notes.push(format!(
-            "In {} the software under test panicked before everything was measured. The run went on without that node.",
+            "In {} the implementation under test panicked before everything was measured. The run went on without that node.",
             counted(panicked, "trial")
         ));
     }

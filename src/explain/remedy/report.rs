@@ -113,7 +113,7 @@ impl Check {
             Self::FreshSeeds => "fresh seeds",
             Self::OtherFaults => "other faults",
             Self::OwnFaults => "the scenario's own faults",
-            Self::WholeTable => "the whole table",
+            Self::WholeTable => "its effect on some failure modes",
             Self::OwnImplementation => "your implementation (these runs use Squall's Raft)",
             Self::TimerCosts => "failover and needless elections",
             Self::Rollout => "the rollout, which can be unsafe one server at a time",

@@ -105,9 +105,11 @@ impl<'a> Findings<'a> {
     /// The result on one screen. The evidence in the `first` finding is the first thing to give way.
     fn screen(&self, form: &Form<'_>, first: Option<&ExtendedReport>) -> String {
         let last_lines = self.campaign.conclusion(&form.of_screen(), !self.campaign.groups.is_empty());
+        let seed = self.campaign.groups.values().next().map(|group| group.seed);
         let text = Page::screen(form, &last_lines, |page, most| {
             self.campaign.overview(page, most);
-            if let Some(report) = first.filter(|_| most > self.campaign.groups.len()) {
+            if let Some((report, seed)) = first.zip(seed).filter(|_| most > self.campaign.groups.len()) {
+                page.paragraph(&format!("The details below are from the run with seed {seed}."), FAINT);
                 page.broken(report);
             }
             page.gap();

@@ -52,7 +52,7 @@ impl Campaign {
         page.package(self.implementation);
         let [faults, elections] = [counted(self.faults, "fault"), counted(self.elections, "election")];
         page.paragraph(
-            &format!("{} simulated, with {faults} and {elections}.", short(self.simulated)),
+            &format!("The runs simulated {} in all, with {faults} and {elections}.", short(self.simulated)),
             FAINT,
         );
         if !self.left_out.is_empty() {
@@ -85,7 +85,9 @@ impl Campaign {
             page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
         }
         if let Some(seed) = self.outlasting {
-            page.text += &format!("seed {seed} took most of the time, so its software may be flooding\n");
+            page.text += &format!(
+                "seed {seed} took most of the time, so the implementation may be flooding its peers\n"
+            );
             page.text += &format!("help: let that run end: {}\n", self.replay(seed));
         }
         if self.regressions.iter().all(|regression| regression.failure.is_none()) {
@@ -104,7 +106,7 @@ impl Campaign {
 
         page.heading(
             "Pairs",
-            &format!("{met} of {all} pairs of features met in a run that had to recover, and had no duty"),
+            &format!("{met} of {all} pairs of features met in a run that had to recover, and tested no scripted fault"),
         );
         for (feature, partners) in missing {
             page.paragraph(&format!("{feature}: never with {}", partners.join(", ")), FAINT);
@@ -118,7 +120,7 @@ impl Campaign {
         if brief && stale + failed == 0 {
             return;
         }
-        page.heading("Regressions", &format!("held: {held}, stale: {stale}, failed: {failed}"));
+        page.heading("Regression scenarios", &format!("held: {held}, stale: {stale}, failed: {failed}"));
         // Those that hold are only counted: there may be hundreds.
         let is_held = |it: &&Regression| !it.stale && it.figures.verdict == RunVerdict::Pass;
         let mut others: Vec<&Regression> = self.regressions.iter().filter(|it| !is_held(it)).collect();
@@ -194,17 +196,24 @@ impl Campaign {
         page.heading("Findings", &ways);
         for (signature, group) in self.groups.iter().take(most) {
             page.paragraph(
-                &format!("{signature}: {}, first with seed {}", counted(group.count, "run"), group.first),
+                &format!(
+                    "{signature}: failed in {}, first with seed {}",
+                    counted(group.count, "run"),
+                    group.first
+                ),
                 BAD,
             );
             let (seed, at, faults) = (group.seed, moment(group.at), counted(group.faults, "fault"));
             let faults =
                 if group.faults == 0 { "before any fault".into() } else { format!("after {faults}") };
             if self.hanging == Some(seed) {
-                page.paragraph("  a step of the software did not return; replay it in a debugger", FAINT);
+                page.paragraph(
+                    "  a step of the implementation did not return; replay it in a debugger",
+                    FAINT,
+                );
             } else {
                 page.paragraph(
-                    &format!("  the smallest run has seed {seed}, and failed at {at}, {faults}"),
+                    &format!("  the smallest such run has seed {seed}, and failed at {at}, {faults}"),
                     FAINT,
                 );
             }
@@ -250,10 +259,10 @@ impl Campaign {
     /// run did.
     fn liveness(&self) -> Option<String> {
         let wants = [
-            (Drawn::OwesLeader, "had to elect a leader"),
-            (Drawn::OwesProgress, "had to commit"),
-            (Drawn::OwesService, "had to serve every request"),
-            (Drawn::OwesSettled, "had to recover with only a quorum healed"),
+            (Drawn::OwesLeader, "a leader is elected"),
+            (Drawn::OwesProgress, "entries are committed"),
+            (Drawn::OwesService, "every request is served"),
+            (Drawn::OwesSettled, "a quorum recovers without the other nodes"),
         ];
         let runs = |drawn: &Drawn| self.drawn.get(drawn).copied().unwrap_or(0);
         if wants.iter().all(|(drawn, _)| runs(drawn) == 0) {
@@ -263,8 +272,8 @@ impl Campaign {
         // A zero shows what a pass says nothing about. But most profiles never heal only a quorum.
         let shown = wants.iter().filter(|(drawn, _)| *drawn != Drawn::OwesSettled || runs(drawn) > 0);
         let owed: Vec<String> =
-            shown.map(|(drawn, what)| format!("{} {what}", counted(runs(drawn), "run"))).collect();
-        Some(format!("after their faults, {}", owed.join(", ")))
+            shown.map(|(drawn, what)| format!("that {what} ({})", counted(runs(drawn), "run"))).collect();
+        Some(format!("checked once the faults had ended: {}", owed.join(", ")))
     }
 
     /// The line about features that a pass says nothing about; none if all took effect.
@@ -294,7 +303,8 @@ impl Campaign {
             format!("{what} in {}", counted(*runs, "run"))
         };
         let parts: Vec<String> = self.without_premise.iter().map(part).collect();
-        (!parts.is_empty()).then(|| format!("not judged, since a premise did not hold: {}", parts.join(", ")))
+        (!parts.is_empty())
+            .then(|| format!("not checked, since the conditions for it did not hold: {}", parts.join(", ")))
     }
 
     /// The conclusion if no run had a verdict, with the reason for the first one.

@@ -284,7 +284,7 @@ impl Campaign {
                 at: Time::ZERO,
                 faults: 0,
             }),
-            reason: Some("a step of the software did not return".into()),
+            reason: Some("a step of the implementation did not return".into()),
             simulated: Duration::ZERO,
             elections: 0,
             faults: 0,

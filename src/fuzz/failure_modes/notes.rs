@@ -3,7 +3,6 @@
 use super::TableReport;
 use super::text::time;
 use crate::experiment::FEWEST;
-use crate::render::page::listed;
 use squall_core::plan::Expectation;
 use squall_fuzzer::failure_modes::{Course, Family, Row, RowId, StaleReads, Standing, Testbed};
 use squall_judges::report::format::{at_most, count, counted};
@@ -34,29 +33,10 @@ impl TableReport<'_> {
         ))
     }
 
-    pub(super) fn repeated_elections(&self, most: usize) -> Option<String> {
-        let rows = self.rows.iter().filter(|row| row.impact.repeats_elections);
-        let names: Vec<String> = rows.map(label).collect();
-        (!names.is_empty()).then(|| format!("Repeated elections: {}.", listed(&names, most)))
-    }
-
-    /// The rows that slow a sequential caller down, the worst first.
-    pub(super) fn sequential_caller(&self, most: usize) -> Option<String> {
-        let mut shares: Vec<(f64, &Row)> =
-            self.rows.iter().filter_map(|row| Some((row.impact.sequential_share?, row))).collect();
-        shares.retain(|(share, _)| *share <= HARDLY_SLOWED);
-        shares.sort_by(|(one, _), (other, _)| one.total_cmp(other));
-
-        let rows: Vec<String> =
-            shares.iter().map(|(share, row)| format!("{:.0} % in {}", share * 100.0, label(row))).collect();
-        (!rows.is_empty())
-            .then(|| format!("One sequential writer keeps this much of its rate: {}.", listed(&rows, most)))
-    }
-
     pub(super) fn allowance(&self) -> Option<String> {
         let budget = self.error_budget?;
         Some(format!(
-            "The goal of {} allows {} of outage in {}, and {} in 30 days. \"in 30d\" is how many such failures fit into that, or how much time with the fault.",
+            "The goal of {} allows {} of outage in a run of {}, and {} in 30 days. One failure mode alone uses that up if it comes as often, or lasts as long, as \"allowed in 30 days\" says.",
             exact_percent(budget.availability),
             time(budget.per_run_ns),
             time(budget.judged_ns),
@@ -78,10 +58,11 @@ impl TableReport<'_> {
             rows.clone().flat_map(|row| &row.stale_reads).map(|reads| &*reads.why).collect();
         let why = Vec::from_iter(reasons).join("; ");
 
+        let modes = rows.clone().filter(|row| is_counted(row)).count();
         let were = match &Vec::from_iter(rows.map(label))[..] {
             _ if !seen => "may be stale".into(),
             few @ ([_] | [_, _]) => format!("were stale in {}", few.join(" and ")),
-            many => format!("were stale in {} rows", many.len()),
+            _ => format!("were stale in {}", counted(modes as u64, "failure mode")),
         };
 
         let is_forbidden = self.testbed.scenario.expectations.contains(&Expectation::Linearizable);
@@ -105,7 +86,7 @@ impl TableReport<'_> {
             self.rows.iter().filter(|row| row.impact.course == Course::ByItself && !row.only_informs());
         let limit = passing.map(|row| row.of_all_clients.worst_outage_ns).max()? as f64 * ROOM_FOR_LUCK / 1e9;
         Some(format!(
-            "No failover meets this goal in so short a run: it allows {}, and the quickest took {}. Expect `Downtime(at_most: \"{}s\")` instead, and check \"in 30d\" against how often your nodes fail.",
+            "No failover meets this goal in so short a run: it allows {}, and the quickest took {}. Expect `Downtime(at_most: \"{}s\")` instead, and check \"allowed in 30 days\" against how often your nodes fail.",
             time(budget.per_run_ns),
             time(quickest),
             limit.ceil()
@@ -118,7 +99,7 @@ impl TableReport<'_> {
         let first = rows.first()?;
         Some(format!(
             "No verdict in {}, such as {} ({}).",
-            counted(rows.len() as u64, "row"),
+            counted(rows.len() as u64, "failure mode"),
             first.id,
             first.failure()
         ))
@@ -128,7 +109,7 @@ impl TableReport<'_> {
         let cost =
             self.testbed.assumed_cost.filter(|_| self.rows.iter().any(|row| row.failures.is_assumed))?;
         Some(format!(
-            "* Assumes that a node handles {} messages a second, so it does not decide the verdict. Set `cluster.host.cost_per_frame` to make it count.",
+            "* This failure mode assumes that a node handles {} messages a second, so it does not decide the verdict. Set `cluster.host.cost_per_frame` to make it count.",
             count(1_000_000_000 / cost.nanos())
         ))
     }
@@ -145,28 +126,38 @@ impl TableReport<'_> {
             let rows = self.rows.iter().filter(|row| is_mild(row) == mild && !row.failures.is_assumed);
             rows.filter_map(|row| row.may_still_fail).reduce(f64::max)
         };
-        let shares = match (bound(false), bound(true)) {
-            (Some(hit), Some(mild)) if mild > hit => {
-                format!("{} of runs, or {} if its fault hardly matters", at_most(hit), at_most(mild))
-            }
-            (hit, mild) => format!("{} of runs", at_most(hit.or(mild)?)),
-        };
+        let (hit, mild) = (bound(false), bound(true));
+        let share = hit.or(mild)?;
+        if share >= 1.0 {
+            return Some(
+                "Some failure modes had too few runs to trust their pass. Give more `--seeds`.".into(),
+            );
+        }
+        let of_mild = mild
+            .filter(|mild| *mild > share)
+            .map_or(String::new(), |mild| format!(", a mild one with fewer runs in {}", at_most(mild)));
         Some(format!(
-            "A row that passes may still fail in {shares} (95 % confidence). More `--seeds` find rarer failures."
+            "A failure mode that passes may still fail in up to {} of runs{of_mild} (95 % confidence). More `--seeds` lower that.",
+            at_most(share)
         ))
     }
 
-    /// Each thing that is lacking, after the failures that need it.
-    pub(super) fn lacks(&self) -> Vec<String> {
+    /// Each thing that is lacking, after at most `most` of the failure modes that need it.
+    pub(super) fn lacks(&self, most: usize) -> Vec<String> {
         let is_asked = |name: &str| RowId::named(name).is_none_or(|row| self.testbed.is_asked(row));
         let mut left: Vec<_> = self.not_tested.iter().filter(|one| is_asked(&one.name)).collect();
         let mut clauses = Vec::from_iter(
-            (!self.testbed.only.is_empty()).then(|| "all rows that `--only` leaves out".into()),
+            (!self.testbed.only.is_empty()).then(|| "all failure modes that `--only` leaves out".into()),
         );
         while let Some(needs) = left.first().map(|first| &first.needs) {
-            let names: Vec<&str> =
-                left.extract_if(.., |one| one.needs == *needs).map(|one| &*one.name).collect();
-            clauses.push(format!("{} (needs {needs})", names.join(", ")));
+            let names: Vec<String> =
+                left.extract_if(.., |one| one.needs == *needs).map(|one| one.name.clone()).collect();
+
+            // The parts of an imported cluster that no run has are always named.
+            let are_modes = names.iter().all(|name| RowId::named(name).is_some());
+            let verb = if names.len() == 1 { "needs" } else { "need" };
+            let names = if are_modes { listed_modes(&names, most) } else { names.join(", ") };
+            clauses.push(format!("{names} ({verb} {needs})"));
         }
         clauses
     }
@@ -176,16 +167,19 @@ impl TableReport<'_> {
         let testbed = self.testbed;
         let outage = if testbed.plan.clients.is_some() { "outage" } else { "period without a leader" };
         let mut sentences = vec![
-            format!("typical, worst: the longest {outage} in the median run, and in any run."),
+            format!("typical and worst outage: the longest {outage} in the median run, and in any run."),
             format!(
-                "served: the availability while the fault lasts. Most faults last {}.",
+                "served in fault: the availability while the fault lasts. Most faults last {}.",
                 testbed.schedule.long()
             ),
-            "cost: the time of service that one such failure takes from clients.".into(),
+            "service lost: the mean time of service that one such fault takes from clients, in all.".into(),
+            "during the fault: whether normal service returns while the fault lasts. If it is degraded, \
+             operations keep failing or waiting, or elections go on."
+                .into(),
             match &testbed.goal.kept[..] {
-                [] => "failed: runs that break a safety rule, or do not recover.".into(),
+                [] => "failed runs: those that break a safety rule, or do not recover.".into(),
                 kept => format!(
-                    "failed: runs that break a safety rule, do not recover, or miss {}.",
+                    "failed runs: those that break a safety rule, do not recover, or miss {}.",
                     kept.join(", ")
                 ),
             },
@@ -196,7 +190,10 @@ impl TableReport<'_> {
             sentences.push(format!("Judged on safety and recovery only: {}.", unservable.join(", ")));
         }
         if testbed.own_faults > 0 {
-            sentences.push("An expectation that names one of your faults is about the drawn one.".into());
+            sentences.push(
+                "An expectation that names one of your faults applies to the fault of each failure mode."
+                    .into(),
+            );
         }
         let pairs = self.table.runs.iter().filter(|(_, run)| run.row == RowId::TwoFaults).count() as u64;
         let unlisted = pairs - self.row(RowId::TwoFaults).map_or(0, |row| row.runs);
@@ -215,15 +212,17 @@ impl TableReport<'_> {
     pub(super) fn worst_pair(&self) -> Option<String> {
         let row = self.rows.iter().find(|row| row.is_of_pairs() && (row.is_weak() || row.is_degraded()))?;
         let [first, second] = row.pair[..] else { return None };
-        Some(format!("The worst pair in {}: {first}, then {second}.", row.id))
+        Some(format!("The worst run of {} had {first}, and then {second}.", row.id))
     }
 
     /// The parts of the user's file that no run has.
     pub(super) fn left_out(&self) -> Option<String> {
         let Testbed { own_faults, goal, .. } = self.testbed;
-        let faults = (*own_faults > 0).then(|| format!("your {}", counted(*own_faults as u64, "fault")));
+        let faults = (*own_faults > 0).then(|| counted(*own_faults as u64, "fault"));
         let parts = Vec::from_iter(faults.into_iter().chain(goal.left_out.iter().cloned()));
-        (!parts.is_empty()).then(|| format!("Ignored here, but not by `squall run`: {}.", parts.join("; ")))
+        (!parts.is_empty()).then(|| {
+            format!("The table ignores part of your file: {}. `squall run` uses all of it.", parts.join("; "))
+        })
     }
 
     /// Why an overload among these rows may have an outage that the goal does not allow.
@@ -244,7 +243,7 @@ impl TableReport<'_> {
         let goal = &self.testbed.goal;
         let mut remarks = Vec::new();
         if !goal.limits_outages() {
-            remarks.push("To limit outages, add `Downtime` to `expect`.".into());
+            remarks.push("Outages of any length pass. To limit them, add `Downtime` to `expect`.".into());
         }
         if let Some(deadline) = self.testbed.plan.extras.deadline {
             remarks.push(format!("Only operations within your `deadline` of {deadline} count as served."));
@@ -252,20 +251,69 @@ impl TableReport<'_> {
         let extras = &self.testbed.plan.extras;
         if let Some(system) = extras.system.filter(|_| !extras.transport.is_tcp()) {
             remarks.push(format!(
-                "{} uses TCP. To model loss and corruption, write `network: (transport: Tcp)`.",
+                "{} uses TCP, but your file does not. For realistic loss and corruption, write `network: (transport: Tcp)`.",
                 system.name()
             ));
         }
         let thin_runs: u64 = self.rows.iter().map(|row| row.thin_runs).sum();
         if let Some(divisor) = self.testbed.thinning().filter(|_| thin_runs > 0) {
             remarks.push(format!(
-                "{} had 1/{divisor} of your load. All figures are from the others.",
+                "To save time, {} had 1/{divisor} of your load. Their times are left out.",
                 counted(thin_runs, "passing run")
             ));
         }
 
         remarks
     }
+}
+
+/// The failure modes among these in which elections go on.
+pub(super) fn repeated_elections(rows: &[&Row], most: usize) -> Option<String> {
+    let names = Vec::from_iter(rows.iter().filter(|row| row.impact.repeats_elections).map(|row| label(row)));
+    (!names.is_empty())
+        .then(|| format!("Leaders are elected again and again in {}.", listed_modes(&names, most)))
+}
+
+/// The failure modes among these that slow a sequential caller down, the worst first.
+pub(super) fn sequential_caller(rows: &[&Row], most: usize) -> Option<String> {
+    let mut shares = Vec::from_iter(rows.iter().filter_map(|row| Some((row.impact.sequential_share?, *row))));
+    shares.retain(|(share, _)| *share <= HARDLY_SLOWED);
+    shares.sort_by(|(one, _), (other, _)| one.total_cmp(other));
+
+    let (named, milder) = shares.split_at(most.min(shares.len()));
+    let mut clauses = Vec::new();
+    for (share, row) in named {
+        let of_what = if clauses.is_empty() { " of its usual rate" } else { "" };
+        clauses.push(format!("to {:.0} %{of_what} in {}", share * 100.0, label(row)));
+    }
+    if !milder.is_empty() {
+        clauses.push(format!("less in {}", counted(milder.len() as u64, "other failure mode")));
+    }
+    (!clauses.is_empty())
+        .then(|| format!("A client that sends one write at a time slows {}.", joined(&clauses)))
+}
+
+/// At most `most` names of failure modes as part of a sentence, and the number of the others.
+pub(super) fn listed_modes(names: &[String], most: usize) -> String {
+    // One name is no longer than the words that would stand for it.
+    if names.len() <= most.saturating_add(1) {
+        return joined(names);
+    }
+    let others = counted((names.len() - most) as u64, "other failure mode");
+    joined(&[&names[..most], &[others]].concat())
+}
+
+/// As in "a, b and c".
+fn joined(parts: &[String]) -> String {
+    match parts {
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        _ => parts.concat(),
+    }
+}
+
+/// Whether a row is one of the failure modes that the headline counts. All other counts agree with that.
+pub(super) fn is_counted(row: &Row) -> bool {
+    !row.is_calm() && !row.only_informs()
 }
 
 /// The name of a row, with a mark if it rests on an assumption.
@@ -287,6 +335,16 @@ pub(super) fn allowed(row: &Row) -> String {
     }
 }
 
+/// The same with its unit, since one column has both kinds.
+pub(super) fn allowed_cell(row: &Row) -> String {
+    match (row.impact.allowed_in_30_days_ns, row.impact.allowed_in_30_days) {
+        (Some(_), _) => format!("for {}", allowed(row)),
+        (None, Some(times)) => counted(times, "time"),
+        (None, None) if row.impact.cost_ns == 0 => "no limit".into(),
+        (None, None) => "-".into(),
+    }
+}
+
 pub(super) fn long_time(nanos: u64) -> String {
     match nanos as f64 / 60e9 {
         ..1.0 => time(nanos),
@@ -298,4 +356,38 @@ pub(super) fn long_time(nanos: u64) -> String {
 /// A share with all its nines.
 fn exact_percent(share: f64) -> String {
     format!("{} %", (share * 1e8).round() / 1e6)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::examples::row;
+    use super::*;
+
+    #[test]
+    fn a_list_that_is_cut_says_what_it_counts() {
+        let names = ["a", "b", "c", "d"].map(String::from);
+        assert_eq!(listed_modes(&names[..1], 1), "a");
+        assert_eq!(listed_modes(&names[..2], 1), "a and b");
+        assert_eq!(listed_modes(&names, 2), "a, b and 2 other failure modes");
+        assert_eq!(listed_modes(&names, usize::MAX), "a, b, c and d");
+    }
+
+    #[test]
+    fn the_slowest_sequential_caller_is_named_first() {
+        let rows = [("link-cut", 0.5), ("leader-deaf", 0.01), ("leader-crash", 0.95), ("link-lossy", 0.2)]
+            .map(|(name, share)| row(name).impact("sequential_share", share).build());
+        assert_eq!(
+            sequential_caller(&rows.each_ref(), 2).expect("a note"),
+            "A client that sends one write at a time slows to 1 % of its usual rate in leader-deaf, \
+             to 20 % in link-lossy and less in 1 other failure mode."
+        );
+    }
+
+    #[test]
+    fn an_allowance_is_a_number_of_times_or_a_length() {
+        let counted = row("leader-crash").impact("cost_ns", 1).impact("allowed_in_30_days", 1551);
+        let lasting = counted.clone().impact("allowed_in_30_days_ns", 72 * 3_600_000_000_000_u64);
+        let cells = [counted, lasting, row("link-cut")].map(|row| allowed_cell(&row.build()));
+        assert_eq!(cells, ["1,551 times", "for 72h", "no limit"]);
+    }
 }

@@ -143,7 +143,7 @@ impl<'a> TableReport<'a> {
         let objection = if self.verdict > RunVerdict::Expectation {
             Some(format!("no baseline excuses the verdict \"{}\"", self.verdict))
         } else if self.incomplete.is_some() || !table.has_all_rows() || has_few_runs {
-            Some("give the table its default seeds, and time for all".into())
+            Some("make the table without `--seeds` and `--for`".into())
         } else {
             let has_failed = self.baseline.is_some() && self.verdict != RunVerdict::Pass;
             has_failed.then(|| "to accept these changes, leave out --baseline".into())
@@ -289,7 +289,7 @@ impl<'a> TableReport<'a> {
             }
 
             let skipped = match row.standing {
-                Standing::Excused(Excuse::Accepted) => format!("A known weakness. {}", row.failure()),
+                Standing::Excused(Excuse::Accepted) => format!("An accepted failure mode. {}", row.failure()),
                 Standing::Excused(Excuse::AssumedCapacity) => {
                     format!("{}, with an assumed capacity", row.failure())
                 }

@@ -1,6 +1,7 @@
 //! The part of a table's JSON by which it is compared with another.
 
 use super::baseline::file;
+use super::gate::Renames;
 use super::version::Version;
 use crate::system::files::kinds::BASELINE_MARK;
 use serde::{Deserialize, Serialize};
@@ -9,6 +10,7 @@ use squall_core::time::Duration;
 use squall_fuzzer::failure_modes::{Demand, Row, RowId, Testbed};
 use squall_judges::report::PATIENCE;
 use squall_language::{adapters, scenario};
+use std::collections::BTreeSet;
 
 /// No table has more runs in a row. A greater number would overflow the sums of a comparison.
 const LARGEST_ROW: u64 = u32::MAX as u64;
@@ -131,15 +133,18 @@ impl SavedTable {
         self.testbed.as_ref().filter(|_| self.built_in().is_some())
     }
 
-    /// Each setting and each expectation in which it differs from an `old` table.
+    /// Each setting and each expectation in which it differs from an `old` table, and last any new names.
     pub(super) fn changes_since(&self, old: &Self) -> Vec<String> {
-        let mut changes = match (&old.testbed, &self.testbed) {
-            (Some(old), Some(new)) => scenario::changes_of_text(&old.text, &new.text),
-            _ => Vec::new(),
-        };
-        if !self.has_goal_of(old) {
+        let testbeds = old.testbeds_with(self);
+        let renames = testbeds.map(Renames::new).unwrap_or_default();
+        let mut changes = testbeds
+            .map_or(Vec::new(), |[old, new]| scenario::changes_of_text(&renames.apply(&old.text), &new.text));
+
+        let old_goal = Vec::from_iter(old.goal.iter().map(|text| renames.apply(text)));
+        if BTreeSet::from_iter(&old_goal) != BTreeSet::from_iter(&self.goal) {
             changes.push(format!("expect: [{}] (was [{}])", self.goal.join(", "), old.goal.join(", ")));
         }
+        changes.extend(renames.words());
         changes
     }
 

@@ -29,6 +29,12 @@ fn a_table_has_its_gravest_verdict_that_counts_and_passes_only_if_a_fault_was_te
 }
 
 #[test]
+fn a_broken_rule_is_named_with_its_time_in_milliseconds() {
+    let broken = row("leader-crash").unsafe_once().with("reason", "exactly once at 8.748083375s").build();
+    assert_eq!(broken.failure(), "safety violated: the rule \"exactly once\" broke at 8.748s");
+}
+
+#[test]
 fn each_row_that_is_asked_for_needs_a_verdict() {
     let mut testbed = testbed(&[]);
     testbed.only = vec![id("no-fault")];

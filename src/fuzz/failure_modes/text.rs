@@ -3,16 +3,19 @@
 use super::TableReport;
 use super::baseline::Compared;
 use super::findings::findings;
-use super::notes::{allowed, label, names};
+use super::notes::{
+    allowed_cell, is_counted, label, listed_modes, names, repeated_elections, sequential_caller,
+};
 use super::page::Content;
 use super::plan::Planning;
 use crate::experiment::metric::LONGEST_OUTAGE;
 use crate::experiment::verdict::Total;
-use crate::render::page::listed;
-use crate::render::page::{BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
+use crate::render::page::{
+    BAD, Block, Detail, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks, capitalised,
+};
 use crate::render::verdict_words;
 use anstyle::Style;
-use squall_fuzzer::failure_modes::{Row, RowId};
+use squall_fuzzer::failure_modes::{Course, Row, RowId};
 use squall_judges::report::format::{count, counted, percent};
 use squall_judges::report::{RunVerdict, shell_word, with_other};
 use std::collections::BTreeMap;
@@ -24,6 +27,18 @@ const LINES_OF_PLAN: usize = 15;
 
 /// A plan shows this many rows before and after.
 const ROWS_OF_PLAN: usize = 6;
+
+/// The heads of the table's columns. They have to do without a legend.
+const COLUMNS: [&str; 8] = [
+    "failure\nmode",
+    "typical\noutage",
+    "worst\noutage",
+    "served\nin fault",
+    "service\nlost",
+    "allowed in\n30 days",
+    "during\nthe fault",
+    "failed\nruns",
+];
 
 /// A list of rows has room for this many even on a full screen.
 const ROWS_IN_LIST: usize = 4;
@@ -153,14 +168,17 @@ impl TableReport<'_> {
         let has_regressed = |row: &Row| difference.regressions().any(|change| change.new.id == row.id);
         if difference.goal_changed && self.rows.iter().any(|row| row.fails_the_table() && !has_regressed(row))
         {
-            page.paragraph("Rows that miss a changed expectation fail until you update the baseline.", ODD);
+            page.paragraph(
+                "A failure mode that misses a changed expectation fails until you update the baseline.",
+                ODD,
+            );
         }
 
         if self.verdict > RunVerdict::Expectation {
             page.paragraph(&format!("No baseline excuses the verdict \"{}\".", self.verdict), BAD);
         } else if difference.is_notable() && self.saved.is_none() {
             let purpose = match self.verdict {
-                RunVerdict::Pass if difference.has_gain() => "to protect this gain",
+                RunVerdict::Pass if difference.has_gain() => "to keep this gain in the baseline",
                 RunVerdict::Pass => "to update the baseline",
                 _ => "to accept this and silence the alarm",
             };
@@ -206,7 +224,7 @@ impl TableReport<'_> {
         if self.rows.iter().any(Row::fails_without_fault) {
             return "fails without any fault".into();
         }
-        let modes = || self.rows.iter().filter(|row| !row.is_calm() && !row.only_informs());
+        let modes = || self.rows.iter().filter(|row| is_counted(row));
         let survived = modes().filter(|row| row.verdict() == RunVerdict::Pass).count();
         let regressions =
             self.baseline.as_ref().map_or(0, |baseline| baseline.difference.count_regressions());
@@ -253,10 +271,10 @@ impl TableReport<'_> {
     /// The clauses on rows that fail with an excuse.
     fn excused_rows(&self) -> String {
         let excuse = |row: &Row| match &self.baseline {
-            Some(baseline) if !baseline.difference.is_complete => "not fully compared",
+            Some(baseline) if !baseline.difference.is_complete => "without a full comparison",
             Some(baseline) if baseline.difference.was_weak(row.id) => "as in the baseline",
-            Some(_) if !self.accepted.contains(&row.id) => "that the baseline lacks, perhaps by chance",
-            _ => "accepted",
+            Some(_) if !self.accepted.contains(&row.id) => "unlike in the baseline, perhaps by chance",
+            _ => "as you accepted",
         };
         let mut rows_by_excuse = BTreeMap::<&str, u64>::new();
         for row in self.rows.iter().filter(|row| row.is_accepted()) {
@@ -264,7 +282,7 @@ impl TableReport<'_> {
         }
         rows_by_excuse
             .iter()
-            .map(|(excuse, rows)| format!("; {} {excuse}", counted(*rows, "failing row")))
+            .map(|(excuse, rows)| format!("; {rows} {} {excuse}", if *rows == 1 { "fails" } else { "fail" }))
             .collect()
     }
 
@@ -274,7 +292,7 @@ impl TableReport<'_> {
 
     fn layout(&self, page: &mut Page<'_>) {
         let style = if self.testbed.weaknesses_of_layout().next().is_some() { BAD } else { Style::new() };
-        page.paragraph(&format!("Layout: {}", self.testbed.layout.words()), style);
+        page.paragraph(&format!("Cluster: {}", self.testbed.layout.words()), style);
     }
 
     /// All rows that fail, then degraded ones, and then others, up to `most` if that leaves room for them.
@@ -285,37 +303,42 @@ impl TableReport<'_> {
         others.sort_by_key(|row| (!row.fails_the_table(), !needs_action(row), row.only_informs()));
         let failing = others.partition_point(|row| row.fails_the_table());
         let urgent = others.partition_point(|row| needs_action(row)).min(failing + ROWS_IN_LIST);
+        let fewest = urgent.max(self.testbed.only.len().min(ROWS_IN_LIST)).min(others.len());
 
-        let (shown, hidden) = others.split_at(most.clamp(urgent, others.len()));
+        let (shown, hidden) = others.split_at(most.clamp(fewest, others.len()));
         if !shown.is_empty() {
-            page.grid(self.grid(shown));
+            self.grids(shown, detail).into_iter().for_each(|grid| page.grid(grid));
         }
 
-        let names: Vec<String> = harmless.into_iter().filter(|row| !row.is_calm()).map(label).collect();
+        let names: Vec<String> = harmless.iter().filter(|row| !row.is_calm()).map(|row| label(row)).collect();
+        let unlisted = hidden.iter().chain(&harmless).filter(|row| is_counted(row)).count();
         if detail == Detail::Full && !names.is_empty() {
             page.paragraph(&format!("No outage, and over 99 % served: {}.", names.join(", ")), GOOD);
-        } else if hidden.len() + names.len() > 0 {
-            let rows = counted((hidden.len() + names.len()) as u64, "more row");
+        } else if unlisted > 0 {
+            let rows = counted(unlisted as u64, "more failure mode");
             let poor = match hidden.iter().filter(|row| needs_action(row)).count() {
                 0 => String::new(),
-                poor => format!(", {poor} with poor service"),
+                poor => format!(", {poor} degraded"),
             };
-            page.paragraph(&format!("--full explains the columns, and has {rows}{poor}."), FAINT);
+            page.paragraph(&format!("--full explains the columns, and shows {rows}{poor}."), FAINT);
         }
 
+        // The mark of an assumed capacity is explained only below a table that has it.
+        let has_assumption = detail == Detail::Full || shown.iter().any(|row| row.failures.is_assumed);
+        let known = Vec::from_iter(self.rows.iter().filter(|row| has_assumption || !row.failures.is_assumed));
         let few = most.div_ceil(4);
         let notes = [
             self.weaker_guarantee(),
             self.worst_group(),
-            self.repeated_elections(few),
-            self.sequential_caller(few),
+            repeated_elections(&known, few),
+            sequential_caller(&known, few),
             self.worst_pair(),
             self.overloads(shown),
             self.allowance(),
         ];
         notes.iter().flatten().for_each(|note| page.paragraph(note, Style::new()));
 
-        if detail == Detail::Full || shown.iter().any(|row| row.failures.is_assumed) {
+        if has_assumption {
             self.assumption().iter().for_each(|assumption| page.paragraph(assumption, ODD));
         }
         self.limits(page, detail);
@@ -327,37 +350,39 @@ impl TableReport<'_> {
 
         // A row with an assumed capacity says the least about the user's cluster.
         let example = self.rows.iter().find(|row| !row.failures.is_assumed).or(self.rows.first());
-        if let Some(command) =
-            example.filter(|_| self.findings.is_empty()).and_then(|row| self.command("run", row))
+        if let Some(row) = example.filter(|_| self.findings.is_empty())
+            && let Some(command) = self.command("run", row)
         {
-            page.copyable("replay a row", &command);
+            page.copyable(&format!("worst run of {}", row.id), &command);
         }
     }
 
-    fn grid(&self, rows: &[&Row]) -> Grid {
-        // A terminal has room for either. With a goal of availability, the cost says more than the outage.
-        let figures = match self.error_budget {
-            None => ["typical", "worst", "served", "cost"],
-            Some(_) => ["worst", "served", "cost", "in 30d"],
-        };
-        let mut grid =
-            Grid::with_head([&["failure"][..], &figures, &["recovers", "failed"]].concat()).numbers(1..5);
-
+    fn grids(&self, rows: &[&Row], detail: Detail) -> Vec<Grid> {
+        let mut grid = Grid::with_head(COLUMNS).numbers(1..6);
         for row in rows {
             let impact = &row.impact;
-            let mut cells =
-                vec![label(row), time(impact.worst_outage_ns), percent(impact.served), time(impact.cost_ns)];
-            match self.error_budget {
-                None => cells.insert(1, time(impact.typical_outage_ns)),
-                Some(_) => cells.push(allowed(row)),
-            }
-            let result = if self.baseline.is_some() && row.is_weak() { failures(row) } else { row.result() };
-            cells.extend([impact.course.words().into(), result]);
-
-            let weak = row.is_weak().then_some((6, if row.fails_the_table() { BAD } else { ODD }));
-            grid.push_styled(cells, weak.or(row.is_degraded().then_some((5, ODD))));
+            let cells = vec![
+                label(row),
+                time(impact.typical_outage_ns),
+                time(impact.worst_outage_ns),
+                percent(impact.served),
+                time(impact.cost_ns),
+                allowed_cell(row),
+                course_words(impact.course).into(),
+                if self.baseline.is_some() && row.is_weak() { failures(row) } else { row.result() },
+            ];
+            let weak = row.is_weak().then_some((7, if row.fails_the_table() { BAD } else { ODD }));
+            grid.push_styled(cells, weak.or(row.is_degraded().then_some((6, ODD))));
         }
-        grid
+
+        // A terminal has no room for all columns. With a goal of availability, lost service matters most.
+        match self.error_budget {
+            None => vec![grid.without(&[5])],
+            Some(_) if detail == Detail::Full => {
+                vec![grid.clone().without(&[5]), grid.without(&[1, 2, 3, 6, 7])]
+            }
+            Some(_) => vec![grid.without(&[1, 3])],
+        }
     }
 
     /// The size of each row's fault.
@@ -368,7 +393,7 @@ impl TableReport<'_> {
             return;
         }
 
-        let mut grid = Grid::with_head(["failure", "size of the fault"]);
+        let mut grid = Grid::with_head(["failure mode", "size of the fault"]);
         while let Some(&(size, _)) = left.first() {
             let alike: Vec<&str> =
                 left.extract_if(.., |(other, _)| *other == size).map(|(_, row)| row).collect();
@@ -381,7 +406,8 @@ impl TableReport<'_> {
     fn limits(&self, page: &mut Page<'_>, detail: Detail) {
         self.without_verdict().iter().for_each(|why| page.paragraph(why, ODD));
         if !self.not_tested.is_empty() {
-            page.paragraph(&format!("Not tested: {}.", self.lacks().join("; ")), ODD);
+            let most = if detail == Detail::Full { usize::MAX } else { ROWS_IN_LIST };
+            page.paragraph(&format!("Not tested: {}.", self.lacks(most).join("; ")), ODD);
         }
         self.left_out().iter().for_each(|left_out| page.paragraph(left_out, ODD));
         if detail == Detail::Full || self.verdict == RunVerdict::Pass || self.has_few_runs() {
@@ -394,20 +420,36 @@ impl TableReport<'_> {
         let findings = findings(&self.rows, &Planning::default());
         for finding in findings.iter().take(most) {
             let row = self.row(finding.modes[0]).expect("findings come from rows");
-            page.heading(
-                "Weakness",
-                &listed(&names(&finding.modes), most.max(ROWS_IN_LIST)).replace(';', ","),
-            );
+            page.heading("Fails", &listed_modes(&names(&finding.modes), most.max(ROWS_IN_LIST)));
             let size =
                 row.size.clone().map(|usual| self.testbed.size_if_short(row.seeds[0]).unwrap_or(usual));
-            let size = size.map_or(String::new(), |size| format!(" The fault: {}, {size}.", row.id));
-            page.paragraph(&format!("{}.{size}", self.failure(row)), BAD);
+            let fault = size.map_or(String::new(), |size| {
+                format!("{} ({}, {size}). ", row.id.description().sentence.trim_end_matches('.'), row.id)
+            });
+            page.paragraph(&format!("{fault}{}.", capitalised(&self.failure(row))), BAD);
             if let Some(command) = self.command("explain", row) {
                 page.copyable("why", &command);
             }
         }
-        page.more(findings.len(), most, "finding");
+        let further: usize = findings.iter().skip(most).map(|finding| finding.modes.len()).sum();
+        if further > 0 {
+            page.paragraph(
+                &format!("--full has the reasons for {}.", counted(further as u64, "more failure mode")),
+                FAINT,
+            );
+        }
         self.goal_without_failover().iter().for_each(|advice| page.paragraph(advice, ODD));
+    }
+}
+
+/// What became of the service while the fault lasted.
+const fn course_words(course: Course) -> &'static str {
+    match course {
+        Course::Unaffected => "no outage",
+        Course::ByItself => "recovers",
+        Course::Degraded => "degraded",
+        Course::Down => "stays down",
+        Course::Never => "never\nrecovers",
     }
 }
 

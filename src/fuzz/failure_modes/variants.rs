@@ -1,6 +1,6 @@
 //! The tables for several values of a field, side by side.
 
-use super::notes::{label, names};
+use super::notes::{label, listed_modes, names};
 use super::text::{failures, time};
 use super::{Difference, SavedTable, TableReport};
 use crate::experiment::metric::{
@@ -10,9 +10,7 @@ use crate::experiment::ranking::{Combination, Setup, Sweep};
 use crate::experiment::verdict::Total;
 use crate::experiment::{Metric, Ruling};
 use crate::render::batch::sweep::sentences;
-use crate::render::page::{
-    BAD, Block, Detail, FAINT, Form, Grid, NO_KINDS, ODD, Page, TITLE, blocks, listed,
-};
+use crate::render::page::{BAD, Block, Detail, FAINT, Form, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use crate::render::verdict_words;
 use anstyle::Style;
 use serde::Serialize;
@@ -35,9 +33,9 @@ const METRICS: [(Figure, Metric); 4] = [
 /// A row adds at most this many runs to the ranking, so that those with many runs don't outweigh the others.
 const RANKED_RUNS: usize = 20;
 
-const LEGEND: &str = "Times in the table are typical outages, and the conclusion has means over the failures that all \
-    values meet. Faults have the same length for all; - marks one that does not apply. For a plan, fuzz one value \
-    with `--set`.";
+const LEGEND: &str = "Each time is the longest outage of a typical run; - marks a failure mode that does not apply. \
+    The conclusion compares means over the failure modes that apply to all values, with faults of the same length. \
+    For a plan, fuzz one value with `--set`.";
 
 /// It is also the JSON document.
 #[derive(Default, Serialize)]
@@ -88,7 +86,12 @@ impl<'a> Variants<'a> {
             fields: varied.iter().map(|one| one.name.clone()).collect(),
             combinations: self.variants.iter().map(|variant| self.combination(variant)).collect(),
         };
-        self.conclusion = sentences(&sweep);
+        let is_judged = self.tables().any(|table| table.verdict != RunVerdict::Vacuous);
+        self.conclusion = if is_judged {
+            sentences(&sweep)
+        } else {
+            vec!["The values can't be ranked, since no table has a verdict.".into()]
+        };
     }
 
     /// What the ranking takes of a table. Its goal is to pass.
@@ -190,10 +193,10 @@ impl<'a> Variants<'a> {
             Some(_) => format!("{} (refused)", variant.values),
             None => variant.values.clone(),
         };
-        let head = ["failure".into()].into_iter().chain(self.variants.iter().map(title));
+        let head = ["failure mode".into()].into_iter().chain(self.variants.iter().map(title));
         let mut grid = Grid::with_head(head);
         let tolerated = self.tables().map(|table| table.testbed.layout.tolerated_failures.to_string());
-        grid.faint_first(["voters that may fail".into()].into_iter().chain(tolerated).collect());
+        grid.faint_first(["lost voters tolerated".into()].into_iter().chain(tolerated).collect());
 
         let rows = self.worst_first();
         let notable =
@@ -206,7 +209,7 @@ impl<'a> Variants<'a> {
         }
         page.gap();
         page.grid(grid);
-        page.more(rows.len(), most, "row");
+        page.more(rows.len(), most, "failure mode");
         page.paragraph(LEGEND, FAINT);
 
         for Variant { values, table, .. } in &self.variants {
@@ -235,13 +238,13 @@ impl<'a> Variants<'a> {
 impl Variant<'_> {
     fn against(&self, first: &str) -> String {
         let clause = |(word, rows): (&str, &Vec<RowId>)| {
-            (!rows.is_empty()).then(|| format!("{word} in {}", listed(&names(rows), NAMED_ROWS)))
+            (!rows.is_empty()).then(|| format!("{word} in {}", listed_modes(&names(rows), NAMED_ROWS)))
         };
         match &Vec::from_iter(
             [("better", &self.better), ("worse", &self.worse)].into_iter().filter_map(clause),
         )[..]
         {
-            [] => format!("No row clearly differs between {first} and {}.", self.values),
+            [] => format!("No failure mode clearly differs between {first} and {}.", self.values),
             clauses => format!("Against {first}, {} is {}.", self.values, clauses.join(", and ")),
         }
     }
@@ -252,7 +255,7 @@ fn cell(row: Option<&Row>) -> (String, Style) {
     let outage = time(row.impact.typical_outage_ns);
     match row.verdict() {
         RunVerdict::Safety => ("unsafe".into(), BAD),
-        _ if row.is_weak() => (format!("{outage}, fails {}", failures(row)), BAD),
+        _ if row.is_weak() => (format!("{outage}, fails {} runs", failures(row)), BAD),
         RunVerdict::Pass if row.is_degraded() => (format!("{outage}, degraded"), ODD),
         RunVerdict::Pass => (outage, Style::new()),
         _ => ("no verdict".into(), ODD),

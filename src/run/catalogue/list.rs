@@ -14,6 +14,9 @@ use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;
 use std::num::NonZeroU32;
 
+/// The scenarios to begin with.
+const FIRST_SCENARIOS: [&str; 3] = ["leader-crash", "cold-start", "cures/partition"];
+
 /// A file that comes with Squall.
 #[derive(Serialize)]
 struct Entry {
@@ -49,21 +52,25 @@ pub(crate) fn document() -> Document {
     Document { scenarios, profiles, studies }
 }
 
-/// The folders and their topics, on one screen of a terminal.
+/// Where to begin, and the folders with their topics and numbers of files, on one screen of a terminal.
 pub(crate) fn overview(form: &Form<'_>) -> String {
     let mut grid = Grid::default();
     for (folders, title) in TOPICS {
-        grid.push_styled(vec![folders.join("/ ") + "/", (*title).to_owned()], [(0, TITLE)]);
+        let files: usize = folders.iter().map(|folder| files_in(folder).len()).sum();
+        grid.push_styled(vec![folders.join("/ ") + "/", format!("{title} ({files})")], [(0, TITLE)]);
     }
 
     let mut page = Page::new(form);
+    let [first, second, third] = FIRST_SCENARIOS;
+    page.text += &format!("Begin with `squall run {first}`. Then try {second} and {third}.\n");
     page.grid(grid);
+
     let (first_folders, _) = TOPICS[0];
     commands(
         &mut page,
         &[
-            (&format!("list {}/", first_folders[0]), "lists the scenarios in a folder"),
-            ("list | grep WORD", "searches all folders"),
+            (&format!("list {}/", first_folders[0]), "lists the files in one folder"),
+            ("list --all", &format!("lists all {} files; `| grep WORD` searches", shipped::all().len())),
             ("list --vocabulary WORD", "explains a fault or a setting"),
         ],
     );
@@ -171,6 +178,17 @@ mod tests {
         let named: Vec<&str> =
             text.split(' ').filter(|word| word.ends_with('/')).filter_map(folder_named).collect();
         assert!(folders().all(|folder| named.contains(&folder)), "{text}");
+    }
+
+    #[test]
+    fn the_screen_begins_with_scenarios_that_exist_and_its_counts_add_up() {
+        let text = overview(&NARROW);
+        for name in FIRST_SCENARIOS {
+            assert!(shipped::all().iter().any(|file| file.full_name() == name), "{name}");
+        }
+
+        let count = |line: &str| line.strip_suffix(')')?.rsplit_once('(')?.1.parse::<usize>().ok();
+        assert_eq!(text.lines().filter_map(count).sum::<usize>(), shipped::all().len(), "{text}");
     }
 
     #[test]

@@ -57,7 +57,10 @@ fn less_service_is_a_regression_although_the_goal_is_met_and_more_is_an_improvem
     let improved = before.fuzz(&[only, "--baseline", &new]);
     exits(&improved, 0);
     let text = stdout(&improved);
-    assert!(text.contains("better") && text.contains("to protect this gain: squall fuzz "), "{text}");
+    assert!(
+        text.contains("better") && text.contains("to keep this gain in the baseline: squall fuzz "),
+        "{text}"
+    );
 }
 
 #[test]

@@ -40,10 +40,10 @@ fn what_is_not_tested_shows_in_quiet_output_and_junit() {
     let junit = cluster.path("junit.xml");
     let text = cluster.printed(&["--seeds", "0..30", "--quiet", "--junit", &junit]);
     assert!(
-        text.contains("Not tested: site-isolated") && text.contains("two-faults (needs more seeds)"),
+        text.contains("Not tested: site-isolated") && text.contains("other failure modes (need more seeds)"),
         "{text}"
     );
-    assert!(text.contains("may still fail in 100 % of runs"), "{text}");
+    assert!(text.contains("too few runs to trust their pass"), "{text}");
     assert!(
         fs::read_to_string(junit).unwrap().contains(r#"<skipped message="not tested: needs more seeds">"#)
     );
@@ -115,7 +115,7 @@ fn runs_that_fail_without_their_fault_stay_in_their_own_rows() {
 #[test]
 fn an_expectation_that_no_run_can_test_is_named() {
     let text = Cluster::new("voters: 3", "expect: [ExactlyOnce]").printed(&["--seeds", "0..3"]);
-    assert!(text.contains("No verdict in 3 rows") && text.contains("ExactlyOnce"), "{text}");
+    assert!(text.contains("No verdict in 3 failure modes") && text.contains("ExactlyOnce"), "{text}");
 }
 
 #[test]

@@ -49,7 +49,7 @@ fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
 #[test]
 fn a_goal_of_availability_gets_its_budget_and_each_row_its_cost() {
     let (table, page) = table("slo", &["--seeds=0..11", "--only=leader-crash"]);
-    assert!(page.contains("allows 30.0ms of outage in 30.0s, and 43.2 minutes in 30 days"));
+    assert!(page.contains("allows 30.0ms of outage in a run of 30.0s, and 43.2 minutes in 30 days"));
 
     let crash = impact(&table, "leader-crash");
     let cost = number(&crash["cost_ns"]);
@@ -186,7 +186,7 @@ fn the_goal_is_not_blamed_for_clients_that_wait_too_long() {
         expect: [Availability(at_least: 0.9)]"#,
     );
     let text = cluster.printed(&["--only=leader-crash"]);
-    assert!(text.contains("Weakness leader-crash") && !text.contains("No failover meets"), "{text}");
+    assert!(text.contains("Fails leader-crash") && !text.contains("No failover meets"), "{text}");
 }
 
 #[test]

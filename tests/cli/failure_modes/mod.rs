@@ -318,7 +318,7 @@ fn pages_have_the_table_and_keep_names_as_text() {
     for form in ["markdown", "html"] {
         let page =
             stdout(&Cluster::new(PRE_VOTE, GOAL).fuzz(&["--seeds", "0..33", DEAF_AND_CRASH, "--form", form]));
-        assert!(page.contains("after the fault") && page.contains("leader-deaf"), "{page}");
+        assert!(page.contains("stays down") && page.contains("leader-deaf"), "{page}");
         assert!(page.contains("mine") && !page.replace("\\<", "").contains("<mine>"), "{page}");
     }
 }

@@ -121,7 +121,7 @@ fn a_change_that_meets_the_goal_by_harming_clients_is_no_remedy() {
 fn the_table_is_printed_and_saved_before_the_search() {
     let cluster = Cluster::new("voters: 3", GOAL);
     let arguments = ["fuzz", &cluster.file, "--seeds=0..29", "--trials=10000", "--out", &cluster.path("out")];
-    let text = printed_until("Weakness", &arguments);
+    let text = printed_until("Fails", &arguments);
     assert!(text.contains("leader-deaf") && !text.contains("Plan"), "{text}");
     assert!(fs::read_to_string(cluster.path("out/scenario/table.json")).unwrap().contains("leader-deaf"));
 }
@@ -133,7 +133,7 @@ fn the_search_can_be_skipped_and_obeys_the_time_limit() {
 
     let stopped = cluster.fuzz_and_plan(&["--seeds", "1..2", "--for", "1ms", "--trials", "10000"]);
     exits(&stopped, 3);
-    assert!(stdout(&stopped).contains("The search was stopped"), "{}", stdout(&stopped));
+    assert!(stdout(&stopped).contains("The search for a plan was stopped"), "{}", stdout(&stopped));
 }
 
 #[test]
@@ -211,7 +211,7 @@ fn a_critical_site_that_is_gone_is_no_trade() {
     let sites = r#"network: (sites: [(name: "a", nodes: [1, 2]), (name: "b", nodes: [3])],
         between: [(sites: ("a", "b"), latency: "2ms")])"#;
     let text = stdout(&Cluster::new("voters: 3", sites).fuzz_and_plan(&["--only=critical-site"]));
-    assert!(text.lines().any(|line| line == "Plan  fixes 1 of 1 failing row"), "{text}");
+    assert!(text.lines().any(|line| line == "Plan  fixes the failure mode that fails"), "{text}");
     assert!(
         text.lines().any(|line| line.contains("critical-site") && line.contains("can't occur")),
         "{text}"
@@ -245,7 +245,7 @@ fn a_plan_removes_a_violation_even_if_service_gets_worse() {
 fn the_first_line_of_a_plan_says_if_the_cluster_stays_unsafe() {
     let cluster = Cluster::new(PRE_VOTE, &format!(r#"faults: [(at: "0s", do: LoseFlush(All))], {GOAL}"#));
     let text = stdout(&cluster.fuzz_and_plan(&["--only=power-cut,leader-deaf"]));
-    assert!(text.contains("Plan  the cluster stays unsafe; fixes 1 of 2"), "{text}");
+    assert!(text.contains("Plan  the cluster stays unsafe; fixes 1 of the 2 "), "{text}");
 }
 
 #[test]

@@ -91,5 +91,5 @@ fn a_cluster_that_recovers_too_late_fails_but_is_not_said_to_stay_down() {
     let flags = ["--seed", &cluster.seed_of("power-cut").to_string(), "--recover-within", "1s"];
     let row = &cluster.table(&flags, 3)["failure_modes"][0];
     assert_eq!([&row["missed"][0]["demand"], &row["impact"]["course"]], ["recovery", "down"]);
-    assert!(cluster.printed(&flags).contains("It recovers too late"));
+    assert!(cluster.printed(&flags).contains("The cluster recovers, but up to"));
 }

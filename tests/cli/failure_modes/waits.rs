@@ -35,7 +35,7 @@ fn a_failed_table_with_few_runs_says_how_little_its_passes_prove() {
     for (rounds, is_said) in [(2, true), (12, false)] {
         let text = cluster.printed(&["--only=leader-deaf,leader-crash", &cluster.rounds(rounds)]);
         assert!(text.contains("verdict: expectation failed"), "{text}");
-        assert_eq!(text.contains("A row that passes may still fail"), is_said, "{text}");
+        assert_eq!(text.contains("too few runs to trust their pass"), is_said, "{text}");
     }
 }
 
@@ -58,7 +58,7 @@ fn a_long_wait_is_announced_in_a_pipe_and_an_interrupt_ends_its_first_run() {
     Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap();
     let output = child.wait_with_output().unwrap();
     assert_eq!((is_announced, output.status.code()), (true, Some(4)));
-    assert!(Vec::from_iter(stdout(&output).split_whitespace()).join(" ").contains("(needs more time)"));
+    assert!(Vec::from_iter(stdout(&output).split_whitespace()).join(" ").contains("(need more time)"));
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn only_gives_the_rows_of_the_whole_table_and_says_what_it_left_out() {
     let (whole, part) = (cluster.table(&flags[..1], 3), cluster.table(&flags, 0));
     assert_eq!(part["failure_modes"], json!([named(&whole["failure_modes"], "leader-crash")]));
     assert!(items(&part["not_tested"]).iter().any(|row| row["name"] == "leader-deaf"));
-    assert!(cluster.printed(&flags).contains("Not tested: all rows that `--only` leaves out"));
+    assert!(cluster.printed(&flags).contains("Not tested: all failure modes that `--only` leaves out"));
 
     assert!(cluster.printed(&["--only=no-fault"]).contains("meets its goal without any fault"));
 

@@ -18,16 +18,17 @@ fn a_fault_that_lasts_for_the_whole_run_is_in_every_row() {
     let brief = with(r#"at: "0s", for: "5s""#);
     assert_eq!(brief.row("leader-deaf", 1).verdict(), RunVerdict::Pass);
     assert!(
-        brief
-            .printed(&["--seed=1", "--quiet"])
-            .contains("Ignored here, but not by `squall run`: your 1 fault.")
+        brief.printed(&["--seed=1", "--quiet"]).contains("The table ignores part of your file: 1 fault.")
     );
 }
 
 #[test]
 fn a_voter_that_is_always_down_weakens_the_layout_and_owes_nothing() {
     let cluster = Cluster::new(CHECK_QUORUM, &format!(r#"faults: [(at: "0s", do: Crash(5))], {GOAL}"#));
-    assert_eq!(cluster.testbed().layout.words(), "5 voters (n5 always away); any 1 voter may fail.");
+    assert_eq!(
+        cluster.testbed().layout.words(),
+        "5 voters (n5 always away); it tolerates the loss of any 1 voter."
+    );
     for row in ["no-fault", "leader-crash", "rolling-restart"] {
         assert_eq!(cluster.row(row, 2).verdict(), RunVerdict::Pass, "{row}");
     }
@@ -105,7 +106,7 @@ fn a_weakness_states_the_length_of_a_short_fault_as_it_was() {
 
     let text = cluster.printed(&[&format!("--seed={seed}")]);
     assert!(end.since(start).as_secs_f64() < 1.0);
-    assert!(text.contains(&format!("The fault: leader-crash, for {}.", end.since(start))), "{text}");
+    assert!(text.contains(&format!("(leader-crash, for {}).", end.since(start))), "{text}");
 }
 
 #[test]

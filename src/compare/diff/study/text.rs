@@ -99,7 +99,7 @@ impl OfStudy {
 
         let more = self.panicked.len().saturating_sub(NAMED) as u64;
         let more = if more == 0 { String::new() } else { format!("; and {}", counted(more, "more cell")) };
-        format!("The software under test panicked in {cells}{more}. That alone is no regression.")
+        format!("The implementation under test panicked in {cells}{more}. That alone is no regression.")
     }
 
     /// Puts a table of the cells in which a quantity changed on the page, if there are any.

@@ -108,8 +108,8 @@ impl Deployment {
         }
 
         if self.adds_pre_vote {
-            let text = "Pre-vote shortens the outages of the scenario. All rows below are with it, also that \
-                        of your present timers.";
+            let text = "Pre-vote shortens the outages of the scenario. All timers below were tried with it, also \
+                        your present ones.";
             page.paragraph(text, Style::new());
         }
         for caveat in self.caveats() {

@@ -20,6 +20,7 @@ mod figures;
 mod guarantees;
 #[cfg(test)]
 mod laws;
+mod renames;
 mod rounds;
 mod row_change;
 mod runs;
@@ -30,6 +31,7 @@ mod text;
 pub(super) use counterparts::in_terms_of;
 pub(crate) use difference::Difference;
 pub(super) use guarantees::LostGuarantee;
+pub(super) use renames::Renames;
 pub(super) use rounds::Effort;
 pub(super) use row_change::mostly_have_few_runs;
 pub(crate) use runs::Gate;

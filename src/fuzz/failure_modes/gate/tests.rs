@@ -66,7 +66,7 @@ fn failed_runs_have_to_change_clearly_and_materially() {
         assert_eq!((change.ruling, change.in_doubt), (expected, in_doubt), "{old} to {new} of {new_runs}");
         assert_eq!(difference.regressed, expected == Worse);
     }
-    assert_eq!(reasons(crash(), crash().failing(20, 30)), ["fails 20 of 30 instead of 0 of 40"]);
+    assert_eq!(reasons(crash(), crash().failing(20, 30)), ["fails 20 of 30 runs instead of 0 of 40"]);
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn a_row_that_always_fails_can_begin_to_miss_another_demand() {
     let weak = || crash().failing(40, 40);
     assert_eq!(
         reasons(weak(), weak().missing(&Demand::Recovery, 30)),
-        ["does not recover in time in 30 of 40 instead of 0 of 40"]
+        ["does not recover in time in 30 of 40 runs instead of 0 of 40"]
     );
     assert_eq!(ruling(weak().missing(&Demand::Recovery, 30), weak()), Same);
 }
@@ -156,7 +156,7 @@ fn a_gain_hides_no_loss_and_no_doubt() {
     assert_eq!(ruling(waiting(200), waiting(100).failing(3, 40)), NoneShown);
     assert_eq!(
         reasons(waiting(100), waiting(200).failing(3, 40)),
-        ["mean wait 200ms instead of 100ms", "perhaps fails 3 of 40 instead of 0 of 40"]
+        ["mean wait 200ms instead of 100ms", "perhaps fails 3 of 40 runs instead of 0 of 40"]
     );
 }
 
@@ -214,7 +214,7 @@ fn a_row_with_an_assumed_capacity_decides_nothing_until_the_capacity_is_stated()
     let difference = compare(&[assumed(0)], &[assumed(40)]);
     assert_eq!((difference.changes[0].ruling, difference.regressed), (Worse, false));
     assert!(!compare(&[assumed(0)], &[assumed(3)]).changes[0].in_doubt);
-    assert_eq!(reasons(assumed(40), flood(40)), ["a new row that fails 40 of 40"]);
+    assert_eq!(reasons(assumed(40), flood(40)), ["a new failure mode that fails 40 of 40 runs"]);
     assert_eq!(compare(&[flood(0)], &[assumed(0)]).missing, [id("leader-flood")]);
 }
 

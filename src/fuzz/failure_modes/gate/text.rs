@@ -5,9 +5,9 @@ use super::figures::WHOLE;
 use super::guarantees::LostGuarantee;
 use super::row_change::{Quantity, RowChange, Shift};
 use crate::experiment::Ruling;
-use crate::fuzz::failure_modes::notes::names;
+use crate::fuzz::failure_modes::notes::{is_counted, listed_modes, names};
 use crate::fuzz::failure_modes::text::{failures, time};
-use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, listed};
+use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use anstyle::Style;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
 use squall_fuzzer::failure_modes::{Figure, LayoutLoss, clients_label};
@@ -25,7 +25,7 @@ impl Difference {
             Outcome::Regression => "regression",
             Outcome::Stopped => "the comparison was stopped",
             Outcome::TooFewSeeds => "too few seeds to judge",
-            Outcome::RowsMissing => "some rows are no longer tested",
+            Outcome::RowsMissing => "some failure modes are no longer tested",
             Outcome::OtherGoal => "another goal, but no worse figures",
             Outcome::NoRegression => "no regression",
         }
@@ -52,7 +52,7 @@ impl Difference {
 
         let notable: Vec<_> =
             self.changes.iter().filter_map(|change| Some((change, change.word()?))).collect();
-        let mut grid = Grid::with_head(["failure", "change", "figures"]);
+        let mut grid = Grid::with_head(["failure mode", "change", "evidence"]);
         for (change, (word, style)) in notable.iter().take(most) {
             let mut reasons = change.reasons();
             reasons.truncate(figures);
@@ -64,28 +64,33 @@ impl Difference {
         if !notable.is_empty() {
             page.grid(grid);
         }
-        page.more(notable.len(), most, "row");
+        page.more(notable.len(), most, "failure mode");
 
         if !self.missing.is_empty() {
-            page.paragraph(&format!("Not tested this time: {}.", listed(&names(&self.missing), items)), BAD);
+            page.paragraph(
+                &format!("Not tested this time: {}.", listed_modes(&names(&self.missing), items)),
+                BAD,
+            );
         }
         if !self.resolved.is_empty() {
             page.paragraph(&format!("Fixed by the new layout: {}.", names(&self.resolved).join(", ")), GOOD);
         }
-        page.paragraph(
-            &format!("Rows with no clear and material change: {}.", self.changes.len() - notable.len()),
-            FAINT,
-        );
+        let alike = self.changes.iter().filter(|change| change.word().is_none() && is_counted(&change.new));
+        if let alike @ 1.. = alike.count() {
+            let kind = if notable.is_empty() { "failure mode" } else { "other failure mode" };
+            let modes = counted(alike as u64, kind);
+            page.paragraph(&format!("In {modes} nothing changed clearly and enough to matter."), FAINT);
+        }
 
         if self.has_too_few() {
             page.paragraph(
-                "To compare these rows, give both tables their default seeds, and time for all.",
+                "To compare these failure modes, make both tables without `--seeds` and `--for`.",
                 ODD,
             );
         }
         if self.goal_changed {
             page.paragraph(
-                "The goals differ, so only what the old one implies is compared, and the figures.",
+                "The expectations differ. Only the figures are compared, and those expectations that the old ones imply.",
                 ODD,
             );
         }
@@ -114,13 +119,13 @@ impl RowChange {
     fn words_for(&self, quantity: &Quantity) -> String {
         match quantity {
             Quantity::Violation => self.new.failure(),
-            Quantity::NewWeakness => format!("a new row that fails {}", failures(&self.new)),
+            Quantity::NewWeakness => format!("a new failure mode that fails {} runs", failures(&self.new)),
             Quantity::FailedRuns { demand, before, after } => {
                 let verb = demand.as_ref().map_or("fails".into(), |demand| demand.failure() + " in");
                 let old_runs = self.old.as_ref().map_or(0, |old| old.runs);
                 let [before, after] = [(*before, old_runs), (*after, self.new.runs)]
                     .map(|(failed, runs)| format!("{} of {}", count(failed), count(runs)));
-                format!("{verb} {after} instead of {before}")
+                format!("{verb} {after} runs instead of {before}")
             }
             Quantity::Mean { figure, clients, before, after } => {
                 let whose = clients.as_ref().map_or(String::new(), |clients| format!(" for {clients}"));
@@ -195,7 +200,7 @@ fn words_for_means(figure: Figure, before: f64, after: f64) -> String {
     match figure {
         Figure::Outage => format!("mean outage {}", times()),
         Figure::Served => {
-            format!("{} succeed instead of {}", percent(after / WHOLE), percent(before / WHOLE))
+            format!("{} of operations succeed instead of {}", percent(after / WHOLE), percent(before / WHOLE))
         }
         Figure::MeanWait => format!("mean wait {}", times()),
         Figure::Throughput => format!("throughput {:.1}/s instead of {:.1}/s", after / 1e3, before / 1e3),

@@ -50,7 +50,7 @@ impl Content<'_> {
                 section.family {
                     h2 { (family.title()) " " small { (summary::tally(rows)) } }
                     @if *family == Family::Overload {
-                        p.faint { "Enough load stops any cluster, so these rows have to meet the goal only after the overload." }
+                        p.faint { "Enough load stops any cluster, so these failure modes have to meet the goal only after the overload." }
                     }
                     @for row in rows {
                         (Card { content: self, row, run: runs.of_row(row), link: links.of_row(row) }.render())

@@ -57,8 +57,9 @@ pub(super) fn to_baseline(edits: &[Edit], testbed: &Testbed) -> Vec<Candidate> {
 /// These edits towards the baseline, as one change.
 pub(super) fn undoing(edits: &[Edit], testbed: &Testbed) -> Option<Candidate> {
     let fields = Vec::from_iter(edits.iter().map(|edit| format!("`{}`", edit.field())));
-    let cost =
-        edits.iter().fold(Cost::default(), |cost, _| cost.and(Burden::Slight, "what your change was for"));
+    let cost = edits
+        .iter()
+        .fold(Cost::default(), |cost, _| cost.and(Burden::Slight, "you give up the benefit of your change"));
     let name = format!("{} as in the baseline", fields.join(", "));
     FileChange::of_text(edits, Kind::Undo, name, cost, testbed).tried_on(testbed)
 }
@@ -66,7 +67,7 @@ pub(super) fn undoing(edits: &[Edit], testbed: &Testbed) -> Option<Candidate> {
 /// Removes the bug that the file plants, if it does.
 pub(super) fn without_planted_bug(testbed: &Testbed) -> Option<Candidate> {
     let removal = Edit::removals(&testbed.text).into_iter().find(|edit| edit.field() == "cluster.bug")?;
-    let cost = Cost::new(Burden::Repair, "a version of the software without that bug");
+    let cost = Cost::new(Burden::Repair, "a version of the implementation without that bug");
     FileChange::of_text(&[removal], Kind::Removal, "the planted bug removed".into(), cost, testbed)
         .tried_on(testbed)
 }
@@ -80,7 +81,9 @@ pub(super) fn to_defaults(testbed: &Testbed) -> Vec<Candidate> {
         let is_tuning = TUNING.iter().any(|start| field.starts_with(start)) && !KEPT.contains(&last);
         let cost = match DEFECTS.iter().find(|(defect, _)| *defect == last) {
             Some((_, repair)) => Cost::new(Burden::Repair, *repair),
-            None if is_tuning => Cost::new(Burden::Slight, format!("what you set `{last}` for")),
+            None if is_tuning => {
+                Cost::new(Burden::Slight, format!("you give up the benefit of your `{last}`"))
+            }
             None => return None,
         };
 

@@ -73,9 +73,10 @@ impl StableLimit {
     }
 
     pub(super) fn words(&self) -> String {
-        let rows = if self.is_enough { "" } else { " in the rows that recover while their fault lasts" };
+        let rows =
+            if self.is_enough { "" } else { " in the failure modes that recover while their fault lasts" };
         format!(
-            "Squall found no setting that leaves room under this goal: a run lost {}. `{}` with `{}` would hold{rows}.",
+            "Squall found no setting that meets this goal with a margin: one run lost {} of service. `{}` with `{}` would hold{rows}.",
             time(self.worst_ns),
             self.expectation,
             self.limit

@@ -36,7 +36,10 @@ impl Planning {
         self.stable_limit.iter().for_each(|limit| page.paragraph(&limit.words(), ODD));
         if let Some(lost) = self.narrow_pass_ns {
             page.paragraph(
-                &format!("It passes narrowly: a run lost {}, so other seeds may fail.", time(lost)),
+                &format!(
+                    "The goal is met only narrowly: one run lost {} of service, so other seeds may fail.",
+                    time(lost)
+                ),
                 ODD,
             );
         }
@@ -44,17 +47,16 @@ impl Planning {
 
         let is_enough = self.plan.as_ref().is_some_and(|plan| plan.verdict == Some(RunVerdict::Pass));
         match self.search {
-            Extent::OutOfRuns if !is_enough => {
-                page.paragraph("The search ran out of runs; `--trials 20` lifts that limit.", ODD)
-            }
+            Extent::OutOfRuns if !is_enough => page
+                .paragraph("The search for a plan reached its limit of runs; `--trials 20` lifts it.", ODD),
             Extent::Stopped if !is_enough => {
-                page.paragraph("The search was stopped before its end; give it more time.", ODD)
+                page.paragraph("The search for a plan was stopped early; give it more time.", ODD)
             }
             _ => {}
         }
 
         if let Some(feature) = &self.missing_feature {
-            page.heading("Missing feature", "for rows that still fail");
+            page.heading("Missing feature", "for the failure modes that still fail");
             feature.fill("", page);
         }
     }
@@ -78,7 +80,7 @@ impl RemedyPlan {
             .filter(|change| change.old.is_some())
             .map(|change| format!("{} ({})", change.new.id, change.reasons()[0]));
         if let worse @ [_, ..] = &Vec::from_iter(worse)[..] {
-            page.paragraph(&format!("Worse: {}.", listed(worse, most / 2)), ODD);
+            page.paragraph(&format!("Worse with the plan: {}.", listed(worse, most / 2)), ODD);
         }
     }
 
@@ -95,19 +97,20 @@ impl RemedyPlan {
 
     fn gain(&self, before: &[Row]) -> String {
         let failing = before.iter().filter(|row| row.fails_the_table()).count();
-        let rows = counted(failing as u64, "failing row");
         let improved = improved_rows(&self.difference).filter(|row| !self.cured.contains(row)).count() as u64;
 
         let fixes = match self.cured.len() {
             _ if self.verdict.is_none() => return "helps, but its table is incomplete".into(),
             0 if self.undoes_regressions => return "undoes the regressions".into(),
             0 if improved == 0 => return "helps a little".into(),
-            0 if failing == 0 => return format!("improves {}", counted(improved, "row")),
-            0 => return format!("fixes no row, and improves {improved}"),
-            cured => format!("fixes {cured} of {rows}"),
+            0 if failing == 0 => return format!("improves {}", counted(improved, "failure mode")),
+            0 => return format!("fixes no failure mode, but improves {improved}"),
+            1 if failing == 1 => "fixes the failure mode that fails".into(),
+            cured if cured == failing => format!("fixes the {cured} failure modes that fail"),
+            cured => format!("fixes {cured} of the {failing} failure modes that fail"),
         };
 
-        // A trade has to fit into the same line.
+        // A trade is more important.
         if improved == 0 || !self.trade(before).is_empty() {
             fixes
         } else {
@@ -128,11 +131,13 @@ impl RemedyPlan {
         match (&self.worse[..], &uncovered[..], &missing[..]) {
             _ if !self.lost_guarantees.is_empty() => ", but gives up a guarantee".into(),
             ([row], ..) => format!(", but {row} gets worse"),
-            ([_, ..], ..) => format!(", but {} rows get worse", self.worse.len()),
-            (_, [row], _) => format!(", but {} fails {}", row.id, failures(row)),
-            (_, [_, ..], _) => format!(", but {} other rows fail", uncovered.len()),
+            ([_, ..], ..) => format!(", but {} failure modes get worse", self.worse.len()),
+            (_, [row], _) => format!(", but {} fails {} runs", row.id, failures(row)),
+            (_, [_, ..], _) => format!(", but {} others fail", uncovered.len()),
             (.., [row, ..]) => format!(", but {row} is no longer tested"),
-            _ if self.difference.regressions().next().is_some() => ", but a new row fails rarely".into(),
+            _ if self.difference.regressions().next().is_some() => {
+                ", but a new failure mode fails rarely".into()
+            }
             _ => String::new(),
         }
     }
@@ -148,7 +153,8 @@ impl RemedyPlan {
         }
 
         let mut grid =
-            Grid::with_head(["failure", "failed", "with plan", "mean outage", "with plan"]).numbers(3..5);
+            Grid::with_head(["failure mode", "failed runs", "with plan", "mean outage", "with plan"])
+                .numbers(3..5);
         for id in notable.iter().take(most) {
             let counted = [before, &self.rows].map(|rows| rows.iter().find(|row| row.id == *id));
 
@@ -170,7 +176,7 @@ impl RemedyPlan {
         if !notable.is_empty() {
             page.grid(grid);
         }
-        page.more(notable.len(), most, "row");
+        page.more(notable.len(), most, "failure mode");
     }
 
     fn fill_costs(&self, page: &mut Page<'_>) {

@@ -167,7 +167,7 @@ impl Layout {
         losses
     }
 
-    /// What may fail, in one to three sentences.
+    /// The losses that it tolerates, in one to three sentences.
     pub fn words(&self) -> String {
         let mut text = counted(self.voters.into(), "voter");
         match self.witnesses {
@@ -189,15 +189,16 @@ impl Layout {
                 } else {
                     ""
                 };
-                format!("; any {} may fail{unless}.", counted(self.tolerated_failures.into(), "voter"))
+                let voters = counted(self.tolerated_failures.into(), "voter");
+                format!("; it tolerates the loss of any {voters}{unless}.")
             }
         };
 
         match (self.critical_site_words(), self.names_of_sites(false)) {
             (None, None) => text,
-            (None, Some(_)) => format!("{text} Any one site may fail."),
+            (None, Some(_)) => format!("{text} It tolerates the loss of any one site."),
             (Some(weakness), None) => format!("{text} {weakness}."),
-            (Some(weakness), Some(others)) => format!("{text} {weakness}; site {others} may fail."),
+            (Some(weakness), Some(others)) => format!("{text} {weakness}; that of site {others} does not."),
         }
     }
 

@@ -40,7 +40,7 @@ impl RowId {
         match self {
             Self::NoFault => Description {
                 family: Family::NoFault,
-                sentence: "Nothing fails. The other rows are compared with this one.",
+                sentence: "Nothing fails. The failure modes are compared with this case.",
             },
             Self::Single(mode) => mode.description,
             Self::TwoFaults => Description {

@@ -7,8 +7,9 @@ use super::standing::{Excuse, Failures, Standing};
 use crate::failure_modes::cluster::demand::Demand;
 use crate::failure_modes::draw::testbed::Testbed;
 use squall_core::plan::{Action, Integrity};
+use squall_core::time::{Duration, Time};
 use squall_judges::report::RunVerdict;
-use squall_judges::report::format::count;
+use squall_judges::report::format::{count, moment};
 
 impl Row {
     /// How many of its runs failed.
@@ -22,7 +23,7 @@ impl Row {
 
     /// Why its worst run failed.
     pub fn failure(&self) -> String {
-        let mut reason = self.reason.clone().unwrap_or_default();
+        let mut reason = self.reason_for_reader();
         if let Some(site) = self.sites.first() {
             reason += &format!(" when {} is lost", self.lost(site));
         }
@@ -34,22 +35,41 @@ impl Row {
         if *verdict != RunVerdict::Expectation {
             format!("{verdict}: {reason}")
         } else if self.fails_by_cold_start() {
-            format!("The cold start alone misses {reason}. To leave it out, set `start` in `clients`")
+            format!(
+                "The cold start alone misses the expectation {reason}. To leave it out, set `start` in `clients`"
+            )
         } else if missed.iter().all(|missed| missed.runs == missed.also_without_fault) {
-            format!("It misses {reason}, and so do the same seeds without a fault")
+            format!("The cluster misses the expectation {reason}, and does so without any fault too")
         } else if self.impact.course != Course::Never && missed.iter().any(|one| one.demand.is_of_recovery())
         {
-            format!("It recovers too late, by less than {FOLLOW_UP}. It misses {reason}")
+            format!("The cluster recovers, but up to {FOLLOW_UP} too late for the expectation {reason}")
         } else if self.failures.count(&Demand::Recovery) > 0 {
-            format!("Its worst run does not recover, and misses {reason}")
+            format!("In the worst run the cluster does not recover, and misses the expectation {reason}")
         } else if self.leaves_member_behind() {
-            format!("A member never catches up, so the cluster tolerates fewer failures. It misses {reason}")
+            format!(
+                "A member never catches up, so the cluster tolerates fewer failures. It misses the expectation {reason}"
+            )
         } else {
-            format!("It misses {reason}")
+            format!("The cluster misses the expectation {reason}")
         }
     }
 
-    /// The same, followed by the defence that the scenario lacks.
+    /// The reason of a broken rule ends with its exact time, which a sentence gives in milliseconds.
+    fn reason_for_reader(&self) -> String {
+        let reason = self.reason.as_deref().unwrap_or_default();
+        let timed =
+            reason.rsplit_once(" at ").and_then(|(what, time)| Some((what, time.parse::<Duration>().ok()?)));
+        let Some((what, time)) = timed else { return reason.into() };
+
+        let time = moment(Time::ZERO + time);
+        if self.failures.verdict == RunVerdict::Safety {
+            format!("the rule \"{what}\" broke at {time}")
+        } else {
+            format!("{what} at {time}")
+        }
+    }
+
+    /// The same as [`Self::failure`], followed by the defence that the scenario lacks.
     pub fn failure_with_advice(&self, testbed: &Testbed) -> String {
         match self.missing_defence(testbed) {
             Some(advice) => format!("{}. {advice}", self.failure()),
