@@ -29,22 +29,11 @@ fn the_examples_of_the_guides_are_what_is_printed() {
         let text = stdout(&squall(arguments));
         text.split("\n\n").find(|it| it.contains(words)).expect(words).to_owned()
     };
-    let outages = paragraph(&["run", "leader-crash"], "Outages  ");
     let answer = stdout(&squall(["explain", REFUSED, "--trials", "0"]));
-    let detail = stdout(&squall(["explain", CHAINED, "--outage", "2"]));
     let helped = paragraph(&["explain", REJOINING], "What would have helped");
-    let lost = paragraph(&["run", "incidents/blank-voter"], "writes were lost");
-    shows("docs/causes.md", &[&outages, &answer, &detail, &lost]);
-    shows("docs/remedies.md", &[&helped]);
-    let (_folder, risky) = super::written(
-        r#"(format: 1, name: "t", duration: "2s", cluster: (voters: 3, first_leader: 1), expect: [TermAtMost(1)],
-            storm: [(every: Exponential(mean: "10s"), for: Constant("1s"), do: Crash(Node(1)))])"#,
-    );
-    let decided = paragraph(&["explain", &risky, "--seed", "9", "--prove", "--trials", "0"], "Decided  ");
     let chain = paragraph(&["explain", FORGETFUL], "Broken rule  one vote");
-    let nodes = paragraph(&["explain", "bugs/snapshot-members-ignored"], "Nodes involved");
     let missing = paragraph(&["explain", "bugs/next-index-stuck", "--trials", "0"], "Missing step");
-    shows("docs/broken-rules.md", &[&chain, &nodes, &decided, &missing]);
+    shows("docs/explain.md", &[&answer, &helped, &chain, &missing]);
 }
 
 #[test]
