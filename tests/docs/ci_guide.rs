@@ -1,5 +1,4 @@
-//! Checks the guide to CI by running its gate between two commits. `own_program.rs` runs the steps of its
-//! workflow.
+//! Runs the gate between two commits, as the guide to comparisons shows it.
 
 use crate::common;
 use common::path;
@@ -8,7 +7,7 @@ use std::process::{Command, Stdio};
 
 /// The commands of the section on two commits, as a shell would read them.
 fn gate() -> Vec<String> {
-    let guide = fs::read_to_string(path("docs/ci.md")).expect("the guide");
+    let guide = fs::read_to_string(path("docs/studies.md")).expect("the guide");
     let (_, section) = guide.split_once("## Catch availability regressions").expect("the section");
     let commands =
         section.split("```sh\n").nth(1).and_then(|rest| rest.split("```").next()).expect("commands");
