@@ -104,7 +104,7 @@ func (servers cluster) settle(ids ...uint64) {
 // It is the library's doing, and not this package's, that a request for votes may leave before its term and entries are durable. A server that
 // then loses them, and stands in the same term again, is elected by a late vote for a log that it no longer has.
 //
-// If this fails, the library has changed: docs/implementations.md has to be changed, too.
+// If this fails, the library has changed: reports/rafts/library-bugs.md has to be changed, too.
 func TestALateVoteElectsAServerWithoutTheEntriesThatItWasFor(t *testing.T) {
 	servers := newCluster(t, raft.ReadOnlySafe)
 	_ = servers[1].Campaign()
@@ -135,7 +135,7 @@ func TestALateVoteElectsAServerWithoutTheEntriesThatItWasFor(t *testing.T) {
 
 // All servers tick together, so no clock drifts. The library draws the followers' timeouts itself, so there are several attempts: most succeed.
 //
-// If this fails, the library has changed: docs/implementations.md has to be changed, too.
+// If this fails, the library has changed: reports/rafts/library-bugs.md has to be changed, too.
 func TestALeaseOutlivesTheElectionOfTheNextLeader(t *testing.T) {
 	for range 100 {
 		servers := newCluster(t, raft.ReadOnlyLeaseBased)
@@ -162,7 +162,7 @@ func TestALeaseOutlivesTheElectionOfTheNextLeader(t *testing.T) {
 
 // The library does not ask for a durable commit index, but a lone voter's reads rely on it.
 //
-// If this fails, the library has changed: docs/implementations.md has to be changed, too.
+// If this fails, the library has changed: reports/rafts/library-bugs.md has to be changed, too.
 func TestALoneVoterReadsFromAnOldCommitIndexAfterARestart(t *testing.T) {
 	store := raft.NewMemoryStorage()
 	_ = store.ApplySnapshot(&pb.Snapshot{Metadata: &pb.SnapshotMetadata{ConfState: &pb.ConfState{Voters: []uint64{1}}}})

@@ -295,7 +295,7 @@ func (node *node) carryOut(now time.Duration, out *squall.Effects) {
 }
 
 // Which write a message has to wait for that the library lets leave at once: none, but requests for votes wait for the candidate's term and
-// log unless the scenario has eager votes. The library would not have them wait: see docs/implementations.md.
+// log unless the scenario has eager votes. The library would not have them wait: see reports/rafts/library-bugs.md.
 func (node *node) mayLeave(message *pb.Message, out *squall.Effects) squall.Write {
 	if message.GetType() == pb.MsgVote && !node.options.EagerVotes {
 		return out.Written()
