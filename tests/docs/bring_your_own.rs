@@ -65,14 +65,15 @@ fn it_leaves_the_same_crates_unoptimised_as_our_own_build() {
 #[ignore = "slow"]
 fn what_it_shows_is_what_the_example_finds() {
     let found = example::STORM.hunt("partitions", 0..1000).expect("a run that fails").to_string();
+    let (head, _) = found.split_once("//\n// Chain of causes").expect("a chain of causes");
     let shown = blocks("text").pop().expect("one");
     if std::env::var_os("UPDATE").is_some() {
         let guide = fs::read_to_string(GUIDE).expect("the guide");
-        let new = format!("```text\n{}\n```", found.trim_end());
+        let new = format!("```text\n{}\n```", head.trim_end());
         let old = if shown.is_empty() { "```text\n```".to_owned() } else { format!("```text\n{shown}\n```") };
         assert!(guide.contains(&old));
         fs::write(GUIDE, guide.replace(&old, &new)).expect("a file that can be written");
     } else {
-        assert_eq!(shown, found.trim_end());
+        assert_eq!(shown, head.trim_end());
     }
 }

@@ -1,6 +1,6 @@
 //! Checks the manual as a whole: its links, its sizes, its commands, and the figures in the README.
 
-use crate::common::{generated, path};
+use crate::common::path;
 use regex::Regex;
 use std::collections::BTreeMap;
 use std::fs;
@@ -100,10 +100,13 @@ fn ci_runs_the_test_command_of_the_readme() {
 }
 
 #[test]
-fn the_list_of_commands_is_that_of_the_program() {
-    let guide = read(&path("docs/commands.md"));
-    let (head, _) = guide.split_once("```text\n").expect("the block at its end");
-    generated("docs/commands.md", &format!("{head}```text\n{}```\n", help(&[]).expect("help")));
+fn the_exit_codes_are_those_of_the_help() {
+    let codes = |text: &str, line: &str| -> Vec<String> {
+        pattern(line).captures_iter(text).map(|found| format!("{} {}", &found[1], &found[2])).collect()
+    };
+    let of_guide = codes(&read(&path("docs/commands.md")), r"(?m)^\| (\d) \| (.*?) \|");
+    assert_eq!(of_guide.len(), 7);
+    assert_eq!(of_guide, codes(&help(&[]).expect("help"), r"(?m)^  (\d)  (.*)$"));
 }
 
 /// This covers commands within sentences, and those that [`commands_work_outside_the_clone`] can't run.
