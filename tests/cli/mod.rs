@@ -489,13 +489,6 @@ fn check_says_of_every_scenario_whether_it_is_valid() {
 }
 
 #[test]
-fn the_readme_shows_what_the_program_does() {
-    let readme = fs::read_to_string(path("README.md")).expect("a README");
-    let report = stdout(&squall(["run", "leader-crash"]));
-    assert!(readme.contains(&format!("```text\n{report}```")), "the README has to show this:\n{report}");
-}
-
-#[test]
 fn the_library_replays_a_seed_as_the_command_does() {
     let text = fs::read_to_string(path("scenarios/leader-crash.ron")).expect("a scenario");
     let (plan, _) = squall::scenario::read(&text).expect("valid");

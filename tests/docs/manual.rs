@@ -1,5 +1,6 @@
 //! Checks the manual as a whole: its links, its sizes, its commands, and the figures in the README.
 
+use super::tutorial::FOLLOWED;
 use crate::common::path;
 use regex::Regex;
 use std::collections::BTreeMap;
@@ -69,12 +70,15 @@ fn links_lead_to_files_and_headings() {
 }
 
 #[test]
-fn guides_are_short_and_the_readme_leads_to_each() {
-    let readme = read(&path("README.md"));
+fn guides_are_short_and_the_index_leads_to_every_page() {
     for guide in pages(&["docs"]) {
-        let name = guide.file_name().expect("a name").to_string_lossy();
-        assert!(read(&guide).len() <= 25_000, "{name}: split it, or move tables to reports/");
-        assert!(readme.contains(&format!("(docs/{name}")), "{name}");
+        assert!(read(&guide).len() <= 25_000, "{}: move its rules to the reference", guide.display());
+    }
+
+    let index = read(&path("docs/README.md"));
+    for page in pages(&["docs", "docs/reference"]) {
+        let name = page.strip_prefix(path("docs")).expect("a page of the manual").display().to_string();
+        assert!(name == "README.md" || index.contains(&format!("]({name})")), "{name}");
     }
 }
 
@@ -168,10 +172,11 @@ fn shortened(command: &str) -> String {
 fn commands_work_outside_the_clone() {
     let (block, code) = (pattern(r"(?s)```sh\n(.*?)```"), pattern(r"exits with (\d)"));
     let programs = Path::new(SQUALL).parent().expect("a folder");
-    let mut wrong = Vec::new();
-    for page in [vec![path("README.md")], pages(&["docs"])].concat() {
+    let (mut wrong, mut count) = (Vec::new(), 0);
+    let is_followed = |page: &PathBuf| FOLLOWED.iter().any(|name| *page == path(name));
+    for page in pages(&["docs"]).into_iter().filter(|page| !is_followed(page)) {
         let text = read(&page);
-        let (home, mut count) = (home(&text), 0);
+        let home = home(&text);
         // `tests/deployment` runs the blocks for Slurm and GNU parallel.
         let is_local = |block: &&str| !block.contains("#SBATCH") && !block.contains("\nparallel ");
         let blocks = block.find_iter(&text).map(|it| it.as_str()).filter(is_local);
@@ -195,7 +200,7 @@ fn commands_work_outside_the_clone() {
             }
             count += 1;
         }
-        assert!(count > 0 || !page.ends_with("README.md"), "no command was found");
     }
+    assert!(count > 0, "no command was found");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

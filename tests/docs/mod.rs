@@ -2,7 +2,7 @@
 
 mod bring_your_own;
 mod ci_guide;
-mod failures_guide;
 mod fuzzing_guide;
 mod guide;
 mod manual;
+mod tutorial;

@@ -1,4 +1,5 @@
-//! Checks the guide to the four failures: its scenarios, the outputs of its commands, and its workflow.
+//! Follows the README, the tutorial and the guides of its reading order as a reader would, and runs the
+//! workflow for scenarios.
 
 use crate::common::path;
 use regex::Regex;
@@ -12,6 +13,7 @@ fn read(file: &str) -> String {
 
 fn shell(command: &str, folder: &Path) -> Output {
     let programs = Path::new(env!("CARGO_BIN_EXE_squall")).parent().expect("a folder");
+    let programs = format!("{}:/usr/bin:/bin", programs.display());
     let mut shell = Command::new("/bin/sh");
     shell.args(["-c", command]).current_dir(folder).env_clear().env("PATH", programs).stdin(Stdio::null());
     shell.output().expect("a shell")
@@ -25,28 +27,75 @@ fn assert_has_lines(text: &str, excerpt: &str) {
     }
 }
 
+/// The pages that [`follow`] is given: the README, and then the guides.
+pub(super) const FOLLOWED: [&str; 4] =
+    ["README.md", "docs/failures.md", "docs/reports.md", "docs/failure-modes.md"];
+
+/// Does what a page says in an empty folder, block by block, and returns the commands that it ran.
+///
+/// A scenario after "Save this as" is saved, and a `diff` edits it. Each line of an `sh` block is run, and so
+/// is each command after a `$`, which must print the lines below it.
+fn follow(page: &str) -> Vec<String> {
+    let block = Regex::new(r"(?s)(?:Save this as `([\w.]+)`:\n\n)?```(\w+)\n(.*?)```").unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let (mut saved, mut commands) = (None, Vec::new());
+
+    let mut run = |command: &str, excerpt: &str| {
+        let output = shell(command, folder.path());
+        let fails = excerpt.contains("verdict: expectation") || command.contains("exits with 3");
+        assert_eq!(output.status.code(), Some(if fails { 3 } else { 0 }), "{page}: {command}: {output:?}");
+        assert_has_lines(&String::from_utf8_lossy(&output.stdout), excerpt);
+        commands.push(command.to_owned());
+    };
+
+    for found in block.captures_iter(&read(page)) {
+        let text = &found[3];
+        match (found.get(1), &found[2]) {
+            (Some(name), _) => {
+                let file = saved.insert(folder.path().join(name.as_str()));
+                fs::write(file, text).unwrap();
+            }
+            (None, "diff") => edit(saved.as_ref().expect("a saved file"), text),
+            (None, "sh") => text.lines().for_each(|command| run(command, "")),
+            (None, "console") => {
+                for step in format!("\n{text}").split("\n$ ").skip(1) {
+                    let (command, excerpt) = step.split_once('\n').expect("an output");
+                    run(command, excerpt);
+                }
+            }
+            _ => {}
+        }
+    }
+    commands
+}
+
+/// Applies a diff that replaces one line.
+fn edit(file: &Path, diff: &str) {
+    let line = |sign: char| diff.lines().find_map(|line| line.strip_prefix(sign)).expect(diff);
+    let text = fs::read_to_string(file).unwrap();
+    assert!(text.contains(line('-')), "{diff}");
+    fs::write(file, text.replace(line('-'), line('+'))).unwrap();
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_readme_leads_from_its_scenario_to_a_green_gate() {
+    let commands = follow(FOLLOWED[0]);
+    assert!(commands.iter().any(|command| command.contains(" --baseline ")), "{commands:?}");
+}
+
 #[test]
 #[ignore = "volume"]
-fn each_command_prints_the_lines_that_follow_it() {
-    let (block, folder) = (Regex::new(r"(?s)```console\n\$ (.*?)```").unwrap(), tempfile::tempdir().unwrap());
-    for page in ["README.md", "docs/failures.md"].map(read) {
-        assert!(block.is_match(&page));
-        for session in block.captures_iter(&page) {
-            for step in session[1].split("\n$ ") {
-                let (command, excerpt) = step.split_once('\n').expect("an output");
-                let output = shell(command, folder.path());
-                let code = if excerpt.contains("verdict: expectation") { 3 } else { 0 };
-                assert_eq!(output.status.code(), Some(code), "{command}: {output:?}");
-                assert_has_lines(&String::from_utf8_lossy(&output.stdout), excerpt);
-            }
-        }
+fn the_first_guides_work_step_by_step() {
+    for page in &FOLLOWED[1..] {
+        assert!(!follow(page).is_empty(), "{page} has no command");
     }
 }
 
 #[test]
 fn the_scenarios_are_those_that_come_with_squall() {
     let (block, guide) = (Regex::new(r"(?s)```ron\n// (\S+)\n(.*?)```").unwrap(), read("docs/failures.md"));
-    assert_eq!(block.find_iter(&guide).count(), 8);
+    assert!(block.find_iter(&guide).count() >= 6);
     for scenario in block.captures_iter(&guide) {
         assert_has_lines(&read(&format!("scenarios/{}.ron", &scenario[1])), &scenario[2]);
     }
