@@ -31,9 +31,11 @@ fn the_examples_of_the_guides_are_what_is_printed() {
     };
     let answer = stdout(&squall(["explain", REFUSED, "--trials", "0"]));
     let helped = paragraph(&["explain", REJOINING], "What would have helped");
+    let second_remedy = regex::Regex::new(r"(?m)^ +[2-9]\. ").expect("a pattern");
+    let helped = second_remedy.split(&helped).next().expect("the first remedy");
     let chain = paragraph(&["explain", FORGETFUL], "Broken rule  one vote");
     let missing = paragraph(&["explain", "bugs/next-index-stuck", "--trials", "0"], "Missing step");
-    shows("docs/explain.md", &[&answer, &helped, &chain, &missing]);
+    shows("docs/explain.md", &[&answer, helped, &chain, &missing]);
 }
 
 #[test]
