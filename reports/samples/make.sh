@@ -47,6 +47,14 @@ diff markdown > "$reports/diff-cold-start.md"
 diff html > "$reports/diff-cold-start.html"
 diff json > "$reports/diff-cold-start.json"
 
+# The table of failure modes for the scenario of the README. One of them fails, which has the exit code 3.
+sed -n '/^```ron$/,/^```$/{/^```/!p;}' README.md > "$work/mine.ron"
+table() {
+    (cd "$work" && "$squall" fuzz mine.ron --out results --full --form "$1" 2> /dev/null) || [ $? -eq 3 ]
+}
+table text > "$reports/failure-modes.txt"
+table markdown > "$reports/failure-modes.md"
+
 # Three implementations side by side, if the program has them.
 has() { "$squall" run scenarios/cold-start.ron --implementation "$1" --quiet > /dev/null 2>&1; }
 if has RaftRs && has OmniPaxos; then
