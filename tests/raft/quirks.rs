@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::fs;
 
 /// Each quirk that a scenario can set, with a value that matters in the storm of [`digest`].
-const QUIRKS: [(&str, &str); 22] = [
+const QUIRKS: [(&str, &str); 23] = [
     ("candidate_timeout", r#"("50ms", "90ms")"#),
     ("wait_for_own_disk", "true"),
     ("resend_lost_entries", "true"),
@@ -19,6 +19,7 @@ const QUIRKS: [(&str, &str); 22] = [
     ("leader_not_sticky", "true"),
     ("sticky_against_transfers", "true"),
     ("pre_vote_ignores_logs", "true"),
+    ("vote_ignores_logs", "true"),
     ("only_voters_campaign", "true"),
     ("ignore_unknown_candidates", "true"),
     ("unchecked_transfers", "true"),
@@ -116,7 +117,10 @@ fn random_runs_draw_the_safe_quirks_and_pass() {
     }
     let left_out: Vec<_> =
         QUIRKS.iter().map(|(name, _)| *name).filter(|name| !drawn.contains(name)).collect();
-    assert_eq!(left_out, ["candidate_timeout", "quorum_timeout", "snapshot_bytes", "max_lease"]);
+    assert_eq!(
+        left_out,
+        ["candidate_timeout", "quorum_timeout", "vote_ignores_logs", "snapshot_bytes", "max_lease"]
+    );
 }
 
 #[test]

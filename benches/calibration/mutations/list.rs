@@ -330,6 +330,8 @@ pub(crate) const MUTATIONS: &[Mutation] = &[
         .given(&[RETRIES, &[("clients.keys", "1"), ("network.clients.loss", "0.03")]]),
     harm("clients.timeout", r#""100ms""#, SLOW_DISKS).given(&[&[("clients.retry_after", LEFT_OUT)]]),
     harm("clients.value_bytes", "2000", CALM).given(&[NARROW]),
+    harm("cluster.raft.vote_ignores_logs", "true", FOLLOWER_FLAPPING)
+        .given(&[&[("cluster.raft.pre_vote", "false"), ("cluster.raft.sticky", "false")]]),
 ];
 
 const THREE: &[Setting] = &[("cluster.voters", "3")];

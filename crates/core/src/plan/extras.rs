@@ -315,6 +315,19 @@ impl Plan {
         }
     }
 
+    /// Whether it breaks a rule of Raft on purpose, by a planted bug or by votes that ignore logs.
+    #[doc(hidden)]
+    pub const fn breaks_raft(&self) -> bool {
+        self.cluster.raft.bug.is_some() || self.extras.raft.vote_ignores_logs
+    }
+
+    /// Undoes whatever [breaks a rule of Raft](Self::breaks_raft) on purpose.
+    #[doc(hidden)]
+    pub const fn restore_raft(&mut self) {
+        self.cluster.raft.bug = None;
+        self.extras.raft.vote_ignores_logs = false;
+    }
+
     /// The settings of one node.
     // Most callers want one field, and only inlining spares them the others.
     #[inline(always)]

@@ -96,6 +96,9 @@ pub struct Quirks {
     pub sticky_against_transfers: bool,
     /// Whether a node grants a pre-vote to one whose log is behind.
     pub pre_vote_ignores_logs: bool,
+    /// Whether a node votes for the first candidate that asks, even if its log is behind. This is unsafe: a
+    /// leader can then lack committed entries.
+    pub vote_ignores_logs: bool,
     /// Whether a node stops campaigning as soon as its removal is in its log, committed or not.
     pub only_voters_campaign: bool,
     /// Whether a node ignores candidates that are no voters as far as it knows.

@@ -104,7 +104,7 @@ impl Original {
         let cluster = &script.cluster;
         let is_reference = options.software.is_none()
             && cluster.implementation == Implementation::Squall
-            && cluster.raft.bug.is_none();
+            && !script.breaks_raft();
         let reference_misses =
             if is_reference { CONTROL_SEEDS } else { runs.reference_misses(CONTROL_SEEDS) };
         let has_unchecked_demand = script.extras.demand.is_some() && reference_misses == CONTROL_SEEDS;
@@ -184,7 +184,8 @@ impl Runs<'_> {
         let mut misses = 0;
         for offset in 0..CONTROL_SEEDS {
             let mut plan = Plan { seed: self.plan.seed.wrapping_add(offset), ..self.plan.clone() };
-            (plan.cluster.implementation, plan.cluster.raft.bug) = (Implementation::Squall, None);
+            plan.cluster.implementation = Implementation::Squall;
+            plan.restore_raft();
             let is_met = match self.verdict(plan, &Options::default()) {
                 // With another seed the transfer may be disturbed, but then none has failed.
                 Some(Judgement::Waived) => matches!(self.expectation, Expectation::NoFailedTransfer { .. }),

@@ -84,6 +84,7 @@ fn switches(plan: &Plan) -> String {
         (plan.extras.raft.leader_not_sticky, "leaders are not sticky"),
         (plan.extras.raft.sticky_against_transfers, "sticky against transfers"),
         (plan.extras.raft.pre_vote_ignores_logs, "pre-votes ignore logs"),
+        (plan.extras.raft.vote_ignores_logs, "votes ignore logs"),
         (plan.extras.raft.only_voters_campaign, "only voters campaign"),
         (plan.extras.raft.ignore_unknown_candidates, "unknown candidates are ignored"),
         (plan.extras.raft.unchecked_transfers, "unchecked transfers"),

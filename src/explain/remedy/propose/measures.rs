@@ -19,7 +19,11 @@ use crate::explain::remedy::Setting;
 use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::plan::Plan;
 use squall_core::trace::{ActionKind, FaultSource};
-use squall_judges::report::{ExtendedReport, FaultSpan, Report};
+use squall_judges::report::{ExtendedReport, FaultSpan, Report, RunVerdict};
+
+/// The name and the cost of the remedy for `vote_ignores_logs`.
+pub(crate) const LOG_CHECK: (&str, &str) =
+    ("the log check for votes", "a node whose log is behind can't be elected");
 
 /// Something that an operator can change.
 #[derive(Clone, Debug)]
@@ -278,6 +282,13 @@ fn without_costs(remedies: Vec<Remedy>) -> Vec<Measure> {
 
 /// Gathers the proposals of all kinds.
 fn propose_all<'a>(plan: &'a Plan, report: &ExtendedReport, suspects: &Suspects<'_>) -> Proposals<'a> {
+    // Any other change would only hide that votes are unsafe, as pre-vote does for a follower that returns.
+    if plan.extras.raft.vote_ignores_logs && report.verdict == RunVerdict::Safety {
+        let mut proposals = Proposals::new(plan);
+        safeguards::propose(report, &mut proposals);
+        return proposals;
+    }
+
     let mut proposals = propose_aimed(plan, report, suspects);
     safeguards::propose(report, &mut proposals);
     alignment::propose(plan, &mut proposals);

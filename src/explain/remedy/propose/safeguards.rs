@@ -1,6 +1,6 @@
 //! Proposes the settings that protect the safety rules, for a run that has broken one.
 
-use super::measures::Kind;
+use super::measures::{Kind, LOG_CHECK};
 use super::proposals::Proposals;
 use crate::explain::remedy::cost::{Burden, Cost};
 use squall_core::plan::{Integrity, Sessions};
@@ -15,6 +15,11 @@ pub(super) fn propose(report: &Report, proposals: &mut Proposals<'_>) {
     {
         return;
     }
+
+    let cost = Cost::new(Burden::Slight, LOG_CHECK.1);
+    proposals.add(Kind::Setting, LOG_CHECK.0, cost, |plan| {
+        plan.extras.raft.vote_ignores_logs = false;
+    });
 
     let cost = Cost::new(Burden::Slight, "a round trip for reads");
     proposals.add(Kind::Setting, "reads that a quorum confirms", cost, |plan| {

@@ -16,6 +16,8 @@ pub(crate) enum LostGuarantee {
     Layout(LayoutLoss),
     /// A write may take effect twice.
     AtMostOnce,
+    /// A node that lacks acknowledged writes can be elected.
+    LogCheck,
     /// Nodes believe corrupted messages, or only forged ones.
     Checksums,
     Authentication,
@@ -50,6 +52,9 @@ pub(super) fn lost(old: &SavedTable, new: &SavedTable) -> Vec<LostGuarantee> {
     }
     if pairs.iter().any(|pair| loses(pair, may_apply_twice)) {
         lost.push(LostGuarantee::AtMostOnce);
+    }
+    if new.extras.raft.vote_ignores_logs && !old.extras.raft.vote_ignores_logs {
+        lost.push(LostGuarantee::LogCheck);
     }
     match (&old.cluster.integrity, &new.cluster.integrity) {
         (Integrity::Unchecked, _) | (Integrity::Crc32c, Integrity::Crc32c) => {}

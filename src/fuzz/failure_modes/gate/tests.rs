@@ -329,6 +329,7 @@ fn a_weaker_guarantee_is_a_regression_and_a_stronger_one_is_not() {
         ("expect:", &spread, &together, LostGuarantee::Layout(LayoutLoss::Site("a".into()))),
         ("count: 4", &format!("{retrying}, sessions: true"), retrying, LostGuarantee::AtMostOnce),
         ("voters: 3", "voters: 3", "voters: 3, integrity: Unchecked", LostGuarantee::Checksums),
+        ("raft: (", "raft: (", "raft: (vote_ignores_logs: true, ", LostGuarantee::LogCheck),
         ("voters: 3", hmac, "voters: 3", LostGuarantee::Authentication),
     ] {
         let [strong, weak] = [strong, weak].map(|value| edited_table(&[[setting, value]], &[]));

@@ -183,6 +183,7 @@ impl fmt::Display for LostGuarantee {
             Self::AtMostOnce => {
                 f.write_str("A write may now take effect twice: clients retry without `sessions`")
             }
+            Self::LogCheck => f.write_str("Acknowledged writes may now be lost: votes ignore logs"),
             Self::Checksums => f.write_str("Nodes now believe corrupted messages"),
             Self::Authentication => f.write_str("Nodes now believe forged messages"),
         }

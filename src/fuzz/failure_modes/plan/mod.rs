@@ -134,7 +134,7 @@ impl<'a> Task<'a> {
     pub(super) fn has_work(self) -> bool {
         let is_degraded = self.rows.iter().any(|row| self.minds_degraded(row));
         self.rows.iter().any(|row| is_curable(row, self.testbed))
-            || self.fails_with_planted_bug()
+            || self.fails_with_broken_raft()
             || !self.rows.is_empty() && !undo::edits_to_undo(self).is_empty()
             || is_degraded && self.failing().next().is_none() && !standard_defences(self.testbed).is_empty()
     }
@@ -201,9 +201,9 @@ impl<'a> Task<'a> {
         self.rows.iter().filter(|row| row.fails_the_table())
     }
 
-    /// Whether the plan has to begin by removing a planted bug. Other settings could only hide it.
-    fn fails_with_planted_bug(self) -> bool {
-        self.testbed.plan.cluster.raft.bug.is_some() && self.failing().next().is_some()
+    /// Whether the plan has to begin by making Raft correct. Other settings could only hide its mistake.
+    fn fails_with_broken_raft(self) -> bool {
+        self.testbed.plan.breaks_raft() && self.failing().next().is_some()
     }
 
     /// Whether a row is degraded, and the user has not put up with that. A baseline does so for all.

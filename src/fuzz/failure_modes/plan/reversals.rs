@@ -4,7 +4,7 @@
 
 use super::change::{Candidate, FileChange};
 use crate::explain::remedy::cost::{Burden, Cost};
-use crate::explain::remedy::propose::measures::Kind;
+use crate::explain::remedy::propose::measures::{Kind, LOG_CHECK};
 use squall_fuzzer::failure_modes::Testbed;
 use squall_language::scenario::Edit;
 
@@ -70,6 +70,15 @@ pub(super) fn without_planted_bug(testbed: &Testbed) -> Option<Candidate> {
     let cost = Cost::new(Burden::Repair, "a version of the implementation without that bug");
     FileChange::of_text(&[removal], Kind::Removal, "the planted bug removed".into(), cost, testbed)
         .tried_on(testbed)
+}
+
+/// Lets votes depend on logs again, if the file has turned that off.
+pub(super) fn with_log_check(testbed: &Testbed) -> Option<Candidate> {
+    let is_setting = |edit: &Edit| edit.field() == "cluster.raft.vote_ignores_logs";
+    let removal = Edit::removals(&testbed.text).into_iter().find(is_setting)?;
+    let cost = Cost::new(Burden::Slight, LOG_CHECK.1);
+    let change = FileChange::of_text(&[removal], Kind::Setting, LOG_CHECK.0.into(), cost, testbed);
+    change.tried_on(testbed).filter(|_| testbed.plan.extras.raft.vote_ignores_logs)
 }
 
 /// Removes each tuning and each defect that the file states.

@@ -7,7 +7,7 @@ use super::change::{Candidate, FileChange, Untried, candidates};
 use super::choice::{Choice, failures, is_unsafe, most_urgent};
 use super::gain::{fails_rarely, is_needed};
 use super::layout::{Rebuilt, rebuilt};
-use super::reversals::without_planted_bug;
+use super::reversals::{with_log_check, without_planted_bug};
 use super::room::{defences, roomiest, wider_timeouts};
 use super::runs::Runs;
 use super::screening::{Step, is_too_rare_to_screen};
@@ -51,11 +51,13 @@ impl Draft {
     fn new(task: Task<'_>, runs: &Runs<'_>) -> Self {
         let mut start = undone(task, runs.runner)
             .unwrap_or_else(|| Rebuilt { testbed: task.testbed.clone(), remedies: Vec::new() });
-        if let Some(Candidate { change, testbed }) =
-            without_planted_bug(&start.testbed).filter(|_| task.fails_with_planted_bug())
-        {
-            start.testbed = testbed;
-            start.remedies.push(change.remedy);
+        for repair in [without_planted_bug, with_log_check] {
+            if let Some(Candidate { change, testbed }) =
+                repair(&start.testbed).filter(|_| task.fails_with_broken_raft())
+            {
+                start.testbed = testbed;
+                start.remedies.push(change.remedy);
+            }
         }
         let mut untried = Vec::new();
         if let Some(layout) = rebuilt(&start.testbed, task.excuses, &mut untried) {

@@ -77,6 +77,7 @@ pub(super) fn quirks(dice: &mut Dice) -> Quirks {
         system: dice
             .one_in(2)
             .then(|| dice.pick(&[System::Etcd, System::Nomad, System::Vault, System::Tikv])),
+        vote_ignores_logs: dice.one_in(8),
     }
 }
 

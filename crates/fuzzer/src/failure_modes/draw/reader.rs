@@ -22,7 +22,7 @@ pub(crate) fn may_be_stale(plan: &Plan) -> bool {
     matches!(cluster.raft.reads.by, ReadBy::Lease | ReadBy::Local)
         || plan.extras.has_local_readers()
         || cluster.implementation != Implementation::Squall
-        || cluster.raft.bug.is_some()
+        || plan.breaks_raft()
 }
 
 /// Fits the clients of a run in this round to the reader.

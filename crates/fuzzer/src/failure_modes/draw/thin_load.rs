@@ -41,7 +41,7 @@ impl Testbed {
     pub(crate) fn may_get_fewer_operations(&self) -> bool {
         let cluster = &self.plan.cluster;
         cluster.implementation == Implementation::Squall
-            && cluster.raft.bug.is_none()
+            && !self.plan.breaks_raft()
             && self.plan.faults.is_empty()
             && has_headroom(&self.plan)
     }

@@ -456,6 +456,7 @@ pub(super) const ROWS: &[Row] = &[
     variation!(leader_not_sticky: true, "a leader grants votes and pre-votes that its followers refuse for its sake"),
     variation!(sticky_against_transfers: true, "sticky followers also ignore the successor that their leader has chosen"),
     variation!(pre_vote_ignores_logs: true, "a node grants a pre-vote to one whose log is behind"),
+    variation!(vote_ignores_logs: true, "a node votes for a candidate whose log is behind"),
     variation!(only_voters_campaign: true, "a node stops campaigning as soon as its removal is in its log, committed or not"),
     variation!(ignore_unknown_candidates: true, "a node ignores candidates that are no voters as far as it knows"),
     variation!(unchecked_transfers: true, "a leader asks its successor to campaign without bringing it up to date"),

@@ -43,6 +43,9 @@ struct QuirkFields {
     sticky_against_transfers: bool,
     /// Whether a node grants a pre-vote to one whose log is behind.
     pre_vote_ignores_logs: bool,
+    /// Whether a node votes for the first candidate that asks, even if its log is behind. This is unsafe: it
+    /// loses acknowledged writes.
+    vote_ignores_logs: bool,
     /// Whether a node stops campaigning as soon as its removal is in its log, committed or not.
     #[value(inherited)]
     only_voters_campaign: bool,

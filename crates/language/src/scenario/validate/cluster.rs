@@ -186,6 +186,16 @@ pub(super) fn election_margin(cluster: &Cluster, extras: &Extras, network: &Netw
     }
 }
 
+/// Warns of votes without the log check, unless the scenario expects them to break a rule.
+pub(super) fn doubtful_votes(plan: &Plan, notes: &mut Notes<'_>) {
+    let is_expected = plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_)));
+    if plan.extras.raft.vote_ignores_logs && !is_expected {
+        let message = "votes without the log check can elect a leader that lacks acknowledged writes";
+        let help = "write `vote_ignores_logs: false`, or expect it: `Violates(AcknowledgedWrites)`";
+        notes.warn(&CLUSTER.field("raft").field("vote_ignores_logs"), message, help);
+    }
+}
+
 /// Warns of reads that may be out of date, unless that is what the scenario is about. `written` is
 /// `cluster.nodes`.
 pub(super) fn doubtful_reads(plan: &Plan, written: &[schema::Node], notes: &mut Notes<'_>) {

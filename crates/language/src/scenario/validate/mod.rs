@@ -125,6 +125,7 @@ pub(super) fn plan(
     settle::quorum(&plan, notes);
     expectations::check(&plan, notes);
     doubtful_changes::leader_all_along(&plan, notes);
+    cluster::doubtful_votes(&plan, notes);
     cluster::doubtful_reads(&plan, &single_nodes, notes);
     load::doubtful_retries(&plan, notes);
     if !notes.are_in_part() {
