@@ -4,6 +4,7 @@ pub(crate) mod blackouts;
 mod blame;
 mod causes;
 mod contracts;
+mod cut_off_groups;
 mod decisive;
 mod duties;
 mod effects;

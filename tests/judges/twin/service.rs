@@ -120,18 +120,52 @@ impl<'a> History<'a> {
         clients.into_iter().map(|client| self.only(|it| it.client == client)).collect()
     }
 
+    fn each_group(&self) -> Vec<Self> {
+        let names = self.plan.extras.groups.iter().map(|group| Some(group.name.as_str()));
+        names.chain([None]).map(|name| self.of_group(name)).filter(|it| !it.operations.is_empty()).collect()
+    }
+
+    /// The periods in which a group was cut off, each with its clients.
+    fn cut_off(&self) -> Vec<(BTreeSet<u32>, Range<u64>)> {
+        let groups = self.each_group();
+        let mut all = Vec::new();
+        for (place, group) in groups.iter().enumerate().filter(|_| groups.len() > 1) {
+            let clients: BTreeSet<u32> = group.operations.iter().map(|it| it.client).collect();
+            for Wait { from, to, .. } in group.long_waits() {
+                for (_, other) in groups.iter().enumerate().filter(|(other, _)| *other != place) {
+                    let asked = other.only(|it| (from..to).contains(&it.began)).operations;
+                    for (number, it) in asked.iter().enumerate() {
+                        if it.is_done() && it.ended <= to && it.took() <= it.limit {
+                            let is_whole = number == 0 && 2 * it.began <= from + to;
+                            all.push((clients.clone(), if is_whole { from } else { it.began }..to));
+                            break;
+                        }
+                    }
+                }
+            }
+        }
+        all
+    }
+
     /// The waits between each success and the next.
     fn waits(&self) -> Vec<Wait> {
         let mut successes: Vec<_> =
             self.operations.iter().enumerate().filter(|(_, it)| it.is_done()).collect();
         successes.sort_by_key(|(_, it)| it.line);
 
+        let cut_off = self.cut_off();
+        let counts = |it: &&Operation| {
+            !cut_off
+                .iter()
+                .any(|(clients, period)| clients.contains(&it.client) && period.contains(&it.began))
+        };
+
         let mut waits = Vec::new();
         let (mut from, mut not_overtaken) = (0, 0);
         let ends = successes.iter().map(|(index, it)| (*index, it.ended, false));
         for (index, to, is_lasting) in ends.chain([(0, self.end, true)]) {
             let begun = self.operations[not_overtaken..].iter().take_while(|it| it.began <= to);
-            let open = begun.filter(|it| {
+            let open = begun.filter(counts).filter(|it| {
                 it.ended >= from && (it.began < to || (it.ended == to && it.outcome != Outcome::Open))
             });
             waits.extend(self.waits_between(from, to, is_lasting, &open.collect::<Vec<_>>()));

@@ -59,8 +59,13 @@ impl Course<'_> {
 
         // Other standstills only made clients slower, which deserves a reason too.
         let outages: Vec<Window> = outages.iter().map(ClientOutage::window).collect();
+        let waits = account.waits_beside_cut_off_groups();
         for &stall in self.standstills.iter().filter(|stall| stall.length() > self.long_standstill) {
-            if overlaps(window(stall.period()), &outages).next().is_none() {
+            let touches = |others: &[Window]| overlaps(window(stall.period()), others).next().is_some();
+
+            // A leader has nothing to commit while only a group that is cut off asks.
+            let is_pause = !stall.is_stuck && waits.as_ref().is_some_and(|waits| !touches(waits));
+            if !touches(&outages) && !is_pause {
                 all.push(LedPhase { stall, has_committed: false });
             }
         }

@@ -63,6 +63,9 @@ pub(crate) struct Log {
     last_latencies: Vec<[Duration; 2]>,
     /// For each client, whether it has begun a write.
     pub(super) is_writer: Vec<bool>,
+    /// For each named group, the number of its last client. Clients are numbered in the order of their
+    /// groups.
+    last_of_groups: Vec<u32>,
     /// The longest wait that goes unnoticed.
     pub(crate) threshold: Duration,
     /// A wait above this length is an outage even if clients are used to it.
@@ -86,12 +89,18 @@ impl Log {
             _ => None,
         };
         let quiet = plan.settle.map(|settle| Window { from: settle.from, to: settle.loaded() });
+
+        let mut last_of_groups: Vec<u32> = Vec::new();
+        for group in &plan.extras.groups {
+            last_of_groups.push(last_of_groups.last().unwrap_or(&0) + group.count);
+        }
         Self {
             operations: Vec::new(),
             succeeded: Vec::new(),
             failed: Vec::new(),
             last_latencies: Vec::new(),
             is_writer: Vec::new(),
+            last_of_groups,
             threshold: NOTICEABLE_WAIT,
             longest_tolerated: None,
             deadline: plan.extras.deadline.unwrap_or(PATIENCE),
@@ -170,6 +179,20 @@ impl Log {
     /// The operations that succeeded, in the order in which they ended.
     pub(super) fn successes(&self) -> impl DoubleEndedIterator<Item = &Operation> {
         self.succeeded.iter().map(|index| self.get(*index))
+    }
+
+    pub(super) const fn has_groups(&self) -> bool {
+        !self.last_of_groups.is_empty()
+    }
+
+    /// The number of groups. The last one has the clients in no named group, and may be empty.
+    pub(super) const fn groups(&self) -> usize {
+        self.last_of_groups.len() + 1
+    }
+
+    /// The place of a client's group, from 0.
+    pub(super) fn group_of(&self, client: ClientId) -> usize {
+        self.last_of_groups.partition_point(|last| *last < client.0)
     }
 
     /// The highest number of a client that has begun an operation.

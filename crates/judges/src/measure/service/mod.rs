@@ -10,6 +10,7 @@
 //! | this one | Was an operation late? |
 //! | `selection` | How many operations of some clients succeeded in a period? |
 //! | `waits` | When did these clients go without service? |
+//! | `cut_off` | Was that the trouble of one group, while others were served? |
 //! | `uptime` | For how much of the time were they served within the deadline? |
 //! | `mean_wait` | How long did they wait for a success, on average? |
 //! | `latencies` | How long did their operations take? |
@@ -18,6 +19,7 @@
 //! | `figures`, `groups`, `over_time` | What does a report say of all that? |
 
 mod comparable;
+mod cut_off;
 mod failures;
 mod figures;
 mod groups;

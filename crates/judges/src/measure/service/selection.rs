@@ -15,6 +15,7 @@ pub(crate) struct Selection<'a> {
     /// Those that succeeded, in the order in which they ended.
     pub(super) succeeded: Vec<u32>,
     slowest_success: OnceCell<Duration>,
+    pub(super) witnesses: OnceCell<Vec<u32>>,
 }
 
 /// How the operations ended that began in a period.
@@ -51,7 +52,7 @@ impl Account<'_> {
 
 impl<'a> Selection<'a> {
     const fn new(account: &'a Account<'a>, begun: Vec<u32>, succeeded: Vec<u32>) -> Self {
-        Self { account, begun, succeeded, slowest_success: OnceCell::new() }
+        Self { account, begun, succeeded, slowest_success: OnceCell::new(), witnesses: OnceCell::new() }
     }
 
     /// Those of its operations that meet a condition.
@@ -67,16 +68,21 @@ impl<'a> Selection<'a> {
 
     /// The operations of each client that has any.
     pub(crate) fn by_client(&self) -> Vec<Self> {
+        self.split(self.account.log.clients(), |operation| operation.client.slot())
+    }
+
+    /// Divides the operations into this many `parts`, and leaves out the empty ones.
+    pub(super) fn split(&self, parts: usize, part_of: impl Fn(&Operation) -> usize) -> Vec<Self> {
         let empty = |_| Self::new(self.account, Vec::new(), Vec::new());
-        let mut clients: Vec<Self> = (0..self.account.log.clients()).map(empty).collect();
+        let mut parts: Vec<Self> = (0..parts).map(empty).collect();
         for &index in &self.begun {
-            clients[self.get(index).client.slot()].begun.push(index);
+            parts[part_of(self.get(index))].begun.push(index);
         }
         for &index in &self.succeeded {
-            clients[self.get(index).client.slot()].succeeded.push(index);
+            parts[part_of(self.get(index))].succeeded.push(index);
         }
-        clients.retain(|client| !client.begun.is_empty());
-        clients
+        parts.retain(|part| !part.begun.is_empty());
+        parts
     }
 
     pub(super) fn get(&self, index: u32) -> &'a Operation {

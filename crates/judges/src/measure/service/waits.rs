@@ -128,10 +128,15 @@ impl Selection<'_> {
         {
             return Vec::new();
         }
-        let of_all = self.waits_longer_than(self.account.log.threshold);
-        let mut waits = joined([self.waits_of_writes(&of_all), of_all].concat());
+        let mut waits = self.noticeable_waits();
         waits.retain(|wait| self.is_outage(wait));
         waits
+    }
+
+    /// The waits above the threshold, for any success or for a successful write, in order of time.
+    pub(super) fn noticeable_waits(&self) -> Vec<Wait> {
+        let of_all = self.waits_longer_than(self.account.log.threshold);
+        joined([self.waits_of_writes(&of_all), of_all].concat())
     }
 
     /// The longest part of a wait within a period, however short; the latest of several. None if nobody
@@ -190,7 +195,7 @@ impl Selection<'_> {
         // Once a later operation has succeeded, an open one no longer shows that the cluster is down. Without
         // this rule one lost request would turn all pauses between the next operations into waits.
         let mut overtaken = None;
-        let mut candidates = self.begun.as_slice();
+        let mut candidates = self.witnesses();
 
         for success in self.succeeded.iter().copied().map(Some).chain([None]) {
             let to = success.map_or(self.account.end, |index| self.get(index).ended);
