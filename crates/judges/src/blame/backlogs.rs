@@ -87,6 +87,13 @@ impl<'a> History<'a> {
             (_, Channel::Link(from, to)) if came_first && hinders_calls(fault, from, to) => {
                 Some(Closeness::SamePlace)
             }
+
+            // These three react to calls that time out, which a link that is merely busy does not.
+            (Setting::Breaker | Setting::SendQueue | Setting::ReconnectBackoff, Channel::Link(from, to))
+                if came_first && self.delays_answers(fault, from, to) =>
+            {
+                Some(Closeness::Remote)
+            }
             _ => None,
         }
     }
@@ -104,9 +111,7 @@ impl<'a> History<'a> {
             return Some(if still_lasts { Closeness::StillStopsNode } else { Closeness::HadStoppedNode });
         }
 
-        // `Grip::Changes` marks a fault that stops no message by itself, such as a slow host.
-        let slows_node = fault.channel == Channel::Inbox(node) && fault.grip == Grip::Changes;
-        if slows_node {
+        if slows_down(fault, node) {
             return Some(if still_lasts { Closeness::StillSlowsNode } else { Closeness::SamePlace });
         }
 
@@ -117,6 +122,13 @@ impl<'a> History<'a> {
         // When a closed channel of the node opens, all that waited for it arrives at once.
         let closed_a_channel = fault.grip == Grip::Blocks && fault.channel.nodes().any(|end| end == node);
         (came_first && closed_a_channel).then_some(Closeness::Remote)
+    }
+
+    /// Whether a fault makes the answers to calls late without touching their link: it slows either end down,
+    /// or keeps the caller from reading them.
+    fn delays_answers(&self, fault: &Stretch, caller: Address, callee: Address) -> bool {
+        let slows = |end: Address| end.as_node().is_some_and(|node| slows_down(fault, node));
+        slows(caller) || slows(callee) || caller.as_node().is_some_and(|node| self.stops(fault, node))
     }
 
     /// Whether the fault of a stretch can make TCP send again. A paused process or a slow disk can't.
@@ -131,6 +143,11 @@ impl<'a> History<'a> {
     fn is_flood(&self, stretch: &Stretch) -> bool {
         self.ledger.action(stretch.by) == Some(ActionKind::Flood)
     }
+}
+
+/// Whether a fault gives a node more work. `Grip::Changes` marks one that stops no message by itself.
+fn slows_down(fault: &Stretch, node: NodeId) -> bool {
+    fault.channel == Channel::Inbox(node) && fault.grip == Grip::Changes
 }
 
 /// How directly a fault explains that a leader, which calls one follower at a time, keeps the others waiting.
@@ -192,6 +209,21 @@ mod tests {
         assert!(explains(link(2, 1), 900));
         assert!(!explains(link(2, 1), 1_001));
         assert!(!explains(link(1, 3), 900));
+    }
+
+    #[test]
+    fn an_open_breaker_is_put_down_to_a_slow_end_or_a_stopped_caller() {
+        let explains = |setting, grip, channel| {
+            let fault = stretch(Origin::Fault(0), grip, channel, period(900, 1_000));
+            culprit(setting, link(1, 2), &[fault]).is_some()
+        };
+
+        for setting in [Setting::Breaker, Setting::SendQueue] {
+            let slow = [1, 2, 3].map(|node| explains(setting, Grip::Changes, Channel::Inbox(NodeId(node))));
+            assert_eq!(slow, [true, true, false]);
+            assert!(explains(setting, Grip::Blocks, Channel::Process(NodeId(1))));
+        }
+        assert!(!explains(Setting::Bandwidth, Grip::Changes, Channel::Inbox(NodeId(1))));
     }
 
     #[test]
