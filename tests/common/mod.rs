@@ -93,3 +93,11 @@ pub fn generated(file: &str, text: &str) {
         "{file} is out of date: run `UPDATE=1 cargo test --release -- --include-ignored`, and review what it changes"
     );
 }
+
+/// Whether a text has a time with more than three decimals.
+pub fn has_nanoseconds(text: &str) -> bool {
+    text.split('.').skip(1).any(|decimals| {
+        let unit = decimals.trim_start_matches(|letter: char| letter.is_ascii_digit());
+        decimals.len() - unit.len() > 3 && (unit.starts_with('s') || unit.starts_with("ms"))
+    })
+}

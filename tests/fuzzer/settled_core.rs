@@ -207,7 +207,7 @@ fn a_leader_outside_with_which_something_is_wrong_waives_what_the_core_owes() {
     for seed in 0..20 {
         let (verdict, why) = settled(stalled, "Random", seed);
         match verdict {
-            Judgement::Waived if why.contains("something stays wrong") => waived += 1,
+            Judgement::Waived if why.contains("stay faulty") => waived += 1,
             Judgement::Held => held += 1,
             _ => panic!("seed {seed}: {why}"),
         }

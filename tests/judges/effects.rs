@@ -45,7 +45,7 @@ const FAULTS: &[(&str, &str, Option<Calm>)] = &[
     ("Replay(links: All, rate: 0.1)", "messages replayed", Some(Calm::Down)),
     ("Forge(to: All, rate: 20)", "messages forged", Some(Calm::Brief)),
     ("Flood(target: Node(1), rate: 100)", "requests sent", Some(Calm::Brief)),
-    ("Slow(Node(1), 2)", "messages served slowly", Some(Calm::Down)),
+    ("Slow(Node(1), 2)", "messages processed slowly", Some(Calm::Down)),
     ("Starve(kind: Entries, to: Node(2))", "messages withheld", Some(Calm::NoClients)),
     ("SizeLimit(to: Node(2), bytes: 128)", "messages withheld", Some(Calm::NoClients)),
     ("NewAddress(Node(2))", "messages withheld", Some(Calm::Down)),
@@ -197,7 +197,10 @@ fn each_corrupted_message_is_counted_as_rejected_and_for_its_own_fault() {
     let corrupted = extended_report(&plan).counters.frame_faults.corrupted;
 
     assert_eq!(effect(&plan, "busy").text, format!("{corrupted} messages corrupted"));
-    assert_eq!(effect(&plan, "validation").text, format!("{corrupted} messages rejected, none believed"));
+    assert_eq!(
+        effect(&plan, "validation").text,
+        format!("{corrupted} invalid messages rejected, none accepted")
+    );
     assert!(!effect(&plan, "unused").took_effect);
 }
 

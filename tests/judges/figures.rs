@@ -4,6 +4,7 @@ use crate::common::plan;
 use squall::report::{ExtendedReport, GroupService};
 use squall::runner::extended_report;
 use squall::time::Duration;
+use squall_judges::report::format::rounded_alike;
 
 fn run(rest: &str, seed: u64) -> ExtendedReport {
     extended_report(&plan(&format!(r#"(format: 1, name: "test", seed: {seed}, {rest})"#)))
@@ -78,16 +79,13 @@ fn groups_have_the_figures_that_their_expectations_measure() {
         assert!(east.downtime() > Duration::from_millis(3_900), "{east:?}");
         assert_eq!(groups.iter().map(|it| it.invoked).sum::<u64>(), service.invoked);
         let longest = service.windows.iter().map(|it| it.length()).max().expect("an election");
-        assert_says(&report, 0, &format!("without service was {longest} "));
-        assert_says(&report, 1, &format!("without service was {} ", east.downtime()));
-        assert_says(&report, 2, &format!("{} done of", east.done));
-        let median = east.figures.latency_p50.map_or("p50 is a failed".into(), |it| format!("p50 was {it}"));
+        let shown = |length| rounded_alike(length, |_| ());
+        assert_says(&report, 0, &format!("without service was {} ", shown(longest)));
+        assert_says(&report, 1, &format!("without service was {} ", shown(east.downtime())));
+        assert_says(&report, 2, &format!("; {} of", east.done));
+        let median = east.figures.latency_p50.map_or("no p50".into(), |it| format!("p50 was {}", shown(it)));
         assert_says(&report, 3, &median);
-        assert_says(
-            &report,
-            4,
-            &format!("{} done of {} operations", service.done, report.clients.operations),
-        );
+        assert_says(&report, 4, &format!("; {} of {} operations", service.done, report.clients.operations));
     }
 }
 

@@ -10,7 +10,7 @@ use squall::runner::{self, in_order};
 use squall::trace::Setting;
 use std::ops::ControlFlow;
 
-const ACCUSATION: &str = "the software waited";
+const ACCUSATION: &str = "the implementation waited";
 
 /// The reason and the blame of each outage, lag and slow period.
 fn reasons(report: &ExtendedReport) -> Vec<(&str, &Blame)> {

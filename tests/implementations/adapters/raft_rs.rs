@@ -94,7 +94,7 @@ fn a_panic_is_a_verdict() {
     let Verdict::Violated(violation) = &sound.verdict else { panic!("{sound:?}") };
     assert!(violation.message.contains("panicked: term should be set"), "{}", violation.message);
     assert!(report.simulated.nanos() > violation.time.nanos(), "the run goes on");
-    assert_eq!(report.reason(), Some(format!("{} at {}", violation.message, violation.time)));
+    assert_eq!(report.reason(), Some(format!("{} at 242ms", violation.message)));
     // A study gives no verdict; it only counts.
     let cell = Cell { values: Vec::new(), plan, measure: Measure::FirstLeader };
     let panicked = |cell: &Cell| runner::trial(cell, 1).expect("no bug of ours").panicked;

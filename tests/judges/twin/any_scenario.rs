@@ -41,6 +41,11 @@ fn compare(mut plan: Plan, seed: u64, differ: &mut Differences) -> ExtendedRepor
     let history = History::new(&plan, &records, report.simulated.nanos());
     history.compare(&report, differ);
     for expected in &report.expectations {
+        differ.note(
+            &format!("nanoseconds in: {}", expected.why),
+            &common::has_nanoseconds(&expected.why),
+            &false,
+        );
         let own = match expected.expectation {
             Expectation::Returns { within, .. } => history.returns(period.start, within.nanos()),
             other => history.holds(other, &period),

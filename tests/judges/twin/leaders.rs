@@ -7,6 +7,7 @@ use squall::rng::Rate;
 use squall::time::{Duration, Time};
 use squall::trace::{ActionKind, Body, FaultSource, MembersPart, Record};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// A node, as its records show it.
 #[derive(Clone, Debug)]
@@ -63,7 +64,7 @@ pub struct Span {
 }
 
 /// The cluster after some of the records.
-struct Cluster<'a> {
+pub struct Cluster<'a> {
     plan: &'a Plan,
     records: &'a [Record],
     nodes: BTreeMap<NodeId, Node>,
@@ -90,7 +91,7 @@ pub fn follow(plan: &Plan, records: &[Record]) -> (Vec<Moment>, Vec<Turn>) {
 }
 
 impl<'a> Cluster<'a> {
-    fn new(plan: &'a Plan, records: &'a [Record]) -> Self {
+    pub fn new(plan: &'a Plan, records: &'a [Record]) -> Self {
         let node = Node {
             up: false,
             paused: false,
@@ -141,7 +142,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// Applies a record. Returns whether it may change the leader.
-    fn take(&mut self, record: &Record, turns: &mut Vec<Turn>) -> bool {
+    pub fn take(&mut self, record: &Record, turns: &mut Vec<Turn>) -> bool {
         match record.body {
             Body::FaultStarted { action, nodes, .. } | Body::FaultEnded { action, nodes, .. } => {
                 let Some((of_plan, by)) = self.fault(Some(record.id)) else { return false };
@@ -226,13 +227,23 @@ impl<'a> Cluster<'a> {
         node.up && !node.paused && !(node.stalls > 0 && self.plan.machine(id).blocking)
     }
 
+    /// Whether a node's process runs with its disk.
+    pub fn can_act(&self, id: NodeId) -> bool {
+        self.runs(id) && !self.nodes[&id].blank
+    }
+
+    pub fn acting_leaders(&self) -> Vec<NodeId> {
+        let leaders = self.nodes.iter().filter(|(id, node)| node.role == Role::Leader && self.can_act(**id));
+        leaders.map(|(id, _)| *id).collect()
+    }
+
     /// Whether messages pass from one node to another.
-    fn pass(&self, from: NodeId, to: NodeId) -> bool {
+    pub fn pass(&self, from: NodeId, to: NodeId) -> bool {
         let link = (from.into(), to.into());
         !self.cut.contains(&link) && !self.clogged.contains(&link) && self.spoilt[&link] <= 0
     }
 
-    fn moment(&self, at: Time) -> Moment {
+    pub fn moment(&self, at: Time) -> Moment {
         let nobody =
             Moment { at, leader: None, reached: BTreeSet::new(), highest: None, members: Members::default() };
         let leaders = self.nodes.iter().rev().filter(|(_, node)| node.up && node.role == Role::Leader);
@@ -262,14 +273,14 @@ impl<'a> Cluster<'a> {
 
 /// The spans without an effective leader.
 pub fn spans(records: &[Record], moments: &[Moment], turns: &[Turn], end: Time) -> Vec<Span> {
-    let mut spans = Vec::new();
+    let (mut spans, mut counted) = (Vec::new(), BTreeSet::new());
     let (mut from, mut last) = (Some(Time::ZERO), None);
     for (place, moment) in moments.iter().enumerate() {
         match (from, moment.leader) {
             (Some(since), Some(leader)) => {
                 if since < moment.at {
                     let is_new = last != Some(leader);
-                    let mut span = span(turns, since, moment.at, Some(leader), is_new);
+                    let mut span = span(turns, since..moment.at, Some(leader), is_new, &mut counted);
                     let reign = Reign::new(records, &moments[place..], turns, leader);
                     (span.announce, span.recover) =
                         (reign.announce(last.map(|(node, _)| node)), reign.recover());
@@ -282,12 +293,21 @@ pub fn spans(records: &[Record], moments: &[Moment], turns: &[Turn], end: Time) 
             (Some(_), None) => {}
         }
     }
-    spans.extend(from.filter(|from| *from < end).map(|from| span(turns, from, end, None, false)));
+    spans.extend(
+        from.filter(|from| *from < end).map(|from| span(turns, from..end, None, false, &mut counted)),
+    );
     spans
 }
 
-/// A period, without the figures that depend on what follows it.
-fn span(turns: &[Turn], from: Time, to: Time, leader: Option<(NodeId, Term)>, is_new: bool) -> Span {
+/// A period, without the figures that depend on what follows it. `counted` has the terms of earlier ones.
+fn span(
+    turns: &[Turn],
+    period: Range<Time>,
+    leader: Option<(NodeId, Term)>,
+    is_new: bool,
+    counted: &mut BTreeSet<Term>,
+) -> Span {
+    let Range { start: from, end: to } = period;
     let asks = |turn: &&Turn| matches!(turn.now.0, Role::Candidate | Role::PreCandidate);
     let inside: Vec<&Turn> =
         turns.iter().filter(|turn| from <= turn.at && turn.at <= to).filter(asks).collect();
@@ -311,7 +331,10 @@ fn span(turns: &[Turn], from: Time, to: Time, leader: Option<(NodeId, Term)>, is
         announce: None,
         recover: None,
         terms: terms.len() as u64,
-        split_votes: lost_rounds(turns, &terms)[0],
+        split_votes: lost_rounds(
+            turns,
+            &terms.iter().copied().filter(|term| counted.insert(*term)).collect(),
+        )[0],
         candidates,
         leader,
     }

@@ -9,6 +9,7 @@ pub mod elections;
 mod events;
 mod leaders;
 mod measures;
+mod replication;
 mod service;
 mod settled;
 
@@ -351,6 +352,11 @@ pub fn compare(plan: &Plan, verdicts: &mut Verdicts) -> Vec<String> {
     twin.history.compare(&report, &mut differ);
     twin.compare_figures(&report, &mut differ);
     for expected in &report.expectations {
+        differ.note(
+            &format!("nanoseconds in: {}", expected.why),
+            &common::has_nanoseconds(&expected.why),
+            &false,
+        );
         let own = twin.judge(expected.expectation, &report);
         differ.note(&format!("{}: {}", expected.text, expected.why), &expected.verdict, &own);
         let name = expected.text.split('(').next().unwrap_or_default().to_owned();

@@ -53,8 +53,8 @@ acts! {
     Misdirected = "messages_misdirected", "message", "misdirected";
     Replayed = "messages_replayed", "message", "replayed";
     Forged = "messages_forged", "message", "forged";
-    ServedSlowly = "messages_slowed", "message", "served slowly";
-    Flooded = "requests_sent", "request", "sent";
+    ServedSlowly = "messages_slowed", "message", "processed slowly";
+    Flooded = "requests_sent", "extra request", "sent";
     Paused = "processes_paused", "process", "paused";
     /// A node stopped by itself.
     Stopped = "processes_stopped", "process", "stopped";
@@ -69,31 +69,31 @@ acts! {
 
     // ---- of defences ----
     PreCandidacy = "pre_candidacies", "campaign", "begun";
-    PreVoteLost = "pre_votes_lost", "round", "raised no term";
+    PreVoteLost = "pre_votes_lost", "round", "failed without raising the term";
     /// A leader stepped down within its term, although it was a voter and nobody had asked it to.
     Resigned = "leaders_stepped_down", "leader", "stepped down";
     VoteIgnored = "votes_ignored", "request", "for a vote ignored";
-    BreakerOpened = "openings", "opening", "";
-    CallSpared = "calls_spared", "call", "spared";
-    ClientBreakerOpened = "openings", "opening", "";
-    ClientCallSpared = "calls_spared", "call", "spared";
+    BreakerOpened = "openings", "time", "opened";
+    CallSpared = "calls_spared", "call", "not sent";
+    ClientBreakerOpened = "openings", "time", "opened";
+    ClientCallSpared = "calls_spared", "call", "not sent";
     /// A request found the queue to its receiver full.
     NotQueued = "messages_dropped", "message", "dropped";
-    Waited = "waits", "wait", "of clients";
+    Waited = "waits", "wait", "before a client's retry";
     NotRepeatedAtOnce = "requests_held_back", "unanswered request", "not repeated at once";
     Forgone = "operations_given_up", "operation", "given up";
     Deduplicated = "repeats_answered", "repeated command", "not applied again";
     /// A full inbox dropped a message.
-    Overflowed = "messages_shed", "message", "shed without an answer";
+    Overflowed = "messages_shed", "message", "dropped without an answer";
     /// A full inbox refused a request.
-    TurnedAway = "requests_shed", "request", "shed with a refusal";
+    TurnedAway = "requests_shed", "request", "refused as too many";
     Prioritised = "messages_prioritised", "message", "of nodes served ahead of clients";
     /// A leader answered that it is busy. Some faults make it do so, too.
     PutOff = "requests_refused", "request", "refused";
-    Rejected = "messages_rejected", "message", "rejected";
+    Rejected = "messages_rejected", "invalid message", "rejected";
     /// A corrupted or forged message passed all checks.
-    Believed = "messages_believed", "message", "believed";
-    Denied = "messages_denied", "message", "denied";
+    Believed = "messages_believed", "invalid message", "accepted";
+    Denied = "messages_denied", "forbidden message", "rejected";
     /// A node had a blank disk, and a silent stand-in took the place of its software.
     KeptSilent = "starts_withheld", "start", "withheld";
 }

@@ -37,6 +37,7 @@ use crate::measure::elections::Reign;
 use crate::measure::faults::FaultSpan;
 use crate::measure::metrics::Believed;
 use crate::measure::{clocks, fault_sources};
+use crate::words::format::rounded;
 use squall_core::check::mistake::is_unconditional;
 use squall_core::check::{Check, Verdict};
 use squall_core::ids::{NodeId, NodeSet, Term};
@@ -158,9 +159,7 @@ pub(crate) fn not_held_up_to((core, beset): (NodeSet, NodeSet), reigns: &[Reign]
     let is_beset = |leader: &(NodeId, Term)| beset.contains(leader.0) && !core.contains(leader.0);
     let (from, (node, term)) =
         reigns.iter().find_map(|reign| Some((reign.from, reign.leader.filter(is_beset)?)))?;
-    Some(format!(
-        "{node}, with which or with whose links something stays wrong, led term {term} from {from} on"
-    ))
+    Some(format!("{node} led term {term} from {} on, although it or its links stay faulty", rounded(from)))
 }
 
 /// Whether a run of this plan may have a safety waiver.

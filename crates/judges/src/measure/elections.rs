@@ -6,6 +6,7 @@ use super::leadership::{Leadership, Places};
 use super::obstacles::{Causes, Explanation};
 use super::rounds::{RoundResult, Rounds};
 use super::split_brain::Rivals;
+use super::two_leaders::Overlaps;
 use squall_core::collections::SortedSet;
 use squall_core::ids::{Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
@@ -31,7 +32,7 @@ pub struct Election {
     pub recover: Option<Duration>,
     /// In how many terms nodes asked for votes.
     pub terms: u64,
-    /// How many of these had several candidates and no winner.
+    /// How many of these had several candidates and no winner, and belong to no earlier span.
     pub split_votes: u64,
     /// The nodes that asked for votes or pre-votes, in the order of their first requests.
     pub candidates: Vec<NodeId>,
@@ -121,6 +122,7 @@ pub(crate) struct Elections {
     /// Why nobody leads.
     pub(crate) causes: Causes,
     pub(crate) rivals: Rivals,
+    pub(crate) overlaps: Overlaps,
     instant: Instant,
 }
 
@@ -232,6 +234,7 @@ impl Elections {
             awaits_leader: true,
             causes: Causes::new(plan),
             rivals: Rivals::default(),
+            overlaps: Overlaps::default(),
             instant: Instant::default(),
         }
     }
@@ -255,6 +258,7 @@ impl Elections {
     /// Determines the effective leader at the end of an instant.
     pub(crate) fn settle(&mut self, at: Time, places: &Places) {
         self.rivals.settle(at, places);
+        self.overlaps.settle(at, places);
         let now = places.effective_leader();
         self.awaits_leader = now.is_none();
         if now.is_none() {
@@ -416,6 +420,11 @@ impl Elections {
         self.leader.map(|(leader, _)| leader)
     }
 
+    /// The effective leader, or else the last one.
+    pub(crate) fn latest_leader(&self) -> Option<NodeId> {
+        self.latest.map(|(leader, _)| leader)
+    }
+
     /// All spans of a run that ended now.
     pub(crate) fn all(&self, end: Time, places: &Places) -> Vec<Election> {
         let open = self.open.as_ref().filter(|span| span.from < end);
@@ -423,11 +432,15 @@ impl Elections {
             .zip(self.causes.explain(end, places, &self.rounds))
             .map(|(span, why)| (span.close(end, None, why), &span.terms));
         let closed = self.closed.iter().map(|(election, terms)| (election.clone(), terms));
-        let is_split = |term: &&Term| self.rounds.result(**term) == RoundResult::Split;
+
+        // Nodes may campaign for one term in two spans. Its split vote counts in the first.
+        let mut counted = SortedSet::new();
+        let mut is_new_split =
+            |term: &&Term| self.rounds.result(**term) == RoundResult::Split && counted.insert(**term);
         let completed = |(election, terms): (Election, &SortedSet<Term>)| {
             let reign = Reign::beginning_at(election.end(), &self.reigns);
             Election {
-                split_votes: terms.iter().filter(is_split).count() as u64,
+                split_votes: terms.iter().filter(&mut is_new_split).count() as u64,
                 announce: reign.and_then(|reign| reign.announce),
                 recover: reign.and_then(|reign| reign.recover),
                 ..election

@@ -3,6 +3,7 @@
 use super::fault_sources;
 use super::orders::Orders;
 use crate::words::fault_parameters::strength;
+use crate::words::format::rounded;
 use crate::words::links::{Links, words};
 use serde::Serialize;
 use squall_core::collections::IdMap;
@@ -271,7 +272,7 @@ impl Faults {
     #[cold]
     fn set_outcome(&mut self, fault: Option<usize>, outcome: &str, now: Time) {
         if let Some(place) = fault {
-            self.all[place].outcome = Some(format!("{outcome} at {now}"));
+            self.all[place].outcome = Some(format!("{outcome} at {}", rounded(now)));
         }
     }
 

@@ -6,6 +6,7 @@
 //! counted as the expectation `Lag` counts them.
 
 use super::laggards::Laggard;
+use super::service::NOTICEABLE_WAIT;
 use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::ids::{Index, NodeId, NodeSet};
@@ -91,6 +92,8 @@ pub(crate) struct Lags {
     /// The last two marks, the older one first.
     marks: [Mark; 2],
     apart: Duration,
+    /// A member that is back has to catch up if it lacks an entry that was committed this long before.
+    overdue_after: Duration,
     next: Time,
     /// The highest committed entry.
     commit: Index,
@@ -113,6 +116,7 @@ impl Lags {
             members: plan.cluster.members().all(),
             marks: [Mark::default(); 2],
             apart: Duration::from_nanos(raft.election_timeout.1.nanos() / 2).max(raft.heartbeat),
+            overdue_after: NOTICEABLE_WAIT.min(raft.election_timeout.1),
             next: Time::ZERO,
             commit: Index::ZERO,
             committed_at: Time::ZERO,
@@ -281,6 +285,23 @@ impl Lags {
         }
         let (at, _) = self.commits.get(self.commits.partition_point(|(_, commit)| *commit < first))?;
         Some((first, *at))
+    }
+
+    pub(super) fn is_member(&self, node: NodeId) -> bool {
+        self.members.contains(node)
+    }
+
+    /// How many committed entries a node lacks, and the last of them; none unless the first is overdue. A
+    /// healthy follower always lacks the very latest.
+    pub(super) fn missed(&self, now: Time, node: NodeId) -> Option<(u64, Index)> {
+        let kept = self.nodes.get(node.slot())?.kept;
+
+        // A commit is forgotten only after an election timeout.
+        let is_overdue = kept < self.forgotten || {
+            let (at, _) = self.commits.get(self.commits.partition_point(|(_, commit)| *commit <= kept))?;
+            now.since(*at) >= self.overdue_after
+        };
+        is_overdue.then(|| (self.commit.0 - kept.0, self.commit))
     }
 
     /// The laggard with the exact time at which its first missing entry was committed, if that is known.

@@ -180,6 +180,11 @@ impl Places {
         self.nodes.get(node.slot()).is_some_and(|place| place.process.is_leader())
     }
 
+    /// The nodes whose processes run in the role of leader, with or without a quorum.
+    pub(crate) fn acting_leaders(&self) -> NodeSet {
+        self.ids().filter(|node| self.leads(*node) && self.can_act(*node)).collect()
+    }
+
     /// Whether this node is a follower in this term.
     #[inline(always)]
     pub(crate) fn follows_in(&self, node: NodeId, term: Term) -> bool {

@@ -3,6 +3,7 @@
 use super::acts::Acts;
 use super::adapter_hints::Mistakes;
 use super::breakers::{EachBreaker, OneBreaker};
+use super::catch_ups::{CatchUp, CatchUps, Cluster};
 use super::clocks::Clocks;
 use super::counters::Counters;
 use super::election_record::{ElectionRecord, Succession};
@@ -21,6 +22,7 @@ use super::pre_votes::PreVotes;
 use super::service::{Account, Failing, Log, NOTICEABLE_WAIT, Served};
 use super::standstills::{Standstill, Standstills};
 use super::tenures::Tenures;
+use super::two_leaders::TwoLeaders;
 use super::utilisation::{Processors, Utilisation};
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term};
@@ -68,6 +70,7 @@ pub struct Metrics {
     processors: Processors,
     laggards: Laggards,
     pub(crate) lags: Lags,
+    catch_ups: CatchUps,
     /// The members as leaders had them, and from when on.
     pub(crate) memberships: Vec<(Time, Members)>,
     pub(crate) ledger: Ledger,
@@ -109,6 +112,7 @@ impl Metrics {
             processors: Processors::new(plan),
             laggards: Laggards::new(plan),
             lags: Lags::new(plan),
+            catch_ups: CatchUps::default(),
             memberships: vec![(Time::ZERO, plan.cluster.members())],
             ledger: Ledger::new(plan),
             headway: Headway::new(plan),
@@ -290,6 +294,24 @@ impl Metrics {
         self.lags.backdated(self.lags.all(&self.laggards.all(self.members().all(), end)))
     }
 
+    /// How long members took to catch up after they were back, in a run that ended at `end`.
+    #[doc(hidden)]
+    pub fn catch_ups(&self, end: Time) -> Vec<CatchUp> {
+        // An adapter that reports no applied entries would seem never to catch up.
+        let leader = self.elections.latest_leader().filter(|_| self.mistakes.seen.applied_entry);
+        let cluster = leader.map(|leader| Cluster { leader, places: &self.places, lags: &self.lags });
+        cluster.map_or(Vec::new(), |cluster| self.catch_ups.all(end, cluster))
+    }
+
+    /// The periods with several leaders in a run that ended at `end`.
+    pub(crate) fn two_leaders(&self, end: Time) -> Vec<TwoLeaders> {
+        let mut overlaps = self.elections.overlaps.clone();
+        if let Some(at) = self.unsettled {
+            overlaps.settle(at, &self.places);
+        }
+        overlaps.all(end)
+    }
+
     pub(crate) fn set_outage_threshold(&mut self, threshold: Duration) {
         self.standstills.threshold = threshold.min(NOTICEABLE_WAIT);
         self.standstill_threshold = threshold;
@@ -434,6 +456,9 @@ impl Metrics {
         self.tenures.take(record);
         self.count_pre_votes(record);
         self.weigh(record);
+        if let Some(leader) = self.elections.latest_leader() {
+            self.catch_ups.take(record, Cluster { leader, places: &self.places, lags: &self.lags });
+        }
     }
 
     #[inline(always)]
@@ -528,6 +553,7 @@ impl Metrics {
         if let Some(node) = node.as_node() {
             self.laggards.applied(now, node, index);
             self.lags.applied(now, node, index);
+            self.catch_ups.applied(now, node, index);
             self.headway.applied(now, node);
         }
     }
@@ -556,6 +582,7 @@ impl Metrics {
             (Body::Restored { at_start: false, index, .. }, Some(node)) => {
                 self.laggards.applied(record.time, node, index);
                 self.lags.installed(record.time, node, index);
+                self.catch_ups.installed(record.time, node, index);
                 self.headway.applied(record.time, node);
                 self.headway.log_ends(node, index);
             }

@@ -8,14 +8,16 @@ use crate::blame::outage::Outage;
 use crate::blame::slow_period::SlowPeriod;
 use crate::blame::{Blame, Blamed};
 use crate::expect::expectations::{Expected, Measured, Shortfall};
+use crate::measure::catch_ups::CatchUp;
 use crate::measure::election_record::ElectionRecord;
 use crate::measure::lags::Lag;
 use crate::measure::orders::Order;
 use crate::measure::service::{
     ClientOutage, ComparableService, GroupService, ServiceFigures, ServiceOverTime, Window,
 };
+use crate::measure::two_leaders::TwoLeaders;
 use crate::measure::utilisation::Utilisation;
-use squall_core::check::{Check, Property};
+use squall_core::check::{Check, Property, Verdict};
 use squall_core::plan::Plan;
 use squall_core::replica::{Hidden, Members};
 use squall_core::time::{Duration, Time};
@@ -56,6 +58,12 @@ pub struct ExtendedReport {
     /// The cold start, the failovers and the interruptions.
     #[doc(hidden)]
     pub election_record: ElectionRecord,
+    /// The times that members took to catch up after they were back.
+    #[doc(hidden)]
+    pub catch_ups: Vec<CatchUp>,
+    /// The periods in which several nodes acted as leader.
+    #[doc(hidden)]
+    pub two_leaders: Vec<TwoLeaders>,
     /// The service as comparisons count it; none for a plain [`Report`].
     #[doc(hidden)]
     pub comparable: Option<ComparableService>,
@@ -103,6 +111,8 @@ impl ExtendedReport {
             utilisation: metrics.utilisation(end),
             capacity: None,
             election_record,
+            catch_ups: until_logs_diverged(metrics.catch_ups(end), &report),
+            two_leaders: metrics.two_leaders(end),
             comparable: Some(account.comparable_since(plan, &report.faults, compared_from)),
             groups: account.group_services(plan),
             blames,
@@ -262,6 +272,16 @@ impl<'a> WithBlame<'a, Lag> {
     }
 }
 
+/// The catch-ups that were over before committed entries were replaced. From then on, reaching an index does
+/// not mean to have its entry.
+fn until_logs_diverged(mut catch_ups: Vec<CatchUp>, report: &Report) -> Vec<CatchUp> {
+    let chain = report.checks.iter().find(|check| check.name == Property::CommittedChain.name());
+    if let Some(Check { verdict: Verdict::Violated(violation), .. }) = chain {
+        catch_ups.retain(|catch_up| catch_up.to < violation.time);
+    }
+    catch_ups
+}
+
 /// The names of the blamed faults; without a blame only the first.
 fn names<'a>(blame: Option<&'a Blame>, first: Option<&'a str>) -> Vec<&'a str> {
     blame.map_or(first.into_iter().collect(), |blame| blame.faults().map(|it| it.name.as_str()).collect())
@@ -280,6 +300,8 @@ impl From<Report> for ExtendedReport {
             client_outages,
             effects: effects::of_skipped_faults(&report),
             election_record: ElectionRecord::estimate(&report.elections),
+            catch_ups: Vec::new(),
+            two_leaders: Vec::new(),
             comparable: None,
             report,
             lost_writes: None,

@@ -24,6 +24,8 @@ pub use crate::expect::expectations::Shortfall;
 pub use crate::expect::expectations::{Excuse, Expected, Judgement};
 pub use crate::expect::waivers::{Waived, Waiver};
 pub use crate::measure::breakers::OneBreaker;
+#[doc(hidden)]
+pub use crate::measure::catch_ups::CatchUp;
 pub use crate::measure::counters::{Breakers, Counters, Denials, FrameFaults, Losses, Rejections};
 #[doc(hidden)]
 pub use crate::measure::election_record::{ElectionReason, ElectionRecord, Succession};
@@ -54,6 +56,8 @@ pub use crate::measure::snapshot_transfer::SnapshotTransfer;
 pub use crate::measure::standstills::{Standstill, StandstillSums};
 pub use crate::measure::statistics::Summary;
 pub use crate::measure::timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};
+#[doc(hidden)]
+pub use crate::measure::two_leaders::TwoLeaders;
 #[doc(hidden)]
 pub use crate::measure::utilisation::Utilisation;
 pub use crate::words::command_line::{option_of_other, shell_word, with_other};

@@ -232,16 +232,24 @@ impl Report {
                 undecided.find(|check| self.waiver(check).is_none()).map(|check| check.name.into())
             }
             RunVerdict::Expectation => expected(Judgement::Failed),
-            RunVerdict::Safety => first.map(|(_, name, violation)| format!("{name} at {}", violation.time)),
+            RunVerdict::Safety => {
+                first.map(|(_, name, violation)| format!("{name} at {}", format::rounded(violation.time)))
+            }
             RunVerdict::Panicked => match (&self.panicked, first) {
                 (Some(why), _) => Some(why.lines().next().unwrap_or_default().to_owned()),
-                (None, first) => first.map(|(_, _, it)| format!("{} at {}", it.message, it.time)),
+                (None, first) => {
+                    first.map(|(_, _, it)| format!("{} at {}", it.message, format::rounded(it.time)))
+                }
             },
             RunVerdict::Livelock => Some(match self.livelock {
                 Some(Livelock::Events(most)) => {
-                    format!("it took all of its {} events by {}", format::count(most), self.simulated)
+                    format!(
+                        "it took all of its {} events by {}",
+                        format::count(most),
+                        format::rounded(self.end())
+                    )
                 }
-                _ => format!("time stopped passing at {}", self.simulated),
+                _ => format!("time stopped passing at {}", format::rounded(self.end())),
             }),
             RunVerdict::Nondeterminism => Some("a second run made other records".into()),
         }

@@ -106,6 +106,29 @@ pub fn folded(line: &str, width: usize) -> Vec<String> {
     pieces
 }
 
+/// A time for a sentence: to the millisecond, or with three digits if it is short. A time that a scenario
+/// states keeps its form, such as `7s`.
+pub fn rounded(time: Time) -> Time {
+    Time::ZERO + rounded_alike(time.since(Time::ZERO), |_| ())
+}
+
+/// A length with the precision of [`rounded`]. It goes to the nearer side that has the same `verdict`, so
+/// that it does not seem to meet a limit that it missed.
+pub fn rounded_alike<V: PartialEq>(length: Duration, verdict: impl Fn(Duration) -> V) -> Duration {
+    let nanos = length.nanos();
+    let last_of_three_digits = 10_u64.pow(nanos.max(100).ilog10() - 2);
+    let unit = last_of_three_digits.min(Duration::from_millis(1).nanos());
+
+    let below = nanos - nanos % unit;
+    let above = below.saturating_add(unit);
+    let sides = if nanos - below < above - nanos { [below, above] } else { [above, below] };
+    sides
+        .map(Duration::from_nanos)
+        .into_iter()
+        .find(|side| verdict(*side) == verdict(length))
+        .unwrap_or(length)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -137,6 +160,19 @@ mod tests {
         }
         assert_eq!(moment(Time::from_nanos(12_345_678_901)), "12.346s");
         assert_eq!(moment(Time::from_nanos(3_600_000_000_000)), "3600.0s");
+    }
+
+    #[test]
+    fn times_in_sentences_have_milliseconds_and_stay_on_their_side_of_a_limit() {
+        for (nanos, text) in
+            [(25_013_888_516, "25.014s"), (7_000_000_000, "7s"), (4_454_758, "4.45ms"), (0, "0s")]
+        {
+            assert_eq!(rounded(Time::from_nanos(nanos)).to_string(), text);
+        }
+
+        let limit = Duration::from_millis(600);
+        let beside_limit = |micros| rounded_alike(Duration::from_micros(micros), |length| length <= limit);
+        assert_eq!([599_700, 600_000, 600_300].map(beside_limit), [600, 600, 601].map(Duration::from_millis));
     }
 
     #[test]

@@ -44,7 +44,10 @@ impl Rules<'_> {
                     && known.is_worse == shift.is_worse
                     && known.is_clear >= shift.is_clear
             });
-            if !is_known && (is_fair || shift.is_worse) {
+
+            // Older versions also counted the wait for the next write as catching up.
+            let is_redefined = after.figure == Figure::CatchUp && self.old.version != self.new.version;
+            if !is_known && (is_fair && !is_redefined || shift.is_worse) {
                 shifts.push((after.figure, shift));
             }
         }

@@ -68,7 +68,18 @@ macro_rules! displayed {
     )*};
 }
 
-displayed!(Term => terms, Index => entries, u32, u64, usize, Duration, OperationId, String, &'static str);
+displayed!(Term => terms, Index => entries, u32, u64, usize, OperationId, String, &'static str);
+
+/// In whole milliseconds, or with three digits if it is short. It is rounded down, since a time in a mistake
+/// was too short, and must not read like its limit.
+impl Fact for Duration {
+    fn in_words(&self, _: Naming) -> String {
+        let nanos = self.nanos();
+        let last_of_three_digits = 10_u64.pow(nanos.max(100).ilog10() - 2);
+        let unit = last_of_three_digits.min(Self::from_millis(1).nanos());
+        Self::from_nanos(nanos - nanos % unit).to_string()
+    }
+}
 
 impl Fact for NodeId {
     fn in_words(&self, name: Naming) -> String {

@@ -4,7 +4,7 @@
 //! while its recovery is in doubt. `benches/calibration` compares the verdicts with those of whole runs.
 
 use super::calm_rest::CalmRest;
-use super::catch_up_watch::CatchUpWatch;
+
 use crate::failure_modes::cluster::capacity::is_near_capacity;
 use crate::failure_modes::cluster::demand::Demand;
 use crate::failure_modes::cluster::schedule::Schedule;
@@ -25,8 +25,7 @@ struct Look {
 
 /// The report and the judges of a run that lasts at least until `earliest`, and may end early after that.
 pub fn judge_drawn(drawn: &DrawnRun, earliest: Time) -> (Report, Judges) {
-    let (report, run) =
-        drawn.run_until_decided(earliest.max(drawn.earliest_end()), &mut CatchUpWatch::default());
+    let (report, run) = drawn.run_until_decided(earliest.max(drawn.earliest_end()));
     (report, run.judges)
 }
 
@@ -40,23 +39,13 @@ impl DrawnRun {
     }
 
     /// Makes the run up to its `earliest` end, and then for as long as its verdict is in doubt.
-    pub(super) fn run_until_decided(
-        &self,
-        earliest: Time,
-        watch: &mut CatchUpWatch,
-    ) -> (Report, JudgedRun<'_>) {
-        let own = self.checkpoints(earliest);
-        let mut checkpoints = [&own[..], &watch.checkpoints].concat();
+    pub(super) fn run_until_decided(&self, earliest: Time) -> (Report, JudgedRun<'_>) {
+        let mut checkpoints = self.checkpoints(earliest);
         checkpoints.sort_unstable();
         checkpoints.dedup();
 
         let (mut looks, mut decided) = (Vec::new(), None);
         let mut run = JudgedRun::until_decided(&self.plan, &checkpoints, |judges, now| {
-            watch.look(judges, now);
-            if !own.contains(&now) {
-                return false;
-            }
-
             let leader = judges.metrics().effective_leader();
             looks.push(Look {
                 at: now,

@@ -27,7 +27,7 @@ pub enum Figure {
     MeanWait,
     #[serde(rename = "done_per_1000_s")]
     Throughput,
-    /// The time from the end of the faults until every member has caught up.
+    /// The longest time that a member took to catch up after it was back.
     #[serde(rename = "catch_up_ns")]
     CatchUp,
 }

@@ -2,7 +2,7 @@
 
 pub(super) mod all_clients;
 pub(super) mod calm_rest;
-pub(super) mod catch_up_watch;
+
 pub(super) mod early_end;
 pub(super) mod impact;
 pub(super) mod measurement;

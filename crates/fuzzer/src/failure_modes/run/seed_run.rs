@@ -1,7 +1,7 @@
 //! Makes the run of a seed.
 
 use super::all_clients::RunFigures;
-use super::catch_up_watch::CatchUpWatch;
+
 use super::impact::Finished;
 use super::observation::{Observation, RunResult};
 use super::stale_reads::StaleReads;
@@ -14,7 +14,7 @@ use crate::run::one::Options;
 use crate::run::repeat;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
-use squall_judges::report::{Report, RunVerdict};
+use squall_judges::report::{CatchUp, Report, RunVerdict};
 
 use crate::explain::run_cost::weighted_events;
 
@@ -41,7 +41,7 @@ impl SeedRun {
         if !is_thin && observation.failed() && observation.row != RowId::NoFault {
             let calm = testbed.draw_calm(&drawn);
             let earliest = calm.schedule.end.max(calm.earliest_end()).min(Time::ZERO + report.simulated);
-            let (rerun, _) = calm.run_until_decided(earliest, &mut CatchUpWatch::default());
+            let (rerun, _) = calm.run_until_decided(earliest);
             observation.rerun = Some(RunResult::new(&calm, &rerun));
         }
 
@@ -54,8 +54,7 @@ impl SeedRun {
 }
 
 fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Report, Observation) {
-    let mut watch = CatchUpWatch::new(drawn);
-    let (mut report, run) = drawn.run_until_decided(drawn.earliest_end(), &mut watch);
+    let (mut report, run) = drawn.run_until_decided(drawn.earliest_end());
     let end = Time::ZERO + report.simulated;
     if repeat::is_repeated(drawn.plan.seed, drawn.plan.seed) {
         let until = run.until();
@@ -63,8 +62,10 @@ fn observe(testbed: &Testbed, drawn: &DrawnRun) -> (Report, Observation) {
             repeat::repeat(report, &drawn.plan, (true, false), &|| Options { until, ..Options::default() });
     }
 
-    let account = run.judges.metrics().account(end);
-    let finished = Finished { drawn, report: &report, account, time_to_catch_up: watch.time };
+    let metrics = run.judges.metrics();
+    let slowest = || metrics.catch_ups(end).iter().map(CatchUp::length).max().unwrap_or_default();
+    let time_to_catch_up = drawn.demands.contains(&Demand::CatchUp).then(slowest);
+    let finished = Finished { drawn, report: &report, account: metrics.account(end), time_to_catch_up };
     let observation = observation(testbed, &finished);
     (report, observation)
 }

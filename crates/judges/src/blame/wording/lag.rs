@@ -3,7 +3,7 @@
 //! An example is "n3 crashed; catching up then took 2.1s". The `Blame` has a share for each fault or setting
 //! behind the lag. It `is_overdue` if the member stayed behind for unusually long with nothing in its way.
 
-use super::{Parts, append, software_waited};
+use super::{Parts, append};
 use crate::blame::Blame;
 use crate::blame::history::History;
 use crate::blame::period::before;
@@ -27,11 +27,12 @@ impl History<'_> {
                 format!("{triggers}; {} then stayed behind because {during}", lag.node)
             }
             (Some(hindrances), None) | (None, Some(hindrances)) => hindrances,
-            (None, None) => return software_waited(blame),
+            (None, None) => return self.unexplained_wait(blame),
         };
 
         // Add the first of these that applies. Each comes with the punctuation that joins it to the reason.
-        let aftermath = software_waited(blame)
+        let aftermath = self
+            .unexplained_wait(blame)
             .map(|waited| format!("; then {waited}"))
             .or_else(|| self.trouble_with_snapshots(lag, blame))
             .or_else(|| self.trouble_with_catching_up(lag, blame));
@@ -75,7 +76,7 @@ impl History<'_> {
 
         let time = short(blame.unhindered);
         if has_ended {
-            Some(format!("; catching up then took {time}"))
+            Some(format!("; it stayed behind for {time} more"))
         } else if blame.is_overdue {
             Some(format!("; {} did not catch up in the remaining {time}", lag.node))
         } else {

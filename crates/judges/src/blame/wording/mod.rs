@@ -51,6 +51,26 @@ impl History<'_> {
         parts
     }
 
+    /// The clause that accuses the implementation of waiting; none without evidence for that.
+    fn unexplained_wait(&self, blame: &Blame) -> Option<String> {
+        let Wait { length, lapse } = blame.wait?;
+        let planted = match self.plan.cluster.raft.bug {
+            Some(bug) => format!(" (the bug {bug:?} is planted)"),
+            None if self.plan.extras.raft.vote_ignores_logs => " (votes ignore logs)".into(),
+            None => String::new(),
+        };
+        let length = short(length);
+        let waited = format!("the implementation waited for {length} although nothing hindered it{planted}");
+
+        Some(match lapse {
+            Lapse::NoCampaign(node) => format!("{waited}: {node} could have won, but did not campaign"),
+            Lapse::Standoff(one, other) => {
+                format!("{waited}: {one} and {other} refused each other's candidacies")
+            }
+            Lapse::NoHeadway => waited,
+        })
+    }
+
     /// Whether a source stood in no way during its period, or had done its harm before the period began.
     fn only_set_the_stage(&self, share: &Share) -> bool {
         // The removal of a member is recorded without an end. It counts as over if it came more than an
@@ -82,20 +102,6 @@ fn append(sentence: &mut String, joint: &str, clause: Option<String>) {
         sentence.push_str(joint);
         sentence.push_str(&clause);
     }
-}
-
-/// The clause that accuses the software of waiting; none without evidence for that.
-fn software_waited(blame: &Blame) -> Option<String> {
-    let Wait { length, lapse } = blame.wait?;
-    let waited = format!("nothing was in the way, and the software waited for {}", short(length));
-
-    Some(match lapse {
-        Lapse::NoCampaign(node) => format!("{waited}: {node} could have won, but did not campaign"),
-        Lapse::Standoff(one, other) => {
-            format!("{waited}: {one} and {other} refused each other's candidacies")
-        }
-        Lapse::NoHeadway => waited,
-    })
 }
 
 /// A range of times, such as "140ms to 146ms", or a single time if both ends are the same.

@@ -5,7 +5,7 @@
 //! share for each fault or setting behind that.
 
 use super::settings::was_or_were;
-use super::{BEFORE_THAT, Parts, append, is_over_by, nodes_of, software_waited};
+use super::{BEFORE_THAT, Parts, append, is_over_by, nodes_of};
 use crate::blame::history::History;
 use crate::blame::period::{Period, before, quarter};
 use crate::blame::{Blame, Share};
@@ -72,7 +72,7 @@ impl<'a> Reason<'a> {
         }
 
         let long_obstacle = obstacle(self.election.why.cause).filter(|_| self.is_drawn_out());
-        let afterwards = software_waited(self.blame).or(long_obstacle.map(String::from));
+        let afterwards = self.history.unexplained_wait(self.blame).or(long_obstacle.map(String::from));
 
         let mut why = String::from("nobody had led yet");
         match self.list(&self.during) {
@@ -98,7 +98,7 @@ impl<'a> Reason<'a> {
         append(&mut why, "; ", self.missing_voters());
         append(&mut why, "; also ", self.list(&on_links));
         append(&mut why, "; ", self.why_unchallenged(leader));
-        append(&mut why, "; then ", software_waited(self.blame));
+        append(&mut why, "; then ", self.history.unexplained_wait(self.blame));
         append(&mut why, BEFORE_THAT, self.history.list(&self.earlier, Time::ZERO));
         why
     }

@@ -6,7 +6,7 @@
 //! each fault or setting behind it.
 
 use super::clauses::list_with;
-use super::{BEFORE_THAT, Parts, append, nodes_of, software_waited};
+use super::{BEFORE_THAT, Parts, append, nodes_of};
 use crate::blame::evidence::Evidence;
 use crate::blame::history::History;
 use crate::blame::period::{Period, before, half};
@@ -43,7 +43,7 @@ impl History<'_> {
         let Parts { during, earlier, .. } = self.parts(blame);
         let reason = Reason { history: self, leader, service, stall, blame, during };
 
-        let mut why = match (reason.hindrances(), software_waited(blame)) {
+        let mut why = match (reason.hindrances(), self.unexplained_wait(blame)) {
             (hindrances, Some(waited)) => reason.with_software_wait(hindrances, &waited),
             (Some(hindrances), None) => reason.with_hindrances(hindrances),
             (None, None) => reason.without_hindrances(),

@@ -80,8 +80,8 @@ impl History<'_> {
 
             // What remains is the software itself, which began a handover or stopped.
             _ if matches!(first.channel, Channel::Role(_)) => format!("{nodes} {was} handing over"),
-            _ if nodes.len() == 1 => format!("{nodes} was stopped by its own software"),
-            _ => format!("{nodes} were stopped by their own software"),
+            _ if nodes.len() == 1 => format!("{nodes} stopped by itself"),
+            _ => format!("{nodes} stopped by themselves"),
         }
     }
 

@@ -39,7 +39,7 @@ impl Availability {
         let mut why = match figures.share_of_operations() {
             None => format!("no operation that began {span} has ended"),
             Some(share) => format!(
-                "{} done of {} that began {span}, {}; refused: {}, without answer in time: {}",
+                "{} of {} that began {span} succeeded ({}); refused: {}, without answer in time: {}",
                 count(tally.done),
                 counted(tally.counted(), "operation"),
                 percent(share),
@@ -57,7 +57,7 @@ impl Availability {
                 |operation: &&Operation| operation.is_done() && run.account.misses_deadline(operation);
             let slow = operations.counted(span.window()).filter(is_slow).count() as u64;
             if slow > 0 {
-                why += &format!("; done after the `deadline` of {}: {}", figures.deadline, count(slow));
+                why += &format!("; succeeded after the `deadline` of {}: {}", figures.deadline, count(slow));
             }
         }
 

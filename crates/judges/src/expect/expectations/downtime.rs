@@ -5,6 +5,7 @@ use super::shortfall::Shortfall;
 use super::subject::Subject;
 use super::{Judged, Miss, Run};
 use crate::measure::service::{Kind, Window};
+use crate::words::format::rounded;
 use squall_core::plan::{Expectation, GroupName, Plan};
 use squall_core::time::Duration;
 
@@ -41,7 +42,8 @@ impl Downtime {
         };
 
         let (length, from) = (wait.window.length(), wait.window.from);
-        let why = format!("the longest time without {service} was {length}, from {from} on");
+        let (shown, from) = (self.limits.shown(length), rounded(from));
+        let why = format!("the longest time without {service} was {shown}, from {from} on");
         let why = self.limits.judge(length, why)?;
         Ok(match self.hidden_wait(run) {
             Some(hidden) => format!("{why}; {hidden}"),
@@ -58,7 +60,7 @@ impl Downtime {
         }
         let excessive_wait = |clients: &Subject, kind| {
             let longest = clients.select(run.account.all()).longest_wait(kind, period)?.window.length();
-            (longest > limit).then_some(longest)
+            (longest > limit).then(|| self.limits.shown(longest))
         };
 
         if self.kind == Kind::All

@@ -1,6 +1,7 @@
 //! Turns records into happenings, which expectations count.
 
 use super::requests::Requests;
+use crate::words::format::rounded;
 use squall_core::ids::{Address, Epoch, Index, RecordId, Term};
 use squall_core::plan::Event;
 use squall_core::replica::{ChangeStep, Members, ReadRight, Refusal, Role, TransferStep};
@@ -370,6 +371,6 @@ impl fmt::Display for Happening {
         if self.node != Address::WORLD {
             write!(f, "{} ", self.node)?;
         }
-        write!(f, "at {}, record {}", self.time, self.record)
+        write!(f, "at {}, record {}", rounded(self.time), self.record)
     }
 }

@@ -4,7 +4,7 @@ use super::limits::Limits;
 use super::moments::Moments;
 use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run};
-use crate::words::format::count;
+use crate::words::format::{count, rounded};
 use squall_core::ids::{Index, NodeId};
 use squall_core::plan::Plan;
 use squall_core::time::Time;
@@ -75,6 +75,7 @@ impl Lag {
             let stranger = self.node.map_or(String::new(), |node| format!(", or {node} was no member"));
             return Err(Miss::Vacuous(format!("there was no committed entry {span}{stranger}")));
         };
+        let at = rounded(at);
         let unit = if entries == 1 { "entry" } else { "entries" };
         self.limits
             .judge(entries, format!("the greatest lag was {} {unit}, of {node} at {at}", count(entries)))

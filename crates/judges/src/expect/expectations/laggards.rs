@@ -2,6 +2,7 @@
 
 use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run};
+use crate::words::format::rounded;
 use squall_core::ids::{Index, NodeId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -34,7 +35,8 @@ impl NoLaggards {
     }
 
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
-        let Self { within, due, committed, .. } = self;
+        let Self { within, committed, .. } = self;
+        let due = rounded(self.due);
         if run.end < self.due + self.within {
             return Err(Miss::Vacuous("the run ended too early".into()));
         }

@@ -30,11 +30,14 @@ impl Latency {
 
         let name = f64::from(self.thousandths) / 1e3;
         match latencies.percentile(self.thousandths) {
-            Some(latency) => self.limits.judge(latency, format!("p{name} was {latency}; {sample}")),
+            Some(latency) => {
+                self.limits.judge(latency, format!("p{name} was {}; {sample}", self.limits.shown(latency)))
+            }
             None => {
                 let endless = Duration::from_nanos(u64::MAX);
-                let kind = if latencies.omitted > 0 { "failed or omitted" } else { "failed" };
-                self.limits.judge(endless, format!("p{name} is a {kind} operation; {sample}"))
+                let kind = if latencies.omitted > 0 { "failed or could not begin" } else { "failed" };
+                self.limits
+                    .judge(endless, format!("there is no p{name}, as too many operations {kind}; {sample}"))
             }
         }
     }

@@ -6,7 +6,7 @@ use super::words::times;
 use super::{Judged, Miss, Run};
 use crate::measure::elections::Reign;
 use crate::measure::service::Window;
-use crate::words::format::{moment, short};
+use crate::words::format::{moment, rounded, rounded_alike};
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::{Moment, Span};
 use squall_core::time::{Duration, Time};
@@ -25,7 +25,8 @@ impl LeaderWithin {
         match self.relapse(run) {
             None => Ok(why),
             Some(leaderless) => {
-                let (length, from) = (leaderless.length(), leaderless.from);
+                let length = rounded_alike(leaderless.length(), |length| length <= self.bound);
+                let from = rounded(leaderless.from);
                 Err(Miss::Failed(format!("{why}; but then nobody led for {length}, from {from} on")))
             }
         }
@@ -63,11 +64,13 @@ impl LeaderWithin {
         let begun = run.reigns.partition_point(|reign| reign.from <= after);
         let (before, later) = run.reigns.split_at(begun);
         if let Some(&Reign { from, leader: Some((node, term)), .. }) = before.last() {
-            return Ok(format!("{node} led term {term} at {after}, since {from}"));
+            return Ok(format!("{node} led term {term} at {}, since {}", rounded(after), rounded(from)));
         }
         let next = later.iter().find_map(|reign| reign.leader.map(|leader| (reign.from, leader)));
         let Some((from, (node, term))) = next else {
-            return Err(if end.since(after) < bound {
+            let is_too_early = end.since(after) < bound;
+            let [after, end] = [after, end].map(rounded);
+            return Err(if is_too_early {
                 Miss::Vacuous(format!(
                     "the run ended at {end}, before {bound} had passed since {after}, and nobody led until then"
                 ))
@@ -78,8 +81,7 @@ impl LeaderWithin {
         let took = from.since(after);
         let is_in_time = took <= bound;
 
-        // A rounded time must not seem to meet the bound that it missed.
-        let took = if short(took) == short(bound) { took.to_string() } else { short(took) };
+        let took = rounded_alike(took, |took| took <= bound);
         let [from, after] = [from, after].map(moment);
         if is_in_time {
             Ok(format!("{node} led term {term} from {from} on, {took} after the wait began at {after}"))
@@ -114,7 +116,9 @@ impl LeaderChanges {
         let span = run.moments.lasted(limits.during, run.end)?;
         let changes: Vec<(Time, (NodeId, Term))> =
             changes(run.reigns).filter(|(at, _)| run.moments.contains(limits.during, *at)).collect();
-        let whom = |(at, (node, term)): (Time, (NodeId, Term))| format!("to {node} in term {term} at {at}");
+        let whom = |(at, (node, term)): (Time, (NodeId, Term))| {
+            format!("to {node} in term {term} at {}", rounded(at))
+        };
         let count = changes.len() as u64;
         let why = match changes[..] {
             [] => format!("the leader did not change {span}"),

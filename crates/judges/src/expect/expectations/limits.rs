@@ -1,7 +1,9 @@
 //! The limits and the span of an expectation that measures something.
 
 use super::{Judged, held_if};
+use crate::words::format::rounded_alike;
 use squall_core::plan::Span;
+use squall_core::time::Duration;
 
 /// Both limits are inclusive.
 #[derive(Clone, Copy, Debug)]
@@ -23,5 +25,12 @@ impl<T: Copy + Ord> Limits<T> {
 
     pub(super) fn is_too_little(&self, value: T) -> bool {
         self.at_least.is_some_and(|least| value < least)
+    }
+}
+
+impl Limits<Duration> {
+    /// A measured length for a sentence.
+    pub(super) fn shown(&self, length: Duration) -> Duration {
+        rounded_alike(length, |length| self.allow(length))
     }
 }

@@ -52,6 +52,7 @@ mod words;
 use crate::measure::elections::Reign;
 use crate::measure::metrics::Metrics;
 use crate::measure::service::{Account, Selection};
+use crate::words::format::rounded;
 use availability::Availability;
 use downtime::Downtime;
 pub(crate) use event_stream::{Happening, Happenings, What};
@@ -474,7 +475,7 @@ fn judge_property(property: Property, should_hold: bool, checks: &[Check]) -> Ju
     let (has_held, why) = match verdict {
         Some(Verdict::Violated(violation)) => {
             let how_often = words::times(violation.count);
-            (false, format!("{how_often}, first at {}, record {}", violation.time, violation.record))
+            (false, format!("{how_often}, first at {}, record {}", rounded(violation.time), violation.record))
         }
         Some(Verdict::Held(examined)) => {
             (true, format!("it held each time that it was examined: {}", words::times(*examined)))

@@ -2,6 +2,7 @@
 
 use super::Miss;
 use crate::measure::service::Window;
+use crate::words::format::rounded;
 use squall_core::plan::{Moment, Plan, Span};
 use squall_core::time::Time;
 use squall_core::trace::{Body, FaultSource, Record};
@@ -141,6 +142,7 @@ impl Moments {
                 format!("the fault {name} was skipped: what it waited for never came")
             }
             Some(Course { name, begun: Some(begun), .. }) => {
+                let begun = rounded(*begun);
                 format!("the fault {name}, begun at {begun}, was not over before the end of the run")
             }
             Some(Course { name, .. }) => format!("the fault {name} never began"),
@@ -171,8 +173,8 @@ impl Stretch {
 impl fmt::Display for Stretch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.to {
-            Some(to) => write!(f, "from {} to {to}", self.from),
-            None => write!(f, "from {} to the end", self.from),
+            Some(to) => write!(f, "from {} to {}", rounded(self.from), rounded(to)),
+            None => write!(f, "from {} to the end", rounded(self.from)),
         }
     }
 }

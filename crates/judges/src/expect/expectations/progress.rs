@@ -8,7 +8,7 @@ use super::events::Seen;
 use super::moments::Moments;
 use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run, held_if};
-use crate::words::format::counted;
+use crate::words::format::{counted, rounded};
 use squall_core::plan::Span;
 use squall_core::time::{Duration, Time};
 
@@ -86,6 +86,7 @@ impl Progress {
         }
         let waited = self.later.map_or(run.end, |later| later.time).since(since);
         if waited <= run.election_timeout && !run.account.exceeds_patience(waited) {
+            let since = rounded(since);
             let why = format!("clients asked for a command {span} only at {since}, too late to tell");
             return Err(Miss::Vacuous(why));
         }

@@ -6,6 +6,7 @@
 
 use super::shortfall::Shortfall;
 use super::{Judged, Miss};
+use crate::words::format::rounded;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::replica::Role;
@@ -88,7 +89,8 @@ impl Quorums {
                 if std::mem::replace(&mut leader.is_overdue, is_overdue) && is_overdue {
                     self.failed_at = now;
                     self.failure = Some(format!(
-                        "{node} still led at {now}, record {}, after more than {within} without a quorum",
+                        "{node} still led at {}, record {}, after more than {within} without a quorum",
+                        rounded(now),
                         record.id
                     ));
                 }

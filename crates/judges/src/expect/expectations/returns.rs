@@ -3,7 +3,7 @@
 use super::shortfall::{Shortfall, millionths};
 use super::{Judged, Miss, Run};
 use crate::measure::service::{ClientOutage, Ending, Operation, Selection, Window};
-use crate::words::format::{count, counted, percent};
+use crate::words::format::{count, counted, percent, rounded};
 use squall_core::plan::{Arrival, Goodput, Moment, Plan};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
@@ -51,17 +51,19 @@ impl Returns {
             return Some(Shortfall::of_outage(&outage).by(outage.to.since(after).nanos()));
         }
 
+        let due = after + self.within;
         if self.to.is_some() {
-            let due = after + self.within;
             let (served, all) = self.tally(&operations, due, run);
             let failed = millionths(all - served, all);
-            return Some(Shortfall::between(due, run.end).by(failed).lasting(true));
+            return Some(Shortfall::between(due, run.end).by(failed).lasting(true).caused_since(due));
         }
 
         let [served, unserved] = self.last_begun(&operations, after, run);
         let last = unserved?;
         let is_lasting = served <= Some(last);
-        Some(Shortfall::between(after, last).by(last.since(after).nanos()).lasting(is_lasting))
+        let first = operations.counted(later_than(due)).find(|operation| !self.is_served(operation, run))?;
+        let shortfall = Shortfall::between(after, last).by(last.since(after).nanos()).lasting(is_lasting);
+        Some(shortfall.caused_since(first.began))
     }
 
     /// An outage that lasted for too long, and who had it. A goodput allows for single stuck clients.
@@ -110,7 +112,7 @@ impl Returns {
         let due = after + self.within;
         let (served, all) = self.tally(operations, due, run);
         if all == 0 {
-            return Err(Miss::Vacuous(format!("no operation that began after {due} has ended")));
+            return Err(Miss::Vacuous(format!("no operation that began after {} has ended", rounded(due))));
         }
         if let Some(goodput) = self.to {
             return self.judge_goodput(goodput, operations, due, run);
@@ -121,12 +123,12 @@ impl Returns {
             operations.counted(later_than(due)).find(|operation| !self.is_served(operation, run))
         else {
             return Ok(match served {
-                1 => format!("the one operation that began after {due} was done"),
-                _ => format!("all {all} that began after {due} were done"),
+                1 => format!("the one operation that began after {} succeeded", rounded(due)),
+                _ => format!("all {all} that began after {} succeeded", rounded(due)),
             });
         };
 
-        let Operation { id, client, began, record, .. } = *first;
+        let Operation { client, began, record, .. } = *first;
         let how = match first.ending {
             Ending::Refused => "was refused",
             Ending::Open => "had no answer when the run ended",
@@ -136,15 +138,15 @@ impl Returns {
         let [last_served, last] = self.last_begun(operations, after, run);
         let last = last.unwrap_or(began);
         let back = match last_served {
-            Some(done) if done > last => format!("all that began after {last} were done"),
-            Some(done) => format!("the last that was done began at {done}"),
-            None if first.is_done() => "none was done in time".into(),
-            None => "none was done".into(),
+            Some(done) if done > last => format!("All that began after {} succeeded", rounded(last)),
+            Some(done) => format!("The last that succeeded began at {}", rounded(done)),
+            None if first.is_done() => "None succeeded in time".into(),
+            None => "None succeeded".into(),
         };
-        let were = if failed == 1 { "was" } else { "were" };
+        let [due, began] = [due, began].map(rounded);
         Err(Miss::Failed(format!(
-            "{} of {all} that began after {due} {were} not done, first {id} of {client} begun at {began}, \
-             which {how} (record {record}); {back}",
+            "service had to be back by {due}, but {} of {all} that began later failed. Client {client} began \
+             the first of these at {began}, and it {how} (record {record}). {back}",
             count(failed),
         )))
     }
@@ -161,7 +163,10 @@ impl Returns {
         let before = run.moments.came(goodput.before, run.end)?;
         let done_before = operations.tally(Window { from: Time::ZERO, to: before }).done;
         if done_before == 0 {
-            return Err(Miss::Vacuous(format!("no operation that began before {before} was done")));
+            return Err(Miss::Vacuous(format!(
+                "no operation that began before {} succeeded",
+                rounded(before)
+            )));
         }
 
         let (served, all) = self.tally(operations, due, run);
@@ -171,8 +176,10 @@ impl Returns {
         let per_second = |done: u64, nanos: u64| done as f64 * 1e9 / nanos as f64;
         let (base, again) = (per_second(done_before, then), per_second(served, now));
         let why = format!(
-            "{again:.1} operations done per second of those that began after {due}, {} of the {base:.1} before {before}",
+            "after {}, {again:.1} operations succeeded per second, which is {} of the {base:.1} before {}",
+            rounded(due),
             percent(again / base),
+            rounded(before),
         );
 
         if is_reached(goodput.share, (served, now), (done_before, then)) {
@@ -210,7 +217,7 @@ pub(super) fn overlong_outage(
 /// An outage as evidence, such as "clients had no service from 5s to 15s".
 pub(super) fn describe(who: &str, outage: &ClientOutage) -> String {
     let service = if outage.served_reads { "successful write" } else { "service" };
-    format!("{who} had no {service} from {} to {}", outage.from, outage.to)
+    format!("{who} had no {service} from {} to {}", rounded(outage.from), rounded(outage.to))
 }
 
 fn later_than(time: Time) -> Window {

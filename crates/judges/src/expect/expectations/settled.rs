@@ -23,7 +23,7 @@ use super::{Judged, Miss, Run};
 use crate::expect::waivers::not_held_up_to;
 use crate::measure::elections::Reign;
 use crate::measure::service::Window;
-use crate::words::format::{count, counted};
+use crate::words::format::{count, counted, rounded, rounded_alike};
 use squall_core::collections::SortedMap;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::plan::{Plan, Settle};
@@ -259,7 +259,8 @@ impl Settled {
             return match settled.first_asked() {
                 Some(asked) if asked + self.within <= run.end => Ok(settled.shown(run.view)),
                 Some(asked) => Err(Miss::Vacuous(format!(
-                    "the first command since clients go on reached the core at {asked}"
+                    "the first command since clients go on reached the core at {}",
+                    rounded(asked)
                 ))),
                 None => {
                     let since = settle.loaded();
@@ -322,15 +323,20 @@ impl Settled {
             return Err((
                 Step::Commits,
                 format!(
-                    "one reached the core at {asked}, and none that was accepted from {from} on was \
-                 committed by {to}"
+                    "one reached the core at {}, and none that was accepted from {from} on was committed by {}",
+                    rounded(asked),
+                    rounded(to)
                 ),
             ));
         };
         match self.core().find(|(_, node)| node.served.is_none_or(|at| at > to)) {
             Some((id, _)) => Err((
                 Step::Serves,
-                format!("by {to} {id} had not applied entry {index}; at the end it has {}", view.applied(id)),
+                format!(
+                    "by {} {id} had not applied entry {index}; at the end it has {}",
+                    rounded(to),
+                    view.applied(id)
+                ),
             )),
             None => Ok(()),
         }
@@ -341,12 +347,13 @@ impl Settled {
             self.core().filter_map(|(id, node)| node.turned.map(|(at, from, to)| (at, id, from, to)));
         let Some((at, id, from, to)) = turned.min() else { return Ok(()) };
         let calm = settle.loaded() + self.within;
-        Err((Step::Rests, format!("{id} went from term {from} to {to} at {at}, after {calm}")))
+        Err((Step::Rests, format!("{id} went from term {from} to {to} at {}, after {calm}", rounded(at))))
     }
 
     fn drains(&self, run: &Run<'_>) -> Result<(), (Step, String)> {
         let waited = self.core().filter_map(|(id, node)| node.waited.map(|(at, waited)| (at, id, waited)));
         if let Some((at, id, waited)) = waited.min() {
+            let (at, waited) = (rounded(at), rounded_alike(waited, |waited| waited <= self.within));
             return Err((
                 Step::Drains,
                 format!("at {at} a message had waited in the inbox of {id} for {waited}"),
@@ -369,9 +376,10 @@ impl Settled {
             leader.is_some_and(|(_, led)| led == *term) && **at <= lately
         };
         match self.open.iter().find(is_left) {
-            Some(((index, _), at)) => {
-                Err((Step::Drains, format!("entry {index}, accepted at {at}, is not committed at the end")))
-            }
+            Some(((index, _), at)) => Err((
+                Step::Drains,
+                format!("entry {index}, accepted at {}, is not committed at the end", rounded(*at)),
+            )),
             None => Ok(()),
         }
     }
@@ -389,7 +397,7 @@ impl Settled {
         let due = start + self.within;
         let tally = operations.tally(Window::since(due));
         if self.for_all && 2 * tally.done < tally.counted() {
-            let all = counted(tally.counted(), "operation");
+            let (all, due) = (counted(tally.counted(), "operation"), rounded(due));
             return Err(format!("only {} of {all} that began from {due} on succeeded", count(tally.done)));
         }
         Ok(())
@@ -411,6 +419,7 @@ impl Settled {
     fn shown(&self, view: &View) -> String {
         let agreed = self.core().filter_map(|(_, node)| node.agreed).max().unwrap_or_default();
         let served = self.core().filter_map(|(_, node)| node.served).max().unwrap_or_default();
+        let [agreed, served] = [agreed, served].map(rounded);
         let new = self.new.map_or(Index::ZERO, |(index, _)| index);
         let term = self.core().map(|(id, _)| view.nodes[id.slot()].term()).max().unwrap_or_default();
         let core: NodeSet = self.core().map(|(id, _)| id).collect();

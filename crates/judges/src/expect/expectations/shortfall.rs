@@ -4,7 +4,7 @@ use super::{Expectations, Miss, Run, Watch};
 use crate::measure::metrics::Metrics;
 use crate::measure::service::{ClientOutage, Operation, Selection, Window};
 use squall_core::check::{Check, Verdict};
-use squall_core::plan::Span;
+use squall_core::plan::{Expectation, Span};
 use squall_core::replica::Members;
 use squall_core::time::{Duration, Time};
 use squall_core::view::View;
@@ -15,6 +15,8 @@ use squall_core::view::View;
 pub struct Shortfall {
     /// The beginning and the end of the period that shows the failure; the worst, if there are several.
     pub period: (Time, Time),
+    /// The part of the run in which its causes have to lie. It never exceeds the period that is judged.
+    pub causes_within: (Time, Time),
     /// What was measured, in units that depend on the expectation: nanoseconds, entries, events, or
     /// millionths.
     pub amounts: Vec<u64>,
@@ -28,6 +30,11 @@ pub struct Shortfall {
 }
 
 impl Shortfall {
+    /// Whether something that lasted between these times can be among its causes.
+    pub fn admits(&self, from: Time, to: Time) -> bool {
+        from < self.causes_within.1 && self.causes_within.0 < to
+    }
+
     pub(super) fn between(from: Time, to: Time) -> Self {
         Self { period: (from, to), ..Self::default() }
     }
@@ -71,6 +78,26 @@ impl Shortfall {
         let parts = outages.filter_map(|outage| Some((outage.window().within(period)?, outage.is_lasting)));
         let (longest, is_lasting) = parts.max_by_key(|(part, _)| part.length())?;
         Some(Self::between(longest.from, longest.to).lasting(is_lasting))
+    }
+
+    /// Nothing that was over before this time has caused it.
+    pub(super) fn caused_since(mut self, time: Time) -> Self {
+        self.causes_within.0 = time;
+        self
+    }
+
+    /// Limits its causes to the period that an expectation judges.
+    fn judged_by(self, mut expectation: Expectation, run: &Run<'_>) -> Self {
+        let whole_run = (Time::ZERO, run.end);
+        let judged = match expectation {
+            Expectation::LeaderWithin { after, .. } | Expectation::Returns { after, .. } => {
+                run.moments.time(after).map(|after| (after, run.end))
+            }
+            Expectation::Settled { .. } => run.moments.overlap(Span::Settle, whole_run),
+            _ => expectation.span_mut().and_then(|span| run.moments.overlap(*span, whole_run)),
+        };
+        let (from, to) = judged.unwrap_or(whole_run);
+        Self { causes_within: (from.max(self.causes_within.0), to), ..self }
     }
 
     /// Adds an amount.
@@ -169,9 +196,10 @@ impl Expectations {
                 Watch::Downtime(downtime) => !has_failed && downtime.hidden_wait(&run).is_some(),
                 _ => false,
             };
+            let shortfall = has_failed.then(|| watch.shortfall(&run)).flatten();
             Measured {
                 has_failed,
-                shortfall: has_failed.then(|| watch.shortfall(&run)).flatten(),
+                shortfall: shortfall.map(|shortfall| shortfall.judged_by(*expectation, &run)),
                 greatest_lag,
                 hides_wait,
             }

@@ -114,7 +114,7 @@ fn no_leader_in_time_fails_and_one_that_is_lost_at_the_moment_is_none() {
         &s,
         within(999, Moment::At(at(2000))),
         Failed,
-        "nobody led until 3.000s, 1.00s after the wait began at 2.000s; then n2, in term 2",
+        "nobody led until 3.000s, 1s after the wait began at 2.000s; then n2, in term 2",
     );
     s.ms(5000).crashes(2);
     let early = "the run ended at 10s, before 9s had passed since 5s, and nobody led until then";
@@ -314,15 +314,15 @@ fn service_returns_when_all_that_begins_later_is_done() {
     );
     is(&s, returns(1000, Moment::Settle), Vacuous, "no operation that began after 6s has ended");
     s.ms(7000).invokes(1, 3).ms(7100).done(1, 3);
-    is(&s, returns(1000, Moment::Settle), Held, "the one operation that began after 6s was done");
+    is(&s, returns(1000, Moment::Settle), Held, "the one operation that began after 6s succeeded");
     s.ms(7300).invokes(2, 5).ms(7400).done(2, 5);
-    is(&s, returns(1000, Moment::Settle), Held, "all 2 operations that began after 6s were done");
+    is(&s, returns(1000, Moment::Settle), Held, "all 2 operations that began after 6s succeeded");
     is(
         &s,
         returns(999, Moment::Settle),
         Failed,
-        "1 of 3 operations that began after 5.999s was not done, first 2 of c1 begun at 6s, which had no answer in \
-         time (record #7); all that began after 6s were done",
+        "service had to be back by 5.999s, but 1 of 3 operations that began later failed. Client c1 began the first \
+         of these at 6s, and it had no answer in time (record #7). All that began after 6s succeeded",
     );
     is(&s, returns(9000, Moment::Start), Vacuous, "no operation that began after 9s has ended");
     is(&s, returns(0, Moment::Fault(SPLIT)), Vacuous, "the fault split never began");
@@ -336,14 +336,15 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
     let mut s = Script::of(3);
     s.ms(5500).invokes(1, 1).ms(5700).done(1, 1).ms(9801).invokes(1, 2);
     // It has waited for 199 ms, and another one took 200.
-    is(&s, returns(100, Moment::Settle), Held, "the one operation that began after 5.1s was done");
-    let why = "clients had service for 100 % of the time; 1 done of 1 operation that began from 5s to the end, \
-               100 %; refused: 0, without answer in time: 0";
+    is(&s, returns(100, Moment::Settle), Held, "the one operation that began after 5.1s succeeded");
+    let why = "clients had service for 100 % of the time; 1 of 1 operation that began from 5s to the end \
+               succeeded (100 %); refused: 0, without answer in time: 0";
     is(&s, available, Held, why);
     let mut dead = Script::of(3);
     dead.ms(5500).invokes(1, 1).ms(5700).done(1, 1).ms(5800).invokes(2, 2).ms(9000).invokes(1, 3);
-    let why = "2 of 3 operations that began after 5.1s were not done, first 2 of c2 begun at 5.8s, which had no answer \
-               when the run ended (record #6); the last that was done began at 5.5s";
+    let why = "service had to be back by 5.1s, but 2 of 3 operations that began later failed. Client c2 began the \
+               first of these at 5.8s, and it had no answer when the run ended (record #6). The last that \
+               succeeded began at 5.5s";
     is(&dead, returns(100, Moment::Settle), Failed, why);
     let why = "clients had service for 6.67 % of the time; \
                1 done of 3 operations that began from 5s to the end, 33.33 %; refused: 0, without answer in time: 0, \
@@ -355,7 +356,7 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
     assert!(
         expected(&backlog, available)
             .why
-            .ends_with("still without any: 1; done after the `deadline` of 1s: 1")
+            .ends_with("still without any: 1; succeeded after the `deadline` of 1s: 1")
     );
     // If none was ever done, any noticeable wait counts.
     let mut never = Script::of(3);
@@ -393,9 +394,9 @@ fn goodput_is_held_against_what_was_asked_for() {
     };
     let none = "no operation that began after 6s has ended";
     assert_eq!(judged(&[5500], open), (Vacuous, none.into()));
-    let two = "0.5 operations done per second of those that began after 6s, 66.67 % of the 0.8 before 4s";
+    let two = "after 6s, 0.5 operations succeeded per second, which is 66.67 % of the 0.8 before 4s";
     assert_eq!(judged(&[7000, 8000], closed), (Held, two.into()));
-    let one = "0.2 operations done per second of those that began after 6s, 33.33 % of the 0.8 before 4s";
+    let one = "after 6s, 0.2 operations succeeded per second, which is 33.33 % of the 0.8 before 4s";
     assert_eq!(judged(&[7000], closed), (Failed, one.into()));
     // Open-loop clients that are always served have not asked for more.
     assert_eq!(judged(&[7000], open), (Held, format!("{one}; clients asked for no more")));
@@ -411,8 +412,8 @@ fn the_first_operation_not_done_is_the_first_to_begin() {
         &s,
         returns(100, Moment::Settle),
         Failed,
-        "2 of 3 operations that began after 5.1s were not done, first 1 of c1 begun at 6s, which was refused \
-         (record #9); the last that was done began at 6.1s",
+        "service had to be back by 5.1s, but 2 of 3 operations that began later failed. Client c1 began the first \
+         of these at 6s, and it was refused (record #9). The last that succeeded began at 6.1s",
     );
 }
 
@@ -442,7 +443,7 @@ fn availability_is_the_share_done_of_what_began_in_the_span() {
     let first = between(5000, 5050);
     // One of two clients is down for 3 of 50 ms.
     let why = "clients had service for 97.00 % of the time; \
-               7 done of 10 operations that began from 5s to 5.05s, 70.00 %; refused: 2, without answer in time: 1";
+               7 of 10 operations that began from 5s to 5.05s succeeded (70.00 %); refused: 2, without answer in time: 1";
     is(&s, share(0.7, first), Held, why);
     is(&s, share(0.700_001, first), Failed, why);
     is(&s, most(0.7, first), Held, why);

@@ -7,6 +7,7 @@
 use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run, words};
 use crate::measure::fault_sources;
+use crate::words::format::rounded;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Plan};
 use squall_core::replica::{Role, TransferStep};
@@ -112,7 +113,8 @@ impl Transfers {
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
         match (self.overdue(run.end), self.succeeded) {
             (Some((to, begun)), _) => Err(Miss::Failed(format!(
-                "nothing disturbed the transfer at {begun}, but {to} did not lead within {}",
+                "nothing disturbed the transfer at {}, but {to} did not lead within {}",
+                rounded(begun),
                 self.within
             ))),
             (None, 0) => Err(Miss::Waived("not tested: there was no undisturbed transfer".into())),

@@ -4,6 +4,7 @@
 //! unable to have the event: a leader is not elected, and a member that lacks nothing gets no snapshot.
 
 use super::{Judged, Miss};
+use crate::words::format::rounded;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Event, Expectation, Plan, Span};
 use squall_core::replica::Role;
@@ -46,7 +47,7 @@ impl UnstatedPremises {
                 && during == Span::Fault(place)
                 && let Some(obstacle) = obstacle(view, node, event)
             {
-                self.unmet.push((expectation, format!("not tested: {node} {obstacle} at {now}")));
+                self.unmet.push((expectation, format!("not tested: {node} {obstacle} at {}", rounded(now))));
             }
         }
     }

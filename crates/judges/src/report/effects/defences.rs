@@ -101,8 +101,9 @@ pub(super) const BREAKERS_OF_LEADERS: Defence = Defence {
     is_chosen: |_| true,
     acts: &[Act::CallSpared],
     also: &[Act::BreakerOpened],
-    why_idle: |_, acts| match acts.unclaimed(Act::BreakerOpened) {
+    why_idle: |plan, acts| match acts.unclaimed(Act::BreakerOpened) {
         0 => NEVER_OPENED.into(),
+        _ if plan.clients.is_some() => "they opened, but had no entries or snapshots to hold back".into(),
         _ => "they opened, but had no entries or snapshots to hold back; add `clients` that write".into(),
     },
 };
@@ -230,7 +231,7 @@ pub(super) const PRE_VOTE: Defence = Defence {
     is_chosen: imitates_no_system,
     acts: &[Act::PreCandidacy],
     also: &[Act::PreVoteLost],
-    why_idle: |_, _| "no node became a pre-candidate after the first election".into(),
+    why_idle: |_, _| "no node asked for pre-votes after the first election".into(),
 };
 
 pub(super) const CHECK_QUORUM: Defence = Defence {

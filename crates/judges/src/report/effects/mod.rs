@@ -43,6 +43,11 @@ impl Effect {
         defences::ALL.iter().map(|defence| defence.name)
     }
 
+    /// Something with this name that had no effect, and why.
+    pub fn idle(name: String, why: &str) -> Self {
+        Self { name, action: None, took_effect: false, text: why.into(), counts: Vec::new() }
+    }
+
     /// Adds what the same fault or defence did in another run.
     pub fn add(&mut self, other: &Self) {
         for &(act, number) in &other.counts {
@@ -80,7 +85,7 @@ fn of_blank_disks(metrics: &Metrics) -> Option<Effect> {
         name: "blank disk".into(),
         action: None,
         took_effect: false,
-        text: "the software was not started from it: Squall kept its node silent, so only the other nodes \
+        text: "the implementation was not started from it: Squall kept its node silent, so only the other nodes \
                were tested; `Amnesia` starts it"
             .into(),
         counts: vec![(Act::KeptSilent, starts)],
@@ -107,7 +112,7 @@ fn by_key<S: Serializer>(counts: &[(Act, u64)], serializer: S) -> Result<S::Ok, 
     serializer.collect_map(counts.iter().map(|(act, number)| (act.key(), number)))
 }
 
-/// Numbers of acts in words: `12 messages rejected, none believed`.
+/// Numbers of acts in words: `12 invalid messages rejected, none accepted`.
 fn in_words(counts: &[(Act, u64)]) -> String {
     in_words_over(Transport::Datagrams, counts)
 }

@@ -220,7 +220,7 @@ fn who_is_outside_of_the_core_owes_nothing() {
     s.ms(8000).wakes(2).campaigns(2, 9);
     assert_eq!(judged(&s, SETTLED), Failed);
     s.ms(8100).wakes(3).leads(3, 9);
-    let why = "n3, with which or with whose links something stays wrong, led term 9 from 8.1s on; but unstable terms: n2 went \
+    let why = "n3 led term 9 from 8.1s on, although it or its links stay faulty; but unstable terms: n2 went \
                from term 1 to 9 at 8s, after 6s";
     is(&s, SETTLED, Judgement::Waived, why);
 }
