@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 const EXAMPLES: &str = "\
 Examples:
   squall explain partial/constrained-plain
-  squall explain elections/split-votes --outage 2
+  squall explain elections/split-votes --phase 2
   squall explain bugs/vote-not-persisted  (how a rule came to be broken)
   squall explain default --seed 7         (the run of a profile with seed 7)
   squall explain default --seeds 0..100   (how often each cause occurs)";
@@ -41,10 +41,11 @@ const GROUPS: [(&str, &[&str]); 4] = [
 pub(super) struct Arguments {
     #[command(flatten)]
     given: Given,
-    /// Explain only this phase of the outages, in detail; 1 is the first.
-    #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with_all = ["seeds", "span"])]
+    /// Explain only the phase with this number in the output, in detail. Phases are the periods without a
+    /// leader or without progress, so phase 1 is usually the cold start.
+    #[arg(long = "phase", visible_alias = "outage", value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with_all = ["seeds", "span"])]
     outage: Option<NonZeroUsize>,
-    /// Like --outage, but counts only the phases without a leader.
+    /// Like --phase, but counts only the phases without a leader.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroUsize>, conflicts_with = "seeds")]
     span: Option<NonZeroUsize>,
     /// Number of seeds to test each remedy with; 0 skips the remedies. By default up to 20, as
@@ -150,7 +151,7 @@ fn many(arguments: &Arguments, seeds: &Range<u64>, output: &Output) -> Result<St
     Ok(Status::Held)
 }
 
-/// The place of the phase that `--outage` or `--span` names.
+/// The place of the phase that `--phase` or `--span` names.
 fn chosen(arguments: &Arguments, report: &Report) -> Result<Option<usize>, Failure> {
     let Some(number) = arguments.outage.or(arguments.span) else { return Ok(None) };
     let counts = |place: &usize| arguments.span.is_none() || report.outages[*place].leader.is_none();

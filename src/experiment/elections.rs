@@ -23,6 +23,9 @@ pub(crate) struct ElectionCounts {
     pub(crate) elections: u64,
     /// Those of them with at least one split vote.
     pub(crate) split_elections: u64,
+    /// The part of these that are failovers.
+    #[serde(default)]
+    pub(crate) split_failovers: u64,
     pub(crate) split_votes: u64,
     pub(crate) lone_losers: u64,
     pub(crate) failovers: u64,
@@ -77,6 +80,7 @@ impl ElectionCounts {
         for election in &record.successions {
             self.elections += 1;
             self.split_elections += u64::from(election.rounds.split_votes > 0);
+            self.split_failovers += u64::from(election.is_failover() && election.rounds.split_votes > 0);
             self.failovers += u64::from(election.is_failover());
             self.unfinished_failovers += u64::from(election.is_failover() && election.is_unfinished());
             self.needless_failovers += u64::from(election.reason == ElectionReason::Needless);

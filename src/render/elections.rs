@@ -5,9 +5,12 @@ use super::times::short_ns;
 use crate::experiment::{ElectionCounts, ElectionFigures};
 use anstyle::Style;
 use serde::Serialize;
+use squall_core::ids::NodeSet;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, percent, short};
-use squall_judges::report::{ElectionReason, ElectionRecord, ExtendedReport, Succession, Summary, Window};
+use squall_judges::report::{
+    ElectionReason, ElectionRecord, ExtendedReport, Succession, Summary, TwoLeaders, Window,
+};
 
 /// Maximum number of elections in a table.
 const LISTED: usize = 20;
@@ -18,39 +21,57 @@ pub(super) const UNFINISHED: &str = "unfinished";
 /// Stands among the causes for the time in which a leader was effective, but no quorum followed it.
 pub(super) const UNFOLLOWED: &str = "leader not followed";
 
+/// What a needless failover did.
+const NEEDLESS: &str = "replaced a leader that was healthy or recovered within 1s";
+
 /// The terms that the reports of one run and of many share.
-pub(super) const LEGEND: [&str; 7] = [
+pub(super) const LEGEND: [&str; 6] = [
     "failover: from when a leader failed, or last had contact with a quorum, until a new one led. If the \
      run ended first, it is unfinished and ranks longest.",
     "detect: until a node asked for votes. elect: from then until a node won.",
     "rounds: the terms with a candidate.",
     "split vote: a term with several candidates and no winner.",
-    "lone loser: the only candidate of a term without a winner.",
     "needless: the old leader was healthy, or its trouble was over within 1s.",
     "interruption: a time without a leader, which then resumed its term.",
 ];
 
-/// How many failovers were needless, and how many planned; none without failovers.
+/// How many failovers were needless, and how many planned; none if all were due to failures.
 pub(super) fn reasons_line(counts: &ElectionCounts) -> Option<String> {
-    let planned = match counts.planned_failovers {
-        0 => String::new(),
-        planned => format!(", {} planned", count(planned)),
-    };
-    (counts.failovers > 0).then(|| format!("{} needless{planned}", count(counts.needless_failovers)))
+    let reasons =
+        [(counts.needless_failovers, NEEDLESS), (counts.planned_failovers, "followed an operator's request")];
+    let occurred = reasons.into_iter().filter(|(failovers, _)| *failovers > 0);
+    let clauses =
+        Vec::from_iter(occurred.map(|(failovers, reason)| format!("{} {reason}", count(failovers))));
+    (!clauses.is_empty()).then(|| clauses.join(", "))
 }
 
-/// The split votes with their share of the elections and a `seed` that has one, and the lone losers.
+/// The split votes with a `seed` that has one, and the shares of failovers and cold starts that had any.
 pub(super) fn split_votes_line(counts: &ElectionCounts, seed: Option<u64>) -> String {
-    let mut line = count(counts.split_votes);
-    line.extend(seed.map(|seed| format!(" (seed {seed})")));
-    if counts.split_votes > 0 {
-        let share = percent(counts.split_elections as f64 / counts.elections.max(1) as f64);
-        line += &format!("; {share} of {} split", counted(counts.elections, "election"));
+    if counts.split_votes == 0 {
+        return "none".into();
     }
-    if counts.lone_losers > 0 {
-        line += &format!("; {}", counted(counts.lone_losers, "lone loser"));
+
+    let kinds = [
+        (counts.split_failovers, counts.failovers, "failover"),
+        (counts.split_elections - counts.split_failovers, counts.elections - counts.failovers, "cold start"),
+    ];
+    let mut shares = Vec::new();
+    for (split, all, kind) in kinds {
+        shares.extend(match (split, all) {
+            (_, 0) => None,
+            (0, _) => Some(format!("no {kind}")),
+            (_, 1) => Some(format!("the {kind}")),
+            _ => Some(format!("{} of {kind}s", percent(split as f64 / all as f64))),
+        });
     }
-    line
+    let seed = seed.map_or(String::new(), |seed| format!(" (seed {seed})"));
+    format!("{}{seed}: in {}", count(counts.split_votes), shares.join(", and in "))
+}
+
+/// The rounds that were lost without a rival; none if there were none.
+pub(super) fn lone_losers_line(counts: &ElectionCounts) -> Option<String> {
+    let rounds = counted(counts.lone_losers, "round");
+    (counts.lone_losers > 0).then(|| format!("{rounds} of voting failed with only one candidate"))
 }
 
 /// The longest failover of a run in a line; none if no leader was lost.
@@ -58,22 +79,41 @@ pub(super) fn failover_line(record: &ElectionRecord) -> Option<String> {
     let longest = record.longest_failover()?;
     let counts = ElectionCounts::new(record);
 
+    let (length, rounds) = (short(longest.length()), counted(longest.rounds.all, "round"));
     let mut line = match longest.detect.zip(longest.elect()) {
+        Some((Duration::ZERO, _)) => format!("{length}, all of it to elect in {rounds}"),
         Some((detect, elect)) => {
-            format!("{}: detect {}, elect {}", length(longest), short(detect), short(elect))
+            format!("{length}: {} to detect the loss, {} to elect in {rounds}", short(detect), short(elect))
         }
-        None => format!("{UNFINISHED} after {}", short(longest.length())),
+        None => format!("{UNFINISHED}: no new leader after {length} and {rounds} of voting"),
     };
-    line += &format!(", {}", counted(longest.rounds.all, "round"));
     if longest.rounds.split_votes > 0 {
-        line += &format!(", {} split", count(longest.rounds.split_votes));
+        line += &format!(", with {}", counted(longest.rounds.split_votes, "split vote"));
     }
 
     if counts.failovers > 1 {
         let rank = if longest.is_unfinished() { "last" } else { "longest" };
-        line += &format!("; {rank} of {} ({})", count(counts.failovers), reasons_line(&counts)?);
-    } else if longest.reason != ElectionReason::Failure {
-        line += &format!("; {}", reason(longest));
+        line += &format!("; the {rank} of {}", counted(counts.failovers, "failover"));
+        line.extend(reasons_line(&counts).map(|reasons| format!(", of which {reasons}")));
+    } else if longest.reason == ElectionReason::Planned {
+        line += "; it followed an operator's request";
+    } else if longest.reason == ElectionReason::Needless {
+        line += "; needless, as the old leader was healthy or recovered within 1s";
+    }
+    Some(line)
+}
+
+/// For how long several nodes acted as leader, in a line; none if that never happened.
+pub(super) fn two_leaders_line(periods: &[TwoLeaders]) -> Option<String> {
+    let longest = periods.iter().rev().max_by_key(|period| period.length())?;
+    let nodes = Vec::from_iter(longest.nodes.iter().map(|node| node.to_string())).join(" and ");
+    let all = if longest.nodes.len() == 2 { "both" } else { "all" };
+    let (length, from) = (short(longest.length()), moment(longest.from));
+
+    let mut line = format!("{nodes} {all} acted as leader for {length} from {from} on");
+    if periods.len() > 1 {
+        let total = periods.iter().fold(Duration::ZERO, |sum, period| sum + period.length());
+        line += &format!("; {} in {} such periods", short(total), count(periods.len() as u64));
     }
     Some(line)
 }
@@ -119,7 +159,7 @@ impl Page<'_> {
         let record = &report.election_record;
         let counts = ElectionCounts::new(record);
         let cold_start = if record.cold_start().is_some() { "the cold start and " } else { "" };
-        let reasons = reasons_line(&counts).map_or(String::new(), |reasons| format!(" ({reasons})"));
+        let reasons = reasons_line(&counts).map_or(String::new(), |reasons| format!("; {reasons}"));
         self.heading("Elections", &format!("{cold_start}{}{reasons}", counted(counts.failovers, "failover")));
         if record.successions.is_empty() && record.interruptions.is_empty() {
             return;
@@ -127,6 +167,9 @@ impl Page<'_> {
 
         self.table_of_elections(report);
         self.paragraph(&format!("Split votes: {}.", split_votes_line(&counts, None)), Style::new());
+        for line in [lone_losers_line(&counts), two_leaders_line(&report.two_leaders)].into_iter().flatten() {
+            self.paragraph(&format!("{line}."), Style::new());
+        }
         if let Some(longest) = record.interruptions.iter().map(Window::length).max() {
             let text =
                 format!("Interruptions: {}, the longest {}.", count(counts.interruptions), short(longest));
@@ -202,6 +245,16 @@ pub(super) struct Document {
     failovers: Vec<Election>,
     interruptions: Vec<Interruption>,
     election_figures: ElectionFigures,
+    /// Left out if there was never more than one.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    two_leaders: Vec<Overlap>,
+}
+
+#[derive(Serialize)]
+struct Overlap {
+    nodes: NodeSet,
+    from_ns: Time,
+    length_ns: u64,
 }
 
 #[derive(Serialize)]
@@ -230,11 +283,17 @@ impl Document {
         let record = &report.election_record;
         let interruption =
             |period: &Window| Interruption { from_ns: period.from, length_ns: period.length().nanos() };
+        let overlap = |period: &TwoLeaders| Overlap {
+            nodes: period.nodes,
+            from_ns: period.from,
+            length_ns: period.length().nanos(),
+        };
         Self {
             cold_start: record.cold_start().map(Election::new),
             failovers: record.failovers().iter().map(Election::new).collect(),
             interruptions: record.interruptions.iter().map(interruption).collect(),
             election_figures: ElectionFigures::of(report),
+            two_leaders: report.two_leaders.iter().map(overlap).collect(),
         }
     }
 }

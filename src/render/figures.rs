@@ -1,6 +1,7 @@
 //! The figures of a run, each with its definition.
 
 use super::page::{FAINT, Grid};
+use super::replication::catch_up_lines;
 use super::text::blamed_faults;
 use super::times::short_ns;
 use squall_core::collections::SortedSet;
@@ -81,7 +82,7 @@ pub(crate) fn lag_extent(lags: &[&Lag]) -> String {
     format!("by up to {entries}{periods}{snapshots}{never}")
 }
 
-fn counted_entries(entries: u64) -> String {
+pub(super) fn counted_entries(entries: u64) -> String {
     if entries == 1 { "1 entry".into() } else { format!("{} entries", count(entries)) }
 }
 
@@ -136,6 +137,8 @@ impl Table {
         );
         let lagging = lagging(report, &report.lags);
         self.count_if_any("members that lagged", lagging.len() as u64, &lagging.join("; "));
+        let catch_ups = catch_up_lines(&report.catch_ups).join("; ");
+        self.count_if_any("catch-ups", report.catch_ups.len() as u64, &catch_ups);
     }
 
     fn service(&mut self, report: &ExtendedReport) {

@@ -7,6 +7,7 @@ use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};
 use super::elections;
 use super::over_time_json::OverTime;
+use super::replication;
 use super::service_json::Service;
 use super::without_further_facts;
 use crate::experiment::{Comparable, Recovery};
@@ -184,6 +185,9 @@ struct Run<'a> {
     slow_periods: Vec<Blamed<'a, Slow<'a>>>,
     laggards: &'a [Laggard],
     lags: Vec<Blamed<'a, &'a Lag>>,
+    /// Left out if there were none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    catch_ups: Vec<replication::Element>,
     /// The second leaders of split brains; left out if there were none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rivals: Vec<Rival>,
@@ -408,6 +412,7 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         slow_periods: blame_json::slow_periods(report),
         laggards: &report.laggards,
         lags: blame_json::lags(report),
+        catch_ups: report.catch_ups.iter().map(replication::Element::new).collect(),
         rivals: report.rivals.iter().map(rival).collect(),
         election_record: elections::Document::new(report),
         election_summary: phases(summaries_of_spans(report)),

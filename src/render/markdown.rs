@@ -95,7 +95,7 @@ pub(crate) fn render_batch_linked(
     let mut page = format!("# {}\n\n", literal(&batch.scenario));
     page += &blocks(&parts.lost_writes);
     page += &format!(
-        "**Verdict: {}** ({}), digest `{}`; {}, {}{}.\n\n",
+        "**Verdict: {}**; {}; digest `{}`; {}, {}{}.\n\n",
         verdict_words(total.verdict, batch.undone()),
         prose(&batch.statement()),
         total.digest,

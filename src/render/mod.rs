@@ -20,6 +20,7 @@ mod over_time;
 mod over_time_json;
 pub(crate) mod page;
 pub(crate) mod problems;
+mod replication;
 pub(crate) mod report_files;
 pub(crate) mod run_page;
 pub(crate) mod service_json;

@@ -73,6 +73,14 @@ pub(crate) fn capitalised(text: &str) -> String {
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
+/// Rows of a table in which only the first of these lines has the label.
+pub(crate) fn labelled(
+    label: &'static str,
+    lines: impl IntoIterator<Item = String>,
+) -> impl Iterator<Item = (&'static str, String)> {
+    std::iter::once(label).chain(std::iter::repeat("")).zip(lines)
+}
+
 /// Width of text for files and pipes.
 pub(crate) const PIPED_WIDTH: usize = 100;
 

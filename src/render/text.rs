@@ -33,7 +33,7 @@ use squall_core::collections::SortedSet;
 use squall_core::property::Property;
 use squall_core::time::Time;
 use squall_core::trace::{Digest, FaultSource, Record};
-use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
+use squall_judges::report::format::{count, counted, folded, moment, rounded, short, wrap};
 use squall_judges::report::{Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
 
 /// Maximum number of rows in the tables of faults and elections.
@@ -149,7 +149,8 @@ impl Page<'_> {
     fn header(&mut self, report: &ExtendedReport, host: Option<&Host>) {
         let title = self.styled(TITLE, &report.scenario);
         let file = report.file.as_ref().map_or(String::new(), |file| format!("{file}, "));
-        let whence = format!("{file}seed {}{}", report.seed, with_other(report.implementation));
+        let caveat = if unsafe_clause(report).is_some() { ", unsafe" } else { "" };
+        let whence = format!("{file}seed {}{}{caveat}", report.seed, with_other(report.implementation));
         let fits = report.scenario.chars().count() + whence.chars().count() <= self.room();
         self.text += &format!("{title}{}{whence}\n", if fits { "  " } else { "\n  " });
         self.harm(report);
@@ -171,7 +172,7 @@ impl Page<'_> {
         }
         let mut time = format!(
             "{}: {}, {} delivered",
-            report.simulated,
+            rounded(Time::ZERO + report.simulated),
             counted(report.events, "event"),
             counted(report.counters.frames_delivered, "message")
         );
@@ -204,7 +205,7 @@ impl Page<'_> {
         }
         if !report.checks.iter().all(|check| report.is_observable(check)) {
             self.paragraph(
-                "not observable: the software hides state that the rule needs, or sets it aside.",
+                "not observable: the implementation hides state that the rule needs, or sets it aside.",
                 FAINT,
             );
         }
@@ -276,7 +277,7 @@ impl Page<'_> {
         let (style, title) = match excuse {
             None => (BAD, format!("Violation of {name}")),
             Some(Excuse::Expected) => (ODD, format!("Expected violation of {name}")),
-            Some(Excuse::Waived) => (ODD, format!("Violation of {name}, which is waived,")),
+            Some(Excuse::Waived) => (ODD, format!("Violation of {name}, which does not fail this run,")),
             Some(Excuse::Consequence) => (ODD, format!("Resulting violation of {name}")),
         };
         let more = match violation.count {
@@ -285,8 +286,23 @@ impl Page<'_> {
             count if is_about_writes(name) => format!(" (seen in {} records)", self::count(count)),
             count => format!(" (the first of {})", self::count(count)),
         };
-        self.alert(style, &title, &format!(" at {}, record {}{more}", violation.time, violation.record));
-        self.paragraph(&violation.message, Style::new());
+        self.alert(
+            style,
+            &title,
+            &format!(" at {}, record {}{more}", rounded(violation.time), violation.record),
+        );
+        self.mistake(&violation.message, "", Style::new());
+    }
+
+    /// The message of a violation, whose sentence gets this `ending`. Its further lines are a picture of
+    /// operations in time, which must not be wrapped.
+    pub(crate) fn mistake(&mut self, message: &str, ending: &str, style: Style) {
+        let Some((sentence, picture)) = message.split_once(":\noperation ") else {
+            return self.paragraph(&format!("{message}{ending}"), style);
+        };
+        self.paragraph(&format!("{sentence}. Time runs from left to right:"), style);
+        let lines = format!("operation {picture}");
+        self.add(Block::Lines(lines.lines().map(|line| (false, format!("    {line}"))).collect()));
     }
 
     /// Notes on the verdict.
@@ -307,7 +323,7 @@ impl Page<'_> {
         }
         if let Some(rival) = report.rivals.iter().max_by_key(|it| it.to.since(it.from)) {
             self.note(&format!(
-                "split brain: {} also led, with a quorum, for {} from {} on; the figures of this report leave that out",
+                "split brain: {} also led, with a quorum, for {} from {} on; the figures of elections leave that out",
                 rival.leader,
                 short(rival.to.since(rival.from)),
                 moment(rival.from)
@@ -315,7 +331,7 @@ impl Page<'_> {
         }
         let waivers = report.waived().filter_map(|check| report.waiver(check));
         for why in waivers.map(|waiver| waiver.why).collect::<SortedSet<_>>() {
-            self.note(&format!("rules are waived because {why}"));
+            self.note(&format!("broken rules are waived, since Raft does not promise them once {why}"));
         }
         self.idle("", &idle_effects(report));
 
@@ -365,6 +381,17 @@ impl Page<'_> {
         let word = self.styled(verdict_style(verdict), &verdict.to_string());
         self.text += &format!("verdict: {word}\ndigest: {digest}\n");
     }
+}
+
+/// The end of a first line whose verdict does not show that a rule was broken; none if it does, or none was.
+pub(crate) fn unsafe_clause(report: &Report) -> Option<String> {
+    let broken = report.checks.iter().filter_map(|check| match &check.verdict {
+        Verdict::Violated(violation) => Some((violation.record, check.name)),
+        _ => None,
+    });
+    let (_, first) = broken.min().filter(|_| report.verdict != RunVerdict::Safety)?;
+    let joint = if report.failed() { "and" } else { "but" };
+    Some(format!(", {joint} unsafe: it broke the rule \"{first}\""))
 }
 
 /// How often a rule was checked. Checks of single steps are not counted unless they find a violation.

@@ -145,7 +145,7 @@ fn outages_are_numbered_as_the_report_lists_them() {
 
 #[test]
 fn the_causes_are_printed_before_measures_are_tried() {
-    let early = printed_until("--outage K", &["explain", "leader-crash", "--trials", "200", "--jobs", "1"]);
+    let early = printed_until("--phase K", &["explain", "leader-crash", "--trials", "200", "--jobs", "1"]);
     assert!(early.contains(": confirmed.") && !early.contains("What would have helped"), "{early}");
 }
 
@@ -168,7 +168,7 @@ fn a_curve_that_the_budget_leaves_out_is_named_with_its_flag() {
             faults: [(at: "28s", for: "100ms", do: Amnesia(All))])"#,
     );
     let text = stdout(&squall(["explain", &file, "--trials", "0"]));
-    assert!(text.contains("Broken rule") && !text.contains("Decided  "), "{text}");
+    assert!(text.contains("Broken rule") && !text.contains("When it became certain"), "{text}");
     assert!(text.contains("when the failure was decided needs too many runs; `--prove`"), "{text}");
 }
 

@@ -111,7 +111,7 @@ fn changes_and_handovers_that_are_done_are_no_failures() {
 fn an_election_and_the_wait_after_it_are_one_story() {
     let text = stdout(&squall(["explain", "leader-crash", "--trials", "0"]));
     assert!(text.contains("\nPhases 2 and 3  ") && !text.contains("\nPhase 1"), "{text}");
-    assert!(text.contains("\n  Phase 1 is the wait for the first leader: 198ms.\n"), "{text}");
+    assert!(text.contains(" Phase 1 is the cold start: 198ms.\n"), "{text}");
     assert_eq!(text.matches("Why: ").count(), 1, "{text}");
 }
 
@@ -264,7 +264,7 @@ fn operations_that_fail_under_a_working_leader_are_told_in_every_form() {
         faults: [(id: "backup", at: "5s", do: SlowDisk(target: Node(1), flush: Constant("100ms")))]"#;
     assert_in_order(
         &said("run", fields, &[]),
-        &["operations failed in", "(fault: backup)", "squall explain"],
+        &["operations failed under a working leader", "(fault: backup)", "squall explain"],
     );
     assert_in_order(&said("run", fields, &["--full"]), &["Slow periods", "backup"]);
     let parts = ["Slow period", "failed under a working leader", "Fault backup (slow-disk n1): confirmed"];
@@ -287,7 +287,7 @@ fn the_fault_that_decides_a_failure_is_named() {
     let [jump] = &likelihood["jumps"].as_array().expect("a list")[..] else { panic!("{likelihood}") };
     assert_eq!((&jump["from"]["at_ns"], &jump["to"]["failed"]), (crash, &json!(16)), "{likelihood}");
     let text = said("explain", RISKY, &["--seed", &seed, "--prove"]);
-    assert_in_order(&text, &["Decided", "█", "to 16: ", "crash"]);
+    assert_in_order(&text, &["When it became certain", "█", "to 16: ", "crash"]);
 }
 
 #[test]

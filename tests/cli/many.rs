@@ -210,7 +210,7 @@ fn a_run_stops_at_its_first_violation_and_so_do_the_runs() {
     exits(&output, 1);
     let text = stdout(&output);
     assert!(full.contains("virtual time      3s:"), "{full}");
-    assert!(text.contains("virtual time      183.06759ms:"), "{text}");
+    assert!(text.contains("virtual time      183ms:"), "{text}");
     let evidence = |text: &str| {
         let (_, evidence) = text.split_once("The last records").expect("evidence");
         evidence.split("replay").next().expect("text").to_owned()

@@ -127,7 +127,7 @@ fn failing_runs_are_annotated_where_that_is_shown() {
     let output = in_actions(&["run", file]);
     exits(&output, 1);
     let expected = "::error file=tests/fixtures/ack-before-flush.ron,title=ack-before-flush%2C seed 3%3A safety violated::\
-        durable commit at 183.06759ms%0Areplay: squall run tests/fixtures/ack-before-flush.ron --seed 3";
+        durable commit at 183ms%0Areplay: squall run tests/fixtures/ack-before-flush.ron --seed 3";
     assert_eq!(annotations(&output), [expected]);
     assert_eq!(stdout(&output), stdout(&squall(["run", file])), "results are the same");
     let output = in_actions(&["run", file, "--seeds", "0..14"]);

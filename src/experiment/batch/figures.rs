@@ -1,5 +1,7 @@
 //! What a batch keeps of each run.
 
+use super::downtime::DowntimeCauses;
+
 use super::course::ServiceCourse;
 use super::idle_effects;
 use crate::experiment::Trial;
@@ -9,8 +11,8 @@ use squall_core::plan::Implementation;
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use squall_judges::report::{
-    Cause, Effect, ElectionRecord, ExtendedReport, GroupService, LostWrites, Report, RunVerdict,
-    ServiceFigures, StandstillSums, Window,
+    CatchUp, Cause, Effect, ElectionRecord, ExtendedReport, GroupService, LostWrites, Report, RunVerdict,
+    ServiceFigures, StandstillSums, TwoLeaders, Window,
 };
 
 /// The figures of a run.
@@ -32,6 +34,9 @@ pub struct Figures {
     pub digest: Digest,
     pub(crate) trial: Trial,
     pub(crate) election_record: ElectionRecord,
+    pub(crate) two_leaders: Vec<TwoLeaders>,
+    pub(crate) catch_ups: Vec<CatchUp>,
+    pub(crate) downtime: DowntimeCauses,
     /// Whether a safety rule could be neither confirmed nor refuted.
     is_undecided: bool,
     pub(crate) service: ServiceFigures,
@@ -76,6 +81,9 @@ impl Figures {
             digest: report.digest,
             trial: Trial::of(report),
             election_record: report.election_record.clone(),
+            two_leaders: report.two_leaders.clone(),
+            catch_ups: report.catch_ups.clone(),
+            downtime: DowntimeCauses::of_run(report),
             is_undecided: report.checks.iter().any(|check| {
                 matches!(check.verdict, Verdict::Undecided(_)) && report.waiver(check).is_none()
             }),

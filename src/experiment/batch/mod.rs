@@ -5,6 +5,7 @@
 
 pub(crate) mod clients;
 pub(crate) mod course;
+pub(crate) mod downtime;
 pub(crate) mod each;
 pub(crate) mod elections;
 pub(crate) mod failures;
@@ -12,6 +13,7 @@ mod figures;
 mod idle;
 pub(crate) mod intervals;
 pub(crate) mod periods;
+pub(crate) mod replication;
 pub(crate) mod series;
 pub(crate) mod shares;
 
@@ -23,11 +25,13 @@ use super::verdict::{Outcomes, Total};
 use super::{Metric, ServedLoad, agreeing_with};
 use clients::{Groups, Lost};
 use course::{MOST_RUNS, ServiceCourse};
+use downtime::DowntimeCauses;
 use each::{Further, OfSeed};
 use elections::Elections;
 use failures::FailureGroups;
 use idle::AlwaysIdle;
 use periods::Periods;
+use replication::CatchUps;
 use serde::{Serialize, Serializer};
 use series::{SUMMARISED, Series};
 use shares::{MetDespiteOutage, Standstills, Waived, greatest};
@@ -57,6 +61,10 @@ pub struct Batch {
     /// In the order of [`SUMMARISED`].
     pub(crate) series: [Series; SUMMARISED.len()],
     pub(crate) elections: Elections,
+    /// The periods in which several nodes acted as leader.
+    pub(crate) two_leaders: Periods,
+    pub(crate) catch_ups: CatchUps,
+    pub(crate) downtime: DowntimeCauses,
     /// All periods without an effective leader, for JSON.
     pub(crate) vacant: Periods,
     pub(crate) met_despite_outage: Option<MetDespiteOutage>,
@@ -134,6 +142,9 @@ impl Batch {
         self.busy.add(BUSY, &run.trial, seed);
         self.served_load.add(&run.trial);
         self.elections.add(&run.election_record, seed);
+        self.two_leaders.add(run.two_leaders.iter().map(|period| Some(period.length().nanos())), seed);
+        self.catch_ups.add(&run.catch_ups, seed);
+        self.downtime.add(&run.downtime);
         self.vacant.add(run.spans.iter().map(|(_, length)| Some(length.nanos())), seed);
         if !run.met_despite_outage.is_empty() {
             let first = || MetDespiteOutage { runs: 0, seed, why: run.met_despite_outage.clone() };

@@ -1,4 +1,4 @@
-//! The lengths of one kind of period without a leader, such as failovers, in many runs.
+//! The lengths of one kind of period, such as failovers, in many runs.
 
 use super::shares::greatest;
 use serde::Serialize;
@@ -60,9 +60,13 @@ impl Periods {
         (self.unfinished == 0 || length < self.run_length).then_some(length)
     }
 
+    pub(crate) fn summary(&self) -> Option<Summary> {
+        Summary::of(self.lengths.clone())
+    }
+
     pub(crate) fn statistics(&self) -> Statistics {
         Statistics {
-            vacant_ns: Summary::of(self.lengths.clone()),
+            vacant_ns: self.summary(),
             vacant_mean_interval_ns: self.mean_interval().ok(),
             vacant_intervals_ns: self.percentile_intervals().map(|((name, _), ends)| (name, ends)).collect(),
         }

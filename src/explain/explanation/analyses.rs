@@ -53,8 +53,8 @@ impl<'a> Explanation<'a> {
     ) -> anyhow::Result<Option<Help>> {
         let mut answer = Answer::new(self.plan, self.report, &self.evidence, self.question);
         let mut page = Page::new(form);
-        if self.question.outage.is_some() {
-            page.run_title(&answer);
+        if let Some(place) = self.question.outage {
+            page.phase_title(&answer, place);
             page.rules(&answer);
         } else {
             page.failures(&answer);

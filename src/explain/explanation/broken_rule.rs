@@ -32,8 +32,8 @@ impl Page<'_> {
             }
         }
         if !broken.more.is_empty() {
-            let rules = counted(broken.more.len() as u64, "rule");
-            self.paragraph(&format!("{rules} more broke later: {}.", broken.more.join(", ")), FAINT);
+            let rules = counted(broken.more.len() as u64, "more rule");
+            self.paragraph(&format!("{rules} broke later: {}.", broken.more.join(", ")), FAINT);
         }
 
         // Later rules mostly break as a consequence, so the evidence of one mistake is enough.
@@ -47,7 +47,7 @@ impl Page<'_> {
     fn broken_rule(&mut self, broken: &BrokenRule, decisive: Option<&Decisive>) {
         let violation = &broken.violation;
         self.heading("Broken rule", &format!("{} at {}", broken.check, moment(violation.time)));
-        self.paragraph(&format!("{}.", violation.message), BAD);
+        self.mistake(&violation.message, ".", BAD);
 
         if let Some(decisive) = decisive {
             let lead = match (decisive.linked, decisive.record > violation.record) {

@@ -83,23 +83,43 @@ impl Page<'_> {
         }
     }
 
+    /// The first line of the answer about the phase at this place.
+    pub(super) fn phase_title(&mut self, answer: &Answer<'_>, place: usize) {
+        self.first_line(answer, &format!("phase {} of {}", place + 1, answer.report.outages.len()));
+        self.outage_and_phases(answer);
+    }
+
     /// The first line, with the harm that every report shows below it.
-    pub(super) fn run_title(&mut self, answer: &Answer<'_>) {
-        let Answer { plan, report, .. } = answer;
+    fn first_line(&mut self, Answer { plan, report, .. }: &Answer<'_>, subject: &str) {
+        let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
+        let is_unsafe = report.checks.iter().any(|check| matches!(check.verdict, Verdict::Violated(_)));
+        self.title(&plan.name, &format!("{whose}: {}{subject}", if is_unsafe { "unsafe; " } else { "" }));
+        self.harm(report);
+    }
+
+    /// The first lines of the answer about a whole run.
+    fn run_title(&mut self, answer: &Answer<'_>) {
+        let report = answer.report;
         let harm = match (report.service.invoked, report.clients.outages) {
             (0, _) => format!("no leader for {} of", short(report.time_without_leader())),
             (_, 0) => "no outage in".into(),
             (_, outages) => format!("{}, {} of", counted(outages, "outage"), short(report.clients.downtime)),
         };
-        let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
-        self.title(&plan.name, &format!("{whose}: {harm} {}", short(report.simulated)));
-        self.harm(report);
+        self.first_line(answer, &format!("{harm} {}", short(report.simulated)));
+        self.outage_and_phases(answer);
+    }
 
+    /// Relates the numbers of phases to the outages of clients.
+    fn outage_and_phases(&mut self, answer: &Answer<'_>) {
+        let report = answer.report;
         if let Some(outage) = report.client_outages.iter().max_by_key(|outage| outage.length()) {
             let which = if report.clients.outages == 1 { "The" } else { "The longest" };
             let numbers: Vec<usize> = report.phases_of(outage).map(|phase| phase.place + 1).collect();
             let time = words::lasting(outage.length(), outage.from);
-            self.paragraph(&format!("{which} outage took {time}: {}.", words::phases(&numbers)), FAINT);
+            self.paragraph(
+                &format!("{which} outage of the clients took {time}, in {}.", words::phases(&numbers)),
+                FAINT,
+            );
         }
 
         // The cold start has a number, so a reader would look for it in vain among the stories.
@@ -109,7 +129,7 @@ impl Page<'_> {
             && !told.any(|period| period.id() == (Kind::Outage, 0))
         {
             self.paragraph(
-                &format!("Phase 1 is the wait for the first leader: {}.", short(first.length)),
+                &format!("A phase is a period without a leader or without progress. Phase 1 is the cold start: {}.", short(first.length)),
                 FAINT,
             );
         }
@@ -118,7 +138,10 @@ impl Page<'_> {
     /// The rules that broke, also those that were waived.
     pub(super) fn rules(&mut self, Answer { report, evidence, .. }: &Answer<'_>) {
         if let Some(why) = report.panicked.as_ref().filter(|_| evidence.broken.told.is_empty()) {
-            self.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
+            self.paragraph(
+                &format!("The run broke off at {}: {why}", moment(Time::ZERO + report.simulated)),
+                BAD,
+            );
         }
         self.broken_rules(evidence);
         evidence.idle.iter().for_each(|idle| self.idle_candidate(idle));
@@ -210,7 +233,7 @@ impl Page<'_> {
             What::Expectation(Expected { expectation: Expectation::Settled { .. }, .. }) => {
                 "Caused by".into()
             }
-            What::Group(_) => "Longest wait of the worst served".into(),
+            What::Group(_) => "Cause of its longest wait".into(),
             _ if concern == Concern::Any => "At that time".into(),
             _ => "Caused by".into(),
         };

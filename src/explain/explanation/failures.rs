@@ -49,21 +49,28 @@ pub(super) enum Concern {
 /// All that failed: the service of a group, expectations, then membership changes and handovers.
 pub(super) fn all<'a>(plan: &Plan, report: &'a ExtendedReport, periods: &[Period<'a>]) -> Vec<Failed<'a>> {
     let mut all = Vec::new();
-    let mut add = |what, period| all.push(Failed::new(what, period, plan, periods));
 
     if let Some(group) = report.worst_group().filter(|_| unserved_group(report).is_some()) {
-        add(What::Group(group), group.longest.map(|window| (window.from, window.to)));
+        let wait = group.longest.map(|window| (window.from, window.to));
+        all.push(Failed::new(What::Group(group), wait, plan, periods));
     }
 
     for (place, expected) in report.expectations.iter().enumerate() {
         if expected.verdict == Judgement::Failed {
             let shortfall = report.shortfall(place).filter(|shortfall| !shortfall.is_absence);
-            add(What::Expectation(expected), shortfall.map(|shortfall| shortfall.period));
+            let is_judged =
+                |period: &&Period<'a>| shortfall.is_some_and(|it| it.admits(period.from, period.to));
+            let judged: Vec<Period<'a>> = periods.iter().filter(is_judged).copied().collect();
+
+            let time = shortfall
+                .map(|shortfall| (shortfall.period.0.max(shortfall.causes_within.0), shortfall.period.1));
+            all.push(Failed::new(What::Expectation(expected), time, plan, &judged));
         }
     }
 
     for (order, more) in failed_orders(plan, report) {
-        add(What::Order(order, more), Some((order.from, end_of(order, report))));
+        let time = (order.from, end_of(order, report));
+        all.push(Failed::new(What::Order(order, more), Some(time), plan, periods));
     }
     all
 }
@@ -181,5 +188,77 @@ impl Concern {
             self == Self::Service && period.election.is_some_and(|election| election.why.before.is_some());
         let after = if is_felt { periods::aftermath(plan) } else { Duration::ZERO };
         is_kind && period.from <= to && from <= period.to + after
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use squall_core::plan::{Moment, Span};
+    use squall_core::rng::{Rate, Stream, below};
+    use squall_fuzzer::runner::extended_report;
+
+    /// Three crashes of the leader, and strict expectations about one drawn period.
+    fn drawn(seed: u64) -> (Plan, Time, Time) {
+        let mut stream = Stream::new(seed, "judged", 0, 0);
+        let mut millis = |bound| 1 + below(stream.word(), bound);
+        let faults = ["Crash(Leader)", "Partition(isolate: Leader)", "Pause(Random)"].map(|action| {
+            format!(r#"(at: "{}ms", for: "{}ms", do: {action})"#, 500 + millis(4_000), millis(1_500))
+        });
+        let text = format!(
+            r#"(format: 1, name: "drawn", duration: "7s", seed: {seed}, cluster: (voters: 3),
+                clients: (count: 2, arrival: OpenLoop(rate: {})), faults: [{}])"#,
+            millis(30),
+            faults.join(", ")
+        );
+        let (mut plan, _) = squall_language::scenario::read(&text).unwrap();
+
+        let from = Time::ZERO + Duration::from_millis(millis(4_000));
+        let to = from + Duration::from_millis(millis(3_000));
+        let (during, after, soon) =
+            (Span::Between(from, to), Moment::At(from), Duration::from_millis(millis(300)));
+        plan.expectations = vec![
+            Expectation::Availability { at_least: Some(Rate::ONE), at_most: None, during },
+            Expectation::Downtime { clients: None, at_least: None, at_most: Some(soon), during },
+            Expectation::Latency {
+                clients: None,
+                thousandths: 99_000,
+                at_least: None,
+                at_most: Some(soon),
+                during,
+            },
+            Expectation::LeaderChanges { at_least: None, at_most: Some(0), during },
+            Expectation::Lag { node: None, at_least: None, at_most: Some(3), during },
+            Expectation::Progress { during },
+            Expectation::LeaderWithin { bound: soon, after },
+            Expectation::Returns { within: soon, after, to: None },
+        ];
+        (plan, from, to)
+    }
+
+    #[test]
+    fn no_blamed_period_lies_outside_the_time_that_is_judged() {
+        let mut blamed = 0;
+        for seed in 0..100 {
+            let (plan, from, to) = drawn(seed);
+            let report = extended_report(&plan);
+            let periods = periods::all(&report);
+            for failed in all(&plan, &report, &periods) {
+                let What::Expectation(expected) = failed.what else { continue };
+                let has_end = !matches!(
+                    expected.expectation,
+                    Expectation::LeaderWithin { .. } | Expectation::Returns { .. }
+                );
+                for period in &failed.behind {
+                    assert!(
+                        from < period.to && (period.from < to || !has_end),
+                        "seed {seed}: {}",
+                        expected.text
+                    );
+                    blamed += 1;
+                }
+            }
+        }
+        assert!(blamed > 100, "{blamed}");
     }
 }

@@ -242,10 +242,10 @@ impl Page<'_> {
     pub(super) fn help(&mut self, help: &Help) {
         let Help { seeds, first, load_divisor, ranking, shown, assessments, missing_feature } = help;
         let threshold = Yardstick::for_sides([&ranking.present]).and_then(Yardstick::late_after);
-        let threshold = threshold.map_or(String::new(), |time| format!("; late after {time}"));
+        let threshold = threshold.map_or(String::new(), |time| format!("; answers are late after {time}"));
         self.heading(
             "What would have helped",
-            &format!("tried with {}, from seed {first} on{threshold}", counted(*seeds, "run")),
+            &format!("with {} from {first} on{threshold}", counted(*seeds, "seed")),
         );
         if let Some(caveat) = caveat(ranking) {
             self.paragraph(&caveat, ODD);
@@ -324,13 +324,16 @@ fn rest(
 
     let mut sentences = Vec::new();
     if !names.is_empty() {
-        let more = if more > 0 { format!("; {more} more") } else { String::new() };
+        let more =
+            if more > 0 { format!("; and {}", counted(more as u64, "other change")) } else { String::new() };
         let label = if goal.must_pass { "Tried, but not enough" } else { "No clear help" };
         sentences.push(format!("{label}: {}{more}.", names.join("; ")));
     }
     if helping > 0 {
-        sentences
-            .push(format!("--json has {helping} more that {}.", if helping == 1 { "helps" } else { "help" }));
+        sentences.push(format!(
+            "`--json` lists {helping} more {}.",
+            if helping == 1 { "remedy that helps" } else { "remedies that help" }
+        ));
     }
     if !left_out.is_empty() {
         let remedies =

@@ -41,8 +41,8 @@ impl Page<'_> {
         let runs = Likelihood::RUNS;
         let [(_, first), .., (end, _)] = &curve[..] else { return };
         self.heading(
-            "Decided",
-            &format!("how many of {runs} reruns fail, with new random draws from each moment on"),
+            "When it became certain",
+            &format!("how many of {runs} reruns fail if chance is drawn anew from each moment on"),
         );
 
         // Each column shows the last point of the curve up to its time.

@@ -100,7 +100,9 @@ impl Page<'_> {
         }
         self.paragraph(&text, Style::new());
 
-        let votes = episode.iter().find_map(|period| votes_line(period.election?, period.blame));
+        let election =
+            episode.iter().filter(|period| period.election.is_some()).max_by_key(|period| period.length());
+        let votes = election.and_then(|period| votes_line(period.election?, period.blame));
         let snapshots = main.laggard().and_then(|node| snapshots(answer.plan, report, node, main));
         votes.iter().chain(&snapshots).for_each(|line| self.paragraph(line, Style::new()));
     }
@@ -122,7 +124,7 @@ impl Page<'_> {
             let fault = words::suspect(report, &tested.suspect);
             let (result, style) = result(tested, claim);
 
-            // `--outage` tests one period and may come to another result, so a doubt names its periods.
+            // `--phase` tests one period and may come to another result, so a doubt names its periods.
             let is_doubted = tested.proven.as_ref().is_some_and(|proven| proven.proof != Proof::Confirmed);
             let part = match claim {
                 [_, _, ..] if is_doubted => format!(" for {} as a whole", words::periods(claim)),
@@ -143,18 +145,15 @@ impl Page<'_> {
         }
 
         if let Some(RetryStorm { length, remains }) = proofs.retry_storm {
-            let left = if remains == Duration::ZERO { "none".into() } else { short(remains) };
-            let result = format!("Without retries, {left} of its {} are affected", short(length));
+            let left = if remains == Duration::ZERO { "nothing".into() } else { short(remains) };
+            let result = format!("Without retries, {left} is left of an overload of {}", short(length));
             self.paragraph(&format!("Retry storm: confirmed. {result}."), GOOD);
         }
 
         for proven in &proofs.also_needed {
             let fault = words::suspect(report, &proven.suspect);
             let remains = remains(proven, total(claim));
-            self.paragraph(
-                &format!("Fault {fault}{part}: not blamed, but needed too. Without it, {remains}."),
-                GOOD,
-            );
+            self.paragraph(&format!("Fault {fault}{part}: an indirect cause. Without it, {remains}."), GOOD);
         }
     }
 }
@@ -189,7 +188,7 @@ fn why_without_refuted(report: &Report, story: &Story<'_>, proofs: &Proofs) -> O
         }
     }
     if blame.has_waited {
-        causes.push("a wait of the software".into());
+        causes.push("a wait of the implementation".into());
     }
     Some(if causes.is_empty() { "no cause is confirmed".into() } else { listed(causes) })
 }
@@ -305,9 +304,9 @@ fn left_out(answer: &Answer<'_>) -> Option<String> {
                 .map(|period| period.number()),
         );
         let which = match outages.len() {
-            1 => format!("number {named}"),
-            2..=NAMED => format!("numbers {named}"),
-            _ => format!("the longest are {named}"),
+            1 => format!("phase {named}"),
+            2..=NAMED => format!("phases {named}"),
+            _ => format!("the longest are phases {named}"),
         };
         parts.push(format!(
             "{}, {} in all ({which})",
@@ -324,7 +323,7 @@ fn left_out(answer: &Answer<'_>) -> Option<String> {
 /// How to see more of an outage, if one was mentioned.
 fn details(answer: &Answer<'_>) -> Option<String> {
     let mut all = answer.stories.iter().flat_map(|(story, _)| story.periods()).chain(&answer.left_out);
-    all.any(|period| period.kind == Kind::Outage).then(|| "`--outage K` shows the details of phase K.".into())
+    all.any(|period| period.kind == Kind::Outage).then(|| "`--phase K` shows the details of phase K.".into())
 }
 
 /// A sentence for a run in which nothing failed and no client was harmed.
@@ -337,7 +336,7 @@ fn calm(answer: &Answer<'_>) -> Option<String> {
             .report
             .clients
             .share_of_operations()
-            .map(|share| format!(" {} of the operations were done.", percent(share)));
+            .map(|share| format!(" {} of the operations succeeded.", percent(share)));
         format!(
             "Nothing failed, and there was no outage after the first election.{}",
             done.unwrap_or_default()

@@ -11,11 +11,12 @@ use crate::experiment::batch::{Batch, CauseSum};
 use crate::experiment::metric::{DOWNTIME, ELECTIONS, LEADERLESS, LONGEST_OUTAGE};
 use crate::experiment::verdict::Allowance;
 use crate::render::json::versioned;
+use crate::render::replication;
 use crate::render::service_json::Service;
 use serde::Serialize;
 use squall_core::statistics::{Interval, Missing};
 use squall_core::trace::Digest;
-use squall_judges::report::{Cause, Effect, Interruption, RunVerdict, ServiceFigures};
+use squall_judges::report::{Cause, Effect, Interruption, RunVerdict, ServiceFigures, Summary};
 use std::collections::BTreeMap;
 
 impl Batch {
@@ -103,6 +104,8 @@ impl Batch {
             failovers: self.elections.failovers.statistics(),
             interruptions: self.elections.interruptions.statistics(),
             election_figures: self.elections.document(),
+            two_leaders_ns: self.two_leaders.summary(),
+            catch_ups: self.catch_ups.document(),
             unsafe_runs: self.outcomes.unsafe_runs,
         }
     }
@@ -181,6 +184,8 @@ struct OfElections {
     failovers: Statistics,
     interruptions: Statistics,
     election_figures: super::elections::Document,
+    two_leaders_ns: Option<Summary>,
+    catch_ups: replication::Document,
     unsafe_runs: u64,
 }
 

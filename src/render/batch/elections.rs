@@ -1,15 +1,15 @@
 //! The elections of many runs as text and as JSON.
 
+use super::events::Room;
 use crate::experiment::ElectionCounts;
 use crate::experiment::batch::elections::Elections;
 use crate::experiment::batch::periods::Periods;
-use crate::render::elections::{reasons_line, split_votes_line};
+use crate::render::elections::{lone_losers_line, reasons_line, split_votes_line};
 use crate::render::page::Page;
 use crate::render::times::short_ns;
 use serde::Serialize;
 use squall_core::statistics::mean;
 use squall_judges::report::Summary;
-use squall_judges::report::format::count;
 
 const COLD_STARTS: &str = "Cold starts";
 const FAILOVERS: &str = "Failovers";
@@ -29,29 +29,28 @@ pub(super) struct Document {
 }
 
 impl Elections {
-    /// The labels and texts for a table. The histogram is left out unless there `is_room`.
-    pub(super) fn rows(&self, is_room: bool) -> Vec<(&'static str, String)> {
+    /// The labels and texts for a table, each with the least [room](Room) at which it is shown.
+    pub(super) fn rows(&self) -> Vec<(Room, &'static str, String)> {
         let lines = [
-            ("cold starts", self.cold_starts.line()),
-            ("failovers", self.failovers.line().or(Some("0".into()))),
-            ("", self.failovers.histogram().filter(|_| is_room)),
-            ("", self.parts_line()),
-            ("", reasons_line(&self.counts)),
-            ("interruptions", self.interruptions.line()),
-            ("split votes", Some(split_votes_line(&self.counts, self.split_seed()))),
+            (Room::Little, "cold starts", self.cold_starts.line()),
+            (Room::None, "failovers", self.failovers.line().or(Some("0".into()))),
+            (Room::ForPictures, "", self.failovers.histogram()),
+            (Room::Some, "", self.parts_line()),
+            (Room::Little, "", reasons_line(&self.counts)),
+            (Room::Little, "interruptions", self.interruptions.line()),
+            (Room::Little, "split votes", Some(split_votes_line(&self.counts, self.split_seed()))),
+            (Room::Much, "", lone_losers_line(&self.counts)),
         ];
-        lines.into_iter().filter_map(|(label, line)| Some((label, line?))).collect()
+        lines.into_iter().filter_map(|(room, label, line)| Some((room, label, line?))).collect()
     }
 
     /// The mean parts of a finished failover. Unlike medians, means add up.
     fn parts_line(&self) -> Option<String> {
-        let [detect, elect, rounds] = self.summaries();
+        let [detect, elect, _] = self.summaries();
+        let [detect, elect] = [detect?.mean, elect?.mean].map(short_ns);
         Some(format!(
-            "mean: detect {}, elect {}, {:.2} rounds (max {})",
-            short_ns(detect?.mean),
-            short_ns(elect?.mean),
-            mean(&self.rounds)?,
-            count(rounds?.max)
+            "mean: {detect} to detect the loss, {elect} to elect in {:.2} rounds",
+            mean(&self.rounds)?
         ))
     }
 

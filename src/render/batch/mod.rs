@@ -4,6 +4,7 @@ mod allowance;
 mod clients;
 mod document;
 mod elections;
+mod events;
 mod failures;
 mod intervals;
 mod not_run;

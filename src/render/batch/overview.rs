@@ -1,19 +1,17 @@
 //! The election and liveness report over many seeds, on one screen.
 
+use super::events::Room;
 use crate::experiment::Metric;
 use crate::experiment::batch::Batch;
 use crate::experiment::metric::{
-    BUSY, CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, MEAN_WAIT, TAIL_LATENCY,
+    CLIENT_AVAILABILITY, DOWNTIME, LEADERLESS, LONGEST_OUTAGE, MEAN_LATENCY, MEAN_WAIT, TAIL_LATENCY,
     THROUGHPUT, TIME_WITH_SERVICE, WORST_GROUP,
 };
-use crate::experiment::verdict::{Caveat, MainHarm, SafetyVerdict, main_harm};
+use crate::experiment::verdict::{Caveat, MainHarm, main_harm};
 use crate::render::load::Load;
 use crate::render::page::{FAINT, Form, Grid, ODD, Page};
-use crate::render::text::effect_rows;
-use crate::render::text::inboxes::{busy_text, capacity_clause};
 use anstyle::Style;
-use squall_judges::report::format::{counted, percent};
-use squall_judges::report::{Cause, arguments_for, option_for, program_for};
+use squall_judges::report::{arguments_for, option_for, program_for};
 
 /// The metrics of the table, the most telling first.
 const SHOWN: [Metric; 10] = [
@@ -28,6 +26,9 @@ const SHOWN: [Metric; 10] = [
     THROUGHPUT,
     MEAN_LATENCY,
 ];
+
+/// The first figures of the table, which a report keeps however little room it has.
+const MAIN_FIGURES: usize = 5;
 
 impl Batch {
     /// The report for a terminal, which leaves room for the `last_lines`.
@@ -59,8 +60,13 @@ impl Batch {
         }
         self.show_allowance(page);
         self.failures.show("", most.div_ceil(3), page);
-        self.headline().iter().for_each(|headline| page.paragraph(headline, Style::new()));
-        if let Some(met) = &self.met_despite_outage {
+
+        // The failures of a red report are its headline.
+        let room =
+            Room::for_lists_of(most).min(if page.is_for_terminal() { Room::ForPictures } else { Room::Much });
+        let headline = self.headline().filter(|_| room >= Room::Some || !self.failed());
+        headline.iter().for_each(|headline| page.paragraph(headline, Style::new()));
+        if let Some(met) = self.met_despite_outage.as_ref().filter(|_| room >= Room::Much || !self.failed()) {
             page.paragraph(&met.text(), ODD);
         }
         if most > 1 {
@@ -68,9 +74,9 @@ impl Batch {
         }
 
         page.gap();
-        page.grid(self.service(if most > 1 { most.saturating_add(2) } else { 1 }));
+        page.grid(self.service(most.max(MAIN_FIGURES)));
         page.gap();
-        page.grid(self.events(most, page.is_for_terminal()));
+        page.grid(self.events(room, most));
 
         let worst =
             [DOWNTIME, WORST_GROUP, LEADERLESS].into_iter().filter_map(|metric| self.series(metric).worst);
@@ -110,53 +116,13 @@ impl Batch {
         let row = |metric: Metric| {
             let series = self.series(metric);
             let says_nothing = metric != CLIENT_AVAILABILITY && series.values.iter().all(|value| *value == 0);
-            let [median, worst] = self.median_and_worst(metric).filter(|_| !says_nothing)?;
+            let is_repetition = metric == LONGEST_OUTAGE && series.values == self.series(DOWNTIME).values;
+            let [median, worst] =
+                self.median_and_worst(metric).filter(|_| !says_nothing && !is_repetition)?;
             Some(vec![metric.label(), median, worst, series.worst?.1.to_string()])
         };
         let mut grid = Grid::with_head(["per run", "median", "worst", "with seed"]).numbers(1..4);
         grid.rows.extend(SHOWN.into_iter().filter_map(row).take(most));
         grid
-    }
-
-    /// The elections, the faults and the defences. Only a terminal draws with characters.
-    fn events(&self, most: usize, is_for_terminal: bool) -> Grid {
-        let mut rows = self.elections.rows(most > 1 && is_for_terminal);
-        rows.extend(self.main_causes().filter(|_| most > 1).map(|line| ("no leader", line)));
-        rows.extend(effect_rows(&self.effects, most, most));
-        rows.extend(self.load_line().map(|line| ("load", line)));
-        rows.push(("safety", self.safety()));
-
-        let mut grid =
-            Grid::with_head([format!("in {}", counted(self.outcomes.total.runs, "run")), "together".into()]);
-        rows.into_iter().for_each(|(label, text)| grid.faint_first(vec![label.into(), text]));
-        grid
-    }
-
-    /// The utilisation and the capacity; none if messages cost nothing.
-    fn load_line(&self) -> Option<String> {
-        let busy = busy_text(self.busy.estimate(BUSY).mean?);
-        Some(format!("busiest node {busy} busy{}", capacity_clause(self.capacity())))
-    }
-
-    /// Whether the safety rules held.
-    pub(super) fn safety(&self) -> String {
-        match self.outcomes.safety() {
-            SafetyVerdict::Held => "held in every run".into(),
-            SafetyVerdict::Undecided(runs) => format!("undecided in {}", counted(runs, "run")),
-            SafetyVerdict::Violated(runs) => format!("violated in {}", counted(runs, "run")),
-        }
-    }
-
-    /// The causes of the time without a leader; none if there was only the cold start.
-    fn main_causes(&self) -> Option<String> {
-        let causes = self.causes_by_time();
-        let all: f64 = causes.iter().map(|(_, sum)| sum.time_ns as f64).sum();
-        let shares = causes
-            .iter()
-            .take(2)
-            .map(|(cause, sum)| format!("{cause} {}", percent(sum.time_ns as f64 / all)));
-        let says_more = self.unfollowed.runs > 0
-            || self.causes.iter().any(|(cause, sum)| *cause != Cause::Start && sum.spans > 0);
-        (says_more && all > 0.0).then(|| format!("by cause: {}", Vec::from_iter(shares).join(", ")))
     }
 }

@@ -1,4 +1,4 @@
-//! The lengths of periods without a leader, as a table, a line and a histogram.
+//! The lengths of periods in many runs, as a table, a line and a histogram.
 
 use super::intervals::{range, range_or_why};
 use crate::experiment::batch::periods::{PERCENTILES, Periods};
@@ -52,6 +52,15 @@ impl Periods {
 
     /// Their number and their lengths in a line; none without periods.
     pub(super) fn line(&self) -> Option<String> {
+        self.line_with("", &PERCENTILES[..3])
+    }
+
+    /// The same with their `kind` after the number, and no percentile but the median.
+    pub(in crate::render) fn short_line(&self, kind: &str) -> Option<String> {
+        self.line_with(kind, &PERCENTILES[..1])
+    }
+
+    fn line_with(&self, kind: &str, percentiles: &[(&str, u64)]) -> Option<String> {
         let (longest, seed) = self.longest?;
         let mut sorted = self.lengths.clone();
         sorted.sort_unstable();
@@ -61,8 +70,8 @@ impl Periods {
             return Some(format!("{} {UNFINISHED} (seed {seed})", count(periods)));
         }
 
-        let mut line = format!("{}: ", count(periods));
-        for (name, tenths) in PERCENTILES[..3].iter().filter(|(_, tenths)| has_percentile(periods, *tenths)) {
+        let mut line = format!("{}{kind}: ", count(periods));
+        for (name, tenths) in percentiles.iter().filter(|(_, tenths)| has_percentile(periods, *tenths)) {
             let length = self.finished(percentile(&sorted, *tenths)?);
             line.extend(length.map(|length| format!("{name} {}, ", short_ns(length))));
         }

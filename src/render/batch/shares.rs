@@ -13,7 +13,10 @@ impl Share {
 impl MetDespiteOutage {
     pub(super) fn text(&self) -> String {
         let (runs, why) = (counted(self.runs, "run"), self.why.join(". "));
-        format!("{runs} met a Downtime that hides a longer wait. With seed {}, {why}.", self.seed)
+        format!(
+            "In {runs} a `Downtime` held although some clients waited longer. With seed {}, {why}.",
+            self.seed
+        )
     }
 }
 

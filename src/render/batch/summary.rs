@@ -1,5 +1,6 @@
 //! The summary of many runs as text, and as blocks for the other forms.
 
+use super::events::Room;
 use super::intervals::range_or_why;
 use crate::experiment::batch::intervals::Average;
 use crate::experiment::batch::series::{SUMMARISED, Series};
@@ -191,7 +192,8 @@ impl Batch {
     fn spans(&self, page: &mut Page<'_>) {
         page.heading("Elections", "in all runs together");
         let mut grid = Grid { names: &["figure", "value"], ..Grid::default() };
-        for (label, text) in self.elections.rows(false).into_iter().chain([("safety", self.safety())]) {
+        let rows = self.election_and_replication_rows().into_iter().filter(|(room, ..)| *room <= Room::Much);
+        for (_, label, text) in rows.chain([(Room::None, "safety", self.safety())]) {
             grid.faint_first(vec![label.into(), text]);
         }
         page.grid(grid);

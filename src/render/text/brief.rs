@@ -5,10 +5,11 @@ use super::clients::{availability_line, group_line, latency_line, unserved_group
 use super::inboxes::load_line;
 use super::outages::{blamed_faults, failed_operations, lists_leaderless};
 use crate::experiment::batch::course::period_of;
-use crate::render::elections::failover_line;
+use crate::render::elections::{failover_line, two_leaders_line};
 use crate::render::figures::lagging;
 use crate::render::load::Load;
-use crate::render::page::{FAINT, Form, Grid, Page};
+use crate::render::page::{FAINT, Form, Grid, ODD, Page, labelled};
+use crate::render::replication::catch_up_lines;
 use crate::render::strip::{Drawn, Strip};
 use crate::render::without_further_facts;
 use squall_core::check::Verdict;
@@ -90,12 +91,16 @@ impl Page<'_> {
     }
 
     /// The scenario, and what came of it.
-    fn summary(&mut self, report: &Report) {
+    fn summary(&mut self, report: &ExtendedReport) {
         let verdict = self.styled(super::verdict_style(report.verdict), &report.verdict.to_string());
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
+        let caveat = super::unsafe_clause(report).map_or(String::new(), |clause| self.styled(ODD, &clause));
         let length = short(report.simulated);
         let with = with_other(report.implementation);
-        self.title(&report.scenario, &format!("{verdict}{reason}  (seed {}, {length}{with})", report.seed));
+        self.title(
+            &report.scenario,
+            &format!("{verdict}{reason}{caveat}  (seed {}, {length}{with})", report.seed),
+        );
     }
 
     /// Throughput, leaders, outages, lags and faults, from left to right.
@@ -128,7 +133,8 @@ impl Page<'_> {
         latency_line(&report.clients).into_iter().for_each(|line| row("latency", line));
         wait_line(&report.clients).into_iter().for_each(|line| row("wait", line));
         load_line(report).into_iter().for_each(|line| row("load", line));
-        leaderless_line(report).into_iter().for_each(|line| row("leader", line));
+        let leaders = [leaderless_line(report), two_leaders_line(&report.two_leaders)];
+        labelled("leader", leaders.into_iter().flatten()).for_each(|(label, line)| row(label, line));
         failover_line(&report.election_record).into_iter().for_each(|line| row("failover", line));
         slow_line(report).into_iter().for_each(|line| row("slow", line));
         if let Some(worst) = report.worst_group() {
@@ -145,28 +151,17 @@ impl Page<'_> {
         let mut lagging = lagging(report, &telling_lags(report));
         if lagging.len() > LAGGING {
             let more = lagging.split_off(LAGGING).len();
-            lagging.push(format!("{more} more"));
+            lagging.push(counted(more as u64, "more member"));
         }
         if !lagging.is_empty() {
             row("lagging", lagging.join("; "));
         }
+        labelled("catch-up", catch_up_lines(&report.catch_ups)).for_each(|(label, line)| row(label, line));
         for (label, text) in super::effects::rows(&report.effects, FAULTS, usize::MAX) {
             row(label, text);
         }
-        let number = |wanted: fn(&Verdict) -> bool| {
-            report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
-        };
-        let held = number(|verdict| matches!(verdict, Verdict::Held(_)));
-        let allowed = report.checks.iter().filter(|check| report.excuse(check).is_some()).count() as u64;
-        let others = [
-            (number(|verdict| matches!(verdict, Verdict::Violated(_))) - allowed, "broken"),
-            (allowed, "broken as the scenario allows"),
-            (number(|verdict| matches!(verdict, Verdict::Undecided(_))), "undecided"),
-            (number(|verdict| matches!(verdict, Verdict::Vacuous)), "not tested"),
-        ];
-        let others = others.iter().filter(|(rules, _)| *rules > 0);
-        let others: String = others.map(|(rules, how)| format!(", {} {how}", count(*rules))).collect();
-        row("safety", format!("{held} of {} rules held{others}", report.checks.len()));
+        row("safety", safety_line(report));
+
         if !report.expectations.is_empty() {
             let number = |verdict| report.expectations.iter().filter(|it| it.verdict == verdict).count();
             let untested = match number(Judgement::Vacuous) + number(Judgement::Waived) {
@@ -255,6 +250,24 @@ impl Page<'_> {
     }
 }
 
+/// How many safety rules held, and what became of the others.
+fn safety_line(report: &ExtendedReport) -> String {
+    let number = |wanted: fn(&Verdict) -> bool| {
+        report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
+    };
+    let held = number(|verdict| matches!(verdict, Verdict::Held(_)));
+    let allowed = report.checks.iter().filter(|check| report.excuse(check).is_some()).count() as u64;
+    let others = [
+        (number(|verdict| matches!(verdict, Verdict::Violated(_))) - allowed, "broken"),
+        (allowed, "broken as the scenario allows"),
+        (number(|verdict| matches!(verdict, Verdict::Undecided(_))), "undecided"),
+        (number(|verdict| matches!(verdict, Verdict::Vacuous)), "not tested"),
+    ];
+    let others = others.iter().filter(|(rules, _)| *rules > 0);
+    let others: String = others.map(|(rules, how)| format!(", {} {how}", count(*rules))).collect();
+    format!("{held} of {} rules held{others}", report.checks.len())
+}
+
 /// The time without a leader in a line; none if there was none, or if its periods are listed.
 fn leaderless_line(report: &ExtendedReport) -> Option<String> {
     let first = report.elections.first().filter(|_| !lists_leaderless(report))?;
@@ -275,7 +288,12 @@ fn slow_line(report: &ExtendedReport) -> Option<String> {
         1 => when,
         periods => format!("{periods} periods, most in {when}"),
     };
-    Some(format!("{} in {when}: {}{}", failed_operations(all), worst.why, blamed_faults(&worst.faults())))
+    Some(format!(
+        "{} under a working leader, in {when}: {}{}",
+        failed_operations(all),
+        worst.why,
+        blamed_faults(&worst.faults())
+    ))
 }
 
 /// The lags without those that only repeat that a node was down.

@@ -83,7 +83,7 @@ pub(super) fn availability_line(clients: &ServiceFigures) -> Option<String> {
     let is_own_deadline = clients.mean_wait.is_some() && clients.deadline != PATIENCE;
     let within = if is_own_deadline { format!(" within {}", clients.deadline) } else { String::new() };
     Some(format!(
-        "{done} of {} done; service{within} for {time} of the time",
+        "{done} of {} succeeded; service{within} {time} of the time",
         counted(clients.operations, "operation")
     ))
 }
@@ -92,20 +92,20 @@ pub(super) fn availability_line(clients: &ServiceFigures) -> Option<String> {
 pub(super) fn latency_line(clients: &ServiceFigures) -> Option<String> {
     let tail = match (clients.latency_p90, clients.latency_p99) {
         (_, Some(p99)) => format!(", p99 {}", short(p99)),
-        (Some(p90), None) => format!(", p90 {}, over 1 % failed", short(p90)),
-        (None, None) => ", over 10 % failed".into(),
+        (Some(p90), None) => format!(", p90 {}; no p99, as over 1 % of operations failed", short(p90)),
+        (None, None) => "; no p90, as over 10 % of operations failed".into(),
     };
 
     // Otherwise the tail would seem to contradict the share of operations.
     let missed = if clients.latency_p90.is_none() { 0.9 } else { 0.99 };
     let has_omitted = clients.latency_p99.is_none() && clients.share_of_operations() >= Some(missed);
-    let omitted = if has_omitted { ", counting those that stuck clients could not begin" } else { "" };
+    let omitted = if has_omitted { ", or could not begin since their clients were stuck" } else { "" };
     Some(format!("p50 {}{tail}{omitted}", short(clients.latency_p50?)))
 }
 
 /// The mean wait in a line; none if nobody asked.
 pub(super) fn wait_line(clients: &ServiceFigures) -> Option<String> {
-    Some(format!("mean {} until a success", short(clients.mean_wait?)))
+    Some(format!("{} on average until a success, counting outages and failures", short(clients.mean_wait?)))
 }
 
 /// A sentence about waits that the outages don't show.
@@ -131,7 +131,7 @@ pub(super) fn group_line(group: &GroupService) -> String {
     let from = group.longest.map_or(String::new(), |window| format!(" from {} on", moment(window.from)));
     let done = percent(group.figures.share_of_operations().unwrap_or(0.0));
     let operations = counted(group.figures.operations, "operation");
-    format!("{who} had no service for {}{from}; {done} of {operations} done", short(group.downtime()))
+    format!("{who} had no service for {}{from}; {done} of {operations} succeeded", short(group.downtime()))
 }
 
 /// A sentence about the worst group, if it had an outage over twice as long as any of all clients together.

@@ -1,7 +1,7 @@
 //! What each fault and each defence did, and the lines beside the verdict for those that did nothing.
 
 use super::{SPANS, first_three};
-use crate::render::page::{Block, Grid, Page};
+use crate::render::page::{Block, Grid, Page, labelled};
 use anstyle::Style;
 use squall_judges::report::format::wrap;
 use squall_judges::report::{Effect, ExtendedReport};
@@ -16,16 +16,16 @@ pub(crate) fn rows(
     most_defences: usize,
 ) -> Vec<(&'static str, String)> {
     let mut rows = Vec::new();
-    for (mut label, of_faults, most) in [("faults", true, most_faults), ("defences", false, most_defences)] {
+    for (label, of_faults, most) in [("faults", true, most_faults), ("defences", false, most_defences)] {
         let shown =
             effects.iter().filter(|effect| effect.took_effect && effect.action.is_some() == of_faults);
         let mut lines: Vec<String> =
             shown.map(|effect| format!("{}: {}", effect.title(), effect.text)).collect();
         if lines.len() > most.max(2) {
             let more = lines.split_off(most.max(2) - 1).len();
-            lines.push(format!("{more} more took effect"));
+            lines.push(format!("and {more} more {label}"));
         }
-        rows.extend(lines.into_iter().map(|line| (std::mem::take(&mut label), line)));
+        rows.extend(labelled(label, lines));
     }
     rows
 }

@@ -1,5 +1,6 @@
 //! The table of expectations.
 
+use super::blamed_faults;
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, WIDE};
 use anstyle::Style;
 use squall_core::collections::SortedSet;
@@ -51,11 +52,27 @@ impl Page<'_> {
                 Judgement::Vacuous => (ODD, "Expectation not tested"),
             };
             self.alert(style, title, "");
-            self.paragraph(&format!("{}: {}", expected.text, expected.why), Style::new());
+            self.paragraph(&format!("{}: {}.", expected.text, expected.why), Style::new());
+            blamed(place, report).iter().for_each(|sentence| self.paragraph(sentence, Style::new()));
             cold_start(expected, report).iter().for_each(|hint| self.paragraph(hint, ODD));
             difference(place, report).iter().for_each(|note| self.paragraph(note, FAINT));
         }
     }
+}
+
+/// The faults behind the outages in the time in which the expectation at this place failed, if there are any.
+fn blamed(place: usize, report: &ExtendedReport) -> Option<String> {
+    let shortfall = report.shortfall(place).filter(|shortfall| !shortfall.is_absence)?;
+    let (from, to) = (shortfall.period.0.max(shortfall.causes_within.0), shortfall.period.1);
+
+    let outages = report.client_outages.iter().filter(|outage| outage.from <= to && from < outage.to);
+    let phases = outages.flat_map(|outage| report.phases_of(outage));
+    let phases =
+        phases.filter(|phase| shortfall.admits(phase.period.from, phase.period.from + phase.period.length));
+    let faults: SortedSet<&str> = phases.flat_map(|phase| phase.faults()).collect();
+
+    let faults = blamed_faults(&Vec::from_iter(faults));
+    (!faults.is_empty()).then(|| format!("Clients had an outage in that time{faults}."))
 }
 
 /// A hint for an expectation about service that failed while the cluster was starting, before any fault.

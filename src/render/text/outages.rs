@@ -1,6 +1,7 @@
 //! The tables of outages, their phases, and slow periods.
 
 use super::SPANS;
+use crate::experiment::batch::downtime::parts_of;
 use crate::render::page::{FAINT, Grid, Page};
 use crate::render::times::longest;
 use squall_core::time::{Duration, Time};
@@ -108,29 +109,21 @@ pub(super) fn lists_leaderless(report: &ExtendedReport) -> bool {
 
 /// The main reason of an outage for its time without a leader, and that for its time with one.
 fn causes(outage: &ClientOutage, report: &ExtendedReport) -> String {
-    let overlap =
-        |phase: &Outage| (phase.from + phase.length).min(outage.to).since(phase.from.max(outage.from));
-    let longest_phase = |has_leader| {
-        let phases = report.phases_of(outage).filter(|phase| phase.period.leader.is_some() == has_leader);
-        phases.max_by_key(|phase| overlap(phase.period))
-    };
-    let elections = report.phases_of(outage).filter(|phase| phase.period.leader.is_none());
-    let leaderless = elections.fold(Duration::ZERO, |sum, phase| sum + overlap(phase.period));
-    let led = outage.to.since(outage.from + leaderless);
-
-    let mut lines = match (longest_phase(false), longest_phase(true)) {
-        (Some(without), Some(with)) if leaderless.min(led).saturating_mul(NOTABLE_PART) < outage.length() => {
-            vec![reason(if leaderless > led { &without } else { &with })]
+    let mut lines = match parts_of(outage, report) {
+        [Some(without), Some(with)]
+            if without.length.min(with.length).saturating_mul(NOTABLE_PART) < outage.length() =>
+        {
+            vec![reason(if without.length > with.length { &without.main } else { &with.main })]
         }
-        (Some(without), Some(with)) => {
-            let election = format!("{} without a leader: {}", short(leaderless), reason(&without));
-            let rest = format!("{} with a leader: {}", short(led), reason(&with));
-            if without.place < with.place { vec![election, rest] } else { vec![rest, election] }
+        [Some(without), Some(with)] => {
+            let election = format!("{} without a leader: {}", short(without.length), reason(&without.main));
+            let rest = format!("{} with a leader: {}", short(with.length), reason(&with.main));
+            if without.main.place < with.main.place { vec![election, rest] } else { vec![rest, election] }
         }
-        (without, with) => without.or(with).iter().map(reason).collect(),
+        [without, with] => without.or(with).iter().map(|part| reason(&part.main)).collect(),
     };
     if outage.served_reads {
-        lines.push("some reads succeeded".into());
+        lines.push("writes were not served, but some reads were".into());
     }
     if outage.is_lasting {
         lines.push("no later operation showed that service was back".into());

@@ -1,8 +1,9 @@
 //! One run of a scenario file, with the check that it is deterministic.
 
 use crate::system::second_process::Again;
+use squall_core::check::Verdict;
 use squall_fuzzer::runner::{self, Checkpoints, JudgedRun, Run};
-use squall_judges::report::{Coverage, ExtendedReport, Judges, Reached, Timeline};
+use squall_judges::report::{Coverage, Effect, ExtendedReport, Judges, Reached, Timeline};
 
 /// A run with the observers whose results go into its report.
 ///
@@ -70,6 +71,23 @@ impl<'plan> CheckedRun<'plan> {
             report = runner::repeat(report, plan, (is_chosen, again.fail_fast), &|| again.options());
         }
 
-        Reported { report: run.extend(report), judges: run.judges, trouble }
+        let mut report = run.extend(report);
+        report.effects.extend(idle_bug(again, &report));
+        Reported { report, judges: run.judges, trouble }
     }
+}
+
+/// Says that a deliberate break of Raft changed nothing, so that a pass is not taken for a test of it.
+fn idle_bug(again: Again<'_>, report: &ExtendedReport) -> Option<Effect> {
+    let has_violation = report.checks.iter().any(|check| matches!(check.verdict, Verdict::Violated(_)));
+    if !again.plan.breaks_raft() || has_violation {
+        return None;
+    }
+
+    let mut correct = again.plan.clone();
+    correct.restore_raft();
+    let end = runner::simulate(&correct, correct.seed, (), &again.options()).ok()?;
+
+    let name = again.plan.cluster.raft.bug.map_or("vote_ignores_logs".into(), |bug| format!("bug {bug:?}"));
+    (end.digest == report.digest).then(|| Effect::idle(name, "a correct Raft does exactly the same"))
 }

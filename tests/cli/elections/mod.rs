@@ -2,6 +2,7 @@
 
 mod allowance;
 mod drawn;
+mod sentences;
 
 use super::comparisons::{diff, json, named, printed, report, without_yardstick};
 use super::written;
@@ -67,10 +68,9 @@ fn pauses_are_interruptions_in_every_form() {
             &printed(&["run", &case("hiccups"), "--seeds", "0..100", form]),
             &[
                 "100: p50 163ms",
-                "detect 160ms, elect 13.6ms, 1.03 rounds",
+                "160ms to detect the loss, 13.6ms to elect in 1.03 rounds",
                 "300: p50 20.0ms",
-                "0 needless",
-                "3 (seed 4); 1.50 % of 200 elections split",
+                "3 (seed 4): in 3.00 % of failovers, and in no cold start",
                 "held in every run",
             ],
         );
@@ -90,7 +90,7 @@ fn an_unfinished_failover_is_called_that_and_ranks_longest() {
         r#"(at: "2s", for: "1s", do: Crash(All)), (at: "4.99s", do: Crash(All))"#,
     );
     let (_folder, file) = written(&text);
-    assert_says(&printed(&["run", &file]), &["failover unfinished after 10.0ms"]);
+    assert_says(&printed(&["run", &file]), &["failover unfinished: no new leader after 10.0ms"]);
     assert_says(&printed(&["run", &file, "--seeds", "0..10"]), &["failovers 20: p50 1.", "s, 10 unfinished"]);
     assert_eq!(report(&text, "0..1")["runs"][0]["failover_summary"]["vacant_ns"]["max"], 5_000_000_000_u64);
 
@@ -117,7 +117,7 @@ fn split_votes_have_several_candidates_also_in_the_causes() {
 
 #[test]
 fn every_round_of_pre_votes_counts() {
-    assert_says(&printed(&["run", "cures/partition-cured"]), &["21 rounds raised no term"]);
+    assert_says(&printed(&["run", "cures/partition-cured"]), &["21 rounds failed without raising the term"]);
 }
 
 #[test]
