@@ -1,7 +1,10 @@
 //! An outage of all clients means that nobody was served.
 
+use super::twin;
 use crate::common::{plan, some_of};
+use crate::fuzzer::innocents::asked_seeds;
 use squall::report::ExtendedReport;
+use squall::rng::{Stream, below};
 use squall::runner::extended_report;
 use squall::time::Duration;
 
@@ -40,5 +43,35 @@ fn a_group_that_hardly_asks_hides_no_outage_of_the_others() {
                 faults: [(at: "3s", for: "5s", do: Crash(All))])"#
         )));
         assert!(report.clients.longest_outage > Duration::from_secs(4), "seed {seed}: {:?}", report.clients);
+    }
+}
+
+#[test]
+fn the_twin_agrees_on_drawn_groups_and_faults() {
+    let actions =
+        ["Partition(isolate: Random)", "Crash(Random)", "Pause(Leader)", "Crash(All)", "Deaf(Random)"];
+    for seed in asked_seeds().unwrap_or_else(|| some_of(0..200)) {
+        let mut stream = Stream::new(seed, "groups", 0, 0);
+        let mut draw = |bound: u64| below(stream.word(), bound);
+
+        let faults = [(); 3].map(|()| {
+            let (at, length, action) = (500 + draw(8_000), 100 + draw(5_000), actions[draw(5) as usize]);
+            format!(r#"(at: "{at}ms", for: "{length}ms", overlap: true, do: {action})"#)
+        });
+        let groups = [1, 2, 3].map(|node| format!(r#"(name: "at-{node}", count: 1, beside: {node})"#));
+        let arrival = match draw(3) {
+            0 => format!(r#"ClosedLoop(think: "{}ms")"#, 50 + draw(1_000)),
+            _ => format!("OpenLoop(rate: {})", 1 + draw(20)),
+        };
+        let plan = plan(&format!(
+            r#"(format: 1, name: "drawn", duration: "15s", seed: {seed}, cluster: (voters: 3),
+                clients: (count: {}, arrival: {arrival}, timeout: "{}ms", groups: [{}]), faults: [{}],
+                expect: [Availability(at_least: 0.8), Returns(within: "1s", after: At("5s"))])"#,
+            3 + draw(2),
+            300 + draw(3_000),
+            groups[..1 + draw(3) as usize].join(", "),
+            faults.join(", ")
+        ));
+        assert_eq!(twin::compare(&plan, &mut twin::Verdicts::new()), [""; 0]);
     }
 }

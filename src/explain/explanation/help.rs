@@ -324,8 +324,7 @@ fn rest(
 
     let mut sentences = Vec::new();
     if !names.is_empty() {
-        let more =
-            if more > 0 { format!("; and {}", counted(more as u64, "other change")) } else { String::new() };
+        let more = if more > 0 { format!("; and {}", counted(more as u64, "other")) } else { String::new() };
         let label = if goal.must_pass { "Tried, but not enough" } else { "No clear help" };
         sentences.push(format!("{label}: {}{more}.", names.join("; ")));
     }

@@ -30,16 +30,16 @@ pub(super) struct Document {
 
 impl Elections {
     /// The labels and texts for a table, each with the least [room](Room) at which it is shown.
-    pub(super) fn rows(&self) -> Vec<(Room, &'static str, String)> {
+    pub(super) fn rows(&self, has_histogram: bool) -> Vec<(Room, &'static str, String)> {
         let lines = [
             (Room::Little, "cold starts", self.cold_starts.line()),
             (Room::None, "failovers", self.failovers.line().or(Some("0".into()))),
-            (Room::ForPictures, "", self.failovers.histogram()),
+            (Room::Much, "", self.failovers.histogram().filter(|_| has_histogram)),
             (Room::Some, "", self.parts_line()),
             (Room::Little, "", reasons_line(&self.counts)),
             (Room::Little, "interruptions", self.interruptions.line()),
             (Room::Little, "split votes", Some(split_votes_line(&self.counts, self.split_seed()))),
-            (Room::Much, "", lone_losers_line(&self.counts)),
+            (Room::Ample, "", lone_losers_line(&self.counts)),
         ];
         lines.into_iter().filter_map(|(room, label, line)| Some((room, label, line?))).collect()
     }

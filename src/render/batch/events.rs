@@ -20,8 +20,7 @@ pub(super) enum Room {
     Little,
     Some,
     Much,
-    /// Also for a histogram of characters, which only a terminal gets.
-    ForPictures,
+    Ample,
 }
 
 impl Room {
@@ -32,17 +31,18 @@ impl Room {
             3 => Self::Little,
             4 => Self::Some,
             5 => Self::Much,
-            _ => Self::ForPictures,
+            _ => Self::Ample,
         }
     }
 }
 
 impl Batch {
-    /// The rows for which there is `room`. Faults and defences are cut to `most` each.
-    pub(super) fn events(&self, room: Room, most: usize) -> Grid {
+    /// The rows for which there is `room`. Faults and defences are cut to `most` each. Only a terminal
+    /// `has_histogram`, which is drawn with characters.
+    pub(super) fn events(&self, room: Room, most: usize, has_histogram: bool) -> Grid {
         let mut rows = self.downtime_rows();
-        rows.extend(self.election_and_replication_rows());
-        rows.extend(self.leaderless_line().map(|line| (Room::Much, "no leader", line)));
+        rows.extend(self.election_and_replication_rows(has_histogram));
+        rows.extend(self.leaderless_line().map(|line| (Room::Ample, "no leader", line)));
         let effects = effect_rows(&self.effects, most, most);
         rows.extend(effects.into_iter().map(|(label, line)| (Room::Little, label, line)));
         rows.extend(self.load_line().map(|line| (Room::None, "load", line)));
@@ -56,8 +56,11 @@ impl Batch {
         grid
     }
 
-    pub(super) fn election_and_replication_rows(&self) -> Vec<(Room, &'static str, String)> {
-        let mut rows = self.elections.rows();
+    pub(super) fn election_and_replication_rows(
+        &self,
+        has_histogram: bool,
+    ) -> Vec<(Room, &'static str, String)> {
+        let mut rows = self.elections.rows(has_histogram);
         rows.extend(self.two_leaders.short_line(" times").map(|line| (Room::Little, "two leaders", line)));
 
         rows.extend(
@@ -96,8 +99,9 @@ impl Batch {
             || self.causes.iter().any(|(cause, sum)| *cause != Cause::Start && sum.spans > 0);
 
         let main = causes.iter().take(CAUSES);
-        let shares = main.map(|(cause, sum)| format!("{cause} {}", percent(sum.time_ns as f64 / all)));
-        (says_more && all > 0.0).then(|| format!("that time by cause: {}", Vec::from_iter(shares).join(", ")))
+        let shares = main.map(|(cause, sum)| format!("{cause} ({})", percent(sum.time_ns as f64 / all)));
+        (says_more && all > 0.0)
+            .then(|| format!("that time is due to: {}", Vec::from_iter(shares).join(", ")))
     }
 
     /// The utilisation and the capacity; none if messages cost nothing.

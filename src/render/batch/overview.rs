@@ -62,8 +62,7 @@ impl Batch {
         self.failures.show("", most.div_ceil(3), page);
 
         // The failures of a red report are its headline.
-        let room =
-            Room::for_lists_of(most).min(if page.is_for_terminal() { Room::ForPictures } else { Room::Much });
+        let room = Room::for_lists_of(most);
         let headline = self.headline().filter(|_| room >= Room::Some || !self.failed());
         headline.iter().for_each(|headline| page.paragraph(headline, Style::new()));
         if let Some(met) = self.met_despite_outage.as_ref().filter(|_| room >= Room::Much || !self.failed()) {
@@ -76,7 +75,7 @@ impl Batch {
         page.gap();
         page.grid(self.service(most.max(MAIN_FIGURES)));
         page.gap();
-        page.grid(self.events(room, most));
+        page.grid(self.events(room, most, page.is_for_terminal()));
 
         let worst =
             [DOWNTIME, WORST_GROUP, LEADERLESS].into_iter().filter_map(|metric| self.series(metric).worst);

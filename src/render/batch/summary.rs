@@ -16,7 +16,7 @@ use anstyle::Style;
 use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
-use squall_judges::report::{ExtendedReport, arguments_for, option_for, program_for, with_other};
+use squall_judges::report::{Cause, ExtendedReport, arguments_for, option_for, program_for, with_other};
 use std::ops::Range;
 
 /// The parts of the summary.
@@ -192,7 +192,7 @@ impl Batch {
     fn spans(&self, page: &mut Page<'_>) {
         page.heading("Elections", "in all runs together");
         let mut grid = Grid { names: &["figure", "value"], ..Grid::default() };
-        let rows = self.election_and_replication_rows().into_iter().filter(|(room, ..)| *room <= Room::Much);
+        let rows = self.election_and_replication_rows(false).into_iter();
         for (_, label, text) in rows.chain([(Room::None, "safety", self.safety())]) {
             grid.faint_first(vec![label.into(), text]);
         }
@@ -231,7 +231,9 @@ impl Batch {
 
     /// The causes, ordered by their time.
     pub(in crate::render) fn causes_by_time(&self) -> Vec<(String, CauseSum)> {
-        let mut all: Vec<_> = self.causes.iter().map(|(cause, sum)| (cause.to_string(), *sum)).collect();
+        let name =
+            |cause: &Cause| if *cause == Cause::Start { "cold start".into() } else { cause.to_string() };
+        let mut all: Vec<(String, _)> = self.causes.iter().map(|(cause, sum)| (name(cause), *sum)).collect();
         all.extend((self.unfollowed.runs > 0).then(|| (elections::UNFOLLOWED.into(), self.unfollowed)));
         all.sort_shared_by_key(|(_, sum)| std::cmp::Reverse(sum.time_ns));
         all

@@ -52,10 +52,7 @@ fn the_first_line_says_that_a_run_was_unsafe() {
 #[test]
 fn a_bug_is_called_idle_only_if_correct_raft_makes_the_same_run() {
     assert_says(&design("--set bug=LongerLogWins --seeds 0..3"), &["no effect", "bug LongerLogWins"]);
-    assert!(
-        !design("--set bug=TimerResetOnRefusal --set faults[0].do=Partition(isolate:Follower(1))")
-            .contains("no effect")
-    );
+    assert!(!design("--set bug=TimeoutDrawnOnce").contains("no effect"));
 }
 
 #[test]

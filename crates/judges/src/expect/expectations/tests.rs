@@ -347,8 +347,8 @@ fn an_operation_that_waits_when_the_run_ends_was_not_done_unless_it_has_just_beg
                succeeded began at 5.5s";
     is(&dead, returns(100, Moment::Settle), Failed, why);
     let why = "clients had service for 6.67 % of the time; \
-               1 done of 3 operations that began from 5s to the end, 33.33 %; refused: 0, without answer in time: 0, \
-               still without any: 2";
+               1 of 3 operations that began from 5s to the end succeeded (33.33 %); refused: 0, \
+               without answer in time: 0, still without any: 2";
     is(&dead, available, Failed, why);
     // A slow success excuses no backlog.
     let mut backlog = Script::of(3);
