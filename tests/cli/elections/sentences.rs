@@ -108,3 +108,15 @@ fn the_plan_restores_the_log_check() {
     let planned = text.lines().find(|line| line.starts_with('+')).expect(&text);
     assert!(planned.contains("raft:") && !planned.contains("vote_ignores_logs"), "{text}");
 }
+
+#[test]
+fn a_picture_of_operations_has_the_one_that_is_accused() {
+    // With seed 1, the check has dropped the write that an older operation has read.
+    for seed in ["1", "2", "3"] {
+        let text = printed(&["run", "clocks/slow-leader", "--seed", seed, "--until", "6s"]);
+        let accused = text.lines().find_map(|line| line.split_once(" found k")).expect(&text).0.trim();
+
+        let rows = Vec::from_iter(text.lines().filter(|line| line.contains("|-")).map(str::trim));
+        assert!(rows.is_empty() || rows.iter().any(|row| row.starts_with(accused)), "{text}");
+    }
+}

@@ -169,8 +169,11 @@ impl Linearizability {
         // The picture takes many searches, and only that of the first violation is shown.
         let is_first = !findings.is_violated(Property::Linearizability);
         let window = is_first.then(|| shortest(&operations, state, BUDGET)).flatten();
-        let drawn = window.map(|window| rows(&window.operations, "operation")).unwrap_or_default();
-        let picture = format!("{legend}:\n{}", drawn.trim_end());
+
+        // Operations that lack their dropped writer seem to have no order either, but are not the violation.
+        let window = window.filter(|window| window.operations.iter().any(|it| it.process == done.process));
+        let drawn = window.map(|window| rows(&window.operations, "operation"));
+        let picture = drawn.map_or(String::new(), |drawn| format!("{legend}:\n{}", drawn.trim_end()));
 
         let found = if version == Index::ZERO {
             format!("no value in k{name}")
