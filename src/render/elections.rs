@@ -22,7 +22,7 @@ pub(super) const UNFINISHED: &str = "unfinished";
 pub(super) const UNFOLLOWED: &str = "leader not followed";
 
 /// What a needless failover did.
-const NEEDLESS: &str = "replaced a leader that was healthy or recovered within 1s";
+const NEEDLESS: &str = "came although the leader was healthy or recovered within 1s";
 
 /// The terms that the reports of one run and of many share.
 pub(super) const LEGEND: [&str; 6] = [
@@ -71,7 +71,7 @@ pub(super) fn split_votes_line(counts: &ElectionCounts, seed: Option<u64>) -> St
 /// The rounds that were lost without a rival; none if there were none.
 pub(super) fn lone_losers_line(counts: &ElectionCounts) -> Option<String> {
     let rounds = counted(counts.lone_losers, "round");
-    (counts.lone_losers > 0).then(|| format!("{rounds} of voting failed with only one candidate"))
+    (counts.lone_losers > 0).then(|| format!("{rounds} of voting had only one candidate, which lost"))
 }
 
 /// The longest failover of a run in a line; none if no leader was lost.

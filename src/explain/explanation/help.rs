@@ -242,10 +242,10 @@ impl Page<'_> {
     pub(super) fn help(&mut self, help: &Help) {
         let Help { seeds, first, load_divisor, ranking, shown, assessments, missing_feature } = help;
         let threshold = Yardstick::for_sides([&ranking.present]).and_then(Yardstick::late_after);
-        let threshold = threshold.map_or(String::new(), |time| format!("; answers are late after {time}"));
+        let threshold = threshold.map_or(String::new(), |time| format!("; an answer after {time} is late"));
         self.heading(
             "What would have helped",
-            &format!("with {} from {first} on{threshold}", counted(*seeds, "seed")),
+            &format!("chosen with seeds {first}..{}{threshold}", first.wrapping_add(*seeds)),
         );
         if let Some(caveat) = caveat(ranking) {
             self.paragraph(&caveat, ODD);

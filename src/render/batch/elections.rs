@@ -4,7 +4,7 @@ use super::events::Room;
 use crate::experiment::ElectionCounts;
 use crate::experiment::batch::elections::Elections;
 use crate::experiment::batch::periods::Periods;
-use crate::render::elections::{lone_losers_line, reasons_line, split_votes_line};
+use crate::render::elections::{reasons_line, split_votes_line};
 use crate::render::page::Page;
 use crate::render::times::short_ns;
 use serde::Serialize;
@@ -39,7 +39,6 @@ impl Elections {
             (Room::Little, "", reasons_line(&self.counts)),
             (Room::Little, "interruptions", self.interruptions.line()),
             (Room::Little, "split votes", Some(split_votes_line(&self.counts, self.split_seed()))),
-            (Room::Ample, "", lone_losers_line(&self.counts)),
         ];
         lines.into_iter().filter_map(|(room, label, line)| Some((room, label, line?))).collect()
     }

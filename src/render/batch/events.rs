@@ -82,7 +82,7 @@ impl Batch {
         let mut rows = Vec::new();
         for (place, cause) in causes.iter().take(CAUSES).enumerate() {
             if place == 0 {
-                let example = format!("as in seed {}: {}", cause.longest.seed, cause.longest.why);
+                let example = format!("for example, with seed {}, {}", cause.longest.seed, cause.longest.why);
                 rows.extend([(Room::None, "downtime", share(cause)), (Room::Some, "", example)]);
             } else {
                 rows.push((Room::Little, "", share(cause)));
@@ -101,7 +101,7 @@ impl Batch {
         let main = causes.iter().take(CAUSES);
         let shares = main.map(|(cause, sum)| format!("{cause} ({})", percent(sum.time_ns as f64 / all)));
         (says_more && all > 0.0)
-            .then(|| format!("that time is due to: {}", Vec::from_iter(shares).join(", ")))
+            .then(|| format!("main causes, by time: {}", Vec::from_iter(shares).join(", ")))
     }
 
     /// The utilisation and the capacity; none if messages cost nothing.

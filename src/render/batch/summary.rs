@@ -193,7 +193,9 @@ impl Batch {
         page.heading("Elections", "in all runs together");
         let mut grid = Grid { names: &["figure", "value"], ..Grid::default() };
         let rows = self.election_and_replication_rows(false).into_iter();
-        for (_, label, text) in rows.chain([(Room::None, "safety", self.safety())]) {
+        let lone_losers = elections::lone_losers_line(&self.elections.counts)
+            .map(|line| (Room::Ample, "lost rounds", line));
+        for (_, label, text) in rows.chain(lone_losers).chain([(Room::None, "safety", self.safety())]) {
             grid.faint_first(vec![label.into(), text]);
         }
         page.grid(grid);

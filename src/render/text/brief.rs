@@ -272,10 +272,16 @@ fn safety_line(report: &ExtendedReport) -> String {
 fn leaderless_line(report: &ExtendedReport) -> Option<String> {
     let first = report.elections.first().filter(|_| !lists_leaderless(report))?;
     let total = short(report.time_without_leader());
-    Some(match (first.is_cold_start(), report.elections.len()) {
+    let line = match (first.is_cold_start(), report.elections.len()) {
         (false, _) => format!("none for {total}"),
         (true, 1) if report.unfollowed_periods().is_empty() => format!("none for the first {total}"),
         (true, _) => format!("none for {total}, {} of it at the cold start", short(first.vacant)),
+    };
+
+    // Otherwise the failovers would not add up to that time.
+    Some(match report.election_record.interruptions.len() as u64 {
+        0 => line,
+        periods => format!("{line}; after {} the same leader went on", counted(periods, "interruption")),
     })
 }
 
