@@ -187,6 +187,9 @@ fn serves(calm: &Plan, first_leader: Time, rate: f64, seconds: f64) -> Option<bo
     }
 
     let run = Run::new(&probe).without_digest().judge();
+    if run.outcome.is_at_limit() {
+        return None;
+    }
     let mut as_one_group = probe.clone();
     as_one_group.extras.groups.clear();
     let (_, service) =

@@ -189,14 +189,29 @@ impl Runner {
         let run = |number: u64| {
             let seed = seeds.start.wrapping_add(number % each);
             let variant = Plan { seed, ..variants[(number / each) as usize].clone() };
-            run_variant(Judges::new(&variant).without_causes(), original, &variant).0
+            let (trial, report, _) = run_variant(Judges::new(&variant).without_causes(), original, &variant);
+
+            // The figures of a part of a run can't be compared with those of whole ones.
+            match report.stop_at_limit().and_then(|stop| stop.lines().next()) {
+                Some(stop) => Err(anyhow::anyhow!("a run with seed {seed} {stop}")),
+                None => Ok(trial),
+            }
         };
 
         let mut all = vec![Trials::default(); variants.len()];
         self.each(each.saturating_mul(variants.len() as u64), Progress::of_runs, run, |number, trial| {
-            self.budget.spend(trial.cost);
-            all[(number / each) as usize].0.push(trial);
+            match trial {
+                Ok(trial) => {
+                    self.budget.spend(trial.cost);
+                    all[(number / each) as usize].0.push(trial);
+                }
+                Err(stop) => drop(self.panic.set(stop)),
+            }
         })?;
+        if self.panic.get().is_some() {
+            return None;
+        }
+
         Yardstick::align(&mut all);
         (self.budget.left() > 0).then_some(all)
     }

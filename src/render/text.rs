@@ -258,8 +258,11 @@ impl Page<'_> {
 
     /// Why a run ended early, or differed when repeated.
     fn broke_off(&mut self, report: &Report) {
-        if let Some(why) = &report.panicked {
-            self.alert(BAD, "A node panicked", "");
+        if report.stop_at_limit().is_some() {
+            self.stop_at_limit(report, "run");
+        } else if let Some(why) = &report.panicked {
+            let is_unsupported = why.starts_with(squall_core::replica::EffectCheck::UNSUPPORTED);
+            self.alert(BAD, if is_unsupported { "The run broke off" } else { "A node panicked" }, "");
             self.paragraph(why, Style::new());
         }
         if report.verdict == RunVerdict::Livelock {
@@ -271,6 +274,23 @@ impl Page<'_> {
             let lines = difference.lines().map(|line| (false, line.to_string()));
             self.add_as(Block::Lines(lines.collect()), &format!("{difference}\n"));
         }
+    }
+
+    /// Why a run stopped at a limit, if it did, and a command that stays below the limit.
+    pub(crate) fn stop_at_limit(&mut self, report: &Report, subcommand: &str) {
+        let Some((why, options)) = report.stop_at_limit().and_then(|stop| stop.rsplit_once('\n')) else {
+            return;
+        };
+        let (when, what) = why.split_once(": ").unwrap_or((why, ""));
+        self.alert(ODD, &format!("The run {when}"), "");
+        self.paragraph(&format!("{what}. That breaks no rule, but the rest of the run is not tested."), ODD);
+
+        // Only `run` can end early.
+        let subcommand = if options.starts_with("--until") { "run" } else { subcommand };
+        let command = report.command(subcommand).map_or(String::new(), |command| command + " ");
+        self.paragraph("This should stay below the limit:", Style::new());
+        let line = format!("  {command}{options}");
+        self.add_as(Block::Lines(vec![(false, line.clone())]), &format!("{line}\n"));
     }
 
     fn violation(&mut self, name: &str, violation: &Violation, excuse: Option<Excuse>) {
@@ -307,7 +327,7 @@ impl Page<'_> {
 
     /// Notes on the verdict.
     fn notes(&mut self, report: &ExtendedReport) {
-        if report.cut {
+        if report.cut && report.stop_at_limit().is_none() {
             let at = moment(Time::ZERO + report.simulated);
             self.note(&format!("stopped at {at}, so expectations were not judged"));
         }

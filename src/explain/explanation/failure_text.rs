@@ -37,7 +37,9 @@ impl Page<'_> {
         self.rules(answer);
 
         let report = answer.report;
-        if matches!(report.verdict, RunVerdict::Livelock | RunVerdict::Vacuous | RunVerdict::Undecided) {
+        if matches!(report.verdict, RunVerdict::Livelock | RunVerdict::Vacuous | RunVerdict::Undecided)
+            && report.stop_at_limit().is_none()
+        {
             self.heading("Verdict", &report.verdict.to_string());
             self.paragraph(&format!("{}.", reason(report)), ODD);
         }
@@ -137,7 +139,9 @@ impl Page<'_> {
 
     /// The rules that broke, also those that were waived.
     pub(super) fn rules(&mut self, Answer { report, evidence, .. }: &Answer<'_>) {
-        if let Some(why) = report.panicked.as_ref().filter(|_| evidence.broken.told.is_empty()) {
+        if report.stop_at_limit().is_some() {
+            self.stop_at_limit(report, "explain");
+        } else if let Some(why) = report.panicked.as_ref().filter(|_| evidence.broken.told.is_empty()) {
             self.paragraph(
                 &format!("The run broke off at {}: {why}", moment(Time::ZERO + report.simulated)),
                 BAD,

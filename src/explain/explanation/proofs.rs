@@ -63,8 +63,10 @@ pub(super) struct RetryStorm {
 #[derive(Debug)]
 pub(super) struct Tested {
     pub(super) suspect: Suspect,
-    /// None if the runs would have taken too long.
+    /// None if the runs would have taken too long, or if one was given up.
     pub(super) proven: Option<Proven>,
+    /// Why Squall had to give up a run of the proof, if it did.
+    pub(super) given_up: Option<String>,
     /// Whether all runs were made, also those without other faults.
     pub(super) is_complete: bool,
     /// The later fault that does such harm if this one is left out, and when that harm begins.
@@ -266,7 +268,9 @@ impl<'a> Inquiry<'a> {
             let proven = if is_tested { share.pay(&mut self.prover, alone) } else { None };
 
             let is_complete = proven.as_ref().is_some_and(|proven| proven.proof == Proof::Confirmed);
-            self.proofs.faults.push(Tested { suspect, proven, is_complete, stand_in: None });
+            let given_up = self.prover.given_up().filter(|_| is_tested).and_then(|why| why.lines().next());
+            let given_up = given_up.map(str::to_owned);
+            self.proofs.faults.push(Tested { suspect, proven, given_up, is_complete, stand_in: None });
         }
     }
 

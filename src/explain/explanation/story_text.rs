@@ -227,6 +227,9 @@ fn remains(proven: &Proven, length: Duration) -> String {
 
 /// What the runs without a fault show about the harm of these periods.
 fn result(tested: &Tested, claim: &[Period<'_>]) -> (String, Style) {
+    if let Some(why) = &tested.given_up {
+        return (format!("not tested, since a run of the proof did not reach its end ({why})"), FAINT);
+    }
     let Some(proven) = &tested.proven else { return ("not tested".into(), FAINT) };
     let length = total(claim);
     let remains = remains(proven, length);
@@ -347,6 +350,6 @@ fn calm(answer: &Answer<'_>) -> Option<String> {
 /// How to get the proofs that would have taken too long, if there are any.
 pub(super) fn untested(answer: &Answer<'_>) -> Option<String> {
     let mut all = answer.stories.iter().flat_map(|(_, proofs)| &proofs.faults);
-    all.any(|tested| !tested.is_complete)
+    all.any(|tested| !tested.is_complete && tested.given_up.is_none())
         .then(|| "Some proofs need too many runs; `--prove` makes them all.".into())
 }

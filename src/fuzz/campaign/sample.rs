@@ -74,7 +74,7 @@ impl Sample {
 
     /// Whether the run failed. A run without a verdict did not.
     pub fn failed(&self) -> bool {
-        !matches!(self.verdict, RunVerdict::Pass | RunVerdict::Vacuous)
+        !matches!(self.verdict, RunVerdict::Pass | RunVerdict::Vacuous | RunVerdict::Undecided)
     }
 }
 

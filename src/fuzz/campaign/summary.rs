@@ -84,6 +84,12 @@ impl Campaign {
         for line in self.caveats(brief).iter().flat_map(|text| text.lines()) {
             page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
         }
+        if let Some(text) = self.undecided_run() {
+            // A command has to stay on one line.
+            let (reason, help) = text.split_once('\n').unwrap_or((&text, ""));
+            page.text += &(wrap(reason, page.room() - 2).replace('\n', "\n  ") + "\n");
+            page.text.extend(help.lines().map(|line| format!("{line}\n")));
+        }
         if let Some(seed) = self.outlasting {
             page.text += &format!(
                 "seed {seed} took most of the time, so the implementation may be flooding its peers\n"
@@ -310,6 +316,9 @@ impl Campaign {
     /// The conclusion if no run had a verdict, with the reason for the first one.
     fn emptiness(&self) -> String {
         let seeds = counted(self.total.runs, "seed");
+        if self.has_undecided_run() {
+            return format!("no verdict in {seeds}");
+        }
         let first = self.empty.as_ref().and_then(|empty| Some((empty.reason.as_ref()?, empty.first)));
         let first = first.map_or(String::new(), |(reason, seed)| format!(": {reason} (seed {seed})"));
         format!("no verdict: too little happened in {seeds}{first}")

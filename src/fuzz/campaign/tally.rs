@@ -10,7 +10,9 @@ use squall_core::plan::{Implementation, Plan, Profile, Transport};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
 use squall_fuzzer::runner::{Hunt, Unjudged};
-use squall_judges::report::{Interruption, Point, Report, RunVerdict, with_other};
+use squall_judges::report::{
+    Interruption, Outcome, Point, Report, RunVerdict, option_for, program_for, with_other,
+};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
 use std::ops::Range;
@@ -201,10 +203,15 @@ impl Campaign {
         let Sample { seed, verdict, digest, failure, reason, .. } = sample;
         let Sample { simulated, elections, faults, drawn, left_out, reached, .. } = sample;
         self.end = seed + 1;
-        if verdict == RunVerdict::Vacuous {
+        if matches!(verdict, RunVerdict::Vacuous | RunVerdict::Undecided) {
             self.total.add(RunVerdict::Pass, digest);
-            let reason = reason.clone();
-            self.empty.get_or_insert(Empty { runs: 0, first: seed, reason }).runs += 1;
+
+            // An undecided run keeps the campaign from passing, so the first one is named.
+            let is_named = verdict == RunVerdict::Undecided && !self.has_undecided_run();
+            let runs = self.empty.as_ref().map_or(0, |empty| empty.runs) + 1;
+            let this = Empty { runs, first: seed, reason: reason.clone() };
+            let earlier = self.empty.take().filter(|_| !is_named);
+            self.empty = Some(Empty { runs, ..earlier.unwrap_or(this) });
         } else {
             self.total.add(verdict, digest);
         }
@@ -302,7 +309,30 @@ impl Campaign {
         let lacks_runs = !self.missing.is_empty() || self.outlasting.is_some();
         let is_partial = is_empty || lacks_runs || self.uncovered().is_some();
         let partial = is_partial.then_some(RunVerdict::Vacuous);
-        regressions.chain(partial).fold(self.total.verdict, RunVerdict::max)
+        let undecided = self.has_undecided_run().then_some(RunVerdict::Undecided);
+        regressions.chain(partial).chain(undecided).fold(self.total.verdict, RunVerdict::max)
+    }
+
+    /// Whether a run has stopped at a limit, or has left a rule undecided.
+    pub(super) fn has_undecided_run(&self) -> bool {
+        self.verdicts.contains_key(&RunVerdict::Undecided)
+    }
+
+    /// Why the first such run has no verdict, with help; none if there is no such run.
+    pub(super) fn undecided_run(&self) -> Option<String> {
+        let Empty { first, reason, .. } = self.empty.as_ref().filter(|_| self.has_undecided_run())?;
+        let reason = reason.as_deref().unwrap_or_default();
+        let mut text = format!("seed {first} is undecided: {reason}");
+        if reason.starts_with(Outcome::AT_LIMIT) {
+            let (program, option) = (program_for(self.implementation), option_for(self.implementation));
+            text += &if self.profile.starts_with("lean") {
+                "\nhelp: look for a call that is repeated at once, or lower `rate` in a copy of the profile"
+                    .into()
+            } else {
+                format!("\nhelp: these runs have less load: {program} fuzz lean{option}")
+            };
+        }
+        Some(text)
     }
 
     /// Number of runs with a verdict.

@@ -6,6 +6,7 @@
 
 use super::run_cost::cost_of_run;
 use crate::run::beginning::Beginning;
+use crate::run::impossible_effects::is_given_up;
 use squall_core::collections::{SharedSort, SortedMap};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Plan};
@@ -127,13 +128,16 @@ pub struct Prover<'a> {
     report: &'a Report,
     /// When the runs end.
     end: Time,
-    harms: SortedMap<Variation, Vec<Harm>>,
+    /// For a run that Squall had to give up, this has the reason.
+    harms: SortedMap<Variation, Result<Vec<Harm>, String>>,
     /// The harms in longer runs, which other provers have made.
     learned: SortedMap<Variation, Vec<Harm>>,
     /// The events that further runs may take.
     allowance: u64,
     /// Whether a run was not made for lack of events.
     has_run_out: bool,
+    /// Why Squall had to give up a run that the last proof needed.
+    given_up: Option<String>,
 }
 
 impl<'a> Prover<'a> {
@@ -151,18 +155,26 @@ impl<'a> Prover<'a> {
             learned: SortedMap::default(),
             allowance: u64::MAX,
             has_run_out: false,
+            given_up: None,
         }
     }
 
     /// Makes a proof, and takes the cost of its runs from `events`. Returns none if they run out first. The
     /// cost has to be counted: without a fault that kept it down, a cluster may do a hundred times the work.
+    /// It also returns none if a run was [given up](Self::given_up), since that proves nothing.
     #[doc(hidden)]
     pub fn within<T>(&mut self, events: &mut u64, prove: impl FnOnce(&mut Self) -> T) -> Option<T> {
         self.allowance = *events;
-        self.has_run_out = false;
+        (self.has_run_out, self.given_up) = (false, None);
         let result = prove(self);
         *events = std::mem::replace(&mut self.allowance, u64::MAX);
-        (!self.has_run_out).then_some(result)
+        (!self.has_run_out && self.given_up.is_none()).then_some(result)
+    }
+
+    /// Why Squall had to give up a run that the last proof needed, if it did.
+    #[doc(hidden)]
+    pub fn given_up(&self) -> Option<&str> {
+        self.given_up.as_deref()
     }
 
     /// Takes over the results of another prover for the same run, if its runs are at least as long. A fault
@@ -175,7 +187,9 @@ impl<'a> Prover<'a> {
 
         for (variation, harms) in other.harms.iter() {
             // A run that broke off may have done so only after this prover's end.
-            if *harms != broken_off(other.end) {
+            if let Ok(harms) = harms
+                && *harms != broken_off(other.end)
+            {
                 self.learned.insert(variation.clone(), harms.clone());
             }
         }
@@ -505,10 +519,17 @@ impl<'a> Prover<'a> {
             return &[];
         }
 
-        self.harms.get_or_insert_with(variation, || match learned {
-            Some(harms) => harms.clone(),
+        let harms = self.harms.get_or_insert_with(variation, || match learned {
+            Some(harms) => Ok(harms.clone()),
             None => harms(self.plan, beginning, luck, self.end, &mut self.allowance),
-        })
+        });
+        match harms {
+            Ok(harms) => harms,
+            Err(why) => {
+                self.given_up.get_or_insert_with(|| why.clone());
+                &[]
+            }
+        }
     }
 
     /// A scripted fault that begins once is left out whenever it comes: without other faults it may come
@@ -554,22 +575,26 @@ fn broken_off(end: Time) -> [Harm; 2] {
 }
 
 /// The harms in a run that has this other luck after its beginning. Its cost is taken from `events`.
+/// The error says why Squall had to give the run up.
 fn harms(
     plan: &Plan,
     beginning: &Beginning<'_, Metrics>,
     luck: Option<u64>,
     end: Time,
     events: &mut u64,
-) -> Vec<Harm> {
+) -> Result<Vec<Harm>, String> {
     let (metrics, reached) = beginning.go_on(|mut world| {
         luck.into_iter().for_each(|number| world.change_luck(number));
         world.run_until(end);
         world.now()
     });
     *events = events.saturating_sub(cost_of_run(plan, &metrics.counters()));
-    if !reached.is_ok_and(|reached| reached >= end) {
-        return broken_off(end).into();
+    match reached {
+        Ok(reached) if reached >= end => {}
+        Err(panicked) if is_given_up(&panicked.message) => return Err(panicked.message),
+        _ => return Ok(broken_off(end).into()),
     }
+
     let [outages, slow] = metrics.phases_and_slow_periods(end);
     let outages = outages.into_iter().map(|(from, to)| Harm::outage(from, to));
     let leaderless = metrics
@@ -578,5 +603,5 @@ fn harms(
         .map(|it| Harm { period: (it.from, it.from + it.vacant), kind: Kind::Leaderless });
     let slow = slow.into_iter().map(|(from, to)| Harm::slow_period(from, to));
     let lags = metrics.lags(end).into_iter().map(|lag| Harm::lag(lag.node, lag.from, lag.to.unwrap_or(end)));
-    outages.chain(leaderless).chain(slow).chain(lags).collect()
+    Ok(outages.chain(leaderless).chain(slow).chain(lags).collect())
 }

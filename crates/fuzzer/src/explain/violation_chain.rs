@@ -1,6 +1,7 @@
 //! The chain of records behind each safety rule that a run broke.
 
 use super::ballots::Ballots;
+use crate::run::impossible_effects::is_given_up;
 use crate::run::one::{Options, watch};
 use squall_core::check::mistake::{Mistake, ModelState, Wrong};
 use squall_core::check::{Inquiry, Verdict, Violation};
@@ -156,7 +157,7 @@ pub(crate) fn fetch(plan: &Plan, wanted: BTreeSet<RecordId>) -> (Vec<Record>, BT
 
 /// The chain to the event in which a run broke off with a panic; none if it did not, or before any event.
 pub fn chain_to_panic(plan: &Plan, report: &Report) -> Option<BrokenRule> {
-    let why = report.panicked.as_ref()?;
+    let why = report.panicked.as_ref().filter(|why| !is_given_up(why))?;
     let mut last = LastEvent(None);
     let _ = watch(plan, plan.seed, &mut last, &Options::default());
     let Record { id: record, time, node, .. } = last.0?;

@@ -56,10 +56,12 @@ impl Signature {
             }
             RunVerdict::Safety => first_violation(report).map(|(_, signature)| signature),
             // Either the software under test panicked within the run, or the run itself did.
-            RunVerdict::Panicked => match &report.panicked {
-                None => first_violation(report).map(|(_, signature)| signature),
-                Some(message) => Some(Self::Panicked(without_numbers(message))),
-            },
+            RunVerdict::Panicked => {
+                match report.panicked.as_ref().filter(|_| report.stop_at_limit().is_none()) {
+                    None => first_violation(report).map(|(_, signature)| signature),
+                    Some(message) => Some(Self::Panicked(without_numbers(message))),
+                }
+            }
             RunVerdict::Livelock => Some(Self::Livelock),
             RunVerdict::Expectation => {
                 let first =

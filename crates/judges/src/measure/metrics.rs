@@ -104,7 +104,7 @@ impl Metrics {
             faults: Faults::new(plan),
             acts: Acts::new(),
             operations: Log::new(plan),
-            standstills: Standstills::new(threshold.min(NOTICEABLE_WAIT)),
+            standstills: Standstills::new(threshold.min(NOTICEABLE_WAIT)).for_plan(plan),
             window_threshold: threshold,
             standstill_threshold: threshold,
             breakers: EachBreaker::default(),
@@ -666,7 +666,10 @@ impl Observer for Metrics {
         match record.body {
             Body::Woke => self.woke(record),
             Body::Flushed { .. } | Body::Truncated { .. } | Body::Executed { .. } => {}
-            Body::Appended { index, .. } => self.headway.appended(record.time, record.node, index),
+            Body::Appended { index, .. } => {
+                self.headway.appended(record.time, record.node, index);
+                self.standstills.appended(record.node, record.time, index);
+            }
             Body::HardStateWritten { .. } => {
                 self.mistakes.seen.written_term = true;
                 self.elections.causes.written(&record.apart());

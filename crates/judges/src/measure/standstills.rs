@@ -1,8 +1,10 @@
 //! Spans with a leader and without progress. They explain outages, which `service` finds.
 
+use crate::words::command_line::is_go_package;
 use serde::Serialize;
 use squall_core::collections::SortedMap;
 use squall_core::ids::{Address, Index, NodeId, NodeSet};
+use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Hindered};
 
@@ -93,12 +95,33 @@ pub(crate) struct Standstills {
     /// Since when there is a leader, clients wait, and nothing is done.
     since: Option<Time>,
     all: Vec<Standstill>,
+    /// Whether commands show only as entries: a Go package reports one as accepted when it is applied.
+    counts_entries: bool,
+    /// The last leader that has appended an entry.
+    appender: Option<NodeId>,
 }
 
 impl Standstills {
     /// Tracks standstills longer than `threshold`.
     pub(crate) fn new(threshold: Duration) -> Self {
         Self { threshold, ..Self::default() }
+    }
+
+    /// The same for the implementation of this plan.
+    pub(crate) fn for_plan(self, plan: &Plan) -> Self {
+        Self { counts_entries: is_go_package(plan), ..self }
+    }
+
+    /// Notes that a node appended any entry. A leader's first one may hold no command.
+    #[inline]
+    pub(crate) fn appended(&mut self, node: Address, now: Time, index: Index) {
+        if self.counts_entries
+            && let Some(leader) = self.leader.filter(|leader| node.as_node() == Some(*leader))
+            && self.appender.replace(leader) == Some(leader)
+        {
+            self.accepted = index;
+            self.stuck.get_or_insert(now);
+        }
     }
 
     /// Tracks the faults that stall state machines, or make nodes refuse commands.
@@ -140,7 +163,7 @@ impl Standstills {
     #[inline]
     pub(crate) fn accepted(&mut self, node: Address, now: Time, index: Index) {
         if self.leader.is_some() && node.as_node() == self.leader {
-            self.accepted = index;
+            self.accepted = if self.counts_entries { self.accepted.max(index) } else { index };
             self.stuck.get_or_insert(now);
         }
     }

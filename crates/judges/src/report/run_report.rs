@@ -138,7 +138,8 @@ impl Report {
 
     /// The same without outages and lags, for `ExtendedReport::new`, which finds these itself.
     #[doc(hidden)]
-    pub fn without_periods(plan: &Plan, judges: &Judges, outcome: Outcome) -> Self {
+    pub fn without_periods(plan: &Plan, judges: &Judges, mut outcome: Outcome) -> Self {
+        outcome.cut |= outcome.is_at_limit();
         let (metrics, end) = (judges.metrics(), outcome.end);
         let checks = judges.verdicts();
         let counters = metrics.counters();
@@ -211,6 +212,12 @@ impl Report {
         self.verdict != RunVerdict::Pass
     }
 
+    /// Why and when the run stopped at a limit, if it did. A second line has the options of a run that fits.
+    #[doc(hidden)]
+    pub fn stop_at_limit(&self) -> Option<&str> {
+        self.panicked.as_deref().filter(|message| message.starts_with(Outcome::AT_LIMIT))
+    }
+
     /// The reason for the verdict, in a few words; none for a pass.
     pub fn reason(&self) -> Option<String> {
         let failures = self.checks.iter().filter(|check| self.excuse(check).is_none());
@@ -229,15 +236,18 @@ impl Report {
             RunVerdict::Undecided => {
                 let mut undecided =
                     self.checks.iter().filter(|it| matches!(it.verdict, Verdict::Undecided(_)));
-                undecided.find(|check| self.waiver(check).is_none()).map(|check| check.name.into())
+                let rule = undecided.find(|check| self.waiver(check).is_none()).map(|check| check.name);
+                self.stop_at_limit().and_then(|stop| stop.lines().next()).or(rule).map(str::to_owned)
             }
             RunVerdict::Expectation => expected(Judgement::Failed),
             RunVerdict::Safety => {
                 first.map(|(_, name, violation)| format!("{name} at {}", format::rounded(violation.time)))
             }
             RunVerdict::Panicked => match (&self.panicked, first) {
-                (Some(why), _) => Some(why.lines().next().unwrap_or_default().to_owned()),
-                (None, first) => {
+                (Some(why), _) if self.stop_at_limit().is_none() => {
+                    Some(why.lines().next().unwrap_or_default().to_owned())
+                }
+                (_, first) => {
                     first.map(|(_, _, it)| format!("{} at {}", it.message, format::rounded(it.time)))
                 }
             },

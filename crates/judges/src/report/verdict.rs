@@ -32,6 +32,19 @@ pub struct Outcome {
     pub waiting: Vec<u64>,
 }
 
+impl Outcome {
+    /// The first words of the message of a run that needed more than Squall can simulate. Such a run has
+    /// only the verdict of the rules that it broke before.
+    #[doc(hidden)]
+    pub const AT_LIMIT: &str = "stopped at a limit";
+
+    /// Whether the run has ended in that way.
+    #[doc(hidden)]
+    pub fn is_at_limit(&self) -> bool {
+        self.panicked.as_ref().is_some_and(|message| message.starts_with(Self::AT_LIMIT))
+    }
+}
+
 /// Why a run has no end of its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Livelock {
@@ -51,7 +64,7 @@ pub enum RunVerdict {
     /// Nothing happened that could show whether an expectation holds, or the run shows nothing at all: nobody
     /// led or was served.
     Vacuous,
-    /// It could not be decided whether a safety property that is owed held.
+    /// It could not be decided whether a safety property that is owed held, or the run stopped at a limit.
     Undecided,
     /// The run did not do as was expected of it.
     Expectation,
@@ -101,13 +114,13 @@ pub(super) fn gravest(
         RunVerdict::Nondeterminism
     } else if is_broken && !is_panic_alone {
         RunVerdict::Safety
-    } else if is_broken || outcome.panicked.is_some() {
+    } else if is_broken || outcome.panicked.is_some() && !outcome.is_at_limit() {
         RunVerdict::Panicked
     } else if outcome.livelock.is_some() {
         RunVerdict::Livelock
     } else if any(Judgement::Failed) {
         RunVerdict::Expectation
-    } else if checks.iter().any(is_undecided) {
+    } else if outcome.is_at_limit() || checks.iter().any(is_undecided) {
         RunVerdict::Undecided
     } else if any(Judgement::Vacuous) || is_empty {
         RunVerdict::Vacuous

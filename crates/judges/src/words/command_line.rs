@@ -1,6 +1,6 @@
 //! Pieces of the commands that a report suggests.
 
-use squall_core::plan::Implementation;
+use squall_core::plan::{Implementation, Plan};
 
 /// The suffix " with NAME" for an implementation; empty for Squall's own.
 pub fn with_other(implementation: Implementation) -> String {
@@ -22,4 +22,9 @@ pub fn shell_word(name: &str) -> String {
     } else {
         format!("'{option}{}'", name.replace('\'', r"'\''"))
     }
+}
+
+/// Whether the nodes of a plan run a Go package, as with `--implementation go:PATH`.
+pub(crate) fn is_go_package(plan: &Plan) -> bool {
+    plan.cluster.implementation.name().starts_with("go:")
 }

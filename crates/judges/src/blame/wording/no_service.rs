@@ -14,6 +14,7 @@ use crate::blame::questions::Service;
 use crate::blame::{Blame, Share};
 use crate::measure::ledger::ALL;
 use crate::measure::standstills::Standstill;
+use crate::words::command_line::is_go_package;
 use crate::words::format::short;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::System;
@@ -82,9 +83,10 @@ impl Reason<'_> {
         let leader = self.leader;
         match hindrances {
             None if self.stall.is_stuck => format!("nothing was committed: {waited}"),
+            None if is_go_package(self.history.plan) => format!("{leader} served no command: {waited}"),
             None => format!("{leader} had nothing to commit: {waited}"),
             Some(hindrances) if self.stall.was_busy => {
-                format!("{hindrances}; then {waited}: {leader} kept refusing requests as busy")
+                format!("{hindrances}; then {waited}: {}", self.refusals())
             }
             Some(hindrances) => format!("{hindrances}; then {waited}"),
         }
@@ -122,7 +124,7 @@ impl Reason<'_> {
         }
 
         if blame.is_overdue && stall.was_busy {
-            return format!("{hindrances}; then {leader} kept refusing requests as busy");
+            return format!("{hindrances}; then {}", self.refusals());
         }
         if self.is_most_of_outage(blame.unhindered) {
             let joint = if self.is_hindered_to_the_end() { ", and" } else { "; afterwards" };
@@ -154,6 +156,15 @@ impl Reason<'_> {
             }
             _ if self.is_roll_call() => self.roll_call(),
             _ => format!("clients took time to find {leader}"),
+        }
+    }
+
+    /// Says that requests were refused as busy. For a Go package Squall does that, if commands pile up.
+    fn refusals(&self) -> String {
+        if is_go_package(self.history.plan) {
+            format!("commands piled up at {}", self.leader)
+        } else {
+            format!("{} kept refusing requests as busy", self.leader)
         }
     }
 
