@@ -46,6 +46,9 @@ mod shrink;
 mod study;
 mod what_if;
 
+#[doc(hidden)]
+pub use crate::explain::scene::{are_waits_wanted, report_waits};
+
 use crate::render::ci::{Invalid, as_text};
 use crate::system::files::uses::Refusal;
 use clap::error::{ContextKind, ContextValue};

@@ -11,4 +11,4 @@ pub(crate) mod explanation;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub(crate) mod incident;
 pub(crate) mod remedy;
-mod scene;
+pub(crate) mod scene;

@@ -9,6 +9,9 @@ use squall_judges::report::format::{count, moment, wrap};
 /// Maximum number of running nodes of a stuck cluster that are described.
 const STUCK_NODES: usize = 9;
 
+/// Maximum number of places at which the goroutines of a node are shown. `--json` has all.
+const WAITS: usize = 6;
+
 impl Page<'_> {
     /// The step that is missing or wrong, if one was found. Outside a finding, a setting may be its reason.
     pub(super) fn likely_mistake(&mut self, scene: &Scene, is_finding: bool) {
@@ -59,6 +62,9 @@ impl Page<'_> {
 
             for repeat in &node.repeats {
                 self.hanging("    - ", "      ", &format!("sent {repeat}"), FAINT);
+            }
+            for wait in node.goroutines.iter().take(WAITS) {
+                self.hanging("    - ", "      ", wait, Style::new());
             }
         }
 

@@ -1,5 +1,6 @@
 //! Repeats a run up to some point, and keeps the state of all nodes there.
 
+use super::harness;
 use super::node::{Message, Node, Traffic};
 use squall_core::collections::{IdMap, SortedMap};
 use squall_core::ids::{Address, CallId, Index, NodeId, NodeSet, RecordId, Term};
@@ -35,6 +36,8 @@ pub(super) struct Cluster<'p> {
     pub(super) recent: Time,
     pub(super) now: Time,
     pub(super) hides_logs: bool,
+    /// Whether its nodes are a Go package in Squall's [`harness`].
+    pub(super) has_harness: bool,
     pub(super) view: View,
     pub(super) nodes: Vec<Node>,
     /// The nodes that have no more faults, if others do.
@@ -98,6 +101,7 @@ impl<'p> Cluster<'p> {
             recent,
             now: Time::ZERO,
             hides_logs: false,
+            has_harness: harness::is_used_by(plan),
             nodes: view.nodes.iter().map(Node::new).collect(),
             view,
             core: None,
@@ -206,6 +210,9 @@ impl<'p> Cluster<'p> {
         let message = Message { time: self.now, kind, hash, term, content };
 
         let is_sent = matches!(body, Body::Sent { .. });
+        if is_sent && self.has_harness && runner::kind_name(kind).starts_with(harness::TRANSPORT) {
+            return;
+        }
         let node = &mut self.nodes[id.slot()];
         let links = if is_sent { &mut node.sent } else { &mut node.heard };
         let traffic = links.get_or_insert((peer, kind), Traffic { count: 0, last: message, copies: 0 });
@@ -305,6 +312,9 @@ impl Observer for Cluster<'_> {
         let Some(id) = record.node.as_node().filter(|id| id.slot() < self.nodes.len()) else {
             return self.view.observe(record);
         };
+        if matches!(record.body, Body::Woke | Body::Delivered { .. } | Body::Flushed { .. }) {
+            self.nodes[id.slot()].stepped_at = self.now;
+        }
         match record.body {
             Body::Sent { .. } | Body::Delivered { .. } => return self.note_message(id, record.body),
             Body::RoleChanged { .. } => self.note_challenge(id, record),

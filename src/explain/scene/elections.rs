@@ -17,8 +17,10 @@ pub(super) fn no_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
     if !cluster.shows_contents() || cluster.hides_logs {
         let text = if cluster.is_silent() {
             "Nobody leads, and no node has sent a message to another."
+        } else if cluster.hides_logs {
+            "Nobody leads. The implementation hides its logs, so only the steps can show why."
         } else {
-            "Nobody leads. The software hides its logs or its messages, so only the steps can show why."
+            "Nobody leads. Squall can't read the implementation's messages, so only the steps can show why."
         };
         let voters = cluster.healthy().filter(|node| node.members().votes(node.id)).map(|node| node.id);
         return Some(Suspicion::new(text.into(), voters, cluster.recent, TOPICS));

@@ -5,7 +5,8 @@
 //! `duties` follow Raft's course to the first step that is missing. One more run then collects what these
 //! nodes did (`steps`).
 //!
-//! - All of it comes from records, so it works for every implementation.
+//! - All of it comes from records, so it works for every implementation. Only a Go package also shows
+//!   where it `waits`, and has sentences of its own (`packages`).
 //! - A sentence about a mistake states only what the records show. The reader draws the conclusion.
 //! - Faults can excuse a missing step, so one is looked for only where the software is known to have failed.
 //!   Even there, a step that the settings allow is marked as lawful.
@@ -13,16 +14,20 @@
 mod cluster;
 mod duties;
 mod elections;
+mod harness;
 mod node;
+mod packages;
 mod portrait;
 mod stalls;
 mod steps;
 mod stuck;
 #[cfg(test)]
 mod tests;
+mod waits;
 
 pub(crate) use steps::Step;
 pub(crate) use stuck::Stuck;
+pub use waits::{are_waits_wanted, report_waits};
 
 use cluster::{Cluster, Until};
 use portrait::Portrait;

@@ -1,5 +1,6 @@
 //! One node of a scene: its state, and when it last did what.
 
+use super::waits::Wait;
 use squall_core::collections::SortedMap;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::replica::{
@@ -57,6 +58,10 @@ pub(super) struct Node {
     pub(super) campaigned_at: Option<Time>,
     /// Since when it has campaigned without sending a request for votes.
     pub(super) silent_campaign: Option<Time>,
+    /// When it last had an input.
+    pub(super) stepped_at: Time,
+    /// Where its goroutines wait, the longest wait first. Only a Go package has any, and only at a standstill.
+    pub(super) waits: Vec<Wait>,
 }
 
 /// The messages of one kind on one link.
@@ -106,6 +111,8 @@ impl Node {
             silent_campaign: None,
             unsent_vote: None,
             stopped: None,
+            stepped_at: Time::ZERO,
+            waits: Vec::new(),
         }
     }
 

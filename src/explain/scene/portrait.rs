@@ -81,14 +81,14 @@ impl Portrait {
             named_by_log,
         };
         portrait.text =
-            format!("{} {} in term {}. {}.", node.id, role(node), node.term(), portrait.storage());
+            format!("{} {} in term {}. {}.", node.id, role(node), node.term(), portrait.storage(cluster));
         if cluster.plan.members_vary() {
             portrait.text += &portrait.membership();
         }
         portrait
     }
 
-    fn storage(&self) -> String {
+    fn storage(&self, cluster: &Cluster<'_>) -> String {
         let snapshot = self.snapshot.map_or("no snapshot".into(), |index| format!("snapshot up to {index}"));
         let Some(Log { compacted, last, last_term, committed }) = self.log else {
             return format!("Applied {}; {snapshot}", self.applied);
@@ -102,6 +102,9 @@ impl Portrait {
             _ if last == compacted.next() => format!("entry {last}{term}"),
             _ => format!("entries {} to {last}{term_of_last}", compacted.next()),
         };
+        if cluster.has_harness {
+            return format!("Log: {entries}, applied {}", self.applied);
+        }
         format!("Log: {entries}, committed {committed}, applied {}; {snapshot}", self.applied)
     }
 

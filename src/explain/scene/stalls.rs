@@ -6,7 +6,7 @@
 use super::cluster::Cluster;
 use super::node::{Node, Traffic, is_answer, is_request};
 use super::steps::Topic;
-use super::{Suspicion, before, elections};
+use super::{Suspicion, before, elections, packages};
 use squall_core::ids::{Index, NodeSet, Term};
 use squall_core::replica::{Content, Function, Refusal, TransferStep};
 use squall_fuzzer::runner::kind_name;
@@ -17,6 +17,9 @@ const LINK: &[Topic] = &[Topic::Replication, Topic::Exchanges];
 
 /// What keeps a cluster from going on; `None` if it has a leader, and all members keep up.
 pub(super) fn suspicion(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    if cluster.has_harness {
+        return packages::suspicion(cluster).or_else(|| slow_laggard(cluster, cluster.leader()?));
+    }
     if let Some(deaf) = elections::deaf_leader(cluster) {
         return Some(deaf);
     }

@@ -4,7 +4,7 @@
 //! so a step is always shown whole. Steps that differ only in their numbers are shown once, and counted.
 
 use super::cluster::Until;
-use super::portrait;
+use super::{harness, portrait};
 use serde::Serialize;
 use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Index, NodeId, NodeSet, RecordId, RequestId, Term, WriteId};
@@ -109,6 +109,7 @@ impl Selection {
     pub(super) fn steps(&self, plan: &Plan) -> Vec<Step> {
         let mut reader = Reader {
             selection: self,
+            has_harness: harness::is_used_by(plan),
             contents: IdMap::default(),
             open: Vec::new(),
             steps: Vec::new(),
@@ -156,12 +157,15 @@ impl Selection {
 struct Item {
     record: Record,
     content: Option<Content>,
+    /// Whether it is the work of Squall's [`harness`], not of the Raft.
+    is_of_harness: bool,
 }
 
 impl Item {
     /// `None` for records that say nothing about a step of Raft.
     fn topic(&self) -> Option<Topic> {
         Some(match self.record.body {
+            _ if self.is_of_harness => return None,
             Body::Sent { kind, .. } | Body::Delivered { kind, .. } => match self.content {
                 _ if kind >= FIRST_CLIENT_KIND => Topic::Requests,
                 Some(Content::Candidacy(..) | Content::Vote(_)) => Topic::Elections,
@@ -239,6 +243,9 @@ impl Item {
     /// Whether it is told as the effect of a step, even if it is no reason to tell that step.
     fn is_effect(&self) -> bool {
         use Body::{Held, Rejected, Shed, Stale};
+        if self.is_of_harness {
+            return matches!(self.record.body, Body::Refused { .. });
+        }
         self.topic().is_some()
             || matches!(self.record.body, Held { .. } | Rejected { .. } | Shed { .. } | Stale { .. })
     }
@@ -264,6 +271,7 @@ impl Item {
 /// Cuts the records of a run into steps.
 struct Reader<'a> {
     selection: &'a Selection,
+    has_harness: bool,
     contents: IdMap<(u8, u64), Content>,
     /// The records of the step that is under way.
     open: Vec<Item>,
@@ -349,7 +357,8 @@ impl Observer for Reader<'_> {
             }
             _ => None,
         };
-        let item = Item { record: *record, content };
+        let item =
+            Item { record: *record, content, is_of_harness: self.has_harness && is_of_harness(record) };
 
         // The last step is read to its end, even beyond the last record that is looked at.
         let is_elsewhere = |open: &Item| open.record.node != record.node || open.record.time != record.time;
@@ -366,6 +375,16 @@ impl Observer for Reader<'_> {
 
     fn is_done(&self) -> bool {
         self.is_done
+    }
+}
+
+/// Whether a record of a Go package is a message of its connections, or the refusal of a request.
+fn is_of_harness(record: &Record) -> bool {
+    match record.body {
+        Body::Sent { kind, .. } | Body::Held { kind, .. } | Body::Delivered { kind, .. } => {
+            kind_name(kind).starts_with(harness::TRANSPORT)
+        }
+        body => matches!(body, Body::Refused { .. }),
     }
 }
 
@@ -409,6 +428,7 @@ fn phrase(items: &[Item]) -> String {
 
     match items[0].record.body {
         Body::Woke => "woke by its timer".into(),
+        Body::Refused { .. } if items[0].is_of_harness => "Squall did not pass it on".into(),
         Body::Delivered { from, kind, .. } => format!("received {} from {from}{content}", kind_name(kind)),
         Body::Sent { kind, .. } if kind >= FIRST_CLIENT_KIND => {
             format!("sent {} to {}", kind_name(kind), receivers(items))

@@ -3,6 +3,7 @@
 use super::cluster::{Cluster, Until};
 use super::node::{Node, Traffic};
 use super::portrait;
+use super::waits::{self, Wait};
 use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Expectation, Plan};
@@ -38,6 +39,9 @@ pub(crate) struct StuckNode {
     pub(crate) waits_for: Option<String>,
     pub(crate) repeats: Vec<String>,
     pub(crate) last_change: Option<String>,
+    /// Where the goroutines of a Go package wait.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) goroutines: Vec<String>,
 }
 
 impl Stuck {
@@ -59,7 +63,14 @@ pub(super) fn cluster_at_end<'p>(plan: &'p Plan, report: &ExtendedReport) -> Opt
 /// The nodes at the `end` of a standstill that began at `since`.
 pub(super) fn cluster_after(plan: &Plan, since: Time, end: Time) -> Cluster<'_> {
     let lately = plan.cluster.raft.election_timeout.1.saturating_mul(LAST_TIMEOUTS);
-    Cluster::at(plan, Until::Time(end), since.max(super::before(end, lately)))
+    let recent = since.max(super::before(end, lately));
+    let (mut cluster, answers) = waits::collect(|| Cluster::at(plan, Until::Time(end), recent));
+
+    for node in cluster.nodes.iter_mut().filter(|node| node.runs()) {
+        let answer = answers.get(&node.id).map_or("", String::as_str);
+        node.waits = Wait::all_in(answer, cluster.now.since(node.stepped_at));
+    }
+    cluster
 }
 
 /// The time from which the software failed to go on until the end of the run, if it did.
@@ -140,6 +151,7 @@ impl Cluster<'_> {
             waits_for: self.awaited_by(node).filter(|_| node.runs()),
             repeats: node.repeats(),
             last_change: node.last_change(),
+            goroutines: node.waits.iter().map(Wait::text).collect(),
         }
     }
 
@@ -151,7 +163,8 @@ impl Cluster<'_> {
 
         let mut facts = Vec::new();
         if !self.hides_logs {
-            facts.push(format!("last entry {}, committed {}", node.log().last(), node.state.commit));
+            facts.push(format!("last entry {}", node.log().last()));
+            facts.extend((!self.has_harness).then(|| format!("committed {}", node.state.commit)));
         }
         facts.push(format!("applied {}", node.state.applied));
         facts.extend(node.snapshot.map(|(index, _)| format!("snapshot up to {index}")));
@@ -169,7 +182,9 @@ impl Cluster<'_> {
 
         Some(match node.role() {
             // It has had what it asks for.
-            Role::Candidate | Role::PreCandidate if node.unused_quorum.is_some() => return None,
+            Role::Candidate | Role::PreCandidate if node.unused_quorum.is_some() && !self.has_harness => {
+                return None;
+            }
             Role::Candidate | Role::PreCandidate => {
                 let recent = node.refusals.iter().filter(|(_, (time, _))| *time >= self.recent);
                 let refusals = recent.map(|(voter, (_, why))| format!("; {voter} refused: {why}"));
@@ -178,6 +193,8 @@ impl Cluster<'_> {
             _ if node.state.applied < node.state.commit => {
                 format!("its state machine to apply entry {}", node.state.applied.next())
             }
+            // The harness can't tell an entry that is not committed from one that is not applied.
+            Role::Leader if self.has_harness => return None,
             Role::Leader if node.state.commit < node.log().last() => {
                 format!("a quorum to acknowledge entry {}", node.state.commit.next())
             }
@@ -186,7 +203,7 @@ impl Cluster<'_> {
             Role::Follower if node.log().last() < leader?.log().last() && !self.hides_logs => {
                 format!("the leader's entries up to {}", leader?.log().last())
             }
-            Role::Follower if node.state.commit < committed => {
+            Role::Follower if node.state.commit < committed && !self.has_harness => {
                 format!("the commit of entry {}", node.state.commit.next())
             }
             Role::Follower => return None,

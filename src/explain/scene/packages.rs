@@ -1,0 +1,104 @@
+//! What keeps a Go package on `net/rpc` from going on.
+//!
+//! Its messages don't say which entries they carry, and its commits show only when it applies them. So these
+//! sentences rest on the requests that a node has sent, and on where its goroutines wait.
+
+use super::cluster::Cluster;
+use super::node::Node;
+use super::steps::Topic;
+use super::waits::Wait;
+use super::{Suspicion, portrait};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::replica::{Function, Role};
+use squall_judges::report::format::{count, moment};
+
+const REQUESTS: &[Function] =
+    &[Function::RequestVote, Function::PreVote, Function::AppendEntries, Function::Heartbeat];
+const REPLIES: &[Function] =
+    &[Function::RequestVoteReply, Function::PreVoteReply, Function::AppendEntriesReply];
+
+/// The node that has fallen silent or stands still; `None` if there is a leader that applies entries.
+pub(super) fn suspicion(cluster: &Cluster<'_>) -> Option<Suspicion> {
+    let omissions = cluster.healthy().filter_map(|node| Some((node, silence(cluster, node)?)));
+    let mut omissions: Vec<(&Node, String)> = omissions.collect();
+    omissions.extend(cluster.leader().and_then(|leader| Some((leader, standstill(cluster, leader)?))));
+
+    // A node whose goroutines are blocked shows most.
+    let is_blocked = |(node, _): &&(&Node, String)| !long_waits(cluster, node).is_empty();
+    let Some((node, omission)) = omissions.iter().find(is_blocked).or(omissions.first()) else {
+        return cluster.leader().is_none().then(|| fruitless_elections(cluster));
+    };
+
+    let mut text = omission.clone();
+    for wait in long_waits(cluster, node) {
+        text += &format!(" It has {}.", wait.text());
+    }
+    let nodes = [node.id].into_iter().chain(cluster.healthy().map(|other| other.id));
+    Some(Suspicion::new(text, nodes, cluster.recent, &[Topic::Elections, Topic::Exchanges]))
+}
+
+/// Number of recent messages with these functions from one node to another.
+fn sent(cluster: &Cluster<'_>, node: &Node, to: NodeId, functions: &[Function]) -> u64 {
+    functions.iter().map(|function| cluster.sent_lately(node, to, *function)).sum()
+}
+
+/// A sentence on the messages that a node has to send in its role, but does not.
+fn silence(cluster: &Cluster<'_>, node: &Node) -> Option<String> {
+    if !cluster.is_long_ago(cluster.recent) {
+        return None;
+    }
+    let (id, since) = (node.id, moment(cluster.recent));
+
+    if let Some(leader) = cluster.leader().filter(|leader| leader.id != id) {
+        let is_asked = sent(cluster, leader, id, REQUESTS) > 1;
+        let is_silent = sent(cluster, node, leader.id, REPLIES) == 0;
+        return (is_asked && is_silent)
+            .then(|| format!("{id} has answered no request of the leader {} since {since}.", leader.id));
+    }
+
+    // A follower may be right to wait, while others keep campaigning.
+    let is_due = node.role() != Role::Follower || !long_waits(cluster, node).is_empty();
+    let others = cluster.healthy().map(|other| other.id).filter(|other| *other != id);
+    let unasked: NodeSet = others.filter(|other| sent(cluster, node, *other, REQUESTS) == 0).collect();
+    (is_due && !unasked.is_empty())
+        .then(|| format!("{id} {}, but has sent {unasked} no request since {since}.", portrait::role(node)))
+}
+
+/// A sentence on a leader that has stopped applying entries.
+fn standstill(cluster: &Cluster<'_>, leader: &Node) -> Option<String> {
+    let since = leader.committed_at.max(leader.role_since);
+    let mut text = format!("{} leads, but has applied no command since {}.", leader.id, moment(since));
+    if !cluster.hides_logs {
+        let (applied, last) = (leader.state.applied, leader.log().last());
+        text += &format!(" It has applied entry {applied}, and its log ends at entry {last}.");
+    }
+    cluster.is_long_ago(since).then_some(text)
+}
+
+/// The most telling of a node's waits that have lasted for half of the recent time: the longest queue for a
+/// lock, after the waits in the function that has taken it; or else the longest wait.
+fn long_waits<'n>(cluster: &Cluster<'_>, node: &'n Node) -> Vec<&'n Wait> {
+    let long = cluster.now.since(cluster.recent).max(cluster.timeout());
+    let is_long = |wait: &&Wait| wait.length.is_some_and(|length| length.saturating_mul(2) >= long);
+
+    let mut waits = node.waits.iter().filter(is_long);
+    match waits.clone().filter(|wait| wait.holder.is_some()).max_by_key(|wait| wait.goroutines) {
+        Some(queue) => {
+            let holders = node.waits.iter().filter(|wait| wait.is_in_holder_of(queue));
+            holders.take(2).chain([queue]).collect()
+        }
+        None => waits.next().into_iter().collect(),
+    }
+}
+
+/// Who has asked for votes, while nobody has won.
+fn fruitless_elections(cluster: &Cluster<'_>) -> Suspicion {
+    let requests = |node: &Node| {
+        let all = cluster.nodes.iter().map(|voter| sent(cluster, node, voter.id, &REQUESTS[..2])).sum();
+        format!("{} by {}", count(all), node.id)
+    };
+    let requests = Vec::from_iter(cluster.healthy().map(requests)).join(", ");
+    let text = format!("Nobody leads. Requests for votes since {}: {requests}.", moment(cluster.recent));
+    let nodes = cluster.healthy().map(|node| node.id);
+    Suspicion::new(text, nodes, cluster.recent, &[Topic::Elections, Topic::Exchanges])
+}
