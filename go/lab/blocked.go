@@ -5,10 +5,7 @@ package lab
 
 import (
 	"fmt"
-	"runtime"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"example.org/squall/go/lab/shim"
@@ -171,117 +168,21 @@ func (n *node) tellRecentCalls() {
 
 // Tells where each goroutine of the solution waits.
 func (n *node) tellGoroutines() {
-	const mostStackBytes = 1 << 20
-
 	n.story.cause = nil
 	n.story.add(event{kind: goroutinesEvent, text: "has these goroutines:"})
 
-	stacks := make([]byte, mostStackBytes)
-	length := runtime.Stack(stacks, true)
-	lines, sends := waitingGoroutines(string(stacks[:length]))
-	for _, line := range lines {
-		n.story.note(line)
+	groups := waitingGoroutines(allStacks())
+	for _, group := range groups {
+		n.story.note(group.String())
 	}
-	for _, place := range sends {
-		n.story.mark(blockedSend(place))
+	for _, group := range groups {
+		if group.what == sendingOnChannel {
+			n.story.mark(blockedSend(group.place))
+		}
 	}
 
 	if shim.Guards.Holders > 0 {
 		n.story.note("the lock is held since " + shim.Guards.Taken.String())
 		n.story.mark(lockedIn(shim.Guards.Taken.String()))
 	}
-}
-
-const (
-	waitingForLock   = "waiting for a lock"
-	sendingOnChannel = "sending on a channel"
-)
-
-// How Go's name for the state of a goroutine begins, and what a report says for it.
-var waits = []struct{ prefix, words string }{
-	{"sync.Mutex", waitingForLock},
-	{"sync.RWMutex", waitingForLock},
-	{"semacquire", waitingForLock},
-	{"sync.Cond", "waiting for a condition"},
-	{"sync.WaitGroup", "waiting for a WaitGroup"},
-	{"chan send", sendingOnChannel},
-	{"chan receive", "receiving from a channel"},
-	{"select", "waiting in a select"},
-	{"sleep", "sleeping"},
-}
-
-// Turns the output of runtime.Stack into a line for each group of goroutines that wait at the same place in
-// the solution, such as "2 sleeping in ticker (raft.go:12)". Also returns the places of blocked sends.
-func waitingGoroutines(stacks string) (lines, sends []string) {
-	const mostCalls = 3
-
-	counts := map[string]int{}
-	for stack := range strings.SplitSeq(stacks, "\n\n") {
-		rows := strings.Split(stack, "\n")
-		calls := callsIn(rows[1:])
-		if len(calls) == 0 {
-			// The goroutine runs no code of the solution.
-			continue
-		}
-
-		innermost := calls[:min(len(calls), mostCalls)]
-		wait, place := describeWait(stack), strings.Join(innermost, ", from ")
-		line := wait + " in " + place
-		if counts[line] == 0 {
-			lines = append(lines, line)
-			if wait == sendingOnChannel {
-				sends = append(sends, place)
-			}
-		}
-		counts[line]++
-	}
-
-	// Goroutines that wait for a lock come last, since they mostly wait for one of the others.
-	slices.SortStableFunc(lines, func(a, b string) int {
-		return strings.Count(a, waitingForLock) - strings.Count(b, waitingForLock)
-	})
-	for at, line := range lines {
-		lines[at] = fmt.Sprint(counts[line], " ", line)
-	}
-	return lines, sends
-}
-
-// Says what a goroutine waits for. Its stack begins with a row such as "goroutine 7 [chan send]:".
-func describeWait(stack string) string {
-	// Go calls these two a select and a sleep, but the solution has written neither.
-	switch {
-	case strings.Contains(stack, "lab.(*node).await"):
-		return "waiting for a reply"
-	case strings.Contains(stack, "shim.Round"):
-		return "spinning in a loop"
-	}
-
-	header, _, _ := strings.Cut(stack, "\n")
-	_, status, _ := strings.Cut(header, "[")
-	for _, wait := range waits {
-		if strings.HasPrefix(status, wait.prefix) {
-			return wait.words
-		}
-	}
-	return "running"
-}
-
-// Returns the solution's calls in the stack of one goroutine, the innermost first. Each call has two rows:
-//
-//	solution/0.(*Raft).ticker(0x1400)
-//		solution/0/raft.go:12 +0x1c
-func callsIn(rows []string) (calls []string) {
-	for ; len(rows) >= 2 && !strings.HasPrefix(rows[0], "created by"); rows = rows[2:] {
-		beforeArguments := max(0, strings.LastIndex(rows[0], "("))
-		function := rows[0][:beforeArguments]
-
-		place, _, _ := strings.Cut(strings.TrimSpace(rows[1]), " +0x")
-		file, digits, _ := strings.Cut(place, ":")
-		line, _ := strconv.Atoi(digits)
-
-		if call := shim.Call(function, file, line); call != "" {
-			calls = append(calls, call)
-		}
-	}
-	return calls
 }

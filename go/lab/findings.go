@@ -31,6 +31,8 @@ type findings struct {
 	neverSaves bool
 	// In the trial of a package: the number of phases in which commands were applied.
 	reigns int
+	// In that trial too: the fields that fit some state equally well, the chosen one first.
+	rivals map[stateField][]string
 	// The number of parts that are written.
 	written  int
 	absences map[stateField]absence
@@ -75,6 +77,7 @@ func (found *findings) lines() (lines []string) {
 		add(string(what), name)
 		add("why."+string(what), found.absences[what].why)
 		add("unless."+string(what), found.absences[what].unless)
+		add("rivals."+string(what), strings.Join(found.rivals[what], " "))
 	}
 
 	for method, call := range found.Calls {

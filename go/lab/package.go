@@ -2,14 +2,16 @@ package lab
 
 // The files package*.go watch a Raft that is no solution of the lab, but any package on net/rpc. It has no
 // GetState and may have global variables, so three of its nodes can't share a module as in the survey. Squall
-// therefore loads the module three times, and the setting `stage` says what for:
+// therefore loads the module several times, and the setting `stage` says what for:
 //
-//   - trial: each node follows a schedule, and reports samples of itself (packagetrial.go).
+//   - trial: each node follows a schedule, and reports samples of itself (packagetrial.go). If several
+//     fields fit, a second trial finds out which one the Raft goes by (packagerivals.go).
 //   - inference: the module labels these samples, and finds the fields as for the lab (packageinfer.go).
 //   - test: each node reads these fields, and reports them to Squall (packagenode.go, packagelog.go).
 
 import (
 	"reflect"
+	"strings"
 	"time"
 
 	"example.org/squall/go"
@@ -59,9 +61,12 @@ type IncomingCall struct {
 
 // The kinds of the messages that mean nothing to Raft, or nothing that is known.
 const (
-	OtherCallKind  = 126
+	OtherCallKind  = 62
 	ConnectionKind = 127
 )
+
+// ResentKind is added to the kind of a call's message when its connection sends it again.
+const ResentKind = 64
 
 // ServePackage does the work of the stage that the environment names. boot starts a node with its watcher.
 func ServePackage(options PackageOptions, boot func(squall.Boot, *squall.Effects, Watcher) squall.Node) {
@@ -75,10 +80,17 @@ func ServePackage(options PackageOptions, boot func(squall.Boot, *squall.Effects
 	switch all["stage"] {
 	case "trial":
 		watch = func(boot squall.Boot, out *squall.Effects) Watcher {
-			return newTrialNode(boot, out, time.Duration(all.number("phase")))
+			node := newTrialNode(boot, out, time.Duration(all.number("phase")))
+			if all.has("rivals") {
+				return &probingNode{trialNode: node, rivals: strings.Fields(all["rivals"])}
+			}
+			return node
 		}
 	case "inference":
 		traits.Remarks = inferFromTrial(all).lines()
+		for what, field := range options.Fields {
+			traits.Remarks = append(traits.Remarks, "named."+what+"="+field)
+		}
 	default:
 		shared := newPackageSetup(decodeFindings(all["findings"]), options, all.has("compacts"))
 		watch = shared.watch
@@ -92,7 +104,7 @@ func ServePackage(options PackageOptions, boot func(squall.Boot, *squall.Effects
 	squall.Serve(aboutPackage(), func(start squall.Boot, out *squall.Effects) (squall.Node, error) {
 		shuffleRuntime(start.Rand)
 		watcher, naps := watch(start, out), &naps{chance: start.Rand}
-		shim.Preempt, shim.Nap = func(bool) { squall.Yield() }, naps.take
+		shim.OnBegin, shim.Nap, shim.Clock = squall.Yield, naps.take, start.Now
 		return nappingNode{boot(start, out, watcher), watcher, naps}, nil
 	})
 	squall.Declare(traits)
@@ -101,8 +113,15 @@ func ServePackage(options PackageOptions, boot func(squall.Boot, *squall.Effects
 
 func aboutPackage() squall.About {
 	about := squall.About{Goroutines: true, Files: squall.Journaled, Lacks: map[string]string{}}
-	about.Kinds = append(kinds(),
-		squall.Kind{Number: OtherCallKind, Name: "OtherCall", Function: squall.Other, PromisesNothing: true},
+
+	// `squall explain` knows the harness's own messages by names that begin with TCP.
+	other := squall.Kind{Number: OtherCallKind, Name: "OtherCall", Function: squall.Other, PromisesNothing: true}
+	for _, kind := range append(kinds(), other) {
+		resent := kind
+		resent.Number, resent.Name = kind.Number+ResentKind, "TCP resend of "+kind.Name
+		about.Kinds = append(about.Kinds, kind, resent)
+	}
+	about.Kinds = append(about.Kinds,
 		squall.Kind{Number: ConnectionKind, Name: "TCP", Function: squall.Other, PromisesNothing: true})
 
 	lack := func(why string, features ...string) {

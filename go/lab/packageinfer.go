@@ -30,17 +30,24 @@ type trialInference struct {
 	inference
 	observations []*observation
 	reigns       []*reign
-	// The path of the term.
-	term string
+	// The path of the term, and those of all fields that act as one.
+	term  string
+	terms []string
 }
 
 // Returns where the state is, from the observations in the setting `observations`.
-func inferFromTrial(given settings) *findings {
+// It passes over the fields that are known to be copies.
+func inferFromTrial(given settings, copies ...string) *findings {
 	found := &findings{Calls: map[string]*callLayout{}, absences: map[stateField]absence{}, neverSaves: true}
+	found.rivals = map[stateField][]string{}
 	nodes := &cluster{commands: map[int]position{}, hasCommands: true, hasApplied: true}
 	nodes.members[0] = &member{}
 	in := &trialInference{inference: inference{cluster: nodes, given: given, found: found}}
 	in.observations = decodeObservations(given["observations"])
+	for _, seen := range in.observations {
+		isCopy := func(path string) bool { return slices.Contains(copies, path) }
+		seen.Server.Paths = slices.DeleteFunc(seen.Server.Paths, isCopy)
+	}
 
 	in.findReigns()
 	if found.flaw = in.flaw(); found.flaw != "" {
@@ -53,11 +60,13 @@ func inferFromTrial(given settings) *findings {
 	found.Layout.Term = parsePath(in.term)
 
 	in.labelServers()
-	in.inferLog()
-	in.doubtLog()
+	in.inferPackageLog()
 	in.inferRole()
 	in.inferCalls()
 	in.inferVote()
+	if more := in.settleRivals(); more != nil {
+		return inferFromTrial(given, append(copies, more...)...)
+	}
 
 	for _, seen := range in.observations {
 		found.SpinningLoops = append(found.SpinningLoops, seen.SpinningLoops...)
@@ -153,6 +162,8 @@ func (in *trialInference) findTerm() string {
 		return cmp.Or(sum(other)-sum(one), strings.Count(one, ".")-strings.Count(other, "."))
 	})
 
+	in.terms = fitting
+
 	// Under a single leader any constant fits, and only the name can tell.
 	named := withName(fitting, currentTermNames)
 	hasOtherLeader := func(other *reign) bool { return other.leader != in.reigns[0].leader }
@@ -223,6 +234,16 @@ func (in *trialInference) labelServers() {
 	}
 }
 
+// Finds the log. One that the user has named is read whatever it holds, since that may be the Raft's bug.
+func (in *trialInference) inferPackageLog() {
+	in.isFaulty = in.given.field(logField) != ""
+	in.inferLog()
+	in.isFaulty = false
+	if in.given.field(logField) == "" {
+		in.doubtLog()
+	}
+}
+
 // Gives the log up if a node at rest has other commands there than it has applied. The list then keeps
 // entries beyond the log's end, or drops those before its beginning.
 func (in *trialInference) doubtLog() {
@@ -243,7 +264,9 @@ func (in *trialInference) doubtLog() {
 			isDropped := func(command int) bool { return !held[command] }
 			if slices.ContainsFunc(slices.Collect(maps.Keys(held)), isLeftOver) ||
 				slices.ContainsFunc(seen.Applied, isDropped) {
-				in.miss(logField, log.Slice.String()+" held other commands than its node had applied")
+				name := "`" + log.Slice.String() + "`"
+				in.missUnless(logField, name+" held other commands than its node had applied",
+					"you name it, which is right if the log is all of "+name)
 				*log = entriesLayout{}
 				return
 			}

@@ -200,7 +200,7 @@ func (log *watchedLog) describeSkip(from, to int) string {
 func (n *packageNode) publishApplied() {
 	log := &n.log
 	if len(log.unplaced) > 0 {
-		n.noteRestored()
+		n.endRestart()
 		n.mirrorLog(quickly)
 	}
 	for _, command := range log.unplaced {

@@ -55,6 +55,7 @@ type nappingNode struct {
 
 // Step implements [squall.Node]. The loops wake last, so that they see what the input has changed.
 func (n nappingNode) Step(now time.Duration, input squall.Input, out *squall.Effects) {
+	shim.Clock = now
 	n.Node.Step(now, input, out)
 
 	if _, isTimer := input.(squall.Wake); !isTimer && n.naps.ended != nil {

@@ -7,7 +7,6 @@ package lab
 // in memory and notes each vote. What the Raft has failed to save shows at a restart.
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -61,9 +60,8 @@ type packageNode struct {
 	started chan struct{}
 	submit  func(string)
 	fields  boundLayout
-	// Whether the Raft has read its files.
-	isRestored bool
-	log        watchedLog
+	restart restart
+	log     watchedLog
 
 	// The highest term of this life, and the highest that a message has brought.
 	term, termHeard int
@@ -80,6 +78,7 @@ type packageNode struct {
 
 func (shared *packageSetup) watch(boot squall.Boot, out *squall.Effects) Watcher {
 	out.Status.Term = boot.Term
+	promised := promise{int(boot.Term), labNumber(boot.Vote)}
 	return &packageNode{
 		packageSetup: shared,
 		out:          out,
@@ -91,7 +90,8 @@ func (shared *packageSetup) watch(boot squall.Boot, out *squall.Effects) Watcher
 		campaignedIn: -1,
 		ledIn:        -1,
 		followedIn:   -1,
-		promised:     promise{int(boot.Term), labNumber(boot.Vote)},
+		promised:     promised,
+		restart:      restart{promised: promised},
 	}
 }
 
@@ -99,6 +99,8 @@ func (shared *packageSetup) watch(boot squall.Boot, out *squall.Effects) Watcher
 func (n *packageNode) Started(raft any, submit func(string)) {
 	n.fields, n.submit = n.layout.bind(reflect.ValueOf(raft)), submit
 	n.term = max(0, n.fields.term.number())
+	n.restart.firstTerm = n.term
+	n.followRestart()
 	close(n.started)
 }
 
@@ -111,6 +113,9 @@ func (n *packageNode) Step(_ time.Duration, input squall.Input, _ *squall.Effect
 		n.termHeard = max(n.termHeard, int(input.Term))
 	case squall.Propose:
 		n.propose(input)
+	case squall.ShutDown:
+		// No fault brings this, since the harness does not declare that it shuts down.
+		n.out.Remark(describeWaits())
 	}
 }
 
@@ -184,6 +189,7 @@ func (n *packageNode) look(how scrutiny) {
 		// A term that nobody has told it of is that of its own election.
 		if term == n.term+1 && term > n.termHeard {
 			n.campaignedIn = term
+			n.noteOwnElection()
 		}
 		n.term, n.campaign = term, campaign{}
 		clear(n.log.entering)
@@ -195,11 +201,8 @@ func (n *packageNode) look(how scrutiny) {
 	}
 	n.claimsToLead = claimsToLead
 
-	// A Raft may read its files in a goroutine. Until that is done, it has lost nothing.
-	if !n.isRestored && n.term >= n.promised.term && n.lengthOfLog() >= len(n.log.entries) {
-		n.noteRestored()
-	}
-	if n.isRestored {
+	n.followRestart()
+	if n.restart.isOver {
 		n.mirrorLog(how)
 		n.noticeErasedVote()
 	}
@@ -215,28 +218,6 @@ func (n *packageNode) noticeErasedVote() {
 // Whether the Raft's field for the vote is known, and names no node.
 func (n *packageNode) lacksVote() bool {
 	return n.layout.Vote != nil && n.fields.vote.number() < n.layout.FirstVote
-}
-
-// Notes that the Raft is at work, and so has read its files. Checks that these had its last vote.
-func (n *packageNode) noteRestored() {
-	if n.isRestored {
-		return
-	}
-	n.isRestored = true
-	if n.promised.term == 0 {
-		return
-	}
-
-	lost := ""
-	switch term, vote := n.fields.term.number(), n.promised; {
-	case term < vote.term:
-		lost = fmt.Sprintf("is in term %d after a restart, although it had voted in term %d",
-			term, vote.term)
-	case term == vote.term && vote.candidate != nobody && n.lacksVote():
-		lost = fmt.Sprintf("has no vote after a restart, although it had voted for n%d in term %d",
-			squallID(vote.candidate), term)
-	}
-	n.judge(savedVote, lost)
 }
 
 // Reports that a rule held if wrong is empty, and else that it is broken in that way.
@@ -264,7 +245,7 @@ func (n *packageNode) beginCall(method string) *callLayout {
 	layout := n.calls[method]
 	if layout != nil {
 		<-n.started
-		n.noteRestored()
+		n.endRestart()
 	}
 	if n.submit != nil {
 		n.look(quickly)
@@ -298,6 +279,7 @@ func (n *packageNode) noteRequest(layout *callLayout, args reflect.Value, term i
 			return squall.PreVote
 		}
 		n.campaignedIn = max(n.campaignedIn, term)
+		n.noteCandidacy(term)
 		return squall.RequestVote
 	}
 

@@ -1,8 +1,8 @@
 // Package netrpc runs a Raft that is written for net/rpc in Squall. `--implementation go:PATH` builds it
 // together with a copy of the user's package; it is no library for other programs.
 //
-// The copy uses the packages in the folders here: rpc and gob in place of the standard ones, and tcp for the
-// parts of net and net/http that listen and dial. They know nothing of Raft. The package lab finds the Raft's
+// The copy uses the packages in the folders here: rpc in place of the standard one, and tcp for the parts of
+// net and net/http that listen and dial. They know nothing of Raft. The package lab finds the Raft's
 // state and reports it to Squall, and knows nothing of connections. This package joins the two.
 package netrpc
 

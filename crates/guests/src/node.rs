@@ -7,19 +7,24 @@ use crate::input;
 use crate::module::{Loaded, Parts, at};
 use crate::out_of_fuel::EndlessStep;
 use crate::output::{Storage, Wrong, output};
-use crate::work_budget::Budget;
+use crate::work_budget::{Budget, MOST_FUEL};
+use squall::cli::{are_waits_wanted, report_waits};
 use squall::ids::{Index, NodeId, WriteId};
 use squall::replica::{
     Boot, Effect, EffectCheck, Effects, Input, Members, Order, Replica, Topic, Unrecoverable,
 };
+use squall::report::Outcome;
 use squall::time::LocalTime;
 use std::cell::RefCell;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
-const LESS_WORK: &str = "help: a node gets about one processor. Lower the load, as the profile `lean` does, or look \
-                         for a call that is repeated at once";
+/// Telling where thousands of goroutines wait may take this many times the fuel of a step.
+const STEPS_FOR_WAITS: u64 = 20;
+
+/// For this long after a restart, a long step may be the replay of a long log.
+const READING_NANOS: u64 = 10_000_000;
 
 /// A server.
 pub(super) struct Node {
@@ -34,6 +39,10 @@ pub(super) struct Node {
     check: EffectCheck,
     budget: Budget,
     written: WriteId,
+    /// The time of its last step.
+    now: LocalTime,
+    /// When it started, if it had files to read then.
+    restarted: Option<LocalTime>,
     input: Vec<u8>,
     is_dead: bool,
     /// Whether the next wake stands for the order to shut down.
@@ -75,7 +84,8 @@ impl Node {
             .start(now, chance, files)
             .and_then(|parts| Self::new(boot.id, loaded, parts, check, budget));
         let mut node = node.map_err(|error| Unrecoverable(format!("no instance can be made: {error}")))?;
-        (node.input, node.history) = (laid_out, xxh3_64(stored));
+        (node.input, node.history, node.now) = (laid_out, xxh3_64(stored), boot.now);
+        node.restarted = (!stored.is_empty()).then_some(boot.now);
         match node.take(out) {
             Err(Wrong::Unrecoverable(why)) => Err(Unrecoverable(why)),
             Err(Wrong::Failed(what)) => {
@@ -108,6 +118,8 @@ impl Node {
             check,
             budget,
             written,
+            now: LocalTime::from_nanos(0),
+            restarted: None,
             input,
             is_dead: false,
             has_to_shut_down: false,
@@ -194,16 +206,49 @@ impl Node {
         self.is_dead = true;
         out.clear();
         out.deadline = None;
-        if let Some(place) = message.strip_prefix(&self.budget.out_of_fuel()) {
-            // On a real machine such code would only fall behind.
-            if self.loaded.about.is_unadapted && self.budget.was_low() {
-                EffectCheck::give_up(self.id, &format!("it computes without a pause{place}\n{LESS_WORK}"));
-            }
+        if let Some(what) = self.excess(message).filter(|_| self.loaded.about.is_unadapted) {
+            std::panic::resume_unwind(Box::new(format!("{}: {} {what}", Outcome::AT_LIMIT, self.id)));
+        }
+        if message.starts_with(&self.budget.out_of_fuel()) {
             out.note(Topic::Remark, crate::work_budget::OUT_OF_FUEL);
         }
         let message = out.bytes(message.as_bytes());
         out.push(Effect::Panicked { message });
         self.note_words(out);
+    }
+
+    /// What the server did, if it has ended with this message for a limit that a real machine does not have.
+    /// One step that never ends, or an endless recursion, would fail there too.
+    fn excess(&self, message: &str) -> Option<String> {
+        if let Some(place) = message.strip_prefix(&self.budget.out_of_fuel()) {
+            let is_reading =
+                self.restarted.is_some_and(|time| self.now.nanos() - time.nanos() < READING_NANOS);
+            return (self.budget.was_low() || is_reading)
+                .then(|| format!("computed more than one processor could{place}"));
+        }
+        let is_limit = ["it exceeded the limit", "it asked for more than the limit"];
+        let is_limit = is_limit.iter().any(|beginning| message.starts_with(beginning));
+        is_limit.then(|| message["it ".len()..].lines().next().unwrap_or_default().to_owned())
+    }
+
+    /// Asks the harness of a Go package where its goroutines wait. The server can't go on after that.
+    fn waits(&mut self) -> Option<String> {
+        input::shut_down(self.now, &mut self.input);
+        self.budget.set_fuel(STEPS_FOR_WAITS * MOST_FUEL);
+
+        let mut out = Effects::default();
+        self.take(&mut out).ok()?;
+        let (_, text) = out.notes().iter().find(|(topic, _)| *topic == Topic::Remark)?;
+        Some(String::from_utf8_lossy(out.get(*text)).into_owned())
+    }
+}
+
+impl Drop for Node {
+    fn drop(&mut self) {
+        if self.loaded.about.is_unadapted && are_waits_wanted() {
+            let answer = if self.is_dead || std::thread::panicking() { None } else { self.waits() };
+            report_waits(self.id, answer.unwrap_or_default());
+        }
     }
 }
 
@@ -212,6 +257,7 @@ impl Replica for Node {
         if self.is_dead {
             return;
         }
+        self.now = now;
         self.parts.get_mut().store.data_mut().advance_to(now.nanos());
         self.budget.begin_step(now.nanos(), &input);
         let shuts_down = input == Input::Wake && std::mem::take(&mut self.has_to_shut_down);
@@ -232,9 +278,12 @@ impl Replica for Node {
 
     fn copy(&self) -> Option<Box<dyn Replica>> {
         let parts = self.loaded.copy(&mut self.parts.borrow_mut())?;
-        let new = Self::new(self.id, &self.loaded, parts, self.check.clone(), self.budget.clone()).ok()?;
-        let Self { room, written, is_dead, has_to_shut_down, history, final_words, .. } = *self;
-        Some(Box::new(Self { room, written, is_dead, has_to_shut_down, history, final_words, ..new }))
+        let mut new =
+            Self::new(self.id, &self.loaded, parts, self.check.clone(), self.budget.clone()).ok()?;
+        (new.room, new.written, new.now, new.history) = (self.room, self.written, self.now, self.history);
+        (new.is_dead, new.has_to_shut_down) = (self.is_dead, self.has_to_shut_down);
+        (new.final_words, new.restarted) = (self.final_words, self.restarted);
+        Some(Box::new(new))
     }
 
     fn obey(&mut self, _: LocalTime, order: Order) {

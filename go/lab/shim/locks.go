@@ -7,6 +7,7 @@ import (
 	"path"
 	"runtime"
 	"strings"
+	"time"
 )
 
 // Hooks of the harness.
@@ -14,6 +15,8 @@ var (
 	// Preempt may put the goroutine to sleep. It is called before a lock is taken and after one is released,
 	// unless a guard is held.
 	Preempt = func(isBeforeLock bool) {}
+	// OnBegin is called by [Begin].
+	OnBegin = func() { Preempt(false) }
 	// Unguarded is called when the last guard is released, with the place where the first was taken.
 	Unguarded = func(*Site) {}
 	// OnAssignment is called by [Assigned].
@@ -38,6 +41,12 @@ var Guards struct {
 type Lock struct {
 	holders int
 	isGuard bool
+	// Where and when its only holder has taken it.
+	taken   Site
+	takenAt time.Duration
+	// The goroutines that wait for it, and meanwhile its number in [Contended].
+	waiters int
+	number  uint64
 	// OnRelease is called at each release, in place of the hooks. The persister's lock has it.
 	OnRelease func()
 }
@@ -63,12 +72,20 @@ func (lock *Lock) Taken(isTaken bool) bool {
 		return false
 	}
 
+	// This function and the lock's own method stand above the solution's code.
+	const harnessFrames = 2
+
 	lock.holders++
+	if Clock != NoClock {
+		// One call is enough, and each more would slow down every lock.
+		lock.taken, lock.takenAt = Site{}, Clock
+		if lock.holders == 1 {
+			runtime.Callers(1+harnessFrames, lock.taken[:1])
+		}
+	}
 	if lock.isGuard {
 		Guards.Holders++
 		if Guards.Holders == 1 {
-			// This function and the lock's own method stand above the solution's code.
-			const harnessFrames = 2
 			Guards.Taken = Here(harnessFrames)
 		}
 	}

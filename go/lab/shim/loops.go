@@ -102,7 +102,7 @@ func Poll(number int, sleep func(time.Duration), pause time.Duration) {
 
 // Begin is called first in each function literal that a go statement starts. Without it goroutines would
 // always begin in their order.
-func Begin() { Preempt(false) }
+func Begin() { OnBegin() }
 
 // Spinning returns the numbers of the loops that spin.
 func Spinning() (numbers []int) {

@@ -23,6 +23,14 @@ func NewCond(lock Locker) *Cond { return sync.NewCond(lock) }
 // OnceFunc is the standard one.
 func OnceFunc(function func()) func() { return sync.OnceFunc(function) }
 
+// OnceValue is the standard one.
+func OnceValue[Value any](function func() Value) func() Value { return sync.OnceValue(function) }
+
+// OnceValues is the standard one.
+func OnceValues[One, Other any](function func() (One, Other)) func() (One, Other) {
+	return sync.OnceValues(function)
+}
+
 // Mutex is a lock that the harness watches.
 type Mutex struct {
 	watch shim.Lock
@@ -32,7 +40,7 @@ type Mutex struct {
 // Lock takes the lock.
 func (mutex *Mutex) Lock() {
 	mutex.watch.BeforeLock()
-	mutex.lock.Lock()
+	mutex.watch.Await(mutex.lock.Lock)
 	mutex.watch.Taken(true)
 }
 
@@ -54,7 +62,7 @@ type RWMutex struct {
 // Lock takes the lock for writing.
 func (mutex *RWMutex) Lock() {
 	mutex.watch.BeforeLock()
-	mutex.lock.Lock()
+	mutex.watch.Await(mutex.lock.Lock)
 	mutex.watch.Taken(true)
 }
 
@@ -70,7 +78,7 @@ func (mutex *RWMutex) Unlock() {
 // RLock takes the lock for reading.
 func (mutex *RWMutex) RLock() {
 	mutex.watch.BeforeLock()
-	mutex.lock.RLock()
+	mutex.watch.Await(mutex.lock.RLock)
 	mutex.watch.Taken(true)
 }
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sync"
 
-	"example.org/squall/go/lab/labgob"
+	"example.org/squall/go/lab/shim"
 	"example.org/squall/go/netrpc/tcp"
 )
 
@@ -41,8 +41,9 @@ func (call *Call) finish(err error) {
 
 // Client makes calls over one connection.
 type Client struct {
-	conn     *tcp.TCPConn
-	sending  sync.Mutex
+	codec *codec
+	// Held while a call waits for room in the buffer.
+	queue    sync.Mutex
 	lastCall uint64
 	// The calls without a reply, by their numbers.
 	open               map[uint64]*Call
@@ -51,7 +52,7 @@ type Client struct {
 
 // NewClient returns a client for this connection.
 func NewClient(conn io.ReadWriteCloser) *Client {
-	client := &Client{conn: tcp.Unwrapped(conn), open: map[uint64]*Call{}}
+	client := &Client{codec: newCodec(conn), open: map[uint64]*Call{}}
 	go client.readReplies()
 	return client
 }
@@ -90,7 +91,9 @@ func askForPath(conn *tcp.TCPConn, path string) error {
 	conn.SetAwaited(true)
 	defer conn.SetAwaited(false)
 
-	status, err := conn.Receive()
+	var status tcp.Message
+	var err error
+	shim.Await(func() { status, err = conn.Receive() })
 	if err == nil && string(status.Payload) != connected {
 		return errors.New("unexpected HTTP response: " + string(status.Payload))
 	}
@@ -107,7 +110,9 @@ func unexpected(err error) error {
 
 // Call makes a call, and waits for its result. It has no timeout.
 func (client *Client) Call(method string, args, reply any) error {
-	return (<-client.Go(method, args, reply, make(chan *Call, 1)).Done).Error
+	call := client.Go(method, args, reply, make(chan *Call, 1))
+	shim.Await(func() { <-call.Done })
+	return call.Error
 }
 
 // Go begins a call, and sends it on done when it has returned.
@@ -129,28 +134,26 @@ func (client *Client) Go(method string, args, reply any, done chan *Call) *Call 
 }
 
 func (client *Client) send(call *Call) error {
-	client.sending.Lock()
-	client.conn.AwaitRoom()
-	client.sending.Unlock()
+	shim.Await(func() {
+		client.queue.Lock()
+		client.codec.conn.AwaitRoom()
+		client.queue.Unlock()
+	})
 
 	// The watcher may block too, so it comes before anything is checked.
-	args := reflect.ValueOf(call.Args)
-	label := watcher.Request(call.ServiceMethod, args)
+	label := watcher.Request(call.ServiceMethod, reflect.ValueOf(call.Args))
 	if client.isClosed || client.isBroken {
 		return ErrShutdown
 	}
 
 	client.lastCall++
-	payload, err := encode(client.lastCall, call.ServiceMethod, args)
-	if err != nil {
-		return err
-	}
-	if err := client.conn.Send(tcp.Message{Label: label, Payload: payload}); err != nil {
+	request := packet{client.lastCall, call.ServiceMethod}
+	if err := client.codec.write(label, request, call.Args); err != nil {
 		return err
 	}
 
-	client.open[client.lastCall] = call
-	client.conn.SetAwaited(true)
+	client.open[request.call] = call
+	client.codec.conn.SetAwaited(true)
 	return nil
 }
 
@@ -168,32 +171,37 @@ func (client *Client) readReplies() {
 }
 
 func (client *Client) readReply() error {
-	message, err := client.conn.Receive()
+	reply, _, err := client.codec.read()
 	if err != nil {
 		return err
 	}
 
-	reply, _ := decode(message.Payload)
 	call := client.open[reply.call]
 	if call == nil {
 		return io.ErrUnexpectedEOF
 	}
 	delete(client.open, reply.call)
-	client.conn.SetAwaited(len(client.open) > 0)
+	client.codec.conn.SetAwaited(len(client.open) > 0)
 
 	if reply.text != "" {
 		call.finish(ServerError(reply.text))
-		return nil
+		return client.codec.decode(reflect.Value{})
 	}
-	if call.Reply != nil {
-		if err := labgob.Read(reply.body, reflect.ValueOf(call.Reply)); err != nil {
-			call.finish(errors.New("reading body " + err.Error()))
-			return err
-		}
-		watcher.Reply(call.ServiceMethod, reflect.ValueOf(call.Reply))
+	if err := client.decodeReply(reflect.ValueOf(call.Reply)); err != nil {
+		call.finish(errors.New("reading body " + err.Error()))
+		return err
 	}
+
+	watcher.Reply(call.ServiceMethod, reflect.ValueOf(call.Reply))
 	call.finish(nil)
 	return nil
+}
+
+func (client *Client) decodeReply(target reflect.Value) error {
+	if target.IsValid() && target.Kind() != reflect.Pointer {
+		return errors.New("gob: attempt to decode into a non-pointer")
+	}
+	return client.codec.decode(target)
 }
 
 // Close closes the connection, which fails all open calls.
@@ -202,5 +210,5 @@ func (client *Client) Close() error {
 		return ErrShutdown
 	}
 	client.isClosed = true
-	return client.conn.Close()
+	return client.codec.conn.Close()
 }

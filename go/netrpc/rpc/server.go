@@ -12,8 +12,6 @@ import (
 
 	"example.org/squall/go"
 	"example.org/squall/go/lab"
-	"example.org/squall/go/lab/labgob"
-	"example.org/squall/go/netrpc/tcp"
 )
 
 // Server serves the methods of the values that are registered with it.
@@ -104,64 +102,67 @@ func (server *Server) Accept(listener net.Listener) {
 
 // ServeConn serves a connection until it ends. Each request gets a goroutine of its own.
 func (server *Server) ServeConn(connection io.ReadWriteCloser) {
-	conn := tcp.Unwrapped(connection)
+	codec := newCodec(connection)
 	var handlers sync.WaitGroup
 	for {
-		message, err := conn.Receive()
-		request, isPacket := decode(message.Payload)
-		if err != nil || !isPacket {
+		request, kind, err := codec.read()
+		if err != nil {
 			break
 		}
 
+		call := &lab.IncomingCall{From: codec.conn.Peer(), Kind: kind, Method: request.text}
+		err = server.prepare(call, codec)
 		handlers.Add(1)
 		go func() {
 			defer handlers.Done()
-			server.answer(conn, message.Label.Kind, request)
+			answer(codec, request.call, call, err)
 		}()
 	}
 
 	handlers.Wait()
-	conn.Close()
+	codec.conn.Close()
 }
 
-// Handles a request of this kind, and sends its reply or its error.
-func (server *Server) answer(conn *tcp.TCPConn, kind uint8, request packet) {
-	call := &lab.IncomingCall{From: conn.Peer(), Kind: kind, Method: request.text}
+// Handles the call with this number unless it has failed already, and sends its reply or its error.
+func answer(codec *codec, number uint64, call *lab.IncomingCall, err error) {
 	label := squall.Message{Kind: lab.OtherCallKind}
-	err := server.prepare(call, request.body)
 	if err == nil {
 		label, err = watcher.Handle(call)
 	}
 
-	text, body := "", call.Reply
+	reply, body := packet{call: number}, any(struct{}{})
 	if err != nil && err.Error() != "" {
-		text, body = err.Error(), reflect.ValueOf(struct{}{})
-		label.Data = []byte("error: " + strings.ReplaceAll(text, "\n", " "))
+		reply.text = err.Error()
+		label.Data = []byte("error: " + strings.ReplaceAll(reply.text, "\n", " "))
+	} else {
+		body = call.Reply.Interface()
 	}
 
 	// net/rpc closes a connection if it can't encode a reply.
-	if payload, err := encode(request.call, text, body); err != nil {
-		conn.Close()
-	} else {
-		conn.Send(tcp.Message{Label: label, Payload: payload})
+	if codec.write(label, reply, body) != nil && codec.failure == nil {
+		codec.conn.Close()
 	}
 }
 
 // Gives a call its arguments, an empty reply and its handler.
-func (server *Server) prepare(call *lab.IncomingCall, body []byte) error {
+func (server *Server) prepare(call *lab.IncomingCall, codec *codec) error {
 	handler, err := server.handlerOf(call.Method)
 	if err != nil {
+		_ = codec.decode(reflect.Value{})
 		return err
 	}
 
 	args := reflect.New(handler.Type().In(0))
-	if err := labgob.Read(body, args); err != nil {
+	if err := codec.decode(args); err != nil {
 		return err
 	}
 
 	reply := reflect.New(handler.Type().In(1).Elem())
-	if reply.Elem().Kind() == reflect.Map {
-		reply.Elem().Set(reflect.MakeMap(reply.Elem().Type()))
+	switch empty := reply.Elem(); empty.Kind() {
+	case reflect.Map:
+		empty.Set(reflect.MakeMap(empty.Type()))
+	case reflect.Slice:
+		empty.Set(reflect.MakeSlice(empty.Type(), 0, 0))
 	}
 
 	call.Args, call.Reply = args.Elem(), reply

@@ -42,7 +42,7 @@ type TCPConn struct {
 	ended error
 	// These wake the goroutine that dials or reads, and the one that waits to send.
 	changed, drained        chan struct{}
-	isClosed                bool
+	isAccepted, isClosed    bool
 	readDeadline, keepAlive alarm
 	writeDeadline           time.Time
 }
@@ -232,10 +232,35 @@ func (conn *TCPConn) Write([]byte) (int, error) {
 }
 
 // LocalAddr implements [net.Conn].
-func (conn *TCPConn) LocalAddr() net.Addr { return addressOf(host.addresses[host.me]) }
+func (conn *TCPConn) LocalAddr() net.Addr {
+	if conn.isAccepted {
+		return addressOf(host.addresses[host.me])
+	}
+	return addressOfDialler(host.me, conn.ownEnd)
+}
 
 // RemoteAddr implements [net.Conn].
-func (conn *TCPConn) RemoteAddr() net.Addr { return addressOf(host.addresses[conn.peer]) }
+func (conn *TCPConn) RemoteAddr() net.Addr {
+	if conn.isAccepted {
+		return addressOfDialler(conn.peer, conn.otherEnd)
+	}
+	return addressOf(host.addresses[conn.peer])
+}
+
+// Returns the address of the end that has dialled. Its port is one of those that Linux hands out.
+func addressOfDialler(node int, end uint64) net.Addr {
+	const firstFree, free = 32768, 28232
+
+	address, isTCP := addressOf(host.addresses[node]).(*net.TCPAddr)
+	if !isTCP {
+		return &net.UnixAddr{Net: "unix", Name: "@"}
+	}
+	if address.IP == nil {
+		address.IP = net.IPv4(127, 0, 0, 1)
+	}
+	address.Port = firstFree + int(end%free)
+	return address
+}
 
 // SetDeadline implements [net.Conn].
 func (conn *TCPConn) SetDeadline(deadline time.Time) error {

@@ -3,11 +3,14 @@ package tcp
 import (
 	"context"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"strconv"
 	"strings"
 	"time"
+
+	"example.org/squall/go/lab/shim"
 )
 
 // Dialer stands in for [net.Dialer]. Only Timeout and Deadline have an effect.
@@ -39,6 +42,9 @@ func (dialer *Dialer) DialContext(ctx context.Context, network, address string) 
 	if address == "" {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: &net.AddrError{Err: "missing address"}}
 	}
+	if err := checkAddress(network, address); err != nil {
+		return nil, &net.OpError{Op: "dial", Net: network, Err: err}
+	}
 
 	peer := nodeAt(address)
 	if peer < 0 {
@@ -46,9 +52,13 @@ func (dialer *Dialer) DialContext(ctx context.Context, network, address string) 
 			"give your Raft the `addresses` of SquallStart, or overwrite them there with its own")
 	}
 
-	conn := newConn(peer)
-	conn.push(&segment{purpose: opens})
-	if err := conn.awaitAnswer(ctx, dialer.deadline()); err != nil {
+	conn, deadline := newConn(peer), dialer.deadline()
+	err := endOf(ctx, deadline)
+	if err == nil {
+		conn.push(&segment{purpose: opens})
+		shim.Await(func() { err = conn.awaitAnswer(ctx, deadline) })
+	}
+	if err != nil {
 		conn.forget()
 		return nil, &net.OpError{Op: "dial", Net: network, Addr: addressOf(address), Err: err}
 	}
@@ -74,12 +84,48 @@ func (conn *TCPConn) awaitAnswer(ctx context.Context, deadline time.Time) error 
 		select {
 		case <-conn.changed:
 		case <-at(deadline):
-			return os.ErrDeadlineExceeded
+			return errDialTimeout
 		case <-ctx.Done():
-			return ctx.Err()
+			return endOf(ctx, deadline)
 		}
 	}
 	return nil
+}
+
+// Returns why a dial may not go on; nil if it may.
+func endOf(ctx context.Context, deadline time.Time) error {
+	switch {
+	case ctx.Err() == context.Canceled:
+		return errDialCanceled
+	case ctx.Err() != nil, !deadline.IsZero() && !time.Now().Before(deadline):
+		return errDialTimeout
+	}
+	return nil
+}
+
+// The end of a dial, with the text of the package net and the errors that it counts as.
+type dialError struct {
+	text  string
+	kinds []error
+}
+
+var (
+	errDialCanceled = &dialError{"operation was canceled", []error{context.Canceled}}
+	errDialTimeout  = &dialError{"i/o timeout", []error{context.DeadlineExceeded, os.ErrDeadlineExceeded}}
+)
+
+func (err *dialError) Error() string   { return err.text }
+func (err *dialError) Unwrap() []error { return err.kinds }
+func (err *dialError) Timeout() bool   { return err == errDialTimeout }
+func (err *dialError) Temporary() bool { return err == errDialTimeout }
+
+// Returns why an address is none of its network; nil if it is one.
+func checkAddress(network, address string) error {
+	if network == "unix" {
+		return nil
+	}
+	_, err := ResolveTCPAddr(network, address)
+	return err
 }
 
 // Returns a channel that is ready from this time on; never if the time is zero.
@@ -99,6 +145,9 @@ func checkNetwork(network string) {
 
 // ResolveTCPAddr stands in for [net.ResolveTCPAddr]. Every name is that of the local machine.
 func ResolveTCPAddr(_, address string) (*net.TCPAddr, error) {
+	if address == "" {
+		return &net.TCPAddr{}, nil
+	}
 	name, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
@@ -108,7 +157,7 @@ func ResolveTCPAddr(_, address string) (*net.TCPAddr, error) {
 	if resolved.IP == nil && name != "" {
 		resolved.IP = net.IPv4(127, 0, 0, 1)
 	}
-	if resolved.Port, err = strconv.Atoi("0" + port); err != nil {
+	if resolved.Port, err = strconv.Atoi("0" + port); err != nil || resolved.Port > math.MaxUint16 {
 		return nil, &net.AddrError{Err: "invalid port", Addr: port}
 	}
 	return resolved, nil

@@ -95,7 +95,7 @@ func answerDial(from int, dial *segment) {
 	case listener != nil:
 		host.accepted[dial.from] = true
 		conn := newConn(from)
-		conn.otherEnd = dial.from
+		conn.otherEnd, conn.isAccepted = dial.from, true
 		conn.receive(dial)
 		conn.push(&segment{purpose: accepts})
 		listener.add(conn)

@@ -18,14 +18,20 @@ import (
 	"time"
 )
 
-func init() { http.DefaultTransport = noTransport{} }
+// Ends the run at a request of an HTTP client. The transport keeps its type, since programs tune or clone it.
+func init() {
+	refuse := func() { Refuse("it sends an HTTP request", onlyRPC) }
+	transport := http.DefaultTransport.(*http.Transport)
 
-// Ends the run at a request of an HTTP client.
-type noTransport struct{}
-
-func (noTransport) RoundTrip(*http.Request) (*http.Response, error) {
-	Refuse("it sends an HTTP request", onlyRPC)
-	return nil, nil
+	// The proxy is chosen in the caller's goroutine, so that the message has its place.
+	transport.Proxy = func(*http.Request) (*url.URL, error) {
+		refuse()
+		return nil, nil
+	}
+	transport.DialContext = func(context.Context, string, string) (net.Conn, error) {
+		refuse()
+		return nil, nil
+	}
 }
 
 // Server stands in for [http.Server]. Only Addr and Handler have an effect: the limits of a real server don't

@@ -30,6 +30,9 @@ func (*ListenConfig) Listen(_ context.Context, network, address string) (net.Lis
 // Listen stands in for [net.Listen]. The first listener that asks for any free port gets the node's own.
 func Listen(network, address string) (net.Listener, error) {
 	checkNetwork(network)
+	if err := checkAddress(network, address); err != nil {
+		return nil, &net.OpError{Op: "listen", Net: network, Err: err}
+	}
 
 	own := host.addresses[host.me]
 	takesAnyPort := portOf(address) == "0" || portOf(address) == ""

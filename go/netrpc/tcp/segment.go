@@ -79,6 +79,8 @@ func (s *segment) encode() squall.Message {
 	message := s.Label
 	if message.Data == nil {
 		message = squall.Message{Kind: lab.ConnectionKind, Data: []byte(descriptions[s.purpose])}
+	} else if s.attempts > 1 {
+		message.Kind += lab.ResentKind
 	}
 
 	data := make([]byte, 0, len(message.Data)+1+headerLength+len(s.Payload)+crc32.Size)
@@ -117,7 +119,7 @@ func decodeSegment(message squall.Receive) (_ *segment, isIntact bool) {
 		sent:     time.Duration(number(4)),
 		attempts: number(5),
 		receipt:  receipt{upTo: number(6), afterGap: number(7), latest: time.Duration(number(8))},
-		Message:  Message{squall.Message{Kind: message.Kind}, slices.Clone(data[headerLength:end])},
+		Message:  Message{squall.Message{Kind: message.Kind % lab.ResentKind}, slices.Clone(data[headerLength:end])},
 	}, true
 }
 

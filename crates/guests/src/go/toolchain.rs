@@ -34,8 +34,9 @@ const SOURCES: &[(&str, &str)] = files! {
     "lab/shim/locks.go" "lab/shim/loops.go" "lab/storage.go" "lab/story.go" "lab/survey.go" "lab/sync/sync.go"
     "lab/warm.go" "lab/confirm.go" "lab/course.go" "lab/infersaves.go" "lab/shim/sends.go"
     "lab/package.go" "lab/packagecommands.go" "lab/packageinfer.go" "lab/packagelog.go" "lab/packagenode.go"
-    "lab/packagecampaign.go" "lab/packagenaps.go" "lab/packagetrial.go"
-    "netrpc/netrpc.go" "netrpc/gob/gob.go" "netrpc/rpc/client.go" "netrpc/rpc/http.go" "netrpc/rpc/rpc.go"
+    "lab/packagecampaign.go" "lab/packagenaps.go" "lab/packagetrial.go" "lab/packagerestart.go"
+    "lab/packagerivals.go" "lab/packagewaits.go" "lab/goroutines.go" "lab/shim/waits.go"
+    "netrpc/netrpc.go" "netrpc/rpc/alone.go" "netrpc/rpc/client.go" "netrpc/rpc/http.go" "netrpc/rpc/rpc.go"
     "netrpc/rpc/server.go" "netrpc/tcp/conn.go" "netrpc/tcp/dial.go" "netrpc/tcp/host.go" "netrpc/tcp/http.go"
     "netrpc/tcp/listen.go" "netrpc/tcp/segment.go" "netrpc/tcp/stream.go"
 };
@@ -227,7 +228,7 @@ mod tests {
     fn every_file_of_the_harness_is_taken_in() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../go");
         let of_lab = ["lab/", "lab/deadlock/", "lab/labgob/", "lab/labrpc/", "lab/shim/", "lab/sync/"];
-        for folder in ["", "netrpc/", "netrpc/gob/", "netrpc/rpc/", "netrpc/tcp/"].into_iter().chain(of_lab) {
+        for folder in ["", "netrpc/", "netrpc/rpc/", "netrpc/tcp/"].into_iter().chain(of_lab) {
             for file in fs::read_dir(root.join(folder)).expect("a folder") {
                 let name = format!("{folder}{}", file.expect("a file").file_name().to_string_lossy());
                 let is_needed = name.ends_with(".go") && !name.ends_with("_test.go");

@@ -85,7 +85,8 @@ const ONLY_RPC: &str = "help: Squall simulates net/rpc with its usual encoding; 
 fn stand_in(import: &Import<'_>) -> Option<String> {
     match import.path {
         "net/rpc" => Some(format!("{SQUALL}/netrpc/rpc")),
-        "encoding/gob" => Some(format!("{SQUALL}/netrpc/gob")),
+        // Its locks note who holds them.
+        "sync" => Some(format!("{SQUALL}/lab/sync")),
         // The workspace has it, wherever the user's `go.mod` looks for it.
         SQUALL => Some(SQUALL.to_owned()),
         _ => None,

@@ -8,6 +8,7 @@ use super::{GUIDE, Module};
 use crate::go::findings::{Findings, findings_of};
 use crate::software::Guest;
 use squall::replica::{EffectCheck, Topic};
+use squall::report::format::wrap;
 use squall::runner::{Options, Progress, watch};
 use squall::time::Duration;
 use squall::trace::{Body, Note, Observer, Record};
@@ -20,6 +21,16 @@ const PHASE_SECONDS: [u64; 3] = [3, 15, 75];
 
 /// A trial with commits in this many phases has seen several leaders, and needs no longer one.
 const ENOUGH_REIGNS: u64 = 5;
+
+/// The trial that tells a field from its copies needs only an election and some commands.
+const PROBING_PHASES: u64 = 2;
+
+/// The state that the user may name in `SquallFields`, and what follows if it is not read.
+const STATE: [(&str, &str); 3] = [
+    ("term", ""),
+    ("vote", "`saved vote` checks only the term"),
+    ("log", "rules about logs are not checked, and reports count the applied commands as entries of term 1"),
+];
 
 /// Finds the fields of a package.
 ///
@@ -39,6 +50,8 @@ pub(super) fn findings(module: &Module) -> Result<Findings, String> {
             best = next;
         }
     }
+
+    best.probe_rivals(module)?;
     best.objection().map_or(Ok(best.findings), Err)
 }
 
@@ -46,33 +59,64 @@ pub(super) fn findings(module: &Module) -> Result<Findings, String> {
 pub(super) fn summary(findings: &Findings) -> String {
     let found = ["term", "role", "vote", "log"].map(|what| Some(format!("{what} `{}`", findings.get(what)?)));
     let found: Vec<String> = found.into_iter().flatten().collect();
-    let mut text = format!("fields: {}\n", found.join(", "));
 
-    for (what, consequence) in [
-        (
-            "role",
-            "no field shows the role, so a candidate counts as leader once it has its\n      votes and sends entries",
-        ),
-        ("vote", "no field shows the vote, so `saved vote` checks only the term"),
-        (
-            "log",
-            "no slice of structs shows the log, so rules about logs are not checked,\n      and reports count the applied commands as entries of term 1",
-        ),
-        ("grant", "no reply shows a granted vote, so `one vote` is not checked"),
-    ] {
-        if !findings.contains_key(what) {
-            text += &format!("note: {consequence}\n");
-        }
-    }
-    if findings["neverSaves"] == "true" {
-        text += "note: no node syncs a file, so a restart loses its state; the profile `lean`\n      has no restarts\n";
+    let mut text = format!("fields: {}\n", found.join(", "));
+    for note in notes(findings) {
+        text += &format!("note: {}\n", wrap(&note, 73).replace('\n', "\n      "));
     }
     text
+}
+
+/// What is not read or is in doubt, with the reasons.
+fn notes(findings: &Findings) -> Vec<String> {
+    let mut notes = Vec::new();
+    for (what, consequence) in STATE {
+        if !findings.contains_key(what) {
+            notes.push(format!("the {what} is not read, so {consequence}: {}", reason(findings, what)));
+        }
+        if let Some(rivals) = findings.get(&format!("rivals.{what}")) {
+            let rivals = rivals.replace(' ', "`, `");
+            notes.push(format!(
+                "the {what} fits each of `{rivals}`, and no answer to a call depended on one. If the first is only \
+                 a copy, a pass says little: name the right one in SquallFields"
+            ));
+        }
+    }
+
+    let lacks = |what| !findings.contains_key(what);
+    for (applies, note) in [
+        (
+            lacks("role"),
+            "no field shows the role, so a candidate counts as leader once it has its votes and sends entries",
+        ),
+        (lacks("grant"), "no reply shows a granted vote, so `one vote` is not checked"),
+        (
+            findings["neverSaves"] == "true",
+            "no node syncs a file, so a restart loses its state; the profiles `lean` and `lean-sizes` have no \
+             restarts",
+        ),
+    ] {
+        notes.extend(applies.then(|| note.to_owned()));
+    }
+    notes
+}
+
+/// Why some state is not read.
+fn reason(findings: &Findings, what: &str) -> String {
+    let finding = |name: &str| findings.get(&format!("{name}.{what}")).map(String::as_str);
+    match (finding("named"), finding("why").unwrap_or("no field fits"), finding("unless")) {
+        (Some("none"), ..) => "SquallFields turns it off".into(),
+        (_, why, Some(condition)) => format!("{why}. It can be read if {condition}"),
+        (_, why, None) => why.into(),
+    }
 }
 
 /// What one trial has shown.
 struct Trial {
     findings: Findings,
+    /// The length of its phases.
+    seconds: u64,
+    observations: String,
     /// The first panic of a node.
     panic: Option<String>,
 }
@@ -80,27 +124,27 @@ struct Trial {
 impl Trial {
     /// Makes a trial whose phases last this many seconds.
     fn run(module: &Module, seconds: u64) -> Result<Self, String> {
-        let phase = Duration::from_secs(seconds).nanos().to_string();
-        let software = Guest::of(module.load(&[("stage", "trial"), ("phase", &phase)])?, module.hash)?;
-        let options = Options { software: Some(Box::leak(Box::new(software))), ..Options::default() };
+        let Seen { observations, panic } = Seen::in_run(module, seconds, PHASES, "")?;
+        let inference = module.load(&[("stage", "inference"), ("observations", &observations)])?;
+        Ok(Self { findings: findings_of(&inference), seconds, observations, panic })
+    }
 
-        let scenario = format!(
-            r#"(format: 1, name: "trial", duration: "{}s", cluster: (voters: 3),
-                network: (default: (latency: Constant("500us"))))"#,
-            PHASES * seconds
-        );
-        let (plan, _) = squall::scenario::read(&scenario).expect("a scenario");
-
-        let mut seen = Seen::default();
-        if let Err(broken_off) = watch(&plan, seconds, &mut seen, &options) {
-            if broken_off.message.starts_with(EffectCheck::UNSUPPORTED) {
-                return Err(broken_off.message);
-            }
-            seen.panic.get_or_insert(broken_off.message);
+    /// If several fields fit some state, finds out in a second run which one the Raft goes by.
+    fn probe_rivals(&mut self, module: &Module) -> Result<(), String> {
+        let rivals = STATE.iter().filter_map(|(what, _)| self.findings.get(&format!("rivals.{what}")));
+        let rivals = Vec::from_iter(rivals.map(String::as_str)).join(" ");
+        if rivals.is_empty() {
+            return Ok(());
         }
 
-        let inference = module.load(&[("stage", "inference"), ("observations", &seen.observations)])?;
-        Ok(Self { findings: findings_of(&inference), panic: seen.panic })
+        // A probe may make a node do anything, so only the fields that were shown to be used count.
+        let Ok(seen) = Seen::in_run(module, self.seconds, PROBING_PHASES, &rivals) else { return Ok(()) };
+        let probes = seen.observations.split(' ').filter(|remark| remark.starts_with("used="));
+        let probes = Vec::from_iter(probes).join(" ");
+
+        let settings = [("stage", "inference"), ("observations", &self.observations), ("probes", &probes)];
+        self.findings = findings_of(&module.load(&settings)?);
+        Ok(())
     }
 
     fn reigns(&self) -> u64 {
@@ -115,6 +159,17 @@ impl Trial {
             return Some(format!(
                 "the {what} in SquallFields is no field that Squall can read\nhelp: it can read {fields}"
             ));
+        }
+
+        // A pass without a field that the user has named would say less than they expect.
+        for (what, _) in STATE.iter().filter(|_| finding("unusable").is_none()) {
+            let named = finding(&format!("named.{what}")).filter(|field| *field != "none");
+            if let Some(field) = named.filter(|_| finding(what).is_none()) {
+                return Some(format!(
+                    "the {what} in SquallFields, `{field}`, can't be read: {}\nhelp: see \"Fields\" in {GUIDE}",
+                    reason(&self.findings, what)
+                ));
+            }
         }
 
         let shows_leader = finding("role").or(finding("append")).is_some();
@@ -155,6 +210,32 @@ struct Seen {
     /// Their remarks, with blanks between them.
     observations: String,
     panic: Option<String>,
+}
+
+impl Seen {
+    /// Runs some phases of this many seconds. `rivals` has the fields to probe, if any.
+    fn in_run(module: &Module, seconds: u64, phases: u64, rivals: &str) -> Result<Self, String> {
+        let phase = Duration::from_secs(seconds).nanos().to_string();
+        let settings = [("stage", "trial"), ("phase", &phase), ("rivals", rivals)];
+        let software = Guest::of(module.load(&settings)?, module.hash)?;
+        let options = Options { software: Some(Box::leak(Box::new(software))), ..Options::default() };
+
+        let scenario = format!(
+            r#"(format: 1, name: "trial", duration: "{}s", cluster: (voters: 3),
+                network: (default: (latency: Constant("500us"))))"#,
+            phases * seconds
+        );
+        let (plan, _) = squall::scenario::read(&scenario).expect("a scenario");
+
+        let mut seen = Self::default();
+        if let Err(broken_off) = watch(&plan, seconds, &mut seen, &options) {
+            if broken_off.message.starts_with(EffectCheck::UNSUPPORTED) {
+                return Err(broken_off.message);
+            }
+            seen.panic.get_or_insert(broken_off.message);
+        }
+        Ok(seen)
+    }
 }
 
 impl Observer for Seen {

@@ -12,6 +12,9 @@ const CALM: &str = r#"duration: "1s", cluster: (voters: 3)"#;
 const LATE_VOTES: &str =
     r#"duration: "30s", cluster: (voters: 3), network: (default: (latency: Uniform("1ms", "250ms")))"#;
 
+const POWER_CUT: &str = r#"duration: "3s", cluster: (voters: 3), clients: (count: 1, arrival: OpenLoop(rate: 20)),
+    faults: [(at: "1s", for: "100ms", do: Crash(All))]"#;
+
 /// The exit code, and all words of the output with one blank between them.
 type Answer = (Option<i32>, String);
 
@@ -101,7 +104,10 @@ fn a_correct_raft_runs_unchanged_and_is_not_accused() {
 #[test]
 #[ignore = "volume"]
 fn a_correct_raft_is_not_accused_in_a_thousand_runs() {
-    assert_says(&Project::example().with_package("fuzz lean --seeds 0..1000"), 0, &["runs: 1000, failed: 0"]);
+    for (profile, runs) in [("lean", 600), ("lean-sizes", 200), ("lean-restarts", 200)] {
+        let answer = Project::example().with_package(&format!("fuzz {profile} --seeds 0..{runs}"));
+        assert_says(&answer, 0, &[&format!("runs: {runs}, failed: 0")]);
+    }
 }
 
 #[test]
@@ -174,13 +180,90 @@ fn a_stale_vote_is_found_and_explained_and_its_finding_builds_nothing() {
 
 #[test]
 fn a_crash_loses_what_was_not_synced() {
-    let power_cut = r#"duration: "3s", cluster: (voters: 3), clients: (count: 1, arrival: OpenLoop(rate: 20)),
-        faults: [(at: "1s", for: "100ms", do: Crash(All))]"#;
-    let project = Project::example().with_scenario(power_cut);
+    let project = Project::example().with_scenario(POWER_CUT);
     assert_says(&project.with_package("run s.ron"), 0, &[]);
 
     let project = project.edited("store.go", "|os.O_SYNC", "");
     assert_says(&project.with_package("run s.ron"), 1, &["Violation of saved vote", "no node syncs a file"]);
+
+    // Alone, the old leader campaigns beyond the term that it has forgotten before any call reaches it.
+    let returns_alone = r#"duration: "3s", cluster: (voters: 3), faults: [
+        (at: "1s", for: "100ms", do: Crash(All)), (at: "1s", do: Partition(isolate: All))]"#;
+    let answer = project.with_scenario(returns_alone).with_package("run s.ron");
+    assert_says(&answer, 1, &["is in term 0 after a restart"]);
+}
+
+#[test]
+fn of_a_field_and_its_copy_the_one_that_decides_is_read() {
+    // The copies have the usual names, and come first.
+    let project = Project::example()
+        .edited("store.go", "term, vote, entries", "term, votedFor, entries")
+        .edited("store.go", "wanted.vote", "wanted.votedFor")
+        .edited("store.go", "return file.Truncate", "node.votedFor = nobody\nreturn file.Truncate");
+    let renamed = |project: Project, file| {
+        project.edited(file, "node.votedFor", "node.backed").edited(file, "node.currentTerm", "node.epoch")
+    };
+    let project = ["store.go", "election.go", "raft.go"]
+        .into_iter()
+        .fold(project, renamed)
+        .edited("replication.go", "node.currentTerm", "node.epoch")
+        .edited("raft.go", "currentTerm, votedFor int", "epoch, backed int")
+        .edited("raft.go", "votedFor: nobody", "backed: nobody");
+
+    let answer = project.with_scenario(POWER_CUT).with_package("run s.ron");
+    assert_says(&answer, 1, &["term `epoch`", "vote `backed`", "has no vote after a restart"]);
+}
+
+#[test]
+#[ignore = "volume"]
+fn a_log_in_doubt_gets_its_reason_and_is_read_if_it_is_named() {
+    let keeps_tail =
+        "if index > node.lastIndex() { node.log = append(node.log, entry) }\nnode.log[index] = entry";
+    let project = Project::example()
+        .edited("replication.go", "node.log = append(node.log[:index], entry)", keeps_tail)
+        .with_scenario(CALM);
+    assert_says(
+        &project.with_package("run s.ron"),
+        0,
+        &["`log` held other commands than its node had applied"],
+    );
+
+    let naming = |project: Project, fields: &str| {
+        project.with_file(
+            "raft/a.go",
+            &format!("package raft\nvar SquallFields = map[string]string{{{fields}}}"),
+        )
+    };
+    let project = naming(project, r#""log": "log""#);
+    assert_says(&project.with_package("fuzz lean --seeds 0..40 --max-failures 1"), 1, &["log `log`"]);
+
+    let answer = naming(project, r#""log": "me""#).with_package("run s.ron");
+    assert_says(&answer, 2, &["the log in SquallFields, `me`, can't be read"]);
+}
+
+#[test]
+fn a_stuck_node_shows_where_it_waits_and_squalls_refusals_are_no_mistake() {
+    // The leader's next call to a follower that is gone never returns, and it keeps the lock.
+    let stuck = r#"duration: "8s", cluster: (voters: 3), clients: (count: 1, arrival: OpenLoop(rate: 20)),
+        faults: [(at: "1s", do: Crash(Follower(1)))], expect: [Progress(during: Between("4s", "8s"))]"#;
+    let project = Project::example()
+        .edited(
+            "peer.go",
+            "\tif err = client.Call",
+            "\tcalls.Lock(); defer calls.Unlock()\n\tif err = client.Call",
+        )
+        .with_file("raft/a.go", "package raft\nimport \"sync\"\nvar calls sync.Mutex")
+        .edited("raft.go", "150 * time.Millisecond", "time.Duration(400) * time.Millisecond")
+        .with_scenario(stuck);
+
+    let answer = project.with_package("explain s.ron --trials 0");
+    let waits = [
+        "1 goroutine waiting for a reply in call (peer.go:37)",
+        "goroutines waiting for a lock in call (peer.go:36)",
+        "s ago in call (peer.go:36)",
+    ];
+    assert_says(&answer, 0, &waits);
+    assert!(!answer.1.contains("busy") && !answer.1.contains("sent TCP"), "{}", answer.1);
 }
 
 #[test]
@@ -206,14 +289,21 @@ fn raw_bytes_on_a_connection_are_refused_with_their_place() {
 
 #[test]
 #[ignore = "volume"]
-fn a_node_that_computes_too_much_gets_no_verdict() {
-    let work =
-        r#"go func() { for range time.Tick(time.Millisecond) { for range 10_000_000 { me += 0 } } }()"#;
+fn a_stop_at_a_limit_keeps_its_report_and_proves_nothing() {
+    let work = "if len(node.log) > 300 { for range 40_000_000 { node.me += 0 } }";
+    let load = r#"duration: "8s", cluster: (voters: 3), clients: (count: 2, arrival: OpenLoop(rate: 200))"#;
     let project = Project::example()
-        .edited("squall.go", "package raft", "package raft\nimport \"time\"")
-        .starting_with(&format!("if len(addresses) == 1 {{ {work} }}"))
-        .with_scenario(r#"duration: "10s", cluster: (voters: 1)"#);
-    assert_says(&project.with_package("run s.ron"), 2, &["it computes without a pause, in SquallStart"]);
+        .edited("replication.go", "if node.role == leader {", &format!("{work}\nif node.role == leader {{"))
+        .with_scenario(load);
+
+    let stop = ["rules held", "stopped at a limit", "in Node.Submit", "go:raft --set rate=20"];
+    assert_says(&project.with_package("run s.ron"), 4, &stop);
+    assert_says(&project.with_package("run s.ron --set rate=20"), 0, &[]);
+
+    // Without the crash, the run takes enough commands to stop.
+    let project = project.with_scenario(&format!(r#"{load}, faults: [(at: "1s", do: Crash(All))]"#));
+    let answer = project.with_package("explain s.ron --trials 0 --prove");
+    assert_says(&answer, 0, &["not tested, since a run of the proof did not reach its end"]);
 }
 
 #[test]

@@ -1,10 +1,14 @@
-// Package raft lists the errors of net/rpc and of its connections. Its own test checks the list against Go's
-// library on loopback. A test of squall-guests adds this file to the example, and so checks the stand-ins.
+// Package raft lists the errors of net/rpc, of its connections and of gob. Its own test checks the list
+// against Go's library on loopback. A test of squall-guests adds this file to the example, and so checks
+// the stand-ins.
 package raft
 
 import (
+	"context"
+	"encoding/gob"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/rpc"
@@ -56,11 +60,15 @@ func checkErrors(address string) []string {
 
 	c.listen(address)
 	c.checkCalls()
+	c.checkEncoding()
+	c.checkAddresses()
+	c.checkEndsOfDials()
 	c.checkEndsOfConnections()
 	c.checkListener()
 
 	c.listen(c.address)
 	c.checkHTTP()
+	c.checkFiles()
 	return c.mismatches
 }
 
@@ -137,6 +145,62 @@ func (c *checker) checkCalls() {
 	c.expectKind(client.Call("Service.Echo", Pair{}, &reply), rpc.ErrShutdown)
 }
 
+func (c *checker) checkEncoding() {
+	type other struct{ Third int }
+	type mistyped struct{ First string }
+	type holder struct{ First any }
+
+	client, _, _ := c.connect()
+	const noMatch = "type mismatch: no fields matched compiling decoder for "
+	c.expectText(client.Call("Service.Echo", other{}, &Pair{}), noMatch+"Pair")
+	c.expectText(client.Call("Service.Echo", mistyped{}, &Pair{}), "for received field mistyped.First")
+	c.expectText(client.Call("Service.Echo", Pair{}, nil), "<nil>")
+
+	// A reply that can't be read ends the connection.
+	c.expectText(client.Call("Service.Echo", Pair{}, &other{}), noMatch+"other")
+	time.Sleep(10 * time.Millisecond)
+	c.expectKind(client.Call("Service.Echo", Pair{}, &Pair{}), rpc.ErrShutdown)
+
+	client, _, _ = c.connect()
+	c.expectText(client.Call("Service.Echo", holder{other{}}, nil), "not registered for interface: raft.other")
+
+	defer func() { c.expectText(fmt.Errorf("%v", recover()), "cannot encode nil pointer of type *raft.Pair") }()
+	client, _, _ = c.connect()
+	client.Call("Service.Echo", (*Pair)(nil), &Pair{})
+}
+
+func (c *checker) checkAddresses() {
+	_, own, other := c.connect()
+	_, second, _ := c.connect()
+	same := func(one, other net.Addr) bool { return one.String() == other.String() }
+	c.expect("both ends agree on the listener", same(own.RemoteAddr(), other.LocalAddr()))
+	c.expect("both ends agree on the dialler", same(own.LocalAddr(), other.RemoteAddr()))
+	c.expect("a dial has a port of its own", !same(own.LocalAddr(), second.LocalAddr()))
+	c.expect("nobody listens at that port", other.RemoteAddr().String() != c.address)
+
+	_, err := net.Dial("tcp", "7002")
+	c.expectText(err, "dial tcp: address 7002: missing port in address")
+	_, err = net.Dial("tcp", "")
+	c.expectText(err, "dial tcp: missing address")
+	_, err = net.Dial("tcp", "127.0.0.1:70020")
+	c.expectText(err, "dial tcp: address 70020: invalid port")
+	_, err = net.Listen("tcp", "7002")
+	c.expectText(err, "listen tcp: address 7002: missing port in address")
+}
+
+func (c *checker) checkEndsOfDials() {
+	cancelled, cancel := context.WithCancel(context.Background())
+	cancel()
+	_, err := (&net.Dialer{}).DialContext(cancelled, "tcp", c.address)
+	c.expectText(err, "dial tcp "+c.address+": operation was canceled")
+	c.expectKind(err, context.Canceled)
+
+	_, err = (&net.Dialer{Deadline: time.Now().Add(-time.Second)}).Dial("tcp", c.address)
+	c.expectText(err, "dial tcp "+c.address+": i/o timeout")
+	c.expectKind(err, context.DeadlineExceeded)
+	c.expect("a late dial is a timeout", os.IsTimeout(err))
+}
+
 func (c *checker) checkEndsOfConnections() {
 	client, _, _ := c.connect()
 	c.expectKind(c.interrupted(client, client.Close), net.ErrClosed)
@@ -165,6 +229,9 @@ func (c *checker) checkListener() {
 }
 
 func (c *checker) checkHTTP() {
+	_, isUsual := http.DefaultTransport.(*http.Transport)
+	c.expect("the default transport has its type", isUsual)
+
 	router := http.NewServeMux()
 	router.Handle(rpc.DefaultRPCPath, c.server)
 	server := &http.Server{Handler: router}
@@ -179,4 +246,32 @@ func (c *checker) checkHTTP() {
 	c.expectText(server.Close(), "<nil>")
 	c.expectKind(<-ended, http.ErrServerClosed)
 	c.expectText(client.Call("Service.Echo", Pair{}, &Pair{}), "<nil>")
+}
+
+// An encoder describes each type once, so a file needs as many decoders as it had encoders.
+func (c *checker) checkFiles() {
+	file := must(os.CreateTemp("", "gob"))
+	defer os.Remove(file.Name())
+	defer file.Close()
+
+	encoder := gob.NewEncoder(file)
+	for _, writer := range []*gob.Encoder{encoder, encoder, gob.NewEncoder(file)} {
+		c.expectText(writer.Encode(Pair{1, 2}), "<nil>")
+	}
+	fromStart := func() *gob.Decoder {
+		must(file.Seek(0, io.SeekStart))
+		return gob.NewDecoder(file)
+	}
+
+	decoder := fromStart()
+	for _, ending := range []string{"<nil>", "<nil>", "gob: duplicate type received"} {
+		c.expectText(decoder.Decode(&Pair{}), ending)
+	}
+
+	// The first decoder has read ahead.
+	c.expectText(fromStart().Decode(&Pair{}), "<nil>")
+	c.expectKind(gob.NewDecoder(file).Decode(&Pair{}), io.EOF)
+
+	c.expectText(file.Truncate(5), "<nil>")
+	c.expectKind(fromStart().Decode(&Pair{}), io.ErrUnexpectedEOF)
 }

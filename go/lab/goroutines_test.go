@@ -35,7 +35,11 @@ func TestGoroutinesAreGroupedByWhereTheyWaitInTheSolution(t *testing.T) {
 		"1 waiting for a reply in send (raft.go:40), from ticker (raft.go:50)",
 		"2 waiting for a lock in GetState (raft.go:20)",
 	}
-	if lines, _ := waitingGoroutines(someStacks); !slices.Equal(lines, wanted) {
+	var lines []string
+	for _, group := range waitingGoroutines(someStacks) {
+		lines = append(lines, group.String())
+	}
+	if !slices.Equal(lines, wanted) {
 		t.Errorf("the goroutines are described as %q", lines)
 	}
 }
