@@ -80,8 +80,8 @@ def hunt(program, folder):
         ended = subprocess.run(arguments, cwd=folder, capture_output=True, text=True)
 
         if ended.returncode in (1, 3):
-            failure = re.search(r"(?:Violation of (.*?) at|Expectation failed\s+(\w+))", ended.stdout)
-            return command[1], failure[failure.lastindex] if failure else "failed", time.monotonic() - began
+            failure = re.search(r"(?:Violation of |failures?\n  )([\w ]+?)(?: at|[:(])", ended.stdout)
+            return command[1], failure[1] if failure else "failed", time.monotonic() - began
         if ended.returncode != 0:
             sys.exit(f"{' '.join(arguments)}\n{ended.stdout}{ended.stderr}")
     return None, "missed", time.monotonic() - began

@@ -20,6 +20,8 @@ type findings struct {
 	Calls map[string]*callLayout
 	// Whether some requests for a vote only ask for a pre-vote.
 	HasPreVotes bool
+	// In a package whose vote is a name or an address: the field, with the value that stands for no vote.
+	NoVote flag
 	// The numbers of the solution's loops that never sleep.
 	SpinningLoops []int
 

@@ -166,7 +166,7 @@ func (n *packageNode) place(command string) {
 	last := min(log.lastApplied(), len(log.entries))
 	distance := slices.IndexFunc(log.entries[last:], isWanted)
 	if distance < 0 {
-		wrong := "applied a command that is not in its log"
+		wrong := "applied a command that its log lacks or has dropped"
 		if earlier := slices.IndexFunc(log.entries, isWanted); earlier >= 0 {
 			wrong = fmt.Sprintf("applied entry %d after entry %d", earlier+1, last)
 		}

@@ -30,6 +30,7 @@ var packageRules = []squall.Rule{
 // What all nodes of a package share.
 type packageSetup struct {
 	layout *layout
+	noVote flag
 	// The methods of leaders and of candidates.
 	calls       map[string]*callLayout
 	hasPreVotes bool
@@ -42,7 +43,9 @@ func newPackageSetup(found *findings, options PackageOptions, mayCompact bool) *
 	for _, loop := range found.SpinningLoops {
 		shim.Spins(loop)
 	}
-	return &packageSetup{&found.Layout, found.Calls, found.HasPreVotes, options.SetAside, mayCompact}
+	return &packageSetup{
+		&found.Layout, found.NoVote, found.Calls, found.HasPreVotes, options.SetAside, mayCompact,
+	}
 }
 
 // A vote in a term.
@@ -217,6 +220,9 @@ func (n *packageNode) noticeErasedVote() {
 
 // Whether the Raft's field for the vote is known, and names no node.
 func (n *packageNode) lacksVote() bool {
+	if n.noVote.Path != nil {
+		return n.fields.vote.number() == n.noVote.Value
+	}
 	return n.layout.Vote != nil && n.fields.vote.number() < n.layout.FirstVote
 }
 

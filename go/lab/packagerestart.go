@@ -43,8 +43,9 @@ func (n *packageNode) endRestart() {
 // Notes that the term is about to rise by one for no message. The files would have given the last vote, so
 // any other state is that of an election, and the state before it was all that the Raft had read.
 func (n *packageNode) noteOwnElection() {
-	hasOwnVote := n.layout.Vote == nil || n.fields.vote.number() == n.me+n.layout.FirstVote
-	votedForOther := n.layout.Vote != nil && n.promised.candidate != n.me && n.promised.candidate != nobody
+	showsCandidate := n.layout.Vote != nil && n.noVote.Path == nil
+	hasOwnVote := !showsCandidate || n.fields.vote.number() == n.me+n.layout.FirstVote
+	votedForOther := showsCandidate && n.promised.candidate != n.me && n.promised.candidate != nobody
 	if hasOwnVote && (n.term+1 != n.promised.term || votedForOther) {
 		n.judgeRestart(n.term, n.restart.lackedVote)
 	}

@@ -53,6 +53,12 @@ func (in *trialInference) fitsAsWell(what stateField, path, chosen string) bool 
 	}
 
 	votes := slices.Concat(in.samples.voters, in.samples.candidates)
+	if in.found.NoVote.Path != nil {
+		blank := in.samples.fresh.numbers[path]
+		return votes.countWith(path, blank) == 0 && blank == in.found.NoVote.Value &&
+			strings.Contains(strings.ToLower(lastName(path)), "vot")
+	}
+
 	enough := usually * float64(votes.hits(chosen, trueVote, in.found.Layout.FirstVote))
 	for offset := range 2 {
 		isOwnNumber := in.servers.hits(path, ownNumber, offset) == len(in.servers)
@@ -142,7 +148,7 @@ func (n *probingNode) decides(path string, call *IncomingCall) bool {
 	return false
 }
 
-// Returns values that a field could have had: the one from the node's start, and the next number.
+// Returns values that a field could have had: the one from the node's start, and another.
 func (n *probingNode) otherValues(path string, field reflect.Value) (values []reflect.Value) {
 	if field.Kind() == reflect.Slice {
 		// A log without its entries may well stop the Raft, so the numbers get their turn before.
@@ -152,6 +158,9 @@ func (n *probingNode) otherValues(path string, field reflect.Value) (values []re
 		return values
 	}
 
+	if field.Kind() == reflect.String {
+		return append(values, reflect.Zero(field.Type()), reflect.ValueOf("other").Convert(field.Type()))
+	}
 	if number, _ := leaf(field); isInteger(field) {
 		for _, other := range []int{number + 1, n.fresh.numbers[path]} {
 			values = append(values, reflect.ValueOf(other).Convert(field.Type()))

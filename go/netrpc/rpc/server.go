@@ -115,6 +115,9 @@ func (server *Server) ServeConn(connection io.ReadWriteCloser) {
 		handlers.Add(1)
 		go func() {
 			defer handlers.Done()
+
+			// Requests that arrive together are handled in any order, as with Go's own scheduler.
+			squall.Yield()
 			answer(codec, request.call, call, err)
 		}()
 	}

@@ -216,6 +216,19 @@ fn of_a_field_and_its_copy_the_one_that_decides_is_read() {
 
 #[test]
 #[ignore = "volume"]
+fn a_vote_that_is_no_number_of_a_node_is_watched_too() {
+    let project = Project::example()
+        .edited("election.go", "+1, node.me, candidate", "+1, 7000+node.me, candidate")
+        .edited("election.go", "{node.currentTerm, node.me,", "{node.currentTerm, 7000 + node.me,")
+        .with_scenario(POWER_CUT);
+    assert_says(&project.with_package("run s.ron"), 0, &["vote `votedFor`"]);
+
+    let project = project.edited("store.go", "next.Term, next.Vote", "next.Term, nobody");
+    assert_says(&project.with_package("run s.ron"), 1, &["has no vote after a restart"]);
+}
+
+#[test]
+#[ignore = "volume"]
 fn a_log_in_doubt_gets_its_reason_and_is_read_if_it_is_named() {
     let keeps_tail =
         "if index > node.lastIndex() { node.log = append(node.log, entry) }\nnode.log[index] = entry";
