@@ -275,29 +275,33 @@ func (in *trialInference) doubtLog() {
 	}
 }
 
-// Finds a vote that is no node's number, such as an address. It shows only whether the node has voted: at
-// each vote it differs from its value at the start.
+// Finds a vote that is no node's number, such as an address. It shows only whether the node has voted: after
+// a vote it differs from its value at the start.
 func (in *trialInference) inferVoteByName() {
 	layout, votes := &in.found.Layout, slices.Concat(in.samples.voters, in.samples.candidates)
+	if len(votes) == 0 {
+		return
+	}
 	paths, isNamed := in.named(voteField)
 	if !isNamed {
 		paths = withName(in.servers.paths(), voteNames)
 	}
 
 	isNumber := func(path string) bool { return votes.hits(path, trueVote, layout.FirstVote) > 0 }
-	if layout.Vote != nil && (!isNamed || len(votes) == 0 || slices.ContainsFunc(paths, isNumber)) {
+	if layout.Vote != nil && (!isNamed || slices.ContainsFunc(paths, isNumber)) {
 		return
 	}
 
 	layout.Vote = nil
 	for _, path := range paths {
 		blank, isKnown := in.samples.fresh.numbers[path]
-		if isKnown && len(votes) > 0 && votes.countWith(path, blank) == 0 && !in.isTaken(path) {
+		isSet := float64(votes.countWith(path, blank)) <= (1-usually)*float64(len(votes))
+		if isKnown && isSet && !in.isTaken(path) {
 			layout.Vote, in.found.NoVote = parsePath(path), flag{parsePath(path), blank}
 			return
 		}
 	}
-	in.miss(voteField, "it did not change with each vote")
+	in.miss(voteField, "it did not change with the votes")
 }
 
 // The name of the role has one of these in it.

@@ -55,7 +55,7 @@ func (in *trialInference) fitsAsWell(what stateField, path, chosen string) bool 
 	votes := slices.Concat(in.samples.voters, in.samples.candidates)
 	if in.found.NoVote.Path != nil {
 		blank := in.samples.fresh.numbers[path]
-		return votes.countWith(path, blank) == 0 && blank == in.found.NoVote.Value &&
+		return blank == in.found.NoVote.Value && votes.countWith(path, blank) <= votes.countWith(chosen, blank) &&
 			strings.Contains(strings.ToLower(lastName(path)), "vot")
 	}
 

@@ -22,12 +22,14 @@ var isolatedIn = [...]int{nobody, 0, 1, 2, 0, 1, nobody}
 // When the parts of a phase end, in percent of its length.
 const (
 	electionEnds = 55
+	lastCommand  = 75
 	commandsEnd  = 95
 )
 
 const (
-	// The commands for each connected node in a phase. They come at once, so an entry may hold several.
-	commandsPerPhase = 3
+	// The commands for each connected node in a phase. All but the last come at once, so an entry may hold
+	// several. The last is for Rafts that announce a commit only with the next entry.
+	commandsPerPhase = 4
 	// The commands for a node that is cut off. They are more than all that will replace them.
 	lostCommands = 12
 	// A node reports this many requests and replies of each method in each part of a phase.
@@ -95,13 +97,15 @@ func (n *trialNode) followSchedule() {
 	for phase, isolated := range isolatedIn {
 		n.beginPart(phase, 0)
 		if n.me == isolated {
-			n.submitCommands(phase, lostCommands)
+			n.submitCommands(phase, 0, lostCommands)
 		}
 
 		n.beginPart(phase, electionEnds)
 		n.report(observation{Occasion: beforeCommands})
 		if n.me != isolated {
-			n.submitCommands(phase, commandsPerPhase)
+			n.submitCommands(phase, 0, commandsPerPhase-1)
+			n.await(phase, lastCommand)
+			n.submitCommands(phase, commandsPerPhase-1, commandsPerPhase)
 		}
 
 		calls := n.called
@@ -116,9 +120,14 @@ func (n *trialNode) followSchedule() {
 	}
 }
 
-// Waits until this percentage of a phase has passed, and counts calls anew from there.
-func (n *trialNode) beginPart(phase, percent int) {
+// Waits until this percentage of a phase has passed.
+func (n *trialNode) await(phase, percent int) {
 	time.Sleep(n.length*time.Duration(100*phase+percent)/100 - time.Since(n.began))
+}
+
+// Waits in the same way, and counts calls anew from there.
+func (n *trialNode) beginPart(phase, percent int) {
+	n.await(phase, percent)
 	n.called, n.handled = map[string]int{}, map[string]int{}
 }
 
@@ -127,9 +136,9 @@ func (n *trialNode) phase() int { return min(int(time.Since(n.began)/n.length), 
 // Returns the number of a command that a node gets in a phase.
 func trialCommand(phase, node, serial int) int { return leastNumber + phase<<16 + node<<8 + serial }
 
-func (n *trialNode) submitCommands(phase, count int) {
+func (n *trialNode) submitCommands(phase, from, to int) {
 	if n.submit != nil {
-		for serial := range count {
+		for serial := from; serial < to; serial++ {
 			go n.submit(commandWord(trialCommand(phase, n.me, serial), nil))
 		}
 	}

@@ -67,7 +67,12 @@ fn go_panic(message: &str, words: &str) -> String {
     // Go names the functions from the innermost on, each with its place in the next line after a tab.
     let calls = words.lines().zip(words.lines().skip(1));
     let calls = calls.filter_map(|(function, place)| Some((function, place.strip_prefix('\t')?)));
-    let own = calls.take_while(|(function, _)| !function.starts_with("example.org/squall/go."));
+    let is_caller = |function: &str| {
+        ["example.org/squall/go.", "example.org/squall/go/netrpc.", "reflect.Value.call"]
+            .iter()
+            .any(|it| function.starts_with(it))
+    };
+    let own = calls.take_while(|(function, _)| !is_caller(function));
     let places = own.filter(|(_, place)| !["runtime/", "sync/"].iter().any(|it| is_in(place, it)));
     let places = places.filter_map(|(_, place)| place.split(" +0x").next()?.rsplit('/').next());
     let places: Vec<&str> = places.take(4).collect();

@@ -311,8 +311,9 @@ impl Reader<'_> {
         shape.dedup();
 
         let Record { id: record, time, .. } = first.record;
+        let shows_all_effects = !self.has_harness;
         let step = |times, first| {
-            let what = sentence(&items, selection.broke_off == Some(record));
+            let what = sentence(&items, selection.broke_off == Some(record), shows_all_effects);
             Step {
                 record,
                 time,
@@ -389,7 +390,7 @@ fn is_of_harness(record: &Record) -> bool {
 }
 
 /// "received TimeoutNow from n2: no effect".
-fn sentence(items: &[Item], broke_off: bool) -> String {
+fn sentence(items: &[Item], broke_off: bool, shows_all_effects: bool) -> String {
     let mut phrases = phrases(items);
     if phrases.len() > MOST_EFFECTS + 1 {
         let middle = MOST_EFFECTS / 2..phrases.len() - MOST_EFFECTS / 2;
@@ -399,7 +400,7 @@ fn sentence(items: &[Item], broke_off: bool) -> String {
 
     phrases.extend(broke_off.then(|| "the run broke off here".into()));
     match (items[0].record.body, &phrases[..]) {
-        (Body::Delivered { .. } | Body::Woke | Body::Flushed { .. }, [event]) => {
+        (Body::Delivered { .. } | Body::Woke | Body::Flushed { .. }, [event]) if shows_all_effects => {
             format!("{event}: no effect")
         }
         (_, [event, effects @ ..]) if items[0].begins_step() && !effects.is_empty() => {

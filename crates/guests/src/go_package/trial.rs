@@ -22,6 +22,10 @@ const PHASE_SECONDS: [u64; 3] = [3, 15, 75];
 /// A trial with commits in this many phases has seen several leaders, and needs no longer one.
 const ENOUGH_REIGNS: u64 = 5;
 
+/// A trial ends early once its nodes have sent this many messages, and this many more for each second. A Raft
+/// that repeats calls without a pause would keep it going for minutes.
+const FLOOD: (u64, u64) = (30_000, 1_000);
+
 /// The trial that tells a field from its copies needs only an election and some commands.
 const PROBING_PHASES: u64 = 2;
 
@@ -42,7 +46,7 @@ pub(super) fn findings(module: &Module) -> Result<Findings, String> {
 
     let mut best = Trial::run(module, shortest)?;
     for seconds in longer {
-        if best.reigns() >= ENOUGH_REIGNS {
+        if best.reigns() >= ENOUGH_REIGNS || best.is_flooded && best.reigns() > 0 {
             break;
         }
         let next = Trial::run(module, seconds)?;
@@ -116,6 +120,7 @@ struct Trial {
     findings: Findings,
     /// The length of its phases.
     seconds: u64,
+    is_flooded: bool,
     observations: String,
     /// The first panic of a node.
     panic: Option<String>,
@@ -124,9 +129,9 @@ struct Trial {
 impl Trial {
     /// Makes a trial whose phases last this many seconds.
     fn run(module: &Module, seconds: u64) -> Result<Self, String> {
-        let Seen { observations, panic } = Seen::in_run(module, seconds, PHASES, "")?;
+        let Seen { observations, panic, is_flooded, .. } = Seen::in_run(module, seconds, PHASES, "")?;
         let inference = module.load(&[("stage", "inference"), ("observations", &observations)])?;
-        Ok(Self { findings: findings_of(&inference), seconds, observations, panic })
+        Ok(Self { findings: findings_of(&inference), seconds, is_flooded, observations, panic })
     }
 
     /// If several fields fit some state, finds out in a second run which one the Raft goes by.
@@ -210,6 +215,8 @@ struct Seen {
     /// Their remarks, with blanks between them.
     observations: String,
     panic: Option<String>,
+    messages: u64,
+    is_flooded: bool,
 }
 
 impl Seen {
@@ -247,12 +254,16 @@ impl Observer for Seen {
     }
 
     fn observe(&mut self, record: &Record) {
+        if let Body::Sent { .. } = record.body {
+            self.messages += 1;
+            self.is_flooded |= self.messages > FLOOD.0 + FLOOD.1 * (record.time.nanos() / 1_000_000_000);
+        }
         if let Body::Panicked { message } = record.body {
             self.panic = Some(format!("{} ended at {}: {message}", record.node, record.time));
         }
     }
 
     fn is_done(&self) -> bool {
-        self.panic.is_some()
+        self.panic.is_some() || self.is_flooded
     }
 }
