@@ -283,7 +283,7 @@ impl Page<'_> {
         };
         let (when, what) = why.split_once(": ").unwrap_or((why, ""));
         self.alert(ODD, &format!("The run {when}"), "");
-        self.paragraph(&format!("{what}. That breaks no rule, but the rest of the run is not tested."), ODD);
+        self.paragraph(&format!("{what}. The rest of the run is not tested."), ODD);
 
         // Only `run` can end early.
         let subcommand = if options.starts_with("--until") { "run" } else { subcommand };

@@ -23,9 +23,6 @@ use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 /// Telling where thousands of goroutines wait may take this many times the fuel of a step.
 const STEPS_FOR_WAITS: u64 = 20;
 
-/// For this long after a restart, a long step may be the replay of a long log.
-const READING_NANOS: u64 = 10_000_000;
-
 /// A server.
 pub(super) struct Node {
     id: NodeId,
@@ -41,8 +38,6 @@ pub(super) struct Node {
     written: WriteId,
     /// The time of its last step.
     now: LocalTime,
-    /// When it started, if it had files to read then.
-    restarted: Option<LocalTime>,
     input: Vec<u8>,
     is_dead: bool,
     /// Whether the next wake stands for the order to shut down.
@@ -85,7 +80,6 @@ impl Node {
             .and_then(|parts| Self::new(boot.id, loaded, parts, check, budget));
         let mut node = node.map_err(|error| Unrecoverable(format!("no instance can be made: {error}")))?;
         (node.input, node.history, node.now) = (laid_out, xxh3_64(stored), boot.now);
-        node.restarted = (!stored.is_empty()).then_some(boot.now);
         match node.take(out) {
             Err(Wrong::Unrecoverable(why)) => Err(Unrecoverable(why)),
             Err(Wrong::Failed(what)) => {
@@ -119,7 +113,6 @@ impl Node {
             budget,
             written,
             now: LocalTime::from_nanos(0),
-            restarted: None,
             input,
             is_dead: false,
             has_to_shut_down: false,
@@ -218,13 +211,16 @@ impl Node {
     }
 
     /// What the server did, if it has ended with this message for a limit that a real machine does not have.
-    /// One step that never ends, or an endless recursion, would fail there too.
+    /// An endless recursion would fail there too.
     fn excess(&self, message: &str) -> Option<String> {
         if let Some(place) = message.strip_prefix(&self.budget.out_of_fuel()) {
-            let is_reading =
-                self.restarted.is_some_and(|time| self.now.nanos() - time.nanos() < READING_NANOS);
-            return (self.budget.was_low() || is_reading)
-                .then(|| format!("computed more than one processor could{place}"));
+            // One long step may as well be the replay of a log, or a call that is repeated at once.
+            let work = if self.budget.was_low() {
+                "more than one processor could"
+            } else {
+                "without end or too much at once"
+            };
+            return Some(format!("computed {work}{place}"));
         }
         let is_limit = ["it exceeded the limit", "it asked for more than the limit"];
         let is_limit = is_limit.iter().any(|beginning| message.starts_with(beginning));
@@ -282,7 +278,7 @@ impl Replica for Node {
             Self::new(self.id, &self.loaded, parts, self.check.clone(), self.budget.clone()).ok()?;
         (new.room, new.written, new.now, new.history) = (self.room, self.written, self.now, self.history);
         (new.is_dead, new.has_to_shut_down) = (self.is_dead, self.has_to_shut_down);
-        (new.final_words, new.restarted) = (self.final_words, self.restarted);
+        new.final_words = self.final_words;
         Some(Box::new(new))
     }
 
