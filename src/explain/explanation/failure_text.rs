@@ -57,7 +57,10 @@ impl Page<'_> {
     pub(super) fn nodes(&mut self, answer: &Answer<'_>) {
         let inspection = &answer.evidence.inspection;
         inspection.scene.iter().for_each(|scene| self.scene(scene));
-        if inspection.is_about_end || !answer.is_finding {
+        if inspection.is_about_end
+            || !answer.is_finding
+            || inspection.stuck.as_ref().is_some_and(|stuck| stuck.at.is_some())
+        {
             inspection.stuck.iter().for_each(|stuck| self.stuck(stuck));
         }
     }

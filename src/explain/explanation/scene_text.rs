@@ -48,9 +48,10 @@ impl Page<'_> {
 
     /// A paragraph for each node of a cluster that is stuck.
     pub(super) fn stuck(&mut self, stuck: &Stuck) {
+        let at = stuck.at.map_or("the end".into(), moment);
         self.heading(
             "Stuck",
-            &format!("the nodes at the end, and their messages from {} on", moment(stuck.from)),
+            &format!("the nodes at {at}, and their messages from {} on", moment(stuck.from)),
         );
         let (up, down): (Vec<_>, Vec<_>) = stuck.nodes.iter().partition(|node| node.is_up);
 

@@ -105,7 +105,7 @@ impl Inspection {
         decisive: &[Option<Decisive>],
     ) -> Self {
         let end = stuck::cluster_at_end(plan, report);
-        let stuck = end.as_ref().map(Stuck::new);
+        let stuck = end.as_ref().map(Stuck::new).or_else(|| Stuck::in_long_outage(plan, report));
 
         // A waived rule was broken by a fault that no software survives.
         let is_waived =

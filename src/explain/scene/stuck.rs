@@ -2,21 +2,24 @@
 
 use super::cluster::{Cluster, Until};
 use super::node::{Node, Traffic};
-use super::portrait;
 use super::waits::{self, Wait};
+use super::{harness, portrait};
 use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::{Content, Role};
-use squall_core::time::Time;
+use squall_core::time::{Duration, Time};
 use squall_core::trace::Body;
 use squall_fuzzer::runner;
 use squall_judges::report::format::{count, moment};
-use squall_judges::report::{ExtendedReport, Judgement};
+use squall_judges::report::{ExtendedReport, Judgement, RunVerdict};
 use std::cmp::Reverse;
 
 /// Messages count from this many of the longest election timeouts before the end of the run.
 const LAST_TIMEOUTS: u64 = 20;
+
+/// An outage is long from this many of the longest election timeouts on.
+const LONG_TIMEOUTS: u64 = 5;
 
 /// Maximum number of repeated messages that are named for a node.
 const MOST_REPEATS: usize = 3;
@@ -25,6 +28,8 @@ const MOST_REPEATS: usize = 3;
 pub(crate) struct Stuck {
     /// The time from which repeated messages were counted.
     pub(crate) from: Time,
+    /// The time at which the nodes are shown, if that is not the end of the run.
+    pub(crate) at: Option<Time>,
     pub(crate) nodes: Vec<StuckNode>,
 }
 
@@ -49,8 +54,22 @@ impl Stuck {
     pub(super) fn new(cluster: &Cluster<'_>) -> Self {
         Self {
             from: cluster.recent,
+            at: None,
             nodes: cluster.nodes.iter().map(|node| cluster.describe(node)).collect(),
         }
+    }
+
+    /// The nodes of a Go package in the middle of a long outage of a failed run. A fault may be blamed for
+    /// it, although the Raft only waits for a node that it does not need.
+    pub(super) fn in_long_outage(plan: &Plan, report: &ExtendedReport) -> Option<Self> {
+        let longest = report.outages.iter().max_by_key(|outage| outage.length)?;
+        let is_long = longest.length > plan.cluster.raft.election_timeout.1.saturating_mul(LONG_TIMEOUTS);
+        if !is_long || report.verdict != RunVerdict::Expectation || !harness::is_used_by(plan) {
+            return None;
+        }
+
+        let middle = longest.from + Duration::from_nanos(longest.length.nanos() / 2);
+        Some(Self { at: Some(middle), ..Self::new(&cluster_after(plan, longest.from, middle)) })
     }
 }
 
