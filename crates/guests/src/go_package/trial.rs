@@ -50,8 +50,14 @@ pub(super) fn findings(module: &Module) -> Result<Findings, String> {
             break;
         }
         let next = Trial::run(module, seconds)?;
+
+        // If more time brings no more leaders, the Raft lacks something else than time.
+        let is_in_vain = next.reigns() <= best.reigns() && best.objection().is_none();
         if next.reigns() >= best.reigns() {
             best = next;
+        }
+        if is_in_vain {
+            break;
         }
     }
 
