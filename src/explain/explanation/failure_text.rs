@@ -57,6 +57,12 @@ impl Page<'_> {
     pub(super) fn nodes(&mut self, answer: &Answer<'_>) {
         let inspection = &answer.evidence.inspection;
         inspection.scene.iter().for_each(|scene| self.scene(scene));
+        if !answer.evidence.broken.told.is_empty() && crate::explain::scene::harness::is_used_by(answer.plan)
+        {
+            let text =
+                "Writes and disks above are Squall's mirror of each node's memory, not the Raft's files.";
+            self.paragraph(text, FAINT);
+        }
         if inspection.is_about_end
             || !answer.is_finding
             || inspection.stuck.as_ref().is_some_and(|stuck| stuck.at.is_some())

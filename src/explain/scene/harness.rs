@@ -13,7 +13,7 @@ pub(super) const TRANSPORT: &str = "TCP";
 const CONNECTION_KIND: u8 = 127;
 
 /// Whether the nodes of a plan run in that harness. A Go package with an adapter of its own does not.
-pub(super) fn is_used_by(plan: &Plan) -> bool {
+pub(crate) fn is_used_by(plan: &Plan) -> bool {
     let implementation = plan.cluster.implementation;
     adapters::go_package_in(implementation.name()).is_some()
         && adapters::software(implementation).is_some_and(|it| it.kind_name(CONNECTION_KIND) == TRANSPORT)

@@ -14,7 +14,7 @@
 mod cluster;
 mod duties;
 mod elections;
-mod harness;
+pub(crate) mod harness;
 mod node;
 mod packages;
 mod portrait;

@@ -8,6 +8,7 @@ use super::node::Node;
 use super::steps::Topic;
 use super::waits::Wait;
 use super::{Suspicion, portrait};
+use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::replica::{Function, Role};
 use squall_judges::report::format::{count, moment};
@@ -19,20 +20,20 @@ const REPLIES: &[Function] =
 
 /// The node that has fallen silent or stands still; `None` if there is a leader that applies entries.
 pub(super) fn suspicion(cluster: &Cluster<'_>) -> Option<Suspicion> {
-    let omissions = cluster.healthy().filter_map(|node| Some((node, silence(cluster, node)?)));
-    let mut omissions: Vec<(&Node, String)> = omissions.collect();
-    omissions.extend(cluster.leader().and_then(|leader| Some((leader, standstill(cluster, leader)?))));
+    let silent = cluster.healthy().filter_map(|node| Some((node, silence(cluster, node)?)));
+    let mut silent: Vec<(&Node, String)> = silent.collect();
 
-    // A node whose goroutines are blocked shows most.
-    let is_blocked = |(node, _): &&(&Node, String)| !long_waits(cluster, node).is_empty();
-    let Some((node, omission)) = omissions.iter().find(is_blocked).or(omissions.first()) else {
-        return cluster.leader().is_none().then(|| fruitless_elections(cluster));
+    // Waits matter only in a silent node: any other may be right to keep dialling one that is down.
+    silent.sort_shared_by_key(|(node, _)| long_waits(cluster, node).is_empty());
+    let (node, text) = match (silent.into_iter().next(), cluster.leader()) {
+        (Some((node, mut text)), _) => {
+            text.extend(long_waits(cluster, node).iter().map(|wait| format!(" It has {}.", wait.text())));
+            (node, text)
+        }
+        (None, Some(leader)) => (leader, standstill(cluster, leader)?),
+        (None, None) => return Some(fruitless_elections(cluster)),
     };
 
-    let mut text = omission.clone();
-    for wait in long_waits(cluster, node) {
-        text += &format!(" It has {}.", wait.text());
-    }
     let nodes = [node.id].into_iter().chain(cluster.healthy().map(|other| other.id));
     Some(Suspicion::new(text, nodes, cluster.recent, &[Topic::Elections, Topic::Exchanges]))
 }
