@@ -115,7 +115,9 @@ func aboutPackage() squall.About {
 	about := squall.About{Goroutines: true, Files: squall.Journaled, Lacks: map[string]string{}}
 
 	// `squall explain` knows the harness's own messages by names that begin with TCP.
-	other := squall.Kind{Number: OtherCallKind, Name: "OtherCall", Function: squall.Other, PromisesNothing: true}
+	other := squall.Kind{
+		Number: OtherCallKind, Name: "OtherCall", Function: squall.Other, PromisesNothing: true,
+	}
 	for _, kind := range append(kinds(), other) {
 		resent := kind
 		resent.Number, resent.Name = kind.Number+ResentKind, "TCP resend of "+kind.Name

@@ -20,7 +20,8 @@ const usedPrefix = "used="
 // Returns the field that was chosen for some state, and then the others that fit it; nil if there are none.
 func (in *trialInference) rivalsFor(what stateField) []string {
 	layout := &in.found.Layout
-	chosen := map[stateField]path{termField: layout.Term, voteField: layout.Vote, logField: layout.Log.Slice}[what]
+	all := map[stateField]path{termField: layout.Term, voteField: layout.Vote, logField: layout.Log.Slice}
+	chosen := all[what]
 	if chosen == nil || in.given.field(what) != "" {
 		return nil
 	}
@@ -55,14 +56,16 @@ func (in *trialInference) fitsAsWell(what stateField, path, chosen string) bool 
 	votes := slices.Concat(in.samples.voters, in.samples.candidates)
 	if in.found.NoVote.Path != nil {
 		blank := in.samples.fresh.numbers[path]
-		return blank == in.found.NoVote.Value && votes.countWith(path, blank) <= votes.countWith(chosen, blank) &&
+		isSet := votes.countWith(path, blank) <= votes.countWith(chosen, blank)
+		return blank == in.found.NoVote.Value && isSet &&
 			strings.Contains(strings.ToLower(lastName(path)), "vot")
 	}
 
 	enough := usually * float64(votes.hits(chosen, trueVote, in.found.Layout.FirstVote))
 	for offset := range 2 {
 		isOwnNumber := in.servers.hits(path, ownNumber, offset) == len(in.servers)
-		if !isOwnNumber && in.holdsOnlyServers(path, offset) && float64(votes.hits(path, trueVote, offset)) >= enough {
+		fits := float64(votes.hits(path, trueVote, offset)) >= enough
+		if fits && !isOwnNumber && in.holdsOnlyServers(path, offset) {
 			return !in.isTaken(path)
 		}
 	}
@@ -72,14 +75,14 @@ func (in *trialInference) fitsAsWell(what stateField, path, chosen string) bool 
 // Goes through the rivals with what the second trial has shown. Returns the copies, if one was chosen in
 // place of a field that the Raft goes by. Notes the rivals that are left.
 func (in *trialInference) settleRivals() (copies []string) {
-	isUnused := func(path string) bool {
-		return !slices.Contains(strings.Fields(in.given["probes"]), usedPrefix+path)
+	isUsed := func(path string) bool {
+		return slices.Contains(strings.Fields(in.given["probes"]), usedPrefix+path)
 	}
 
 	for _, what := range persistentFields {
 		rivals := in.rivalsFor(what)
-		switch unused := slices.DeleteFunc(slices.Clone(rivals), func(path string) bool { return !isUnused(path) }); {
-		case rivals == nil || !isUnused(rivals[0]):
+		switch unused := slices.DeleteFunc(slices.Clone(rivals), isUsed); {
+		case rivals == nil || isUsed(rivals[0]):
 		case len(unused) < len(rivals):
 			copies = append(copies, unused...)
 		default:

@@ -288,7 +288,8 @@ impl Page<'_> {
         // Only `run` can end early.
         let subcommand = if options.starts_with("--until") { "run" } else { subcommand };
         let command = report.command(subcommand).map_or(String::new(), |command| command + " ");
-        self.paragraph("This should stay below the limit:", Style::new());
+        let what = if command.is_empty() { "With this option it" } else { "This run" };
+        self.paragraph(&format!("{what} should stay below the limit:"), Style::new());
         let line = format!("  {command}{options}");
         self.add_as(Block::Lines(vec![(false, line.clone())]), &format!("{line}\n"));
     }

@@ -1,7 +1,7 @@
 package rpc
 
-// A stream of encoding/gob begins with the definitions of its types, and setting up for these takes far longer
-// than a value. Many Rafts dial anew for each call, and would run five times slower for it.
+// A stream of encoding/gob begins with the definitions of its types, and setting up for these takes far
+// longer than a value. Many Rafts dial anew for each call, and would run five times slower.
 //
 // So the first body of a connection travels alone, in the bytes that a new encoder would write. Its encoder
 // and decoder are kept for the next body with the same definitions. That fails only for a value that defines

@@ -51,7 +51,8 @@ func TestABodyTravelsAloneAsWithANewEncoderAndDecoder(t *testing.T) {
 		}
 
 		target := reflect.New(reflect.TypeOf(body))
-		if err := decodeAlone(data, target); err != nil || !reflect.DeepEqual(target.Elem().Interface(), body) {
+		err = decodeAlone(data, target)
+		if err != nil || !reflect.DeepEqual(target.Elem().Interface(), body) {
 			t.Fatalf("%+v is read as %+v: %v", body, target.Elem(), err)
 		}
 	}

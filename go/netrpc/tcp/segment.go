@@ -110,6 +110,7 @@ func decodeSegment(message squall.Receive) (_ *segment, isIntact bool) {
 		return nil, false
 	}
 
+	label := squall.Message{Kind: message.Kind % lab.ResentKind}
 	number := func(place int) uint64 { return binary.LittleEndian.Uint64(data[8*place:]) }
 	return &segment{
 		purpose:  purpose(number(0)),
@@ -119,7 +120,7 @@ func decodeSegment(message squall.Receive) (_ *segment, isIntact bool) {
 		sent:     time.Duration(number(4)),
 		attempts: number(5),
 		receipt:  receipt{upTo: number(6), afterGap: number(7), latest: time.Duration(number(8))},
-		Message:  Message{squall.Message{Kind: message.Kind % lab.ResentKind}, slices.Clone(data[headerLength:end])},
+		Message:  Message{label, slices.Clone(data[headerLength:end])},
 	}, true
 }
 

@@ -60,7 +60,7 @@ pub(super) struct Node {
     pub(super) silent_campaign: Option<Time>,
     /// When it last had an input.
     pub(super) stepped_at: Time,
-    /// Where its goroutines wait, the longest wait first. Only a Go package has any, and only at a standstill.
+    /// Where its goroutines wait, the longest wait first. Only a stuck Go package has any.
     pub(super) waits: Vec<Wait>,
 }
 

@@ -49,7 +49,7 @@ pub(crate) fn is_given_up(message: &str) -> bool {
 fn fitting_options(plan: &Plan, reached: Time) -> String {
     let reached = reached.since(Time::ZERO);
 
-    // Work grows with the rate and with the log, so the whole run gets half of the commands that it had taken.
+    // Work grows with the rate and with the log, so the whole run gets half of the commands until then.
     // A random run may have no file in which a rate could be set.
     if let Some(clients) = plan.clients.as_ref().filter(|_| plan.found.is_none())
         && let Arrival::OpenLoop { mean } = clients.arrival

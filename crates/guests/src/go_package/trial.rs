@@ -87,8 +87,8 @@ fn notes(findings: &Findings) -> Vec<String> {
         if let Some(rivals) = findings.get(&format!("rivals.{what}")) {
             let rivals = rivals.replace(' ', "`, `");
             notes.push(format!(
-                "the {what} fits each of `{rivals}`, and no answer to a call depended on one. If the first is only \
-                 a copy, a pass says little: name the right one in SquallFields"
+                "the {what} fits each of `{rivals}`, and no answer to a call depended on one. If the \
+                 first is only a copy, a pass says little: name the right one in SquallFields"
             ));
         }
     }

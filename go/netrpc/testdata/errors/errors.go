@@ -162,9 +162,12 @@ func (c *checker) checkEncoding() {
 	c.expectKind(client.Call("Service.Echo", Pair{}, &Pair{}), rpc.ErrShutdown)
 
 	client, _, _ = c.connect()
-	c.expectText(client.Call("Service.Echo", holder{other{}}, nil), "not registered for interface: raft.other")
+	err := client.Call("Service.Echo", holder{other{}}, nil)
+	c.expectText(err, "not registered for interface: raft.other")
 
-	defer func() { c.expectText(fmt.Errorf("%v", recover()), "cannot encode nil pointer of type *raft.Pair") }()
+	defer func() {
+		c.expectText(fmt.Errorf("%v", recover()), "cannot encode nil pointer of type *raft.Pair")
+	}()
 	client, _, _ = c.connect()
 	client.Call("Service.Echo", (*Pair)(nil), &Pair{})
 }
