@@ -101,6 +101,7 @@ func ServePackage(options PackageOptions, boot func(squall.Boot, *squall.Effects
 		}
 	}
 
+	shim.Contended = map[uint64]*shim.Lock{}
 	squall.Serve(aboutPackage(), func(start squall.Boot, out *squall.Effects) (squall.Node, error) {
 		shuffleRuntime(start.Rand)
 		watcher, naps := watch(start, out), &naps{chance: start.Rand}

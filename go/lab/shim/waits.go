@@ -19,8 +19,8 @@ const WaitFrame = "example.org/squall/go/lab/shim.waitSince("
 //go:noinline
 func waitSince(_ time.Duration, _ uint64, block func()) { block() }
 
-// Contended has the locks for which goroutines wait, by their numbers.
-var Contended = map[uint64]*Lock{}
+// Contended has the locks for which goroutines wait, by their numbers. It is nil in the lab.
+var Contended map[uint64]*Lock
 
 var lastNumber uint64
 
