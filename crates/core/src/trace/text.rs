@@ -407,12 +407,12 @@ impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Get { key } => write!(f, "get k{key}"),
-            Self::Put { key, value } => write!(f, "put k{key} := {value:x}"),
+            Self::Put { key, value } => write!(f, "put k{key} := {value}"),
             Self::Delete { key } => write!(f, "delete k{key}"),
             Self::Cas { key, expected: Some(expected), value } => {
-                write!(f, "cas k{key} {expected:x} -> {value:x}")
+                write!(f, "cas k{key} {expected} -> {value}")
             }
-            Self::Cas { key, expected: None, value } => write!(f, "cas k{key} absent -> {value:x}"),
+            Self::Cas { key, expected: None, value } => write!(f, "cas k{key} absent -> {value}"),
         }
     }
 }
@@ -422,7 +422,7 @@ impl fmt::Display for Outcome {
         match *self {
             Self::Done { previous, previous_index, written } => {
                 match previous {
-                    Some(value) => write!(f, "found {value:x} of entry {previous_index}")?,
+                    Some(value) => write!(f, "found {value} of entry {previous_index}")?,
                     None => f.write_str("found nothing")?,
                 }
                 f.write_str(if written { ", written" } else { "" })
