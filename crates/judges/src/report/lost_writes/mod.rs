@@ -90,10 +90,18 @@ pub struct WriteAudit {
     places: Places,
     logs: Logs,
     answers: Answers,
-    /// The last term that each node led.
-    led: Vec<Option<Term>>,
-    /// The last leader that committed: its term, and its state then.
-    committer: Option<(NodeId, Term, Replica)>,
+    /// The last time that each node led.
+    led: Vec<Option<Reign>>,
+    /// The last leader that committed, and its state then.
+    committer: Option<(NodeId, Reign, Replica)>,
+}
+
+/// One node's time as leader.
+#[derive(Clone, Copy, Debug)]
+struct Reign {
+    term: Term,
+    /// The number of the record in which it was elected.
+    elected: u64,
 }
 
 impl WriteAudit {
@@ -158,9 +166,13 @@ impl WriteAudit {
     /// more.
     fn committed(&mut self, node: NodeId, term: Term) {
         // A leader that removes itself steps down before its last commit is recorded.
-        let led = self.led[node.slot()].filter(|led| self.places.leads(node) || *led == term);
+        let led = self.led[node.slot()].filter(|led| self.places.leads(node) || led.term == term);
         let Some(led) = led else { return };
-        let is_latest = self.committer.as_ref().is_none_or(|(_, latest, _)| led >= *latest);
+
+        // Nodes that have forgotten their term elect a successor in a lower one.
+        let succeeds =
+            |latest: &Reign| led.term >= latest.term || led.elected > latest.elected && led.term == term;
+        let is_latest = self.committer.as_ref().is_none_or(|(_, latest, _)| succeeds(latest));
         if is_latest || self.places.serving_leader() == Some(node) {
             self.committer = Some((node, led, self.logs.replica(node)));
         }
@@ -178,7 +190,9 @@ impl Observer for WriteAudit {
         self.answers.take(record);
         let Some(node) = record.node.as_node().filter(|node| node.slot() < self.led.len()) else { return };
         match (record.body, change) {
-            (_, Some(Change::Elected(_, term))) => self.led[node.slot()] = Some(term),
+            (_, Some(Change::Elected(_, term))) => {
+                self.led[node.slot()] = Some(Reign { term, elected: self.seen })
+            }
             (Body::Booted { .. }, _) => self.led[node.slot()] = None,
             (Body::Committed { term, .. } | Body::Applied { term, .. }, _) => self.committed(node, term),
             _ => {}
