@@ -191,7 +191,10 @@ func (n *packageNode) look(how scrutiny) {
 	if term := n.fields.term.number(); term > n.term {
 		// A term that nobody has told it of is that of its own election.
 		if term == n.term+1 && term > n.termHeard {
-			n.campaignedIn = term
+			// Or it comes from the files. If it does not, the node's requests will show that.
+			if n.restart.isOver {
+				n.campaignedIn = term
+			}
 			n.noteOwnElection()
 		}
 		n.term, n.campaign = term, campaign{}

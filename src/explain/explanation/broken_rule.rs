@@ -2,6 +2,7 @@
 //! never came.
 
 use super::evidence::Evidence;
+use crate::explain::scene::harness;
 use crate::render::page::{BAD, FAINT, ODD, Page, kind_name};
 use anstyle::Style;
 use serde_json::{Value, json};
@@ -20,13 +21,14 @@ struct Listing<'a> {
     contents: &'a BTreeMap<RecordId, Content>,
     /// For records whose cause is not listed: the record that they build upon.
     built_upon: &'a BTreeMap<RecordId, RecordId>,
+    has_harness: bool,
 }
 
 impl Page<'_> {
     /// Each rule, and the records that lead to it.
-    pub(super) fn broken_rules(&mut self, Evidence { broken, decisive, .. }: &Evidence) {
+    pub(super) fn broken_rules(&mut self, Evidence { broken, decisive, has_harness, .. }: &Evidence) {
         for (place, (rule, decisive)) in broken.told.iter().zip(decisive).enumerate() {
-            self.broken_rule(rule, decisive.as_ref());
+            self.broken_rule(rule, decisive.as_ref(), *has_harness);
             if place == 0 {
                 self.paragraph(arrows(broken), FAINT);
             }
@@ -44,7 +46,7 @@ impl Page<'_> {
     }
 
     /// A rule, and the records that lead to it.
-    fn broken_rule(&mut self, broken: &BrokenRule, decisive: Option<&Decisive>) {
+    fn broken_rule(&mut self, broken: &BrokenRule, decisive: Option<&Decisive>, has_harness: bool) {
         let violation = &broken.violation;
         self.heading("Broken rule", &format!("{} at {}", broken.check, moment(violation.time)));
         self.mistake(&violation.message, ".", BAD);
@@ -66,7 +68,7 @@ impl Page<'_> {
         }
 
         self.paragraph(&chain_title(broken), FAINT);
-        self.listing(Listing::of_rule(broken), |record| match record.body {
+        self.listing(Listing { has_harness, ..Listing::of_rule(broken) }, |record| match record.body {
             Body::FaultStarted { .. } => ODD,
             _ if decisive.is_some_and(|decisive| decisive.record == record.id) => ODD,
             _ if record.id == violation.record => BAD,
@@ -112,12 +114,17 @@ impl Page<'_> {
 
 impl<'a> Listing<'a> {
     fn of_rule(broken: &'a BrokenRule) -> Self {
-        Self { records: &broken.chain, contents: &broken.contents, built_upon: &broken.built_upon }
+        Self {
+            records: &broken.chain,
+            contents: &broken.contents,
+            built_upon: &broken.built_upon,
+            has_harness: false,
+        }
     }
 
     fn of_idle(idle: &'a IdleCandidate) -> Self {
         static NOTHING: BTreeMap<RecordId, RecordId> = BTreeMap::new();
-        Self { records: &idle.records, contents: &idle.contents, built_upon: &NOTHING }
+        Self { records: &idle.records, contents: &idle.contents, built_upon: &NOTHING, has_harness: false }
     }
 
     /// A record's number, cause, time and node. If its cause is not listed, the record it builds upon is
@@ -149,7 +156,10 @@ impl<'a> Listing<'a> {
                 let content = content.filter(|_| !is_shown).unwrap_or_default();
                 format!("received {} from {from}{content}", kind_name(kind))
             }
-            _ => record.body.line(&kind_name),
+            body => {
+                let observation = harness::observation(body).filter(|_| self.has_harness);
+                observation.unwrap_or_else(|| body.line(&kind_name))
+            }
         }
     }
 

@@ -25,7 +25,7 @@ pub(super) fn document(
     all: &[Explained],
     likelihood: Option<&Likelihood>,
 ) -> String {
-    let Answer { plan, report, evidence: Evidence { broken, decisive, idle, inspection }, .. } = *answer;
+    let Answer { plan, report, evidence: Evidence { broken, decisive, idle, inspection, .. }, .. } = *answer;
     let violations =
         broken.told.iter().zip(decisive).map(|(rule, step)| broken_rule::value(rule, step.as_ref()));
     let spans = all.iter().map(|explained| {

@@ -5,6 +5,7 @@
 
 use super::answer::Question;
 use crate::explain::scene::Inspection;
+use crate::explain::scene::harness;
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::{self, BrokenRules, Decisive, IdleCandidate};
 use squall_judges::report::ExtendedReport;
@@ -18,11 +19,17 @@ pub(super) struct Evidence {
     /// The node that could have ended the longest outage by a campaign.
     pub(super) idle: Option<IdleCandidate>,
     pub(super) inspection: Inspection,
+    /// Whether the nodes run a Go package in Squall's [`harness`].
+    pub(super) has_harness: bool,
 }
 
 impl Evidence {
     pub(super) fn new(plan: &Plan, report: &ExtendedReport, question: Question) -> Self {
         let mut broken = runner::broken_rules(plan, report);
+        if let Some(time) = harness::mirror_fails_at(plan, report) {
+            let later = broken.told.extract_if(.., |rule| rule.violation.time > time);
+            broken.more.splice(..0, later.map(|rule| rule.check));
+        }
         broken.told.extend(runner::chain_to_panic(plan, report));
         let decisive: Vec<_> = broken.told.iter().map(|rule| runner::decisive_record(plan, rule)).collect();
 
@@ -31,6 +38,10 @@ impl Evidence {
             Some(_) if !question.is_for_programs => Inspection::default(),
             _ => Inspection::new(plan, report, &broken, &decisive),
         };
-        Self { broken, decisive, idle: runner::idle_candidate(plan, report), inspection }
+
+        // A Go package has timers of its own, so the scenario does not say when it has to campaign.
+        let has_harness = harness::is_used_by(plan);
+        let idle = if has_harness { None } else { runner::idle_candidate(plan, report) };
+        Self { broken, decisive, idle, inspection, has_harness }
     }
 }

@@ -57,8 +57,7 @@ impl Page<'_> {
     pub(super) fn nodes(&mut self, answer: &Answer<'_>) {
         let inspection = &answer.evidence.inspection;
         inspection.scene.iter().for_each(|scene| self.scene(scene));
-        if !answer.evidence.broken.told.is_empty() && crate::explain::scene::harness::is_used_by(answer.plan)
-        {
+        if !answer.evidence.broken.told.is_empty() && answer.evidence.has_harness {
             let text =
                 "Writes and disks above are Squall's mirror of each node's memory, not the Raft's files.";
             self.paragraph(text, FAINT);

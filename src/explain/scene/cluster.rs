@@ -214,6 +214,7 @@ impl<'p> Cluster<'p> {
             return;
         }
         let node = &mut self.nodes[id.slot()];
+        node.has_just_restarted &= !is_sent;
         let links = if is_sent { &mut node.sent } else { &mut node.heard };
         let traffic = links.get_or_insert((peer, kind), Traffic { count: 0, last: message, copies: 0 });
         traffic.count += u64::from(self.now >= self.recent);

@@ -106,6 +106,10 @@ impl Inspection {
     ) -> Self {
         let end = stuck::cluster_at_end(plan, report);
         let stuck = end.as_ref().map(Stuck::new).or_else(|| Stuck::in_long_outage(plan, report));
+        let is_mirrored = |stuck: &Stuck| {
+            harness::mirror_fails_at(plan, report).is_none_or(|time| stuck.at.is_some_and(|at| at < time))
+        };
+        let stuck = stuck.filter(is_mirrored);
 
         // A waived rule was broken by a fault that no software survives.
         let is_waived =

@@ -58,6 +58,8 @@ pub(super) struct Node {
     pub(super) campaigned_at: Option<Time>,
     /// Since when it has campaigned without sending a request for votes.
     pub(super) silent_campaign: Option<Time>,
+    /// Whether it has restarted, and has since neither changed its log nor sent a message of Raft.
+    pub(super) has_just_restarted: bool,
     /// When it last had an input.
     pub(super) stepped_at: Time,
     /// Where its goroutines wait, the longest wait first. Only a stuck Go package has any.
@@ -111,6 +113,7 @@ impl Node {
             silent_campaign: None,
             unsent_vote: None,
             stopped: None,
+            has_just_restarted: false,
             stepped_at: Time::ZERO,
             waits: Vec::new(),
         }
@@ -167,12 +170,14 @@ impl Node {
         let has_progressed = self.follow_log(now, body);
         if has_progressed {
             self.progressed = now;
+            self.has_just_restarted = false;
         }
 
         match body {
-            Body::Booted { .. } => {
+            Body::Booted { epoch, .. } => {
                 let members_in_snapshots = std::mem::take(&mut self.members_in_snapshots);
                 *self = Self { members_in_snapshots, role_since: now, progressed: now, ..Self::new(before) };
+                self.has_just_restarted = epoch.0 > 1;
             }
             Body::Stopped { .. } | Body::BootRefused { .. } | Body::Panicked { .. } => {
                 self.stopped.get_or_insert((now, body));

@@ -80,8 +80,16 @@ impl Portrait {
             named_by_snapshot: in_snapshot,
             named_by_log,
         };
-        portrait.text =
-            format!("{} {} in term {}. {}.", node.id, role(node), node.term(), portrait.storage(cluster));
+        portrait.text = if cluster.has_harness && node.has_just_restarted {
+            // The mirror does not yet show what the Raft has read from its files.
+            format!(
+                "{} has restarted. Before the crash, its log ended at entry {}.",
+                node.id,
+                node.log().last()
+            )
+        } else {
+            format!("{} {} in term {}. {}.", node.id, role(node), node.term(), portrait.storage(cluster))
+        };
         if cluster.plan.members_vary() {
             portrait.text += &portrait.membership();
         }

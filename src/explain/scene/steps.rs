@@ -311,9 +311,8 @@ impl Reader<'_> {
         shape.dedup();
 
         let Record { id: record, time, .. } = first.record;
-        let shows_all_effects = !self.has_harness;
         let step = |times, first| {
-            let what = sentence(&items, selection.broke_off == Some(record), shows_all_effects);
+            let what = sentence(&items, selection.broke_off == Some(record), self.has_harness);
             Step {
                 record,
                 time,
@@ -390,8 +389,8 @@ fn is_of_harness(record: &Record) -> bool {
 }
 
 /// "received TimeoutNow from n2: no effect".
-fn sentence(items: &[Item], broke_off: bool, shows_all_effects: bool) -> String {
-    let mut phrases = phrases(items);
+fn sentence(items: &[Item], broke_off: bool, has_harness: bool) -> String {
+    let mut phrases = phrases(items, has_harness);
     if phrases.len() > MOST_EFFECTS + 1 {
         let middle = MOST_EFFECTS / 2..phrases.len() - MOST_EFFECTS / 2;
         let left_out = format!("({} more effects)", middle.len());
@@ -400,7 +399,8 @@ fn sentence(items: &[Item], broke_off: bool, shows_all_effects: bool) -> String 
 
     phrases.extend(broke_off.then(|| "the run broke off here".into()));
     match (items[0].record.body, &phrases[..]) {
-        (Body::Delivered { .. } | Body::Woke | Body::Flushed { .. }, [event]) if shows_all_effects => {
+        // The harness does not see every effect.
+        (Body::Delivered { .. } | Body::Woke | Body::Flushed { .. }, [event]) if !has_harness => {
             format!("{event}: no effect")
         }
         (_, [event, effects @ ..]) if items[0].begins_step() && !effects.is_empty() => {
@@ -410,8 +410,10 @@ fn sentence(items: &[Item], broke_off: bool, shows_all_effects: bool) -> String 
     }
 }
 
-fn phrases(items: &[Item]) -> Vec<String> {
-    items.chunk_by(|earlier, later| later.continues(earlier)).map(phrase).collect()
+fn phrases(items: &[Item], has_harness: bool) -> Vec<String> {
+    let observation = |items: &[Item]| harness::observation(items[0].record.body).filter(|_| has_harness);
+    let runs = items.chunk_by(|earlier, later| later.continues(earlier));
+    runs.map(|items| observation(items).unwrap_or_else(|| phrase(items))).collect()
 }
 
 /// Records that continue each other, in words.
@@ -461,11 +463,12 @@ fn phrase(items: &[Item]) -> String {
 fn receivers(items: &[Item]) -> String {
     let mut receivers = Vec::new();
     for item in items {
-        if let Body::Sent { to, .. } | Body::Held { to, .. } = item.record.body {
+        if let Body::Sent { to, .. } | Body::Held { to, .. } = item.record.body
+            && !receivers.contains(&to.to_string())
+        {
             receivers.push(to.to_string());
         }
     }
-    receivers.dedup();
     receivers.join(" ")
 }
 

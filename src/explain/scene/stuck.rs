@@ -64,7 +64,7 @@ impl Stuck {
     pub(super) fn in_long_outage(plan: &Plan, report: &ExtendedReport) -> Option<Self> {
         let longest = report.outages.iter().max_by_key(|outage| outage.length)?;
         let is_long = longest.length > plan.cluster.raft.election_timeout.1.saturating_mul(LONG_TIMEOUTS);
-        if !is_long || report.verdict != RunVerdict::Expectation || !harness::is_used_by(plan) {
+        if !is_long || report.verdict == RunVerdict::Pass || !harness::is_used_by(plan) {
             return None;
         }
 
@@ -178,6 +178,9 @@ impl Cluster<'_> {
         let role = portrait::role(node);
         if !node.runs() {
             return role;
+        }
+        if self.has_harness && node.has_just_restarted {
+            return "has restarted, and has sent no request or reply since".into();
         }
 
         let mut facts = Vec::new();

@@ -326,8 +326,11 @@ impl Campaign {
         if reason.starts_with(Outcome::AT_LIMIT) {
             let (program, option) = (program_for(self.implementation), option_for(self.implementation));
             text += &if self.profile.starts_with("lean") {
-                "\nhelp: look for a call that is repeated at once, or lower `rate` in a copy of the profile"
-                    .into()
+                format!(
+                    "\nhelp: look for a call that repeats at once, or lower `rate` in a copy\n\
+                     this prints the profile: {program} list {}",
+                    self.profile
+                )
             } else {
                 format!("\nhelp: these runs have less load: {program} fuzz lean{option}")
             };

@@ -194,6 +194,23 @@ fn a_crash_loses_what_was_not_synced() {
 }
 
 #[test]
+fn what_a_node_has_forgotten_is_not_told_as_its_state() {
+    // After the power cut the terms begin again, so the last leader has a lower one than an earlier leader.
+    let forgets = r#"duration: "6s", cluster: (voters: 3), clients: (count: 1, arrival: OpenLoop(rate: 20)), faults: [
+        (at: "1s", for: "500ms", do: Pause(Leader)), (at: "2s", for: "500ms", do: Pause(Leader)),
+        (at: "3s", for: "100ms", do: Crash(All))]"#;
+    let project = Project::example().edited("store.go", "|os.O_SYNC", "").with_scenario(forgets);
+
+    let answer = project.with_package("explain s.ron --trials 0");
+    assert_says(&answer, 0, &["has restarted. Before the crash", "no longer has its entries from 1 on"]);
+    assert!(!answer.1.contains("life 2: term"), "{}", answer.1);
+
+    let (_, last_lost) = answer.1.split_once("They were acknowledged from").expect(&answer.1);
+    let last_lost = last_lost.split(' ').nth(3).expect("a time");
+    assert!(last_lost < "3.1", "later writes are not lost: {}", answer.1);
+}
+
+#[test]
 fn of_a_field_and_its_copy_the_one_that_decides_is_read() {
     // The copies have the usual names, and come first.
     let project = Project::example()
