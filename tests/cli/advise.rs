@@ -492,7 +492,7 @@ fn advice_warns_before_it_undoes_a_remedy() {
     let folder = tempfile::tempdir().expect("a folder");
     let out = folder.path().join("cured.ron").display().to_string();
     let explanation = answer("explain", IMPATIENT, &["--trials", "10", "--out", &out]);
-    assert!(explanation.contains("`squall advise` allows one needless election a day"), "{explanation}");
+    assert!(explanation.contains("`squall advise` rejects timers with over one needless"), "{explanation}");
 
     let advice = answer("advise", &std::fs::read_to_string(out).expect("a remedy"), &FEWEST_SEEDS);
     let (before_steps, _) = advice.split_once("--election-timeout=").expect("other timers");

@@ -56,7 +56,11 @@ impl Assessment {
             let is_fragile = self
                 .timers
                 .is_some_and(|[old, new]| new.needless_per_day > old.needless_per_day.max(TOLERATED));
-            let limit = if is_fragile { " `squall advise` allows one needless election a day." } else { "" };
+            let limit = if is_fragile {
+                " `squall advise` rejects timers with over one needless election a day."
+            } else {
+                ""
+            };
             page.paragraph(&format!("{assumption}{limit}"), Style::new());
         }
         self.rollout.iter().for_each(|rollout| rollout.fill(page));

@@ -20,17 +20,27 @@ impl TableReport<'_> {
         let hidden = self.rows.iter().filter_map(|row| {
             let impact = Some(&row.impact)
                 .filter(|impact| impact.course >= Course::Degraded && !row.id.rules_out_service())?;
-            (impact.worst_outage_ns / 2 > row.of_all_clients.worst_outage_ns).then_some((
+            let is_hidden = impact.worst_outage_ns / 2 > row.of_all_clients.worst_outage_ns;
+
+            // No expectation applies to the clients of a site that is lost, so other outages come first.
+            let can_be_limited = !row.id.takes_site();
+            is_hidden.then_some((
+                can_be_limited,
                 impact.worst_outage_ns,
                 impact.worst_group.as_ref()?,
                 row.id.name(),
             ))
         });
-        let (outage, group, row) = hidden.max()?;
-        Some(format!(
-            "Group {group} has no service for up to {} ({row}) while others are served. To limit that, expect a `Downtime` with `clients: {group:?}`.",
+        let (can_be_limited, outage, group, row) = hidden.max()?;
+
+        let mut text = format!(
+            "Group {group} has no service for up to {} ({row}) while others are served.",
             time(outage)
-        ))
+        );
+        if can_be_limited {
+            text += &format!(" To limit that, expect a `Downtime` with `clients: {group:?}`.");
+        }
+        Some(text)
     }
 
     pub(super) fn allowance(&self) -> Option<String> {
@@ -86,7 +96,7 @@ impl TableReport<'_> {
             self.rows.iter().filter(|row| row.impact.course == Course::ByItself && !row.only_informs());
         let limit = passing.map(|row| row.of_all_clients.worst_outage_ns).max()? as f64 * ROOM_FOR_LUCK / 1e9;
         Some(format!(
-            "No failover meets this goal in so short a run: it allows {}, and the quickest took {}. Expect `Downtime(at_most: \"{}s\")` instead, and check \"allowed in 30 days\" against how often your nodes fail.",
+            "No failover meets this goal in so short a run: it allows {} of outage, and the quickest failover caused {}. Expect `Downtime(at_most: \"{}s\")` instead, and check \"allowed in 30 days\" against how often your nodes fail.",
             time(budget.per_run_ns),
             time(quickest),
             limit.ceil()

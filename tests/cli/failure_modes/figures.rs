@@ -43,7 +43,13 @@ fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
     let crash = impact(&table, "follower-crash");
     assert_eq!([&crash["worst_group"], &crash["course"]], ["app", "down"]);
     assert!(number(&crash["worst_outage_ns"]) > 13e9, "{crash}");
-    assert!(page.contains("Group app has no service"));
+    assert!(page.contains("Group app has no service") && page.contains("To limit that"));
+}
+
+#[test]
+fn no_expectation_is_advised_for_clients_that_are_isolated_with_their_site() {
+    let (_, page) = table("regions", &["--seeds=0..8", "--only=site-isolated", "--set=rate=10"]);
+    assert!(page.contains("(site-isolated) while others are served") && !page.contains("To limit that"));
 }
 
 #[test]
