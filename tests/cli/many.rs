@@ -449,7 +449,7 @@ fn all_forms_of_a_summary_have_the_same_numbers() {
     for form in [&text, &markdown, &html, &json] {
         assert!(words(form).contains(shown), "{form}");
     }
-    for row in ["leader availability", "time without leader", "elections", "p50", "start"] {
+    for row in ["leader availability", "time without leader", "elections", "p50", "cold start "] {
         let line = |text: &str| -> Vec<String> {
             let line = text.lines().find(|line| line.trim_start_matches(['|', ' ']).starts_with(row));
             let cells = line.expect(row).split(['|', ' ']).filter(|cell| !cell.is_empty());

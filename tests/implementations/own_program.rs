@@ -260,7 +260,7 @@ fn negligent_hunt(software: &str, arguments: &[&str]) -> (Option<i32>, String) {
 
 fn a_step_that_never_returns_is_a_finding() {
     let (code, text) = negligent_hunt("Hangs", &["--for", "1s"]);
-    let is_found = text.contains("endless step: 1 run") && text.contains("--seeds 0..1");
+    let is_found = text.contains("endless step: failed in 1 run") && text.contains("--seeds 0..1");
     assert!(code == Some(3) && is_found, "{code:?}: {text}");
 }
 

@@ -36,7 +36,7 @@ impl Elections {
             (Room::None, "failovers", self.failovers.line().or(Some("0".into()))),
             (Room::Much, "", self.failovers.histogram().filter(|_| has_histogram)),
             (Room::Some, "", self.parts_line()),
-            (Room::Little, "", reasons_line(&self.counts)),
+            (Room::Some, "", reasons_line(&self.counts)),
             (Room::Little, "interruptions", self.interruptions.line()),
             (Room::Little, "split votes", Some(split_votes_line(&self.counts, self.split_seed()))),
         ];

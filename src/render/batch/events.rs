@@ -44,7 +44,7 @@ impl Batch {
         rows.extend(self.election_and_replication_rows(has_histogram));
         rows.extend(self.leaderless_line().map(|line| (Room::Ample, "no leader", line)));
         let effects = effect_rows(&self.effects, most, most);
-        rows.extend(effects.into_iter().map(|(label, line)| (Room::Little, label, line)));
+        rows.extend(effects.into_iter().map(|(label, line)| (Room::Some, label, line)));
         rows.extend(self.load_line().map(|line| (Room::None, "load", line)));
         rows.push((Room::None, "safety", self.safety()));
 
@@ -85,7 +85,7 @@ impl Batch {
                 let example = format!("for example, with seed {}, {}", cause.longest.seed, cause.longest.why);
                 rows.extend([(Room::None, "downtime", share(cause)), (Room::Some, "", example)]);
             } else {
-                rows.push((Room::Little, "", share(cause)));
+                rows.push((Room::Some, "", share(cause)));
             }
         }
         rows

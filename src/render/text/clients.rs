@@ -103,9 +103,10 @@ pub(super) fn latency_line(clients: &ServiceFigures) -> Option<String> {
     Some(format!("p50 {}{tail}{omitted}", short(clients.latency_p50?)))
 }
 
-/// The mean wait in a line; none if nobody asked.
+/// The mean wait in a line; none if nothing succeeded.
 pub(super) fn wait_line(clients: &ServiceFigures) -> Option<String> {
-    Some(format!("{} on average until a success, counting outages and failures", short(clients.mean_wait?)))
+    let wait = clients.mean_wait.filter(|_| clients.share_of_operations() > Some(0.0))?;
+    Some(format!("{} on average until a success, counting outages and failures", short(wait)))
 }
 
 /// A sentence about waits that the outages don't show.

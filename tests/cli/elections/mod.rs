@@ -250,9 +250,8 @@ fn remedies_and_advice_quote_downtime_by_the_threshold_that_they_state() {
     assert_eq!(best["runs"]["outages_ns"], compared(best, "new"));
     assert_eq!(best["assessment"]["gain"]["downtime_ns"][1], compared(&best["assessment"], "new"));
 
-    for command in [&["explain", &file][..], &["advise", &file, "--stalls", "0", "--seeds", "0..10"]] {
-        assert_says(&printed(command), &["late after 500ms"]);
-    }
+    assert_says(&printed(&["explain", &file]), &["an answer after 500ms is late"]);
+    assert_says(&printed(&["advise", &file, "--stalls", "0", "--seeds", "0..10"]), &["late after 500ms"]);
 }
 
 #[test]
@@ -330,6 +329,6 @@ fn the_time_without_a_leader_includes_the_replacement_of_a_slow_one() {
     assert_says(&printed(&["run", &file, "--full"]), &["without a leader 278ms", "not followed 273ms"]);
     assert_says(
         &printed(&["run", &file, "--seeds", "0..20"]),
-        &["no leader for 20", "by cause: leader not followed"],
+        &["no leader for 20", "by time: leader not followed"],
     );
 }
