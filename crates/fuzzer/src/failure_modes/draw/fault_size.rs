@@ -15,7 +15,7 @@ impl Testbed {
         let mode = match row {
             RowId::NoFault => return None,
             RowId::TwoFaults => {
-                return Some(format!("each as in its own failure mode, within {}", self.schedule.long()));
+                return Some(format!("as in their own rows, within {}", self.schedule.long()));
             }
             RowId::Single(mode) => mode,
         };
