@@ -34,10 +34,10 @@ jobs:
       # Without this, the steps below would pass with nothing run.
       - name: your scenarios are in scenarios/
         run: ls scenarios/*.ron
-      # cluster.ron is left to the next step, which knows the weaknesses that you accept.
+      # cluster.ron is left to the next step, which knows the failure modes that you accept.
       - name: your scenarios, with 100 seeds each
         run: find scenarios -maxdepth 1 -name '*.ron' ! -name cluster.ron -exec ~/.squall/bin/squall run --seeds 0..100 --quiet --out failures {} +
-      # This fails only if a row got worse. Without a baseline it fails too, and says how to make one.
+      # This fails only if a failure mode got worse. Without a baseline it fails too, and says how to make one.
       - name: your cluster, with drawn faults
         if: ${{ !cancelled() && hashFiles('scenarios/cluster.ron') != '' }}
         run: ~/.squall/bin/squall fuzz scenarios/cluster.ron --baseline scenarios/cluster.json --commit "$GITHUB_SHA" --out failures

@@ -85,7 +85,7 @@ Exit codes, most serious first:
   5  two runs of the same scenario and seed differed
   1  a safety rule was broken, a node panicked, or a planted bug survived
   3  an expectation failed, time stopped (livelock), or a report got worse
-  4  no verdict: too little happened, seeds are missing, or a rule is undecided
+  4  no verdict: too little happened, seeds are missing, or a run is undecided
   6  incomplete: an unwritable file, an interrupt, or a shard with seeds left
   2  wrong usage, invalid input, or a feature that the implementation lacks
   0  all rules and expectations held, or the report that was asked for is done";
