@@ -81,6 +81,7 @@ func ServePackage(options PackageOptions, boot func(squall.Boot, *squall.Effects
 	case "trial":
 		watch = func(boot squall.Boot, out *squall.Effects) Watcher {
 			node := newTrialNode(boot, out, time.Duration(all.number("phase")))
+			node.isGentle = all.has("gentle")
 			if all.has("rivals") {
 				return &probingNode{trialNode: node, rivals: strings.Fields(all["rivals"])}
 			}

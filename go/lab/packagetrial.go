@@ -34,6 +34,8 @@ const (
 	lostCommands = 12
 	// A node reports this many requests and replies of each method in each part of a phase.
 	observedCalls = 12
+	// The pause after each command of a gentle trial, in percent of a phase.
+	gentlePause = 4
 )
 
 // When an observation was made.
@@ -74,6 +76,8 @@ type trialNode struct {
 	me     int
 	began  time.Time
 	length time.Duration
+	// Whether commands come one by one, for a Raft that does not survive several at once.
+	isGentle bool
 
 	raft    reflect.Value
 	submit  func(string)
@@ -140,6 +144,9 @@ func (n *trialNode) submitCommands(phase, from, to int) {
 	if n.submit != nil {
 		for serial := from; serial < to; serial++ {
 			go n.submit(commandWord(trialCommand(phase, n.me, serial), nil))
+			if n.isGentle {
+				time.Sleep(n.length * gentlePause / 100)
+			}
 		}
 	}
 }

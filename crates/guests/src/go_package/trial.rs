@@ -53,7 +53,8 @@ pub(super) fn findings(module: &Module) -> Result<Findings, String> {
 
         // If more time brings no more leaders, the Raft lacks something else than time.
         let is_in_vain = next.reigns() <= best.reigns() && best.objection().is_none();
-        if next.reigns() >= best.reigns() {
+        // A panic says more than a trial that shows nothing.
+        if next.reigns() > best.reigns() || next.reigns() == best.reigns() && best.panic.is_none() {
             best = next;
         }
         if is_in_vain {
@@ -97,7 +98,7 @@ fn notes(findings: &Findings) -> Vec<String> {
     for (applies, note) in [
         (
             lacks("role"),
-            "no field shows the role, so a candidate counts as leader once it has its votes and sends entries",
+            "no field was found for the role, so a candidate counts as leader once it has its votes and sends entries",
         ),
         (lacks("grant"), "no reply shows a granted vote, so `one vote` is not checked"),
         (
@@ -121,11 +122,19 @@ fn reason(findings: &Findings, what: &str) -> String {
     }
 }
 
+/// How a trial goes.
+#[derive(Clone, Copy)]
+struct Schedule {
+    /// The length of its phases.
+    seconds: u64,
+    /// Whether commands come one by one.
+    is_gentle: bool,
+}
+
 /// What one trial has shown.
 struct Trial {
     findings: Findings,
-    /// The length of its phases.
-    seconds: u64,
+    schedule: Schedule,
     is_flooded: bool,
     observations: String,
     /// The first panic of a node.
@@ -133,11 +142,22 @@ struct Trial {
 }
 
 impl Trial {
-    /// Makes a trial whose phases last this many seconds.
+    /// Makes a trial whose phases last this many seconds. A Raft that panics gets a second, gentle one: its
+    /// bug is for the real runs to report.
     fn run(module: &Module, seconds: u64) -> Result<Self, String> {
-        let Seen { observations, panic, is_flooded, .. } = Seen::in_run(module, seconds, PHASES, "")?;
+        let usual = Self::follow(module, Schedule { seconds, is_gentle: false })?;
+        if usual.panic.is_none() || usual.objection().is_none() {
+            return Ok(usual);
+        }
+
+        let gentle = Self::follow(module, Schedule { seconds, is_gentle: true })?;
+        Ok(if gentle.reigns() > usual.reigns() { gentle } else { usual })
+    }
+
+    fn follow(module: &Module, schedule: Schedule) -> Result<Self, String> {
+        let Seen { observations, panic, is_flooded, .. } = Seen::in_run(module, schedule, PHASES, "")?;
         let inference = module.load(&[("stage", "inference"), ("observations", &observations)])?;
-        Ok(Self { findings: findings_of(&inference), seconds, is_flooded, observations, panic })
+        Ok(Self { findings: findings_of(&inference), schedule, is_flooded, observations, panic })
     }
 
     /// If several fields fit some state, finds out in a second run which one the Raft goes by.
@@ -149,7 +169,7 @@ impl Trial {
         }
 
         // A probe may make a node do anything, so only the fields that were shown to be used count.
-        let Ok(seen) = Seen::in_run(module, self.seconds, PROBING_PHASES, &rivals) else { return Ok(()) };
+        let Ok(seen) = Seen::in_run(module, self.schedule, PROBING_PHASES, &rivals) else { return Ok(()) };
         let probes = seen.observations.split(' ').filter(|remark| remark.starts_with("used="));
         let probes = Vec::from_iter(probes).join(" ");
 
@@ -226,10 +246,12 @@ struct Seen {
 }
 
 impl Seen {
-    /// Runs some phases of this many seconds. `rivals` has the fields to probe, if any.
-    fn in_run(module: &Module, seconds: u64, phases: u64, rivals: &str) -> Result<Self, String> {
+    /// Runs some phases of a trial. `rivals` has the fields to probe, if any.
+    fn in_run(module: &Module, schedule: Schedule, phases: u64, rivals: &str) -> Result<Self, String> {
+        let Schedule { seconds, is_gentle } = schedule;
+        let gentle = if is_gentle { "yes" } else { "" };
         let phase = Duration::from_secs(seconds).nanos().to_string();
-        let settings = [("stage", "trial"), ("phase", &phase), ("rivals", rivals)];
+        let settings = [("stage", "trial"), ("phase", &phase), ("rivals", rivals), ("gentle", gentle)];
         let software = Guest::of(module.load(&settings)?, module.hash)?;
         let options = Options { software: Some(Box::leak(Box::new(software))), ..Options::default() };
 

@@ -124,7 +124,7 @@ fn a_raft_that_hides_its_role_and_reads_its_program_name_runs() {
         .edited("raft.go", "type role int", "type role float64\nvar program = os.Args[0]")
         .edited("raft.go", r#""net""#, "\"net\"\n\"os\"");
     let answer = project.with_package("run leader-crash --set rate=20");
-    assert_says(&answer, 0, &["no field shows the role", "2 of 2 met"]);
+    assert_says(&answer, 0, &["no field was found for the role", "2 of 2 met"]);
 }
 
 #[test]
@@ -202,12 +202,27 @@ fn what_a_node_has_forgotten_is_not_told_as_its_state() {
     let project = Project::example().edited("store.go", "|os.O_SYNC", "").with_scenario(forgets);
 
     let answer = project.with_package("explain s.ron --trials 0");
-    assert_says(&answer, 0, &["has restarted. Before the crash", "no longer has its entries from 1 on"]);
+    assert_says(&answer, 0, &["has restarted. Before the crash", "booted, life 2"]);
     assert!(!answer.1.contains("life 2: term"), "{}", answer.1);
 
     let (_, last_lost) = answer.1.split_once("They were acknowledged from").expect(&answer.1);
     let last_lost = last_lost.split(' ').nth(3).expect("a time");
     assert!(last_lost < "3.1", "later writes are not lost: {}", answer.1);
+}
+
+#[test]
+#[ignore = "volume"]
+fn a_raft_that_panics_at_commands_that_come_at_once_gets_a_verdict() {
+    let fragile =
+        "if time.Since(lastCommand) < 5*time.Millisecond { panic(\"too soon\") }\nlastCommand = time.Now()";
+    let project = Project::example()
+        .edited(
+            "replication.go",
+            "if node.role == leader {",
+            &format!("{fragile}\nif node.role == leader {{"),
+        )
+        .with_file("raft/a.go", "package raft\nimport \"time\"\nvar lastCommand time.Time");
+    assert_says(&project.with_package("run leader-crash"), 1, &["panic: too soon"]);
 }
 
 #[test]
