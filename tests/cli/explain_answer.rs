@@ -141,7 +141,7 @@ fn the_first_election_is_told_only_if_something_hindered_it() {
 fn refusals_are_named_and_a_rerun_that_proves_nothing_is_not_shown() {
     for more in [&["--trials", "0"], &["--outage", "2"]] {
         let text = stdout(&squall([&["explain", "incidents/refused-successor"][..], more].concat()));
-        assert!(text.contains("refused by n3 n4 n5") && !text.contains("The same run again"), "{text}");
+        assert!(text.contains("refused by n3 n4 n5") && !text.contains("The same run up to"), "{text}");
     }
 }
 

@@ -139,7 +139,7 @@ pub(super) fn rerun_line(span: &Election, tried: Tried) -> Option<String> {
         Duration::ZERO => "no time without a leader".into(),
         vacant => format!("a leader after {} instead of {}", short(vacant), short(span.vacant)),
     };
-    Some(format!("The same run again, but {words}. Result: {outcome}."))
+    Some(format!("The same run up to {}, but then {words}. Result: {outcome}.", moment(span.from)))
 }
 
 /// A sentence about the votes, if they took most of the time of a span: the split votes, or the first

@@ -43,11 +43,11 @@ pub(crate) fn mirror_fails_at(plan: &Plan, report: &Report) -> Option<Time> {
 pub(crate) fn observation(body: Body) -> Option<String> {
     Some(match body {
         Body::Booted { epoch, .. } => format!("booted, life {epoch}"),
-        Body::Truncated { from, .. } => format!("no longer has its entries from {from} on"),
+        Body::Truncated { from, .. } => format!("is seen without its entries from {from} on"),
         Body::HardStateWritten { term, vote: Some(vote), .. } => {
             format!("has voted for {vote} in term {term}")
         }
-        Body::HardStateWritten { term, vote: None, .. } => format!("no longer has its vote of term {term}"),
+        Body::HardStateWritten { term, vote: None, .. } => format!("is seen without its vote of term {term}"),
         _ => return None,
     })
 }

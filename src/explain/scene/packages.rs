@@ -61,8 +61,9 @@ fn silence(cluster: &Cluster<'_>, node: &Node) -> Option<String> {
     let is_due = node.role() != Role::Follower || !long_waits(cluster, node).is_empty();
     let others = cluster.healthy().map(|other| other.id).filter(|other| *other != id);
     let unasked: NodeSet = others.filter(|other| sent(cluster, node, *other, REQUESTS) == 0).collect();
-    (is_due && !unasked.is_empty())
-        .then(|| format!("{id} {}, but has sent {unasked} no request since {since}.", portrait::role(node)))
+    (is_due && !unasked.is_empty()).then(|| {
+        format!("{id} {}, but has sent {unasked} no request since {since}.", portrait::role_in(cluster, node))
+    })
 }
 
 /// A sentence on a leader that has stopped applying entries.

@@ -88,7 +88,13 @@ impl Portrait {
                 node.log().last()
             )
         } else {
-            format!("{} {} in term {}. {}.", node.id, role(node), node.term(), portrait.storage(cluster))
+            format!(
+                "{} {} in term {}. {}.",
+                node.id,
+                role_in(cluster, node),
+                node.term(),
+                portrait.storage(cluster)
+            )
         };
         if cluster.plan.members_vary() {
             portrait.text += &portrait.membership();
@@ -164,6 +170,16 @@ pub(super) fn role(node: &Node) -> String {
         (Role::PreCandidate, _) => "asks for pre-votes".into(),
         (Role::Follower, Some(leader)) => format!("follows {leader}"),
         (Role::Follower, None) => "knows no leader".into(),
+    }
+}
+
+/// The same, but for a Go package only what the harness can know. It may miss that a node has begun to follow.
+pub(super) fn role_in(cluster: &Cluster<'_>, node: &Node) -> String {
+    match (node.role(), node.leader()) {
+        _ if !cluster.has_harness || !node.runs() => role(node),
+        (Role::Candidate, _) => "has campaigned".into(),
+        (Role::Follower, None) => "does not lead".into(),
+        _ => role(node),
     }
 }
 

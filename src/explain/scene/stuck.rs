@@ -175,7 +175,7 @@ impl Cluster<'_> {
     }
 
     fn state(&self, node: &Node) -> String {
-        let role = portrait::role(node);
+        let role = portrait::role_in(self, node);
         if !node.runs() {
             return role;
         }
@@ -207,8 +207,17 @@ impl Cluster<'_> {
             Role::Candidate | Role::PreCandidate if node.unused_quorum.is_some() && !self.has_harness => {
                 return None;
             }
+            Role::Candidate if node.members().is_quorum(node.grants) => return None,
+            // The harness may not know the calls by which a Go package learns of a leader.
+            Role::Candidate | Role::Follower
+                if self.has_harness && self.leader().is_some() && leader.is_none() =>
+            {
+                return None;
+            }
             Role::Candidate | Role::PreCandidate => {
-                let recent = node.refusals.iter().filter(|(_, (time, _))| *time >= self.recent);
+                // The refusals of earlier terms say nothing about this one.
+                let since = node.campaigned_at.map_or(self.recent, |time| time.max(self.recent));
+                let recent = node.refusals.iter().filter(|(_, (time, _))| *time >= since);
                 let refusals = recent.map(|(voter, (_, why))| format!("; {voter} refused: {why}"));
                 format!("a quorum of votes{}", refusals.collect::<String>())
             }

@@ -48,7 +48,7 @@ fn the_worst_group_counts_even_if_the_goal_does_not_name_it() {
 
 #[test]
 fn no_expectation_is_advised_for_clients_that_are_isolated_with_their_site() {
-    let (_, page) = table("regions", &["--seeds=0..8", "--only=site-isolated", "--set=rate=10"]);
+    let (_, page) = table("regions", &["--seeds=0..60", "--only=site-isolated", "--set=rate=10"]);
     assert!(page.contains("(site-isolated) while others are served") && !page.contains("To limit that"));
 }
 

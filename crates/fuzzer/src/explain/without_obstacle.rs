@@ -27,7 +27,7 @@ const MADE_UP: &[ActionKind] =
 static BUSY: LazyLock<Vec<ActionKind>> =
     LazyLock::new(|| kinds(|kind| kind.hinders() == Hindered::Processor));
 
-/// The remedy for a cause, and its wording to follow "the same run again, but"; none if there is nothing to
+/// The remedy for a cause, and its wording to follow "the same run, but then"; none if there is nothing to
 /// remove.
 pub fn remedy(cause: Cause) -> Option<(Remedy, &'static str)> {
     let nothing = Remedy::default();
@@ -47,7 +47,7 @@ pub fn remedy(cause: Cause) -> Option<(Remedy, &'static str)> {
             "no more messages are changed or made up, and the node with the most complete log campaigns",
         ),
         Cause::LeaderDown | Cause::NoQuorumUp => {
-            (Remedy { lifted: &DOWN, ..nothing }, "no node is down or paused")
+            (Remedy { lifted: &DOWN, ..nothing }, "no fault keeps a node down or paused")
         }
         Cause::LeaderCutOff | Cause::NoConnectedQuorum => {
             (Remedy { lifted: &APART, ..nothing }, "all links are whole")
