@@ -170,6 +170,9 @@ func (n *packageNode) Settled(out *squall.Effects) {
 		Commit: uint64(n.log.published),
 	}
 	switch {
+	case n.restart.leadsWithoutLog:
+		n.restart.leadsWithoutLog = false
+		status.Role = squall.Candidate
 	case n.leads():
 		status.Role, status.Leader, status.Term = squall.Leader, squallID(n.me), uint64(n.term)
 	case n.followedIn == n.term:

@@ -14,10 +14,19 @@ type restart struct {
 	// Its term when SquallStart returned, and whether it had no vote at the last look.
 	firstTerm  int
 	lackedVote bool
+	// Whether this step has first shown that it leads, and that it has lost entries. It then counts as leader
+	// only from the next step on, or it would seem to have dropped them in office.
+	leadsWithoutLog bool
 }
 
 // Judges the state as soon as it is as far as it was before the crash.
 func (n *packageNode) followRestart() {
+	// A leader is at work, and so has read its files.
+	if n.claimsToLead && !n.restart.isOver {
+		n.judgeRestart(n.term, n.lacksVote())
+		n.restart.isOver = true
+		n.restart.leadsWithoutLog = n.lengthOfLog() < len(n.log.entries)
+	}
 	if n.restart.isOver || n.term < n.promised.term {
 		return
 	}

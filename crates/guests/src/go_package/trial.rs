@@ -224,7 +224,7 @@ impl Trial {
             ),
             (Some(_), _) => (
                 "no field behaved like the term",
-                "return a pointer to the struct with the Raft's state from SquallStart",
+                "return a pointer to the struct with the term, or name it in SquallFields",
             ),
             (None, _) => (
                 "neither a field nor a call showed which node leads",

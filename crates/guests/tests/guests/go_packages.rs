@@ -202,7 +202,7 @@ fn what_a_node_has_forgotten_is_not_told_as_its_state() {
     let project = Project::example().edited("store.go", "|os.O_SYNC", "").with_scenario(forgets);
 
     let answer = project.with_package("explain s.ron --trials 0");
-    assert_says(&answer, 0, &["has restarted. Before the crash", "booted, life 2"]);
+    assert_says(&answer, 0, &["has restarted. Its log was last seen", "booted, life 2"]);
     assert!(!answer.1.contains("life 2: term"), "{}", answer.1);
 
     let (_, last_lost) = answer.1.split_once("They were acknowledged from").expect(&answer.1);
@@ -223,6 +223,17 @@ fn a_raft_that_panics_at_commands_that_come_at_once_gets_a_verdict() {
         )
         .with_file("raft/a.go", "package raft\nimport \"time\"\nvar lastCommand time.Time");
     assert_says(&project.with_package("run leader-crash"), 1, &["panic: too soon"]);
+}
+
+#[test]
+fn a_leader_that_has_lost_its_log_is_not_said_to_have_dropped_it_in_office() {
+    // A single node leads again without any call.
+    let alone = POWER_CUT.replace("voters: 3", "voters: 1");
+    let project = Project::example().edited("store.go", "|os.O_SYNC", "").with_scenario(&alone);
+
+    let answer = project.with_package("run s.ron");
+    assert_says(&answer, 1, &["Violation of log matching"]);
+    assert!(!answer.1.contains("append-only"), "{}", answer.1);
 }
 
 #[test]
