@@ -154,6 +154,12 @@ impl<'p> Cluster<'p> {
         wanted.map(|(_, traffic)| traffic.count).sum()
     }
 
+    /// Whether a node has lately sent another a message whose function is unknown.
+    pub(super) fn has_sent_unknown_lately(&self, node: &Node, to: NodeId) -> bool {
+        let mut on_link = node.sent.range((to, 0)..=(to, u8::MAX));
+        on_link.any(|((_, kind), traffic)| traffic.count > 0 && self.functions.get(kind).is_none())
+    }
+
     /// Whether the software reveals what its messages say. If not, no kind can be called missing.
     pub(super) fn shows_contents(&self) -> bool {
         !self.contents.is_empty()

@@ -249,9 +249,6 @@ impl Node {
             (self.unused_quorum, role),
             (Some((_, Role::PreCandidate, _)), Role::Candidate) | (_, Role::Leader)
         );
-        if role == Role::Candidate {
-            self.grants = NodeSet::from_iter([self.id]);
-        }
         if has_advanced || leader.is_some() {
             self.unused_quorum = None;
         }

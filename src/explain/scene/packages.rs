@@ -43,6 +43,11 @@ fn sent(cluster: &Cluster<'_>, node: &Node, to: NodeId, functions: &[Function]) 
     functions.iter().map(|function| cluster.sent_lately(node, to, *function)).sum()
 }
 
+/// Whether a node has lately sent another none of these messages, and none whose function is unknown.
+fn has_omitted(cluster: &Cluster<'_>, node: &Node, to: NodeId, functions: &[Function]) -> bool {
+    sent(cluster, node, to, functions) == 0 && !cluster.has_sent_unknown_lately(node, to)
+}
+
 /// A sentence on the messages that a node has to send in its role, but does not.
 fn silence(cluster: &Cluster<'_>, node: &Node) -> Option<String> {
     if !cluster.is_long_ago(cluster.recent) {
@@ -52,7 +57,7 @@ fn silence(cluster: &Cluster<'_>, node: &Node) -> Option<String> {
 
     if let Some(leader) = cluster.leader().filter(|leader| leader.id != id) {
         let is_asked = sent(cluster, leader, id, REQUESTS) > 1;
-        let is_silent = sent(cluster, node, leader.id, REPLIES) == 0;
+        let is_silent = has_omitted(cluster, node, leader.id, REPLIES);
         return (is_asked && is_silent)
             .then(|| format!("{id} has answered no request of the leader {} since {since}.", leader.id));
     }
@@ -60,7 +65,7 @@ fn silence(cluster: &Cluster<'_>, node: &Node) -> Option<String> {
     // A follower may be right to wait, while others keep campaigning.
     let is_due = node.role() != Role::Follower || !long_waits(cluster, node).is_empty();
     let others = cluster.healthy().map(|other| other.id).filter(|other| *other != id);
-    let unasked: NodeSet = others.filter(|other| sent(cluster, node, *other, REQUESTS) == 0).collect();
+    let unasked: NodeSet = others.filter(|other| has_omitted(cluster, node, *other, REQUESTS)).collect();
     (is_due && !unasked.is_empty()).then(|| {
         format!("{id} {}, but has sent {unasked} no request since {since}.", portrait::role_in(cluster, node))
     })
@@ -100,7 +105,14 @@ fn fruitless_elections(cluster: &Cluster<'_>) -> Suspicion {
         format!("{} by {}", count(all), node.id)
     };
     let requests = Vec::from_iter(cluster.healthy().map(requests)).join(", ");
-    let text = format!("Nobody leads. Requests for votes since {}: {requests}.", moment(cluster.recent));
+    let has_unknown_calls = cluster
+        .healthy()
+        .any(|node| cluster.nodes.iter().any(|other| cluster.has_sent_unknown_lately(node, other.id)));
+    let text = if has_unknown_calls {
+        "Nobody leads. Squall does not know what some calls are for, so only the steps can show why.".into()
+    } else {
+        format!("Nobody leads. Requests for votes since {}: {requests}.", moment(cluster.recent))
+    };
     let nodes = cluster.healthy().map(|node| node.id);
     Suspicion::new(text, nodes, cluster.recent, &[Topic::Elections, Topic::Exchanges])
 }

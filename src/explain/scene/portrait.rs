@@ -82,11 +82,7 @@ impl Portrait {
         };
         portrait.text = if cluster.has_harness && node.has_just_restarted {
             // The mirror does not yet show what the Raft has read from its files.
-            format!(
-                "{} has restarted. Before the crash, its log ended at entry {}.",
-                node.id,
-                node.log().last()
-            )
+            format!("{} has restarted. Its log was last seen to end at entry {}.", node.id, node.log().last())
         } else {
             format!(
                 "{} {} in term {}. {}.",

@@ -204,16 +204,10 @@ impl Cluster<'_> {
 
         Some(match node.role() {
             // It has had what it asks for.
-            Role::Candidate | Role::PreCandidate if node.unused_quorum.is_some() && !self.has_harness => {
-                return None;
-            }
-            Role::Candidate if node.members().is_quorum(node.grants) => return None,
-            // The harness may not know the calls by which a Go package learns of a leader.
-            Role::Candidate | Role::Follower
-                if self.has_harness && self.leader().is_some() && leader.is_none() =>
-            {
-                return None;
-            }
+            Role::Candidate | Role::PreCandidate if node.unused_quorum.is_some() => return None,
+            // The harness may miss that a Go package has given up an election, or has learned of a leader.
+            Role::Candidate if self.has_harness => return None,
+            Role::Follower if self.has_harness && self.leader().is_some() && leader.is_none() => return None,
             Role::Candidate | Role::PreCandidate => {
                 // The refusals of earlier terms say nothing about this one.
                 let since = node.campaigned_at.map_or(self.recent, |time| time.max(self.recent));

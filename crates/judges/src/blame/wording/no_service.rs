@@ -145,6 +145,11 @@ impl Reason<'_> {
     /// What took the time in which nothing was in the way.
     fn what_took_time(&self) -> String {
         let leader = self.leader;
+
+        // Of a Go package Squall sees neither when it takes a command nor when it commits one.
+        if is_go_package(self.history.plan) {
+            return format!("{leader} took time to apply a command");
+        }
         if self.stall.is_stuck {
             return format!("{leader} was slow to replicate to a quorum");
         }
