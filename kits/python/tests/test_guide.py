@@ -68,7 +68,7 @@ def test_the_help_for_a_scenario_that_was_not_run_quotes_the_command() -> None:
 
 
 def test_a_report_says_that_a_wiped_node_was_not_started() -> None:
-    said = "no effect: blank disk: the software was not started from it"
+    said = "no effect: blank disk: the implementation was not started from it"
     scenario('faults: [(at: "1s", for: "100ms", do: Wipe(Node(2)))]')
     assert said in squall("run test.ron", code=0)
     assert said not in squall("run test.ron", None, code=0)

@@ -169,7 +169,8 @@ pub(super) fn role(node: &Node) -> String {
     }
 }
 
-/// The same, but for a Go package only what the harness can know. It may miss that a node has begun to follow.
+/// The same, but for a Go package only what the harness can know. It may miss that a node has begun to
+/// follow.
 pub(super) fn role_in(cluster: &Cluster<'_>, node: &Node) -> String {
     match (node.role(), node.leader()) {
         _ if !cluster.has_harness || !node.runs() => role(node),

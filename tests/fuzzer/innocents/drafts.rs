@@ -18,7 +18,7 @@ const FIXED: [(&str, &str); 4] = [
 ];
 
 /// Entries with which a broken rule would be no false alarm, or would be excused.
-const NEVER_DRAWN: [&str; 4] = ["bug", "implementation", "Linearizable", "Violates"];
+const NEVER_DRAWN: [&str; 5] = ["bug", "vote_ignores_logs", "implementation", "Linearizable", "Violates"];
 
 /// Optional fields that are drawn more often, because many others have no effect without them.
 const USUAL: [&str; 8] = ["seed", "spares", "raft", "snapshot_every", "rpc", "clients", "faults", "storm"];
