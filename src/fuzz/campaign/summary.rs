@@ -6,6 +6,7 @@ use crate::render::json;
 use crate::render::page::{BAD, FAINT, Grid, ODD, Page, listed};
 use crate::render::text::Form;
 use serde::Serialize;
+use squall_core::time::Duration;
 use squall_core::trace::{ActionKind, Digest};
 use squall_fuzzer::fuzz::{Drawn, Signature};
 use squall_fuzzer::runner::Unjudged;
@@ -50,11 +51,14 @@ impl Campaign {
             &format!("{}  (random runs{}{})", self.statement(), self.scope(), self.shard.suffix()),
         );
         page.package(self.implementation);
-        let [faults, elections] = [counted(self.faults, "fault"), counted(self.elections, "election")];
-        page.paragraph(
-            &format!("The runs simulated {} in all, with {faults} and {elections}.", short(self.simulated)),
-            FAINT,
-        );
+        if self.simulated > Duration::ZERO {
+            let [faults, elections] = [counted(self.faults, "fault"), counted(self.elections, "election")];
+            let time = short(self.simulated);
+            page.paragraph(
+                &format!("The runs simulated {time} in all, with {faults} and {elections}."),
+                FAINT,
+            );
+        }
         if !self.left_out.is_empty() {
             let (name, switches) =
                 (self.implementation.name(), Vec::from_iter(self.left_out.keys().cloned()));

@@ -327,9 +327,8 @@ impl Campaign {
             let (program, option) = (program_for(self.implementation), option_for(self.implementation));
             text += &if self.profile.starts_with("lean") {
                 format!(
-                    "\nhelp: look for a call that repeats at once, or lower `rate` in a copy\n\
-                     this prints the profile: {program} list {}",
-                    self.profile
+                    "\nhelp: look for a call that repeats at once\n\
+                     help: this run has less load: {program} run leader-crash --set rate=2{option}"
                 )
             } else {
                 format!("\nhelp: these runs have less load: {program} fuzz lean{option}")

@@ -2,6 +2,7 @@
 
 use super::adapter_omissions::{Omission, Seen};
 use super::counters::Counters;
+use crate::words::command_line::is_go_package;
 use squall_core::ids::Address;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
@@ -54,7 +55,8 @@ impl Mistakes {
             "no node was ever woken: set a deadline when it boots, or `Goroutines: true` for timers in Go"
                 .into()
         });
-        let omitted = omissions.into_iter().map(Omission::note);
+        let note = if is_go_package(plan) { Omission::note_for_package } else { Omission::note };
+        let omitted = omissions.into_iter().map(note);
         [refused, undecodable, asleep].into_iter().flatten().chain(omitted).collect()
     }
 }

@@ -73,6 +73,15 @@ impl Omission {
         format!("{}: {remedy}", self.what())
     }
 
+    /// The same for a Go package, whose adapter is Squall's own: its author supplies only `SquallStart`.
+    pub(crate) fn note_for_package(self) -> String {
+        match self {
+            Self::Apply => format!("{}: call the function `apply` that `SquallStart` gets", self.what()),
+            Self::Votes => "Squall recognised no reply as a vote, so votes went unchecked".into(),
+            Self::Status | Self::Accepted | Self::Reads => self.what().into(),
+        }
+    }
+
     /// What happened.
     pub(crate) const fn what(self) -> &'static str {
         match self {
@@ -92,5 +101,22 @@ impl Omission {
             Self::Accepted | Self::Apply => has_leader,
             Self::Reads => has_leader && !has_fault,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Omission::*;
+
+    #[test]
+    fn the_author_of_a_go_package_is_not_told_to_correct_an_adapter() {
+        for omission in [Status, Votes, Accepted, Apply, Reads] {
+            let note = omission.note_for_package();
+            assert!(
+                ["out.", "Effect::", "classify", "lacks"].iter().all(|word| !note.contains(word)),
+                "{note}"
+            );
+        }
+        assert!(Apply.note_for_package().contains("`SquallStart`"));
     }
 }
