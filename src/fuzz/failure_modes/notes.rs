@@ -34,7 +34,7 @@ impl TableReport<'_> {
         let (can_be_limited, outage, group, row) = hidden.max()?;
 
         let mut text = format!(
-            "Group {group} has no service for up to {} ({row}) while others are served.",
+            "The figures are those of the worst group. Group {group} has no service for up to {} ({row}) while others are served.",
             time(outage)
         );
         if can_be_limited {
@@ -268,7 +268,7 @@ impl TableReport<'_> {
         let thin_runs: u64 = self.rows.iter().map(|row| row.thin_runs).sum();
         if let Some(divisor) = self.testbed.thinning().filter(|_| thin_runs > 0) {
             remarks.push(format!(
-                "To save time, {} had 1/{divisor} of your load. Their times are left out.",
+                "To save time, {} had 1/{divisor} of your load. They add to no outage figure.",
                 counted(thin_runs, "passing run")
             ));
         }

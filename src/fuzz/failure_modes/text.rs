@@ -272,8 +272,10 @@ impl TableReport<'_> {
     fn excused_rows(&self) -> String {
         let excuse = |row: &Row| match &self.baseline {
             Some(baseline) if !baseline.difference.is_complete => "without a full comparison",
-            Some(baseline) if baseline.difference.was_weak(row.id) => "as in the baseline",
-            Some(_) if !self.accepted.contains(&row.id) => "unlike in the baseline, perhaps by chance",
+            // The baseline's cluster may have run again with other seeds, and failed only then.
+            Some(baseline) if baseline.difference.was_weak(row.id) => "for the baseline's cluster too",
+            Some(_) if !self.accepted.contains(&row.id) => "perhaps only by chance",
+            None if !self.accepted.contains(&row.id) => "as in the saved baseline",
             _ => "as you accepted",
         };
         let mut rows_by_excuse = BTreeMap::<&str, u64>::new();

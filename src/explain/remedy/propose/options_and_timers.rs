@@ -38,7 +38,7 @@ const SWITCHES: [Switch; 3] = [
     },
     Switch {
         name: "check-quorum",
-        cost: "late answers can depose a leader",
+        cost: "a leader steps down if most followers answer slowly",
         is_on: |raft| raft.check_quorum,
         turn_on: |raft| raft.check_quorum = true,
     },
