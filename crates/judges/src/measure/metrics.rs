@@ -665,14 +665,15 @@ impl Observer for Metrics {
         let counters = &mut self.counters;
         match record.body {
             Body::Woke => self.woke(record),
-            Body::Flushed { .. } | Body::Truncated { .. } | Body::Executed { .. } => {}
+            Body::Flushed { write } => self.elections.causes.flushed(record.node, write, record.time),
+            Body::Truncated { .. } | Body::Executed { .. } => {}
             Body::Appended { index, .. } => {
                 self.headway.appended(record.time, record.node, index);
                 self.standstills.appended(record.node, record.time, index);
             }
-            Body::HardStateWritten { .. } => {
+            Body::HardStateWritten { write, .. } => {
                 self.mistakes.seen.written_term = true;
-                self.elections.causes.written(&record.apart());
+                self.elections.causes.written(write, &record.apart());
             }
             Body::Applied { index, .. } => self.applied(record.time, record.node, index),
             Body::Sent { to, grants_vote, .. } => {

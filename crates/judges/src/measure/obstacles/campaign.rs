@@ -4,7 +4,7 @@ use super::{Cause, Delays};
 use crate::measure::leadership::Places;
 use serde::Serialize;
 use squall_core::collections::SortedMap;
-use squall_core::ids::{CallId, NodeId, RecordId, Term};
+use squall_core::ids::{CallId, NodeId, RecordId, Term, WriteId};
 use squall_core::replica::VoteRefusal;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Loss, Record};
@@ -52,8 +52,12 @@ struct Request {
     grants: bool,
     /// Whether the voter sent something after its write. That counts as a refusal, unless a vote follows.
     has_answered_late: bool,
-    /// Its call, which its answer names; none until it is sent.
-    call: Option<CallId>,
+    /// Its call, which its answer names, and its kind of message; none until it is sent.
+    call: Option<(CallId, u8)>,
+    /// When the voter got it.
+    delivered_at: Option<Time>,
+    /// How long the candidate took to send it, and the voter to answer it, for other reasons than disks.
+    processed: Duration,
     /// Its latest record, which the next one names as its cause.
     last: RecordId,
     /// Records of messages that the voter has held back since the request came. They cause the later sends;
@@ -72,6 +76,33 @@ impl Request {
     fn is_writing(&self) -> bool {
         self.answer == Answer::Held && self.held_back.is_empty()
     }
+
+    /// Since when the voter has had it, if nothing has come of that yet.
+    fn unanswered_since(&self) -> Option<Time> {
+        self.delivered_at.filter(|_| self.answer == Answer::Awaited)
+    }
+
+    /// Whether this message of the voter names its call. Each node numbers its own calls, so the voter's
+    /// request for a vote may have the same number.
+    fn is_named_by(&self, call: CallId, kind: u8) -> bool {
+        self.call.is_some_and(|(own_call, own_kind)| call == own_call && kind != own_kind)
+    }
+
+    /// The time up to `now` that it has spent in the software of the two nodes.
+    fn time_in_software(&self, now: Time) -> Duration {
+        self.processed + self.unanswered_since().map_or(Duration::ZERO, |since| now.since(since))
+    }
+}
+
+/// The candidate's writes of its term and its vote.
+#[derive(Clone, Copy, Debug, Default)]
+struct OwnWrites {
+    /// The last one, if it is not durable yet, and since when some write has been waiting.
+    pending: Option<(WriteId, Time)>,
+    /// When the last one became durable.
+    durable_at: Time,
+    /// How long those that are durable have taken.
+    time: Duration,
 }
 
 /// A candidacy or a pre-vote.
@@ -90,8 +121,11 @@ pub(super) struct Campaign {
     /// The event that began it: its requests name this as their cause, unless they are made after a write.
     event: Option<RecordId>,
     requests: SortedMap<NodeId, Request>,
-    /// Calls from nodes that it has not asked yet. Its answers to these are no requests.
-    received: Vec<(NodeId, CallId)>,
+    /// Calls from nodes that it has not asked yet, with their kinds. Its answers to these are no requests.
+    received: Vec<(NodeId, CallId, u8)>,
+    /// The kind of its messages that name no term. They may only open a connection for the real request.
+    kind_without_term: Option<u8>,
+    own_writes: OwnWrites,
 }
 
 /// How a candidacy ended.
@@ -135,6 +169,8 @@ impl Campaign {
             event: record.cause,
             requests: SortedMap::new(),
             received: Vec::new(),
+            kind_without_term: None,
+            own_writes: OwnWrites::default(),
         }
     }
 
@@ -172,19 +208,30 @@ impl Campaign {
     /// candidacy, so that the receiver's reaction matters.
     pub(super) fn frame(&mut self, voter: NodeId, record: &Record) -> bool {
         let by_candidate = record.node.as_node() == Some(self.node);
-        let Some(request) = self.requests.get_mut(&voter) else {
-            if by_candidate {
-                self.begin(voter, record);
-            }
+        let is_doubtful =
+            |request: &Request| request.call.is_some_and(|(_, kind)| Some(kind) == self.kind_without_term);
+        let may_begin = by_candidate && self.requests.get(&voter).is_none_or(is_doubtful);
+        if may_begin && self.begin(voter, record) {
             return false;
-        };
+        }
+
+        let Some(request) = self.requests.get_mut(&voter) else { return false };
         let follows = |cause: RecordId| cause == request.last || request.held_back.contains(&cause);
-        // A voter that waits for its write by itself answers in a later step.
-        let is_late_answer = !by_candidate
-            && matches!(record.body, Body::Sent { grants_vote, term, .. } if match grants_vote {
-                true => Some(term) == self.term && (request.is_writing() || request.has_answered_late),
-                false => self.term.is_some_and(|own| term >= own) && request.is_writing(),
-            });
+
+        // A voter that waits for its write by itself, or for a lock, answers in a later step.
+        let is_late_answer = match record.body {
+            Body::Sent { grants_vote, term, call, kind, .. } if !by_candidate => {
+                let names_request = request.unanswered_since().is_some() && request.is_named_by(call, kind);
+                let is_due = request.is_writing() || names_request && !record.cause.is_some_and(follows);
+                if grants_vote {
+                    Some(term) == self.term && (is_due || request.has_answered_late)
+                } else {
+                    self.term.is_some_and(|own| term >= own) && is_due
+                }
+            }
+            _ => false,
+        };
+
         // A request is finished once its vote has arrived.
         if request.answer == Answer::Granted || !(is_late_answer || record.cause.is_some_and(follows)) {
             return false;
@@ -204,15 +251,18 @@ impl Campaign {
                 request.answer = Answer::Unsent;
             }
             // The request may also cause messages other than the answer.
-            Body::Sent { call, .. } if !by_candidate && !is_late_answer && request.call != Some(call) => {
+            Body::Sent { call, .. }
+                if !by_candidate && !is_late_answer && request.call.is_none_or(|(own, _)| own != call) =>
+            {
                 return false;
             }
-            Body::Sent { grants_vote, call, .. } => {
+            Body::Sent { grants_vote, call, kind, .. } => {
+                request.processed = request.time_in_software(record.time);
                 if let Some(since) = request.held_since.take() {
                     request.held = request.held + record.time.since(since);
                 }
                 if by_candidate {
-                    request.call = Some(call);
+                    (request.call, request.delivered_at) = (Some((call, kind)), None);
                     request.answer = Answer::Awaited;
                 } else if !refuses {
                     request.grants = grants_vote || self.term.is_none();
@@ -222,7 +272,8 @@ impl Campaign {
             Body::Delivered { .. } if by_candidate && !refuses => {
                 request.answer = if request.grants { Answer::Granted } else { Answer::Refused(None) };
             }
-            Body::Delivered { .. } => {}
+            Body::Delivered { .. } if by_candidate => {}
+            Body::Delivered { .. } => request.delivered_at = Some(record.time),
             Body::Lost { why, .. } => request.answer = Answer::Lost(why),
             Body::Rejected { .. } => request.answer = Answer::Rejected,
             _ => return false,
@@ -231,29 +282,46 @@ impl Campaign {
         true
     }
 
-    fn begin(&mut self, voter: NodeId, record: &Record) {
-        let is_first_step = record.cause.is_some() && record.cause == self.event;
-        let is_request = |call, term| Some(term) == self.term && !self.received.contains(&(voter, call));
+    /// Takes a record of the candidate for its request to this voter, if it is one. Returns whether it is.
+    fn begin(&mut self, voter: NodeId, record: &Record) -> bool {
+        if let (Body::Sent { term: Term::ZERO, kind, .. }, Some(_)) = (record.body, self.term) {
+            self.kind_without_term = Some(kind);
+        }
+
+        let is_first_step =
+            record.cause.is_some() && record.cause == self.event && self.requests.get(&voter).is_none();
+        let is_request = |call, term| {
+            let mut calls = self.received.iter().filter(|(.., kind)| Some(*kind) != self.kind_without_term);
+            Some(term) == self.term && !calls.any(|&(caller, number, _)| (caller, number) == (voter, call))
+        };
         let (answer, held_since, call) = match record.body {
             Body::Held { .. } if is_first_step => (Answer::Unsent, Some(record.time), None),
-            Body::Sent { call, term, .. } if is_first_step || is_request(call, term) => {
-                (Answer::Awaited, None, Some(call))
+            Body::Sent { call, kind, term, .. } if is_first_step || is_request(call, term) => {
+                (Answer::Awaited, None, Some((call, kind)))
             }
-            Body::Delivered { call, .. } => return self.received.push((voter, call)),
-            _ => return,
+            Body::Delivered { call, kind, .. } => {
+                self.received.push((voter, call, kind));
+                return false;
+            }
+            _ => return false,
         };
+
+        let held = self.own_writes.time;
         let request = Request {
             answer,
             grants: false,
             has_answered_late: false,
             call,
+            delivered_at: None,
+            processed: record.time.since(self.from + held),
             last: record.id,
             held_back: Vec::new(),
             held_since,
-            held: record.time.since(self.from),
+            held,
             waited: Duration::ZERO,
         };
         self.requests.insert(voter, request);
+        true
     }
 
     /// Adds the time that the last delivered message waited in an inbox.
@@ -263,13 +331,24 @@ impl Campaign {
         }
     }
 
-    /// A voter writes its term or its vote.
-    pub(super) fn written(&mut self, voter: NodeId, record: &Record) {
-        if let Some(request) = self.requests.get_mut(&voter)
+    /// A voter writes its term or its vote. That may be the candidate.
+    pub(super) fn written(&mut self, voter: NodeId, write: WriteId, record: &Record) {
+        if voter == self.node {
+            let since = self.own_writes.pending.map_or(record.time, |(_, since)| since);
+            self.own_writes.pending = Some((write, since));
+        } else if let Some(request) = self.requests.get_mut(&voter)
             && request.answer == Answer::Awaited
             && record.cause == Some(request.last)
         {
             (request.answer, request.held_since) = (Answer::Held, Some(record.time));
+        }
+    }
+
+    /// The candidate's writes up to this one are durable.
+    pub(super) fn flushed(&mut self, write: WriteId, now: Time) {
+        let own = &mut self.own_writes;
+        if let Some((_, since)) = own.pending.take_if(|(last, _)| *last <= write) {
+            (own.durable_at, own.time) = (now, own.time + now.since(since));
         }
     }
 
@@ -301,7 +380,7 @@ impl Campaign {
         places: &Places,
         delays: &Delays,
     ) -> Option<Cause> {
-        if self.waited_for_own_vote(places) {
+        if self.waited_for_own_vote(now, places) {
             return Some(Cause::DiskStalled);
         }
         if ending == Ending::Won {
@@ -336,6 +415,8 @@ impl Campaign {
                 }
                 Answer::Awaited if delays.is_behind_slow_link(*voter, now) => Some(Cause::SlowLink),
                 Answer::Underway if delays.is_behind_slow_link(self.node, now) => Some(Cause::SlowLink),
+                // No longer timer would help a node that keeps a request to itself.
+                _ if request.time_in_software(now).saturating_mul(2) > now.since(self.from) => None,
                 Answer::Awaited | Answer::Underway => {
                     (ending == Ending::TimedOut).then_some(Cause::RoundTrip)
                 }
@@ -362,10 +443,15 @@ impl Campaign {
     }
 
     /// Whether it had enough votes for most of its time, so that only its own had yet to be durable.
-    fn waited_for_own_vote(&self, places: &Places) -> bool {
+    fn waited_for_own_vote(&self, now: Time, places: &Places) -> bool {
+        let OwnWrites { pending, durable_at, .. } = self.own_writes;
+        let was_writing = pending.is_some()
+            || durable_at > self.news && durable_at.since(self.news) > now.since(durable_at);
+
         let granted = self.requests.iter().filter(|(_, request)| request.answer == Answer::Granted);
         let voters = granted.map(|(voter, _)| *voter).chain([self.node]).collect();
         self.term.is_some()
+            && was_writing
             && self.idle.saturating_mul(2) > self.time
             && places.members(self.node).is_quorum(voters)
     }
@@ -393,3 +479,6 @@ const fn refusal(why: VoteRefusal) -> Option<Cause> {
         VoteRefusal::Voted | VoteRefusal::TermPast => None,
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -21,7 +21,7 @@ use campaign::{Campaign, Ending};
 use delays::Delays;
 use serde::Serialize;
 use squall_core::collections::{SharedSort, SortedMap};
-use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
+use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term, WriteId};
 use squall_core::plan::Plan;
 use squall_core::replica::{Role, TransferStep, VoteRefusal};
 use squall_core::time::{Duration, Time};
@@ -291,9 +291,19 @@ impl Causes {
 
     /// A node writes its term or its vote.
     #[cold]
-    pub(crate) fn written(&mut self, record: &Record) {
+    pub(crate) fn written(&mut self, write: WriteId, record: &Record) {
         if let Some(voter) = record.node.as_node() {
-            self.campaigns.values_mut().for_each(|campaign| campaign.written(voter, record));
+            self.campaigns.values_mut().for_each(|campaign| campaign.written(voter, write, record));
+        }
+    }
+
+    /// A node's writes up to this one are durable.
+    #[inline]
+    pub(crate) fn flushed(&mut self, node: Address, write: WriteId, now: Time) {
+        if self.watches()
+            && let Some(campaign) = node.as_node().and_then(|node| self.campaigns.get_mut(&node))
+        {
+            campaign.flushed(write, now);
         }
     }
 
