@@ -197,17 +197,25 @@ fn why_without_refuted(report: &Report, story: &Story<'_>, proofs: &Proofs) -> O
 fn course(report: &Report, episode: &[Period<'_>]) -> String {
     let all = total(episode);
     let from = moment(episode[0].from);
+
+    // Between two periods with a leader there was progress, even if one begins as the other ends.
+    let is_unbroken = episode
+        .array_windows()
+        .all(|[one, next]| one.to >= next.from && (one.election.is_some() || next.election.is_some()));
+    let parts = if is_unbroken { String::new() } else { format!("in {} periods ", episode.len()) };
+    let onwards = format!("{parts}from {from} on");
+
     let leaderless = total(episode.iter().filter(|period| period.election.is_some()));
     let are_outages = episode.iter().all(|period| period.kind == Kind::Outage);
     let leader = || report.outages[episode[0].place].leader.filter(|_| episode.len() == 1);
 
     if leaderless == all {
-        format!("{} without a leader from {from} on", short(all))
+        format!("{} without a leader {onwards}", short(all))
     } else if leaderless > Duration::ZERO {
-        format!("{} from {from} on, {} of it without a leader", short(all), short(leaderless))
+        format!("{} {onwards}, {} of it without a leader", short(all), short(leaderless))
     } else if are_outages {
         let under = leader().map_or(String::new(), |leader| format!(" under {leader}"));
-        format!("{} without progress{under} from {from} on", short(all))
+        format!("{} without progress{under} {onwards}", short(all))
     } else {
         lasting(all, episode[0].from)
     }

@@ -87,7 +87,7 @@ pub(super) fn cluster_after(plan: &Plan, since: Time, end: Time) -> Cluster<'_> 
 
     for node in cluster.nodes.iter_mut().filter(|node| node.runs()) {
         let answer = answers.get(&node.id).map_or("", String::as_str);
-        node.waits = Wait::all_in(answer, cluster.now.since(node.stepped_at));
+        node.waits = Wait::all_in(answer, end.since(node.stepped_at));
     }
     cluster
 }
