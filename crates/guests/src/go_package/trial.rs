@@ -209,7 +209,10 @@ impl Trial {
             (Some("fields"), _) => {
                 return Some("SquallFields has an unknown key\nhelp: its keys are term, vote and log".into());
             }
-            (_, Some(panic)) => (panic.as_str(), "check how SquallStart sets the node up"),
+            (_, Some(panic)) => (
+                panic.as_str(),
+                "correct the Raft there, or its setup in SquallStart; this trial submits to followers too",
+            ),
             (Some("start"), _) => (
                 "SquallStart did not return before the first election",
                 "start whatever blocks or waits with `go`",
