@@ -30,14 +30,14 @@ fn service_lines(report: &ExtendedReport) -> Vec<String> {
     };
 
     let mut lines = vec![
-        format!("{} of {} done", percent(done), counted(clients.operations, "operation")),
-        format!("service for {} of the time", percent(time)),
+        format!("{} of {} succeeded", percent(done), counted(clients.operations, "operation")),
+        format!("service {} of the time", percent(time)),
     ];
     if !report.client_outages.is_empty() {
         let periods = counted(report.client_outages.len() as u64, "period");
         lines.push(format!("outages: {} in {periods}", short(clients.downtime)));
     }
-    lines.extend(clients.mean_wait.map(|wait| format!("mean wait: {}", short(wait))));
+    lines.extend(clients.mean_wait.map(|wait| format!("wait: {} on average", short(wait))));
     if let Some(median) = clients.latency_p50 {
         let tail = clients.latency_p99.map_or(String::new(), |p99| format!(", p99 {}", short(p99)));
         lines.push(format!("latency: p50 {}{tail}", short(median)));
