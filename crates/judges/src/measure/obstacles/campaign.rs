@@ -415,7 +415,7 @@ impl Campaign {
                 }
                 Answer::Awaited if delays.is_behind_slow_link(*voter, now) => Some(Cause::SlowLink),
                 Answer::Underway if delays.is_behind_slow_link(self.node, now) => Some(Cause::SlowLink),
-                // No longer timer would help a node that keeps a request to itself.
+                // A longer timer would not help a node that keeps a request to itself.
                 _ if request.time_in_software(now).saturating_mul(2) > now.since(self.from) => None,
                 Answer::Awaited | Answer::Underway => {
                     (ending == Ending::TimedOut).then_some(Cause::RoundTrip)
